@@ -15,7 +15,7 @@ import type { Browser, Page } from "playwright-core";
 import { openTopology, startBrowser } from "#test/harness/programs/browser";
 import { DatabaseTemplate, stopAll } from "./sync/databases.ts";
 
-// The bundle that runs this lies in dist/run.
+// The bundled benchmark runs from dist/run.
 const root = join(import.meta.dirname, "../..");
 const readOption = (name: string) =>
   process.argv.find((word) => word.startsWith(`--${name}=`))?.slice(name.length + 3);
@@ -47,7 +47,7 @@ try {
   rmSync(directory, { recursive: true });
 }
 
-/** Real databases, a zone's own ones among them, as the command reads them. */
+/** Generates the page from real databases, including one zone's NB and SB. */
 async function writePage(): Promise<void> {
   const template = await DatabaseTemplate.make(
     {
@@ -90,7 +90,7 @@ interface Timing {
 
 type PageTimings = Readonly<Record<string, Timing>>;
 
-/** One visit. */
+/** Loads the page once and times each interaction. */
 async function measurePage(browser: Browser): Promise<PageTimings> {
   const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
   try {
@@ -124,7 +124,7 @@ async function measurePage(browser: Browser): Promise<PageTimings> {
   }
 }
 
-/** From the beginning of the first task to the end of the last one that is long enough to be felt. */
+/** Measures from the start of the first task to the end of the last long task (50 ms or more). */
 function totalTiming(tasks: readonly Task[]): Timing {
   const felt = tasks.filter(({ elapsed }) => elapsed >= 50);
   const [first, last] = [tasks[0], felt.at(-1)];
@@ -148,7 +148,7 @@ interface Task extends Timing {
   readonly start: number;
 }
 
-/** What of a trace is looked at; times are microseconds. */
+/** The fields of a Chromium trace event that are used. Times are in microseconds. */
 interface TraceEvent {
   readonly name: string;
   readonly pid: number;
@@ -159,7 +159,7 @@ interface TraceEvent {
   readonly args: { readonly name?: string };
 }
 
-/** What the page's own thread does meanwhile: while it is at one task, it answers nobody. */
+/** Records the main-thread tasks during `work`. The page is unresponsive while a task runs. */
 async function traceTasks(browser: Browser, page: Page, work: () => Promise<unknown>): Promise<Task[]> {
   await browser.startTracing(page, { categories: ["toplevel", "disabled-by-default-devtools.timeline"] });
   await work();
@@ -171,7 +171,7 @@ async function traceTasks(browser: Browser, page: Page, work: () => Promise<unkn
   for (const { name, pid, tid, ts, dur = 0, tdur = 0 } of trace.traceEvents)
     if (name === "RunTask")
       threads.get(`${pid} ${tid}`)?.push({ start: ts / 1000, elapsed: dur / 1000, cpu: tdur / 1000 });
-  // Other renderers wait for pages to come.
+  // The other renderer processes are idle spares.
   const busiest = [...threads.values()].sort((a, b) => sum(b) - sum(a))[0] ?? [];
   return busiest.sort((a, b) => a.start - b.start);
 }

@@ -25,9 +25,7 @@ export async function listenWebUi(
   try {
     const webServer = new WebServerProcess({ ...options, listenAddress });
     if (webServer.isExposedWithoutToken)
-      throw new CommandError(
-        `--http ${listenAddress}: a non-loopback address requires --http-token-file`,
-      );
+      throw new CommandError(`--http ${listenAddress}: a non-loopback address requires --http-token-file`);
     const others: typeof webServer.forwardRequest = (request, socket) =>
       webServer.forwardRequest(request, socket);
     const server = await listenHttp(

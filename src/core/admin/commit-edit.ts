@@ -42,7 +42,8 @@ export async function commitEdit<D extends DatabaseName>(
       if (result.status === "unknown" && (await result.resolve({ timeout })) === "applied") return;
       if (result.status === "error") {
         const { message } = result.error;
-        if (message === lastError) throw new PreconditionError(`the server rejected the transaction: ${message}`);
+        if (message === lastError)
+          throw new PreconditionError(`the server rejected the transaction: ${message}`);
         lastError = message;
       }
       // Wait for the conflicting update. None arrives if it affected only unmonitored rows.

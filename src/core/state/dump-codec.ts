@@ -26,8 +26,7 @@ export function encodeDumpResult(dumpResult: DumpResult): JsonObject {
 export function decodeDumpResult(json: JsonValue | undefined): DumpResult {
   const name = getJsonMember(json, "database");
   const database = DATABASE_NAMES.find((one) => one === name);
-  if (database === undefined)
-    throw new SnapshotError(`invalid snapshot: unknown database ${String(name)}`);
+  if (database === undefined) throw new SnapshotError(`invalid snapshot: unknown database ${String(name)}`);
   const [remote, reason, timestamp] = [
     getJsonMember(json, "remote"),
     getJsonMember(json, "reason"),

@@ -91,7 +91,9 @@ export async function readRecording(bytes: Buffer): Promise<Recording> {
   if (typeof version !== "number" || typeof timestamp !== "string" || !Array.isArray(zones))
     throw new SnapshotError("invalid recording: incomplete header");
   if (version > VERSION)
-    throw new SnapshotError(`unsupported format version ${version} (expected ${VERSION} or lower); upgrade ovn-ic-tools`);
+    throw new SnapshotError(
+      `unsupported format version ${version} (expected ${VERSION} or lower); upgrade ovn-ic-tools`,
+    );
   const names = zones.map((name) => (typeof name === "string" ? name : null));
   const entries = {
     *[Symbol.iterator]() {
@@ -114,7 +116,9 @@ async function decompress(bytes: Buffer): Promise<Buffer> {
       maxOutputLength: MAX_SNAPSHOT_BYTES,
     });
   } catch (error) {
-    throw new SnapshotError(`cannot decompress the recording: ${error instanceof Error ? error.message : error}`);
+    throw new SnapshotError(
+      `cannot decompress the recording: ${error instanceof Error ? error.message : error}`,
+    );
   }
 }
 

@@ -177,7 +177,9 @@ function validateHeader(head: JsonValue | undefined): string {
   )
     throw new SnapshotError("not a snapshot");
   if (version > VERSION)
-    throw new SnapshotError(`unsupported format version ${version} (expected ${VERSION} or lower); upgrade ovn-ic-tools`);
+    throw new SnapshotError(
+      `unsupported format version ${version} (expected ${VERSION} or lower); upgrade ovn-ic-tools`,
+    );
   return timestamp;
 }
 
@@ -208,7 +210,6 @@ function groupDumpsByZone(
       pending = null;
     }
   }
-  if (pending !== null)
-    throw new SnapshotError(`invalid snapshot: missing NB or SB of zone ${pending.zone}`);
+  if (pending !== null) throw new SnapshotError(`invalid snapshot: missing NB or SB of zone ${pending.zone}`);
   return zones;
 }

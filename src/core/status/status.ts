@@ -221,7 +221,9 @@ function checkController(fleet: FleetState, { row }: RegisteredZone): StageOutco
   const seen = Number(row.nb_ic_cfg);
   const lag = configLag({ requested: asked, ackedByAll: answered, ackedByZone: seen });
   if (lag === 0)
-  return ok(seen < asked || asked === 0 ? "no nb_ic_cfg request pending" : `acknowledged nb_ic_cfg ${asked}`);
+    return ok(
+      seen < asked || asked === 0 ? "no nb_ic_cfg request pending" : `acknowledged nb_ic_cfg ${asked}`,
+    );
   return failed(`not responding (nb_ic_cfg ${seen}, expected ${asked})`);
 }
 
@@ -253,8 +255,7 @@ function checkGateways(fleet: FleetState, { row, view }: RegisteredZone): StageO
   );
   if (bare !== undefined) {
     const [address] = addressesOf(bare);
-    const why =
-      address === undefined ? "has no encapsulation" : `has an unusable tunnel address ${address}`;
+    const why = address === undefined ? "has no encapsulation" : `has an unusable tunnel address ${address}`;
     return failed(`gateway ${bare.name} ${why}`, {
       subject: { database: "icSb", table: "Gateway", uuid: bare._uuid, name: bare.name },
     });
@@ -316,7 +317,9 @@ function findRequestedPort(view: ZoneView): string | null {
   const loose = findDanglingRouterPort(view);
   if (loose !== null) return `unconnected router port ${loose}`;
   const global = [...icNb.Transit_Switch_Port, ...icNb.Transit_Router_Port];
-  return global.some(({ chassis }) => isLocalChassis(view, chassis)) ? "a transit port on a local chassis" : null;
+  return global.some(({ chassis }) => isLocalChassis(view, chassis))
+    ? "a transit port on a local chassis"
+    : null;
 }
 
 /**
@@ -349,7 +352,10 @@ function checkAdvertisedRoutes(fleet: FleetState, zone: RegisteredZone, counted:
     return ok(counted ? `${formatCountedNoun(advertised, "route")} advertised` : "advertises routes");
   const off = checkRouteOptionOff(zone, "ic-route-adv");
   if (off !== null || hasPort(fleet, zone)) return off ?? failed("no routes advertised");
-  return { state: checkZoneWithoutPort(fleet, zone).state, text: "no routes advertised: the zone has no transit port" };
+  return {
+    state: checkZoneWithoutPort(fleet, zone).state,
+    text: "no routes advertised: the zone has no transit port",
+  };
 }
 
 function checkLearnedRoutes(fleet: FleetState, zone: RegisteredZone, counted: boolean): StageOutcome {
@@ -370,7 +376,10 @@ function checkLearnedRoutes(fleet: FleetState, zone: RegisteredZone, counted: bo
     return hasPort(fleet, zone) && hasPeerWithPort(fleet, zone) ? failed(text) : ok(text);
   }
   if (!hasPort(fleet, zone))
-    return { state: checkZoneWithoutPort(fleet, zone).state, text: "no routes learned: the zone has no transit port" };
+    return {
+      state: checkZoneWithoutPort(fleet, zone).state,
+      text: "no routes learned: the zone has no transit port",
+    };
   return failed(
     `learned none of the ${counted ? formatCountedNoun(others, "route") : "routes"} that other zones advertise`,
   );

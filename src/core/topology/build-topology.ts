@@ -1,4 +1,3 @@
-
 import type { DoctorReport } from "../doctor/index.ts";
 import type { FleetState } from "../state/fleet-state.ts";
 import { iterateDumps, listUnavailableDatabases } from "../state/fleet-state.ts";

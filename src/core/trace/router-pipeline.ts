@@ -38,7 +38,9 @@ export function traverseRouter(
   const { view } = trail.zone;
   const router = view.nbIndexes.routerByPort.get(port._uuid);
   if (router === undefined)
-    return endTrace(addObstacle(trail, { cause: "no-router", text: `port ${port.name} does not belong to a router` }));
+    return endTrace(
+      addObstacle(trail, { cause: "no-router", text: `port ${port.name} does not belong to a router` }),
+    );
   const home = view.sbIndexes.chassisByName.get(router.options.get("chassis") ?? "");
   const entered = checkRouterPortEnabled(checkRouterEnabled(trail, router), port);
   const here = reverseRewrites(

@@ -134,10 +134,10 @@ export function applyPortFilters(
     const subject = packet.isArp === true ? `ARP of port ${port.name} ` : "";
     const verb = certain ? "dropped" : "may be dropped";
     const text =
-    rule.row.table === "ACL"
-    ? `${subject}${verb} by an ACL on ${ls.name}: ${rule.match}`
-    : `${subject}${verb} by default_acl_drop in zone ${zone.name}: ` +
-    `no ${side === "after-lb" ? "apply-after-lb " : ""}ACL on ${ls.name} allows it`;
+      rule.row.table === "ACL"
+        ? `${subject}${verb} by an ACL on ${ls.name}: ${rule.match}`
+        : `${subject}${verb} by default_acl_drop in zone ${zone.name}: ` +
+          `no ${side === "after-lb" ? "apply-after-lb " : ""}ACL on ${ls.name} allows it`;
     const cause = packet.isArp === true ? "arp-dropped" : "acl";
     return addObstacle(secured, { cause, text, row: rule.row, certain });
   }

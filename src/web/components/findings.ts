@@ -63,12 +63,7 @@ function renderFindingGroup(problems: readonly DoctorProblem[], open: boolean): 
     h("ul", {}, ...items),
     more.length === 0
       ? null
-      : h(
-          "details",
-          {},
-          h("summary", {}, formatQuantity(more.length, "more finding")),
-          h("ul", {}, ...more),
-        ),
+      : h("details", {}, h("summary", {}, formatQuantity(more.length, "more finding")), h("ul", {}, ...more)),
     h(
       "details",
       { open },

@@ -1,4 +1,3 @@
-
 import type { MarkerState } from "../draw/markers.ts";
 import { renderMarkerIcon } from "../draw/markers.ts";
 import type { Palette } from "../draw/palette.ts";

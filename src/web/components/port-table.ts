@@ -1,4 +1,3 @@
-
 import type { AttachedPort, TopologyIndex } from "../model/topology-index.ts";
 import { formatRouterName, getPortLocation, getTransitLocation } from "../model/topology-index.ts";
 import { h } from "../util/dom.ts";
@@ -16,7 +15,10 @@ export function renderPortTable(
   const scopeColumn: HtmlTableColumn<AttachedPort> =
     common === "transit"
       ? { title: "Zone", cell: ({ port: { zone } }) => renderLink({ view: "zone", zone }, zone) }
-      : { title: "Attached to", cell: ({ transit }) => renderLink(getTransitLocation(transit), transit.name) };
+      : {
+          title: "Attached to",
+          cell: ({ transit }) => renderLink(getTransitLocation(transit), transit.name),
+        };
   const columns: HtmlTableColumn<AttachedPort>[] = [
     scopeColumn,
     {

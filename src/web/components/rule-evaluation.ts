@@ -1,4 +1,3 @@
-
 import type { RuleResult } from "#core/topology/model";
 import { shellQuote } from "#core/util/printable";
 import type { TopologyIndex } from "../model/topology-index.ts";
@@ -39,7 +38,9 @@ function renderRuleResult({
   const { table, name, uuid, option, value } = decidedBy ?? {};
   const row = decidedBy === undefined ? null : `${table} ${name || uuid}`;
   const set =
-    option === undefined ? null : h("code", {}, value === undefined ? `${option} not set` : `${option}=${value}`);
+    option === undefined
+      ? null
+      : h("code", {}, value === undefined ? `${option} not set` : `${option}=${value}`);
   return h(
     "li",
     { class: state },
@@ -50,7 +51,9 @@ function renderRuleResult({
       h("strong", {}, humanizeCode(rule)),
       reason === undefined || reason === rule ? null : h("span", { class: "reason" }, humanizeCode(reason)),
       row === null ? null : h("span", { class: "row" }, row, set === null ? null : " ", set),
-      near === undefined ? null : h("span", { class: "row" }, `only more specific prefixes are allowed: ${near.join(", ")}`),
+      near === undefined
+        ? null
+        : h("span", { class: "row" }, `only more specific prefixes are allowed: ${near.join(", ")}`),
       fix === undefined || state !== "rejected"
         ? null
         : h("p", { class: "command" }, h("code", {}, new Text(shellQuote(fix.command)))),

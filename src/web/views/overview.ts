@@ -48,17 +48,10 @@ export function buildOverview(index: TopologyIndex): WebView {
     diagram,
     sections: [
       ...unavailable.flatMap(({ zone, reason }) =>
-        zone === null
-          ? [h("p", { class: "none" }, `Cannot read an IC database: ${reason}`)]
-          : [],
+        zone === null ? [h("p", { class: "none" }, `Cannot read an IC database: ${reason}`)] : [],
       ),
       transits.length === 0 && unavailable.every(({ zone }) => zone !== null)
-        ? h(
-            "p",
-            {},
-            "No transit switches. To create one, run: ",
-            h("code", {}, "ovn-ic-nbctl ts-add ts1"),
-          )
+        ? h("p", {}, "No transit switches. To create one, run: ", h("code", {}, "ovn-ic-nbctl ts-add ts1"))
         : null,
       renderFindings(errorsAndWarnings.slice(0, MAX_OVERVIEW_FINDINGS), "Findings"),
       more > 0

@@ -120,7 +120,12 @@ function renderRouteExplanation(index: TopologyIndex, route: TransitRoute): HTML
       ` from ${zone}${router === null ? "" : ` / ${router}`} on ${transitSwitch}`,
       renderChangeBadge(change),
     ),
-    step("Advertising", route.ruleChain, state !== "advertised", renderRouteState(index, state, route.ruleChain)),
+    step(
+      "Advertising",
+      route.ruleChain,
+      state !== "advertised",
+      renderRouteState(index, state, route.ruleChain),
+    ),
     ...outcomes.map((outcome) => {
       const more = outcome.ports.length - 3;
       const title = `Learning at ${formatRouters(outcome.ports).join(", ")}${more > 0 ? ` and ${more} more` : ""}`;

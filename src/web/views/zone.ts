@@ -62,9 +62,5 @@ export function createPortDiagram(
   if (ports.length === 0) return null;
   const others = index.getPeerPorts(ports);
   const right = others.length > MAX_PEER_PORTS ? [] : others;
-  return new GraphDiagram(
-    index,
-    { left: ports, right },
-    `${name}, its transit switches and its peers`,
-  );
+  return new GraphDiagram(index, { left: ports, right }, `${name}, its transit switches and its peers`);
 }

@@ -58,7 +58,7 @@ zones: { az1: { ha_chassis_groups: { edge: { gw1: 5 } }, routers: { lr1: { trans
   const nothing = "version: 1\nzones: { az1: }\n";
   expect(await apply(nothing, "--prune", "--yes")).toEqual({
     stdout: "",
-    stderr: "ovn-ic apply: ts2 is not in the file, but router own of az1 stays on it: see ovn-ic detach\n",
+    stderr: "ovn-ic apply: cannot prune ts2: router own of az1 stays on it: see ovn-ic detach\n",
     status: 1,
   });
   expect(await runOvnIc(sandbox, "detach", "az1/own", "ts2", "--yes")).toMatchObject({ status: 0 });

@@ -311,7 +311,7 @@ test("routers are attached to a transit router: their ports are peers, and contr
   }
   expect(networks[0]).not.toEqual(networks[1]);
   const [, others] = /(169\.254\.\d+)\./.exec(String(networks[0])) ?? [];
-  expect((await run("attach", "az2", `--address=${others}.9/24`)).stderr).toMatch(/has the network of/);
+  expect((await run("attach", "az2", `--address=${others}.9/24`)).stderr).toMatch(/overlaps the network of/);
   for (const zone of ["az1", "az2"])
     expect(await run("detach", zone)).toMatchObject({ status: 0, stderr: "" });
   expect(await run("detach", "az1")).toEqual(NO_CHANGES);

@@ -49,7 +49,8 @@ test("a transit switch that came after the snapshot stays while a zone has ports
   await settled();
   expect(await runOvnIc(sandbox, "snapshot", "restore", file, "--yes")).toEqual({
     stdout: "",
-    stderr: "ovn-ic snapshot restore: the snapshot lacks ts2, and az1 has ports on it: --force removes it\n",
+    stderr:
+      "ovn-ic snapshot restore: ts2 is not in the snapshot, but az1 has ports on it; use --force to delete it\n",
     status: 1,
   });
   expect(await runOvnIc(sandbox, "snapshot", "restore", file, "--yes", "--force")).toMatchObject({

@@ -77,7 +77,7 @@ test("a file that is there stays; one that is none is an error; tables of one ca
   expect(readFileSync(file, "utf8")).toBe("mine\n");
   const none = await runOvnIc(sandbox, "status", "--from", file);
   expect(none).toMatchObject({ status: 1, stdout: "" });
-  expect(none.stderr).toMatch(/^ovn-ic status: .*a\.snap: it is no snapshot, or cut off \(.*\)\n$/);
+  expect(none.stderr).toMatch(/^ovn-ic status: .*a\.snap: not a snapshot, or truncated: .+\n$/);
   expect(await runOvnIc(sandbox, "snapshot", "save", "--force", file)).toMatchObject({ status: 0 });
   parseJsonOutput((await runOvnIc(sandbox, "snapshot", "show", file, "--json")).stdout);
   const shown = await runOvnIc(sandbox, "snapshot", "show", file);

@@ -21,8 +21,8 @@ test("--probe asks each controller: one that runs answers, one that doesn't is n
     ...sandbox.env,
   });
   expect([stderr, status]).toEqual(["", 2]);
-  expect(stdout).toMatch(/^az1 .*\n.*\n {6}controller +ok +answered within \d+ ms$/m);
-  expect(stdout).toMatch(/^az2 .*\n.*\n {6}controller +FAILED +its controller did not answer in time/m);
+  expect(stdout).toMatch(/^az1 .*\n.*\n {6}controller +ok +responded in \d+ ms$/m);
+  expect(stdout).toMatch(/^az2 .*\n.*\n {6}controller +FAILED +ping timed out/m);
 });
 
 test("whether a controller runs can't be told without sequence numbers, and that is what is said", async () => {

@@ -12,7 +12,7 @@ test("a new sandbox: nobody has registered, and what to do next is said", async 
   expect([stderr, status]).toEqual(["", 2]);
   expect(stdout).toContain("2 of 2 zones are not in order.\n");
   expect(stdout).toContain(
-    "az1   FAILED  registered: no Availability_Zone of that name: no controller has run there\n",
+    "az1   FAILED  registered: not registered in IC-SB: no controller has run in this zone\n",
   );
   expect(stdout).toContain("Next, in az1: ovn-ic doctor --join az1\n");
 });
@@ -50,7 +50,7 @@ test("a zone that asks for no port is broken for neither status nor doctor", asy
     script,
   ]);
   expect(stdout).toMatch(
-    /^az2 +off +ports: no port on a transit switch or router, and none is asked for$[\s\S]*^Nothing wrong/m,
+    /^az2 +off +ports: no port on a transit switch or router \(none configured\)$[\s\S]*^Nothing wrong/m,
   );
   expect(status).toBe(0);
 });

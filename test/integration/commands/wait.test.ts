@@ -29,7 +29,7 @@ test("what is there already: at once; what is not: named, status 4", async () =>
   // Once each.
   expect(late.stderr.trimEnd().split("\n").sort()).toEqual([
     "ovn-ic wait: no route to 10.9.9.0/24 in zone az2",
-    "ovn-ic wait: zone az2 is still there",
+    "ovn-ic wait: zone az2 is still registered",
     "ovn-ic wait: zone az9 is not registered",
   ]);
   expect(await runOvnIc(sandbox, "wait", "--any", "az9", "az1")).toMatchObject({ status: 0 });
@@ -42,7 +42,7 @@ test("a port of a transit router never has a gateway in the interconnection data
   await runOvnIc(sandbox, "sbctl", "set", "Port_Binding", "ts1-az1", "type=transit-router-port");
   expect(await wait()).toMatchObject({
     status: 0,
-    stdout: expect.stringContaining("port ts1-az1 of a transit router"),
+    stdout: expect.stringContaining("transit router port ts1-az1"),
   });
 });
 

@@ -57,7 +57,7 @@ test("a command that fails while it is connecting ends", async () => {
 test("a zone is renamed, and what it had under its old name is its own again", async () => {
   const { sandbox, az2, nbctl } = await startTwoZones({}, { schemas: writeNewestSchemas() });
   const az = (...args: string[]) => runOvnIc(sandbox, "az", ...args);
-  expect((await az("rename", "az2", "az1", "--yes")).stderr).toContain("az1 is another zone's name");
+  expect((await az("rename", "az2", "az1", "--yes")).stderr).toContain("zone name az1 is already in use");
   expect((await az("rename", "az2", "", "--yes")).stderr).toContain("a zone without a name takes no part");
   expect((await az("adopt", "az1", "az2", "--yes")).stderr).toContain("az1: its controller runs");
   expect(await az("rename", "az2", "rome", "--yes")).toMatchObject({ status: 0 });
@@ -67,7 +67,7 @@ test("a zone is renamed, and what it had under its old name is its own again", a
   expect(await az("adopt", "rome", "paris", "--yes", "--timeout=3")).toMatchObject({ status: 0 });
   expect(await listAdvertisedRoutes(sandbox, "paris")).toHaveLength(1);
   expect((await az("adopt", "rome", "london", "--yes")).stderr).toContain(
-    "there is neither a zone rome nor a zone london",
+    "neither zone rome nor zone london is registered",
   );
 });
 

@@ -1,5 +1,4 @@
-// The page of a running controller: what changes is shown in a browser, with what the controller writes; and
-// what nobody who looks can do.
+// The live web UI of a running controller: updates in the browser, the HTTP API and authentication.
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -20,27 +19,26 @@ import { runSyncCommand, startSyncCommand } from "#test/harness/programs/sync-co
 import { waitUntil } from "#test/harness/wait";
 import { startTestSandbox, startTwoSyncedZones } from "#test/harness/zones/zones";
 
-/** The controller of zone az1, and the address of its page. */
+/** Starts the controller of zone az1 and returns the URL of its web UI. */
 async function startWebServer(sandbox: Sandbox, ...args: string[]) {
   const program = startSyncCommand(sandbox, ["--watch", "--http=0", ...args]);
-  if (program.stderr === null) throw new Error("it has no stderr");
+  if (program.stderr === null) throw new Error("the controller has no stderr pipe");
   const [printed] = await once(createInterface(program.stderr), "line");
   const address = /http:\S+$/.exec(String(printed))?.[0] ?? String(printed);
   return { program, address };
 }
 
-/** The processes that a process has started. */
 function listChildPids(pid: number): number[] {
   const text = readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8");
   return text.split(" ").flatMap((word) => (word === "" ? [] : Number(word)));
 }
 
-test("a change arrives in the browser, with what the controller wrote and why; what it doesn't touch stays", async () => {
+test("shows changes and commits in the browser without re-rendering unaffected views", async () => {
   const sandbox = await startTwoSyncedZones();
   const { program, address } = await startWebServer(sandbox);
   const browser = await startBrowser();
   onTestFinished(() => browser.close());
-  // For axe, in the end.
+  // Bypass the CSP so that axe can be injected below.
   const page = await browser.newPage({ bypassCSP: true });
   const complaints: string[] = [];
   page.on("pageerror", (error) => complaints.push(error.message));
@@ -56,7 +54,7 @@ test("a change arrives in the browser, with what the controller wrote and why; w
   await waitForEvent("changed", "transit switch ts2 was added");
   await waitForEvent("committed", "az1: added Logical_Switch ts2 in OVN_Northbound");
 
-  // A view that the change has nothing to do with is not drawn again.
+  // An unaffected view is not re-rendered.
   await page.goto(`${address}#/zone/az2`);
   await titled("az2");
   await page.locator("h1").evaluate((title) => title.setAttribute("data-seen", ""));
@@ -65,7 +63,7 @@ test("a change arrives in the browser, with what the controller wrote and why; w
     await page.getByRole("combobox").fill("");
     await page.getByRole("combobox").fill("ts3");
     return (await page.getByRole("option", { name: "ts3" }).count()) > 0;
-  }, "the page knows of it");
+  }, "the search finds ts3");
   expect(await page.locator("h1").getAttribute("data-seen")).toBe("");
   await page.goto(`${address}#/`);
   await waitForEvent("changed", "transit switch ts3 was added");
@@ -77,7 +75,7 @@ test("a change arrives in the browser, with what the controller wrote and why; w
   });
   expect(violations).toEqual([]);
 
-  // The server of the page is gone: another one takes its place, and the page goes on.
+  // If the web server dies, the controller starts another one and the page recovers.
   const [server = 0] = listChildPids(program.pid ?? 0);
   process.kill(server, "SIGKILL");
   await waitForProcessExit(server);
@@ -86,7 +84,7 @@ test("a change arrives in the browser, with what the controller wrote and why; w
   expect(complaints.filter((text) => !text.includes("ERR_INCOMPLETE_CHUNKED"))).toEqual([]);
 });
 
-test("each path has the JSON of its command", async () => {
+test("serves the same JSON as the corresponding command at each API path", async () => {
   const sandbox = await startTwoSyncedZones();
   const { address } = await startWebServer(sandbox);
   const env = { ...process.env, ...sandbox.env };
@@ -99,9 +97,9 @@ test("each path has the JSON of its command", async () => {
     ["route/10.0.2.0/24", "route", "explain", "10.0.2.0/24"],
   ] as const) {
     const answer = async () => (await fetch(`${address}api/v1/${path}`)).text();
-    // Servers are asked about themselves a little later.
-    const isEarly = /says nothing of servers|no answer yet/;
-    await waitUntil(async () => !isEarly.test(await answer()), "all is known");
+    // The server probe finishes shortly after startup.
+    const isEarly = /says nothing of servers|no response yet/;
+    await waitUntil(async () => !isEarly.test(await answer()), "all databases are loaded and probed");
     const served = await answer();
     const { stdout } = await runProgram([...OVN_IC_COMMAND, ...words, "--json"], env);
     expect(parseJsonOutput(served), path).toEqual({ ...Object(parseJsonOutput(stdout)), ...timeOf(served) });
@@ -111,7 +109,7 @@ test("each path has the JSON of its command", async () => {
   expect((await fetch(address, { method: "POST" })).status).toBe(405);
 });
 
-/** When rows were read is another time for each. */
+/** Extracts the timestamp, which differs between the two outputs. */
 function timeOf(text: string): object {
   const output: unknown = JSON.parse(text);
   return typeof output === "object" && output !== null && "timestamp" in output
@@ -119,7 +117,7 @@ function timeOf(text: string): object {
     : {};
 }
 
-test("with a token only who knows it is answered; without one nobody else can reach it", async () => {
+test("requires the token if one is set, and a loopback address otherwise", async () => {
   const sandbox = await startTestSandbox({ northd: false });
   const file = join(createTempDirectory(), "token");
   const token = "correct-horse-battery";
@@ -133,21 +131,21 @@ test("with a token only who knows it is answered; without one nobody else can re
   expect(await ask()).toBe(401);
   expect(await ask("Bearer wrong-horse-battery")).toBe(401);
   expect(await ask(`Bearer ${token}x`)).toBe(401);
-  // Who may not ask has nobody work for them.
+  // Unauthorized requests do not start the child process.
   expect(listChildPids(program.pid ?? 0)).toEqual([]);
   expect(await ask(`Bearer ${token}`)).toBe(200);
   expect(await ask(`Basic ${Buffer.from(`anybody:${token}`).toString("base64")}`)).toBe(200);
 
   const refused = await runSyncCommand(sandbox, "--watch", "--http=0.0.0.0:0");
   expect(refused).toMatchObject({ status: 1, stdout: "" });
-  expect(refused.stderr).toContain("other machines can reach this address: say --http-token-file, too");
+  expect(refused.stderr).toContain("a non-loopback address requires --http-token-file");
   writeFileSync(file, "short\n");
   const short = await runSyncCommand(sandbox, "--watch", "--http=0", `--http-token-file=${file}`);
   expect(short.stderr).toContain("a token has 16 characters or more");
   expect((await runSyncCommand(sandbox, "--http=0")).stderr).toContain("say --watch, too");
 });
 
-test("the daemon has the page at its metrics' port, and ends it", async () => {
+test("serves the web UI on the daemon's metrics port and stops it when the daemon dies", async () => {
   const sandbox = await startTestSandbox({ northd: false });
   const zone = sandbox.azs.get("az1");
   const databases = { ...sandbox.env, OVN_NB_DB: zone?.nb, OVN_SB_DB: zone?.sb };

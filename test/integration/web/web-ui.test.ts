@@ -1,4 +1,4 @@
-// The page of `ovn-ic topology --format html`, in a browser.
+// Browser tests for the page that `ovn-icctl topology --format html` generates.
 import { writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
@@ -20,7 +20,7 @@ beforeAll(async () => {
     [file(), []],
     [join(demoFleet.directory, "changes.html"), compare],
   ] as const) {
-    // Something has changed since the snapshot, for the second of them.
+    // Make a change after the snapshot, for the comparison page.
     if (args.length > 0) await demoFleet.sandbox.run("ovn-ic-nbctl", ["ts-add", "mgmt"]);
     const env = { ...process.env, ...demoFleet.sandbox.env };
     const { stdout, status } = await runProgram(
@@ -34,7 +34,7 @@ beforeAll(async () => {
 }, 2 * WAIT_TIMEOUT_MS);
 afterAll(() => browser.close());
 
-/** Opens a view; whatever the page complains of fails the test. */
+/** Opens a view. Page errors, console messages and network requests fail the test. */
 async function openView(hash = "", options: BrowserContextOptions = {}, path = file()): Promise<Page> {
   const context = await browser.newContext({ viewport: { width: 1280, height: 800 }, ...options });
   const page = await context.newPage();
@@ -54,11 +54,11 @@ async function openView(hash = "", options: BrowserContextOptions = {}, path = f
   return page;
 }
 
-/** Resolves once the view is there. */
+/** Navigates to a view and waits until it is rendered. */
 async function navigate(page: Page, hash: string): Promise<void> {
   await page.evaluate(async (to) => {
     if (location.hash === to) return;
-    // The page heard of it first.
+    // The page registered its listener earlier, so it has rendered by the time this one runs.
     const heard = new Promise((resolve) => addEventListener("hashchange", resolve, { once: true }));
     location.hash = to;
     await heard;
@@ -78,7 +78,7 @@ const VIEWS = [
   "#/zone/nowhere",
 ];
 
-test("it opens with all zones and transit switches, and asks nobody for anything", async () => {
+test("shows all zones and transit switches without network requests", async () => {
   const page = await openView();
   expect(await title(page)).toBe("6 zones on 5 transit switches");
   expect(await page.locator(".matrix a.port").count()).toBe(16);
@@ -87,9 +87,9 @@ test("it opens with all zones and transit switches, and asks nobody for anything
   expect(policy).not.toMatch(/unsafe|http|\*/);
 });
 
-test("nothing else runs in it, and nothing gets out", async () => {
+test("blocks remote images and HTML injection with its content security policy", async () => {
   const page = await openView();
-  // What is tried here is no complaint of the page's own.
+  // The violations below are intentional.
   for (const event of ["console", "request"] as const) page.removeAllListeners(event);
   const refused = await page.evaluate(
     () =>
@@ -104,15 +104,15 @@ test("nothing else runs in it, and nothing gets out", async () => {
         try {
           document.body.innerHTML = "<b>text</b>";
         } catch {
-          // A text never becomes an element.
+          // Trusted Types reject the assignment.
         }
       }),
   );
   expect(refused).toEqual(["img-src", "require-trusted-types-for"]);
 });
 
-describe("what somebody types is found", () => {
-  it("an address by the longest prefix; the address of the page leads others there", async () => {
+describe("search", () => {
+  it("finds the longest prefix for an address and opens it at a shareable URL", async () => {
     const page = await openView();
     await page.keyboard.press("/");
     await page.keyboard.type("10.6.16.9");
@@ -123,7 +123,7 @@ describe("what somebody types is found", () => {
     expect(await title(again)).toBe("10.6.16.0/24");
   });
 
-  it("a name by a part of it; with arrow keys the next one; or nothing", async () => {
+  it("matches substrings, selects with the arrow keys and reports no match", async () => {
     const page = await openView();
     const box = page.getByRole("combobox");
     await box.fill("ack");
@@ -136,20 +136,20 @@ describe("what somebody types is found", () => {
     await waitForTitle(page, second ?? "");
     await box.fill("atlantis");
     await expect(page.getByRole("option").allTextContents()).resolves.toEqual([
-      expect.stringMatching(/^Nothing of that name/),
+      expect.stringMatching(/^No matching name or prefix/),
     ]);
   });
 });
 
-test("from all zones into one, a transit switch and a router; Escape leads back up", async () => {
+test("navigates to a zone, a transit switch and a router, and back up with Escape", async () => {
   const page = await openView();
   await page.getByRole("link", { name: "lon1", exact: true }).click();
   await waitForTitle(page, "lon1");
   const picture = page.locator(".canvas");
   const { width = 0, height = 0 } = (await picture.boundingBox()) ?? {};
-  // The transit switches are in the middle: lon1 is on three.
+  // lon1 has three transit switches, so one is at the center of the diagram.
   await picture.click({ position: { x: width / 2, y: height / 2 } });
-  await page.getByText("Transit switch", { exact: true }).waitFor();
+  await page.locator(".breadcrumbs").getByText("Transit switch", { exact: true }).waitFor();
   await page.getByRole("link", { name: "edge", exact: true }).first().click();
   await page.getByText("Router", { exact: true }).first().waitFor();
   await page.keyboard.press("Escape");
@@ -158,7 +158,7 @@ test("from all zones into one, a transit switch and a router; Escape leads back 
   await waitForTitle(page, "6 zones");
 });
 
-test("a prefix shows who gets there and who doesn't, and the rule that is to blame", async () => {
+test("shows which routers can reach a prefix and which rule rejects the route", async () => {
   const page = await openView("#/route/10.6.16.0%2F24");
   const rowOf = (name: string) => page.getByRole("row", { name }).first().textContent();
   expect(await rowOf("mad1 / edge")).toContain("no route");
@@ -166,16 +166,16 @@ test("a prefix shows who gets there and who doesn't, and the rule that is to bla
   const stop = page.locator(".rule-evaluation .rejected").first();
   expect(await stop.textContent()).toContain("ic-route-denylist=10.6.0.0/16");
   expect(await stop.locator("code").last().textContent()).toMatch(/^ovn-nbctl remove NB_Global /);
-  // The picture says the same by its lines.
-  expect(await page.locator(".legend").textContent()).toContain("has no route");
+  // The diagram also marks the missing route.
+  expect(await page.locator(".legend").textContent()).toContain("no route");
 });
 
 test.each(["", "#/switch/backbone", "#/route/10.6.16.0%2F24"])(
-  "the picture of %s can be saved, and no text in it lies on another one",
+  "saves the diagram of %s as SVG without overlapping labels",
   async (hash) => {
     const page = await openView(hash);
     const saved = page.waitForEvent("download");
-    await page.getByRole("button", { name: "Save the picture as SVG" }).click();
+    await page.getByRole("button", { name: "Save diagram as SVG" }).click();
     const path = join(demoFleet.directory, `${VIEWS.indexOf(hash)}.svg`);
     await (await saved).saveAs(path);
     await page.goto(pathToFileURL(path).href);
@@ -202,7 +202,7 @@ test.each(["", "#/switch/backbone", "#/route/10.6.16.0%2F24"])(
   },
 );
 
-test("light or dark as the system has it, until somebody chooses", async () => {
+test("follows the system color scheme until the user toggles it", async () => {
   const colours = (page: Page) => page.evaluate(() => getComputedStyle(document.body).backgroundColor);
   const [light, dark] = [
     await openView("", { colorScheme: "light" }),
@@ -210,7 +210,7 @@ test("light or dark as the system has it, until somebody chooses", async () => {
   ];
   const [bright, dim] = [await colours(light), await colours(dark)];
   expect(bright).not.toBe(dim);
-  await light.getByRole("button", { name: "Light or dark" }).click();
+  await light.getByRole("button", { name: "Toggle dark mode" }).click();
   expect(await colours(light)).toBe(dim);
   await light.reload();
   expect(await colours(light)).toBe(dim);
@@ -228,9 +228,9 @@ describe.each([360, 1280, 3840])("%i pixels wide", (width) => {
 });
 
 describe.each(["light", "dark"] as const)("%s", (colorScheme) => {
-  it.each([1280, 360])("axe finds nothing in any view, %i pixels wide", async (width) => {
+  it.each([1280, 360])("has no axe violations in any view at %i pixels wide", async (width) => {
     const options = { colorScheme, viewport: { width, height: 900 } };
-    // It is let in for this only.
+    // Bypass the CSP so that axe can be injected.
     const page = await openView("", { ...options, bypassCSP: true });
     await page.addScriptTag({ path: createRequire(import.meta.url).resolve("axe-core") });
     for (const hash of VIEWS) {
@@ -245,9 +245,9 @@ describe.each(["light", "dark"] as const)("%s", (colorScheme) => {
   });
 });
 
-test("on a phone the matrix is a picture, and can be walked through with keys", async () => {
+test("uses the canvas matrix on a phone, with keyboard navigation", async () => {
   const page = await openView("", { viewport: { width: 360, height: 740 } });
-  const map = page.getByRole("group", { name: /^Zones and the transit switches/ });
+  const map = page.getByRole("group", { name: /^Zones and their transit switches/ });
   await map.focus();
   await page.keyboard.press("ArrowDown");
   await page.keyboard.press("ArrowRight");
@@ -258,7 +258,7 @@ test("on a phone the matrix is a picture, and can be walked through with keys", 
   await page.getByText("Router", { exact: true }).first().waitFor();
 });
 
-test("a picture takes the room that a window gives it", async () => {
+test("resizes the diagram with the window", async () => {
   const page = await openView("#/switch/backbone", { viewport: { width: 1000, height: 800 } });
   const widthOf = () => page.locator(".canvas canvas").first().getAttribute("width");
   const before = Number(await widthOf());
@@ -268,15 +268,15 @@ test("a picture takes the room that a window gives it", async () => {
     .toBeGreaterThan(before + 500);
 });
 
-test("laid over an earlier snapshot it tells what has come", async () => {
+test("marks a transit switch that was added since the snapshot", async () => {
   const page = await openView("", {}, join(demoFleet.directory, "changes.html"));
-  expect(await page.getByRole("row", { name: /^mgmt/ }).textContent()).toContain("new");
-  await page.getByRole("link", { name: "What has changed" }).first().click();
+  expect(await page.getByRole("row", { name: /^mgmt/ }).textContent()).toContain("added");
+  await page.getByRole("link", { name: "Changes" }).first().click();
   await waitForTitle(page, "1 change");
-  expect(await page.getByRole("row", { name: /^mgmt/ }).textContent()).toContain("new");
+  expect(await page.getByRole("row", { name: /^mgmt/ }).textContent()).toContain("added");
 });
 
-test("what could not be read is told, and nobody is sent to add what may be there", async () => {
+test("reports unreachable IC databases instead of suggesting ts-add", async () => {
   const path = join(demoFleet.directory, "nothing.html");
   const { stdout, status } = await runProgram(
     [...OVN_IC_COMMAND, "topology", "--format=html", "--ic-nb-db=unix:/none", "--ic-sb-db=unix:/none"],
@@ -286,11 +286,11 @@ test("what could not be read is told, and nobody is sent to add what may be ther
   writeFileSync(path, stdout);
   const page = await openView("", {}, path);
   const text = await page.locator("main").textContent();
-  expect(text).toContain("A database of all zones could not be read");
+  expect(text).toContain("Cannot read an IC database");
   expect(text).not.toContain("ts-add");
 });
 
-test("on paper a picture is made of lines, not of pixels", async () => {
+test("renders the diagram as SVG for printing", async () => {
   const page = await openView("#/switch/backbone");
   await page.evaluate(() => dispatchEvent(new Event("beforeprint")));
   expect(await page.locator(".print svg text").count()).toBeGreaterThan(10);

@@ -1,4 +1,3 @@
-
 import type { TransitSwitch } from "#core/schema/ic-nb";
 import type { FleetState, ZoneState } from "#core/state/fleet-state";
 import { UNNAMED_ZONE } from "#core/state/fleet-state";

@@ -1,8 +1,7 @@
 /**
- * What is told from touched rows alone is what a comparison of all rows says: in random worlds, after random
- * changes.
+ * Checks on random fleets and changes that incremental differences equal a full comparison.
  *
- * `OVSDB_TEST_SEED` chooses the worlds, `OVSDB_TEST_WORLDS` how many there are.
+ * `OVSDB_TEST_SEED` sets the seed, and `OVSDB_TEST_WORLDS` the number of fleets.
  */
 import { expect, test } from "vitest";
 import { ChangeTracker, compareFleets } from "#core/events/index";
@@ -19,27 +18,30 @@ import { RandomSource } from "../reconcilers/random/random-source.ts";
 const SEED_COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 15);
 const ROUNDS = 20;
 
-test.each(Array.from({ length: SEED_COUNT }, (_, i) => SEED * 1000 + i))("random world %i", (seed) => {
-  const chance = new RandomSource(seed);
-  const world = new MemoryZone(generateInitialRows(chance));
-  const changes = new ChangeGenerator(chance, world);
-  let before = toFleetState(world);
-  const tracker = new ChangeTracker(before);
-  for (let round = 0; round < ROUNDS; round++) {
-    for (let i = chance.below(5); i >= 0; i--) {
-      const { database, edits } = changes.next();
-      // No program has routes move from one router to another.
-      const holders = edits.filter((edit) => "update" in edit && "static_routes" in edit.row);
-      if (holders.length > 1) continue;
-      const zone = database === "nb" || database === "sb" ? 0 : null;
-      for (const { table, uuid } of applyEdits(world, database, edits))
-        tracker.markChanged({ database, zone }, new Map([[table, new Set([uuid])]]));
+test.each(Array.from({ length: SEED_COUNT }, (_, i) => SEED * 1000 + i))(
+  "matches compareFleets for seed %i",
+  (seed) => {
+    const chance = new RandomSource(seed);
+    const world = new MemoryZone(generateInitialRows(chance));
+    const changes = new ChangeGenerator(chance, world);
+    let before = toFleetState(world);
+    const tracker = new ChangeTracker(before);
+    for (let round = 0; round < ROUNDS; round++) {
+      for (let i = chance.below(5); i >= 0; i--) {
+        const { database, edits } = changes.next();
+        // Moving a route between routers is not supported, and no OVN program does it.
+        const holders = edits.filter((edit) => "update" in edit && "static_routes" in edit.row);
+        if (holders.length > 1) continue;
+        const zone = database === "nb" || database === "sb" ? 0 : null;
+        for (const { table, uuid } of applyEdits(world, database, edits))
+          tracker.markChanged({ database, zone }, new Map([[table, new Set([uuid])]]));
+      }
+      const now = toFleetState(world);
+      expect(tracker.takeDifferences(now)).toEqual(compareFleets(before, now).differences);
+      before = now;
     }
-    const now = toFleetState(world);
-    expect(tracker.takeDifferences(now)).toEqual(compareFleets(before, now).differences);
-    before = now;
-  }
-});
+  },
+);
 
 function applyEdits({ databases }: MemoryZone, database: DatabaseName, edits: readonly AnyEdit[]) {
   try {

@@ -1,17 +1,16 @@
-/** What is said to be different between two worlds. */
 import { expect, it } from "vitest";
 import { compareFleets } from "#core/events/index";
 import { FleetState } from "#core/state/fleet-state";
 import { buildDump, buildFleetDumps, buildUnreachable, nextUuid } from "../state/dump-fixtures.ts";
 
-it("the same rows under other uuids are no difference", () => {
+it("ignores differences in UUIDs", () => {
   expect(compareFleets(new FleetState(buildFleetDumps()), new FleetState(buildFleetDumps()))).toEqual({
     differences: [],
     unknown: [],
   });
 });
 
-it("a gateway that moves, routes that are withdrawn, an option that is set", () => {
+it("reports a changed gateway address and a withdrawn route", () => {
   const [zone, encap, other] = [nextUuid(), nextUuid(), nextUuid()];
   const at = (ip: string, routes: readonly string[]) => ({
     icSb: {
@@ -56,7 +55,7 @@ it("a gateway that moves, routes that are withdrawn, an option that is set", () 
   });
 });
 
-it("what could be read in one of them only is no difference, and is named", () => {
+it("lists a database that is available on only one side as unknown", () => {
   const before = new FleetState(buildFleetDumps());
   const now = new FleetState({ ...buildFleetDumps(), icSb: buildUnreachable("icSb") });
   const { differences, unknown } = compareFleets(before, now);
@@ -66,7 +65,7 @@ it("what could be read in one of them only is no difference, and is named", () =
   expect(unknown).toContain("OVN_IC_Southbound");
 });
 
-it("a router doesn't hide what has changed in another one of its name", () => {
+it("detects a change in either of two routers with the same name", () => {
   const having = (...values: string[]) => {
     const routers = values.map((value) => ({
       _uuid: ["uuid", nextUuid()],

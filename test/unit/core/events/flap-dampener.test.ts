@@ -1,10 +1,9 @@
-/** What comes and goes again and again is told of once, until it has come to rest. */
 import { expect, it } from "vitest";
 import { FlapDampener } from "#core/events/index";
 
 const MINUTE_MS = 60_000;
 
-it("five changes within a moment are one too many; after three half-lives it rests, and that is told once", () => {
+it("starts flapping on the fifth rapid change and reports once when the penalty has decayed", () => {
   const flaps = new FlapDampener<string>(MINUTE_MS);
   const states = [0, 1, 2, 3, 4, 5].map((n) => flaps.recordChange("ts1", `change ${n}`, n * 1000));
   expect(states).toEqual(["steady", "steady", "steady", "steady", "started-flapping", "flapping"]);
@@ -17,7 +16,7 @@ it("five changes within a moment are one too many; after three half-lives it res
   expect(flaps.nextReuseTime()).toBeNull();
 });
 
-it("what changes once in a half-life never flaps, however often it is asked about; with 0 nothing does", () => {
+it("never flaps with one change per half-life, or with a half-life of 0", () => {
   const flaps = new FlapDampener<null>(MINUTE_MS);
   for (let n = 0; n < 100; n++) {
     expect(flaps.recordChange("ts1", null, n * MINUTE_MS)).toBe("steady");
@@ -27,7 +26,7 @@ it("what changes once in a half-life never flaps, however often it is asked abou
   for (let n = 0; n < 100; n++) expect(never.recordChange("ts1", null, n)).toBe("steady");
 });
 
-it("things of one name that change together have changed once", () => {
+it("counts simultaneous changes to one name once", () => {
   const flaps = new FlapDampener<null>(MINUTE_MS);
   for (const at of [0, 1000])
     for (let n = 0; n < 10; n++) expect(flaps.recordChange("lr", null, at)).toBe("steady");

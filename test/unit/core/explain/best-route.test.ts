@@ -1,4 +1,4 @@
-// Which of a router's routes takes the packets, by northd's release, and what leaves it by another protocol.
+// Route selection by ovn-northd release, route overrides and redistribution.
 import { describe, expect, it } from "vitest";
 import { explainRoute } from "#core/explain/index";
 import { toFleetState } from "#test/harness/memory/dumps";
@@ -8,10 +8,10 @@ import { mergeRows, twoZones } from "../reconcilers/support/table-tests.ts";
 
 type StaticRoute = FixtureRow<"nb", "Logical_Router_Static_Route">;
 
-/** What the addresses of next hops begin with; the rest is their number. */
+/** The common prefix of next hop addresses. The route's index is appended. */
 const NETWORK = "169.254.1.10";
 
-/** Router lr1 with these routes, on transit switch ts1, where zone az2 advertises 10.2.0.0/24. */
+/** Builds router lr1 with `routes` on transit switch ts1, where zone az2 advertises 10.2.0.0/24. */
 function buildRouterRows(
   routes: readonly StaticRoute[],
   version: string,
@@ -73,7 +73,7 @@ function loadRouter(given: FixtureRows) {
   return explainRoute(toFleetState(new MemoryZone(given)), question).routers[0];
 }
 
-describe("packets take", () => {
+describe("route selection", () => {
   it.each<[release: string, routes: readonly StaticRoute[], best: readonly string[]]>([
     ["23.03.1", [learnedRoute("static")], ["connected"]],
     ["23.03.1", [learnedRoute("connected")], ["connected", "learned n0"]],
@@ -91,7 +91,7 @@ describe("packets take", () => {
       ],
       ["static n1"],
     ],
-  ])("with northd %s, of routes %j: %j", (release, routes, best) => {
+  ])("ovn-northd %s with routes %j selects %j", (release, routes, best) => {
     const choice = loadRouter(buildRouterRows(routes, `${release}-1`))?.bestRoute;
     expect(choice?.northd).toEqual({ release: release.slice(0, 5), certain: true });
     const taken = choice?.candidates.filter((one) => one.best) ?? [];
@@ -102,12 +102,12 @@ describe("packets take", () => {
     ).toEqual(best);
   });
 
-  it("as the newest northd has it, where only the schema tells its release", () => {
+  it("marks the release as uncertain if it is inferred from the schema", () => {
     expect(loadRouter(buildRouterRows([], "?"))?.bestRoute?.northd.certain).toBe(false);
   });
 });
 
-describe("some packets don't take the learned route", () => {
+describe("overrides of a learned route", () => {
   type Policy = FixtureRow<"nb", "Logical_Router_Policy">;
   const none: Policy = { match: "ip4.dst == 10.3.0.0/16", action: "drop" };
   const elsewhere = { ip_prefix: "10.2.0.0/25", nexthop: "169.254.1.109" };
@@ -120,14 +120,14 @@ describe("some packets don't take the learned route", () => {
     [
       { ...elsewhere, ip_prefix: "10.0.0.0/8" },
       { match: "ip4.src == 10.1.0.0/24", action: "reroute", nexthops: ["169.254.1.109"] },
-      ["what matches it: policy 100 (ip4.src == 10.1.0.0/24) sends to 169.254.1.109"],
+      ["matching traffic: policy 100 (ip4.src == 10.1.0.0/24) reroutes to 169.254.1.109"],
     ],
     [
       { ...elsewhere, ip_prefix: "10.0.0.0/8" },
       { match: "ip4.dst == 10.2.0.0/16", action: "drop" },
-      ["all: policy 100 (ip4.dst == 10.2.0.0/16) drops"],
+      ["all traffic: policy 100 (ip4.dst == 10.2.0.0/16) drops"],
     ],
-  ])("%j %j", (route, policy, overrides) => {
+  ])("route %j and policy %j yield %j", (route, policy, overrides) => {
     const given = buildRouterRows([learnedRoute("connected"), route], "24.09.1", { policies: ["p1"] });
     const nb = {
       ...given.nb,
@@ -141,7 +141,7 @@ describe("some packets don't take the learned route", () => {
   });
 });
 
-describe("a learned route leaves by a routing protocol", () => {
+describe("redistribution of a learned route", () => {
   const speaks = (words: string) => ({
     options: { "dynamic-routing": "true", "dynamic-routing-redistribute": words },
   });
@@ -150,12 +150,12 @@ describe("a learned route leaves by a routing protocol", () => {
     ["26.03.1", "connected", "static", "connected", []],
     ["26.03.1", "connected-dynamic", "static", "static", ["lrp1", "lrp2"]],
     ["26.09.0", "connected-dynamic", "static", "hub-spoke", []],
-  ])("with northd %s, origin %s, redistributed %s: as %s", (release, origin, words, token, ports) => {
+  ])("ovn-northd %s with origin %s and redistribute=%s uses %s", (release, origin, words, token, ports) => {
     const router = loadRouter(buildRouterRows([learnedRoute(origin)], release, speaks(words)));
     expect(router?.redistribution).toEqual({ token, ports });
   });
 
-  it("never, where its router speaks none", () => {
+  it("is null without dynamic routing", () => {
     expect(loadRouter(buildRouterRows([learnedRoute("connected")], "26.03.1"))?.redistribution).toBeNull();
   });
 });

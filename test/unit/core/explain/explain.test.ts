@@ -1,8 +1,8 @@
 /**
- * What is said of routes agrees with what planners do, in random worlds: once these are in order, each route
- * is where its ladder says; and each mend takes a route just as far as was foretold.
+ * Checks explanations against the reconcilers on random fleets. After convergence, each route's state must
+ * match its rule results, and each suggested fix must have the predicted effect.
  *
- * `OVSDB_TEST_SEED` chooses the worlds, `OVSDB_TEST_WORLDS` how many there are.
+ * `OVSDB_TEST_SEED` sets the seed, and `OVSDB_TEST_WORLDS` the number of fleets.
  */
 import { expect, test } from "vitest";
 import type { RuleResult } from "#core/explain/index";
@@ -11,7 +11,7 @@ import { planFullPass } from "#core/reconcile/index";
 import { RECONCILERS } from "#core/reconcilers/index";
 import { advertisedRouteReconciler } from "#core/reconcilers/routes/advertised-routes";
 import { learnedRouteReconciler } from "#core/reconcilers/routes/learned-routes";
-import type { FleetState as Insight } from "#core/state/fleet-state";
+import type { FleetState } from "#core/state/fleet-state";
 import { toFleetState } from "#test/harness/memory/dumps";
 import { FixtureError } from "#test/harness/memory/fixture-database";
 import { MemoryZone } from "#test/harness/memory/memory-zone";
@@ -30,7 +30,7 @@ import { RandomSource } from "../reconcilers/random/random-source.ts";
 
 const SEED_COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 15);
 const CHANGES = 15;
-/** Mends that are tried in each world. */
+/** Limit on the fixes tried per fleet. */
 const MAX_FIXES = 4;
 
 class RandomFleet {
@@ -55,8 +55,8 @@ class RandomFleet {
     }
   }
 
-  /** Has the zone's controller do all that there is to do; about routes, unless it is said. */
-  settle(planners: readonly Reconciler[] = [advertisedRouteReconciler, learnedRouteReconciler]): Insight {
+  /** Runs the reconcilers, by default those for routes, until they converge. */
+  settle(planners: readonly Reconciler[] = [advertisedRouteReconciler, learnedRouteReconciler]): FleetState {
     for (let i = 0; i < 10; i++) {
       const fleet = toFleetState(this.#world);
       const view = [...fleet.zones.values()].find((zone) => zone.view !== null)?.view;
@@ -66,10 +66,10 @@ class RandomFleet {
         for (const { operations } of parts)
           this.#world.edit(database, this.#writer.toEdits(database, operations));
     }
-    throw new Error("it comes to no end");
+    throw new Error("the reconcilers did not converge");
   }
 
-  /** Returns what takes it back. */
+  /** Applies a fix and returns a function that reverts it. */
   applyFix({ table, uuid, column, key, value }: NonNullable<RuleResult["fix"]>): () => void {
     const now = this.#world.databases.nb.store(table).get(uuid)?.[column];
     const map = new Map<unknown, unknown>(now instanceof Map ? now : []);
@@ -82,19 +82,22 @@ class RandomFleet {
   }
 }
 
-test.each(Array.from({ length: SEED_COUNT }, (_, i) => SEED * 1000 + i))("random world %i", (seed) => {
-  const world = new RandomFleet(seed);
-  const evaluations = collectRouteEvaluations(world.settle());
-  expect(findInconsistentEvaluations(evaluations)).toEqual([]);
-  const choices = findFixableEvaluations(evaluations);
-  for (let i = 0; i < MAX_FIXES && choices.length > 0; i++) {
-    const { evaluation, stop } = world.chance.pickOne(choices);
-    if (stop.fix === undefined) continue;
-    const takeBack = world.applyFix(stop.fix);
-    const after = collectRouteEvaluations(world.settle());
-    const expected = predictStopsAfterFix(evaluations, evaluation, stop);
-    expect([stop.reason, getCurrentStops(after, expected.keys())]).toEqual([stop.reason, expected]);
-    takeBack();
-    world.settle();
-  }
-});
+test.each(Array.from({ length: SEED_COUNT }, (_, i) => SEED * 1000 + i))(
+  "explanations and fixes match the reconcilers for seed %i",
+  (seed) => {
+    const world = new RandomFleet(seed);
+    const evaluations = collectRouteEvaluations(world.settle());
+    expect(findInconsistentEvaluations(evaluations)).toEqual([]);
+    const choices = findFixableEvaluations(evaluations);
+    for (let i = 0; i < MAX_FIXES && choices.length > 0; i++) {
+      const { evaluation, stop } = world.chance.pickOne(choices);
+      if (stop.fix === undefined) continue;
+      const takeBack = world.applyFix(stop.fix);
+      const after = collectRouteEvaluations(world.settle());
+      const expected = predictStopsAfterFix(evaluations, evaluation, stop);
+      expect([stop.reason, getCurrentStops(after, expected.keys())]).toEqual([stop.reason, expected]);
+      takeBack();
+      world.settle();
+    }
+  },
+);

@@ -1,4 +1,4 @@
-/** Readings as servers give them, of rows that are written down here: no server is needed to read them. */
+/** Builds database dumps from literal rows, without a server. */
 import type { JsonObject, JsonValue } from "ovsdb-client-ts";
 import { parseJson } from "ovsdb-client-ts";
 import type { DatabaseName } from "#core/model/index";
@@ -8,7 +8,7 @@ import type { FleetDumps, ZoneDumps } from "#core/state/fleet-state";
 
 let uuidCounter = 0;
 
-/** A uuid that no other row has. */
+/** Returns a unique UUID. */
 export function nextUuid(): string {
   uuidCounter++;
   return `00000000-0000-4000-8000-${String(uuidCounter).padStart(12, "0")}`;
@@ -16,7 +16,7 @@ export function nextUuid(): string {
 
 export type Rows = Readonly<Record<string, readonly Readonly<Record<string, JsonValue>>[]>>;
 
-/** What a server with the newest schema would have answered. */
+/** Builds a dump with the newest schema. */
 export function buildDump(database: DatabaseName, rows: Rows): DatabaseDump {
   const schema = parseJson(JSON.stringify(SCHEMAS[database])) as JsonObject;
   const tables = Object.entries(rows).map(([table, list]) => [
@@ -38,7 +38,7 @@ export function buildUnreachable(database: DatabaseName, reason = "no server"): 
   return { database, remote: `unix:${database}.sock`, reason };
 }
 
-/** A zone that is registered, and has a gateway, a port and a route, and has learned one. */
+/** Builds a registered zone with a gateway, a port, an advertised route and a learned route. */
 export function buildFleetDumps(
   change: { readonly icSb?: Rows; readonly icNb?: Rows; readonly nb?: Rows } = {},
 ): FleetDumps {

@@ -1,4 +1,4 @@
-// A snapshot says what was read, or that it is none: whatever becomes of the file on its way.
+// A snapshot either round-trips exactly or is rejected with a `SnapshotError`.
 import { promisify } from "node:util";
 import { gunzipSync, gzip } from "node:zlib";
 import fc from "fast-check";
@@ -12,7 +12,7 @@ import { buildFleetDumps, buildUnreachable } from "./dump-fixtures.ts";
 const DUMP_TIME = "2026-11-29T00:00:00.000Z";
 const compress = promisify(gzip);
 
-test("what is read from a file is what was read from servers", async () => {
+test("round-trips the dumps and the timestamp", async () => {
   const dumps = { ...buildFleetDumps(), icNb: buildUnreachable("icNb", "Connection refused") };
   const { dumps: again, timestamp } = await readSnapshot(await writeSnapshot(dumps, DUMP_TIME));
   expect(timestamp).toBe(DUMP_TIME);
@@ -20,54 +20,54 @@ test("what is read from a file is what was read from servers", async () => {
   expect(computeStatus(new FleetState(again))).toEqual(computeStatus(new FleetState(dumps)));
 });
 
-test("integers of 64 bits stay exact", async () => {
+test("preserves 64-bit integers", async () => {
   const big = 9_007_199_254_740_993n;
   const dumps = buildFleetDumps({ icNb: { IC_NB_Global: [{ nb_ic_cfg: big }] } });
   const { dumps: again } = await readSnapshot(await writeSnapshot(dumps, DUMP_TIME));
   expect(new FleetState(again).ic.icNb.IC_NB_Global.first()?.nb_ic_cfg).toBe(big);
 });
 
-describe("a file that is none", () => {
+describe("invalid files", () => {
   const lines = async () =>
     gunzipSync(await writeSnapshot(buildFleetDumps(), DUMP_TIME))
       .toString("utf8")
       .split("\n");
-  test.each<[what: string, said: RegExp, bytes: () => Promise<Buffer>]>([
-    ["an empty file", /no snapshot, or cut off/, async () => Buffer.alloc(0)],
-    ["text", /no snapshot, or cut off/, async () => Buffer.from("OVSDB JSON 12 abc\n{}")],
-    ["packed text", /no snapshot/, () => compress("hello\n")],
+  test.each<[what: string, message: RegExp, bytes: () => Promise<Buffer>]>([
+    ["an empty file", /not a snapshot, or truncated/, async () => Buffer.alloc(0)],
+    ["plain text", /not a snapshot, or truncated/, async () => Buffer.from("OVSDB JSON 12 abc\n{}")],
+    ["gzipped text", /invalid snapshot/, () => compress("hello\n")],
     [
-      "one that is cut off",
-      /cut off/,
+      "a truncated file",
+      /truncated/,
       async () => {
         const whole = await writeSnapshot(buildFleetDumps(), DUMP_TIME);
         return whole.subarray(0, whole.length / 2);
       },
     ],
     [
-      "one without its last line",
-      /cut off: its last line is no checksum/,
+      "a file without its last line",
+      /truncated snapshot: missing checksum/,
       async () => compress((await lines()).slice(0, -2).join("\n")),
     ],
     [
-      "one in which somebody changed something",
-      /changed, or is damaged/,
+      "a modified file",
+      /modified or is corrupt/,
       async () => compress((await lines()).join("\n").replace("10.0.1.0/24", "10.0.9.0/24")),
     ],
-  ])("%s", async (_, said, bytes) => {
+  ])("rejects %s", async (_, message, bytes) => {
     await expect(bytes().then(readSnapshot)).rejects.toThrow(SnapshotError);
-    await expect(bytes().then(readSnapshot)).rejects.toThrow(said);
+    await expect(bytes().then(readSnapshot)).rejects.toThrow(message);
   });
 
-  test("one of a newer program says so", async () => {
+  test("rejects a newer format version", async () => {
     const { createHash } = await import("node:crypto");
     const body = `${JSON.stringify({ format: "ovn-ic snapshot", version: 2, timestamp: DUMP_TIME })}\n`;
     const sum = createHash("sha256").update(body).digest("hex");
     const bytes = await compress(`${body}${JSON.stringify({ sha256: sum })}\n`);
-    await expect(readSnapshot(bytes)).rejects.toThrow(/version 2, and this program knows 1: use a newer one/);
+    await expect(readSnapshot(bytes)).rejects.toThrow(/version 2 \(expected 1 or lower\); upgrade/);
   });
 
-  test("whatever bytes are changed: a clear error, or the same", async () => {
+  test("throws SnapshotError or returns the same contents if any byte is changed", async () => {
     const whole = await writeSnapshot(buildFleetDumps(), DUMP_TIME, new Map([["doctor", "{}\n"]]));
     const expected = await readSnapshot(whole);
     await fc.assert(
@@ -75,7 +75,7 @@ describe("a file that is none", () => {
         const changed = Buffer.from(whole);
         changed[at] = (changed[at] ?? 0) ^ bits;
         const read = await readSnapshot(changed).catch((error: unknown) => error);
-        // The head of gzip has bytes that say nothing.
+        // Some bytes of the gzip header do not affect the contents.
         if (!(read instanceof SnapshotError)) expect(read).toEqual(expected);
       }),
       { numRuns: 200 },

@@ -1,7 +1,7 @@
 /**
- * Of long tables only what a question is about is read: of random worlds, that says the same as all rows do.
+ * Checks on random fleets that reading only the selected rows gives the same results as reading all rows.
  *
- * `OVSDB_TEST_SEED` chooses the worlds, `OVSDB_TEST_WORLDS` how many there are.
+ * `OVSDB_TEST_SEED` sets the seed, and `OVSDB_TEST_WORLDS` the number of fleets.
  */
 import { expect, test } from "vitest";
 import {
@@ -14,7 +14,7 @@ import {
   selectTablesForNetwork,
 } from "#core/explain/index";
 import type { FleetDumps } from "#core/state/fleet-state";
-import { filterFleetDumps, FleetState as Insight } from "#core/state/fleet-state";
+import { FleetState, filterFleetDumps } from "#core/state/fleet-state";
 import type { TableSelection } from "#core/state/table-selection";
 import { computeStatus, requiresPortDetails } from "#core/status/status";
 import { STATUS_TABLES, withPortDetailTables } from "#core/status/tables";
@@ -26,30 +26,35 @@ import { RandomSource } from "../reconcilers/random/random-source.ts";
 
 const SEED_COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 15);
 
-test.each(Array.from({ length: SEED_COUNT }, (_, i) => SEED * 1000 + i))("random world %i", (seed) => {
-  const { nb, sb, icNb, icSb } = new MemoryZone(generateInitialRows(new RandomSource(seed))).databases;
-  const captures = {
-    nb: toDatabaseDump(nb),
-    sb: toDatabaseDump(sb),
-    icNb: toDatabaseDump(icNb),
-    icSb: toDatabaseDump(icSb),
-  };
-  const dumps: FleetDumps = {
-    icNb: captures.icNb,
-    icSb: captures.icSb,
-    zones: [{ name: null, nb: captures.nb, sb: captures.sb }],
-  };
-  const read = (selection: TableSelection) => filterFleetDumps(dumps, selection);
-  const whole = new Insight(dumps);
-  const first = new Insight(read(STATUS_TABLES));
-  const enough = requiresPortDetails(first) ? new Insight(read(withPortDetailTables(STATUS_TABLES))) : first;
-  expect(computeStatus(enough, { counted: false })).toEqual(computeStatus(whole, { counted: false }));
-  const prefixes = new Set(listRoutes(whole).map(({ prefix }) => prefix));
-  const written = collectStoredPrefixes(read(PREFIX_TABLES));
-  for (const text of [...prefixes, "10.2.0.77", "10.9.9.0/24", "fd02::5"]) {
-    const some = new Insight(read(selectTablesForNetwork(written, text)));
-    const world = hasRouteLimit(some) ? new Insight(read(ROUTE_TABLES)) : some;
-    const question = { text, from: null, to: null };
-    expect(explainRoute(world, question, written)).toEqual(explainRoute(whole, question));
-  }
-});
+test.each(Array.from({ length: SEED_COUNT }, (_, i) => SEED * 1000 + i))(
+  "selected rows give the same status and explanations for seed %i",
+  (seed) => {
+    const { nb, sb, icNb, icSb } = new MemoryZone(generateInitialRows(new RandomSource(seed))).databases;
+    const captures = {
+      nb: toDatabaseDump(nb),
+      sb: toDatabaseDump(sb),
+      icNb: toDatabaseDump(icNb),
+      icSb: toDatabaseDump(icSb),
+    };
+    const dumps: FleetDumps = {
+      icNb: captures.icNb,
+      icSb: captures.icSb,
+      zones: [{ name: null, nb: captures.nb, sb: captures.sb }],
+    };
+    const read = (selection: TableSelection) => filterFleetDumps(dumps, selection);
+    const whole = new FleetState(dumps);
+    const first = new FleetState(read(STATUS_TABLES));
+    const enough = requiresPortDetails(first)
+      ? new FleetState(read(withPortDetailTables(STATUS_TABLES)))
+      : first;
+    expect(computeStatus(enough, { counted: false })).toEqual(computeStatus(whole, { counted: false }));
+    const prefixes = new Set(listRoutes(whole).map(({ prefix }) => prefix));
+    const written = collectStoredPrefixes(read(PREFIX_TABLES));
+    for (const text of [...prefixes, "10.2.0.77", "10.9.9.0/24", "fd02::5"]) {
+      const some = new FleetState(read(selectTablesForNetwork(written, text)));
+      const world = hasRouteLimit(some) ? new FleetState(read(ROUTE_TABLES)) : some;
+      const question = { text, from: null, to: null };
+      expect(explainRoute(world, question, written)).toEqual(explainRoute(whole, question));
+    }
+  },
+);

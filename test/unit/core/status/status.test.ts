@@ -1,4 +1,4 @@
-// How far a zone has come, from rows alone.
+// Zone status computed from fixture rows.
 import { describe, expect, test } from "vitest";
 import { SCHEMAS } from "#core/model/index";
 import type { FleetDumps } from "#core/state/fleet-state";
@@ -21,11 +21,11 @@ function getStages(
 const getStageStates = (dumps: FleetDumps, zone = "az1") =>
   Object.values(getStages(dumps, zone)).map(({ state }) => state);
 
-test("a zone in order: each step says what there is", () => {
+test("reports every stage of a healthy zone as ok", () => {
   expect(getStages(buildFleetDumps())).toEqual({
     registered: { state: "ok", text: "registered" },
-    databases: { state: "ok", text: "NB and SB read" },
-    controller: { state: "ok", text: "acknowledged 4" },
+    databases: { state: "ok", text: "NB and SB reachable" },
+    controller: { state: "ok", text: "acknowledged nb_ic_cfg 4" },
     gateways: { state: "ok", text: "1 gateway" },
     ports: { state: "ok", text: "1 port bound" },
     "advertised-routes": { state: "ok", text: "1 route advertised" },
@@ -34,7 +34,7 @@ test("a zone in order: each step says what there is", () => {
   expect(computeStatus(new FleetState(buildFleetDumps())).zones[0]?.state).toBe("ok");
 });
 
-test("of a zone whose databases nobody named, what the global ones have is told, and the rest is undetermined", () => {
+test("evaluates an unconfigured zone from the IC databases and reports the other stages as unknown", () => {
   expect(getStageStates(buildFleetDumps(), "az2")).toEqual([
     "ok",
     "unknown",
@@ -44,14 +44,14 @@ test("of a zone whose databases nobody named, what the global ones have is told,
     "ok",
     "unknown",
   ]);
-  expect(getStages(buildFleetDumps(), "az2")["databases"]?.text).toBe("nobody said where its databases are");
+  expect(getStages(buildFleetDumps(), "az2")["databases"]?.text).toBe("no NB or SB remote configured");
 });
 
 const option = (...pairs: readonly (readonly [string, string])[]): Rows => ({
   NB_Global: [{ name: "az1", options: ["map", pairs.map(([key, value]) => [key, value])] }],
 });
 
-/** A port of some type on the logical switch that stands for ts1. */
+/** Builds the logical switch for ts1 with one port of the given type. */
 function portOnSwitch(type: string): Rows {
   const port = ["uuid", nextUuid()];
   return {
@@ -60,67 +60,67 @@ function portOnSwitch(type: string): Rows {
   };
 }
 
-describe("what is missing is named", () => {
+describe("incomplete zones", () => {
   test.each<[stage: string, state: string, text: string, change: Parameters<typeof buildFleetDumps>[0]]>([
     [
       "gateways",
       "failed",
-      "no gateway: no chassis of it is an interconnection gateway",
+      "no chassis is configured as an interconnection gateway",
       { icSb: { Gateway: [] } },
     ],
     [
       "ports",
       "off",
-      "no port on a transit switch or router, and none is asked for",
+      "no port on a transit switch or router (none configured)",
       { icSb: { Port_Binding: [] } },
     ],
     [
       "ports",
       "failed",
-      "port ts1-lr1 on ts1 is not known to other zones",
+      "port ts1-lr1 on ts1 is not registered in IC-SB",
       { icSb: { Port_Binding: [] }, nb: portOnSwitch("router") },
     ],
     [
       "ports",
       "off",
-      "no port on a transit switch or router, and none is asked for",
+      "no port on a transit switch or router (none configured)",
       { icSb: { Port_Binding: [] }, nb: portOnSwitch("remote") },
     ],
     [
       "ports",
       "failed",
-      "port lr1-ts1 of a router, which leads to no switch, is not known to other zones",
+      "unconnected router port lr1-ts1 is not registered in IC-SB",
       { icSb: { Port_Binding: [] }, nb: { ...portOnSwitch(""), Logical_Router_Port: [{ name: "lr1-ts1" }] } },
     ],
     [
       "advertised-routes",
       "off",
-      "without a port it advertises no route",
+      "no routes advertised: the zone has no transit port",
       { icSb: { Port_Binding: [], Route: [] } },
     ],
-    ["advertised-routes", "failed", "it advertises no route", { icSb: { Route: [] } }],
+    ["advertised-routes", "failed", "no routes advertised", { icSb: { Route: [] } }],
     [
       "advertised-routes",
       "off",
-      "ic-route-adv is not true",
+      "ic-route-adv is not set",
       { icSb: { Route: [] }, nb: option(["ic-route-learn", "true"]) },
     ],
     [
       "advertised-routes",
       "off",
-      "drained: its routes are withdrawn",
+      "drained: routes withdrawn",
       { icSb: { Route: [] }, nb: option(["ic-route-adv", "false"], ["ovn-ic-drained", "true"]) },
     ],
     [
       "learned-routes",
       "off",
-      "ic-route-learn is not true",
+      "ic-route-learn is not set",
       { nb: { ...option(["ic-route-adv", "true"]), Logical_Router_Static_Route: [] } },
     ],
     [
       "learned-routes",
       "failed",
-      "it has learned none of the 1 route of other zones",
+      "learned none of the 1 route that other zones advertise",
       { nb: { Logical_Router_Static_Route: [] } },
     ],
     [
@@ -132,21 +132,21 @@ describe("what is missing is named", () => {
     [
       "controller",
       "failed",
-      "3 behind: asked for 7, it has acknowledged 4",
+      "not responding (nb_ic_cfg 4, expected 7)",
       { icNb: { IC_NB_Global: [{ nb_ic_cfg: 7 }] } },
     ],
-    // It has joined after all others had acknowledged that.
+    // The zone registered after all other zones had acknowledged the request.
     [
       "controller",
       "ok",
-      "nothing was asked yet",
+      "no nb_ic_cfg request pending",
       { icNb: { IC_NB_Global: [{ nb_ic_cfg: 7 }] }, icSb: { IC_SB_Global: [{ nb_ic_cfg: 7 }] } },
     ],
   ])("%s is %s: %s", (stage, state, text, change) => {
     expect(getStages(buildFleetDumps(change))[stage]).toEqual({ state, text });
   });
 
-  test("a port that no gateway has, and how many more there are", () => {
+  test("names the first unbound port and counts the others", () => {
     const [zone] = new FleetState(buildFleetDumps()).ic.icSb.Availability_Zone;
     const port = (name: string, key: number) => ({
       logical_port: name,
@@ -156,7 +156,7 @@ describe("what is missing is named", () => {
     });
     const dumps = buildFleetDumps();
     const icSb = { ...dumps.icSb };
-    if (!("tables" in icSb)) throw new Error("not captured");
+    if (!("tables" in icSb)) throw new Error("expected a dump");
     const row = icSb.tables["Availability_Zone"]?.[0];
     const own = typeof row === "object" && row !== null && "_uuid" in row ? row["_uuid"] : null;
     const bindings = [port("a", 2), port("b", 3)].map((one, i) => ({
@@ -167,62 +167,62 @@ describe("what is missing is named", () => {
     const changed = { ...dumps, icSb: { ...icSb, tables: { ...icSb.tables, Port_Binding: bindings } } };
     expect(getStages(changed)["ports"]).toEqual({
       state: "failed",
-      text: "port a on ts1 is bound to no gateway, and 1 more",
+      text: "port a on ts1 is not bound to a gateway (and 1 more)",
     });
   });
 
-  test("a zone that has not registered, with a name or without", () => {
+  test("distinguishes an unregistered zone from an unnamed one", () => {
     const alone = { icSb: { Availability_Zone: [], Gateway: [], Port_Binding: [], Route: [] } };
     expect(getStages(buildFleetDumps(alone))["registered"]).toEqual({
       state: "failed",
-      text: "no Availability_Zone of that name: no controller has run there",
+      text: "not registered in IC-SB: no controller has run in this zone",
     });
     const nameless = buildFleetDumps({ ...alone, nb: { NB_Global: [{ name: "" }] } });
-    expect(getStages(nameless)["registered"]).toEqual({ state: "failed", text: "NB_Global has no name" });
+    expect(getStages(nameless)["registered"]).toEqual({ state: "failed", text: "NB_Global.name is not set" });
     const fresh = buildFleetDumps({ ...alone, nb: { NB_Global: [] } });
-    expect(getStages(fresh)["registered"]).toEqual({ state: "failed", text: "NB_Global has no name" });
+    expect(getStages(fresh)["registered"]).toEqual({ state: "failed", text: "NB_Global.name is not set" });
   });
 });
 
-test("a zone that has another one's name is not in order, though its former row is", () => {
+test("fails a zone that was renamed to another zone's name", () => {
   const fixture = new FleetFixture();
   expect(getStages(filterFleetDumps(fixture.dumps, STATUS_TABLES), "az2")["registered"]?.state).toBe("ok");
   fixture.set("az2.nb", "NB_Global", "az2", { name: "az1" });
   expect(getStages(filterFleetDumps(fixture.dumps, STATUS_TABLES), "az2")["registered"]).toEqual({
     state: "failed",
-    text: "its name is az1 now, and what is its own is still registered as az2's",
+    text: "renamed to az1, but its rows are still registered under az2",
   });
 });
 
-test("a zone whose interconnection database was made anew is not in order, whatever the schemas", () => {
+test("fails a zone whose IC-NB was replaced", () => {
   const fixture = new FleetFixture().set("az1.nb", "NB_Global", "az1", {
     external_ids: { "interconn-nb": nextUuid() },
   });
   expect(requiresPortDetails(new FleetState(filterFleetDumps(fixture.dumps, STATUS_TABLES)))).toBe(true);
   const found = () =>
     getStages(filterFleetDumps(fixture.dumps, withPortDetailTables(STATUS_TABLES)))["databases"];
-  expect(found()).toEqual({ state: "ok", text: "NB and SB read" });
+  expect(found()).toEqual({ state: "ok", text: "NB and SB reachable" });
   fixture.drop("ic.nb", "Transit_Switch");
   expect(found()).toEqual({
     state: "failed",
-    text: "nothing is written: the northbound interconnection database is another one than before",
+    text: "writes suspended: IC-NB was replaced",
   });
 });
 
-describe("a port through which nothing gets, though all steps are done", () => {
+describe("registered ports that cannot forward traffic", () => {
   test.each<[text: string, state: string, change: (fixture: FleetFixture) => unknown]>([
     [
-      "port ts1-az1 on ts1 is switched off",
+      "port ts1-az1 on ts1 is disabled",
       "off",
       (fixture) => fixture.set("az1.nb", "Logical_Switch_Port", "ts1-az1", { enabled: false }),
     ],
     [
-      "router port lr1-ts1 behind ts1-az1 on ts1 is switched off",
+      "router port lr1-ts1 behind ts1-az1 on ts1 is disabled",
       "off",
       (fixture) => fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { enabled: false }),
     ],
     [
-      "router lr1 behind ts1-az1 on ts1 is switched off",
+      "router lr1 behind ts1-az1 on ts1 is disabled",
       "off",
       (fixture) =>
         fixture
@@ -230,7 +230,7 @@ describe("a port through which nothing gets, though all steps are done", () => {
           .set("ic.sb", "Port_Binding", "ts1-az1", { gateway: "" }),
     ],
     [
-      "port ts1-az1 on ts1 has aa:aa:aa:aa:aa:02, as port ts1-az2 of zone az2 has",
+      "port ts1-az1 on ts1 has the same address aa:aa:aa:aa:aa:02 as port ts1-az2 of zone az2",
       "failed",
       (fixture) =>
         fixture.set("ic.sb", "Port_Binding", "ts1-az1", { address: "aa:aa:aa:aa:aa:02 169.254.100.1/24" }),
@@ -247,7 +247,7 @@ describe("a port through which nothing gets, though all steps are done", () => {
   });
 });
 
-test("a tunnel address that can be no host's, a switch that is misspelt, and zones that keep their routes", () => {
+test("reports a loopback encap IP, a misspelled option value and peers without routes", () => {
   const fixture = new FleetFixture()
     .set("ic.sb", "Encap", "gw1", { ip: "127.0.0.1" })
     .set("az2.nb", "NB_Global", "az2", { options: { "ic-route-learn": "true", "ic-strict": "true" } })
@@ -258,7 +258,7 @@ test("a tunnel address that can be no host's, a switch that is misspelt, and zon
   const read = filterFleetDumps(fixture.dumps, STATUS_TABLES);
   expect(getStages(read)["gateways"]).toEqual({
     state: "failed",
-    text: "gateway gw1 has tunnel address 127.0.0.1, which can be no host's",
+    text: "gateway gw1 has an unusable tunnel address 127.0.0.1",
   });
   expect(getStages(read)["advertised-routes"]).toEqual({
     state: "off",
@@ -275,7 +275,7 @@ test("a loopback encap IP is healthy if no other zone sets ic-strict", () => {
   expect(getStages(filterFleetDumps(dumps, STATUS_TABLES))["gateways"]).toMatchObject({ text: "1 gateway" });
 });
 
-test("a gateway that nobody has registered is not said to be none", () => {
+test("distinguishes an unregistered gateway from a missing one", () => {
   const dumps = buildFleetDumps({ icSb: { Gateway: [] } });
   const zones = dumps.zones.map((zone) => ({
     ...zone,
@@ -286,14 +286,14 @@ test("a gateway that nobody has registered is not said to be none", () => {
   }));
   expect(getStages({ ...dumps, zones })["gateways"]).toEqual({
     state: "failed",
-    text: "chassis gw1 is a gateway, and no controller has told other zones of it",
+    text: "gateway chassis gw1 is not registered in IC-SB",
   });
 });
 
-test("a port of a transit router is bound to no gateway, and nothing is wrong with that", () => {
+test("accepts a transit router port without a gateway", () => {
   const port = (transit: string) => {
     const dumps = buildFleetDumps({ icNb: { Transit_Router: [{ name: "tr1" }] } });
-    if (!("tables" in dumps.icSb)) throw new Error("not captured");
+    if (!("tables" in dumps.icSb)) throw new Error("expected a dump");
     const { tables } = dumps.icSb;
     const ports = (tables["Port_Binding"] ?? []).map((row) => ({
       ...Object(row),
@@ -306,9 +306,9 @@ test("a port of a transit router is bound to no gateway, and nothing is wrong wi
   expect(getStages(port("ts1"))["ports"]?.state).toBe("failed");
 });
 
-test("without sequence numbers nobody can tell whether a controller runs, and no step speaks of it", () => {
+test("omits the controller stage if the schema has no nb_ic_cfg", () => {
   const { icNb, ...others } = buildFleetDumps();
-  if (!("tables" in icNb)) throw new Error("not captured");
+  if (!("tables" in icNb)) throw new Error("expected a dump");
   const { IC_NB_Global: _, ...tables } = SCHEMAS.icNb.tables;
   const schema = JSON.parse(JSON.stringify({ ...SCHEMAS.icNb, tables }));
   const old = { ...others, icNb: { ...icNb, schema } };
@@ -317,8 +317,8 @@ test("without sequence numbers nobody can tell whether a controller runs, and no
   expect([zones[0]?.state, ic.nbIcCfg]).toEqual(["ok", null]);
 });
 
-describe("what could not be read is never a verdict", () => {
-  test("the global southbound database", () => {
+describe("unreachable databases", () => {
+  test("IC-SB makes the stages that depend on it unknown", () => {
     const dumps = { ...buildFleetDumps(), icSb: buildUnreachable("icSb", "Connection refused") };
     expect(new Set(getStageStates(dumps))).toEqual(new Set(["unknown", "ok"]));
     expect(computeStatus(new FleetState(dumps)).unreachable).toEqual([
@@ -326,13 +326,13 @@ describe("what could not be read is never a verdict", () => {
     ]);
   });
 
-  test("the global northbound database", () => {
+  test("IC-NB makes the controller stage unknown but not the gateways stage", () => {
     const dumps = { ...buildFleetDumps(), icNb: buildUnreachable("icNb") };
     expect(getStages(dumps)["controller"]?.state).toBe("unknown");
     expect(getStages(dumps)["gateways"]?.state).toBe("ok");
   });
 
-  test("a zone's own", () => {
+  test("a zone's SB fails the databases stage and makes learned routes unknown", () => {
     const { zones, ...ic } = buildFleetDumps();
     const dumps = {
       ...ic,
@@ -346,7 +346,7 @@ describe("what could not be read is never a verdict", () => {
   });
 });
 
-test("a zone is judged by what failed; then by what nobody can tell, and then by what is off", () => {
+test("findDecisiveStage prefers failed, then unknown, then off", () => {
   const step = (stage: StageResult["stage"], state: StageResult["state"]): StageResult => ({
     stage,
     state,

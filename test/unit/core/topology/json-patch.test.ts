@@ -1,11 +1,10 @@
-// The differences of two values make the newer one of the older, and are as small as what has changed.
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { applyPatch, createPatch } from "#core/topology/json-patch";
 
 const cloneJson = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
 
-test("whatever the two are, the patch leads from one to the other", () => {
+test("applying createPatch(a, b) to a yields b for any JSON values", () => {
   const named = fc.array(
     fc.record({ name: fc.constantFrom("a", "b", "c", "d"), ports: fc.array(fc.nat(3)) }),
   );
@@ -19,7 +18,7 @@ test("whatever the two are, the patch leads from one to the other", () => {
   );
 });
 
-/** Members of objects are in no order. */
+/** Normalizes the order of object keys. */
 function sortKeys(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(sortKeys);
   if (typeof value !== "object" || value === null) return value;
@@ -30,7 +29,7 @@ function sortKeys(value: unknown): unknown {
 
 const route = (prefix: string, state = "learned") => ({ prefix, zone: "az1", state });
 
-test("one more in a long list is one addition, and what has changed of one is one value", () => {
+test("creates one operation per added, removed or changed array element", () => {
   const before = { routes: [route("10.0.0.0/8"), route("10.2.0.0/16"), route("10.3.0.0/16")] };
   const now = { routes: [route("10.0.0.0/8"), route("10.1.0.0/16"), route("10.3.0.0/16", "filtered")] };
   expect(createPatch(before, now)).toEqual([

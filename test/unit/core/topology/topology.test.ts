@@ -1,4 +1,4 @@
-// The topology of two zones: who is on what, what becomes of routes, and what is other than before.
+// The topology of a two-zone fixture: ports, routes, findings, overlays and filters.
 import { describe, expect, it, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
 import { compareFleets } from "#core/events/index";
@@ -12,11 +12,11 @@ import { FleetFixture } from "../doctor/fleet-fixture.ts";
 const buildFleetTopology = (fleet: FleetState) => buildTopology(fleet, runChecks(fleet, DOCTOR_CHECKS));
 const buildFixtureTopology = (fixture: FleetFixture) => buildFleetTopology(new FleetState(fixture.dumps));
 
-describe("two zones that are in order", () => {
+describe("two healthy zones", () => {
   const fleet = new FleetState(new FleetFixture().dumps);
   const topology = buildFleetTopology(fleet);
 
-  it("have a port each on the transit switch, with the router behind it", () => {
+  it("each have a port and a router on the transit switch", () => {
     expect(topology.problems).toEqual([]);
     expect(topology.transits).toMatchObject([
       {
@@ -42,7 +42,7 @@ describe("two zones that are in order", () => {
     ]);
   });
 
-  it("have learned each other's route, as `route list` says", () => {
+  it("learn each other's route, consistent with listRoutes", () => {
     expect(topology.routes.map(({ port, outcomes }) => [port, outcomes])).toEqual([
       ["ts1-az1", [{ state: "learned", ruleChain: expect.any(Number), ports: ["ts1-az2"] }]],
       ["ts1-az2", [{ state: "learned", ruleChain: expect.any(Number), ports: ["ts1-az1"] }]],
@@ -59,7 +59,7 @@ describe("two zones that are in order", () => {
   });
 });
 
-test("a route that is kept back leads to the ladder that says why", () => {
+test("links a filtered route to the rule chain that rejects it", () => {
   const fixture = new FleetFixture()
     .set("az2.nb", "NB_Global", "az2", { options: { "ic-route-denylist": "10.0.1.0/24" } })
     .drop("az2.nb", "Logical_Router_Static_Route");
@@ -75,7 +75,7 @@ test("a route that is kept back leads to the ladder that says why", () => {
   });
 });
 
-test("findings are at what they are about, the worst first", () => {
+test("attaches findings to the port that they refer to", () => {
   const options = { "router-port": "lr1-ts9" };
   const fixture = new FleetFixture().set("az1.nb", "Logical_Switch_Port", "ts1-az1", { options });
   const { transits, problems } = buildFixtureTopology(fixture);
@@ -85,10 +85,10 @@ test("findings are at what they are about, the worst first", () => {
     expect(problems[place]?.rows.map(({ name }) => name).join()).toMatch(/az1|lr1/);
 });
 
-test("databases that could not be read are named, and nothing is said of what they hold", () => {
+test("lists unavailable databases and omits the results that depend on them", () => {
   const { dumps } = new FleetFixture();
   const [az1, az2] = dumps.zones;
-  if (az1 === undefined || az2 === undefined) throw new Error("two zones");
+  if (az1 === undefined || az2 === undefined) throw new Error("expected two zones");
   const away = { database: "nb", remote: null, reason: "no server" } as const;
   const { zones, routes, unavailable } = buildFleetTopology(
     new FleetState({ ...dumps, zones: [az1, { ...az2, nb: away }] }),
@@ -104,7 +104,7 @@ test("databases that could not be read are named, and nothing is said of what th
   ]);
 });
 
-describe("laid over an earlier look", () => {
+describe("overlayTopologies", () => {
   const before = new FleetState(new FleetFixture().dumps);
   const compared = (fixture: FleetFixture): Topology => {
     const now = new FleetState(fixture.dumps);
@@ -120,13 +120,13 @@ describe("laid over an earlier look", () => {
       ...routes.map((route) => [route.prefix, route.change]),
     ].filter(([, change]) => change !== undefined);
 
-  it("what is as it was bears no mark", () => {
+  it("does not mark unchanged elements", () => {
     const same = compared(new FleetFixture());
     expect(marksOf(same)).toEqual([]);
     expect(same.changes).toMatchObject({ differences: [] });
   });
 
-  it("what has come, gone or changed does; what is gone is still there to be seen", () => {
+  it("marks added, changed and removed elements, and keeps the removed ones", () => {
     const fixture = new FleetFixture()
       .add("ic.nb", "Transit_Switch", { name: "ts2" })
       .drop("ic.sb", "Port_Binding", "ts1-az2")
@@ -146,19 +146,19 @@ describe("laid over an earlier look", () => {
   });
 });
 
-test("a part has the transits of a zone, and all who are on them", () => {
+test("filtering by zone keeps its transit switches and their other zones", () => {
   const fixture = new FleetFixture().add("ic.nb", "Transit_Switch", { name: "ts2" });
   const all = buildFixtureTopology(fixture);
   expect(filterTopology(all, { zones: ["az1"] }).transits.map(({ name }) => name)).toEqual(["ts1"]);
   expect(filterTopology(all, { zones: ["az1"] }).zones.map(({ name }) => name)).toEqual(["az1", "az2"]);
-  // A zone without a port is a part of the whole only.
+  // A zone without ports appears only in the unfiltered topology.
   const lonely = { ...all, transits: [] };
   expect(filterTopology(lonely, {}).zones.map(({ name }) => name)).toEqual(["az1", "az2"]);
   expect(filterTopology(all, { transits: ["ts2"] })).toMatchObject({ zones: [], routes: [] });
 });
 
-test("what is marked alike lies together; what is not marked comes last, in its order", () => {
-  // Two groups, dealt out in turns.
+test("orderMatrix groups similar rows and columns and puts empty rows last", () => {
+  // Two interleaved groups.
   const marks = [0, 1, 2, 3].flatMap((row) =>
     [0, 1, 2, 3].filter((column) => column % 2 === row % 2).map((column) => [row, column] as const),
   );

@@ -1,4 +1,3 @@
-/** Each cause is in the manual page and in the JSON Schema, and these know no others. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -7,7 +6,7 @@ import { ROOT } from "#test/harness/programs/ic-daemon";
 
 const read = (path: string) => readFileSync(join(ROOT, path), "utf8");
 
-test("causes are documented", () => {
+test("the manual page and the JSON Schema list exactly the obstacle causes", () => {
   const schema = JSON.parse(read("json-schema/trace.json"));
   expect(schema.$defs.obstacle.properties.cause.enum).toEqual(OBSTACLE_CAUSES);
   const [, section = ""] = /^\.Sh CAUSES$(.*?)^\.Sh /ms.exec(read("src/commands/trace/manual.mdoc")) ?? [];

@@ -1,4 +1,4 @@
-/** The two zones of doctor's tests, each with a network of its own, and a machine at its gateway. */
+/** Extends the two-zone doctor fixture with a switch and a VM in each zone. */
 
 import type { FleetDumps } from "#core/state/fleet-state";
 import { FleetState } from "#core/state/fleet-state";
@@ -7,7 +7,7 @@ import { findTraceEndpoints, tracePacket } from "#core/trace/index";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { FleetFixture } from "../doctor/fleet-fixture.ts";
 
-/** `vm1` (10.0.1.10) on `ls1` behind `lr1` in az1, and the same with 2. */
+/** Creates `vm1` (10.0.1.10) on `ls1` behind `lr1` in az1, and likewise `vm2` in az2. */
 export function createFleetWithVms(): FleetFixture {
   const fixture = new FleetFixture();
   for (const n of [1, 2] as const) {
@@ -44,15 +44,16 @@ export function runTrace(
   const fleet = new FleetState(dumps);
   const [source, target] = [from, to].map((text): TraceEndpoint => {
     const [end, ...others] = findTraceEndpoints(fleet, text);
-    if (end === undefined || others.length > 0) throw new Error(`${text} is ${others.length + 1} places`);
+    if (end === undefined || others.length > 0)
+      throw new Error(`${text} does not match exactly one endpoint`);
     return end;
   });
   const found = source && target && tracePacket(fleet, source, target, service);
-  if (!found) throw new Error(`${from} and ${to} have no addresses of one family`);
+  if (!found) throw new Error(`${from} and ${to} have no address family in common`);
   return found;
 }
 
-/** The verdict, and what is in the way of each way: `-` if nothing is, and `?` if it may be. */
+/** Formats the verdict and each path's obstacles. `-` means none, and `?` marks an uncertain one. */
 export function summarizeVerdict({ verdict, paths }: TraceDirection): string {
   const causes = paths.map(({ obstacles }) =>
     obstacles.map(({ cause, certain }) => `${cause}${certain ? "" : "?"}`).join("+"),

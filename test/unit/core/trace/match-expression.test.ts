@@ -1,4 +1,4 @@
-/** The language of matches, as far as a packet's facts go: yes, no, and null for what can't be told. */
+/** Three-valued evaluation of match expressions: true, false, or null for unknown. */
 import { expect, test } from "vitest";
 import { parseAddress } from "#core/net/prefix";
 import type { FieldValue } from "#core/trace/match-expression";

@@ -1,4 +1,4 @@
-/** What is said of packets by the rows of two zones. That it is so, test/e2e/trace.test.ts shows. */
+/** Trace verdicts for a two-zone fixture. test/e2e/trace.test.ts checks verdicts against real packets. */
 import { expect, test } from "vitest";
 import type { FleetFixture } from "../doctor/fleet-fixture.ts";
 import { buildUnreachable } from "../state/dump-fixtures.ts";
@@ -19,7 +19,7 @@ const route = (network: string, nexthop: string, more = {}) => ({
   ...more,
 });
 
-/** Gives lr1 other routes to the network of az2 than the one that it has learned. */
+/** Replaces lr1's learned route with the given routes. */
 function addRoutes(fixture: FleetFixture, ...rows: readonly ReturnType<typeof route>[]): FleetFixture {
   return fixture
     .drop("az1.nb", "Logical_Router_Static_Route")
@@ -32,7 +32,7 @@ const addAcls = (fixture: FleetFixture, ...rows: readonly Record<string, unknown
     .add("az2.nb", "ACL", ...rows.map((row, i) => ({ _uuid: `acl${i}`, priority: 100 - i, ...row })))
     .set("az2.nb", "Logical_Switch", "ls2", { acls: rows.map((_, i) => `acl${i}`) });
 
-/** Gives ls2 a load balancer, in a zone that drops what no ACL allows. */
+/** Adds a load balancer to ls2 and enables default_acl_drop in its zone. */
 const addLoadBalancer = (fixture: FleetFixture, northd: string) =>
   fixture
     .add("az2.nb", "Load_Balancer", { name: "lb", vips: { "192.0.2.1": "10.0.2.10" } })
@@ -54,37 +54,37 @@ const UNUSED_NEXTHOP = "169.254.100.77";
 const VALID_NEXTHOP = "169.254.100.2";
 
 const CASES: readonly Case[] = [
-  ["nothing is wrong", () => {}, REACHABLE, REACHABLE],
-  ["a router is asked for", () => {}, REACHABLE, REACHABLE, "lr2"],
-  ["no route", (fixture) => addRoutes(fixture), "unreachable no-route", REACHABLE],
+  ["a healthy fleet is reachable in both directions", () => {}, REACHABLE, REACHABLE],
+  ["a router is reachable as the destination", () => {}, REACHABLE, REACHABLE, "lr2"],
+  ["a missing route blocks the request", (fixture) => addRoutes(fixture), "unreachable no-route", REACHABLE],
   [
-    "a route that drops",
+    "a discard route blocks the request",
     (fixture) => addRoutes(fixture, route("10.0.2.0/24", "discard")),
     "unreachable discard-route",
     REACHABLE,
   ],
   [
-    "a next hop that nobody has",
+    "an unused next hop blocks the request",
     (fixture) => addRoutes(fixture, route("10.0.2.0/24", UNUSED_NEXTHOP)),
     "unreachable no-neighbour",
     REACHABLE,
   ],
   [
-    "one of two routes leads nowhere",
+    "ECMP with one unused next hop is ambiguous",
     (fixture) =>
       addRoutes(fixture, route("10.0.2.0/24", VALID_NEXTHOP), route("10.0.2.0/24", UNUSED_NEXTHOP)),
     "ambiguous - no-neighbour",
     REACHABLE,
   ],
   [
-    "the longest prefix is taken",
+    "the longest prefix wins",
     (fixture) =>
       addRoutes(fixture, route("10.0.0.0/16", UNUSED_NEXTHOP), route("10.0.2.0/24", VALID_NEXTHOP)),
     REACHABLE,
     REACHABLE,
   ],
   [
-    "a route by source comes after those by destination, of the same length",
+    "a dst-ip route wins over a src-ip route of the same length",
     (fixture) =>
       addRoutes(
         fixture,
@@ -95,65 +95,65 @@ const CASES: readonly Case[] = [
     REACHABLE,
   ],
   [
-    "a machine is switched off",
+    "a disabled VM port blocks both directions",
     (fixture) => fixture.set("az2.nb", "Logical_Switch_Port", "vm2", { enabled: false }),
     "unreachable port-disabled",
     "unreachable port-disabled",
   ],
   [
-    "nobody runs a machine",
+    "an unbound VM port blocks both directions",
     (fixture) => fixture.set("az2.sb", "Port_Binding", "vm2", { chassis: null }),
     "unreachable port-not-bound",
     "unreachable port-not-bound",
   ],
   [
-    "northd has not made a machine's port",
+    "a VM port without an SB binding blocks both directions",
     (fixture) => fixture.drop("az2.sb", "Port_Binding", "vm2"),
     "unreachable no-southbound-port-binding",
     "unreachable no-southbound-port-binding",
   ],
   [
-    "a router is switched off",
+    "a disabled router blocks both directions",
     (fixture) => fixture.set("az2.nb", "Logical_Router", "lr2", { enabled: false }),
     "unreachable router-disabled",
     "unreachable router-disabled",
   ],
   [
-    "zones know a port by two keys",
+    "a tunnel key mismatch blocks the request",
     (fixture) => fixture.set("az1.sb", "Port_Binding", "ts1-az2", { tunnel_key: 7 }),
     "unreachable tunnel-key-mismatch",
     REACHABLE,
   ],
   [
-    "two routers have one MAC",
+    "a duplicate router MAC makes both directions unknown",
     (fixture) => {
       const [mac, address] = ["aa:aa:aa:aa:aa:01", "aa:aa:aa:aa:aa:01 169.254.100.2/24"];
       fixture
         .set("az2.nb", "Logical_Router_Port", "lr2-ts1", { mac })
         .set("az1.nb", "Logical_Switch_Port", "ts1-az2", { addresses: [address] });
     },
-    "undetermined duplicate-mac?",
-    "undetermined duplicate-mac?",
+    "unknown duplicate-mac?",
+    "unknown duplicate-mac?",
   ],
   [
-    "gateways have no type of tunnel in common",
+    "gateways without a common encapsulation block the request",
     (fixture) => fixture.set("az1.sb", "Encap", "gw2", { type: "vxlan" }),
     "unreachable no-tunnel",
     REACHABLE,
   ],
   [
-    "an ACL drops by an address set that there is not",
+    "a drop ACL with a missing address set makes the request unknown",
     (fixture) =>
       addAcls(fixture, {
         direction: "to-lport",
         match: 'outport == "vm2" && ip4.src == $gone',
         action: "drop",
       }),
-    "undetermined acl?",
+    "unknown acl?",
     REACHABLE,
   ],
   [
-    "an ACL that goes first allows it",
+    "an allow ACL overrides a drop ACL of lower priority",
     (fixture) =>
       addAcls(
         fixture,
@@ -164,14 +164,14 @@ const CASES: readonly Case[] = [
     REACHABLE,
   ],
   [
-    "answers are not known where connections are not followed",
+    "a drop ACL blocks the reply without connection tracking",
     (fixture) =>
       addAcls(fixture, { direction: "from-lport", match: 'inport == "vm2" && ip4', action: "drop" }),
     REACHABLE,
     "unreachable acl",
   ],
   [
-    "what is allowed statelessly has no answer that is known",
+    "a drop ACL blocks the reply to an allow-stateless request",
     (fixture) =>
       addAcls(
         fixture,
@@ -183,7 +183,7 @@ const CASES: readonly Case[] = [
     "unreachable acl",
   ],
   [
-    "an ACL that drops goes before one that allows statelessly, if its priority is higher",
+    "a drop ACL overrides an allow-stateless ACL of lower priority",
     (fixture) =>
       addAcls(
         fixture,
@@ -194,31 +194,36 @@ const CASES: readonly Case[] = [
     REACHABLE,
   ],
   [
-    "either of two ACLs with one priority may decide",
+    "conflicting ACLs of equal priority make the request unknown",
     (fixture) =>
       addAcls(
         fixture,
         { direction: "to-lport", match: "ip4", action: "allow", priority: 7 },
         { direction: "to-lport", match: 'outport == "vm2" && icmp', action: "drop", priority: 7 },
       ),
-    "undetermined acl?",
+    "unknown acl?",
     REACHABLE,
   ],
   [
-    "northd before 23.06 drops what no ACL allows, where there is a load balancer and no ACL",
+    "default_acl_drop applies to a switch with only a load balancer before 23.06",
     (fixture) => addLoadBalancer(fixture, "23.03.1-20.27.0-70.6"),
     "unreachable acl",
     REACHABLE,
   ],
-  ["later ones don't", (fixture) => addLoadBalancer(fixture, "23.06.0-20.27.3-71.0"), REACHABLE, REACHABLE],
   [
-    "a machine can't ask for the MAC of its router",
+    "default_acl_drop does not apply to a switch with only a load balancer in 23.06",
+    (fixture) => addLoadBalancer(fixture, "23.06.0-20.27.3-71.0"),
+    REACHABLE,
+    REACHABLE,
+  ],
+  [
+    "an ACL that drops ARP blocks the reply",
     (fixture) => addAcls(fixture, { direction: "from-lport", match: "arp", action: "drop" }),
     REACHABLE,
     "unreachable arp-dropped",
   ],
   [
-    "a zone drops what no ACL allows",
+    "default_acl_drop blocks packets that no ACL allows",
     (fixture) =>
       addAcls(fixture, { direction: "from-lport", match: "1", action: "allow-related" }).set(
         "az2.nb",
@@ -230,35 +235,35 @@ const CASES: readonly Case[] = [
     "unreachable arp-dropped",
   ],
   [
-    "a policy sends it elsewhere",
+    "a reroute policy with an unused next hop blocks the request",
     (fixture) =>
       addPolicy(fixture, { match: "ip4.dst == 10.0.2.0/24", action: "reroute", nexthops: [UNUSED_NEXTHOP] }),
     "unreachable no-neighbour",
     REACHABLE,
   ],
   [
-    "a policy is about what isn't known",
+    "a policy that matches an unknown field makes the request unknown",
     (fixture) => addPolicy(fixture, { match: "ip4.dst == 10.0.2.0/24 && pkt.mark == 7", action: "drop" }),
-    "undetermined policy?",
+    "unknown policy?",
     REACHABLE,
   ],
   [
-    "an answer finds its way back through NAT",
+    "the reply returns through SNAT",
     (fixture) => addNat(fixture, { type: "snat", external_ip: "169.254.100.1", logical_ip: "10.0.1.0/24" }),
     REACHABLE,
     REACHABLE,
   ],
   [
-    "an answer to an address that nobody has a route to",
+    "SNAT to an unrouted address blocks the reply",
     (fixture) => addNat(fixture, { type: "snat", external_ip: "172.16.0.1", logical_ip: "10.0.1.0/24" }),
     REACHABLE,
     "unreachable no-route",
   ],
   [
-    "an address that nobody has",
+    "an unused destination address is unreachable",
     () => {},
     "unreachable no-neighbour",
-    "undetermined address-unknown?",
+    "unknown address-unknown?",
     "10.0.2.99",
   ],
 ];
@@ -271,7 +276,7 @@ for (const [name, change, forward, back, target] of CASES)
     expect([summarizeVerdict(found.forward), summarizeVerdict(found.return)]).toEqual([forward, back]);
   });
 
-test("a missing route is explained by what keeps it away", () => {
+test("explains a missing route with the rule that rejected it", () => {
   const fixture = addRoutes(createFleetWithVms()).set("az1.nb", "NB_Global", "az1", {
     options: { "ic-route-denylist": "10.0.2.0/24" },
   });
@@ -284,7 +289,7 @@ test("a missing route is explained by what keeps it away", () => {
   expect(reasons?.find(({ state }) => state === "rejected")?.reason).toBe("deny-list");
 });
 
-test("a static route to an address that nobody has can be given another one", () => {
+test("suggests a new next hop for a static route with an unused one", () => {
   const fixture = addRoutes(createFleetWithVms(), route("10.0.2.0/24", UNUSED_NEXTHOP));
   const [way] = runTrace(fixture.dumps).forward.paths;
   expect(way?.obstacles[0]?.fix).toMatchObject({
@@ -307,11 +312,11 @@ test("of a zone that was not read nothing is said but that", () => {
     forward,
     unavailable: reasons,
   } = runTrace({ ...ic, zones: [az1, unavailable] }, "vm1", "10.0.2.10");
-  expect([verdict, summarizeVerdict(forward)]).toEqual(["unknown", "undetermined zone-unavailable?"]);
+  expect([verdict, summarizeVerdict(forward)]).toEqual(["unknown", "unknown zone-unavailable?"]);
   expect(reasons.map(({ zone }) => zone)).toContain("az2");
 });
 
-test("each hop has its tunnel, with the keys that both zones know, and what it adds", () => {
+test("reports each step, including the tunnel's keys and overhead", () => {
   const [way] = runTrace(createFleetWithVms().dumps).forward.paths;
   expect(way?.steps.map(({ kind, zone }) => `${zone} ${kind}`)).toEqual([
     "az1 port",
@@ -331,7 +336,7 @@ test("each hop has its tunnel, with the keys that both zones know, and what it a
   });
 });
 
-test("a transit router takes it to a switch of the other zone", () => {
+test("crosses a transit router to a switch in the other zone", () => {
   const fixture = createFleetWithVms();
   const ports = ["trp1", "trp2"];
   for (const n of [1, 2] as const) {
@@ -354,7 +359,7 @@ test("a transit router takes it to a switch of the other zone", () => {
       });
   }
   const unclear = runTrace(fixture.dumps);
-  expect(summarizeVerdict(unclear.forward)).toBe("undetermined port-not-bound?");
+  expect(summarizeVerdict(unclear.forward)).toBe("unknown port-not-bound?");
   fixture.add("az1.sb", "Port_Binding", {
     logical_port: "trp2",
     datapath: "ls1",
@@ -372,7 +377,7 @@ test("a transit router takes it to a switch of the other zone", () => {
   ]);
 });
 
-test("a load balancer has as many ways as backends, for its service only", () => {
+test("traces one path per backend, only for the VIP's protocol and port", () => {
   const fixture = createFleetWithVms()
     .add("az1.nb", "Load_Balancer", {
       name: "lb",
@@ -385,7 +390,7 @@ test("a load balancer has as many ways as backends, for its service only", () =>
   expect(summarizeVerdict(runTrace(fixture.dumps, "vm1", "192.0.2.1").forward)).toBe("unreachable no-route");
 });
 
-test("a load balancer doesn't see what an ACL allows statelessly", () => {
+test("bypasses the load balancer for allow-stateless traffic", () => {
   const fixture = createFleetWithVms()
     .add("az1.nb", "Load_Balancer", { name: "lb", vips: { "192.0.2.1": "10.0.2.10" } })
     .set("az1.nb", "Logical_Switch", "ls1", { load_balancer: ["lb"], acls: ["acl"] });
@@ -397,7 +402,7 @@ test("a load balancer doesn't see what an ACL allows statelessly", () => {
   expect(found()).toBe("unreachable no-route");
 });
 
-test("a route whose next hop does not answer by BFD is named, and not looked for in other zones", () => {
+test("reports a route whose BFD session is down, without a route explanation", () => {
   const fixture = addRoutes(createFleetWithVms(), route("10.0.2.0/24", VALID_NEXTHOP, { bfd: "b" }));
   fixture.add("az1.nb", "BFD", {
     _uuid: "b",
@@ -407,17 +412,17 @@ test("a route whose next hop does not answer by BFD is named, and not looked for
   });
   const obstacle = runTrace(fixture.dumps).forward.paths[0]?.obstacles[0];
   expect(obstacle?.text).toBe(
-    "router lr1 does not use its route to 10.0.2.0/24, as 169.254.100.2 does not answer by BFD",
+    "router lr1 ignores its route to 10.0.2.0/24: the BFD session with 169.254.100.2 is down",
   );
   expect(obstacle?.explanation).toBeUndefined();
 });
 
-test("a port that goes by a route table of its own: that is said, and not that the route is learned", () => {
+test("reports the ingress port's route table if the route is in another one", () => {
   const fixture = addRoutes(createFleetWithVms(), route("10.0.2.0/24", VALID_NEXTHOP));
   fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { options: { route_table: "blue" } });
   const obstacle = runTrace(fixture.dumps).forward.paths[0]?.obstacles[0];
   expect(obstacle?.text).toBe(
-    "router lr1 has no route to 10.0.2.10 in route table blue, by which port lr1-ls1 goes",
+    "router lr1 has no route to 10.0.2.10 in route table blue, which port lr1-ls1 uses",
   );
   expect(obstacle?.explanation).toBeUndefined();
 });

@@ -1,4 +1,4 @@
-/** A file from which the same comes again: random interconnections, written down, removed, and made anew. */
+/** Round-trips random configurations through `exportManifest` and the apply planners. */
 import fc from "fast-check";
 import type { AnyRow, Datum } from "ovsdb-client-ts";
 import { isUuid, parseSchema } from "ovsdb-client-ts";
@@ -10,12 +10,12 @@ import type { Manifest } from "#core/admin/manifest/index";
 import { exportManifest, planIcApply, planZoneApply } from "#core/admin/manifest/index";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
-import { FleetState as Insight } from "#core/state/fleet-state";
+import { FleetState } from "#core/state/fleet-state";
 import { toFleetState } from "#test/harness/memory/dumps";
 import { MemoryZone } from "#test/harness/memory/memory-zone";
 import { buildFleetDumps } from "#test/unit/core/state/dump-fixtures";
 
-/** Names that a file could take for something else. */
+/** Includes names that YAML or JavaScript treat specially. */
 const name = fc.oneof(
   fc.constantFrom(
     "ts1",
@@ -55,7 +55,7 @@ const attachment = fc.record({
   mac: name,
   options: map,
   gateways: priorities,
-  /** Which group it has; past the last one: none. */
+  /** Index of the HA chassis group; none if out of range. */
   group: fc.integer({ min: 0, max: 3 }),
   /** Whether the router has a second port on the switch. */
   isTwice: fc.boolean(),
@@ -74,7 +74,7 @@ const manifestArbitrary = fc.record({
   routerPorts: some(routerPort),
   attachments: some(attachment),
   groups: fc.array(priorities, { minLength: 2, maxLength: 2 }),
-  /** Which router is on which switch. */
+  /** Whether each pair of router and switch is attached. */
   isAttached: some(fc.boolean()),
 });
 
@@ -82,7 +82,7 @@ type GeneratedManifest = typeof manifestArbitrary extends fc.Arbitrary<infer T> 
 
 const at = <T>(values: readonly T[], i: number): T => values[i % values.length] as T;
 
-/** @param isThere whether the interconnection is there, or only what it joins */
+/** @param isThere false to build only the zone's routers and switches, without the IC configuration */
 function buildFleet(given: GeneratedManifest, isThere: boolean): MemoryZone {
   const { switches, routers, own } = given;
   const joints = own.flatMap((router, i) =>
@@ -105,7 +105,7 @@ function buildFleet(given: GeneratedManifest, isThere: boolean): MemoryZone {
     }));
   const groupOf = ({ group }: (typeof joints)[number]) =>
     given.groups[group] === undefined ? null : `group ${group}`;
-  // Others are nobody's business here.
+  // Unused groups are not exported.
   const groups = given.groups.flatMap((chassis, i) =>
     joints.some(({ group }) => group === i) ? [{ name: `group ${i}`, chassis: Object.entries(chassis) }] : [],
   );
@@ -166,7 +166,7 @@ function buildFleet(given: GeneratedManifest, isThere: boolean): MemoryZone {
         addresses: ["router"],
         options: { "router-port": port },
       })),
-      // Controllers make these.
+      // The controller creates these.
       Logical_Switch: switches.map((ts) => ({
         name: ts,
         other_config: { "interconn-ts": ts },
@@ -178,7 +178,7 @@ function buildFleet(given: GeneratedManifest, isThere: boolean): MemoryZone {
 
 const MANAGED_KEY = "ovn-ic-apply";
 
-/** All rows, with what they refer to by name instead of by uuid. */
+/** Serializes all rows, with references as names instead of UUIDs. */
 function normalizeRows(database: DatabaseName, rowsOf: (table: string) => Iterable<AnyRow>): string[] {
   const tables = [...parseSchema(SCHEMAS[database]).tables.keys()];
   const all = tables.flatMap((table) => [...rowsOf(table)].map((row): [string, AnyRow] => [table, row]));
@@ -198,7 +198,7 @@ function normalizeRows(database: DatabaseName, rowsOf: (table: string) => Iterab
     .sort();
 }
 
-test("what is exported, removed and applied is there again", async () => {
+test("applying an exported manifest recreates the configuration", async () => {
   await fc.assert(
     fc.asyncProperty(manifestArbitrary, async (given) => {
       const [whole, empty] = [buildFleet(given, true).databases, buildFleet(given, false).databases];
@@ -212,15 +212,15 @@ test("what is exported, removed and applied is there again", async () => {
       expect(normalizeRows("nb", (table) => zone.rows.table(table))).toEqual(
         normalizeRows("nb", (table) => whole.nb.store(table)),
       );
-      // And what is there is not made again.
+      // Applying it again changes nothing.
       expect((await simulateEdit(planIcApply(file), whole.icNb)).changes).toEqual([]);
       expect((await simulateEdit(edit, whole.nb)).changes).toEqual([]);
     }),
   );
 });
 
-test("a zone without a name is not in the file, which could not be applied with it", () => {
+test("omits an unnamed zone from the export", () => {
   const dumps = buildFleetDumps({ nb: { NB_Global: [{ name: "" }] } });
   const zones = dumps.zones.map((zone) => ({ ...zone, name: null }));
-  expect(exportManifest(new Insight({ ...dumps, zones }))).not.toHaveProperty("zones");
+  expect(exportManifest(new FleetState({ ...dumps, zones }))).not.toHaveProperty("zones");
 });
