@@ -26,7 +26,7 @@ export interface AttachmentSpec {
   readonly networks: readonly string[] | null;
   /** null to keep the current MAC, or to derive it from the address for a new port. */
   readonly mac: string | null;
-  /** null to keep the current gateways, or to use `suggested` if there are none. */
+  /** null to keep the current gateways, or to use `suggested` for a port without any. */
   readonly gateways: readonly GatewayPriority[] | null;
   /** The zone's interconnection gateways, in order of preference. */
   readonly suggested: readonly GatewayPriority[];

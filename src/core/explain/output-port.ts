@@ -4,7 +4,7 @@ import { parseNexthop, parsePrefix, prefixContains } from "../net/prefix.ts";
 import type { LogicalRouter, LogicalRouterPort, LogicalRouterStaticRoute } from "../schema/nb.ts";
 
 /**
- * Finds a static route's output port. Returns undefined if there is none or its BFD session is down;
+ * Finds a static route's output port. Returns undefined if no port fits or its BFD session is down;
  * ovn-northd ignores such routes.
  */
 export function findOutputPort(

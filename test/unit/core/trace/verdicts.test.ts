@@ -302,10 +302,10 @@ test("suggests a new next hop for a static route with an unused one", () => {
   expect(other?.obstacles[0]).not.toHaveProperty("fix");
 });
 
-test("of a zone that was not read nothing is said but that", () => {
+test("an unavailable destination zone makes the verdict unknown", () => {
   const { zones, ...ic } = createFleetWithVms().dumps;
   const [az1, az2] = zones;
-  if (az1 === undefined || az2 === undefined) throw new Error("two zones");
+  if (az1 === undefined || az2 === undefined) throw new Error("expected two zones");
   const unavailable = { ...az2, nb: buildUnreachable("nb"), sb: buildUnreachable("sb") };
   const {
     verdict,
