@@ -248,7 +248,7 @@ test("switches are attached to a transit router: each zone has the ports of all,
   });
   const attach = (zone: string, ...options: string[]) =>
     runOvnIc(sandbox, "attach", `${zone}/ls1`, "tr1", "--yes", ...options);
-  expect((await attach("az1")).stderr).toContain("tr1 needs an address in the switch's network");
+  expect((await attach("az1")).stderr).toContain("tr1 needs an address in the switch's subnet");
   for (const n of [1, 2])
     expect(await attach(`az${n}`, `--address=10.0.${n}.254/24`)).toMatchObject({ status: 0, stderr: "" });
   expect(await attach("az1")).toEqual(NO_CHANGES);
