@@ -88,7 +88,7 @@ describe("what could not be read is never a finding", () => {
     expect(skipped).toEqual([
       {
         zone: null,
-        reason: "IC SB: unix:icSb.sock: Connection refused",
+        reason: "IC-SB: unix:icSb.sock: Connection refused",
         failed: true,
         checks: DOCTOR_CHECKS.map(({ code }) => code).filter((code) => !without.includes(code)),
       },
