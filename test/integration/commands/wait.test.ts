@@ -52,7 +52,9 @@ test("it ends as soon as the route comes, which is said to be missing until then
   await sandbox.run("ovn-nbctl", ["lr-route-add", "lr1", "172.16.0.0/16", "10.0.2.9"], "az2");
   expect(await waiting).toMatchObject({
     status: 0,
-    stdout: expect.stringMatching(/^Reached after .*\n {2}router lr1 of zone az2 has a route to 172\.16\.0\.0\/16\n$/),
+    stdout: expect.stringMatching(
+      /^Reached after .*\n {2}router lr1 of zone az2 has a route to 172\.16\.0\.0\/16\n$/,
+    ),
   });
 });
 
