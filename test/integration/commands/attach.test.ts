@@ -248,7 +248,7 @@ test("switches are attached to a transit router: each zone has the ports of all,
   });
   const attach = (zone: string, ...options: string[]) =>
     runOvnIc(sandbox, "attach", `${zone}/ls1`, "tr1", "--yes", ...options);
-  expect((await attach("az1")).stderr).toContain("tr1 needs an address in the switch's network");
+  expect((await attach("az1")).stderr).toContain("tr1 needs an address in the switch's subnet");
   for (const n of [1, 2])
     expect(await attach(`az${n}`, `--address=10.0.${n}.254/24`)).toMatchObject({ status: 0, stderr: "" });
   expect(await attach("az1")).toEqual(NO_CHANGES);
@@ -311,7 +311,7 @@ test("routers are attached to a transit router: their ports are peers, and contr
   }
   expect(networks[0]).not.toEqual(networks[1]);
   const [, others] = /(169\.254\.\d+)\./.exec(String(networks[0])) ?? [];
-  expect((await run("attach", "az2", `--address=${others}.9/24`)).stderr).toMatch(/has the network of/);
+  expect((await run("attach", "az2", `--address=${others}.9/24`)).stderr).toMatch(/overlaps the network of/);
   for (const zone of ["az1", "az2"])
     expect(await run("detach", zone)).toMatchObject({ status: 0, stderr: "" });
   expect(await run("detach", "az1")).toEqual(NO_CHANGES);

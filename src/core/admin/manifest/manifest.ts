@@ -1,6 +1,6 @@
-/** An interconnection as a file: `json-schema/interconnection.json` says the same to editors. */
+/** The manifest format. Keep it in sync with `json-schema/interconnection.json`. */
 
-/** A key of what was made from a file, in its external_ids if it has them. */
+/** The key and value that mark a row as created from a manifest, in external_ids if the table has it. */
 export const MANAGED_MARKER = ["ovn-ic-apply", "true"] as const;
 
 export function isManaged(ids: unknown): boolean {
@@ -34,7 +34,7 @@ export interface TransitRouterManifest {
   }>;
 }
 
-/** Chassis with their priorities: the highest one is used. */
+/** Priority by chassis name. The chassis with the highest priority is active. */
 type ChassisPriorities = Readonly<Record<string, number>>;
 
 export interface AttachmentManifest {
@@ -43,7 +43,7 @@ export interface AttachmentManifest {
   readonly networks?: readonly string[];
   readonly mac?: string;
   readonly gateway_chassis?: ChassisPriorities;
-  /** A name of `ha_chassis_groups`. */
+  /** The name of an HA chassis group. */
   readonly ha_chassis_group?: string;
   readonly options?: StringMap;
 }
@@ -53,7 +53,7 @@ export interface ZoneManifest {
   readonly ha_chassis_groups?: Named<ChassisPriorities>;
   readonly routers?: Named<{
     readonly options?: StringMap;
-    /** Several where a router has several ports on one switch. */
+    /** An array if the router has several ports on one transit switch. */
     readonly transit_switches?: Named<AttachmentManifest | readonly AttachmentManifest[]>;
   }>;
 }
