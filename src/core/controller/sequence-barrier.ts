@@ -7,7 +7,7 @@
  */
 import type { DatabaseConnections } from "./connections.ts";
 
-/** The value itself comes from INB, in order with what else was written there. */
+/** The value itself comes from IC-NB, in order with what else was written there. */
 const SYNCED_DATABASES = ["nb", "sb", "icSb"] as const;
 
 export class SequenceBarrier {

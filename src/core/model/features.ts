@@ -77,7 +77,7 @@ export function findMissingFeatures(
     if (unmet === undefined) return [];
     const { database, table, column } = unmet;
     const missing = column === undefined ? table : `${table}.${column}`;
-    const text = `${feature.name} are off: ${SCHEMAS[database].name} ${schemas.version(database)} has no ${missing}`;
+    const text = `${feature.name} are disabled: ${SCHEMAS[database].name} ${schemas.version(database)} has no ${missing}`;
     return [{ database, text }];
   });
 }

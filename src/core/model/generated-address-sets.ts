@@ -24,8 +24,8 @@ const RESERVED_SET_NAME = /^(?:_rtr_lb_[0-9]+_ip[46]|svc_monitor_mac)$/;
 
 /** Of what northd makes a set of some name, if that can be told; else null. */
 export function describeGeneratedSet(view: ZoneView, set: string): string | null {
-  if (RESERVED_SET_NAME.test(set)) return "northd keeps this name for itself";
+  if (RESERVED_SET_NAME.test(set)) return "the name is reserved by ovn-northd";
   const group = parsePortGroupSetName(set);
   if (group === undefined || !view.nbIndexes.portGroupByName.has(group)) return null;
-  return `northd makes the one of that name, of port group ${group}`;
+  return `ovn-northd generates a set with this name for port group ${group}`;
 }

@@ -96,18 +96,18 @@ export function describeOrphans(view: ZoneView): Diagnostic | null {
   const { switches, routers, ports } = found;
   const now = view.icNb.IC_NB_Global.first()?._uuid;
   const summary =
-    `the northbound interconnection database is not the one that this zone belongs to (IC_NB_Global was ${getRecordedIcNbUuid(view)}, ` +
-    `and is ${now ?? "missing"}), and lacks its ${formatOrphans(found)}: nothing is deleted, nor written`;
+    `IC-NB was recreated or replaced (IC_NB_Global was ${getRecordedIcNbUuid(view)}, ` +
+    `is now ${now ?? "missing"}) and lacks this zone's ${formatOrphans(found)}: all writes are suspended`;
   const add = [...switches.map((name) => `ts-add ${name}`), ...routers.map((name) => `tr-add ${name}`)];
   const fixes = [
     ...(add.length === 0 ? [] : [`ovn-ic-nbctl ${add.slice(0, MAX_SUGGESTED_COMMANDS).join(" -- ")}`]),
-    ...(ports.length === 0 ? [] : ["ports with tsp-add or trp-add"]),
+    ...(ports.length === 0 ? [] : ["add the ports with tsp-add or trp-add"]),
   ];
   return {
     reason: IC_NB_RESET_REASON,
     text:
-      `${summary}. If it was made anew, bring back its contents, or make them again: ${fixes.join(", and ")}. ` +
-      `If they are to be deleted: ovn-nbctl remove NB_Global . external_ids ${IC_NB_UUID_KEY}`,
+      `${summary}. Restore IC-NB from a backup, or recreate the missing resources: ${fixes.join(", and ")}. ` +
+      `To delete them from this zone instead: ovn-nbctl remove NB_Global . external_ids ${IC_NB_UUID_KEY}`,
     summary,
     subject: nbGlobalRef(view),
   };
@@ -118,8 +118,8 @@ export function describeIcSbReset(view: ZoneView, seconds: number): Diagnostic {
   return {
     reason: "ic-sb-recreated",
     text:
-      `the southbound interconnection database was made anew: what is known of other zones is not deleted for ${seconds} seconds, ` +
-      "so that they can register again",
+      `IC-SB was recreated: deletions are delayed for ${seconds} seconds ` +
+      "so that other zones can register again",
     subject: nbGlobalRef(view),
   };
 }

@@ -135,11 +135,11 @@ export function findTransitSwitchOfPort(view: ZoneView, port: LogicalSwitchPort)
 /** Somebody else's switch or router claims to stand for what another one stands for. */
 export function describeDuplicateClaim(mark: string, row: RowRef, chosen: RowRef): Diagnostic {
   const summary =
-    `${row.table} ${row.name} (${row.uuid}) has ${mark}, as ${chosen.name} (${chosen.uuid}) has: the latter is used, and the former left ` +
-    `alone, since it has ports of its own`;
+    `${row.table} ${row.name} (${row.uuid}) and ${chosen.name} (${chosen.uuid}) both have ${mark}: using ${chosen.name}; ` +
+    `${row.name} is not deleted because it has local ports`;
   return {
     reason: "duplicate-transit-marker",
-    text: `${summary}. Remove the mark, or move the ports`,
+    text: `${summary}. Remove the marker or move the ports`,
     summary,
     subject: row,
     decidedBy: chosen,

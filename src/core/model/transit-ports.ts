@@ -25,7 +25,7 @@ export function hasRemoteChassis(view: ZoneView): boolean {
 }
 
 /**
- * Whether a port of the global database is one of those that an INB Transit_Switch_Port or
+ * Whether a port of the global database is one of those that an IC-NB Transit_Switch_Port or
  * Transit_Router_Port asks for.
  */
 export function isIcNbManagedPort(view: ZoneView, name: string, port: IcPortBinding | undefined): boolean {

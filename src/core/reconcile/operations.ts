@@ -22,7 +22,7 @@ export interface ParentRef {
 
 interface OperationBase {
   readonly table: string;
-  /** Whose wish it is, for people: `learned-routes: ISB Route 10.0.2.0/24 via 169.254.100.2 on ts1`. */
+  /** Whose wish it is, for people: `learned-routes: IC-SB Route 10.0.2.0/24 via 169.254.100.2 on ts1`. */
   readonly why: string;
   /** The row belongs to no AZ: only the holder of the global lock may write it. */
   readonly leader: boolean;

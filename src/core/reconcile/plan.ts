@@ -178,7 +178,7 @@ export class Plan {
     this.reject({
       reason: "schema-violation",
       text:
-        `${SCHEMAS[database].name} ${table} ${name} is not written (${why}): the server's schema forbids it, ` +
+        `cannot write ${SCHEMAS[database].name} ${table} ${name} (${why}): schema violation in column ` +
         `${found.column}: ${found.text}`,
       subject: { database, table, uuid: old?._uuid ?? "", name },
     });

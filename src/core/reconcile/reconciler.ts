@@ -25,7 +25,7 @@ import type { MonitorCondition } from "./monitor-condition.ts";
 import type { Plan } from "./plan.ts";
 
 /** Every unit of the planner. */
-export const ALL_KEYS: unique symbol = Symbol("all units");
+export const ALL_KEYS: unique symbol = Symbol("all keys");
 
 /**
  * Keys of units. What is in lists of its own is gone through once, however many changes of a batch name the

@@ -14,18 +14,18 @@ import { isPlaceholder } from "./operations.ts";
  */
 export function validateColumnValue(value: DatumInput, column: ColumnSchema): string | null {
   if (typeof value !== "object") {
-    return column.kind === "map" ? `${formatValue(value)} is no map` : validateAtom(value, column.key);
+    return column.kind === "map" ? `${formatValue(value)} is not a map` : validateAtom(value, column.key);
   }
   if (column.kind === "map") return validateMap(value, column);
   if (value !== null && !(value instanceof Set) && !Array.isArray(value))
-    return `${formatValue(value)} is no ${column.kind === "set" ? "set" : "single value"}`;
+    return `${formatValue(value)} is not a ${column.kind === "set" ? "set" : "single value"}`;
   const elements = new Set<Atom>(value ?? []);
   return validateCount(elements.size, column) ?? validateAtoms(elements, column.key);
 }
 
 function validateMap(value: object | null, column: ColumnSchema): string | null {
   if (value === null || value instanceof Set || Array.isArray(value))
-    return `${formatValue(value)} is no map`;
+    return `${formatValue(value)} is not a map`;
   const pairs: readonly (readonly [Atom, Atom])[] = value instanceof Map ? [...value] : Object.entries(value);
   const countError = validateCount(pairs.length, column);
   if (countError !== null) return countError;
@@ -37,8 +37,8 @@ function validateMap(value: object | null, column: ColumnSchema): string | null 
 }
 
 function validateCount(count: number, { min, max }: ColumnSchema): string | null {
-  if (count > max) return `${count} elements are more than ${max}`;
-  return count < min ? "it must not be empty" : null;
+  if (count > max) return `${count} elements exceed the maximum of ${max}`;
+  return count < min ? "must not be empty" : null;
 }
 
 function validateAtoms(elements: Iterable<Atom>, base: BaseType): string | null {
@@ -54,13 +54,13 @@ const PRINTABLE_ASCII = /^[ -~]*$/;
 const UNSENDABLE = /\0|\p{Surrogate}/u;
 
 function validateAtom(value: Atom, base: BaseType): string | null {
-  if (isPlaceholder(value)) return base.type === "uuid" ? null : "a row can't be referred to here";
-  if (!isOfType(value, base)) return `${formatValue(value)} is no ${base.type}`;
+  if (isPlaceholder(value)) return base.type === "uuid" ? null : "a row reference is not allowed";
+  if (!isOfType(value, base)) return `${formatValue(value)} is not a valid ${base.type}`;
   if (base.enum !== null && !base.enum.includes(value))
-    return `${formatValue(value)} is none of ${base.enum.join(", ")}`;
+    return `${formatValue(value)} is not one of ${base.enum.join(", ")}`;
   if (typeof value === "string") {
     if (!PRINTABLE_ASCII.test(value) && UNSENDABLE.test(value))
-      return `${formatValue(value)} has characters that can't be sent`;
+      return `${formatValue(value)} contains a null character or an unpaired surrogate`;
     if (base.type === "uuid" || (base.min === null && base.max === null)) return null;
     // Servers count characters, not halves of surrogate pairs.
     return validateRange([...value].length, base, `the length of ${formatValue(value)}`);
@@ -70,7 +70,7 @@ function validateAtom(value: Atom, base: BaseType): string | null {
 
 function validateRange(value: number | bigint, { min, max }: BaseType, label: string): string | null {
   if (min !== null && value < min) return `${label} is less than ${min}`;
-  return max !== null && value > max ? `${label} is more than ${max}` : null;
+  return max !== null && value > max ? `${label} is greater than ${max}` : null;
 }
 
 const INT64_MIN = -(2n ** 63n);

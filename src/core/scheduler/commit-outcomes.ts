@@ -98,7 +98,7 @@ export class CommitOutcomeHandler {
         this.#backoff.add(item, now + computeBackoffMs(item.commits - MAX_CONSECUTIVE_COMMITS));
         this.#options.problems.report(
           [item],
-          "what it writes is accepted, but does not lead to what it wants",
+          "not converging: transactions commit, but the desired state is not reached",
         );
       }
     }
@@ -127,7 +127,7 @@ export class CommitOutcomeHandler {
     if (times >= PERSISTENT_LOCK_FAILURES)
       this.#options.problems.report(
         delayed,
-        `${database}: ${outcome.text}, though this server granted the lock: is it a relay, or a second server? What needs the lock waits`,
+        `${database}: ${outcome.text}, although the server granted the lock (check for a relay or a second server); writes that need the lock are delayed`,
       );
   }
 

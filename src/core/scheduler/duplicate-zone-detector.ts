@@ -71,9 +71,9 @@ export class DuplicateZoneDetector {
       ]);
     }
     return (
-      `two deployments use the name ${name}: this one has ${describeGateways(ownGateways)}, the other one ` +
-      `${describeGateways([...this.#gateways].map(([gateway, { ips }]) => [gateway, ips]))}. Each deletes what the other one writes, so nobody reaches either: if ` +
-      `both controllers work with their own zone's databases (--ovnnb-db, --ovnsb-db), give one of them another name ` +
+      `two deployments use the zone name ${name}: this deployment has ${describeGateways(ownGateways)}, the other has ` +
+      `${describeGateways([...this.#gateways].map(([gateway, { ips }]) => [gateway, ips]))}. Each deletes the other's IC-SB rows, so both are unreachable. Check that ` +
+      "each controller connects to its own zone's databases (--ovnnb-db, --ovnsb-db), then rename one zone " +
       `(ovn-nbctl set NB_Global . name=NAME)`
     );
   }

@@ -8,7 +8,7 @@ import { setProblem } from "./work-item-state.ts";
 import type { WriteConflictDamper } from "./write-conflict-damper.ts";
 
 const WRITE_CONFLICT_MESSAGE =
-  "somebody else keeps changing back what it writes (a second controller, a script, a CMS?): written again at growing intervals, up to a minute";
+  "write conflict: another client keeps reverting this change (check for a second controller, a script or a CMS); retrying with a backoff of up to 1 minute";
 
 /** Milliseconds after which it is said again that two deployments have one name, while that lasts. */
 const DUPLICATE_ZONE_LOG_INTERVAL_MS = 600_000;

@@ -518,7 +518,7 @@ export class Scheduler {
     this.#backoff.add(item, Number.POSITIVE_INFINITY);
     this.#problems.report(
       [item],
-      `can't be planned: ${error instanceof Error ? error.message : String(error)}`,
+      `reconciler failed: ${error instanceof Error ? error.message : String(error)}`,
     );
   }
 

@@ -116,7 +116,7 @@ export function markSent(item: WorkItemState, transaction: PlannedTransaction): 
 export function markCompleted(item: WorkItemState, transaction: PlannedTransaction): void {
   const { phase } = item;
   if (phase.name !== "in flight" || !phase.transactions.includes(transaction))
-    throw createTransitionError(item, "answered");
+    throw createTransitionError(item, "completed");
   const transactions = phase.transactions.filter((one) => one !== transaction);
   const { from, group } = phase;
   if (transactions.length > 0) asMutable(item).phase = { ...phase, transactions };
@@ -196,5 +196,5 @@ function asMutable(item: WorkItemState): {
 }
 
 function createTransitionError({ reconciler, key, phase }: WorkItemState, transition: string): Error {
-  return new Error(`unit ${reconciler.name} ${key} is ${transition} while it is ${phase.name}`);
+  return new Error(`work item ${reconciler.name} ${key} cannot be ${transition} while it is ${phase.name}`);
 }

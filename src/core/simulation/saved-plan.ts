@@ -29,14 +29,14 @@ export function serializePlan({ zone, createdAt, rows }: SavedPlan): string {
 export function parsePlan(text: string): SavedPlan {
   const plan = parsePlanJson(text);
   if (!isJsonObject(plan) || plan.format !== PLAN_FORMAT || typeof plan.version !== "number")
-    throw new PlanFileError("it is no plan of ovn-ic sync");
+    throw new PlanFileError("not a sync plan file");
   if (plan.version > PLAN_VERSION)
     throw new PlanFileError(
-      `it has version ${plan.version}, and this program knows ${PLAN_VERSION}: use a newer one`,
+      `unsupported plan version ${plan.version} (expected ${PLAN_VERSION}); upgrade this program`,
     );
   const { zone, createdAt, rows } = plan;
   if (typeof zone !== "string" || typeof createdAt !== "string" || !Array.isArray(rows))
-    throw new PlanFileError("it is damaged: zone, time or rows are missing");
+    throw new PlanFileError("corrupt plan: missing zone, createdAt or rows");
   return { zone, createdAt, rows: rows.map(parseRow) };
 }
 
@@ -44,7 +44,7 @@ function parsePlanJson(text: string): JsonValue {
   try {
     return parseJson(text);
   } catch {
-    throw new PlanFileError("it is no plan of ovn-ic sync: it is no JSON");
+    throw new PlanFileError("not a sync plan file: invalid JSON");
   }
 }
 
@@ -55,12 +55,12 @@ function parseRow(json: JsonValue): RowDescription {
   const action = ACTIONS.find((one) => one === row.action);
   const text = (name: string): string => {
     const value = row[name];
-    if (typeof value !== "string") throw new PlanFileError(`it is damaged: a row without ${name}`);
+    if (typeof value !== "string") throw new PlanFileError(`corrupt plan: a row has no ${name}`);
     return value;
   };
   const { columns } = row;
   if (action === undefined || !isJsonObject(columns))
-    throw new PlanFileError("it is damaged: a row of which it doesn't say what becomes of it");
+    throw new PlanFileError("corrupt plan: a row has no valid action or columns");
   return {
     database: text("database"),
     table: text("table"),
@@ -76,7 +76,7 @@ function parseRow(json: JsonValue): RowDescription {
 }
 
 function parseColumnChange(json: JsonValue): ColumnChange {
-  if (!isJsonObject(json)) throw new PlanFileError("it is damaged: a column without values");
+  if (!isJsonObject(json)) throw new PlanFileError("corrupt plan: a column has no values");
   return {
     ...(json.old === undefined ? {} : { old: parseValue(json.old) }),
     ...(json.new === undefined ? {} : { new: parseValue(json.new) }),

@@ -67,7 +67,7 @@ export async function simulateInPlace(
 function describeNonConvergence(planned: readonly PlannedTransaction[], view: ZoneView): string {
   const items = planned.flatMap(({ parts }) => parts.map(({ item }) => formatItem(item, view)));
   const examples = items.slice(0, 5).join("; ");
-  return `the plan has no end: after ${MAX_ROUNDS} rounds there is still something to do for ${examples}`;
+  return `the plan does not converge: changes remain after ${MAX_ROUNDS} rounds for ${examples}`;
 }
 
 function formatItem(item: WorkItem, view: ZoneView): string {

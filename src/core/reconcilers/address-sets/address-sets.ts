@@ -1,5 +1,5 @@
 /**
- * Address sets across zones: those of SB that are to be known elsewhere become rows of ISB, and what all
+ * Address sets across zones: those of SB that are to be known elsewhere become rows of IC-SB, and what all
  * other zones say there under one name becomes one set of NB. A unit is a set's name.
  */
 import type { RowRef, ZoneView } from "#core/model/index";
@@ -87,7 +87,7 @@ function planAdvertised(view: ZoneView, plan: Plan, name: string, existing: read
   if (wanted && !allowed) {
     plan.explain?.({
       reason: "address-set-advertising-off",
-      text: `address set ${name} is not made known`,
+      text: `address set ${name} is not advertised`,
       subject: { database: "sb", table: "Address_Set", uuid: set._uuid, name },
     });
   }
@@ -108,7 +108,7 @@ function planAdvertised(view: ZoneView, plan: Plan, name: string, existing: read
         : [],
     deletionReason: () => {
       if (!wanted) return `address-sets: no SB Address_Set ${name} with options:ic-adv=true`;
-      if (allowed) return `address-sets: duplicate ISB Address_Set ${name}`;
+      if (allowed) return `address-sets: duplicate IC-SB Address_Set ${name}`;
       const rejection: Rejection = {
         reason: "address-set-advertising-off",
         decidedBy: zoneOptionRef(view, "ic-as-adv"),
@@ -126,7 +126,7 @@ function planLearned(view: ZoneView, plan: Plan, name: string, sources: readonly
     if (set !== undefined && !isLearnedSet(set)) {
       plan.explain?.({
         reason: "own-address-set-wins",
-        text: `address set ${name} of other zones is not learnt`,
+        text: `address set ${name} of other zones is not learned`,
         subject: { database: "icSb", table: "Address_Set", uuid: sources[0]?._uuid ?? "", name },
         decidedBy: { database: "nb", table: "Address_Set", uuid: set._uuid, name },
       });
@@ -139,7 +139,7 @@ function planLearned(view: ZoneView, plan: Plan, name: string, sources: readonly
         addresses: [...new Set(sources.flatMap((source) => filterValidElements(view, plan, source)))],
       },
       mapKeys: { external_ids: { "ic-learnt": "true" } },
-      why: `address-sets: ISB Address_Set ${name} of other zones`,
+      why: `address-sets: IC-SB Address_Set ${name} of other zones`,
     });
   }
   reconcileRows(view, plan, {
@@ -164,7 +164,7 @@ function describeRemoval(view: ZoneView, name: string, sources: readonly IcAddre
   }
   if (sources.length === 0) return `no other zone advertises Address_Set ${name}`;
   const verdict = describeRejection({ reason: "address-set-name-taken" });
-  return `ISB Address_Set ${name} is ${verdict} (${describeGeneratedSet(view, name)})`;
+  return `IC-SB Address_Set ${name} is ${verdict} (${describeGeneratedSet(view, name)})`;
 }
 
 /**
@@ -185,14 +185,14 @@ function conflictsWithGeneratedSet(
   const reason = "address-set-name-taken";
   const from = describeGeneratedSet(view, name);
   if (from !== null) {
-    plan.reject({ reason, text: `address set ${name} of other zones is not learnt: ${from}`, subject });
+    plan.reject({ reason, text: `address set ${name} of other zones is not learned: ${from}`, subject });
     return true;
   }
   const generated = view.sbIndexes.addressSetByName.get(name);
   if (generated === undefined || view.nbIndexes.addressSetByName.has(name)) return false;
   const diagnostic = {
     reason,
-    text: `address set ${name} of other zones is not learnt: there is one of that name in SB, which northd made of its own accord`,
+    text: `address set ${name} of other zones is not learned: ovn-northd has generated an SB address set with this name`,
     subject,
     decidedBy: { database: "sb", table: "Address_Set", uuid: generated._uuid, name },
   } as const;
@@ -219,7 +219,7 @@ function filterValidElements(
   const more = bad.length > MAX_LISTED_ELEMENTS ? ` and ${bad.length - MAX_LISTED_ELEMENTS} more` : "";
   plan.reject({
     reason: "invalid-address-set-element",
-    text: `address set ${name} of zone ${zone}: ${shown.join(", ")}${more} can't be in an address set, and ${bad.length === 1 ? "is" : "are"} left out`,
+    text: `address set ${name} of zone ${zone}: ignoring invalid ${bad.length === 1 ? "element" : "elements"} ${shown.join(", ")}${more}`,
     subject: { database: "icSb", table: "Address_Set", uuid, name },
   });
   return good;

@@ -62,15 +62,15 @@ export const availabilityZoneReconciler: Reconciler = {
  */
 function warnNameTaken(view: ZoneView, plan: Plan, ownRow: AvailabilityZone, other: AvailabilityZone): void {
   const renamed = view.zoneRenamed
-    ? `somebody else has renamed this zone's row from ${other.name} to ${ownRow.name}, and given its name away; `
+    ? `another client renamed this zone from ${other.name} to ${ownRow.name} and reassigned its name; `
     : "";
   plan.warn({
     reason: "zone-name-taken",
     text:
       renamed +
-      `NB_Global.name is ${other.name}, but that is the name of another zone (Availability_Zone ${other._uuid}): ` +
-      `this zone stays ${ownRow.name} (Availability_Zone ${ownRow._uuid}) until ${other.name} is free; ` +
-      `to keep its name: ovn-nbctl set NB_Global . name=${ownRow.name}`,
+      `NB_Global.name is ${other.name}, but another zone uses that name (Availability_Zone ${other._uuid}): ` +
+      `this zone remains ${ownRow.name} (Availability_Zone ${ownRow._uuid}) until ${other.name} is free; ` +
+      `to keep the current name, run: ovn-nbctl set NB_Global . name=${ownRow.name}`,
     subject: { database: "icSb", table: "Availability_Zone", uuid: ownRow._uuid, name: ownRow.name },
     decidedBy: { database: "icSb", table: "Availability_Zone", uuid: other._uuid, name: other.name },
   });
@@ -81,8 +81,8 @@ function warnRenamed(plan: Plan, { _uuid: uuid, name: given }: AvailabilityZone,
   plan.reject({
     reason: "zone-renamed",
     text:
-      `somebody else has renamed this zone's row (Availability_Zone ${uuid}) to ${given}: it is called ${name} again, ` +
-      `as NB_Global.name says, which has not changed`,
+      `another client renamed this zone (Availability_Zone ${uuid}) to ${given}: restoring the name ${name} ` +
+      "from NB_Global.name",
     subject: { database: "icSb", table: "Availability_Zone", uuid, name: given },
   });
 }
@@ -91,7 +91,7 @@ function warnRenamed(plan: Plan, { _uuid: uuid, name: given }: AvailabilityZone,
 function renameMonitors(view: ZoneView, plan: Plan, before: string, name: string): void {
   const wanted = {
     columns: { source_availability_zone: name },
-    why: `availability-zone: ${before} is called ${name} now`,
+    why: `availability-zone: ${before} was renamed to ${name}`,
   };
   for (const monitor of view.icSb.Service_Monitor) {
     if (monitor.source_availability_zone === before)
@@ -104,7 +104,7 @@ function deleteZoneRows(view: ZoneView, plan: Plan): void {
   const { retired } = view.identity;
   const row = retired === null ? undefined : view.icSb.Availability_Zone.get(retired);
   if (row === undefined) return;
-  const metadata = { why: `availability-zone: NB_Global.name is empty, ${row.name} takes no part any more` };
+  const metadata = { why: `availability-zone: NB_Global.name is empty, unregistering ${row.name}` };
   for (const table of ZONE_OWNED_TABLES)
     for (const owned of view.icSb[table])
       if (isOwnedByZone(owned, row)) plan.delete("icSb", table, owned, metadata);

@@ -15,10 +15,10 @@ import { shellQuote } from "#core/util/printable";
 /** A zone without a name takes no part. */
 export function describeUnnamedZone({ nb }: ZoneView): Diagnostic {
   const uuid = nb.NB_Global.first()?._uuid ?? "";
-  const summary = "NB_Global.name is empty: this availability zone takes no part";
+  const summary = "NB_Global.name is empty: interconnection is disabled for this zone";
   return {
     reason: UNNAMED_ZONE_REASON,
-    text: `${summary}; give it a name: ovn-nbctl set NB_Global . name=NAME`,
+    text: `${summary}; to enable it, run: ovn-nbctl set NB_Global . name=NAME`,
     summary,
     subject: { database: "nb", table: "NB_Global", uuid, name: "" },
   };
@@ -78,8 +78,8 @@ export function describeFormerZone(view: ZoneView, { row, gateways, ports }: For
   const { name } = view.identity;
   const owned = [...summarizeNames("gateway", gateways), ...summarizeNames("port", ports)].join(" and ");
   const summary =
-    `this zone is called ${name} now, and the Availability_Zone row of ${row.name} still holds its ${owned}: ` +
-    `they can't be registered again, and what was learned is kept as it is`;
+    `this zone is named ${name}, but Availability_Zone ${row.name} still owns its ${owned}: ` +
+    "registration is blocked, and learned routes are kept";
   const { advice, command } = suggestFormerZoneFix(view, row);
   return {
     reason: FORMER_ZONE_REASON,
@@ -99,16 +99,16 @@ export function suggestFormerZoneFix(
   if (view.zone === null && nameOwner !== undefined)
     return {
       advice:
-        `${name} is another zone's name (Availability_Zone ${nameOwner._uuid}): this zone takes no part until it has a name of its own, ` +
-        `its former one for example`,
+        `Another zone uses the name ${name} (Availability_Zone ${nameOwner._uuid}). Give this zone a unique name, ` +
+        "such as its former name",
       command: ["ovn-nbctl", "set", "NB_Global", ".", `name=${row.name}`],
     };
   // A row that holds something can't just be destroyed.
   const emptied =
-    view.zone !== null && view.zoneOwnsRows(view.zone) ? `: delete what belongs to ${name} there, then` : "";
+    view.zone !== null && view.zoneOwnsRows(view.zone) ? `delete the IC-SB rows of ${name}, then ` : "";
   const destroy = view.zone === null ? [] : ["destroy", "Availability_Zone", name, "--"];
   return {
-    advice: `If ${row.name} is this zone's former name, give the row the new one${emptied}`,
+    advice: `If ${row.name} is this zone's former name, ${emptied}rename the row`,
     command: ["ovn-ic-sbctl", ...destroy, "set", "Availability_Zone", row.name, `name=${name}`],
   };
 }

@@ -62,7 +62,7 @@ export function checkTunnelAddress(
 ): Rejection | null {
   const describe = ({ reason, text, decidedBy }: EncapProblem, outcome: string): Diagnostic => ({
     reason,
-    text: `Gateway ${subject.name} of another zone: tunnel address ${encap.ip} (${encap.type}) ${text}${outcome}`,
+    text: `remote gateway ${subject.name}: tunnel address ${encap.ip} (${encap.type}) ${text}${outcome}`,
     subject,
     ...(decidedBy === undefined ? {} : { decidedBy }),
   });
@@ -73,7 +73,7 @@ export function checkTunnelAddress(
     if (problem !== null) plan.warn(describe(problem, ""));
     return null;
   }
-  const diagnostic = describe(rejection, ", it is left out");
+  const diagnostic = describe(rejection, "; ignoring it");
   plan.reject(diagnostic);
   return diagnostic;
 }
@@ -85,19 +85,19 @@ function findEncapProblem(view: ZoneView, encap: TunnelEndpoint): EncapProblem |
   const address = parseAddress(encap.ip);
   // Single-host labs run their tunnels over loopback addresses.
   if (address === null || !(isUnicast(address) || (isLoopback(address) && !isStrict(view))))
-    return { reason: "encap-ip-invalid", text: "can be no host's" };
+    return { reason: "encap-ip-invalid", text: "is not a valid unicast address" };
   const owner = indexLocalTunnelAddresses(view).get(addressKey(encap.ip));
   if (owner !== undefined)
     return {
       reason: "encap-ip-taken",
-      text: `is that of this zone's chassis ${owner.name}`,
+      text: `is already used by local chassis ${owner.name}`,
       decidedBy: { database: "sb", table: "Chassis", uuid: owner._uuid, name: owner.name },
     };
   const other = findCanonicalDuplicate(view, encap);
   if (other === undefined) return null;
   return {
     reason: "encap-ip-taken",
-    text: `is that of gateway ${other.gateway_name}, written in another way`,
+    text: `is already used by gateway ${other.gateway_name} in a different notation`,
     decidedBy: { database: "icSb", table: "Encap", uuid: other._uuid, name: other.ip },
   };
 }
@@ -201,7 +201,7 @@ export function isTunnelEndpointFree(
   if (holder === undefined) return true;
   plan.reject({
     reason: "encap-ip-taken",
-    text: `Chassis ${chassis.name}: another zone's gateway ${holder.name} has its tunnel address ${ip} (${type}), it is not made known`,
+    text: `Chassis ${chassis.name}: cannot register tunnel address ${ip} (${type}): already used by remote gateway ${holder.name}`,
     subject: { database: "icSb", table: "Gateway", uuid: holder._uuid, name: holder.name },
     decidedBy: { database: "sb", table: "Chassis", uuid: chassis._uuid, name: chassis.name },
   });

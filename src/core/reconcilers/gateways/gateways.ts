@@ -103,7 +103,7 @@ function shouldReclaim(view: ZoneView, plan: Plan, gateway: Gateway): boolean {
   const chassis = view.sbIndexes.chassisByName.get(gateway.name);
   if (!view.isReassigned(gateway) || chassis === undefined || isRemoteChassis(chassis)) return false;
   if (!isTrue(chassis.other_config.get("is-interconn"))) return false;
-  reportReclaimedRow(view, plan, gatewayRef(gateway), gateway, `Chassis ${chassis.name} is of this zone`);
+  reportReclaimedRow(view, plan, gatewayRef(gateway), gateway, `Chassis ${chassis.name} is local`);
   return true;
 }
 
@@ -135,7 +135,7 @@ function planLocalGateway(
   if (wanted === undefined || view.zone === null) {
     if (gateway === undefined) return;
     plan.delete("icSb", "Gateway", gateway, {
-      why: `gateways: ${gateway.name} is no chassis with is-interconn here`,
+      why: `gateways: no local chassis ${gateway.name} with is-interconn`,
     });
     return;
   }
@@ -178,13 +178,13 @@ function planLocalGateway(
 }
 
 function planRemoteChassis(view: ZoneView, plan: Plan, gateway: Gateway, chassis: Chassis | undefined): void {
-  const why = `gateways: ISB Gateway ${gateway.name} of another zone`;
+  const why = `gateways: IC-SB Gateway ${gateway.name} of another zone`;
   if (chassis !== undefined && !isRemoteChassis(chassis)) {
     // The row of a former name holds it: that is said of the zone.
     if (view.isOwnGateway(gateway)) return;
     plan.warn({
       reason: "gateway-name-taken",
-      text: `Chassis ${chassis.name} is of this zone, and another zone has a gateway of the same name: one of them must be renamed`,
+      text: `local chassis ${chassis.name} has the same name as a remote gateway: rename one of them`,
       subject: chassisRef(chassis),
       decidedBy: gatewayRef(gateway),
     });
@@ -198,7 +198,7 @@ function planRemoteChassis(view: ZoneView, plan: Plan, gateway: Gateway, chassis
   const subject = gatewayRef(gateway);
   const rejection = GATEWAY_QUOTA.check(view, plan, gateway);
   if (rejection !== null)
-    plan.explain?.({ ...rejection, text: `gateway ${gateway.name} of another zone is not used`, subject });
+    plan.explain?.({ ...rejection, text: `remote gateway ${gateway.name} is ignored`, subject });
   const rejections = encaps.map((encap) => rejection ?? checkTunnelAddress(view, plan, encap, subject));
   const allowed = encaps.filter((_, i) => rejections[i] === null);
   if (allowed.length === 0) {
@@ -246,7 +246,7 @@ function filterSupportedEncaps<E extends AnyEncap>(
 ): E[] {
   return encaps.filter((encap) => {
     if (view.allowsEnumValue(database, "Encap", "type", encap.type)) return true;
-    const text = `${subject.table} ${subject.name}: the server's schema has no encapsulation type ${encap.type}, it is left out`;
+    const text = `${subject.table} ${subject.name}: ignoring encapsulation type ${encap.type}: not supported by the server's schema`;
     plan.warn({ reason: "encap-type-unknown", text, subject });
     return false;
   });
@@ -255,7 +255,7 @@ function filterSupportedEncaps<E extends AnyEncap>(
 function warnNoEncap(plan: Plan, subject: RowRef): void {
   plan.warn({
     reason: "no-encap",
-    text: `${subject.table} ${subject.name} has no encapsulation and is left out`,
+    text: `${subject.table} ${subject.name} has no encapsulation and is ignored`,
     subject,
   });
 }

@@ -47,6 +47,6 @@ function recordUuids(view: ZoneView, plan: Plan, uuids: Readonly<Record<string, 
   updateRow(view, plan, "nb", "NB_Global", zone, {
     columns: {},
     mapKeys: { external_ids: Object.fromEntries(known) },
-    why: "interconnection: the zone belongs to that of these databases",
+    why: "interconnection: record the UUIDs of the IC databases",
   });
 }

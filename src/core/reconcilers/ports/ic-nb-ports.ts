@@ -1,4 +1,4 @@
-/** Ports that are asked for in INB, on transit switches and transit routers alike: their rows in ISB. */
+/** Ports that are asked for in IC-NB, on transit switches and transit routers alike: their rows in IC-SB. */
 import type { Uuid } from "ovsdb-client-ts";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { icPortRef, isColumnChanged, isTrue, oldAndNewRows, symmetricDifference } from "#core/model/index";
@@ -6,7 +6,7 @@ import type { Plan, Watch } from "#core/reconcile/index";
 import { reconcileRows } from "#core/reconcile/index";
 import type { PortBinding } from "#core/schema/ic-sb";
 
-/** A port as its row in ISB should be. */
+/** A port as its row in IC-SB should be. */
 export interface IcPortSpec {
   readonly type: "transit-switch-port" | "transit-router-port";
   readonly subject: RowRef;
@@ -23,7 +23,7 @@ interface BindingOwnership {
   readonly leader: boolean;
 }
 
-/** Asks for a port's row in ISB: a new one, or what it has of another value. */
+/** Asks for a port's row in IC-SB: a new one, or what it has of another value. */
 export function planIcPortBinding(
   view: ZoneView,
   plan: Plan,
@@ -35,7 +35,7 @@ export function planIcPortBinding(
   if (binding !== undefined && isRouterPort(binding) !== isRouterPort(port)) {
     plan.warn({
       reason: "port-name-taken",
-      text: `${port.subject.table} ${name}: ISB has a port of that name on ${binding.transit_switch}: rename one of them`,
+      text: `${port.subject.table} ${name}: IC-SB already has a port with this name on ${binding.transit_switch}: rename one of them`,
       subject: port.subject,
       decidedBy: icPortRef(binding),
     });
@@ -71,10 +71,10 @@ export function planIcPortBinding(
           ...(owner.leader ? {} : { availability_zone: zone }),
         },
         initial: () => ({ availability_zone: zone, ...(key === null ? {} : { tunnel_key: key }) }),
-        why: `${port.type}s: INB ${port.subject.table} ${name} on ${port.on}`,
+        why: `${port.type}s: IC-NB ${port.subject.table} ${name} on ${port.on}`,
       },
     ],
-    deletionReason: (row) => `${port.type}s: ${name} is not on ${row.transit_switch} any more`,
+    deletionReason: (row) => `${port.type}s: ${name} is no longer on ${row.transit_switch}`,
     leader: owner.leader,
   });
 }

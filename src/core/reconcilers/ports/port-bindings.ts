@@ -122,7 +122,7 @@ export const portBindingReconciler: Reconciler = {
         if (change.old?.name === change.new?.name) return [];
         return oldAndNewRows(change).flatMap(({ name }) => keysForTransitSwitch(view, name));
       },
-      // A port that INB asks for takes no place.
+      // A port that IC-NB asks for takes no place.
       Transit_Switch_Port: (change, view, batch) =>
         oldAndNewRows(change).flatMap(({ name }) => {
           const binding = view.icSbIndexes.portByName.get(name);
@@ -165,9 +165,9 @@ export const portBindingReconciler: Reconciler = {
     const binding = view.icSbIndexes.portByName.get(name);
     if (isIcNbManagedPort(view, name, binding)) return;
     if (port?.options.has("interconn-tsp")) {
-      // INB asks for it no more: the switch port is about to go too.
+      // IC-NB asks for it no more: the switch port is about to go too.
       if (binding?.availability_zone === view.zone)
-        deleteBinding(plan, binding, `port-bindings: no INB Transit_Switch_Port ${name}`);
+        deleteBinding(plan, binding, `port-bindings: no IC-NB Transit_Switch_Port ${name}`);
       return;
     }
     const transitSwitch = port && findTransitSwitchOfPort(view, port);
@@ -180,7 +180,7 @@ export const portBindingReconciler: Reconciler = {
       deleteBinding(
         plan,
         binding,
-        `port-bindings: no port ${name} of this zone on ${binding?.transit_switch}`,
+        `port-bindings: no local port ${name} on ${binding?.transit_switch}`,
       );
     planRemotePort(view, plan, { port, transitSwitch }, foreign ? binding : undefined);
   },
@@ -279,12 +279,12 @@ function planLocalPort(
     warnPortNameTaken(
       plan,
       switchPortRef(port),
-      `port ${port.name} exists in this zone and in another one: rename one of them`,
+      `port ${port.name} exists in this zone and in another zone: rename one of them`,
     );
     return;
   }
   if (binding !== undefined && view.isReassigned(binding)) {
-    reportReclaimedRow(view, plan, icPortRef(binding), binding, `the port is on ${transitSwitch} here`);
+    reportReclaimedRow(view, plan, icPortRef(binding), binding, `the port is on ${transitSwitch} in this zone`);
   }
   const southbound = view.sbIndexes.portByName.get(port.name);
   reportPortMisconfiguration(view, plan, port, transitSwitch, southbound);
@@ -292,7 +292,7 @@ function planLocalPort(
   if (southbound === undefined || unusable !== null) {
     plan.explain?.({
       reason: unusable ?? "no-port-binding",
-      text: `port ${port.name} is not made known`,
+      text: `port ${port.name} is not registered in IC-SB`,
       subject: switchPortRef(port),
     });
     deleteBinding(plan, binding, `port-bindings: ${port.name}: ${unusable}`);
@@ -321,7 +321,7 @@ function planLocalPort(
     existing: binding === undefined ? [] : [binding],
     matchKeys: (row) => [row.transit_switch],
     desired: [{ ...desired, initial: () => (key === null ? {} : { tunnel_key: key }) }],
-    deletionReason: (row) => `port-bindings: ${port.name} is not on ${row.transit_switch} any more`,
+    deletionReason: (row) => `port-bindings: ${port.name} is no longer on ${row.transit_switch}`,
   });
   if (keptBinding !== undefined) {
     const mapKeys = { options: { "requested-tnl-key": String(keptBinding.tunnel_key) } };

@@ -50,7 +50,7 @@ export function checkPortName(view: ZoneView, plan: Plan, port: PortRequest): Re
   if (conflict === null) return null;
   plan.reject({
     reason: "port-name-taken",
-    text: `${port.description} can't be made: ${conflict.text}`,
+    text: `cannot create ${port.description}: ${conflict.text}`,
     subject: conflict.subject,
   });
   return { reason: "port-name-taken", decidedBy: conflict.subject };
@@ -77,6 +77,6 @@ function findNameConflict(
   if (exists || sbBinding === undefined || sbBinding.type === "remote") return null;
   return {
     subject: { database: "sb", table: "Port_Binding", uuid: sbBinding._uuid, name },
-    text: `SB has a port of this name, of type "${sbBinding.type}"`,
+    text: `an SB Port_Binding of type "${sbBinding.type}" has this name`,
   };
 }

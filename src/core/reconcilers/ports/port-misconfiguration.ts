@@ -64,10 +64,10 @@ function describeRouterPort(view: ZoneView, routerPort: LogicalRouterPort, switc
 
 function describeMissingRouterPort(name: string | undefined): Misconfiguration {
   return name === undefined
-    ? { reason: "no-router-port", text: "options:router-port is not set: no router is behind it" }
+    ? { reason: "no-router-port", text: "options:router-port is not set" }
     : {
         reason: "router-port-missing",
-        text: `options:router-port is ${name}, and no router has a port of that name`,
+        text: `options:router-port is ${name}, but that router port does not exist`,
       };
 }
 
@@ -81,8 +81,8 @@ export function findGatewayMisconfiguration(
   if (!bound)
     return {
       reason: "no-southbound-port-binding",
-      text: "there is no SB Port_Binding for it",
-      advice: "does ovn-northd run?",
+      text: "no SB Port_Binding",
+      advice: "check that ovn-northd is running",
     };
   const router = view.nbIndexes.routerByPort.get(routerPort._uuid);
   // northd then leaves out all of its ports, and their gateways have nothing to do with that.
@@ -90,26 +90,26 @@ export function findGatewayMisconfiguration(
   if (router?.options.has("chassis") === true)
     return {
       reason: "gateway-router",
-      text: "it is on a gateway router (options:chassis), whose ports have no gateway chassis, so that no other zone can reach it",
+      text: "unreachable from other zones: ports of a gateway router (options:chassis) cannot have gateway chassis",
     };
   const gateway = view.sbIndexes.portByName.get(`cr-${name}`);
   if (gateway === undefined)
     return {
       reason: "no-gateway-chassis",
-      text: "it has no gateway chassis, so that no other zone can reach it",
+      text: "unreachable from other zones: no gateway chassis",
       advice: `ovn-nbctl lrp-set-gateway-chassis ${name} CHASSIS`,
     };
   const chassis = gateway.chassis === null ? undefined : view.sb.Chassis.get(gateway.chassis);
   if (chassis === undefined)
     return {
       reason: "gateway-not-bound",
-      text: "none of its gateway chassis has taken it, so that no other zone can reach it",
-      advice: "are they there (ovn-sbctl show)?",
+      text: "unreachable from other zones: not claimed by any gateway chassis",
+      advice: "check that the chassis are running (ovn-sbctl show)",
     };
   if (isTrue(chassis.other_config.get("is-interconn"))) return null;
   return {
     reason: "gateway-not-interconn",
-    text: `its gateway chassis ${chassis.name} is not made known to other zones`,
-    advice: "there, ovs-vsctl set Open_vSwitch . external_ids:ovn-is-interconn=true",
+    text: `gateway chassis ${chassis.name} is not enabled for interconnection`,
+    advice: "on that chassis, run ovs-vsctl set Open_vSwitch . external_ids:ovn-is-interconn=true",
   };
 }

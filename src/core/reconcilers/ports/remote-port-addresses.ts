@@ -36,7 +36,7 @@ export function sanitizeRemoteAddresses(view: ZoneView, plan: Plan, binding: IcP
     address.length > MAX_LOGGED_ADDRESS_CHARS ? `${address.slice(0, MAX_LOGGED_ADDRESS_CHARS)}…` : address;
   plan.reject({
     reason: "port-address-invalid",
-    text: `port ${name} of another zone on ${on}: its address ${JSON.stringify(shown)} is not understood, and taken for unknown`,
+    text: `remote port ${name} on ${on}: invalid address ${JSON.stringify(shown)}; using "unknown"`,
     subject: icPortRef(binding),
   });
   return ["unknown"];
@@ -56,10 +56,10 @@ export function checkPortAddress(
   const diagnostic = {
     reason: "port-address-taken",
     text:
-      `port ${binding.logical_port} of another zone on ${binding.transit_switch} has the address ${address} of ${port.name} here` +
+      `remote port ${binding.logical_port} on ${binding.transit_switch} has the same address ${address} as local port ${port.name}` +
       (shouldReject
-        ? " and is left out"
-        : `: one of them must change (NB_Global.options:${ADDRESS_CHECK_OPTION}=true leaves such ports out)`),
+        ? " and is ignored"
+        : `: change one of them (NB_Global.options:${ADDRESS_CHECK_OPTION}=true rejects such ports)`),
     subject: icPortRef(binding),
     decidedBy: { database: "nb", table: "Logical_Switch_Port", uuid: port._uuid, name: port.name },
   } as const;

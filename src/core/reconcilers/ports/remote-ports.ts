@@ -39,7 +39,7 @@ export function planRemotePort(
     warnPortNameTaken(
       plan,
       switchPortRef(port),
-      `port ${port.name} of another zone can't be made on ${requested.transit_switch}: a port of this name exists`,
+      `cannot create remote port ${port.name} on ${requested.transit_switch}: a port with this name already exists`,
     );
     return;
   }
@@ -59,7 +59,7 @@ export function planRemotePort(
         external_ids: encap.external_ids,
       },
       initial: () => ({ name: wanted.logical_port, type: "remote", up: true }),
-      why: `port-bindings: ISB Port_Binding ${wanted.logical_port} on ${wanted.transit_switch} of another zone`,
+      why: `port-bindings: IC-SB Port_Binding ${wanted.logical_port} on ${wanted.transit_switch} of another zone`,
     });
   }
   const parentSwitch = remote === undefined ? logicalSwitch : view.nbIndexes.switchByPort.get(remote._uuid);
@@ -89,9 +89,9 @@ function describeRemoval(
   if (binding === undefined) return `no other zone has a port ${port.name}`;
   const { transit_switch: transitSwitch } = binding;
   if (!view.icNbIndexes.transitSwitchByName.has(transitSwitch))
-    return `no INB Transit_Switch ${transitSwitch}`;
+    return `no IC-NB Transit_Switch ${transitSwitch}`;
   const verdict = rejection === null ? "on a different logical switch" : describeRejection(rejection);
-  return `ISB Port_Binding ${port.name} on ${transitSwitch} is ${verdict}`;
+  return `IC-SB Port_Binding ${port.name} on ${transitSwitch} is ${verdict}`;
 }
 
 /** Applies the guards and the quota to another zone's port. Returns null if the port is allowed. */
@@ -103,14 +103,14 @@ function checkRemotePort(
   exists: boolean,
 ): Rejection | null {
   const { logical_port: name, transit_switch: transitSwitch } = binding;
-  const description = `port ${name} of another zone on ${transitSwitch}`;
+  const description = `remote port ${name} on ${transitSwitch}`;
   const conflict =
     checkPortName(view, plan, { name, table: "Logical_Switch_Port", exists, description }) ??
     (logicalSwitch === undefined ? null : checkPortAddress(view, plan, binding, logicalSwitch));
   if (conflict !== null) return conflict;
   const rejection = PORT_QUOTA.check(view, plan, binding);
   if (rejection !== null)
-    plan.explain?.({ ...rejection, text: `${description} is left out`, subject: icPortRef(binding) });
+    plan.explain?.({ ...rejection, text: `${description} is ignored`, subject: icPortRef(binding) });
   return rejection;
 }
 
@@ -142,7 +142,7 @@ function planChassis(view: ZoneView, plan: Plan, port: LogicalSwitchPort, bindin
   const chassis = findRemoteChassis(view, binding);
   if (!chassis && binding.gateway !== "") reportMissingGateway(plan, binding, chassis === null);
   if (chassis === undefined) return;
-  const why = `port-bindings: ISB Port_Binding ${port.name} has gateway ${binding.gateway}`;
+  const why = `port-bindings: IC-SB Port_Binding ${port.name} has gateway ${binding.gateway}`;
   updateRow(view, plan, "sb", "Port_Binding", southbound, {
     columns: { chassis: chassis?._uuid ?? null },
     why,
@@ -158,7 +158,7 @@ function reportMissingGateway(plan: Plan, binding: IcPortBinding, isForeign: boo
   }
   plan.reject({
     reason: "gateway-zone-mismatch",
-    text: `port ${port} of another zone has gateway ${name}, which is not that zone's here: it gets none`,
+    text: `remote port ${port}: ignoring gateway ${name}: it does not belong to the port's zone`,
     subject,
   });
 }

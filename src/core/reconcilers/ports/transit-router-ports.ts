@@ -1,5 +1,5 @@
 /**
- * Ports of transit routers, as INB asks for them: the zone that has the port's chassis makes it known in ISB,
+ * Ports of transit routers, as IC-NB asks for them: the zone that has the port's chassis makes it known in IC-SB,
  * and then it becomes a router port in every zone. A unit is a port's name.
  */
 import type { RowChange, ZoneView } from "#core/model/index";
@@ -84,7 +84,7 @@ export const transitRouterPortReconciler: Reconciler = {
     const binding = view.icSbIndexes.portByName.get(name);
     if (icNbPort === undefined || router === undefined) {
       const isOwn = binding?.type === "transit-router-port" && binding.availability_zone === view.zone;
-      const why = `transit-router-ports: no INB Transit_Router_Port ${name}`;
+      const why = `transit-router-ports: no IC-NB Transit_Router_Port ${name}`;
       if (isOwn) plan.delete("icSb", "Port_Binding", binding, { why });
       planRouterPort(view, plan, name, undefined);
       return;
@@ -159,7 +159,7 @@ function planRouterPort(view: ZoneView, plan: Plan, name: string, requested: Res
   if (wanted !== undefined && sameNamePort !== undefined && !existing.includes(sameNamePort)) {
     plan.reject({
       reason: "port-name-taken",
-      text: `Transit_Router_Port ${name} can't be made on ${wanted.router.name}: a port of this name exists`,
+      text: `cannot create Transit_Router_Port ${name} on ${wanted.router.name}: a port with this name already exists`,
       subject: routerPortRef(sameNamePort),
     });
     return;
@@ -179,7 +179,7 @@ function planRouterPort(view: ZoneView, plan: Plan, name: string, requested: Res
           "requested-tnl-key": String(binding.tunnel_key),
         },
       },
-      why: `transit-router-ports: INB Transit_Router_Port ${name} on ${router.name}`,
+      why: `transit-router-ports: IC-NB Transit_Router_Port ${name} on ${router.name}`,
     });
   }
   reconcileRows(view, plan, {
@@ -190,10 +190,10 @@ function planRouterPort(view: ZoneView, plan: Plan, name: string, requested: Res
     desired,
     deletionReason: () => {
       if (rejection !== null)
-        return `transit-router-ports: INB Transit_Router_Port ${name} is ${describeRejection(rejection)}`;
+        return `transit-router-ports: IC-NB Transit_Router_Port ${name} is ${describeRejection(rejection)}`;
       return wanted === undefined
-        ? `transit-router-ports: port ${name} is missing from INB or ISB`
-        : `transit-router-ports: ${name} is not on that router any more`;
+        ? `transit-router-ports: port ${name} is missing from IC-NB or IC-SB`
+        : `transit-router-ports: ${name} is no longer on this router`;
     },
     parent: (row) => {
       const uuid = row === null ? logicalRouter?._uuid : findParentUuid(row._uuid);

@@ -1,6 +1,6 @@
 /**
- * Ports of transit switches that INB asks for, instead of the CMS of one zone: the zone that has the port's
- * chassis, or the leader if there is none, makes the port known in ISB, and then it becomes a switch port in
+ * Ports of transit switches that IC-NB asks for, instead of the CMS of one zone: the zone that has the port's
+ * chassis, or the leader if there is none, makes the port known in IC-SB, and then it becomes a switch port in
  * every zone. A unit is a port's name.
  */
 import type { RowChange, ZoneView } from "#core/model/index";
@@ -158,13 +158,13 @@ function planSwitchPort(view: ZoneView, plan: Plan, name: string, requested: Res
   const logicalSwitch = wanted && findSwitchForTransitSwitch(view, wanted.transitSwitch.name);
   const sameNamePort = view.nbIndexes.switchPortByName.get(name);
   if (wanted !== undefined && sameNamePort !== undefined && !existing.includes(sameNamePort)) {
-    // A controller that did not know of the port in INB took it for another zone's.
+    // A controller that did not know of the port in IC-NB took it for another zone's.
     if (sameNamePort.type === "remote" && logicalSwitch?.ports.includes(sameNamePort._uuid))
       existing.push(sameNamePort);
     else {
       plan.reject({
         reason: "port-name-taken",
-        text: `Transit_Switch_Port ${name} can't be made on ${wanted.transitSwitch.name}: a port of this name exists`,
+        text: `cannot create Transit_Switch_Port ${name} on ${wanted.transitSwitch.name}: a port with this name already exists`,
         subject: switchPortRef(sameNamePort),
       });
       return;
@@ -182,10 +182,10 @@ function planSwitchPort(view: ZoneView, plan: Plan, name: string, requested: Res
         : [],
     deletionReason: () => {
       if (rejection !== null)
-        return `transit-switch-ports: INB Transit_Switch_Port ${name} is ${describeRejection(rejection)}`;
+        return `transit-switch-ports: IC-NB Transit_Switch_Port ${name} is ${describeRejection(rejection)}`;
       return wanted === undefined
-        ? `transit-switch-ports: port ${name} is missing from INB or ISB`
-        : `transit-switch-ports: ${name} is not on that switch any more`;
+        ? `transit-switch-ports: port ${name} is missing from IC-NB or IC-SB`
+        : `transit-switch-ports: ${name} is no longer on this switch`;
     },
     parent: (row) => {
       const uuid = row === null ? logicalSwitch?._uuid : findParentUuid(row);
@@ -219,6 +219,6 @@ function buildDesiredPort(
         "router-port": isRouterPort ? peer : null,
       },
     },
-    why: `transit-switch-ports: INB Transit_Switch_Port ${name} on ${transitSwitch.name}`,
+    why: `transit-switch-ports: IC-NB Transit_Switch_Port ${name} on ${transitSwitch.name}`,
   };
 }

@@ -195,7 +195,7 @@ export const advertisedRouteReconciler: Reconciler = {
       deletionReason: (route) =>
         exists
           ? `advertised-routes: ${describeWithdrawal(view, route, found, text, prefix)}`
-          : `advertised-routes: no INB Transit_Switch ${transitSwitch}`,
+          : `advertised-routes: no IC-NB Transit_Switch ${transitSwitch}`,
     });
   },
 };
@@ -235,7 +235,7 @@ function describeWithdrawal(
     text,
     prefix,
   });
-  const verdict = rejection === null ? "advertised by another ISB Route" : describeRejection(rejection);
+  const verdict = rejection === null ? "advertised by another IC-SB Route" : describeRejection(rejection);
   return `${source.table} ${source.name} of router ${port.router.name} on ${port.transitSwitch} is ${verdict}`;
 }
 
@@ -444,7 +444,7 @@ function warnDuplicate(plan: Plan, loser: RouteCandidate, winner: RouteCandidate
     reason: "duplicate-route",
     text: same
       ? `Duplicate ${loser.origin} route advertisement was suppressed! ${SOURCE_NAMES[loser.kind]} uuid: ${loser.source.uuid}`
-      : `${loser.origin} route ${text} (${SOURCE_NAMES[loser.kind]} ${loser.source.uuid}) is not advertised on ${loser.port.transitSwitch}: the ${winner.origin} one (${SOURCE_NAMES[winner.kind]} ${winner.source.uuid}) takes its place`,
+      : `${loser.origin} route ${text} (${SOURCE_NAMES[loser.kind]} ${loser.source.uuid}) is not advertised on ${loser.port.transitSwitch}: the ${winner.origin} route (${SOURCE_NAMES[winner.kind]} ${winner.source.uuid}) takes precedence`,
     subject: loser.source,
     decidedBy: winner.source,
   });

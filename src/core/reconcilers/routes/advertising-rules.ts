@@ -170,7 +170,7 @@ function warnInvalid(
   const { source, port } = candidate;
   plan.warn({
     reason: `invalid-${what}`,
-    text: `${source.table} ${source.uuid} of router ${port.router.name} is not advertised on ${port.transitSwitch}: "${value}" is no ${what}`,
+    text: `${source.table} ${source.uuid} of router ${port.router.name} is not advertised on ${port.transitSwitch}: invalid ${what} "${value}"`,
     subject: source,
   });
 }

@@ -89,7 +89,7 @@ function describeRemoval(
   row: LogicalRouterStaticRoute,
   own: readonly LogicalRouterStaticRoute[],
 ): string {
-  const name = `ISB Route ${row.ip_prefix} via ${row.nexthop}`;
+  const name = `IC-SB Route ${row.ip_prefix} via ${row.nexthop}`;
   const offers = findIcRoutesForRouter(view, router, networkKey(row.ip_prefix))
     .filter(
       ({ ip_prefix, nexthop, route_table }) =>
@@ -237,7 +237,7 @@ function buildDesiredRoute(
         "override-connected": overridesConnected(view, port, route) ? "true" : null,
       },
     },
-    why: `learned-routes: ISB Route ${route.ip_prefix} via ${route.nexthop} from ${zone} on ${port.transitSwitch}`,
+    why: `learned-routes: IC-SB Route ${route.ip_prefix} via ${route.nexthop} from ${zone} on ${port.transitSwitch}`,
   };
 }
 
@@ -247,12 +247,12 @@ const MISCONFIGURATION_MESSAGES: ReadonlyMap<string, (port: TransitPort, nexthop
     [
       "nexthop-not-on-network",
       ({ routerPort }, nexthop) =>
-        `the next hop ${nexthop} is in no network of port ${routerPort.name} (${routerPort.networks.join(" ")})`,
+        `next hop ${nexthop} is not in any network of port ${routerPort.name} (${routerPort.networks.join(" ")})`,
     ],
     [
       "nexthop-is-own-address",
       ({ routerPort }, nexthop) =>
-        `the next hop ${nexthop} is this router's own address (port ${routerPort.name}): on a transit switch each port needs an address of its own`,
+        `next hop ${nexthop} is this router's own address (port ${routerPort.name}): each port on a transit switch needs a unique address`,
     ],
   ]);
 

@@ -124,7 +124,7 @@ function parseOffer({ view, plan, port, route, own }: RouteOffer): ParsedOffer |
   const subject = icRouteRef(route);
   plan.warn({
     reason,
-    text: `ISB Route ${subject.name} on ${route.transit_switch} is not learned: ${reason}`,
+    text: `IC-SB Route ${subject.name} on ${route.transit_switch} is not learned: ${reason}`,
     subject,
   });
   return { reason };

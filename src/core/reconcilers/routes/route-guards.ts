@@ -103,7 +103,7 @@ export function checkPrefixLength(
   const minLength = parseOptionNumber(setting.value);
   if (minLength === null) {
     const { table, name, option, value } = setting;
-    const text = `${table} ${name}: option ${option}: "${value}" is no length and is ignored`;
+    const text = `${table} ${name}: option ${option}: ignoring invalid prefix length "${value}"`;
     plan.warn({ reason: "invalid-option", text, subject: setting, decidedBy: setting });
     return null;
   }

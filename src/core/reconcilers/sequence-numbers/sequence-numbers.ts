@@ -24,7 +24,7 @@ export const sequenceNumberReconciler: Reconciler = {
     const icNbGlobal = view.icNb.IC_NB_Global.first();
     const icSbGlobal = view.icSb.IC_SB_Global.first();
     const zone = view.icSb.Availability_Zone.get(view.zone);
-    const missing = { why: "sequence-numbers: the row that holds them is missing" };
+    const missing = { why: "sequence-numbers: the global row is missing" };
     if (icNbGlobal === undefined) plan.insert("icNb", "IC_NB_Global", {}, missing);
     if (icSbGlobal === undefined) plan.insert("icSb", "IC_SB_Global", {}, missing);
     if (icNbGlobal === undefined || icSbGlobal === undefined || zone === undefined) return;

@@ -70,7 +70,7 @@ function checkZonePolicy(
   if (denied.some((name) => name.trim() === zone))
     return {
       reason: "monitor-zone-denied",
-      text: `NB_Global.options:${DENY_OPTION} has ${zone}`,
+      text: `NB_Global.options:${DENY_OPTION} contains ${zone}`,
       quiet: true,
       decidedBy: zoneOptionRef(view, DENY_OPTION),
     };
@@ -87,11 +87,11 @@ function checkAddresses(
   const addresses = port === undefined ? [] : listPortIps(port);
   const target = monitorHostKey(ip);
   if (target === null || (addresses.length > 0 && !addresses.includes(target)))
-    return { reason: "monitor-ip-port-mismatch", text: `${ip} is no address of ${name}`, quiet: false };
+    return { reason: "monitor-ip-port-mismatch", text: `${ip} is not an address of ${name}`, quiet: false };
   const source = monitorHostKey(src_ip);
   if (source !== null && !addresses.includes(source) && !view.nbIndexes.routerPortByAddress.has(source))
     return null;
-  const text = `${src_ip} is ${source === null ? "no address" : "an address of this zone"}, and can't be where another one asks from`;
+  const text = `source address ${src_ip} ${source === null ? "is invalid" : "belongs to this zone"}`;
   return { reason: "monitor-source-not-remote", text, quiet: false };
 }
 
@@ -150,7 +150,7 @@ function isWithinLimit(view: ZoneView, plan: Plan, monitor: ServiceMonitor): boo
   if (rank === limit)
     plan.warn({
       ...diagnostic,
-      text: `zone ${zone} asks for ${rankMonitors(view, zone).size} service monitors, and NB_Global.options:${MAX_MONITORS_OPTION} is ${limit}: those that came later are left out`,
+      text: `zone ${zone} requests ${rankMonitors(view, zone).size} service monitors, but NB_Global.options:${MAX_MONITORS_OPTION} is ${limit}: ignoring the newest monitors`,
     });
   return false;
 }
@@ -209,7 +209,7 @@ export function acceptedOptions(
   const kept = [...options].filter(isKnown);
   if (kept.length === options.size) return options;
   const names = [...options].filter((pair) => !isKnown(pair)).map(([name]) => name);
-  const text = `its options ${names.join(", ")} are not known, and left out`;
+  const text = `ignoring unknown options ${names.join(", ")}`;
   plan.reject(toDiagnostic(monitor, { reason: "monitor-option-unknown", text, quiet: false }));
   return new Map(kept);
 }
@@ -219,7 +219,7 @@ function toDiagnostic(monitor: ServiceMonitor, { reason, text }: MonitorRejectio
   const subject: RowRef = { database: "icSb", table: "Service_Monitor", uuid: monitor._uuid, name };
   return {
     reason,
-    text: `service monitor of ${name}, ${ip} port ${port}, that zone ${zone} asks for: ${text}`,
+    text: `service monitor of ${name} (${ip} port ${port}) requested by zone ${zone}: ${text}`,
     subject,
   };
 }

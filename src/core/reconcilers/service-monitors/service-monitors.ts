@@ -1,5 +1,5 @@
 /**
- * Service monitors across zones. One that northd made here for a backend in another zone is pushed to ISB,
+ * Service monitors across zones. One that northd made here for a backend in another zone is pushed to IC-SB,
  * pulled into the SB of that zone, and what is found out there about the backend's health comes back the same
  * way.
  *
@@ -224,7 +224,7 @@ function planPush(view: ZoneView, plan: Plan, target: string, key: string, mac: 
     deletionReason: ({ logical_port: port }) => {
       if (monitor === undefined)
         return `service-monitors: no SB Service_Monitor of ${port} for zone ${target}`;
-      if (wanted !== undefined) return `service-monitors: duplicate ISB Service_Monitor of ${port}`;
+      if (wanted !== undefined) return `service-monitors: duplicate IC-SB Service_Monitor of ${port}`;
       return `service-monitors: SB Service_Monitor of ${port} is ${describeRejection({ reason: "monitor-not-supported" })}`;
     },
   });
@@ -232,7 +232,7 @@ function planPush(view: ZoneView, plan: Plan, target: string, key: string, mac: 
   if (wanted === undefined || icMonitor === undefined) return;
   // northd treats an empty status as available, so strict mode keeps "offline" until the first result.
   if (icMonitor.status === null && isStrict(view)) return;
-  const why = `service-monitors: ISB Service_Monitor of ${icMonitor.logical_port} in zone ${target}`;
+  const why = `service-monitors: IC-SB Service_Monitor of ${icMonitor.logical_port} in zone ${target}`;
   updateRow(view, plan, "sb", "Service_Monitor", wanted, { columns: { status: icMonitor.status }, why });
 }
 
@@ -264,7 +264,7 @@ function planPull(view: ZoneView, plan: Plan, key: string, mac: string): void {
         ic_learned: true,
         remote: false,
       },
-      why: `service-monitors: ISB Service_Monitor of ${first.logical_port} from zone ${first.source_availability_zone}`,
+      why: `service-monitors: IC-SB Service_Monitor of ${first.logical_port} from zone ${first.source_availability_zone}`,
     });
   }
   const learned = localMonitors.filter((monitor) => monitor.ic_learned);
@@ -291,7 +291,7 @@ function describeRemoval(
   request: IcServiceMonitor | undefined,
 ): string {
   if (request === undefined) return `no other zone requests this monitor of ${port}`;
-  const name = `ISB Service_Monitor of ${port} from zone ${request.source_availability_zone}`;
+  const name = `IC-SB Service_Monitor of ${port} from zone ${request.source_availability_zone}`;
   const rejection = checkMonitorGuards(view, request);
   if (rejection !== null) return `${name} is ${describeRejection(rejection)}`;
   if (!isPortUp(view.sbIndexes.portByName.get(port))) return `port ${port} is missing from SB or is not up`;
@@ -343,7 +343,7 @@ function checkMonitorSupported(
   const { type, protocol, logical_port: name } = monitor;
   if (isMonitorSupported(monitor)) return true;
   const subject: RowRef = { database, table: "Service_Monitor", uuid: monitor._uuid, name };
-  const text = `Service_Monitor of ${name}: ${type} by ${protocol} can't be watched across zones`;
+  const text = `Service_Monitor of ${name}: type ${type} with protocol ${protocol} is not supported across zones`;
   plan.explain?.({ reason: "monitor-not-supported", text, subject });
   return false;
 }

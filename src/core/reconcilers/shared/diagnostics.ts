@@ -22,8 +22,8 @@ export function reportReclaimedRow(
   plan.reject({
     reason: "row-reassigned",
     text:
-      `somebody else has given ${subject.table} ${subject.name} to zone ${zone}: it was this zone's since its controller ` +
-      `was started, and ${evidence}, so that it is this zone's again`,
+      `another client reassigned ${subject.table} ${subject.name} from this zone to zone ${zone}: ` +
+      `reclaiming it because ${evidence}`,
     subject,
   });
 }

@@ -16,7 +16,7 @@ export const identityWatches: Pick<ConditionWatches, "nb" | "icSb"> = {
   icSb: { Availability_Zone: () => true },
 };
 
-/** Our row in ISB; also when it is about to be taken away, with all that hangs on it. */
+/** Our row in IC-SB; also when it is about to be taken away, with all that hangs on it. */
 export function listOwnZoneUuids(view: ZoneView): string[] {
   const uuid = view.zone ?? view.identity.retired;
   return uuid === null ? [] : [uuid];

@@ -175,7 +175,7 @@ export class Quota<R extends ZoneRow> {
     return {
       reason: `too-many-${resource}`,
       // Without the number that there are: that changes, and the same warning is shown once only.
-      text: `zone ${name} has more ${resource} than NB_Global.options:${this.option}=${view.options.get(this.option)} allows: those that came first stay, the others are left out`,
+      text: `zone ${name} has more ${resource} than NB_Global.options:${this.option}=${view.options.get(this.option)} allows: ignoring the newest ${resource}`,
       subject,
       decidedBy: zoneOptionRef(view, this.option),
     };

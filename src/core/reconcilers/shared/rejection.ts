@@ -39,7 +39,7 @@ const MAX_REPORTED_ENTRIES = 3;
 
 export function warnInvalidFilterEntries(plan: WarningSink, { subject, option, list }: PrefixFilter): void {
   for (const entry of list.invalid.slice(0, MAX_REPORTED_ENTRIES)) {
-    const text = `${subject.table} ${subject.name}: option ${option}: "${entry}" is not a prefix, and is ignored`;
+    const text = `${subject.table} ${subject.name}: option ${option}: ignoring invalid prefix "${entry}"`;
     plan.warn({
       reason: "invalid-filter-entry",
       text,
@@ -53,6 +53,6 @@ export function warnInvalidNumber(view: ZoneView, plan: WarningSink, option: str
   const value = view.options.get(option);
   if (value === undefined || parseOptionNumber(value) !== null) return;
   const subject = nbGlobalRef(view);
-  const text = `NB_Global: option ${option}: "${value}" is no whole number and is ignored`;
+  const text = `NB_Global: option ${option}: ignoring "${value}": expected a non-negative integer`;
   plan.warn({ reason: "invalid-option", text, subject, decidedBy: { ...subject, option, value } });
 }

@@ -146,7 +146,7 @@ function planDatapath(view: ZoneView, plan: Plan, uuid: Uuid): void {
   const existing = listRouterDatapaths(view, uuid);
   const desired: DesiredRow<"icSb", "Datapath_Binding">[] = [];
   if (router !== undefined) {
-    const why = `transit-routers: INB Transit_Router ${router.name}`;
+    const why = `transit-routers: IC-NB Transit_Router ${router.name}`;
     const [current] = existing;
     const options = findRouterForTransitRouter(view, router.name)?.options;
     if (current === undefined && isKeyPendingRelease(view, options)) return;
@@ -174,8 +174,8 @@ function planDatapath(view: ZoneView, plan: Plan, uuid: Uuid): void {
     desired,
     deletionReason: () =>
       router === undefined
-        ? `transit-routers: no INB Transit_Router ${uuid}`
-        : `transit-routers: ${router.name} has another datapath`,
+        ? `transit-routers: no IC-NB Transit_Router ${uuid}`
+        : `transit-routers: duplicate datapath for ${router.name}`,
     leader: true,
   });
 }
@@ -197,7 +197,7 @@ function planRouter(view: ZoneView, plan: Plan, name: string): void {
       columns: {},
       initial: () => ({ name }),
       mapKeys: { options: keys },
-      why: `transit-routers: INB Transit_Router ${name}`,
+      why: `transit-routers: IC-NB Transit_Router ${name}`,
     });
   }
   const existing: readonly LogicalRouter[] = chosen === undefined ? others : [chosen, ...others];
@@ -211,8 +211,8 @@ function planRouter(view: ZoneView, plan: Plan, name: string): void {
     desired,
     deletionReason: () =>
       router === undefined
-        ? `transit-routers: no INB Transit_Router ${name}`
-        : `transit-routers: ${name} has another router`,
+        ? `transit-routers: no IC-NB Transit_Router ${name}`
+        : `transit-routers: duplicate logical router for ${name}`,
   });
 }
 

@@ -59,7 +59,7 @@ export const transitSwitchReconciler: Reconciler = {
       Logical_Switch_Port: (change, view) => findContendedTransitSwitch(view, change),
     },
   },
-  formatKey: (name) => (name === "" ? "datapaths of no transit switch" : undefined),
+  formatKey: (name) => (name === "" ? "orphaned datapaths" : undefined),
   *keys(view) {
     for (const row of view.icNb.Transit_Switch) yield row.name;
     for (const name of view.nbIndexes.switchByTransitSwitch.keys()) yield String(name);
@@ -97,7 +97,7 @@ function deleteOrphanDatapaths(view: ZoneView, plan: Plan): void {
   for (const row of view.icSbIndexes.datapathBySwitch.find("")) {
     if (row.type !== null && row.type !== "transit-switch") continue;
     plan.delete("icSb", "Datapath_Binding", row, {
-      why: "transit-switches: a datapath of no transit switch",
+      why: "transit-switches: datapath has no transit switch",
       leader: true,
     });
   }
@@ -114,7 +114,7 @@ function planDatapath(
   transitSwitch: TransitSwitch | undefined,
   datapaths: readonly DatapathBinding[],
 ): void {
-  const why = `transit-switches: INB Transit_Switch ${name}`;
+  const why = `transit-switches: IC-NB Transit_Switch ${name}`;
   const desired: DesiredRow<"icSb", "Datapath_Binding">[] = [];
   if (transitSwitch !== undefined) {
     const [current] = datapaths;
@@ -146,8 +146,8 @@ function planDatapath(
     desired,
     deletionReason: () =>
       transitSwitch === undefined
-        ? `transit-switches: no INB Transit_Switch ${name}`
-        : `transit-switches: ${name} has another datapath`,
+        ? `transit-switches: no IC-NB Transit_Switch ${name}`
+        : `transit-switches: duplicate datapath for ${name}`,
     leader: true,
   });
 }
@@ -186,7 +186,7 @@ function planSwitch(
       columns: {},
       initial: () => ({ name }),
       mapKeys: { other_config: keys },
-      why: `transit-switches: INB Transit_Switch ${name}`,
+      why: `transit-switches: IC-NB Transit_Switch ${name}`,
     });
   }
   reconcileRows(view, plan, {
@@ -199,7 +199,7 @@ function planSwitch(
     desired,
     deletionReason: () =>
       transitSwitch === undefined
-        ? `transit-switches: no INB Transit_Switch ${name}`
-        : `transit-switches: ${name} has another switch`,
+        ? `transit-switches: no IC-NB Transit_Switch ${name}`
+        : `transit-switches: duplicate logical switch for ${name}`,
   });
 }
