@@ -3,12 +3,12 @@
 /** external_ids of a transit switch: `ovn-ic-address:169.254.100.3/24=az1/lr1`. */
 const RESERVATION_KEY_PREFIX = "ovn-ic-address:";
 
-/** The key of a transit switch's `external_ids` that reserves an address. */
+/** Returns the `external_ids` key that reserves an address. */
 export function formatReservationKey(address: string): string {
   return `${RESERVATION_KEY_PREFIX}${address}`;
 }
 
-/** Which addresses of a transit switch are reserved, and by whom: `ZONE/ROUTER`, if it was `attach`. */
+/** Returns the reserved addresses and their owners. `attach` writes the owner as `ZONE/ROUTER`. */
 export function listReservations(
   externalIds: ReadonlyMap<string, string>,
 ): { address: string; owner: string }[] {

@@ -1,6 +1,6 @@
 /**
- * Tables to be read by planners, which count every row that they hand out: what a change costs is tested by
- * these counts.
+ * Table wrappers that count the rows which reconcilers read. Tests use the counts to measure the cost of a
+ * change.
  */
 import type {
   ColumnName,
@@ -14,10 +14,10 @@ import type {
   Uuid,
 } from "ovsdb-client-ts";
 
-/** What a view reads of one database: a `Replica` is one. */
+/** The source of one database's rows, such as a `Replica`. */
 export interface RowSource<S extends OvsSchema> {
   table<T extends TableName<S>>(name: T): ReplicaTable<Row<S, T>, ColumnName<S, T>>;
-  /** The schema that the server has; null while it is not known. */
+  /** The server's schema; null if it is not known yet. */
   readonly serverSchema: DatabaseSchema | null;
 }
 
@@ -30,7 +30,7 @@ export interface ReadCounter {
   rows: number;
 }
 
-/** The tables of one database, read through a counter. */
+/** Wraps each table of a database so that reads increment `reads`. */
 export function createCountedTables<S extends OvsSchema>(
   schema: S,
   source: RowSource<S>,
@@ -39,7 +39,7 @@ export function createCountedTables<S extends OvsSchema>(
   const tables: Record<string, unknown> = {};
   for (const name of Object.keys(schema.tables))
     tables[name] = new CountedTable(source.table(name as TableName<S>), reads);
-  return tables as CountedTables<S>; // one entry for each table of the description, made from the table of that name
+  return tables as CountedTables<S>; // The loop adds an entry for each table of the schema.
 }
 
 export class CountedTable<R extends { readonly _uuid: Uuid }, C extends string> implements Iterable<R> {
@@ -70,7 +70,7 @@ export class CountedTable<R extends { readonly _uuid: Uuid }, C extends string> 
     return this.#table.get(uuid);
   }
 
-  /** The only row of a table that has just one. */
+  /** Returns the row of a single-row table. */
   first(): R | undefined {
     this.#reads.rows++;
     for (const row of this.#table) return row;
@@ -113,12 +113,12 @@ export class CountedIndex<R> {
     return found;
   }
 
-  /** Whether there is a row with these values. Reads no row. */
+  /** Checks whether a row has these values. Does not count as a read. */
   has(...values: readonly IndexKey[]): boolean {
     return this.#index.get(...values) !== undefined;
   }
 
-  /** How many rows have these values. Reads no row. */
+  /** Counts the rows with these values. Does not count as a read. */
   count(...values: readonly IndexKey[]): number {
     return this.#index.count(...values);
   }

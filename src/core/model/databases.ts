@@ -1,4 +1,4 @@
-/** The four databases that a controller joins, by the names that the code uses for them. */
+/** Names and schema types of the four databases that a controller connects to. */
 import type { Row, TableName } from "ovsdb-client-ts";
 import { icNb } from "../schema/ic-nb.ts";
 import { icSb } from "../schema/ic-sb.ts";
@@ -45,15 +45,15 @@ export type { DatabaseName };
  */
 export const DATABASE_NAMES: readonly DatabaseName[] = ["nb", "sb", "icNb", "icSb"];
 
-/** A table of one of the databases: `icSb.Route`. */
+/** A table qualified by its database, such as `icSb.Route`. */
 export type TableKey = `${DatabaseName}.${string}`;
 
-/** Tables that hold a server's own set-up, as where its keys lie: nothing here looks at them. */
+/** Tables with the server's own configuration, such as key paths. They are never read. */
 export const SERVER_CONFIG_TABLES: ReadonlySet<string> = new Set(["Connection", "SSL"]);
 
 /**
- * What only decides what becomes of packets: tables, and columns of others. No planner looks at them, so
- * controllers don't ask for them: those of port groups and ACLs change with every virtual machine.
+ * Tables and columns that affect only packet forwarding. Controllers do not monitor them, because no
+ * reconciler reads them and port groups and ACLs change with every VM.
  */
 export const DATA_PLANE_COLUMNS: Readonly<Record<TableKey, readonly string[] | "all">> = {
   "nb.ACL": "all",

@@ -5,13 +5,13 @@ import type { DatapathBinding, LearnedRoute } from "../schema/sb.ts";
 import type { ChangeBatchContext, RowChange } from "./row-changes.ts";
 import type { ZoneView } from "./zone-view.ts";
 
-/** The router that a datapath of SB stands for. */
+/** Returns the UUID of the NB router that an SB datapath represents. */
 export function findRouterIdByDatapath(view: ZoneView, uuid: Uuid): Uuid | undefined {
   const datapath = view.sb.Datapath_Binding.get(uuid);
   return datapath === undefined ? undefined : getDatapathRouterId(datapath);
 }
 
-/** The router that a datapath stands for, and the one that it stood for before some changes. */
+/** Returns the routers that a datapath represents after and before a batch of changes. */
 export function findOldAndNewRouterIds(view: ZoneView, batch: ChangeBatchContext, uuid: Uuid): Uuid[] {
   const rows = [view.sb.Datapath_Binding.get(uuid), batch.getOldRow("sb", "Datapath_Binding", uuid)];
   return [...new Set(rows.flatMap((row) => (row === undefined ? [] : (getDatapathRouterId(row) ?? []))))];
@@ -22,8 +22,8 @@ function getDatapathRouterId({ nb_uuid, external_ids }: DatapathBinding): Uuid |
 }
 
 /**
- * The routers, and the prefixes of what northd has learned for them, of a datapath that stands for another
- * router now.
+ * Returns the dynamic routes of a datapath whose router changed, once for the old and once for the new
+ * router.
  */
 export function findRoutesAffectedByDatapath(
   view: ZoneView,
@@ -37,7 +37,7 @@ export function findRoutesAffectedByDatapath(
   );
 }
 
-/** The routes that northd learned for a router, by dynamic routing. */
+/** Returns the routes that northd has learned for a router through dynamic routing. */
 export function listDynamicRoutes(view: ZoneView, router: LogicalRouter): LearnedRoute[] {
   const datapaths = [...view.sbIndexes.datapathByRouter.find(router._uuid)];
   return datapaths.flatMap((datapath) => [...view.sbIndexes.learnedRouteByDatapath.find(datapath._uuid)]);

@@ -1,11 +1,10 @@
-/** Rows and what is said about them, for people and for programs. */
 import type { Uuid } from "ovsdb-client-ts";
 import type { PortBinding as IcPortBinding, Route as IcRoute } from "../schema/ic-sb.ts";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "../schema/nb.ts";
 import type { DatabaseName } from "./databases.ts";
 import type { ReasonCode } from "./reason-codes.ts";
 
-/** A row, as far as people need it to find it. */
+/** A reference to a row, with its display name. */
 export interface RowRef {
   readonly database: DatabaseName;
   readonly table: string;
@@ -13,19 +12,19 @@ export interface RowRef {
   readonly name: string;
 }
 
-/** A row that decides, and its option if that does. */
+/** The row, and optionally its option, that caused a decision. */
 export type DecidingRow = RowRef & { readonly option?: string; readonly value?: string };
 
 /** A message about a row that is invalid, suspicious or rejected by a rule. */
 export interface Diagnostic {
-  /** For programs: `deny-list`, `own-static-route-wins` … */
+  /** The machine-readable reason, such as `deny-list`. */
   readonly reason: ReasonCode;
-  /** What was left out, for people. */
+  /** The human-readable message. */
   readonly text: string;
-  /** The same without its zone, and without what to do about it, where these are in the text. */
+  /** The message without the zone prefix and the suggested fix, if `text` has either. */
   readonly summary?: string;
   readonly subject: RowRef;
-  /** The row and the option that decided it. */
+  /** The row and option that caused the decision. */
   readonly decidedBy?: DecidingRow;
 }
 

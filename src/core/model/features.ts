@@ -14,7 +14,7 @@ export interface SchemaFeature {
 export interface SchemaRequirement {
   readonly database: DatabaseName;
   readonly table: string;
-  /** undefined: the table is enough. */
+  /** Omitted if only the table is required. */
   readonly column?: string;
 }
 
@@ -43,9 +43,9 @@ export const SEQUENCE_NUMBERS_FEATURE: SchemaFeature = {
   ],
 };
 
-/** The server's schema of a database, as far as features ask. */
+/** Queries on the schemas that the servers report. */
 export interface ServerSchemas {
-  /** null while it is not known. */
+  /** Returns the schema version, or null if it is not known yet. */
   version(database: DatabaseName): string | null;
   has(database: DatabaseName, table: string, column?: string): boolean;
   columnOf(database: DatabaseName, table: string, column: string): ColumnSchema | undefined;
@@ -63,7 +63,7 @@ export function findUnmetRequirement(
 export interface MissingFeature {
   /** The database whose schema is too old. */
   readonly database: DatabaseName;
-  /** E.g. "transit routers are off: OVN_IC_Northbound 1.0.0 has no Transit_Router". */
+  /** E.g. "transit routers are disabled: OVN_IC_Northbound 1.0.0 has no Transit_Router". */
   readonly text: string;
 }
 

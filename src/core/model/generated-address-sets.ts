@@ -1,28 +1,23 @@
-/**
- * Address sets that northd makes in SB of other things than address sets of NB (seen with 23.03.1 and
- * 26.03.1).
- */
+/** SB address sets that northd generates without an NB Address_Set (observed in 23.03.1 and 26.03.1). */
 import type { ZoneView } from "./zone-view.ts";
 
 const PORT_GROUP_SET_SUFFIXES = ["_ip4", "_ip6"] as const;
 
-/**
- * The port group whose addresses northd would put into a set of some name; undefined if there can't be one.
- */
+/** Returns the port group that would generate a set with this name, or undefined. */
 export function parsePortGroupSetName(set: string): string | undefined {
   const suffix = PORT_GROUP_SET_SUFFIXES.find((one) => set.endsWith(one));
   return suffix === undefined ? undefined : set.slice(0, -suffix.length);
 }
 
-/** The sets that northd makes of a port group. */
+/** Returns the names of the sets that northd generates for a port group. */
 export function listPortGroupSetNames(group: string): string[] {
   return PORT_GROUP_SET_SUFFIXES.map((suffix) => group + suffix);
 }
 
-/** Of the addresses of load balancers at a router, and of the one that monitors come from. */
+/** The sets of a router's load balancer VIPs and of the service monitor source MAC. */
 const RESERVED_SET_NAME = /^(?:_rtr_lb_[0-9]+_ip[46]|svc_monitor_mac)$/;
 
-/** Of what northd makes a set of some name, if that can be told; else null. */
+/** Explains why northd generates a set with this name. Returns null if no reason is known. */
 export function describeGeneratedSet(view: ZoneView, set: string): string | null {
   if (RESERVED_SET_NAME.test(set)) return "the name is reserved by ovn-northd";
   const group = parsePortGroupSetName(set);

@@ -1,7 +1,7 @@
 /**
- * Which interconnection this zone belongs to. Its controller notes here the uuids of IC_NB_Global and
- * IC_SB_Global. If a row is another one than noted, its database was made anew, or is another
- * interconnection's: that something is missing there is no reason to delete it here, then.
+ * Detects recreated or replaced IC databases. The controller records the UUIDs of IC_NB_Global and
+ * IC_SB_Global in NB. If a UUID differs from the record, a row that is missing from that database is no
+ * reason to delete its local counterpart.
  */
 import { summarizeNames } from "../util/summarize-names.ts";
 import type { Diagnostic } from "./diagnostic.ts";
@@ -10,27 +10,27 @@ import { memoizePerPass } from "./memoize.ts";
 import { nbGlobalRef } from "./zone-options.ts";
 import type { ZoneView } from "./zone-view.ts";
 
-/** The keys of `NB_Global.external_ids` with these uuids. */
+/** The keys of `NB_Global.external_ids` that record the UUIDs. */
 export const IC_NB_UUID_KEY = "interconn-nb";
 export const IC_SB_UUID_KEY = "interconn-sb";
 
-/** Names. */
+/** Names of local resources that are missing from a replaced IC-NB. */
 export interface OrphanedResources {
   readonly switches: readonly string[];
   readonly routers: readonly string[];
-  /** Those that were asked for there; others belong to their zone. */
+  /** Only ports that were declared in IC-NB. */
   readonly ports: readonly string[];
 }
 
 /**
- * The transit switches, routers and ports that this zone has from another database than the present one,
- * which lacks them; null if there are none. As long as there are, nothing may be written.
+ * Returns the local transit switches, routers and ports that a replaced IC-NB lacks, or null if there are
+ * none. All writes are suspended while any exist.
  */
 export const findOrphans = memoizePerPass((view: ZoneView): OrphanedResources | null => {
   if (!isIcNbReplaced(view)) return null;
   const { icNbIndexes: ic, nbIndexes: local } = view;
   const switches = findMissingNames(local.switchByTransitSwitch, ic.transitSwitchByName);
-  // What a schema has no place for is left alone anyhow.
+  // Resources that the schema does not support are never deleted.
   const hasRouters = view.supports(TRANSIT_ROUTERS_FEATURE);
   const routers = hasRouters ? findMissingNames(local.routerByTransitRouter, ic.transitRouterByName) : [];
   const ports = [
@@ -42,12 +42,12 @@ export const findOrphans = memoizePerPass((view: ZoneView): OrphanedResources | 
   return switches.length + routers.length + ports.length === 0 ? null : { switches, routers, ports };
 });
 
-/** Whether another northbound interconnection database than the present one was noted. */
+/** Checks whether IC-NB differs from the recorded database. */
 export function isIcNbReplaced(view: ZoneView): boolean {
   return isReplaced(view, IC_NB_UUID_KEY, view.icNb.IC_NB_Global.first());
 }
 
-/** Whether the southbound database is another one than noted: its zones may not have come back yet. */
+/** Checks whether IC-SB differs from the recorded database. Other zones may not have registered again yet. */
 export function isIcSbReplaced(view: ZoneView): boolean {
   return isReplaced(view, IC_SB_UUID_KEY, view.icSb.IC_SB_Global.first());
 }
@@ -61,7 +61,7 @@ function getRecordedUuid({ nb }: ZoneView, key: string): string | undefined {
   return nb.NB_Global.first()?.external_ids.get(key);
 }
 
-/** The uuid of the interconnection's IC_NB_Global, as noted; null if it wasn't. */
+/** Returns the recorded UUID of IC_NB_Global, or null. */
 export function getRecordedIcNbUuid(view: ZoneView): string | null {
   return getRecordedUuid(view, IC_NB_UUID_KEY) ?? null;
 }
@@ -77,7 +77,7 @@ function findMissingNames(
 
 export const IC_NB_RESET_REASON = "ic-nb-recreated";
 
-/** What is lacking, for a sentence. */
+/** Formats the orphaned resources as a noun phrase. */
 export function formatOrphans({ switches, routers, ports }: OrphanedResources): string {
   return [
     ...summarizeNames("transit switch", switches, "transit switches"),
@@ -86,10 +86,9 @@ export function formatOrphans({ switches, routers, ports }: OrphanedResources): 
   ].join(" and ");
 }
 
-/** Commands that are proposed one by one. */
 const MAX_SUGGESTED_COMMANDS = 5;
 
-/** Why nothing is written; null if that isn't so. */
+/** Explains why writes are suspended. Returns null if they are not. */
 export function describeOrphans(view: ZoneView): Diagnostic | null {
   const found = findOrphans(view);
   if (found === null) return null;
@@ -113,7 +112,7 @@ export function describeOrphans(view: ZoneView): Diagnostic | null {
   };
 }
 
-/** Why what others have made known stays here for a while, though it is missing. */
+/** Explains why deletions are delayed after IC-SB was recreated. */
 export function describeIcSbReset(view: ZoneView, seconds: number): Diagnostic {
   return {
     reason: "ic-sb-recreated",

@@ -21,7 +21,7 @@ export function createNbIndexes(tables: CountedTables<Schemas["nb"]>) {
     switchByTransitSwitch: tables.Logical_Switch.indexBy("interconn-ts", (row) =>
       row.other_config.get("interconn-ts"),
     ),
-    /** Of transit switches only: the ports of all others are many, and of no interest. */
+    /** Covers only transit switches, because other switches have many irrelevant ports. */
     switchByPort: tables.Logical_Switch.indexBy("port of a transit switch", (row) =>
       row.other_config.has("interconn-ts") ? row.ports : undefined,
     ),
@@ -57,7 +57,7 @@ export function createNbIndexes(tables: CountedTables<Schemas["nb"]>) {
     routerPortByAddress: tables.Logical_Router_Port.indexBy("address", (row) =>
       hostKeys([row.mac, ...row.networks]),
     ),
-    /** Those that are not learned: only these are advertised, and there may be 100,000 of the others. */
+    /** Excludes learned routes, which are never advertised and may number 100,000. */
     ownRouteByPrefix: tables.Logical_Router_Static_Route.indexBy("prefix", (row) =>
       isLearnedRoute(row) ? undefined : prefixKey(row.ip_prefix),
     ),

@@ -1,4 +1,4 @@
-/** Keys of units and indexes. */
+/** Keys of work items and indexes. */
 import type { Uuid } from "ovsdb-client-ts";
 import { toUuid } from "ovsdb-client-ts";
 import {
@@ -15,16 +15,16 @@ import {
 
 const SEPARATOR = "\u0000";
 
-/** Joins names to one key; no name can contain what separates them. */
+/** Joins names into one key. No name can contain the separator. */
 export function joinKey(first: string, ...parts: readonly string[]): string {
   let key = first;
   for (const part of parts) key += SEPARATOR + part;
   return key;
 }
 
-/** The parts of a joined key. */
+/** Splits a key that `joinKey` returned. */
 export function splitKey(key: string): string[] {
-  // Not `split`, which takes three times as long for the two parts that most keys have.
+  // `String.split` is three times slower for the usual two parts.
   const parts: string[] = [];
   let from = 0;
   for (let end = key.indexOf(SEPARATOR); end >= 0; end = key.indexOf(SEPARATOR, from)) {
@@ -35,26 +35,22 @@ export function splitKey(key: string): string[] {
   return parts;
 }
 
-/** The canonical text of a prefix in a database; one that can't be parsed is itself. */
+/** Returns the canonical form of a prefix, or `text` if it is invalid. */
 export function prefixKey(text: string): string {
   return isPlainIpv4Prefix(text) ? text : (canonicalizePrefix(text) ?? text);
 }
 
-/**
- * The canonical text of the network of a prefix in a database, without host bits; one that can't be parsed is
- * itself.
- */
+/** Returns the canonical form of a prefix without host bits, or `text` if it is invalid. */
 export function networkKey(text: string): string {
   if (isPlainIpv4Network(text)) return text;
   const prefix = parseRoutePrefix(text);
   const key = prefix === null ? text : formatPrefix(clearHostBits(prefix));
-  // Indexes keep it: the row's own text takes no more memory.
+  // Indexes retain the key, so reusing the row's string saves memory.
   return key === text ? text : key;
 }
 
 /**
- * The canonical text of an address in a database, of a mapped one that of IPv4; one that can't be parsed is
- * itself.
+ * Returns the canonical form of an address, or `text` if it is invalid. IPv4-mapped addresses become IPv4.
  */
 export function addressKey(text: string): string {
   const address = parseAddress(text);
@@ -62,8 +58,8 @@ export function addressKey(text: string): string {
 }
 
 /**
- * The global route that a static route was learned from; undefined of an own one, as one is that names no
- * uuid there.
+ * Returns the UUID of the IC-SB route that a static route was learned from; undefined if `ic-learned-route`
+ * is missing or not a UUID.
  */
 export function getLearnedRouteSource(route: {
   readonly external_ids: ReadonlyMap<string, string>;

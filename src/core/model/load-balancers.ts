@@ -1,4 +1,4 @@
-/** Load balancers of routers, as far as routes go: their virtual addresses. */
+/** Queries for the load balancers of routers and their VIPs. */
 
 import type { Uuid } from "ovsdb-client-ts";
 import type { Prefix } from "../net/prefix.ts";
@@ -10,7 +10,7 @@ import type { ChangeBatchContext, RowChange } from "./row-changes.ts";
 import { isColumnChanged, oldAndNewRows, symmetricDifference } from "./row-changes.ts";
 import type { ZoneView } from "./zone-view.ts";
 
-/** The routers that have a load balancer, by themselves or by a group; none of one that is gone. */
+/** Returns the routers that use a load balancer, directly or through a group. Empty if it was deleted. */
 export function findRoutersByLoadBalancer(view: ZoneView, loadBalancer: LoadBalancer): LogicalRouter[] {
   const { routerByLoadBalancer, routerByLoadBalancerGroup, groupByLoadBalancer } = view.nbIndexes;
   const direct = routerByLoadBalancer.find(loadBalancer._uuid);
@@ -20,7 +20,7 @@ export function findRoutersByLoadBalancer(view: ZoneView, loadBalancer: LoadBala
   ];
 }
 
-/** The routers that have a group of load balancers which has changed. */
+/** Returns the routers that use the changed load balancer group. */
 export function findRoutersByChangedGroup(
   view: ZoneView,
   change: RowChange<LoadBalancerGroup>,
@@ -29,10 +29,10 @@ export function findRoutersByChangedGroup(
   return group === undefined ? [] : view.nbIndexes.routerByLoadBalancerGroup.find(group._uuid);
 }
 
-/** A router or a switch, which have them in the same way. */
+/** A logical router or switch. */
 type LoadBalancerOwner = Pick<LogicalRouter, "load_balancer" | "load_balancer_group">;
 
-/** What names load balancers for a router: itself, and its groups. */
+/** Returns the rows that reference a router's load balancers: the router and its groups. */
 export function listOwnerAndGroups(
   view: ZoneView,
   router: LoadBalancerOwner,
@@ -41,20 +41,22 @@ export function listOwnerAndGroups(
   return [router, ...groups];
 }
 
-/** The uuids of a router's load balancers, those of its groups included. */
+/** Returns the UUIDs of a router's load balancers, including those in groups. */
 export function listLoadBalancerUuids(view: ZoneView, router: LoadBalancerOwner): Uuid[] {
   return [...new Set(listOwnerAndGroups(view, router).flatMap((one) => one.load_balancer))];
 }
 
-/** The load balancers of a router, those of its groups included. */
+/** Returns a router's load balancers, including those in groups. */
 export function listLoadBalancers(view: ZoneView, router: LoadBalancerOwner): LoadBalancer[] {
   return listLoadBalancerUuids(view, router).flatMap((uuid) => view.nb.Load_Balancer.get(uuid) ?? []);
 }
 
-/** Networks of a load balancer's addresses, by prefix length, as far as they were asked for. */
+/** The networks of a load balancer's VIPs by prefix length, filled on demand. */
 const getVipNetworkCache = memoizeByRow((_: LoadBalancer) => new Map<number, ReadonlySet<string>>());
 
-/** The first of a router's load balancers of which masking an address gives a prefix, exactly as written. */
+/**
+ * Returns the router's first load balancer with a VIP that equals `text` when masked to the prefix length.
+ */
 export function findCoveredLoadBalancer(
   view: ZoneView,
   router: LogicalRouter,
@@ -63,7 +65,7 @@ export function findCoveredLoadBalancer(
 ): LoadBalancer | undefined {
   const loadBalancers = listLoadBalancersCached(view, router);
   if (loadBalancers.length === 0) return undefined;
-  // They are asked one by one, until that has cost as much in this round as a table of all addresses does.
+  // Scan linearly until the scans of this pass have cost as much as building an index of all VIPs.
   const budget = getScanBudget(view, loadBalancers, length);
   if (budget.cost <= 0) return indexLoadBalancersByNetwork(view, loadBalancers, length).get(text);
   budget.cost -= loadBalancers.length;
@@ -106,7 +108,7 @@ function computeVipNetworks(loadBalancer: LoadBalancer, length: number): string[
   });
 }
 
-/** All prefixes, from the default route to the address itself, that cover an address of a load balancer. */
+/** Returns every prefix that covers a VIP, from the default route to the host route. */
 export function listCoveringPrefixes(loadBalancer: LoadBalancer): string[] {
   return [...loadBalancer.vips.keys()].flatMap((key) => {
     const vip = parseVip(key);
@@ -117,7 +119,7 @@ export function listCoveringPrefixes(loadBalancer: LoadBalancer): string[] {
   });
 }
 
-/** The load balancers that a router or a group got or lost. */
+/** Returns the load balancers that were added to or removed from a router or group. */
 export function findChangedLoadBalancers(
   change: RowChange<LogicalRouter> | RowChange<LoadBalancerGroup>,
   view: ZoneView,
@@ -129,7 +131,7 @@ export function findChangedLoadBalancers(
   );
 }
 
-/** The load balancers that a router got or lost with its groups. */
+/** Returns the load balancers of the groups that were added to or removed from a router. */
 export function findLoadBalancersOfChangedGroups(
   change: RowChange<LogicalRouter>,
   view: ZoneView,
@@ -149,8 +151,8 @@ export function findLoadBalancersOfChangedGroups(
 }
 
 /**
- * A changed load balancer as far as routes go: with those addresses only that came or went. Backends change
- * all the time, and concern none.
+ * Reduces a changed load balancer to its added and removed VIPs. Backends change often and do not affect
+ * routes.
  */
 export function diffVips(change: RowChange<LoadBalancer>): readonly LoadBalancer[] {
   const { old, new: now } = change;

@@ -1,23 +1,21 @@
 /**
- * What follows from rows, and is asked for again and again: computed once, and kept as long as it is true.
+ * Memoization of values that are derived from rows.
  *
- * Planning is synchronous, so rows stay as they are during one round of it: what follows from all of them
- * together is a `memoizePerPass`. Outside of a round it is computed anew. What follows from one row alone is true as
- * long as that very object is in use, for a changed row is another one: that is a `memoizeByRow`.
+ * Planning is synchronous, so rows do not change during a pass. Use `memoizePerPass` for values that depend
+ * on several rows. Rows are immutable, so use `memoizeByRow` for values that depend on a single row.
  */
 type CacheKey = string | number | object;
 type Compute = (view: never, ...args: never[]) => unknown;
 
-/** What has facts: the view. */
 interface HasPassCache {
   readonly passCache: PassCache;
 }
 
-/** The facts of one view. */
+/** The memoized values of one view. */
 export class PassCache {
   #entries: Map<Compute | CacheKey, unknown> | null = null;
 
-  /** Keeps what is computed while `work` runs. */
+  /** Runs `work` with an empty cache, and discards the cache afterwards. */
   run<R>(work: () => R): R {
     this.#entries = new Map();
     try {
@@ -27,7 +25,7 @@ export class PassCache {
     }
   }
 
-  /** What was kept of one kind of fact; null outside of a round. */
+  /** Returns the cached results of `compute`, or null outside a pass. */
   getEntries(compute: Compute): Map<CacheKey, unknown> | null {
     return this.#entries === null ? null : getOrCreateMap(this.#entries, compute);
   }
@@ -41,13 +39,13 @@ function getOrCreateMap<K>(map: Map<K, unknown>, key: K): Map<CacheKey, unknown>
   return next;
 }
 
-/** Stands for what a fact without anything else is about. */
+/** The cache key for an omitted argument. */
 const NO_ARGUMENT = "";
 
 /**
- * Makes a function of one that computes a fact: of the view alone, or about one or two things.
+ * Memoizes `compute` for one reconciliation pass, by up to two arguments. Outside a pass nothing is cached.
  *
- * @example const listTransitPorts = fact((view: View, router: LogicalRouter, transitSwitch: string) => ...);
+ * @example const listPorts = memoizePerPass((view: ZoneView, router: LogicalRouter) => ...);
  */
 export function memoizePerPass<S extends HasPassCache, V>(compute: (view: S) => V): (view: S) => V;
 export function memoizePerPass<S extends HasPassCache, V, A extends CacheKey>(
@@ -65,7 +63,7 @@ export function memoizePerPass<V>(
     const entries = b === undefined ? all : getOrCreateMap(all, a);
     const key = b ?? a;
     const known = entries.get(key);
-    if (known !== undefined || entries.has(key)) return known as V; // what this very `compute` returned
+    if (known !== undefined || entries.has(key)) return known as V; // The entry is a result of `compute`.
     const value = compute(view, a, b ?? NO_ARGUMENT);
     entries.set(key, value);
     return value;
@@ -73,9 +71,9 @@ export function memoizePerPass<V>(
 }
 
 /**
- * Makes a function of one that computes what follows from one object, which never changes.
+ * Memoizes `compute` for the lifetime of its immutable argument.
  *
- * @example const createLazyNetworks = trait((port: LogicalRouterPort) => port.networks.flatMap((text) => parsePrefix(text) ?? []));
+ * @example const getNetworks = memoizeByRow((port: LogicalRouterPort) => port.networks.map(parsePrefix));
  */
 export function memoizeByRow<R extends object, V extends object>(compute: (row: R) => V): (row: R) => V {
   const values = new WeakMap<R, V>();

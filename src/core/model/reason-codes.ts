@@ -1,6 +1,7 @@
 /**
- * Why something is left out, kept back or not written: for programs, and with what each stands for. They are
- * the labels of the metric `ovn_ic_dropped_candidates`, and in the JSON of `route explain` and others.
+ * Machine-readable reasons why an object is rejected, filtered or not written, with their descriptions. The
+ * codes appear as labels of the metric `ovn_ic_dropped_candidates` and in JSON output such as that of `route
+ * explain`.
  */
 export const REASON_CODES = {
   // Zones, gateways, names
@@ -44,7 +45,7 @@ export const REASON_CODES = {
   "gateway-unknown": "The remote port's gateway has no chassis in this zone's SB.",
   "gateway-zone-mismatch": "The remote port's gateway belongs to a different zone than the port.",
 
-  // Routes, whichever way
+  // Routes, both directions
   "router-disabled": "The router is disabled.",
   "default-route-not-allowed": "The zone has not enabled advertising or learning of default routes.",
   "load-balancer-not-allowed":
@@ -62,7 +63,7 @@ export const REASON_CODES = {
   "invalid-filter-entry": "A prefix list entry is invalid and is ignored.",
   "too-many-routes": "The remote zone exceeds this zone's route limit.",
 
-  // Routes to be advertised
+  // Route advertising
   "not-advertised-yet": "No rule rejects the route; the zone's controller is behind or not running.",
   "advertising-off": "Route advertising is disabled in the zone.",
   "no-source": "The source of the route no longer exists in the zone.",
@@ -74,7 +75,7 @@ export const REASON_CODES = {
   "duplicate-route": "The router advertises another route to the same prefix instead.",
   "schema-too-old": "The IC-SB schema does not support this route origin.",
 
-  // Routes to be learned
+  // Route learning
   "not-learned-yet": "No rule rejects the route; the zone's controller is behind or not running.",
   "learning-off": "Route learning is disabled in the zone.",
   withdrawn: "The advertising zone has withdrawn the route.",

@@ -1,11 +1,9 @@
 /**
- * Rows of ours in the global database that somebody else has given to another zone: gateways and ports whose
- * `availability_zone` was our row in this run, and isn't any more.
+ * Tracks IC-SB gateways and ports whose `availability_zone` another client changed from this zone to another.
  *
- * No controller does that: each makes rows of its own. That such a row was ours is the evidence; whether it
- * still should be, the planner decides who would have written it. What was given away while no controller ran
- * can't be told from what the row of this zone's former name holds. With another row for ourselves, as after
- * two deployments used one name, nothing of what the former one held is ours.
+ * Controllers never do this; each creates its own rows. The row's reconciler decides whether to reclaim it. A
+ * reassignment while no controller was running is indistinguishable from a zone rename. The tracker is
+ * cleared when the zone switches to a different Availability_Zone row, as after a duplicate zone name.
  */
 import type { ChangeSet, OvsSchema, Uuid } from "ovsdb-client-ts";
 import type { DatabaseName } from "./databases.ts";
@@ -19,7 +17,7 @@ export class ReassignedRowTracker {
   readonly #uuids = new Set<Uuid>();
   #zone: Uuid<"Availability_Zone"> | null = null;
 
-  /** To be called with everything that changes. */
+  /** Must be called for every batch of changes. */
   handleChanges<S extends OvsSchema>(
     database: DatabaseName,
     changes: ChangeSet<S>,
@@ -41,7 +39,7 @@ export class ReassignedRowTracker {
     return this.#uuids.size > 0 && zone === this.#zone && this.#uuids.has(uuid);
   }
 
-  /** Their uuids. */
+  /** Returns the UUIDs of the reassigned rows. */
   list(zone: Uuid<"Availability_Zone"> | null): Iterable<Uuid> {
     return zone === this.#zone ? this.#uuids : [];
   }

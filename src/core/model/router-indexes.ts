@@ -1,4 +1,4 @@
-/** What a router has to a network, and what is advertised to it on a transit switch. */
+/** Lookups of a router's rows by network, and of the IC-SB routes on its transit switches. */
 import { setHas } from "ovsdb-client-ts";
 import { listVipPrefixes } from "../net/vips.ts";
 import type { Route } from "../schema/ic-sb.ts";
@@ -21,7 +21,9 @@ import { MAX_LINEAR_SCAN_ROWS, RouterRowIndex } from "./router-row-index.ts";
 import { listAttachedTransitSwitches } from "./transit-ports.ts";
 import type { ZoneView } from "./zone-view.ts";
 
-/** Unlike a port, one static route may be several routers', and counts for each. */
+/**
+ * Returns the routers that reference a static route. Unlike a port, a route can belong to several routers.
+ */
 export function findRoutersByStaticRoute(
   view: ZoneView,
   { _uuid }: Pick<LogicalRouterStaticRoute, "_uuid">,
@@ -44,7 +46,7 @@ export const STATIC_ROUTES_BY_NETWORK = new RouterRowIndex<LogicalRouterStaticRo
   getKeys: (route) => [networkKey(route.ip_prefix)],
 });
 
-/** Those that are not learned. */
+/** Static routes that were not learned. */
 export const OWN_ROUTES_BY_PREFIX = new RouterRowIndex<LogicalRouterStaticRoute>({
   ...staticRouteAccessors,
   index: (view) => view.nbIndexes.ownRouteByPrefix,
@@ -55,7 +57,7 @@ export const PORTS_BY_PREFIX = new RouterRowIndex<LogicalRouterPort>({
   index: (view) => view.nbIndexes.routerPortByNetwork,
   getKeys: (port) => [...new Set(port.networks.map(prefixKey))],
   getRouters: (view, port) => view.nbIndexes.routerByPort.find(port._uuid).slice(0, 1),
-  // A port that two routers name is one's, as for northd.
+  // As in northd, a port that two routers reference belongs to only one of them.
   getRows: (view, router) =>
     router.ports
       .filter((uuid) => view.nbIndexes.routerByPort.get(uuid) === router)
@@ -73,7 +75,7 @@ export const LOAD_BALANCERS_BY_VIP = new RouterRowIndex<LoadBalancer>({
   countKeys: (view, router) => countVips(listLoadBalancers(view, router)),
 });
 
-/** What northd has learned by a routing protocol. */
+/** Routes that northd has learned through a routing protocol. */
 export const DYNAMIC_ROUTES_BY_NETWORK = new RouterRowIndex<LearnedRoute>({
   index: (view) => view.sbIndexes.learnedRouteByNetwork,
   getKeys: (route) => [networkKey(route.ip_prefix)],
@@ -86,20 +88,20 @@ export const DYNAMIC_ROUTES_BY_NETWORK = new RouterRowIndex<LearnedRoute>({
     sbIndexes.learnedRouteByDatapath.count(sbIndexes.datapathByRouter.get(router._uuid)?._uuid ?? null),
 });
 
-/** The routes of all zones to a network on one transit switch. */
+/** Returns the routes of all zones to a network on a transit switch. */
 export function findIcRoutesOnSwitch(
   view: ZoneView,
   transitSwitch: string,
   network: string,
 ): readonly Route[] {
   const { routeByNetwork, routeBySwitchAndNetwork } = view.icSbIndexes;
-  // An index is made when it is first used, of all routes: most zones never need the second one.
+  // Indexes are built on first use and cover all routes. Most zones never need the second index.
   if (routeByNetwork.count(network) > MAX_LINEAR_SCAN_ROWS)
     return routeBySwitchAndNetwork.find(joinKey(transitSwitch, network));
   return routeByNetwork.find(network).filter((route) => route.transit_switch === transitSwitch);
 }
 
-/** Those on the transit switches of a router, and perhaps some on others. */
+/** Returns the routes to a network on a router's transit switches. May include routes on other switches. */
 export function findIcRoutesForRouter(
   view: ZoneView,
   { _uuid }: LogicalRouter,

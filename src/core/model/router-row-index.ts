@@ -1,7 +1,7 @@
 /**
- * Rows that routers have, found by router and key. No index can do that, for the router is in one table and
- * the key in another. And either side may be large: a router has 50,000 routes, or 1000 routers of tenants
- * have a route to the same network each.
+ * Looks up rows by router and key. A plain index cannot do this, because the router and the key are in
+ * different tables. Either side can be large: one router with 50,000 routes, or 1000 tenant routers with a
+ * route to the same network.
  */
 import type { Uuid } from "ovsdb-client-ts";
 import type { LogicalRouter } from "../schema/nb.ts";
@@ -10,20 +10,20 @@ import type { CountedIndex } from "./counted-tables.ts";
 import { memoizePerPass } from "./memoize.ts";
 import type { ZoneView } from "./zone-view.ts";
 
-/** So many rows, or routers, are looked at one by one. */
+/** Maximum number of rows or routers that are scanned without an index. */
 export const MAX_LINEAR_SCAN_ROWS = 4;
 
-/** One kind of rows, from both sides. */
+/** Access to one kind of row, by key and by router. */
 export interface RouterRowAccessors<R> {
   /** The rows of all routers, by key. */
   index(view: ZoneView): CountedIndex<R>;
-  /** The keys that a row is there under, none twice. */
+  /** Returns the distinct index keys of a row. */
   getKeys(row: R): readonly string[];
   getRouters(view: ZoneView, row: R): readonly LogicalRouter[];
-  /** Whether a router is among these, where there is a quicker way to tell. */
+  /** A faster alternative to `getRouters(view, row).includes(router)`. */
   has?(view: ZoneView, router: LogicalRouter, row: R): boolean;
   getRows(view: ZoneView, router: LogicalRouter): readonly R[];
-  /** About how many keys these have. */
+  /** Estimates the number of keys in a router's rows. */
   countKeys(view: ZoneView, router: LogicalRouter): number;
 }
 
@@ -34,7 +34,7 @@ export class RouterRowIndex<R extends { readonly _uuid: Uuid }> {
     this.#accessors = accessors;
   }
 
-  /** The rows that a router has with a key, in the order of their uuids. */
+  /** Returns a router's rows with a key, sorted by UUID. */
   find(view: ZoneView, router: LogicalRouter, key: string): readonly R[] {
     const rows = this.#find(view, router, key);
     return rows.length < 2 ? rows : rows.toSorted((a, b) => (a._uuid < b._uuid ? -1 : 1));
@@ -45,9 +45,9 @@ export class RouterRowIndex<R extends { readonly _uuid: Uuid }> {
     const count = index.count(key);
     if (count === 0) return [];
     if (count <= MAX_LINEAR_SCAN_ROWS) return index.find(key).filter((row) => this.#has(view, router, row));
-    // A round may ask for all keys of one router, or for one key of all routers: which side is worth sorting
-    // out isn't known before. Each question pays the same towards both, until one is paid for. That reads at
-    // most twice as many rows as the best choice.
+    // A pass may query all keys of one router or one key of all routers, so the cheaper side to index is
+    // unknown. Each query pays the same amount toward both sides, and the first side that is paid for is
+    // indexed. This reads at most twice as many rows as the optimal choice.
     const [routerBudget, keyBudget] = [this.#scanBudget(view, router), this.#scanBudget(view, key)];
     const cost = Math.min(routerBudget.rows, keyBudget.rows);
     routerBudget.rows -= cost;
@@ -58,7 +58,7 @@ export class RouterRowIndex<R extends { readonly _uuid: Uuid }> {
     );
   }
 
-  /** What several routers have with a key. Some of them may be gone. */
+  /** Returns the rows with a key for several routers. Deleted routers are skipped. */
   findForRouters(
     view: ZoneView,
     routers: ReadonlySet<Uuid>,

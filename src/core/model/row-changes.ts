@@ -1,4 +1,4 @@
-/** Changes of rows, as feeds look at them. */
+/** Helpers for inspecting row changes in watches. */
 import type { Atom, Datum } from "ovsdb-client-ts";
 import { compareAtoms, datumEquals } from "ovsdb-client-ts";
 import type { DatabaseName, RowOf, TableOf } from "./databases.ts";
@@ -8,11 +8,11 @@ export interface RowChange<R> {
   readonly new: R | null;
 }
 
-/** The other changes that came together with one. */
+/** The batch that a change arrived in. */
 export interface ChangeBatchContext {
-  /** How many there are. */
+  /** The number of changes in the batch. */
   readonly size: number;
-  /** A row as it was before the batch: undefined if there was none. */
+  /** Returns a changed row as it was before the batch, or undefined. */
   getOldRow<D extends DatabaseName, T extends TableOf<D>>(
     database: D,
     table: T,
@@ -20,21 +20,21 @@ export interface ChangeBatchContext {
   ): RowOf<D, T> | undefined;
 }
 
-/** Both rows of a change, those that there are. */
+/** Returns the old and the new row of a change, where they exist. */
 export function oldAndNewRows<R>({ old, new: now }: RowChange<R>): readonly R[] {
   if (old === null) return now === null ? [] : [now];
   return now === null ? [old] : [old, now];
 }
 
 /**
- * The same, but none of a row that came or went. For tables that are no root: what holds the row has changed
- * then, too, and its feed knows more.
+ * Like `oldAndNewRows`, but empty for an insertion or deletion. Use it for non-root tables, where the watch
+ * on the parent row handles those cases.
  */
 export function oldAndNewRowsIfUpdated<R>({ old, new: now }: RowChange<R>): readonly R[] {
   return old === null || now === null ? [] : [old, now];
 }
 
-/** The elements that are in one of two sets only. */
+/** Returns the elements that are in exactly one of two sets. */
 export function symmetricDifference<A extends Atom>(
   old: readonly A[] | undefined,
   now: readonly A[] | undefined,
@@ -43,8 +43,7 @@ export function symmetricDifference<A extends Atom>(
   const changed: A[] = [];
   const before = old ?? [];
   const after = now ?? [];
-  // Sets are in ascending order, and what stays the same is mostly the same object, so one walk along both
-  // tells them apart quickly.
+  // OVSDB sets are sorted, and unchanged elements are usually identical, so a single merge pass is fast.
   for (let i = 0, j = 0; i < before.length || j < after.length; ) {
     const a = before[i];
     const b = after[j];
@@ -57,13 +56,13 @@ export function symmetricDifference<A extends Atom>(
   return changed;
 }
 
-/** Whether a change touched a column; a row that came or went touched all. */
+/** Checks whether a column changed. An insertion or deletion changes every column. */
 export function isColumnChanged<R, C extends keyof R>(change: RowChange<R>, column: C): boolean {
   const { old, new: now } = change;
   return !old || !now || !datumEquals(old[column] as Datum, now[column] as Datum);
 }
 
-/** Whether a change touched one of a row's options. */
+/** Checks whether a key of the `options` column changed. */
 export function isOptionChanged(
   { old, new: now }: RowChange<{ readonly options: ReadonlyMap<string, string> }>,
   key: string,

@@ -7,23 +7,21 @@ import type { RowChange } from "./row-changes.ts";
 import type { ZoneView } from "./zone-view.ts";
 
 /**
- * Rows of NB that all claim to stand for one transit switch or router: what is left by a race of controllers,
- * or marked by somebody.
+ * The choice among NB rows that are marked as the same transit switch or router. Duplicates result from a
+ * race between controllers or from manual changes.
  */
 export interface ClaimResolution<R> {
-  /** The one that does stand for it. */
+  /** The row that represents the transit switch or router. */
   readonly chosen: R | undefined;
-  /** Those that can go. */
+  /** Duplicates that can be deleted. */
   readonly redundant: readonly R[];
-  /**
-   * Those that have ports of somebody else, who may have made and marked them after us: they are left alone.
-   */
+  /** Duplicates that are kept because they have ports which the controller does not manage. */
   readonly foreign: readonly R[];
 }
 
 /**
- * Of several, the one with most ports that are not ours to make, then the one with the lowest key, then uuid,
- * stands for a transit switch. Nobody can make such ports again, and ours come back by themselves.
+ * Chooses the row with the most unmanaged ports, then the lowest tunnel key, then the lowest UUID. The
+ * controller can recreate only the ports that it manages.
  */
 function resolveClaims<R extends { readonly _uuid: Uuid }>(
   rows: Iterable<R>,
@@ -32,7 +30,7 @@ function resolveClaims<R extends { readonly _uuid: Uuid }>(
 ): ClaimResolution<R> {
   const [chosen, ...others] = sortByTunnelKey(rows, getKey);
   if (others.length === 0 || chosen === undefined) return { chosen, redundant: [], foreign: [] };
-  // The sort is stable: of those with as many ports, the order by key stays.
+  // The sort is stable, so ties keep the order by key.
   const [first, ...rest] = [chosen, ...others].sort((a, b) => countForeignPorts(b) - countForeignPorts(a));
   return {
     chosen: first,
@@ -41,7 +39,7 @@ function resolveClaims<R extends { readonly _uuid: Uuid }>(
   };
 }
 
-/** The logical switches marked as a transit switch's. */
+/** Chooses among the logical switches that are marked as a transit switch. */
 export const resolveSwitchClaims = memoizePerPass(
   (view: ZoneView, transitSwitch: string): ClaimResolution<LogicalSwitch> => {
     const isOwned = (port: LogicalSwitchPort | undefined) => port !== undefined && isManagedSwitchPort(port);
@@ -53,20 +51,20 @@ export const resolveSwitchClaims = memoizePerPass(
   },
 );
 
-/** The logical switch that stands for a transit switch. */
+/** Returns the logical switch that represents a transit switch. */
 export function findSwitchForTransitSwitch(view: ZoneView, transitSwitch: string): LogicalSwitch | undefined {
   return resolveSwitchClaims(view, transitSwitch).chosen;
 }
 
 /**
- * The transit switch (none or one) of which another logical switch may be chosen, since a port became ours,
- * or ceased to be.
+ * Returns the transit switch, if any, whose chosen logical switch may change because a port became managed or
+ * unmanaged.
  */
 export function findContendedTransitSwitch(
   view: ZoneView,
   { old, new: now }: RowChange<LogicalSwitchPort>,
 ): string[] {
-  // Ports that come or go change the row of their switch.
+  // Insertions and deletions also change the parent switch, whose watch handles them.
   if (old === null || now === null || isManagedSwitchPort(old) === isManagedSwitchPort(now)) return [];
   const name = view.nbIndexes.switchByPort.get(now._uuid)?.other_config.get("interconn-ts");
   return name !== undefined && view.nbIndexes.switchByTransitSwitch.find(name).length > 1 ? [name] : [];
@@ -76,7 +74,7 @@ function isManagedSwitchPort(port: LogicalSwitchPort): boolean {
   return port.type === "remote" || port.options.has("interconn-tsp");
 }
 
-/** The logical routers marked as a transit router's. */
+/** Chooses among the logical routers that are marked as a transit router. */
 export const resolveRouterClaims = memoizePerPass(
   (view: ZoneView, transitRouter: string): ClaimResolution<LogicalRouter> => {
     const isOwned = (port: LogicalRouterPort | undefined) => port?.options.has("interconn-tr") === true;
@@ -88,15 +86,12 @@ export const resolveRouterClaims = memoizePerPass(
   },
 );
 
-/** The logical router that stands for a transit router, chosen as that of a transit switch is. */
+/** Returns the logical router that represents a transit router. */
 export function findRouterForTransitRouter(view: ZoneView, transitRouter: string): LogicalRouter | undefined {
   return resolveRouterClaims(view, transitRouter).chosen;
 }
 
-/**
- * The transit router (none or one) of which another logical router may be chosen, since a port became ours,
- * or ceased to be.
- */
+/** Like `findContendedTransitSwitch`, for transit routers. */
 export function findContendedTransitRouter(
   view: ZoneView,
   { old, new: now }: RowChange<LogicalRouterPort>,
@@ -107,7 +102,7 @@ export function findContendedTransitRouter(
   return name !== undefined && view.nbIndexes.routerByTransitRouter.find(name).length > 1 ? [name] : [];
 }
 
-/** Rows by tunnel key, then uuid: of several that should be one, the first is kept. */
+/** Sorts rows by tunnel key, then UUID. Callers keep the first of several duplicates. */
 export function sortByTunnelKey<R extends { readonly _uuid: Uuid }>(
   rows: Iterable<R>,
   getKey: (row: R) => number | bigint,
@@ -121,8 +116,8 @@ function getRequestedTunnelKey(options: ReadonlyMap<string, string>): number {
 }
 
 /**
- * The name of the transit switch that a port is on, if it exists, and the switch is the one that stands for
- * it.
+ * Returns the name of a port's transit switch; undefined unless it exists in IC-NB and the port's logical
+ * switch represents it.
  */
 export function findTransitSwitchOfPort(view: ZoneView, port: LogicalSwitchPort): string | undefined {
   const ls = view.nbIndexes.switchByPort.get(port._uuid);
@@ -132,7 +127,7 @@ export function findTransitSwitchOfPort(view: ZoneView, port: LogicalSwitchPort)
   return findSwitchForTransitSwitch(view, name)?._uuid === ls._uuid ? name : undefined;
 }
 
-/** Somebody else's switch or router claims to stand for what another one stands for. */
+/** Describes a switch or router that has the same transit marker as the chosen row. */
 export function describeDuplicateClaim(mark: string, row: RowRef, chosen: RowRef): Diagnostic {
   const summary =
     `${row.table} ${row.name} (${row.uuid}) and ${chosen.name} (${chosen.uuid}) both have ${mark}: using ${chosen.name}; ` +

@@ -13,26 +13,23 @@ import { findTransitSwitchOfPort } from "./transit-claims.ts";
 import type { ZoneView } from "./zone-view.ts";
 import { isTrue } from "./zone-view.ts";
 
-/** Whether a chassis of that name is this zone's own. */
+/** Checks whether the named chassis belongs to this zone. */
 export function isLocalChassis(view: ZoneView, name: string): boolean {
   const chassis = view.sbIndexes.chassisByName.get(name);
   return chassis !== undefined && !isTrue(chassis.other_config.get("is-remote"));
 }
 
-/** Whether a zone knows gateways of other ones. */
+/** Checks whether SB has a chassis for a gateway of another zone. */
 export function hasRemoteChassis(view: ZoneView): boolean {
   return [...view.sb.Chassis].some(({ name }) => !isLocalChassis(view, name));
 }
 
-/**
- * Whether a port of the global database is one of those that an IC-NB Transit_Switch_Port or
- * Transit_Router_Port asks for.
- */
+/** Checks whether an IC-SB port is declared by an IC-NB Transit_Switch_Port or Transit_Router_Port. */
 export function isIcNbManagedPort(view: ZoneView, name: string, port: IcPortBinding | undefined): boolean {
   return port?.type === "transit-router-port" || view.icNbIndexes.transitSwitchPortByName.has(name);
 }
 
-/** A router's port on a transit switch, as routes see it. */
+/** A router port that is attached to a transit switch. */
 export interface TransitPort {
   readonly binding: IcPortBinding;
   readonly transitSwitch: string;
@@ -40,14 +37,15 @@ export interface TransitPort {
   readonly router: LogicalRouter;
 }
 
-/** What a local port of the global database means for routes; undefined if nothing. */
+/** Resolves an IC-SB port of this zone to its router port. Returns undefined if there is none. */
 export function resolveOwnTransitPort(view: ZoneView, binding: IcPortBinding): TransitPort | undefined {
   return view.isOwnRow(binding) ? resolveTransitPort(view, binding) : undefined;
 }
 
 /**
- * The same, whatever zone's row holds the port. Any zone can write a row that names a port of a router here;
- * only one that is on that transit switch here counts, or its router would learn by a port to somewhere else.
+ * Resolves an IC-SB port of any zone to a local router port. Any zone can write a row that names a local
+ * port, so the port must be on the same transit switch in NB; otherwise the router would learn routes through
+ * an unrelated port.
  */
 export function resolveTransitPort(view: ZoneView, binding: IcPortBinding): TransitPort | undefined {
   if (binding.type === "transit-router-port") return undefined;
@@ -63,12 +61,12 @@ export function resolveTransitPort(view: ZoneView, binding: IcPortBinding): Tran
   return { binding, transitSwitch: binding.transit_switch, routerPort, router };
 }
 
-/** The networks of a router's port on a transit switch, with its own addresses as host bits. */
+/** Returns the networks of a transit port, with the port's addresses as host bits. */
 export const getTransitPortNetworks = memoizeByRow(({ routerPort }: TransitPort): readonly Prefix[] =>
   routerPort.networks.flatMap((network) => parsePrefix(network) ?? []),
 );
 
-/** Whether more of a port has changed than how it is reached: when a gateway fails, no route changes. */
+/** Checks whether a port change can affect routes. A gateway failover does not. */
 export function affectsRoutes(change: RowChange<IcPortBinding>): boolean {
   const columns = [
     "logical_port",
@@ -81,7 +79,7 @@ export function affectsRoutes(change: RowChange<IcPortBinding>): boolean {
   return columns.some((column) => isColumnChanged(change, column));
 }
 
-/** A router's ports on one transit switch, in a fixed order. */
+/** Returns a router's ports on a transit switch, sorted by name. */
 export const listTransitPorts = memoizePerPass(
   (view: ZoneView, router: LogicalRouter, transitSwitch: string): readonly TransitPort[] => {
     const bindings = view.icSbIndexes.portByRouterAndSwitch.find(joinKey(router._uuid, transitSwitch));
@@ -122,23 +120,22 @@ function isRegistrationPending(
   return view.isOwnRow(binding) && binding.address === "" && !binding.external_ids.has("router-id");
 }
 
-/**
- * Whether a router port, which may be gone, is or was the peer of a port that is known in the global
- * database.
- */
+/** Checks whether a router port, which may be deleted, is the peer of a port that is registered in IC-SB. */
 export function hasRegisteredPeer(view: ZoneView, port: LogicalRouterPort): boolean {
   return [...view.nbIndexes.switchPortByRouterPort.find(port.name)].some((switchPort) =>
     view.icSbIndexes.portByName.has(switchPort.name),
   );
 }
 
-/** The transit switches on which the global database knows ports of this zone's router, which may be gone. */
+/** Returns the transit switches on which IC-SB has ports of a router. The router may be deleted. */
 export function listAttachedTransitSwitches(view: ZoneView, router: Uuid): string[] {
   const bindings = [...view.icSbIndexes.portByRouter.find(router)];
   return [...new Set(bindings.map((binding) => binding.transit_switch))];
 }
 
-/** The uuids of this zone's routers that the global database knows on a transit switch; some may be gone. */
+/**
+ * Returns the UUIDs of the local routers that have an IC-SB port on a transit switch. Some may be deleted.
+ */
 export const listAttachedRouters = memoizePerPass(
   (view: ZoneView, transitSwitch: string): readonly string[] => {
     const bindings = view.icSbIndexes.portBySwitch.find(transitSwitch);
@@ -147,8 +144,8 @@ export const listAttachedRouters = memoizePerPass(
 );
 
 /**
- * The router (none or one) of a port of the global database, if that is this zone's: by its row, or because
- * the router is here, when the row of the zone's former name still holds the port.
+ * Returns the router of an IC-SB port if it is local, as a list of at most one UUID. The port may still be
+ * registered under the zone's former name.
  */
 export function findLocalRouterIds(view: ZoneView, binding: IcPortBinding): string[] {
   const id = binding.external_ids.get("router-id");
@@ -157,7 +154,7 @@ export function findLocalRouterIds(view: ZoneView, binding: IcPortBinding): stri
   return isOwned ? [id] : [];
 }
 
-/** Whether a switch port came, went, or has another name, type or peer. */
+/** Checks whether a switch port was added or deleted, or changed its name, type or peer. */
 export function isPortLinkChanged(change: RowChange<LogicalSwitchPort>): boolean {
   return (
     isColumnChanged(change, "name") ||
@@ -166,20 +163,23 @@ export function isPortLinkChanged(change: RowChange<LogicalSwitchPort>): boolean
   );
 }
 
-/** The router (none or one) that the global database knows behind a switch port. */
+/** Returns the local router, if any, that IC-SB records as the peer of a switch port. */
 function findPeerRouterIds(view: ZoneView, port: LogicalSwitchPort): string[] {
   const binding = view.icSbIndexes.portByName.get(port.name);
   return binding === undefined ? [] : findLocalRouterIds(view, binding);
 }
 
-/** The same of a port that may lead elsewhere now: its key and its state are nothing to routes. */
+/** Returns the peer routers of a switch port whose link changed. Its key and state do not affect routes. */
 export function findRoutersAffectedByPort(view: ZoneView, change: RowChange<LogicalSwitchPort>): string[] {
   return isPortLinkChanged(change)
     ? oldAndNewRows(change).flatMap((port) => findPeerRouterIds(view, port))
     : [];
 }
 
-/** The same of ports that came to a transit switch or left it; of all, if it stands for another one now. */
+/**
+ * Returns the peer routers of the ports that joined or left a transit switch, or of all its ports if
+ * `interconn-ts` changed.
+ */
 export function findRoutersAffectedBySwitch(
   view: ZoneView,
   change: RowChange<LogicalSwitch>,
@@ -199,10 +199,7 @@ export function findRoutersAffectedBySwitch(
   return [...new Set(routers)];
 }
 
-/**
- * The routers that the global database knows behind the switch ports which lead to a router port: as a rule,
- * the port's own.
- */
+/** Returns the routers that IC-SB records for the peers of a router port; normally the port's own router. */
 export function findRouterIdsByRouterPort(view: ZoneView, port: LogicalRouterPort): string[] {
   const switchPorts = view.nbIndexes.switchPortByRouterPort.find(port.name);
   return [...new Set(switchPorts.flatMap((switchPort) => findPeerRouterIds(view, switchPort)))];

@@ -1,25 +1,25 @@
 /**
- * Which row of the global database is this availability zone's.
+ * Determines which IC-SB Availability_Zone row belongs to this zone.
  *
- * It is the one that bears NB_Global.name. Once found it stays the same row for as long as there is that row,
- * whatever name either side has: a rename keeps the row, and with it the gateways, ports and routes that
- * refer to it. A new name that another zone's row has is refused by the server, and then that row must not be
- * taken for ours. When the name becomes empty, ours is the row to be taken away. This is the only thing that
- * a controller remembers. After a restart only what a row holds can tell that it is another zone's: nothing
- * of it is ours, while our gateways are in another row. If that is the row with our name, we have none, and
- * take no part.
+ * Initially it is the row named NB_Global.name. The zone then keeps that row as long as it exists, so a
+ * rename preserves the gateways, ports and routes that refer to it, and never adopts the row of another zone.
+ * If the name is cleared, the row is retired and deleted.
+ *
+ * The identity is not persisted. After a restart, a row is considered foreign if it owns none of this zone's
+ * resources while this zone's gateways belong to another row. If the row with this zone's name is foreign,
+ * the zone stays unregistered.
  */
 import type { Uuid } from "ovsdb-client-ts";
 import type { AvailabilityZone } from "../schema/ic-sb.ts";
 
 export interface ZoneIdentity {
-  /** NB_Global.name; "" while this zone takes no part. */
+  /** NB_Global.name; "" disables interconnection. */
   readonly name: string;
-  /** Our row, while it exists and we have a name. */
+  /** The zone's row; null if it does not exist or the zone has no name. */
   readonly zone: Uuid<"Availability_Zone"> | null;
-  /** The row that was ours before the name was taken away. */
+  /** The zone's row from before the name was cleared. */
   readonly retired: Uuid<"Availability_Zone"> | null;
-  /** Whether our row bears our name, or did so until somebody else changed that. */
+  /** Whether the row has the zone's name, or had it until another client renamed the row. */
   readonly nameConfirmed: boolean;
 }
 
@@ -28,32 +28,31 @@ export const NO_IDENTITY: ZoneIdentity = { name: "", zone: null, retired: null, 
 interface ZoneLookup {
   get(uuid: Uuid<"Availability_Zone">): AvailabilityZone | undefined;
   findByName(name: string): AvailabilityZone | undefined;
-  /** Whether a row is certain to be another zone's. */
+  /** Checks whether a row certainly belongs to another zone. */
   isForeign(row: AvailabilityZone): boolean;
-  /** Whether a row holds gateways of this zone. */
+  /** Checks whether a row owns gateways of this zone. */
   hasOwnGateways(row: AvailabilityZone): boolean;
 }
 
-/** Who we are now, given who we were. */
+/** Computes the current identity from the previous identity and NB_Global.name. */
 export function resolveIdentity(previous: ZoneIdentity, name: string, zones: ZoneLookup): ZoneIdentity {
   const remembered = previous.zone ?? previous.retired;
   const known = remembered === null ? undefined : zones.get(remembered);
-  // As a rule nothing has changed.
   if (known?.name === name && name !== "")
     return { name, zone: known._uuid, retired: null, nameConfirmed: true };
   const find = (wanted: string) => {
     const found = wanted === "" ? undefined : zones.findByName(wanted);
     return found === undefined || zones.isForeign(found) ? undefined : found;
   };
-  // The row for the former name may have come since: it was on its way when the name changed.
+  // The row for the previous name may have been in flight when the name changed.
   const row = remembered === null ? find(previous.name) : known;
   if (name === "") return { name, zone: null, retired: row?._uuid ?? null, nameConfirmed: false };
   const named = find(name);
-  // Only we follow NB_Global.name: while that is what it was, it is somebody else who gives our row another
-  // one, and may give our name and our gateways to a row of theirs.
+  // If NB_Global.name is unchanged, any rename of the row was made by another client, which may also have
+  // given this zone's name and gateways to a different row.
   const isUnchanged = previous.nameConfirmed && previous.name === name;
-  // Our gateways are in the row with our name: another instance of ours has put them there, or they never
-  // were in the other one.
+  // Switch to the row with this zone's name if only that row owns the zone's gateways, for example because
+  // another instance has registered them there.
   const hasMoved =
     !isUnchanged &&
     row !== undefined &&

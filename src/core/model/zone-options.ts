@@ -1,11 +1,11 @@
-/** Options by which an administrator decides: where they are, and what they say. */
+/** Accessors for the options that configure a zone. */
 
 import type { PrefixList } from "../net/prefix-list.ts";
 import type { DecidingRow, RowRef } from "./diagnostic.ts";
 import type { ZoneView } from "./zone-view.ts";
 import { isTrue } from "./zone-view.ts";
 
-/** A list of prefixes by which routes are dropped, and where it is written. */
+/** A prefix list, with the row and option that define it. */
 export interface PrefixFilter {
   readonly subject: RowRef;
   readonly option: string;
@@ -13,15 +13,15 @@ export interface PrefixFilter {
   readonly list: PrefixList;
 }
 
-/** An option that decides, with the row that has it. */
+/** An option and the row that sets it. */
 export type OptionRef = RowRef & { readonly option: string; readonly value: string };
 
-/** A list of prefixes that is an option of the zone. */
+/** Returns the prefix filter in an NB_Global option. */
 export function getZoneFilter(view: ZoneView, option: string): PrefixFilter {
   return createPrefixFilter(view, nbGlobalRef(view), option, view.options.get(option));
 }
 
-/** A list of prefixes that is an option of some row. */
+/** Creates a prefix filter from an option of any row. */
 export function createPrefixFilter(
   view: ZoneView,
   subject: RowRef,
@@ -32,7 +32,8 @@ export function createPrefixFilter(
 }
 
 /**
- * An option of `NB_Global`: what `ic-route-adv` was before `ovn-ic az drain`; empty: it was not set.
+ * The NB_Global option in which `ovn-icctl az drain` saves the value of `ic-route-adv`; empty if it was
+ * unset.
  */
 export const DRAINED_OPTION = "ovn-ic-drained";
 
@@ -48,17 +49,17 @@ export function isStrict(view: ZoneView): boolean {
   return isTrue(view.options.get(STRICT_OPTION));
 }
 
-/** An option of the zone that is a number: null if it isn't there, or is none. */
+/** Returns a numeric NB_Global option, or null if it is unset or invalid. */
 export function getNumericZoneOption(view: ZoneView, option: string): number | null {
   return parseOptionNumber(view.options.get(option));
 }
 
-/** A whole number, as an option's value; null if it is none, or there is no value. */
+/** Parses a non-negative integer of up to nine digits. Returns null if the text is missing or invalid. */
 export function parseOptionNumber(text: string | undefined): number | null {
   return text !== undefined && /^[0-9]{1,9}$/.test(text) ? Number(text) : null;
 }
 
-/** An option of the zone that decides about routes: the value that it has counts. */
+/** Returns a reference to an NB_Global option, with its current value. */
 export function zoneOptionRef(view: ZoneView, option: string): DecidingRow {
   const value = view.options.get(option);
   return { ...nbGlobalRef(view), option, ...(value === undefined ? {} : { value }) };

@@ -1,6 +1,6 @@
 /**
- * What planners know: the rows of the four databases as they are now, found by everything that a rule looks
- * for, who we are, and what the servers' schemas allow. Read-only.
+ * The read-only input of reconcilers: the indexed rows of the four databases, the zone's identity and the
+ * servers' schemas.
  */
 import type { Uuid } from "ovsdb-client-ts";
 import type { PrefixList } from "../net/prefix-list.ts";
@@ -24,21 +24,21 @@ import { NO_IDENTITY, resolveIdentity } from "./zone-identity.ts";
 
 export type ZoneSources = { readonly [D in DatabaseName]: RowSource<Schemas[D]> };
 
-/** What counts besides rows, and only the engine knows. */
+/** Scheduler state that affects reconciliation. */
 export interface ReconcileContext {
-  /** Whether this instance holds the global lock. */
+  /** Whether this instance holds the IC-SB lock. */
   readonly leader: boolean;
-  /** The value of IC_NB_Global.nb_ic_cfg before which nothing was written that is not known here. */
+  /** The IC_NB_Global.nb_ic_cfg value for which the replicas contain all earlier writes. */
   readonly confirmedNbIcCfg: number | bigint | null;
-  /** Tables that may lack rows which are needed. */
+  /** Tables that may lack required rows. */
   readonly incompleteTables: ReadonlySet<TableKey>;
-  /** Names of ports of which switch ports or bindings may be missing besides. Default: none. */
+  /** Names of ports whose switch port or binding may not be replicated yet. Default: none. */
   readonly pendingPorts?: ReadonlySet<string>;
 }
 
 const NO_NAMES: ReadonlySet<string> = new Set();
 
-/** Without an engine: nobody leads, and all rows are there. */
+/** The context without a scheduler: not the leader, and all tables are complete. */
 const DEFAULT_CONTEXT: ReconcileContext = {
   leader: false,
   confirmedNbIcCfg: null,
@@ -54,19 +54,18 @@ export class ZoneView {
   readonly sbIndexes: ReturnType<typeof createSbIndexes>;
   readonly icNbIndexes: ReturnType<typeof createIcNbIndexes>;
   readonly icSbIndexes: ReturnType<typeof createIcSbIndexes>;
-  /** What the servers' schemas have. */
   readonly schemas: ServerSchemas;
-  /** Rows handed out since the start. */
+  /** The number of rows read since the view was created. */
   readonly reads: ReadCounter = { rows: 0 };
   readonly passCache = new PassCache();
-  /** The engine tells it of changes. */
+  /** Updated by the scheduler. */
   readonly reassignedRows = new ReassignedRowTracker();
   readonly #prefixLists = new Map<string, PrefixList>();
   #context: ReconcileContext;
   #identity: ZoneIdentity = NO_IDENTITY;
   #identityAmbiguous = false;
 
-  /** @param context may change all the time: their owner's are looked at, not copied */
+  /** @param context kept by reference, so that the view reflects the caller's changes */
   constructor(sources: ZoneSources, context: ReconcileContext = DEFAULT_CONTEXT) {
     this.#context = context;
     const tables = (database: DatabaseName) => sources[database].serverSchema?.tables;
@@ -104,7 +103,7 @@ export class ZoneView {
     return this.#context.pendingPorts ?? NO_NAMES;
   }
 
-  /** What planning would come to in other circumstances: they hold while `work` runs. */
+  /** Runs `work` with a temporarily modified context. */
   withContext<R>(changed: Partial<ReconcileContext>, work: () => R): R {
     const actual = this.#context;
     const { leader, confirmedNbIcCfg, incompleteTables, pendingPorts } = this;
@@ -120,17 +119,14 @@ export class ZoneView {
     return this.#identity;
   }
 
-  /**
-   * The uuid of our own Availability_Zone row; null while there is none, and then there is nothing to be
-   * done.
-   */
+  /** The UUID of this zone's Availability_Zone row; null if the zone is not registered. */
   get zone(): Uuid<"Availability_Zone"> | null {
     return this.#identity.zone;
   }
 
   /**
-   * The name by which other zones know this one now: that of its row, which follows NB_Global.name. A name
-   * that somebody else gives it doesn't count, if it gets its own one back at once.
+   * The zone's name in IC-SB, which follows NB_Global.name. A rename by another client is ignored if the
+   * controller can revert it.
    */
   get zoneName(): string {
     const { name } = this.#identity;
@@ -141,26 +137,23 @@ export class ZoneView {
     return (this.zone === null ? undefined : this.icSb.Availability_Zone.get(this.zone))?.name ?? "";
   }
 
-  /** Whether somebody else has given our row another name. */
+  /** Whether another client has renamed this zone's row. */
   get zoneRenamed(): boolean {
     const { name, nameConfirmed: named } = this.#identity;
     return named && this.#rowName !== name;
   }
 
-  /**
-   * Whether a row of the global database is this zone's; also while somebody else has given it to another
-   * one, and we take it back.
-   */
+  /** Checks whether an IC-SB row belongs to this zone, including a reassigned row that is being reclaimed. */
   isOwnRow(row: ZoneOwnedRow): boolean {
     return row.availability_zone === this.zone || this.isReassigned(row);
   }
 
-  /** Whether somebody else has given one of our rows to another zone. */
+  /** Checks whether another client has reassigned a row from this zone to another zone. */
   isReassigned({ _uuid }: ZoneOwnedRow): boolean {
     return this.reassignedRows.has(_uuid, this.zone);
   }
 
-  /** Finds out anew who we are. To be called after changes of NB_Global and Availability_Zone. */
+  /** Recomputes the zone's identity. Call it after NB_Global or Availability_Zone changes. */
   refreshIdentity(): ZoneIdentity {
     const named = this.icSbIndexes.zoneByName;
     this.#identity = resolveIdentity(this.#identity, this.nb.NB_Global.first()?.name ?? "", {
@@ -174,17 +167,14 @@ export class ZoneView {
   }
 
   /**
-   * Whether we have a name, and no row that bears it: then what gateways and ports are in decides, too, who
-   * we are.
+   * Whether the zone has a name but no row with that name. The identity then also depends on the owners of
+   * its gateways and ports.
    */
   get isIdentityAmbiguous(): boolean {
     return this.#identityAmbiguous;
   }
 
-  /**
-   * The names of this zone's gateways in the global database, by the zone whose row holds them: as a rule our
-   * own.
-   */
+  /** Returns the names of this zone's IC-SB gateways, grouped by the Availability_Zone row that owns them. */
   listOwnGatewaysByZone(): ReadonlyMap<Uuid<"Availability_Zone">, readonly string[]> {
     const names = new Map<Uuid<"Availability_Zone">, string[]>();
     for (const { name } of this.sb.Chassis) {
@@ -197,10 +187,7 @@ export class ZoneView {
     return names;
   }
 
-  /**
-   * Whether a gateway of the global database stands for a chassis of this zone: of that name, and at these
-   * addresses.
-   */
+  /** Checks whether an IC-SB gateway matches a local chassis by name and tunnel endpoints. */
   isOwnGateway(gateway: Gateway): boolean {
     const chassis = this.sbIndexes.chassisByName.get(gateway.name);
     if (chassis === undefined) return false;
@@ -211,13 +198,15 @@ export class ZoneView {
     );
   }
 
-  /** Whether a zone's row holds gateways, ports or routes. */
+  /** Checks whether a zone owns any gateway, port or route. */
   zoneOwnsRows(zone: Uuid<"Availability_Zone">): boolean {
     const { gatewayByZone, portByZone, routeByZone } = this.icSbIndexes;
     return [gatewayByZone, portByZone, routeByZone].some((index) => index.has(zone));
   }
 
-  /** Whether a row holds something, nothing of it is ours, and our gateways are elsewhere. */
+  /**
+   * Checks whether a zone row owns only foreign rows, while this zone's gateways belong to a different row.
+   */
   #isForeignZone(zone: Uuid<"Availability_Zone">): boolean {
     if (!this.zoneOwnsRows(zone)) return false;
     const ownGateways = this.listOwnGatewaysByZone();
@@ -229,7 +218,7 @@ export class ZoneView {
     );
   }
 
-  /** The tunnels' ends of a gateway, as one text. */
+  /** Formats the tunnel endpoints as a string for comparison. */
   #formatTunnelEndpoints(
     database: "sb" | "icSb",
     { encaps }: { readonly encaps: readonly Uuid<"Encap">[] },
@@ -241,17 +230,17 @@ export class ZoneView {
       .join();
   }
 
-  /** Says that the row for the name that we had so far is not ours: the server has refused to make it. */
+  /** Forgets the zone's row, for example after the server has rejected its insertion. */
   resetIdentity(): void {
     this.#identity = NO_IDENTITY;
   }
 
-  /** Whether the server has a column of a table. */
+  /** Checks whether the server's schema has a column. */
   has<D extends DatabaseName>(database: D, table: TableOf<D>, column: string): boolean {
     return this.schemas.has(database, table, column);
   }
 
-  /** Whether the server's schema allows a value in a column with an enum. */
+  /** Checks whether the server's schema allows a value in an enum column. */
   allowsEnumValue<D extends DatabaseName>(
     database: D,
     table: TableOf<D>,
@@ -267,18 +256,18 @@ export class ZoneView {
     return getZoneOptions(this);
   }
 
-  /** Whether all servers have what a feature needs. */
+  /** Checks whether the servers' schemas support a feature. */
   supports(feature: SchemaFeature): boolean {
     return findUnmetRequirement(this.schemas, feature) === undefined;
   }
 
-  /** Whether tunnels between zones are VXLAN, which leaves few bits for keys. */
+  /** Whether tunnels between zones use VXLAN, which limits the range of tunnel keys. */
   get vxlanMode(): boolean {
     const wanted = isTrue(this.icNb.IC_NB_Global.first()?.options.get("vxlan_mode"));
     return wanted && this.icSbIndexes.encapByType.has("vxlan");
   }
 
-  /** A list of prefixes, parsed once for all who read the same text. */
+  /** Parses a prefix list and caches the result by its text. */
   getPrefixList(text: string | undefined): PrefixList {
     if (text === undefined || text === "") return parsePrefixList(text);
     const known = this.#prefixLists.get(text);
@@ -303,7 +292,7 @@ const getZoneOptions = memoizePerPass(
   (view: ZoneView) => view.nb.NB_Global.first()?.options ?? new Map<string, string>(),
 );
 
-/** Whether an option is on: it is `true`, case ignored. */
+/** Checks whether an option value is `true`, ignoring case. */
 export function isTrue(value: string | undefined): boolean {
   return value?.toLowerCase() === "true";
 }

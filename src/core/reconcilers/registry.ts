@@ -16,7 +16,7 @@ import { serviceMonitorReconciler } from "./service-monitors/service-monitors.ts
 import { transitRouterReconciler } from "./transit-routers/transit-routers.ts";
 import { transitSwitchReconciler } from "./transit-switches/transit-switches.ts";
 
-/** For what any controller does, C's too. */
+/** The reconcilers for the behavior that this controller shares with OVN's ovn-ic. */
 export const RECONCILERS: readonly Reconciler[] = [
   availabilityZoneReconciler,
   gatewayReconciler,
@@ -32,7 +32,7 @@ export const RECONCILERS: readonly Reconciler[] = [
   sequenceNumberReconciler,
 ];
 
-/** For controllers of ours, which note something for themselves, too. */
+/** The rules of this controller, which also records the UUIDs of the IC databases. */
 export const CONTROLLER_RULES: ControllerRules = {
   reconcilers: [...RECONCILERS, icNbUuidReconciler, icSbUuidReconciler],
   conditions: [...new Set(RECONCILERS.flatMap(({ conditions = [] }) => conditions))],

@@ -1,6 +1,6 @@
 /**
- * Address sets across zones: those of SB that are to be known elsewhere become rows of IC-SB, and what all
- * other zones say there under one name becomes one set of NB. A unit is a set's name.
+ * Advertises SB address sets with `ic-adv` in IC-SB, and merges the sets that other zones advertise under one
+ * name into one NB set. Work keys are set names.
  */
 import type { RowRef, ZoneView } from "#core/model/index";
 import {
@@ -168,12 +168,10 @@ function describeRemoval(view: ZoneView, name: string, sources: readonly IcAddre
 }
 
 /**
- * Whether northd makes, or has made, an SB set of this name of its own accord: one that we learnt would take
- * its place in every ACL that names it.
+ * Checks whether northd generates an SB set with this name. A learned set would replace it in every ACL.
  *
- * Of a set that is learnt northd makes one too. So one that is there says something only while nothing is
- * learnt; it may be the rest of one that was in NB a moment ago, and then its end comes with northd's next
- * turn, and feeds the unit.
+ * northd also copies learned sets to SB, so an SB set indicates a conflict only while NB has no set with that
+ * name. If it is left over from a deleted NB set, northd deletes it, which requeues the work item.
  */
 function conflictsWithGeneratedSet(
   view: ZoneView,
@@ -201,7 +199,6 @@ function conflictsWithGeneratedSet(
   return true;
 }
 
-/** Elements that are shown in a warning. */
 const MAX_LISTED_ELEMENTS = 3;
 
 /** Returns the elements to learn from another zone's set. Strict mode removes invalid elements. */

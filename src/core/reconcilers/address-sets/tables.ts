@@ -50,7 +50,7 @@ const nbAddressSetCondition: MonitorCondition = {
   },
 };
 
-/** Northd makes address sets of them, whose names are theirs with an end to it. */
+/** northd generates address sets that are named after port groups, which can conflict with learned sets. */
 const nbPortGroupCondition: MonitorCondition = {
   database: "nb",
   table: "Port_Group",
@@ -71,12 +71,12 @@ const sbAddressSetCondition: MonitorCondition = {
     const advertised = ["true", "True", "TRUE"].map(
       (value): Condition => ["options", "includes", { "ic-adv": value }],
     );
-    // Those that other zones have as well may be northd's own.
+    // A set that another zone advertises may have the name of a set that northd generates.
     return [...advertised, ...matchAnyOf("name", listLearnableSetNames(view))];
   },
 };
 
-/** Names of address sets that may be learnt from other zones. */
+/** Returns the names of the address sets that can be learned from other zones. */
 function listLearnableSetNames(view: ZoneView): string[] {
   if (!view.supports(ADDRESS_SETS_FEATURE) || !isTrue(view.options.get("ic-as-learn"))) return [];
   return [...view.icSb.Address_Set].map((row) => row.name);

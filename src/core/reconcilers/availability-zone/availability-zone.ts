@@ -1,6 +1,6 @@
 /**
- * This availability zone's own row in the global database: made, renamed with NB_Global.name, and taken away
- * with all that hangs on it when that name becomes empty. One unit.
+ * Reconciles this zone's Availability_Zone row: creates it, renames it to NB_Global.name, and deletes it with
+ * all owned rows when the name is cleared. There is one work item.
  */
 import type { ZoneView } from "#core/model/index";
 import { isOwnedByZone, ZONE_OWNED_TABLES } from "#core/model/index";
@@ -50,16 +50,13 @@ export const availabilityZoneReconciler: Reconciler = {
       desired: [{ keys: [""], columns: { name }, why: `availability-zone: NB_Global.name is ${name}` }],
       deletionReason: () => "",
     });
-    // Monitors have our own name as long as only somebody else has changed that of the row.
+    // If another client renamed the row, the monitors still have the correct name.
     if (row !== undefined && row.name !== name && !view.zoneRenamed)
       renameMonitors(view, plan, row.name, name);
   },
 };
 
-/**
- * The zone goes on under the name that its row has, and takes the new one when the other zone gives it up:
- * that change feeds this unit.
- */
+/** Warns that the zone keeps its current name until the other zone releases the new name. */
 function warnNameTaken(view: ZoneView, plan: Plan, ownRow: AvailabilityZone, other: AvailabilityZone): void {
   const renamed = view.zoneRenamed
     ? `another client renamed this zone from ${other.name} to ${ownRow.name} and reassigned its name; `
@@ -76,7 +73,7 @@ function warnNameTaken(view: ZoneView, plan: Plan, ownRow: AvailabilityZone, oth
   });
 }
 
-/** Only a controller of this zone renames its row, and that with NB_Global.name, which is what it was. */
+/** Warns that another client renamed the row although NB_Global.name is unchanged. */
 function warnRenamed(plan: Plan, { _uuid: uuid, name: given }: AvailabilityZone, name: string): void {
   plan.reject({
     reason: "zone-renamed",
@@ -87,7 +84,7 @@ function warnRenamed(plan: Plan, { _uuid: uuid, name: given }: AvailabilityZone,
   });
 }
 
-/** Service monitors name their zone by its name instead of referring to its row. */
+/** Updates service monitors, which refer to their zone by name. */
 function renameMonitors(view: ZoneView, plan: Plan, before: string, name: string): void {
   const wanted = {
     columns: { source_availability_zone: name },
@@ -99,7 +96,7 @@ function renameMonitors(view: ZoneView, plan: Plan, before: string, name: string
   }
 }
 
-/** The server refuses to delete a row that others refer to, so all go at once. */
+/** Deletes the zone and its rows in one transaction, to satisfy referential integrity. */
 function deleteZoneRows(view: ZoneView, plan: Plan): void {
   const { retired } = view.identity;
   const row = retired === null ? undefined : view.icSb.Availability_Zone.get(retired);

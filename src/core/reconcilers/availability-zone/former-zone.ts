@@ -1,8 +1,7 @@
 /**
- * A zone that was renamed while no controller ran: its new name gets a row of its own in the global database,
- * and the row of the former name still holds its gateways and ports, whose names are unique there. Nothing
- * tells that row from another zone's for certain, so it is for the administrator to say; until then what was
- * learned stays.
+ * Detects a zone that was renamed while no controller was running. The new name gets a new IC-SB row, while
+ * the old row still owns the gateways and ports, whose names must be unique. The old row could also be
+ * another zone's, so an administrator must resolve the conflict. Learned routes are kept until then.
  */
 import type { Uuid } from "ovsdb-client-ts";
 import type { Diagnostic, TransitPort, ZoneView } from "#core/model/index";
@@ -12,7 +11,7 @@ import type { AvailabilityZone } from "#core/schema/ic-sb";
 import type { LogicalRouter } from "#core/schema/nb";
 import { shellQuote } from "#core/util/printable";
 
-/** A zone without a name takes no part. */
+/** Describes a zone whose NB_Global.name is empty. */
 export function describeUnnamedZone({ nb }: ZoneView): Diagnostic {
   const uuid = nb.NB_Global.first()?._uuid ?? "";
   const summary = "NB_Global.name is empty: interconnection is disabled for this zone";
@@ -24,10 +23,10 @@ export function describeUnnamedZone({ nb }: ZoneView): Diagnostic {
   };
 }
 
-/** What is this zone's and belongs to another row. */
+/** Another Availability_Zone row that owns resources of this zone. */
 export interface FormerZone {
   readonly row: AvailabilityZone;
-  /** Names, in order. */
+  /** Sorted names. */
   readonly gateways: readonly string[];
   readonly ports: readonly string[];
 }
@@ -35,7 +34,7 @@ export interface FormerZone {
 export const UNNAMED_ZONE_REASON = "no-zone-name";
 export const FORMER_ZONE_REASON = "former-zone-owns-rows";
 
-/** The row that holds most of what is this zone's; null if none does. */
+/** Returns the other row that owns the most resources of this zone, or null. */
 export function findFormerZone(view: ZoneView): FormerZone | null {
   if (view.identity.name === "") return null;
   const owned = new Map<Uuid, { gateways: string[]; ports: string[] }>();
@@ -58,7 +57,9 @@ export function findFormerZone(view: ZoneView): FormerZone | null {
   return { row, gateways: largest[1].gateways.sort(), ports: largest[1].ports.sort() };
 }
 
-/** A router's ports on a transit switch that another row holds: by these it goes on learning. */
+/**
+ * Returns a router's transit ports that another zone row owns. The router keeps learning routes through them.
+ */
 export const listFormerZonePorts = memoizePerPass(
   (view: ZoneView, router: LogicalRouter, transitSwitch: string): readonly TransitPort[] => {
     const bindings = view.icSbIndexes.portByRouterAndSwitch.find(joinKey(router._uuid, transitSwitch));
@@ -68,7 +69,7 @@ export const listFormerZonePorts = memoizePerPass(
   },
 );
 
-/** Warns if another row holds what is this zone's. */
+/** Warns if another zone row owns resources of this zone. */
 export function warnAboutFormerZone(view: ZoneView, plan: Plan): void {
   const former = findFormerZone(view);
   if (former !== null) plan.warn(describeFormerZone(view, former));
@@ -89,7 +90,7 @@ export function describeFormerZone(view: ZoneView, { row, gateways, ports }: For
   };
 }
 
-/** What to do about it: when that is right, and the command's words. */
+/** Returns the suggested fix as advice and a command line. */
 export function suggestFormerZoneFix(
   view: ZoneView,
   row: AvailabilityZone,
@@ -103,7 +104,7 @@ export function suggestFormerZoneFix(
         "such as its former name",
       command: ["ovn-nbctl", "set", "NB_Global", ".", `name=${row.name}`],
     };
-  // A row that holds something can't just be destroyed.
+  // A zone row cannot be destroyed while other rows refer to it.
   const emptied =
     view.zone !== null && view.zoneOwnsRows(view.zone) ? `delete the IC-SB rows of ${name}, then ` : "";
   const destroy = view.zone === null ? [] : ["destroy", "Availability_Zone", name, "--"];

@@ -1,4 +1,4 @@
-/** Which tunnel addresses another zone's gateway may have here, and how many gateways a zone. */
+/** Validation of gateway tunnel addresses, and the gateway quota. */
 import type { Diagnostic, RowChange, RowRef, ZoneView } from "#core/model/index";
 import {
   addressKey,
@@ -42,10 +42,7 @@ export const GATEWAY_QUOTA = new Quota<Gateway>({
   },
 });
 
-/**
- * Whether a chassis stands for another zone's gateway. One that is a gateway here is not, whatever else it is
- * said to be.
- */
+/** Checks whether a chassis represents a remote gateway. `is-interconn` takes precedence over `is-remote`. */
 export function isRemoteChassis({ other_config: config }: Pick<Chassis, "other_config">): boolean {
   return isTrue(config.get("is-remote")) && !isTrue(config.get("is-interconn"));
 }
@@ -124,8 +121,8 @@ function findFilterProblem(view: ZoneView, plan: Plan, { ip }: TunnelEndpoint): 
 }
 
 /**
- * Who has a tunnel address as everybody writes it, if this one is written otherwise. The server keeps two
- * gateways from having one address only if both write it alike; here one could take the other's place.
+ * Finds the encap that has the canonical form of a non-canonical address. The server's unique index compares
+ * strings, so it does not detect this duplicate.
  */
 function findCanonicalDuplicate(view: ZoneView, { type, ip }: TunnelEndpoint): IcEncap | undefined {
   const key = addressKey(ip);
@@ -134,7 +131,7 @@ function findCanonicalDuplicate(view: ZoneView, { type, ip }: TunnelEndpoint): I
 
 type TunnelEndpoint = Pick<IcEncap, "type" | "ip">;
 
-/** Who has a tunnel address of the global database, written exactly so. */
+/** Returns the IC-SB encaps with exactly this type and IP string. */
 function findExactEncaps(view: ZoneView, { type, ip }: TunnelEndpoint): IcEncap[] {
   return [...getGatewayIndexes(view).icSbEncapByAddress.find(addressKey(ip))].filter(
     (encap) => encap.type === type && encap.ip === ip,
@@ -150,7 +147,7 @@ function passesEncapFilter(view: ZoneView, plan: Plan, address: Address | null):
   return prefixListMatches(filter.list, { ...plain, length: plain.family === 4 ? 32 : 128 });
 }
 
-/** The tunnel addresses of this zone's chassis, whatever their type, in canonical text. */
+/** Maps the canonical tunnel addresses of local chassis, of any type, to their chassis. */
 const indexLocalTunnelAddresses = memoizePerPass((view: ZoneView): ReadonlyMap<string, Chassis> => {
   const owners = new Map<string, Chassis>();
   for (const chassis of view.sb.Chassis) {
@@ -163,7 +160,7 @@ const indexLocalTunnelAddresses = memoizePerPass((view: ZoneView): ReadonlyMap<s
   return owners;
 });
 
-/** The gateways of the global database that have one of these tunnel addresses. */
+/** Returns the names of the IC-SB gateways that have one of the tunnel addresses. */
 export function findGatewaysByTunnelAddress(
   view: ZoneView,
   encaps: readonly Pick<IcEncap, "ip">[],
@@ -175,7 +172,7 @@ export function findGatewaysByTunnelAddress(
   );
 }
 
-/** The gateways about which a chassis decides by its tunnel addresses. */
+/** Returns the names of the gateways that share a tunnel address with a changed chassis. */
 export function findGatewaysAffectedByChassis(view: ZoneView, change: RowChange<Chassis>): string[] {
   if (!isColumnChanged(change, "encaps") && !isColumnChanged(change, "other_config")) return [];
   const uuids = oldAndNewRows(change).flatMap((row) => [...row.encaps]);
@@ -186,8 +183,8 @@ export function findGatewaysAffectedByChassis(view: ZoneView, change: RowChange<
 }
 
 /**
- * Whether a chassis may be made known with a tunnel address: no two gateways have the same one in the global
- * database, and the server refuses all of a gateway if another zone's has one of its addresses.
+ * Checks whether a chassis can register a tunnel endpoint, and reports a conflict. Endpoints are unique in
+ * IC-SB, so one duplicate would make the server reject the whole gateway.
  */
 export function isTunnelEndpointFree(
   view: ZoneView,
@@ -208,7 +205,7 @@ export function isTunnelEndpointFree(
   return false;
 }
 
-/** The chassis that have one of these tunnel addresses. */
+/** Returns the names of the chassis that have one of the tunnel addresses. */
 export function findChassisByTunnelAddress(view: ZoneView, encaps: readonly Pick<IcEncap, "ip">[]): string[] {
   return encaps.flatMap(({ ip }) =>
     getGatewayIndexes(view)
@@ -221,7 +218,7 @@ export function findChassisByTunnelAddress(view: ZoneView, encaps: readonly Pick
   );
 }
 
-/** The chassis about which a gateway decides by its tunnel addresses. */
+/** Returns the names of the chassis that share a tunnel address with a changed gateway. */
 export function findChassisAffectedByGateway(view: ZoneView, change: RowChange<Gateway>): string[] {
   if (!isColumnChanged(change, "encaps") && !isColumnChanged(change, "availability_zone")) return [];
   const uuids = oldAndNewRows(change).flatMap((row) => [...row.encaps]);

@@ -1,6 +1,6 @@
 /**
- * Gateways, both ways: chassis of this zone with is-interconn are made known to the others, and the others'
- * gateways become chassis with is-remote here. A unit is a name, of a chassis, a gateway or both.
+ * Registers local chassis with `is-interconn` as IC-SB gateways, and creates SB chassis with `is-remote` for
+ * the gateways of other zones. Work keys are chassis or gateway names.
  */
 import type { RowRef, ZoneView } from "#core/model/index";
 import { isOptionChanged, isTrue, oldAndNewRows, STRICT_OPTION } from "#core/model/index";
@@ -96,8 +96,7 @@ export const gatewayReconciler: Reconciler = {
 };
 
 /**
- * Whether a gateway that somebody else has given to another zone is ours all the same: it was in this run,
- * and its chassis is there.
+ * Checks whether a gateway was reassigned to another zone while its chassis is still local, and reports it.
  */
 function shouldReclaim(view: ZoneView, plan: Plan, gateway: Gateway): boolean {
   const chassis = view.sbIndexes.chassisByName.get(gateway.name);
@@ -107,7 +106,9 @@ function shouldReclaim(view: ZoneView, plan: Plan, gateway: Gateway): boolean {
   return true;
 }
 
-/** The gateways of a zone that asks for too many, among which those come first that have a chassis here. */
+/**
+ * Returns the gateways that compete with a chassis under the quota. Gateways with a chassis have priority.
+ */
 function listQuotaCompetitors(view: ZoneView, { name }: Chassis): readonly Gateway[] {
   const gateway = view.icSbIndexes.gatewayByName.get(name);
   return gateway === undefined ? [] : GATEWAY_QUOTA.listCompetingRows(view, gateway.availability_zone);
@@ -147,7 +148,7 @@ function planLocalGateway(
     (encap) =>
       current.some((one) => isSameEncap(one, encap)) || isTunnelEndpointFree(view, plan, encap, wanted),
   );
-  // With none left there is no gateway: the server's refusal makes an error of that.
+  // If every endpoint conflicts, send them anyway, so that the server's rejection is reported as an error.
   const usable = free.length > 0 ? free : possible;
   const uuids = usable.map((encap) => {
     const same = current.find((candidate) => isSameEncap(candidate, encap));
@@ -180,7 +181,7 @@ function planLocalGateway(
 function planRemoteChassis(view: ZoneView, plan: Plan, gateway: Gateway, chassis: Chassis | undefined): void {
   const why = `gateways: IC-SB Gateway ${gateway.name} of another zone`;
   if (chassis !== undefined && !isRemoteChassis(chassis)) {
-    // The row of a former name holds it: that is said of the zone.
+    // The gateway is registered under the zone's former name, which the zone reconciler reports.
     if (view.isOwnGateway(gateway)) return;
     plan.warn({
       reason: "gateway-name-taken",

@@ -1,6 +1,6 @@
 /**
- * Notes in the zone's own database which interconnection it belongs to: without that a controller can't tell
- * a database that was made anew from one in which everything was deleted. One unit each.
+ * Records the UUIDs of the IC databases in NB, so that the controller can distinguish a recreated database
+ * from a database whose rows were deleted. Each reconciler has one work item.
  */
 import type { ZoneView } from "#core/model/index";
 import { IC_NB_UUID_KEY, IC_SB_UUID_KEY } from "#core/model/index";
@@ -12,7 +12,7 @@ export const icNbUuidReconciler: Reconciler = {
   writes: ["nb"],
   dependsOnLeader: false,
   watches: {
-    // Ports tell whether all is there again: before they are known whole, nothing is noted.
+    // Orphan detection reads switch ports, so the empty watch makes the reconciler wait for that table.
     nb: { NB_Global: () => ALL_KEYS, Logical_Switch_Port: () => [] },
     icNb: { IC_NB_Global: () => ALL_KEYS },
   },
@@ -26,7 +26,7 @@ export const icNbUuidReconciler: Reconciler = {
   },
 };
 
-/** Planned last, where it is another one than noted: what did not come back has to be gone before. */
+/** Records a new IC-SB UUID only after all other work, including delayed deletions, is complete. */
 export const icSbUuidReconciler: Reconciler = {
   name: "ic-sb-uuid",
   writes: ["nb"],

@@ -3,8 +3,8 @@
  *
  *     SB `cr-` binding → IC-SB Port_Binding.gateway → SB Port_Binding.chassis in every other zone
  *
- * They write a subset of the columns that the `port-bindings` and `gatewayReconciler` reconcilers own, with the same
- * values, so they change how soon a move is passed on but never the final state.
+ * They write a subset of the columns that the `port-bindings` and `gateways` reconcilers own, with the same
+ * values, so they change how soon a move propagates but never the final state.
  */
 import type { Uuid } from "ovsdb-client-ts";
 import type { ZoneView } from "#core/model/index";

@@ -1,4 +1,4 @@
-/** Ports that are asked for in IC-NB, on transit switches and transit routers alike: their rows in IC-SB. */
+/** Plans the IC-SB Port_Binding of a transit switch port or transit router port that is declared in IC-NB. */
 import type { Uuid } from "ovsdb-client-ts";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { icPortRef, isColumnChanged, isTrue, oldAndNewRows, symmetricDifference } from "#core/model/index";
@@ -6,24 +6,24 @@ import type { Plan, Watch } from "#core/reconcile/index";
 import { reconcileRows } from "#core/reconcile/index";
 import type { PortBinding } from "#core/schema/ic-sb";
 
-/** A port as its row in IC-SB should be. */
+/** The desired IC-SB state of a port. */
 export interface IcPortSpec {
   readonly type: "transit-switch-port" | "transit-router-port";
   readonly subject: RowRef;
-  /** Name and uuid of the transit switch or router that it is on. */
+  /** The name and UUID of the port's transit switch or router. */
   readonly on: string;
   readonly onUuid: Uuid;
   readonly address: string;
-  /** undefined where the row does not tell it. */
+  /** Omitted if the column is not managed. */
   readonly gateway?: string;
 }
 
 interface BindingOwnership {
-  /** The row belongs to no zone: the leader writes it, whichever zone's it is. */
+  /** Whether the leader writes the row, regardless of its `availability_zone`. */
   readonly leader: boolean;
 }
 
-/** Asks for a port's row in IC-SB: a new one, or what it has of another value. */
+/** Plans the insertion or update of a port's IC-SB row. */
 export function planIcPortBinding(
   view: ZoneView,
   plan: Plan,
@@ -67,7 +67,8 @@ export function planIcPortBinding(
           ...(port.gateway === undefined ? {} : { gateway: port.gateway }),
           type: port.type,
           nb_ic_uuid: port.onUuid,
-          // Who has the chassis is the owner; where there is none, whoever made the row stays it.
+          // The zone with the chassis owns the row. Without a chassis, the zone that created the row keeps
+          // it.
           ...(owner.leader ? {} : { availability_zone: zone }),
         },
         initial: () => ({ availability_zone: zone, ...(key === null ? {} : { tunnel_key: key }) }),
@@ -79,7 +80,7 @@ export function planIcPortBinding(
   });
 }
 
-/** What the port has as its options in this zone, if it is there. */
+/** Returns the options of the port's NB row, if it exists. */
 function getLocalPortOptions({ nbIndexes }: ZoneView, { type, subject: { name } }: IcPortSpec) {
   const { switchPortByTransitSwitchPort, routerPortByTransitRouterPort } = nbIndexes;
   const index =
@@ -87,10 +88,7 @@ function getLocalPortOptions({ nbIndexes }: ZoneView, { type, subject: { name } 
   return index.get(name)?.options;
 }
 
-/**
- * The row of a port as others may rely on it: undefined if there is none, or the row of that name is
- * something else.
- */
+/** Returns `binding` if it has the expected parent and type, otherwise undefined. */
 export function getUsableBinding(
   binding: PortBinding | undefined,
   port: Pick<IcPortSpec, "type" | "on">,
@@ -103,7 +101,7 @@ function isRouterPort(port: { readonly type: string | null }): boolean {
   return port.type === "transit-router-port";
 }
 
-/** A feed for chassis: the ports on one that became, or ceased to be, this zone's own. */
+/** Creates a watch that returns the ports of a chassis that became, or stopped being, local. */
 export function createChassisWatch(
   portsOn: (view: ZoneView, chassis: string) => Iterable<string>,
 ): Watch<{ readonly name: string; readonly other_config: ReadonlyMap<string, string> }> {
@@ -117,8 +115,8 @@ export function createChassisWatch(
 }
 
 /**
- * A feed for transit switches and routers: names of the ports that came or went, of all if it is another one
- * now.
+ * Creates a watch that returns the added and removed ports of a transit switch or router, or all after a
+ * rename.
  */
 export function createPortParentWatch(
   table: "Transit_Switch_Port" | "Transit_Router_Port",

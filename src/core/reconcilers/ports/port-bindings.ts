@@ -1,7 +1,6 @@
 /**
- * Ports on transit switches, the classic way: a local port of the CMS is made known in the global database,
- * and the ports of other zones become `remote` ports here. A unit is a port's name, which is unique in each
- * of the databases.
+ * Registers the CMS's local transit switch ports in IC-SB, and creates `remote` ports for those of other
+ * zones. Work keys are port names, which are unique in each database.
  */
 import type { ChangeBatchContext, ReasonCode, RowChange, RowRef, ZoneView } from "#core/model/index";
 import {
@@ -84,8 +83,8 @@ export const portBindingReconciler: Reconciler = {
         ...findContendedTransitSwitch(view, change).flatMap((name) => keysForTransitSwitch(view, name)),
       ],
       Logical_Switch: keysForChangedSwitch,
-      // Another zone's port of a router that is here is one that the row of a former name holds. What may be
-      // wrong with ports is nothing while their router is switched off.
+      // The router's existence identifies ports registered under the zone's former name, and `enabled`
+      // suppresses misconfiguration findings.
       Logical_Router: (change, view) =>
         change.old === null || change.new === null || isColumnChanged(change, "enabled")
           ? oldAndNewRows(change).flatMap(({ _uuid }) =>
@@ -109,7 +108,7 @@ export const portBindingReconciler: Reconciler = {
           ),
         ),
       Chassis: (change, view) => {
-        // The latter is looked at to see what may be wrong with ports.
+        // Misconfiguration findings depend on `other_config`.
         if (!isColumnChanged(change, "name") && !isColumnChanged(change, "other_config")) return [];
         return oldAndNewRows(change).flatMap((chassis) => [
           ...listPortsOnGateway(view, chassis.name),
@@ -122,7 +121,7 @@ export const portBindingReconciler: Reconciler = {
         if (change.old?.name === change.new?.name) return [];
         return oldAndNewRows(change).flatMap(({ name }) => keysForTransitSwitch(view, name));
       },
-      // A port that IC-NB asks for takes no place.
+      // A port that is declared in IC-NB does not count toward the quota.
       Transit_Switch_Port: (change, view, batch) =>
         oldAndNewRows(change).flatMap(({ name }) => {
           const binding = view.icSbIndexes.portByName.get(name);
@@ -130,7 +129,7 @@ export const portBindingReconciler: Reconciler = {
         }),
     },
     icSb: {
-      // Whatever gateway another zone says that it is of.
+      // `gateway_name` is written by another zone and may not match the gateway that references the encap.
       Encap: (change, view) =>
         oldAndNewRows(change).flatMap((encap) => [
           ...listPortsOnGateway(view, encap.gateway_name),
@@ -141,8 +140,7 @@ export const portBindingReconciler: Reconciler = {
             .icSbPortByEncap.find(encap._uuid)
             .map((port) => port.logical_port),
         ]),
-      // A port counts only with a gateway of its own zone, and is reached by an encapsulation of that
-      // gateway.
+      // A port can use only a gateway of its own zone, and only that gateway's encaps.
       Gateway: (change, view) =>
         (["name", "availability_zone", "encaps"] as const).some((column) => isColumnChanged(change, column))
           ? oldAndNewRows(change).flatMap(({ name }) => listPortsOnGateway(view, name))
@@ -165,7 +163,7 @@ export const portBindingReconciler: Reconciler = {
     const binding = view.icSbIndexes.portByName.get(name);
     if (isIcNbManagedPort(view, name, binding)) return;
     if (port?.options.has("interconn-tsp")) {
-      // IC-NB asks for it no more: the switch port is about to go too.
+      // The port was deleted from IC-NB; the transit-switch-ports reconciler deletes the switch port.
       if (binding?.availability_zone === view.zone)
         deleteBinding(plan, binding, `port-bindings: no IC-NB Transit_Switch_Port ${name}`);
       return;
@@ -205,7 +203,7 @@ function findQuotaCompetitors(
   ];
 }
 
-/** Ports that came to a switch or left it; all, if it stands for another transit switch now, or may do so. */
+/** Returns the added and removed ports of a switch, or all ports if its transit switch may have changed. */
 function keysForChangedSwitch(
   change: RowChange<LogicalSwitch>,
   view: ZoneView,
@@ -229,22 +227,19 @@ function keysForChangedSwitch(
   return same ? ports : [...ports, ...[...names].flatMap((one) => keysForTransitSwitch(view, one))];
 }
 
-/**
- * The local switch ports that what SB says about a port may concern: its own name, its peer, or what it is
- * the gateway of.
- */
+/** Returns the switch ports that an SB binding affects: directly, as a peer or as a chassisredirect port. */
 function keysForSbBinding(view: ZoneView, port: PortBinding): string[] {
   return [...listPortsAffectedByBinding(view, port), ...keysForRouterPort(view, stripRedirectPrefix(port))];
 }
 
-/** The switch ports that lead to a router's port, as the CMS says: northd may not have said so yet. */
+/** Returns the peers of a router port according to NB, because northd may not have updated SB yet. */
 function keysForRouterPort(view: ZoneView, routerPort: string): string[] {
   return view.nbIndexes.switchPortByRouterPort.find(routerPort).map(({ name }) => name);
 }
 
 /**
- * Whether a router's port leads to a transit switch. The addresses of others are nothing to other zones, and
- * many ports may have the same.
+ * Checks whether a router port is attached to a transit switch. Only such ports can conflict with remote
+ * addresses, and many other ports may share an address.
  */
 function isOnTransitSwitch(view: ZoneView, routerPort: string): boolean {
   return view.nbIndexes.switchPortByRouterPort
@@ -274,7 +269,7 @@ function planLocalPort(
   binding: IcPortBinding | undefined,
 ): void {
   if (binding !== undefined && !view.isOwnRow(binding)) {
-    // The row of a former name holds it: that is said of the zone.
+    // The port is registered under the zone's former name, which the zone reconciler reports.
     if (findLocalRouterIds(view, binding).length > 0) return;
     warnPortNameTaken(
       plan,
@@ -308,8 +303,7 @@ function planLocalPort(
     ...(routerId === undefined ? {} : { mapKeys: { external_ids: { "router-id": routerId } } }),
     why,
   };
-  // No `waitForRows` goes with a new port: unlike those of datapaths, the unique indexes on ports are in every
-  // schema.
+  // A new port needs no `requireAbsent`: unlike datapaths, ports have unique indexes in every schema.
   const key = keptBinding === undefined ? plan.tunnelKeys.allocatePortKey(transitSwitch, port.options) : null;
   if (keptBinding === undefined && key === null) {
     warnNoKey(plan, switchPortRef(port), transitSwitch);

@@ -1,7 +1,4 @@
-/**
- * Ports that come from elsewhere, another zone or IC-NB, never take a name that means something here; and how
- * many ports another zone may have.
- */
+/** Name conflict checks for ports from other zones or IC-NB, and the port quota. */
 import type { RowRef, ZoneView } from "#core/model/index";
 import { isIcNbManagedPort, routerPortRef, switchPortRef } from "#core/model/index";
 import type { Plan } from "#core/reconcile/index";
@@ -9,7 +6,7 @@ import type { PortBinding } from "#core/schema/ic-sb";
 import { Quota } from "../shared/quota.ts";
 import type { Rejection } from "../shared/rejection.ts";
 
-/** Ports of a zone on transit switches, but for those that IC-NB asks for. */
+/** Limits a zone's ports on transit switches. Ports that are declared in IC-NB do not count. */
 export const PORT_QUOTA = new Quota<PortBinding>({
   resource: "ports",
   option: "ic-max-ports",
@@ -22,7 +19,7 @@ export const PORT_QUOTA = new Quota<PortBinding>({
   isImported: (view, { logical_port: name }) => view.nbIndexes.remotePortByName.has(name),
 });
 
-/** What northd calls the port by which a router port is bound to its gateway. */
+/** The prefix that northd uses for the chassisredirect port of a router port. */
 const CHASSIS_REDIRECT_PREFIX = "cr-";
 
 /** Returns the names that a router port occupies in SB: its own and that of its chassisredirect port. */
@@ -30,20 +27,19 @@ export function namesReservedBy(routerPort: string): string[] {
   return [routerPort, CHASSIS_REDIRECT_PREFIX + routerPort];
 }
 
-/** A port that is to be made here. */
+/** A port that the controller wants to create in NB. */
 export interface PortRequest {
   readonly name: string;
-  /** What it becomes. */
   readonly table: "Logical_Switch_Port" | "Logical_Router_Port";
-  /** Whether it has been made: then what SB has by that name is its own. */
+  /** Whether the port already exists, in which case an SB binding with its name is not a conflict. */
   readonly exists: boolean;
-  /** Who asks for it, for people. */
+  /** The port's description in messages. */
   readonly description: string;
 }
 
 /**
- * Refuses a port whose name is in use here: by a port of the other sort, since northd has one name space for
- * both, or by one that northd makes itself. Returns null if the name is free.
+ * Rejects a port whose name is used by a port of the other table or by a port that northd generates. Switch
+ * and router ports share one namespace. Returns null if the name is free.
  */
 export function checkPortName(view: ZoneView, plan: Plan, port: PortRequest): Rejection | null {
   const conflict = findNameConflict(view, port);

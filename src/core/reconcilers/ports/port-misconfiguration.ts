@@ -1,7 +1,4 @@
-/**
- * The commonest mistakes with a router's port on a transit switch. None of them keeps the port from being
- * made known, and each of them keeps packets from getting through.
- */
+/** Detects common mistakes in transit port configuration that break forwarding but not registration. */
 import type { ReasonCode, ZoneView } from "#core/model/index";
 import { isTrue, routerPortRef, switchPortRef } from "#core/model/index";
 import type { Plan } from "#core/reconcile/index";
@@ -12,11 +9,11 @@ import { prefixWithZone } from "../shared/diagnostics.ts";
 interface Misconfiguration {
   readonly reason: ReasonCode;
   readonly text: string;
-  /** What to do about it. */
+  /** The suggested fix. */
   readonly advice?: string;
 }
 
-/** What keeps other zones from reaching a router's port, and its packets from getting there. */
+/** A problem that makes a router port unreachable from other zones. */
 interface GatewayMisconfiguration extends Misconfiguration {
   readonly reason:
     | "no-southbound-port-binding"
@@ -26,7 +23,7 @@ interface GatewayMisconfiguration extends Misconfiguration {
     | "gateway-not-interconn";
 }
 
-/** Finds what is wrong with a local port; the first of several, for the others may follow from it. */
+/** Reports only the first problem of a local port, because later problems may be its consequences. */
 export function reportPortMisconfiguration(
   view: ZoneView,
   plan: Plan,
@@ -71,7 +68,11 @@ function describeMissingRouterPort(name: string | undefined): Misconfiguration {
       };
 }
 
-/** @param bound whether northd knows the switch's port */
+/**
+ * Returns the first gateway problem of a router port, or null.
+ *
+ * @param bound whether the peer switch port has an SB Port_Binding
+ */
 export function findGatewayMisconfiguration(
   view: ZoneView,
   routerPort: LogicalRouterPort,
@@ -85,7 +86,7 @@ export function findGatewayMisconfiguration(
       advice: "check that ovn-northd is running",
     };
   const router = view.nbIndexes.routerByPort.get(routerPort._uuid);
-  // northd then leaves out all of its ports, and their gateways have nothing to do with that.
+  // northd omits all ports of a disabled router, regardless of their gateways.
   if (router?.enabled === false) return null;
   if (router?.options.has("chassis") === true)
     return {

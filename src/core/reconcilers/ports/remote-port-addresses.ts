@@ -1,4 +1,4 @@
-/** Addresses of ports of other zones: what may be one, and whose it is here already. */
+/** Validates the addresses of remote ports and detects conflicts with local ports. */
 import type { RowChange, ZoneView } from "#core/model/index";
 import {
   icPortRef,
@@ -16,11 +16,11 @@ import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { Rejection } from "../shared/rejection.ts";
 import { getPortIndexes, listLocalPortAddresses } from "./tables.ts";
 
-/** Characters of an address that are taken: some hundred IP addresses. */
+/** Maximum length of a port's address string: enough for a few hundred IP addresses. */
 const MAX_ADDRESS_CHARS = 4096;
 const MAX_LOGGED_ADDRESS_CHARS = 80;
 
-/** Whether a port of another zone that has an address of a port here is refused. */
+/** The NB_Global option that rejects remote ports whose address conflicts with a local port. */
 export const ADDRESS_CHECK_OPTION = "ic-port-address-check";
 
 /**
@@ -70,7 +70,10 @@ export function checkPortAddress(
     : null;
 }
 
-/** The first port here with an address, by its switch: all transit switches may have the same subnet. */
+/**
+ * Maps each switch to its first local port with an address. Different transit switches may use the same
+ * subnet.
+ */
 const indexAddressOwners = memoizePerPass((view: ZoneView, key: string) => {
   const routerPorts = view.nbIndexes.routerPortByAddress.find(key);
   const ports = [
@@ -92,7 +95,7 @@ function findAddressConflict(
   return null;
 }
 
-/** The ports of other zones that have one of some addresses. */
+/** Returns the names of the remote ports that have one of the addresses. */
 export function findRemotePortsByAddress(view: ZoneView, addresses: readonly string[]): string[] {
   return addresses.flatMap((key) =>
     view.icSbIndexes.portByAddress
@@ -101,7 +104,7 @@ export function findRemotePortsByAddress(view: ZoneView, addresses: readonly str
   );
 }
 
-/** The ports of other zones that may have an address of one of this zone's, as it was or is. */
+/** Returns the names of the remote ports that share an address with `ports` or their peer router ports. */
 export function findRemotePortsSharingAddress(view: ZoneView, ports: readonly LogicalSwitchPort[]): string[] {
   const addresses = ports.flatMap((port) => {
     const name = port.type === "router" ? port.options.get("router-port") : undefined;
@@ -114,7 +117,7 @@ export function findRemotePortsSharingAddress(view: ZoneView, ports: readonly Lo
   return findRemotePortsByAddress(view, addresses);
 }
 
-/** Whether a change of a switch port may be one of its addresses. */
+/** Checks whether a change can affect the addresses of a switch port. */
 export function mayAffectAddresses(change: RowChange<LogicalSwitchPort>): boolean {
   return (
     isColumnChanged(change, "addresses") ||

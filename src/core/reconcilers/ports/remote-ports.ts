@@ -1,4 +1,4 @@
-/** Ports of other zones on transit switches, as switch ports of type `remote` here. */
+/** Creates switch ports of type `remote` for the transit switch ports of other zones. */
 import type { RowRef, ZoneView } from "#core/model/index";
 import { findSwitchForTransitSwitch, icPortRef, switchPortRef } from "#core/model/index";
 import type { DesiredRow, Plan } from "#core/reconcile/index";
@@ -12,14 +12,13 @@ import { checkPortName, PORT_QUOTA } from "./port-guards.ts";
 import { checkPortAddress, sanitizeRemoteAddresses } from "./remote-port-addresses.ts";
 import { PORT_ENCAPS_FEATURE } from "./tables.ts";
 
-/** Where a switch port is. */
+/** A switch port and its transit switch. */
 export interface SwitchPortLocation {
   readonly port: LogicalSwitchPort | undefined;
-  /** The transit switch that the port is on. */
   readonly transitSwitch: string | undefined;
 }
 
-/** Asks for what makes a port of another zone known here; without `binding` there is none. */
+/** Plans the local switch port for a remote port. Deletes it if `binding` is undefined. */
 export function planRemotePort(
   view: ZoneView,
   plan: Plan,
@@ -27,7 +26,7 @@ export function planRemotePort(
   binding: IcPortBinding | undefined,
 ): void {
   const { port, transitSwitch } = location;
-  // One on a switch that claims to be a transit switch, but isn't used as one, moves to the one that is.
+  // A port on a duplicate transit switch moves to the chosen logical switch.
   const claimed = port !== undefined && view.nbIndexes.switchByPort.has(port._uuid);
   const remote = claimed && port.type === "remote" ? port : undefined;
   const logicalSwitch =
@@ -115,10 +114,10 @@ function checkRemotePort(
 }
 
 const REQUESTED_ENCAP_OPTION = "requested-encap-ip";
-/** Tells our request from one that the CMS made. */
+/** Distinguishes the controller's `requested-encap-ip` from a value that the CMS set. */
 const ENCAP_MARKER_KEY = "ic-encap-ip";
 
-/** By which of the gateway's tunnel addresses a port is to be reached, unless the CMS said that itself. */
+/** Returns the keys that select the tunnel address of a remote port, unless the CMS has selected it. */
 function getEncapMapKeys(
   view: ZoneView,
   port: LogicalSwitchPort | undefined,
@@ -134,10 +133,10 @@ function getEncapMapKeys(
   return { options: { [REQUESTED_ENCAP_OPTION]: ip }, external_ids: { [ENCAP_MARKER_KEY]: ip } };
 }
 
-/** Where the packets for a remote port are sent to, unless the CMS said that itself. */
+/** Binds a remote port to its gateway's chassis, unless the CMS has set `requested-chassis`. */
 function planChassis(view: ZoneView, plan: Plan, port: LogicalSwitchPort, binding: IcPortBinding): void {
   const southbound = view.sbIndexes.portByName.get(port.name);
-  // Before northd has made it one of this type it is none of ours.
+  // The binding belongs to a different port until northd sets this type.
   if (southbound?.type !== "remote" || port.options.has("requested-chassis")) return;
   const chassis = findRemoteChassis(view, binding);
   if (!chassis && binding.gateway !== "") reportMissingGateway(plan, binding, chassis === null);

@@ -25,28 +25,26 @@ export const getPortIndexes = defineIndexes(({ icNb, nb, sb, icSb }) => ({
   icNbTransitSwitchByPort: icNb.Transit_Switch.index("ports"),
   icNbTransitSwitchPortByChassis: icNb.Transit_Switch_Port.index("chassis"),
   icNbTransitRouterPortByChassis: icNb.Transit_Router_Port.index("chassis"),
-  /** Of switch ports that are no other zone's; what a router's port has is not said there. */
+  /** Excludes remote ports. The addresses of router ports are in Logical_Router_Port. */
   nbLocalPortByAddress: nb.Logical_Switch_Port.indexBy("address of a local port", listLocalPortAddresses),
-  /** Of those that have one. */
   sbPortByEncap: sb.Port_Binding.indexBy("encap", (row) => row.encap ?? undefined),
   sbPortByPeer: sb.Port_Binding.indexBy("peer", (row) => row.options.get("peer")),
   icSbPortByGateway: icSb.Port_Binding.index("gateway"),
-  /** Of those that have one. */
   icSbPortByEncap: icSb.Port_Binding.indexBy("encap", (row) => row.encap ?? undefined),
 }));
 
-/** The addresses of a switch port of this zone, as far as its own row tells. */
+/** Returns the addresses in the row of a local switch port. */
 export function listLocalPortAddresses({ type, addresses }: RowOf<"nb", "Logical_Switch_Port">): string[] {
   return type === "remote" ? [] : hostKeys(addresses);
 }
 
 /**
- * Ports of other zones are most of those on transit switches. All of them are asked for by their type, so
- * that they need no condition once they are made: a server that is given other ones looks at all its rows.
+ * Most ports on transit switches are remote. Selecting them by type avoids a condition change, and thus a
+ * table scan on the server, for each new port.
  */
 const remotePortSelector: RowSelector = { column: "type", value: "remote", port: null };
 
-/** So are those to routers: one that is attached comes together with its switch, and nobody waits for it. */
+/** Router-type ports are also selected by type, so that a new port arrives together with its switch. */
 const routerPortSelector: RowSelector = { ...remotePortSelector, value: "router" };
 
 const nbSwitchPortCondition: MonitorCondition = {
@@ -75,12 +73,12 @@ const nbSwitchPortCondition: MonitorCondition = {
     ...listLocalTransitPorts(view)
       .filter(({ row }) => row?.type !== "router")
       .map(({ uuid }) => ({ column: "_uuid", value: uuid, port: null })),
-    // Ports of these names are in the way, wherever they are.
+    // A port with one of these names is a conflict, on any switch.
     ...listPendingIcPortNames(view).map((port) => ({ column: "name", value: port, port })),
   ],
 };
 
-/** Names that a port which is none of another zone's, and on no transit switch, may have taken. */
+/** Returns the names of IC ports that may conflict with an unrelated local port. */
 const listPendingIcPortNames = memoizePerPass((view: ZoneView): readonly string[] => [
   ...iteratePendingIcPortNames(view),
 ]);
@@ -93,10 +91,7 @@ function* iteratePendingIcPortNames(view: ZoneView): Generator<string, void, voi
   for (const { name } of view.icNb.Transit_Router_Port) yield name;
 }
 
-/**
- * Those of other zones' ports are of the same type, once northd has heard of them: before, there is nothing
- * to be done to them.
- */
+/** Selects the bindings of remote ports by type. They need no update before northd has set that type. */
 const sbPortBindingCondition: MonitorCondition = {
   database: "sb",
   table: "Port_Binding",
@@ -126,7 +121,7 @@ const sbPortBindingCondition: MonitorCondition = {
       row === undefined ? [] : selectPortBindings(view, row.name, row.options.get("router-port")),
     ),
     ...Array.from(listMonitoredPorts(view), (port) => selectBinding(port, port)),
-    // What SB has by these names keeps such a port from being made.
+    // A binding with one of these names prevents the creation of the port.
     // While NB has not been read, these names include the zone's own ports, and failover needs their peers.
     ...listPendingIcPortNames(view).flatMap((port) => selectPortBindings(view, port)),
   ],
@@ -137,7 +132,7 @@ function selectBinding(value: string, port: string): RowSelector {
 }
 
 /**
- * Names the bindings of a switch port, its peer and the peer's `cr-` port. The peer in SB can differ from
+ * Selects the bindings of a switch port, its peer and the peer's `cr-` port. The peer in SB can differ from
  * `routerPort` in NB until northd has caught up.
  */
 function selectPortBindings(view: ZoneView, name: string, routerPort?: string): RowSelector[] {

@@ -1,6 +1,6 @@
 /**
- * Ports of transit routers, as IC-NB asks for them: the zone that has the port's chassis makes it known in IC-SB,
- * and then it becomes a router port in every zone. A unit is a port's name.
+ * Reconciles IC-NB Transit_Router_Port rows. The zone with the port's chassis registers the port in IC-SB,
+ * and every zone then creates a router port. Work keys are port names.
  */
 import type { RowChange, ZoneView } from "#core/model/index";
 import {
@@ -108,10 +108,7 @@ function* listPortsOnChassis(view: ZoneView, chassis: string): Generator<string,
   for (const port of getPortIndexes(view).icNbTransitRouterPortByChassis.find(chassis)) yield port.name;
 }
 
-/**
- * All ports of a transit router whose logical router came, went, or is another one's now; and those that were
- * moved.
- */
+/** Returns the ports that moved, and all ports of a transit router whose logical router may have changed. */
 function keysForChangedRouter(change: RowChange<LogicalRouter>, view: ZoneView): string[] {
   const names = oldAndNewRows(change).flatMap((row) => row.options.get("interconn-tr") ?? []);
   const moved = symmetricDifference(change.old?.ports, change.new?.ports).flatMap(
@@ -143,7 +140,7 @@ interface ResolvedPort {
   readonly binding: PortBinding;
 }
 
-/** The port of the logical router here; without `requested` there is to be none. */
+/** Plans the local router port. Deletes it if `requested` is undefined. */
 function planRouterPort(view: ZoneView, plan: Plan, name: string, requested: ResolvedPort | undefined): void {
   const existing = [...view.nbIndexes.routerPortByTransitRouterPort.find(name)];
   const portRequest = {

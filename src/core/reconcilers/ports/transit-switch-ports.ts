@@ -1,7 +1,7 @@
 /**
- * Ports of transit switches that IC-NB asks for, instead of the CMS of one zone: the zone that has the port's
- * chassis, or the leader if there is none, makes the port known in IC-SB, and then it becomes a switch port in
- * every zone. A unit is a port's name.
+ * Reconciles IC-NB Transit_Switch_Port rows. The zone with the port's chassis, or the leader if the port has
+ * no chassis, registers the port in IC-SB, and every zone then creates a switch port. Work keys are port
+ * names.
  */
 import type { RowChange, ZoneView } from "#core/model/index";
 import {
@@ -107,10 +107,7 @@ function* listPortsOnChassis(view: ZoneView, chassis: string): Generator<string,
   for (const port of getPortIndexes(view).icNbTransitSwitchPortByChassis.find(chassis)) yield port.name;
 }
 
-/**
- * All ports of a transit switch whose logical switch came, went, or is another one's now; and those that were
- * moved.
- */
+/** Returns the ports that moved, and all ports of a transit switch whose logical switch may have changed. */
 function keysForChangedSwitch(change: RowChange<LogicalSwitch>, view: ZoneView): string[] {
   const names = oldAndNewRows(change).flatMap((row) => row.other_config.get("interconn-ts") ?? []);
   if (names.length === 0) return [];
@@ -144,7 +141,7 @@ interface ResolvedPort {
   readonly binding: PortBinding;
 }
 
-/** The port of the logical switch here; without `requested` there is to be none. */
+/** Plans the local switch port. Deletes it if `requested` is undefined. */
 function planSwitchPort(view: ZoneView, plan: Plan, name: string, requested: ResolvedPort | undefined): void {
   const existing = [...view.nbIndexes.switchPortByTransitSwitchPort.find(name)];
   const portRequest = {
@@ -158,7 +155,7 @@ function planSwitchPort(view: ZoneView, plan: Plan, name: string, requested: Res
   const logicalSwitch = wanted && findSwitchForTransitSwitch(view, wanted.transitSwitch.name);
   const sameNamePort = view.nbIndexes.switchPortByName.get(name);
   if (wanted !== undefined && sameNamePort !== undefined && !existing.includes(sameNamePort)) {
-    // A controller that did not know of the port in IC-NB took it for another zone's.
+    // A controller without support for Transit_Switch_Port created it as an ordinary remote port.
     if (sameNamePort.type === "remote" && logicalSwitch?.ports.includes(sameNamePort._uuid))
       existing.push(sameNamePort);
     else {

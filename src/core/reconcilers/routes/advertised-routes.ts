@@ -1,7 +1,6 @@
 /**
- * Routes that this zone advertises: static routes of routers with a port on a transit switch, and the
- * networks of their other ports, become routes of the global database. A unit is a prefix (canonical text) on
- * a transit switch; all routers that have it compete in it.
+ * Advertises the static routes, connected networks, VIPs and dynamic routes of attached routers in IC-SB. A
+ * work key is a transit switch and a canonical prefix, and covers every router with that prefix.
  */
 import type { Uuid } from "ovsdb-client-ts";
 import type { ChangeBatchContext, RowChange, ZoneView } from "#core/model/index";
@@ -67,7 +66,7 @@ import { keysForChangedOptions } from "./option-changes.ts";
 import { buildAdvertisement, getIcRouteKey, listRouteCandidates } from "./route-candidates.ts";
 import { getRouteIndexes, ROUTE_CONDITIONS } from "./tables.ts";
 
-/** What names a source in the warning about duplicates. */
+/** The names of route sources in the warning about duplicates. */
 const SOURCE_NAMES: Readonly<Record<RouteSourceKind, string>> = {
   static: "NB route",
   connected: "NB lrp",
@@ -99,14 +98,13 @@ export const advertisedRouteReconciler: Reconciler = {
           const router = view.nbIndexes.routerByPort.get(port._uuid);
           return [
             ...(router === undefined ? [] : keysForRouterPort(view, router, port)),
-            // What the global database says of the port may be another router's, or that of one which has
-            // lost it.
+            // IC-SB may still record a different router for the port.
             ...findRouterIdsByRouterPort(view, port).map((uuid) => keysForRouter(view, uuid)),
           ];
         }),
       Logical_Router_Static_Route: (change, view) =>
         oldAndNewRowsIfUpdated(change).flatMap((route) => {
-          // A learned route is nothing to be advertised, and there may be many more of these than others.
+          // Learned routes are never advertised, and may far outnumber the others.
           if (isLearnedRoute(route)) return [];
           return keysForStaticRoute(view, route);
         }),
@@ -173,7 +171,7 @@ export const advertisedRouteReconciler: Reconciler = {
     for (const route of view.icSbIndexes.routeByZone.find(view.zone)) yield keyForIcRoute(route);
     for (const router of view.nb.Logical_Router)
       yield* keysForPrefixes(view, router._uuid, listNonStaticPrefixes(view, router));
-    // Not router by router: nearly all that these have may be learned.
+    // Use the index, because nearly all static routes of a router may be learned routes.
     const { ownRouteByPrefix } = view.nbIndexes;
     for (const prefix of ownRouteByPrefix.keys())
       for (const route of ownRouteByPrefix.find(prefix)) yield* keysForStaticRoute(view, route);
@@ -249,14 +247,14 @@ function keysForStaticRoute(view: ZoneView, route: LogicalRouterStaticRoute): st
   );
 }
 
-/** What this zone advertises on a transit switch with a canonical prefix. */
+/** Returns this zone's IC-SB routes with a canonical prefix on a transit switch. */
 function findOwnIcRoutes(view: ZoneView, transitSwitch: string, prefix: string): Route[] {
   return findIcRoutesOnSwitch(view, transitSwitch, networkKey(prefix)).filter(
     (route) => route.availability_zone === view.zone && prefixKey(route.ip_prefix) === prefix,
   );
 }
 
-/** Every prefix that a router could advertise. */
+/** Yields every prefix that a router could advertise. */
 export function* listAdvertisablePrefixes(
   view: ZoneView,
   router: LogicalRouter,
@@ -268,12 +266,10 @@ export function* listAdvertisablePrefixes(
   yield* listNonStaticPrefixes(view, router);
 }
 
-/** Those that are not of static routes. */
 function* listNonStaticPrefixes(view: ZoneView, router: LogicalRouter): Generator<string, void, void> {
   for (const uuid of router.ports) {
     const port = view.nb.Logical_Router_Port.get(uuid);
-    // The networks of transit ports are advertised nowhere, and hundreds of these would have as many units on
-    // every switch.
+    // Transit networks are never advertised. Skipping them avoids hundreds of work items per switch.
     if (port !== undefined && !isTransitPort(view, router, port)) yield* port.networks.map(prefixKey);
   }
   for (const loadBalancer of listLoadBalancers(view, router)) yield* listVipPrefixes(loadBalancer);
@@ -287,7 +283,9 @@ function keysForPrefixes(view: ZoneView, router: Uuid, prefixes: Iterable<string
   return names.flatMap((name) => list.map((prefix) => joinKey(name, prefix)));
 }
 
-/** All that a router advertises, or could. The router may be gone. */
+/**
+ * Returns the work keys of all routes that a router advertises or could advertise. The router may be deleted.
+ */
 const keysForRouter = memoizePerPass((view: ZoneView, uuid: Uuid) =>
   lazyKeys(function* () {
     const router = view.nb.Logical_Router.get(uuid);
@@ -296,7 +294,7 @@ const keysForRouter = memoizePerPass((view: ZoneView, uuid: Uuid) =>
   }),
 );
 
-/** The units that have routes of ours in the global database. */
+/** Returns the work keys of this zone's IC-SB routes on a transit switch. */
 const keysForExistingRoutes = memoizePerPass((view: ZoneView, transitSwitch: string) =>
   lazyKeys(function* () {
     for (const route of getRouteIndexes(view).icSbRouteBySwitch.find(transitSwitch))
@@ -401,15 +399,15 @@ function keysForChangedRouter(
 }
 
 /**
- * A port to a transit switch decides about every route of its router there, another one only about its own
- * networks.
+ * Returns the work keys that depend on a router port: all routes of the router for a transit port, otherwise
+ * the port's networks.
  */
 function keysForRouterPort(
   view: ZoneView,
   router: LogicalRouter,
   port: LogicalRouterPort,
 ): (string | Iterable<string>)[] {
-  // Such a port may be about to be none: then its own networks are among all that its router could advertise.
+  // If the port stops being a transit port, `keysForRouter` also includes its networks.
   if (hasRegisteredPeer(view, port)) return [keysForRouter(view, router._uuid)];
   return keysForPrefixes(view, router._uuid, port.networks.map(prefixKey));
 }

@@ -1,4 +1,4 @@
-/** The rules that keep something of a router from being advertised on a transit switch. */
+/** The rules that decide whether a route is advertised on a transit switch. */
 import type { RowRef, TransitPort, ZoneView } from "#core/model/index";
 import { isTrue, memoizeByRow, routerPortRef, routerRef, zoneOptionRef } from "#core/model/index";
 import { parsePortAddresses } from "#core/net/port-addresses";
@@ -14,7 +14,9 @@ import { createPrefixRules } from "./route-filters.ts";
 
 export type RouteSourceKind = "static" | "connected" | "loadbalancer" | "dynamic";
 
-/** Something that could be advertised. Of several for one row, the first kind of source wins. */
+/**
+ * A route that could be advertised. If several map to one IC-SB row, the order of `RouteSourceKind` decides.
+ */
 export interface RouteCandidate {
   readonly kind: RouteSourceKind;
   readonly origin: "static" | "connected" | "loadbalancer" | "connected-dynamic";
@@ -22,18 +24,18 @@ export interface RouteCandidate {
   readonly source: RowRef;
   readonly routeTable: string;
   readonly override: boolean;
-  /** The row of a static route, which has rules of its own. */
+  /** The source row, for static routes only. */
   readonly route?: LogicalRouterStaticRoute;
 }
 
-/** A candidate under its prefix, on its way out by its port. */
+/** The input of the advertising rules. */
 export interface AdvertiseContext extends PrefixRuleContext {
   readonly candidate: RouteCandidate;
-  /** The prefix as it is written. */
+  /** The prefix as text. */
   readonly text: string;
 }
 
-/** The rules of all kinds of sources, in their order. */
+/** The rules for every kind of source, in evaluation order. */
 const COMMON_RULES: readonly RejectionRule<AdvertiseContext>[] = [
   { name: "advertising-enabled", check: ({ view }) => checkAdvertisingEnabled(view) },
   { name: "prefix", check: checkPrefixValid },
@@ -65,7 +67,7 @@ const LOAD_BALANCER_RULES: readonly RejectionRule<AdvertiseContext>[] = [
   },
 ];
 
-/** The rules of each kind of source, in their order: its own come before those of all. */
+/** The rules for each kind of source, in evaluation order. */
 export const ADVERTISING_RULES: Readonly<
   Record<RouteSourceKind, readonly RejectionRule<AdvertiseContext>[]>
 > = {
@@ -75,12 +77,12 @@ export const ADVERTISING_RULES: Readonly<
   dynamic: COMMON_RULES,
 };
 
-/** Whether a candidate may be advertised; if not, it is explained. */
+/** Checks whether a candidate passes all rules, and passes any rejection to `plan.explain`. */
 export function isAdvertisable(plan: Plan, context: AdvertiseContext): boolean {
   const { candidate, text } = context;
   const rejection = findFirstRejection(ADVERTISING_RULES[candidate.kind], context);
   if (rejection === null) return true;
-  // What nothing else decided, the row itself did.
+  // The source row is the default for `decidedBy`.
   plan.explain?.({
     decidedBy: candidate.source,
     ...rejection,
@@ -100,7 +102,7 @@ const getPortAddresses = memoizeByRow(
   ({ binding }: TransitPort) => parsePortAddresses(binding.address) ?? { ipv4: [], ipv6: [] },
 );
 
-/** The port's own address of the prefix's family; null if it has none. */
+/** Returns the port address to advertise as the next hop for a prefix, or null if there is none. */
 export function selectNexthop(port: TransitPort, prefix: Prefix): string | null {
   const addresses = getPortAddresses(port);
   const ipv6 = addresses.ipv6.find((address) => !isLinkLocalNexthop(address));
@@ -113,7 +115,7 @@ export function selectNexthop(port: TransitPort, prefix: Prefix): string | null 
 
 function checkPortHasAddress({ prefix, candidate: { port } }: AdvertiseContext): Rejection | null {
   if (prefix === null || selectNexthop(port, prefix) !== null) return null;
-  // northd leaves out all ports of such a router, and with them their addresses.
+  // northd omits the ports of a disabled router, so they have no addresses.
   if (port.router.enabled === false) return { reason: "router-disabled", decidedBy: routerRef(port.router) };
   return { reason: `no-ipv${prefix.family}-address-on-port`, decidedBy: routerPortRef(port.routerPort) };
 }
@@ -160,7 +162,7 @@ function checkNexthopValid({ plan, candidate }: AdvertiseContext): Rejection | n
   return { reason: "invalid-nexthop" };
 }
 
-/** Says that a row can't be advertised because of what somebody wrote there. */
+/** Warns that a route is not advertised because its prefix or next hop is invalid. */
 function warnInvalid(
   plan: WarningSink,
   candidate: RouteCandidate,

@@ -1,4 +1,4 @@
-/** The units of `learnedRoutes`, each a network of a router: which there are, and which a change concerns. */
+/** Work keys and watches of the learned route reconciler. */
 import type { Uuid } from "ovsdb-client-ts";
 import type { ChangeBatchContext, RowChange, ZoneView } from "#core/model/index";
 import {
@@ -41,7 +41,7 @@ export const LEARNED_ROUTE_WATCHES: Reconciler["watches"] = {
   nb: {
     NB_Global: (change, view) =>
       keysForChangedOptions(change, (isAffected) => {
-        // Where a zone has a limit, a route that is left out makes room for another one.
+        // Under a quota, rejecting one route can admit another.
         if (ROUTE_QUOTA.isSet(view)) return ALL_KEYS;
         const routes = [...view.icSb.Route].filter((route) => isAffected(route.ip_prefix));
         return routes.flatMap((route) => keysForIcRoute(view, route));
@@ -50,8 +50,7 @@ export const LEARNED_ROUTE_WATCHES: Reconciler["watches"] = {
     Logical_Router_Port: (change, view) =>
       oldAndNewRows(change).flatMap((port) => {
         const router = view.nbIndexes.routerByPort.get(port._uuid);
-        // What the global database says of the port may be another router's, or that of one which has lost
-        // it.
+        // IC-SB may still record a different router for the port.
         const peerKeys = findRouterIdsByRouterPort(view, port).map((uuid) => keysForRouter(view, uuid));
         if (router === undefined) return peerKeys;
         const affectsAllRoutes = hasRegisteredPeer(view, port) || hasRouteGuard(view, router, "connected");
@@ -138,7 +137,7 @@ function findQuotaCompetitors(
   ];
 }
 
-/** Everything that a router has learned or could learn. */
+/** Returns the work keys of all routes that a router has learned or could learn. */
 const keysForRouter = memoizePerPass((view: ZoneView, uuid: Uuid) =>
   lazyKeys(function* () {
     yield* keysForOfferedRoutes(view, uuid);
@@ -146,12 +145,14 @@ const keysForRouter = memoizePerPass((view: ZoneView, uuid: Uuid) =>
   }),
 );
 
-/** What is advertised on the transit switches of a router. */
+/** Yields the work keys of the routes on a router's transit switches. */
 export function* keysForOfferedRoutes(view: ZoneView, uuid: Uuid): Generator<string, void, void> {
   for (const name of listAttachedTransitSwitches(view, uuid)) yield* keysForSwitch(view, uuid, name);
 }
 
-/** What a router has learned from routes that are not among these; null for each of the others. */
+/**
+ * Yields the work key of each learned route that is no longer offered, and null for each other learned route.
+ */
 export function* keysForOrphanRoutes(view: ZoneView, uuid: Uuid): Generator<string | null, void, void> {
   const switches = new Set(listAttachedTransitSwitches(view, uuid));
   for (const one of view.nb.Logical_Router.get(uuid)?.static_routes ?? []) {
@@ -164,7 +165,7 @@ export function* keysForOrphanRoutes(view: ZoneView, uuid: Uuid): Generator<stri
   }
 }
 
-/** Whether a change of a port is one of what next hops are checked against. */
+/** Checks whether a port change can affect the next hop guard. */
 function affectsNexthopCheck(change: RowChange<PortBinding>): boolean {
   return (["address", "transit_switch", "availability_zone"] as const).some((column) =>
     isColumnChanged(change, column),
@@ -172,8 +173,8 @@ function affectsNexthopCheck(change: RowChange<PortBinding>): boolean {
 }
 
 /**
- * Routers of this zone to which a port says which next hops are its zone's: routers of one zone learn from
- * each other, too.
+ * Returns the local routers on a port's transit switch that have the next hop guard enabled. The port can be
+ * local, because routers of the same zone also learn from each other.
  */
 function findRoutersCheckingNexthops(view: ZoneView, binding: PortBinding): string[] {
   return listAttachedRouters(view, binding.transit_switch).filter((uuid) => {
@@ -189,7 +190,7 @@ const keysForSwitch = memoizePerPass((view: ZoneView, uuid: Uuid, transitSwitch:
   }),
 );
 
-/** The same of a switch that the router has left, which are not among all of the router. */
+/** Returns the work keys for a switch from which the router has detached, which `keysForRouter` omits. */
 function keysForDetachedSwitch(view: ZoneView, uuid: Uuid, transitSwitch: string): Iterable<string>[] {
   const isOn = view.icSbIndexes.portByRouterAndSwitch.has(joinKey(uuid, transitSwitch));
   return isOn ? [] : [keysForSwitch(view, uuid, transitSwitch)];
@@ -228,7 +229,7 @@ function keysForChangedRouter(
   ];
 }
 
-/** The units of those prefixes that are advertised by anybody. */
+/** Returns the work keys of the prefixes that any zone advertises. */
 function keysForAdvertisedPrefixes(view: ZoneView, uuid: Uuid, prefixes: readonly string[]): string[] {
   return prefixes
     .filter((prefix) => view.icSbIndexes.routeByNetwork.has(prefix))

@@ -1,7 +1,6 @@
 /**
- * Routes that this zone learns: what others advertise on a transit switch becomes static routes of the
- * routers that have a port there. A unit is a network of a router: all routes to it decide about each other,
- * whatever host bits their texts have.
+ * Copies the routes that are advertised on a transit switch to the static routes of its attached routers. A
+ * work key is a router and a network without host bits, because all routes to a network affect each other.
  */
 import type { ReasonCode, TransitPort, ZoneView } from "#core/model/index";
 import {
@@ -38,7 +37,7 @@ export const learnedRouteReconciler: Reconciler = {
   writes: ["nb"],
   dependsOnLeader: false,
   independent: true,
-  // 100,000 routes take seconds to come: what has come is learned meanwhile.
+  // Replicating 100,000 routes takes seconds, so learning starts with the rows that have arrived.
   partialTables: ["icSb.Route"],
   watches: LEARNED_ROUTE_WATCHES,
   formatKey(key, view) {
@@ -56,7 +55,7 @@ export const learnedRouteReconciler: Reconciler = {
     const [uuid = "", network = ""] = splitKey(key);
     const router = view.nb.Logical_Router.get(uuid);
     if (router === undefined) return;
-    // Which of a zone's routes came first can't be told while they come.
+    // The quota cannot rank a zone's routes until all have arrived.
     if (ROUTE_QUOTA.isSet(view) && view.incompleteTables.has("icSb.Route")) {
       plan.waitForRows();
       return;
@@ -64,7 +63,7 @@ export const learnedRouteReconciler: Reconciler = {
     const { learned, own } = findStaticRoutesTo(view, router, network);
     const accepted = selectAcceptedRoutes(view, plan, router, network, own);
     if (isUpToDate(view, learned, accepted)) return;
-    // What is not to be learned from what has come may be from what comes.
+    // Do not change a learned route yet, because its source may not have arrived.
     if (learned.length > 0 && view.incompleteTables.has("icSb.Route")) {
       plan.waitForRows();
       return;
@@ -73,7 +72,7 @@ export const learnedRouteReconciler: Reconciler = {
       database: "nb",
       table: "Logical_Router_Static_Route",
       existing: learned,
-      // The same route under another uuid is taken over, not replaced: that costs the data path nothing.
+      // A route that only changed its UUID is updated in place, which does not disturb the data plane.
       matchKeys: (route) => getLearnedRouteMatchKeys(view, route, accepted),
       desired: accepted.map(({ port, route }) => buildDesiredRoute(view, port, route)),
       deletionReason: (row) => `learned-routes: ${describeRemoval(view, router, row, own)}`,
@@ -106,13 +105,13 @@ function describeRemoval(
   return `${name} on ${offer.route.transit_switch} for router ${router.name} is ${verdict}`;
 }
 
-/** What a router has to a network: what it has learned, and what wins over that. */
+/** Returns a router's learned and local static routes to a network. */
 export function findStaticRoutesTo(view: ZoneView, router: LogicalRouter, network: string) {
   const learned: LogicalRouterStaticRoute[] = [];
   const own: LogicalRouterStaticRoute[] = [];
   for (const route of STATIC_ROUTES_BY_NETWORK.find(view, router, network)) {
     if (isLearnedRoute(route)) learned.push(route);
-    // One that names something else than a row is advertised, but wins over none.
+    // A route whose `ic-learned-route` is not a UUID is advertised, but does not suppress learning.
     else if (!route.external_ids.has("ic-learned-route")) own.push(route);
   }
   return { learned, own };
@@ -128,7 +127,7 @@ function buildMatchKeys(
   return [joinKey(key, icRoute), key];
 }
 
-/** A route that is to be learned, and the port that leads to it. */
+/** A route to learn, and the port through which it is reached. */
 interface AcceptedRoute {
   readonly port: TransitPort;
   readonly route: Route;
@@ -165,7 +164,7 @@ function selectAcceptedRoutes(
   return accepted;
 }
 
-/** The ports by which a router could learn a route. */
+/** Returns the ports through which a router could learn a route. */
 export function listLearningPorts(
   view: ZoneView,
   router: LogicalRouter,
@@ -180,8 +179,7 @@ export function listLearningPorts(
 }
 
 /**
- * Whether there is one row, and it is what is wanted: so are nearly all, and to see that here takes half the
- * time.
+ * Checks the common case of at most one route that is already correct, in half the time of `reconcileRows`.
  */
 function isUpToDate(
   view: ZoneView,
@@ -194,7 +192,7 @@ function isUpToDate(
   return matchesAcceptedRoute(view, row, first);
 }
 
-/** A row that somebody has given to several routers is not changed for one of them: that gets its own. */
+/** Returns the match keys of a learned route. A row that several routers share is replaced, never updated. */
 function getLearnedRouteMatchKeys(
   view: ZoneView,
   row: LogicalRouterStaticRoute,
@@ -241,7 +239,7 @@ function buildDesiredRoute(
   };
 }
 
-/** What nobody would configure on purpose, and what is wrong then. */
+/** Messages for the rejections that indicate a misconfiguration. */
 const MISCONFIGURATION_MESSAGES: ReadonlyMap<string, (port: TransitPort, nexthop: string) => string> =
   new Map([
     [

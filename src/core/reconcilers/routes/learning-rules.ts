@@ -1,4 +1,4 @@
-/** The rules that keep a route of the global database from being learned by a router. */
+/** The rules that decide whether a router learns an IC-SB route. */
 import { isUuid } from "ovsdb-client-ts";
 import type { TransitPort, ZoneView } from "#core/model/index";
 import {
@@ -35,23 +35,23 @@ import {
   ROUTE_QUOTA,
 } from "./route-guards.ts";
 
-/** A route of the global database that a router could learn by one of its ports. */
+/** An IC-SB route that a router could learn through one of its ports. */
 export interface RouteOffer {
   readonly view: ZoneView;
   readonly plan: WarningSink;
   readonly port: TransitPort;
   readonly route: Route;
-  /** Static routes of the router that are not learned, to the same network. */
+  /** The router's local static routes to the same network. */
   readonly own: readonly LogicalRouterStaticRoute[];
 }
 
-/** One whose prefix and next hop can be read. */
+/** An offer with a valid prefix and next hop. */
 interface ParsedOffer extends RouteOffer {
   readonly prefix: Prefix;
   readonly nexthop: Address;
 }
 
-/** The rules of one that can be read, in their order. */
+/** The rules for a valid offer, in evaluation order. */
 const LEARNING_RULES: readonly RejectionRule<ParsedOffer>[] = [
   { name: "port-address", check: checkPortHasAddress },
   { name: "own-route", check: checkNotOwnRoute },
@@ -87,7 +87,7 @@ const LEARNING_RULES: readonly RejectionRule<ParsedOffer>[] = [
   { name: "route-limit", check: ({ view, plan, route }) => ROUTE_QUOTA.check(view, plan, route) },
 ];
 
-/** The first rule that keeps a route from being learned; null if none does. */
+/** Returns the first rejection of an offer, or null if the route is learned. */
 export function findLearnRejection(offer: RouteOffer): Rejection | null {
   const off = checkLearningEnabled(offer);
   if (off !== null) return off;
@@ -95,14 +95,14 @@ export function findLearnRejection(offer: RouteOffer): Rejection | null {
   return "reason" in parsed ? parsed : findFirstRejection(LEARNING_RULES, parsed);
 }
 
-/** What every rule says of an offer. */
+/** Evaluates every rule for an offer. */
 export function evaluateOffer(offer: RouteOffer): RuleEvaluation[] {
   const parsed = parseOffer(offer);
   const isParsed = !("reason" in parsed);
   return [
     { rule: "learning-enabled", rejection: checkLearningEnabled(offer) },
     { rule: "prefix-and-nexthop", rejection: isParsed ? null : parsed },
-    // Nothing can be said of what can't be read.
+    // The remaining rules cannot be evaluated for an invalid route.
     ...(isParsed
       ? evaluateRules(LEARNING_RULES, parsed)
       : LEARNING_RULES.map(({ name }) => ({ rule: name, rejection: null }))),
@@ -132,7 +132,7 @@ function parseOffer({ view, plan, port, route, own }: RouteOffer): ParsedOffer |
 
 function checkPortHasAddress({ port: { binding, router, routerPort } }: RouteOffer): Rejection | null {
   if (binding.address !== "") return null;
-  // northd leaves out all ports of such a router, and with them their addresses.
+  // northd omits the ports of a disabled router, so they have no addresses.
   if (router.enabled === false) return { reason: "router-disabled", decidedBy: routerRef(router) };
   return { reason: "no-address-on-port", decidedBy: routerPortRef(routerPort) };
 }
@@ -147,7 +147,7 @@ function checkNotOwnRoute({ view, port: { router }, route }: RouteOffer): Reject
 
 function checkTag({ port: { routerPort }, route }: RouteOffer): Rejection | null {
   const option = "ic-route-filter-tag";
-  // A port without a filter rejects the empty tag, as in C.
+  // A port without a filter rejects the empty tag, as in OVN's ovn-ic.
   const value = routerPort.options.get(option) ?? "";
   if (value !== route.external_ids.get("ic-route-tag")) return null;
   return { reason: "tag", decidedBy: { ...routerPortRef(routerPort), option, value } };

@@ -1,6 +1,6 @@
 /**
- * Which routes a change of the zone's options concerns. northd and others write their own there, which
- * concern none; a list of denied prefixes concerns those within its entries, any other option of ours all.
+ * Finds the routes that a change of NB_Global.options affects. A deny list affects the routes within its
+ * changed entries, any other `ic-` option affects all routes, and other options affect none.
  */
 import type { RowChange } from "#core/model/index";
 import { isOptionChanged, symmetricDifference } from "#core/model/index";
@@ -17,9 +17,9 @@ const IC_OPTION_PATTERN = /^ic-/;
 const DENY_LIST_OPTIONS = new Set(["ic-route-denylist", "ic-route-blacklist", DENY_LEARN_OPTION]);
 
 /**
- * The units that a change of the options concerns.
+ * Returns the work keys that a change of the options affects.
  *
- * @param getKeys gives the units of those routes for whose `ip_prefix` the function that it gets is true
+ * @param getKeys returns the work keys of the routes whose `ip_prefix` satisfies `isAffected`
  */
 export function keysForChangedOptions(
   change: RowChange<NBGlobal>,
@@ -32,7 +32,7 @@ export function keysForChangedOptions(
   if (changed.length === 0) return [];
   if (!changed.every((name) => DENY_LIST_OPTIONS.has(name))) return ALL_KEYS;
   const entries = parsePrefixList(diffDenyListEntries(old.options, now.options).join());
-  // Whoever is planned says that an entry is none.
+  // Invalid entries are reported only when a route is planned.
   if (entries.invalid.length > 0) return ALL_KEYS;
   return getKeys((text) => {
     const prefix = parseRoutePrefix(text);
@@ -40,7 +40,7 @@ export function keysForChangedOptions(
   });
 }
 
-/** Entries that a list had before and hasn't now, or the other way round. */
+/** Returns the added and removed deny list entries. */
 function diffDenyListEntries(old: ZoneOptions, now: ZoneOptions): string[] {
   const entries = (options: ZoneOptions, name: string) => (options.get(name) ?? "").split(",").sort();
   const [before, after] = [
@@ -48,7 +48,7 @@ function diffDenyListEntries(old: ZoneOptions, now: ZoneOptions): string[] {
     entries(now, getDenyListOptionName(now)),
   ];
   return [
-    // Under its other name it is another list: what is said of a route names the option.
+    // Diagnostics name the option, so a switch between the two option names affects every entry.
     ...(getDenyListOptionName(old) === getDenyListOptionName(now)
       ? symmetricDifference<string>(before, after)
       : [...before, ...after]),

@@ -1,4 +1,4 @@
-/** What routers could advertise: the rows behind routes. */
+/** Finds the routes that routers could advertise, and their source rows. */
 import { compareAtoms } from "ovsdb-client-ts";
 import type { RowRef, TransitPort, ZoneView } from "#core/model/index";
 import {
@@ -38,7 +38,7 @@ const getAttachedRouterSet = memoizePerPass(
   (view: ZoneView, transitSwitch: string) => new Set(listAttachedRouters(view, transitSwitch)),
 );
 
-/** What has this prefix, the most wanted first. */
+/** Returns the candidates for a prefix on a transit switch, highest priority first. */
 export function listRouteCandidates(view: ZoneView, transitSwitch: string, text: string): RouteCandidate[] {
   const found: RouteCandidate[][] = [];
   const routers = getAttachedRouterSet(view, transitSwitch);
@@ -72,12 +72,12 @@ export function listRouteCandidates(view: ZoneView, transitSwitch: string, text:
     );
 }
 
-/** Of several candidates with one place in the global database the first one gets it. */
+/** Returns the key of a candidate's IC-SB row. Of several candidates with the same key, the first wins. */
 export function getIcRouteKey({ routeTable }: RouteCandidate, nexthop: string): string {
   return joinKey(routeTable, nexthop);
 }
 
-/** What a candidate becomes in the global database. */
+/** Builds the IC-SB Route columns for a candidate. */
 export function buildAdvertisement(view: ZoneView, candidate: RouteCandidate, text: string, nexthop: string) {
   const { port, source, routeTable, origin, override } = candidate;
   return {
@@ -102,7 +102,7 @@ export function buildAdvertisement(view: ZoneView, candidate: RouteCandidate, te
 
 function compareSources(a: RouteCandidate, b: RouteCandidate): number {
   if (a.source.uuid !== b.source.uuid) return a.source.uuid < b.source.uuid ? -1 : 1;
-  // Of routers that share it, the same one in each run.
+  // Keep the choice deterministic if several routers share the source.
   return Number(a.override) - Number(b.override) || compareAtoms(a.port.router._uuid, b.port.router._uuid);
 }
 
@@ -132,8 +132,7 @@ function staticRouteRef(route: LogicalRouterStaticRoute): RowRef {
 }
 
 /**
- * A network is advertised into the main table, and where the transit port has a table of its own, into that
- * too.
+ * Creates candidates for a connected network in the main route table and in the transit port's route table.
  */
 function createConnectedCandidates(
   view: ZoneView,
@@ -151,7 +150,7 @@ function createConnectedCandidates(
   return [main, ...copyToPortRouteTable(view, main)];
 }
 
-/** Networks go into the table of the transit port once more, if it has one. */
+/** Copies a candidate to the transit port's route table, if the port has one. */
 function copyToPortRouteTable(view: ZoneView, main: RouteCandidate): RouteCandidate[] {
   const table = main.port.routerPort.options.get("route_table") ?? "";
   if (table === "" || !view.has("icSb", "Route", "options")) return [];
@@ -176,7 +175,7 @@ function createLoadBalancerCandidates(loadBalancer: LoadBalancer, port: TransitP
   return [candidate];
 }
 
-/** What northd learned from outside, by dynamic routing. */
+/** Creates candidates for a route that northd has learned through dynamic routing. */
 function createDynamicCandidates(view: ZoneView, route: LearnedRoute, port: TransitPort): RouteCandidate[] {
   const known = view.allowsEnumValue("icSb", "Route", "origin", "connected-dynamic");
   const main: RouteCandidate = {

@@ -1,6 +1,6 @@
 /**
- * What each rule says of routes, for who asks why. Planning stops at the first rule that holds; here all are
- * asked, so that it can be told what comes next once that is mended.
+ * Evaluates all advertising and learning rules for `route explain` and `doctor`. Unlike planning, evaluation
+ * continues after the first rejection.
  */
 
 import type { TransitPort, ZoneView } from "#core/model/index";
@@ -18,23 +18,23 @@ import { findStaticRoutesTo, listLearningPorts } from "./learned-routes.ts";
 import { evaluateOffer } from "./learning-rules.ts";
 import { buildAdvertisement, getIcRouteKey, listRouteCandidates } from "./route-candidates.ts";
 
-/** Something that could be advertised on a transit switch. */
+/** A route that could be advertised on a transit switch, with its rule results. */
 export interface EvaluatedCandidate {
   readonly candidate: RouteCandidate;
   readonly evaluations: readonly RuleEvaluation[];
-  /** What stands for it in the global database, or would if no rule held; null if nothing can. */
+  /** The existing or hypothetical IC-SB row; null if the candidate has no valid prefix or next hop. */
   readonly route: Route | null;
-  /** Whether that row is there. */
+  /** Whether the row exists in IC-SB. */
   readonly written: boolean;
 }
 
-/** A router's port by which a route could be learned. */
+/** A port through which a route could be learned, with its rule results. */
 export interface EvaluatedOffer {
   readonly port: TransitPort;
   readonly evaluations: readonly RuleEvaluation[];
 }
 
-/** Judges all that a zone could advertise under a prefix (canonical text) on a transit switch. */
+/** Evaluates all candidates for a canonical prefix on a transit switch. */
 export function evaluateCandidates(
   view: ZoneView,
   transitSwitch: string,
@@ -68,7 +68,7 @@ export function evaluateCandidates(
   });
 }
 
-/** What northd has learned from several neighbours is one thing that its router could advertise. */
+/** Merges dynamic routes that a router has learned from several neighbors into one candidate. */
 function deduplicateCandidates(all: readonly RouteCandidate[]): RouteCandidate[] {
   const getKey = ({ source, kind, port, routeTable }: RouteCandidate) =>
     joinKey(source.uuid, kind, port.binding._uuid, routeTable);
@@ -81,7 +81,7 @@ interface CompetingCandidate {
   readonly rejectionKeys: ReadonlySet<string>;
 }
 
-/** What has to be mended for a candidate to pass. */
+/** Returns a key for each rejection of a candidate. */
 function collectRejectionKeys(evaluations: readonly RuleEvaluation[]): ReadonlySet<string> {
   const rejections = evaluations.flatMap(({ rejection }) => rejection ?? []);
   return new Set(
@@ -92,8 +92,8 @@ function collectRejectionKeys(evaluations: readonly RuleEvaluation[]): ReadonlyS
 }
 
 /**
- * Whether an earlier candidate has the place of a later one, or will have it once all is mended that keeps
- * the later one back.
+ * Checks whether an earlier candidate wins the same IC-SB row, now or once the later candidate's rejections
+ * are fixed.
  */
 function takesPrecedence(earlier: CompetingCandidate, later: CompetingCandidate): boolean {
   const isFree = [...earlier.rejectionKeys].every((rejectionKey) => later.rejectionKeys.has(rejectionKey));
@@ -108,7 +108,7 @@ function findOrBuildIcRoute(view: ZoneView, candidate: RouteCandidate, text: str
       route.availability_zone === columns.availability_zone &&
       route.route_table === columns.route_table &&
       route.nexthop === nexthop &&
-      // Another one may have the place.
+      // The row may belong to a different candidate.
       route.origin === columns.origin &&
       (route.external_ids.get("nb-id") ?? candidate.source.uuid) === candidate.source.uuid,
   );
@@ -127,7 +127,7 @@ function toMapWithoutNulls(keys: Readonly<Record<string, string | null>>): Reado
   return new Map(Object.entries(keys).flatMap(([key, value]) => (value === null ? [] : [[key, value]])));
 }
 
-/** Judges a route for each port by which a router could learn it. */
+/** Evaluates a route for each port through which a router could learn it. */
 export function evaluateOffers(view: ZoneView, router: LogicalRouter, route: Route): EvaluatedOffer[] {
   const { own } = findStaticRoutesTo(view, router, networkKey(route.ip_prefix));
   return listLearningPorts(view, router, route).map((port) => ({

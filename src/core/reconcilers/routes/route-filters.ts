@@ -1,7 +1,4 @@
-/**
- * The rules by which a route is dropped, on its way out and on its way in, and their machine-readable
- * reasons.
- */
+/** Prefix rules that apply to both advertising and learning. */
 import type { PrefixFilter, ReasonCode, TransitPort, ZoneView } from "#core/model/index";
 import {
   createPrefixFilter,
@@ -22,19 +19,19 @@ import type { RejectionRule } from "../shared/rules.ts";
 
 type RouteDirection = "adv" | "learn";
 
-/** The zone's list for what it learns alone. */
+/** The deny list that applies only to learning. */
 export const DENY_LEARN_OPTION = "ic-route-deny-learn";
 
-/** A prefix that is on its way out or in by a port. */
+/** The input of the prefix rules. */
 export interface PrefixRuleContext {
   readonly view: ZoneView;
   readonly plan: WarningSink;
   readonly port: TransitPort;
-  /** null if it can't be read: another rule says so. */
+  /** Null if the prefix is invalid, which a different rule reports. */
   readonly prefix: Prefix | null;
 }
 
-/** The rules about a prefix alone, in their order: nearly the same in both directions. */
+/** Creates the prefix rules for a direction, in evaluation order. */
 export function createPrefixRules(direction: RouteDirection): readonly RejectionRule<PrefixRuleContext>[] {
   const option = `ic-route-${direction}-default`;
   const checkDenied = (context: PrefixRuleContext) => checkDenyLists(context, direction);
@@ -73,7 +70,7 @@ function dropWhenStrict(
 
 const NO_REJECTIONS: readonly Rejection[] = [];
 
-/** What each list says that denies a prefix. */
+/** Returns a rejection for each deny list that matches the prefix. */
 function checkDenyLists(
   { view, plan, port, prefix }: PrefixRuleContext,
   direction: RouteDirection,
@@ -97,7 +94,7 @@ function checkAllowLists(
   return { reason: "allow-list", decidedBy: toOptionRef(first) };
 }
 
-/** The lists that decide about all routes of a port in one direction; only those that there are. */
+/** The configured filters of a port for one direction. */
 interface PortFilters {
   readonly deny: readonly PrefixFilter[];
   readonly allow: readonly PrefixFilter[];
@@ -119,8 +116,8 @@ const getPortFilters = memoizePerPass(
 );
 
 /**
- * The list for one direction only is ours. Of it there is one for what is learned: what is advertised is the
- * zone's own.
+ * Returns the zone's deny lists. The list for learning only is an extension to OVN. Advertising needs no such
+ * list, because the zone controls its own routes.
  */
 function getZoneDenyLists(view: ZoneView, direction: RouteDirection): PrefixFilter[] {
   if (direction === "adv") return [getSharedDenyList(view)];
@@ -131,7 +128,7 @@ function getSharedDenyList(view: ZoneView): PrefixFilter {
   return getZoneFilter(view, getDenyListOptionName(view.options));
 }
 
-/** The option of the zone that holds its list for both directions: that before 24.09 had another name. */
+/** Returns the name of the zone's deny list option. OVN renamed it in 24.09. */
 export function getDenyListOptionName(options: ReadonlyMap<string, string>): string {
   const current = options.get("ic-route-denylist");
   return current === undefined || current === "" ? "ic-route-blacklist" : "ic-route-denylist";

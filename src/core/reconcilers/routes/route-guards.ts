@@ -1,6 +1,6 @@
 /**
- * What a zone may forbid other zones to have it learn. Each guard is an option of the router's port, of the
- * router or of NB_Global, of which the first that is there counts. All are ours, and off unless set.
+ * Optional guards on learned routes. Each is an option of the router port, the router or NB_Global, in that
+ * order of precedence. OVN's ovn-ic has none of them, and all are off by default.
  */
 import type { OptionRef, RowRef, TransitPort, ZoneView } from "#core/model/index";
 import {
@@ -24,18 +24,18 @@ import { Quota } from "../shared/quota.ts";
 import type { Rejection, WarningSink } from "../shared/rejection.ts";
 import { getRouteIndexes } from "./tables.ts";
 
-/** Nothing inside or over a network that the router is connected to. */
+/** Rejects prefixes that overlap a connected network of the router. */
 const PROTECT_CONNECTED_OPTION = "ic-route-learn-protect-connected";
-/** Next hops are addresses of ports that the advertising zone has on that switch. */
+/** Requires the next hop to be an address of the advertising zone on the transit switch. */
 const CHECK_NEXTHOP_OPTION = "ic-route-learn-check-nexthop";
-/** What a route asks for over connected networks is not granted. */
+/** Ignores the `override-connected` option of advertised routes. */
 const IGNORE_OVERRIDE_OPTION = "ic-route-learn-ignore-override";
-/** No prefix shorter than this, but for default routes, which have an option of their own. */
+/** The minimum prefix length. Default routes are exempt, because they have their own option. */
 const MIN_LENGTH_OPTIONS = { 4: "ic-route-learn-min-plen", 6: "ic-route-learn-min-plen-ipv6" } as const;
 
 /**
- * How many routes of a zone are learned at most, counted as it advertises them on the transit switches that
- * we have routers on.
+ * Limits the routes learned from a zone. It counts the zone's IC-SB routes on transit switches with a local
+ * router.
  */
 export const ROUTE_QUOTA = new Quota<Route>({
   resource: "routes",
@@ -49,7 +49,7 @@ export const ROUTE_QUOTA = new Quota<Route>({
       .some((own) => networkKey(own.ip_prefix) === networkKey(route.ip_prefix)),
 });
 
-/** What other zones must not have a port's router learn: those guards that are on. */
+/** The guards of a transit port; null if disabled. */
 interface RouteGuards {
   readonly protectConnected: OptionRef | null;
   readonly checkNexthop: OptionRef | null;
@@ -138,7 +138,7 @@ export function checkNexthopZone(
   return known ? null : { reason: "nexthop-zone-mismatch", decidedBy: checkNexthop };
 }
 
-/** The addresses of ports on a transit switch, with the zones that have them. */
+/** Returns a key of zone and address for each port address on a transit switch. */
 const indexSwitchAddresses = memoizePerPass((view: ZoneView, transitSwitch: string): ReadonlySet<string> => {
   const keys = new Set<string>();
   for (const port of view.icSbIndexes.portBySwitch.find(transitSwitch)) {
@@ -149,10 +149,7 @@ const indexSwitchAddresses = memoizePerPass((view: ZoneView, transitSwitch: stri
   return keys;
 });
 
-/**
- * A next hop that is the router's own address would have it send to itself: two zones use one address on the
- * transit switch.
- */
+/** Rejects a next hop that is the router's own address, which means that two zones use the same address. */
 export function checkNexthopNotOwn(view: ZoneView, port: TransitPort, nexthop: Address): Rejection | null {
   const ports = listTransitPorts(view, port.router, port.transitSwitch);
   const owner = ports.find((own) =>
@@ -162,16 +159,14 @@ export function checkNexthopNotOwn(view: ZoneView, port: TransitPort, nexthop: A
   return { reason: "nexthop-is-own-address", decidedBy: routerPortRef(owner.routerPort) };
 }
 
-/** Whether a route that is learned wins over connected networks, as it asks for. */
+/** Checks whether a learned route keeps its `override-connected` option. */
 export function overridesConnected(view: ZoneView, port: TransitPort, route: Route): boolean {
   return (
     isTrue(route.options.get("override-connected")) && getRouteGuards(view, port).ignoreOverride === null
   );
 }
 
-/**
- * Whether some port of a router asks for a guard, so that what it looks at decides about the router's routes.
- */
+/** Checks whether a guard is enabled for a router or for any of its ports. */
 export function hasRouteGuard(
   view: ZoneView,
   router: LogicalRouter,

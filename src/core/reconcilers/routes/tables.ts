@@ -18,10 +18,7 @@ import {
 
 /** Returns the indexes that only this directory uses. */
 export const getRouteIndexes = defineIndexes(({ nb, icSb }) => ({
-  /**
-   * By the keys of options that begin so: as a rule there are none, and each would be about all routes of
-   * its router.
-   */
+  /** Router ports by guard option. Guards are rare, and each affects all routes of its router. */
   nbRouterPortByGuard: nb.Logical_Router_Port.indexBy("guard", (row) =>
     [...row.options.keys()].filter((key) => key.startsWith("ic-route-learn-")),
   ),
@@ -30,8 +27,8 @@ export const getRouteIndexes = defineIndexes(({ nb, icSb }) => ({
 }));
 
 /**
- * All of them, but later than what others follow from: then this server makes its dump of 100,000 rows while
- * the global one does, which has to be told of which transit switches routes are needed.
+ * Selects all static routes, but after the initial dump. NB can then send its 100,000 rows while IC-SB sends
+ * the routes, whose condition depends on that dump.
  */
 const nbStaticRouteCondition: MonitorCondition = {
   database: "nb",
@@ -65,8 +62,8 @@ const icRouteCondition: MonitorCondition = {
 };
 
 /**
- * Transit switches with a router of this zone: also those where it is about to be made known, for then there
- * is no need to ask again.
+ * Returns the transit switches with a local router. Ports that are not registered yet are included, to avoid
+ * a second condition change.
  */
 function* listAttachedSwitchNames(view: ZoneView): Generator<string, void, void> {
   if (view.zone === null) return;
@@ -75,7 +72,9 @@ function* listAttachedSwitchNames(view: ZoneView): Generator<string, void, void>
     if (row?.type === "router") yield transitSwitch;
 }
 
-/** With more, all are read from then on: each new one would have the server compare all with a long list. */
+/**
+ * Above this limit all load balancers are monitored, because the server checks each row against each clause.
+ */
 const MAX_LOAD_BALANCER_CLAUSES = 500;
 
 const nbLoadBalancerCondition: MonitorCondition = {
@@ -126,7 +125,7 @@ function isAttachedRouterChanged(change: RowChange<RowOf<"icSb", "Port_Binding">
   return isColumnChanged(change, "availability_zone") || isColumnChanged(change, "external_ids");
 }
 
-/** This zone's routers that have a port on a transit switch. */
+/** Returns the UUIDs of the local routers that have a port on a transit switch. */
 function listAttachedRouterIds(view: ZoneView): string[] {
   const reassigned = [...view.reassignedRows.list(view.zone)].flatMap(
     (uuid) => view.icSb.Port_Binding.get(uuid) ?? [],

@@ -1,7 +1,6 @@
 /**
- * The sequence numbers behind `ovn-ic-nbctl --wait=sb`: each zone says up to which change everything of its
- * own is in place, and once all zones have said so, that is made known to who waits. One unit, which is
- * planned only when nothing else is left to be written.
+ * Implements `ovn-ic-nbctl --wait=sb`. Each zone acknowledges `nb_ic_cfg` after it has applied all earlier
+ * changes, and `sb_ic_cfg` follows once every zone has done so. The single work item runs after all others.
  */
 
 import { SEQUENCE_NUMBERS_FEATURE } from "#core/model/index";
@@ -32,8 +31,8 @@ export const sequenceNumberReconciler: Reconciler = {
     const wanted = icNbGlobal.nb_ic_cfg;
     if (view.confirmedNbIcCfg !== wanted) return;
     const why = `sequence-numbers: IC_NB_Global.nb_ic_cfg is ${wanted}`;
-    // A zone that came later has nothing to say about what all others have agreed on; one that is ahead of
-    // all never could.
+    // A zone that joined later need not acknowledge a value that is already agreed. A zone that is ahead must
+    // reset its value.
     if (zone.nb_ic_cfg !== wanted && (icSbGlobal.nb_ic_cfg !== wanted || zone.nb_ic_cfg > wanted)) {
       updateRow(view, plan, "icSb", "Availability_Zone", zone, { columns: { nb_ic_cfg: wanted }, why });
       return;

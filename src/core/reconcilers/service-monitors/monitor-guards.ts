@@ -1,7 +1,4 @@
-/**
- * Which service monitors of other zones are run here: whoever can write to the global database can ask for
- * any.
- */
+/** Guards for service monitors of other zones. Any client that can write to IC-SB can request any monitor. */
 import type { Diagnostic, RowRef, ZoneView } from "#core/model/index";
 import {
   getNumericZoneOption,
@@ -22,18 +19,18 @@ const LEARN_OPTION = "ic-svc-monitor-learn";
 const DENY_OPTION = "ic-svc-monitor-deny";
 const MAX_MONITORS_OPTION = "ic-max-svc-monitors";
 
-/** What a monitor is where the schema has no column for it. */
+/** The implied type if the schema has no type column. */
 export const SUPPORTED_MONITOR_TYPE = "load-balancer";
 
-/** What decides for all monitors at once. */
+/** The NB_Global options that affect all monitors. */
 export const MONITOR_OPTIONS = [STRICT_OPTION, LEARN_OPTION, DENY_OPTION, MAX_MONITORS_OPTION] as const;
 
 /** Service_Monitor.options of ovn-sb(5). */
 const KNOWN_OPTIONS = ["interval", "timeout", "success_count", "failure_count"];
-/** By this northd names the zone that is asked, and controllers hand it on. */
+/** The option in which northd names the target zone. Controllers copy it. */
 const ZONE_OPTION = "az-name";
 
-/** What zones ask for, and is run here; for the others it is said why not. */
+/** Returns the requested monitors that pass the guards, and reports the others. */
 export function filterAcceptedMonitors(
   view: ZoneView,
   plan: Plan,
@@ -50,7 +47,7 @@ export function filterAcceptedMonitors(
 
 interface MonitorRejection extends Rejection {
   readonly text: string;
-  /** Whether it is what the administrator wants, and worth no warning. */
+  /** Whether the rejection is configured policy and needs no warning. */
   readonly quiet: boolean;
 }
 
@@ -95,23 +92,23 @@ function checkAddresses(
   return { reason: "monitor-source-not-remote", text, quiet: false };
 }
 
-/** IP addresses that a port is known to have. */
+/** Returns the IP addresses of a port, or an empty list if they are unknown. */
 function listPortIps({ mac }: PortBinding): string[] {
-  // With "unknown" it may have others, too.
+  // A port with the address "unknown" can use any address.
   if (mac.includes("unknown")) return [];
   return hostKeys(mac).filter((key) => !isMacKey(key));
 }
 
 /**
- * Whether what one monitor of a zone is decides about others: it asks for more than it may have, or did
- * before some were gone.
+ * Checks whether a zone may exceed the monitor limit, counting `removedCount` deleted monitors. If so, a
+ * change to one monitor can affect the others.
  */
 export function exceedsMonitorLimit(view: ZoneView, zone: string, removedCount: number): boolean {
   const limit = getNumericZoneOption(view, MAX_MONITORS_OPTION);
   return limit !== null && getMonitorIndexes(view).icSbMonitorBySource.count(zone) + removedCount > limit;
 }
 
-/** Whether a monitor that another zone asks for would be run here. */
+/** Checks whether a monitor targets this zone and passes the guards. */
 export function isMonitorAccepted(view: ZoneView, monitor: ServiceMonitor): boolean {
   return monitor.target_availability_zone === view.zoneName && checkMonitorGuards(view, monitor) === null;
 }
@@ -125,13 +122,13 @@ export function checkMonitorGuards(view: ZoneView, monitor: ServiceMonitor): Rej
   return { reason: "too-many-monitors", decidedBy: zoneOptionRef(view, MAX_MONITORS_OPTION) };
 }
 
-/** The place of a monitor in what its zone asks for, if that is beyond what it may have. */
+/** Returns a monitor's rank within its zone if that exceeds the limit, otherwise null. */
 function getRankOverLimit(view: ZoneView, monitor: ServiceMonitor): number | null {
   const limit = getNumericZoneOption(view, MAX_MONITORS_OPTION);
   const zone = monitor.source_availability_zone;
   if (limit === null || getMonitorIndexes(view).icSbMonitorBySource.count(zone) <= limit) return null;
   const rank = rankMonitors(view, zone).get(monitorKey(monitor));
-  // One that can't be run now takes nobody's place.
+  // A monitor that cannot run does not count toward the limit.
   return rank === undefined || rank < limit ? null : rank;
 }
 
@@ -155,10 +152,7 @@ function isWithinLimit(view: ZoneView, plan: Plan, monitor: ServiceMonitor): boo
   return false;
 }
 
-/**
- * The keys of what a zone asks for and can be run, with their places in the order in which there is room:
- * first what is run already.
- */
+/** Ranks the runnable monitors that a zone requests, by key. Monitors that already run come first. */
 const rankMonitors = memoizePerPass((view: ZoneView, zone: string): ReadonlyMap<string, number> => {
   const keys = new Set<string>();
   for (const monitor of getMonitorIndexes(view).icSbMonitorBySource.find(zone)) {
@@ -183,7 +177,7 @@ function hasPort(view: ZoneView, { logical_port: name }: ServiceMonitor): boolea
   return isPortUp(view.sbIndexes.portByName.get(name));
 }
 
-/** Whether zones can tell each other of such a monitor. */
+/** Checks whether IC-SB can represent a monitor. */
 export function isMonitorSupported(monitor: {
   readonly type: string | null;
   readonly protocol: string | null;

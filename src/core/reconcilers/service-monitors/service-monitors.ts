@@ -1,10 +1,8 @@
 /**
- * Service monitors across zones. One that northd made here for a backend in another zone is pushed to IC-SB,
- * pulled into the SB of that zone, and what is found out there about the backend's health comes back the same
- * way.
+ * Reconciles service monitors across zones. A monitor that northd creates for a remote backend is pushed to
+ * IC-SB and pulled into the SB of the backend's zone. The status returns along the same path.
  *
- * A unit is a direction and what both sides know a monitor by: port, address and protocol; for those pushed,
- * the zone they are for as well.
+ * A work key consists of the direction, the target zone (push only) and the `monitorKey`.
  */
 import type { ChangeBatchContext, RowChange, RowRef, ZoneView } from "#core/model/index";
 import {
@@ -67,7 +65,7 @@ export const serviceMonitorReconciler: Reconciler = {
       Service_Monitor: (change, view, { size }) => [
         ...oldAndNewRows(change).flatMap(keysForSbMonitor),
         ...oldAndNewRows(change).flatMap((row) => pullKeysForBackend(view, row)),
-        // What is run already comes before what isn't.
+        // Running monitors have priority under the limit.
         ...(isColumnChanged(change, "ic_learned")
           ? oldAndNewRows(change)
               .flatMap((row) => getMonitorIndexes(view).icSbMonitorByKey.find(monitorKey(row)))
@@ -86,8 +84,8 @@ export const serviceMonitorReconciler: Reconciler = {
             ),
     },
     icSb: {
-      // A rename reaches the monitors together with our row. One that somebody else has renamed goes by its
-      // former name, until another row has it.
+      // Monitors refer to zones by name. If another client renames this zone's row, the zone keeps using its
+      // own name until a different row takes it.
       Availability_Zone: (change, view) => {
         const isOwnZone = ({ _uuid, name }: AvailabilityZone) =>
           _uuid === view.zone || name === view.identity.name;
@@ -120,7 +118,7 @@ export const serviceMonitorReconciler: Reconciler = {
   },
 };
 
-/** Whether the monitors of a port have to wait: for it, or for others that may take their room. */
+/** Checks whether a port's monitors must wait for its rows, or for ports that compete under the limit. */
 function isWaitingForPorts(view: ZoneView, port: string): boolean {
   if (view.pendingPorts.size === 0) return false;
   const isOverLimit = (one: IcServiceMonitor) => exceedsMonitorLimit(view, one.source_availability_zone, 0);
@@ -154,10 +152,7 @@ function keysForPort(
     .flatMap((monitor) => pullKeysForMonitor(view, monitor, size));
 }
 
-/**
- * What is run for a monitor of another zone; with it, if that zone asks for more than it may have, all that
- * it asks for.
- */
+/** Returns the pull key of a monitor, and those of its whole zone if the zone exceeds the limit. */
 function pullKeysForMonitor(
   view: ZoneView,
   monitor: IcServiceMonitor,
@@ -174,7 +169,7 @@ const pullKeysForZone = memoizePerPass((view: ZoneView, zone: string): readonly 
     .map((one) => makeWorkKey(PULL, "", monitorKey(one))),
 );
 
-/** What else is asked of a backend: one row of SB serves all. */
+/** Returns the pull keys of all monitors of the same backend, which share one SB row. */
 function pullKeysForBackend(view: ZoneView, monitor: Parameters<typeof backendKey>[0]): string[] {
   return getMonitorIndexes(view)
     .icSbMonitorByBackend.find(backendKey(monitor))
@@ -191,7 +186,7 @@ function isSameMonitor({ old, new: now }: RowChange<IcServiceMonitor>): boolean 
   );
 }
 
-/** What northd wants to know of a backend in another zone. */
+/** Publishes northd's monitor of a remote backend in IC-SB, and copies the status back to SB. */
 function planPush(view: ZoneView, plan: Plan, target: string, key: string, mac: string): void {
   const name = view.zoneName;
   const requests = [...getMonitorIndexes(view).sbMonitorByKey.find(key)].filter(
@@ -236,7 +231,7 @@ function planPush(view: ZoneView, plan: Plan, target: string, key: string, mac: 
   updateRow(view, plan, "sb", "Service_Monitor", wanted, { columns: { status: icMonitor.status }, why });
 }
 
-/** What other zones want to know of a backend here. */
+/** Runs a monitor of a local backend for other zones, and copies the status to IC-SB. */
 function planPull(view: ZoneView, plan: Plan, key: string, mac: string): void {
   const all = [...getMonitorIndexes(view).icSbMonitorByKey.find(key)]
     .filter((monitor) => monitor.target_availability_zone === view.zoneName)
@@ -245,7 +240,7 @@ function planPull(view: ZoneView, plan: Plan, key: string, mac: string): void {
   const localMonitors = [...getMonitorIndexes(view).sbMonitorByKey.find(key)].filter(
     (monitor) => !monitor.remote,
   );
-  // One that northd made for a load balancer of this zone is as good, and is only read.
+  // A monitor that northd created for a local load balancer is reused and never modified.
   const own = localMonitors.find((monitor) => !monitor.ic_learned);
   const [first] = requests;
   const port = first && view.sbIndexes.portByName.get(first.logical_port);
@@ -299,8 +294,10 @@ function describeRemoval(
 }
 
 /**
- * The monitor that serves another who asks for the same backend, from another address: SB has one row for
- * each. `row` is undefined while it is to be made; null if it is for us to make one.
+ * Finds the SB monitor that serves a request for the same backend from a different source address.
+ *
+ * @returns `row: undefined` if another work item is about to create it; null if this work item must create
+ *   it.
  */
 function findSharedBackendMonitor(
   view: ZoneView,
@@ -320,7 +317,7 @@ function findSharedBackendMonitor(
   return others.some((one) => isBefore(one) && isMonitorAccepted(view, one)) ? { row: undefined } : null;
 }
 
-/** Columns that both databases have. */
+/** Returns the columns that SB and IC-SB have in common. */
 function getCommonColumns(
   monitor: Pick<ServiceMonitor | IcServiceMonitor, keyof IcServiceMonitor & keyof ServiceMonitor>,
 ) {

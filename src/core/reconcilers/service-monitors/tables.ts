@@ -33,7 +33,7 @@ export const getMonitorIndexes = defineIndexes(({ sb, icSb }) => ({
   ),
 }));
 
-/** What a service monitor is known by in all databases. */
+/** Returns the key that identifies a service monitor in both SB and IC-SB. */
 export function monitorKey(monitor: {
   readonly logical_port: string;
   readonly port: number | bigint;
@@ -43,20 +43,17 @@ export function monitorKey(monitor: {
   readonly protocol: string | null;
 }): string {
   const { logical_port, port, ip, src_ip } = monitor;
-  // Older schemas have no type, since there was only one.
+  // Older schemas have no type column and support only load balancer monitors.
   const type = monitor.type ?? "load-balancer";
   return joinKey(logical_port, String(port), type, ip, src_ip, monitor.protocol ?? "");
 }
 
-/**
- * The key of an address of a service monitor; northd may write it as in a load balancer, where an IPv6
- * address is in brackets.
- */
+/** Returns the index key of a monitor address. northd may enclose an IPv6 address in brackets. */
 export function monitorHostKey(text: string): string | null {
   return hostKey(text.replace(/^\[(.*)\]$/, "$1"));
 }
 
-/** By what SB knows a monitor: one row for a backend, whoever asks. */
+/** Returns the key of a monitor's backend. SB has one row per backend, regardless of the source. */
 export function backendKey(monitor: {
   readonly logical_port: string;
   readonly port: number | bigint;

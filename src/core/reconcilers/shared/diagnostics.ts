@@ -8,9 +8,7 @@ export function prefixWithZone(view: ZoneView, diagnostic: Diagnostic): Diagnost
   return { ...diagnostic, text: `zone ${view.zoneName || view.identity.name}: ${text}`, summary };
 }
 
-/**
- * Says that somebody else has given a row of ours to another zone, that it is taken back, and why it is ours.
- */
+/** Reports that the controller reclaims a row which another client reassigned to a different zone. */
 export function reportReclaimedRow(
   view: ZoneView,
   plan: Plan,

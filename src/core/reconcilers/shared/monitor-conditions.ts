@@ -5,18 +5,18 @@ import { isColumnChanged, isPortLinkChanged, memoizePerPass, oldAndNewRows } fro
 import type { ConditionWatches } from "#core/reconcile/index";
 import type { LogicalSwitchPort } from "#core/schema/nb";
 
-/** Rows of a table that have one of some values in a column. */
+/** Builds conditions that select the rows whose column has one of the values. */
 export function matchAnyOf(column: string, values: Iterable<string>): Condition[] {
   return [...new Set(values)].sort().map((value) => [column, "==", value]);
 }
 
-/** Who we are decides about rows that belong to zones. */
+/** Watches for conditions that depend on the zone's identity. */
 export const identityWatches: Pick<ConditionWatches, "nb" | "icSb"> = {
   nb: { NB_Global: (change) => isColumnChanged(change, "name") },
   icSb: { Availability_Zone: () => true },
 };
 
-/** Our row in IC-SB; also when it is about to be taken away, with all that hangs on it. */
+/** Returns the UUID of this zone's IC-SB row, including a retired row that is about to be deleted. */
 export function listOwnZoneUuids(view: ZoneView): string[] {
   const uuid = view.zone ?? view.identity.retired;
   return uuid === null ? [] : [uuid];
@@ -27,7 +27,7 @@ export function isTransitSwitchChanged(change: RowChange<RowOf<"nb", "Logical_Sw
   return isTransitSwitch && (isColumnChanged(change, "ports") || isColumnChanged(change, "other_config"));
 }
 
-/** Ports to routers come and go with each tenant, and few are on transit switches. */
+/** Ignores router-type ports outside transit switches, which change with every tenant. */
 export function isRelevantPortChange(change: RowChange<LogicalSwitchPort>, view: ZoneView): boolean {
   const counts = ({ type, _uuid }: LogicalSwitchPort) =>
     type !== "router" || view.nbIndexes.switchByPort.has(_uuid);
@@ -37,11 +37,11 @@ export function isRelevantPortChange(change: RowChange<LogicalSwitchPort>, view:
 interface LocalTransitPort {
   readonly transitSwitch: string;
   readonly uuid: Uuid;
-  /** undefined: it has yet to come. */
+  /** Undefined until the row is replicated. */
   readonly row: LogicalSwitchPort | undefined;
 }
 
-/** The ports of transit switches that are not known to be another zone's. */
+/** Returns the ports of transit switches, except those known to be remote. */
 export const listLocalTransitPorts = memoizePerPass((view: ZoneView): readonly LocalTransitPort[] => {
   const ports: LocalTransitPort[] = [];
   const { switchByTransitSwitch } = view.nbIndexes;

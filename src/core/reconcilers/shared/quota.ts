@@ -1,9 +1,8 @@
 /**
- * How much another zone may have here: limits that the administrator sets, one for each kind of row that
- * zones make known.
+ * Configurable limits on the number of rows that are imported from each remote zone.
  *
- * What has come first stays. That is what is here already, and then what is in the order in which rows came.
- * Where a zone has no more than it may have, or there is no limit, this costs nothing.
+ * Rows that are already imported have priority, followed by the others in order of arrival. A quota reads no
+ * rows unless a zone exceeds it.
  */
 import type { Uuid } from "ovsdb-client-ts";
 import type { ChangeBatchContext, Diagnostic, RowChange, RowRef, ZoneView } from "#core/model/index";
@@ -18,25 +17,25 @@ interface ZoneRow {
   readonly availability_zone: ZoneUuid;
 }
 
-/** What is limited. */
+/** The definition of a quota. */
 export interface QuotaSpec<R extends ZoneRow> {
-  /** What the rows are called, for people, and in the reason: `routes`. */
+  /** The resource name used in messages and in the reason code. */
   readonly resource: "gateways" | "ports" | "routes";
-  /** The key of NB_Global.options that has the limit. */
+  /** The key of NB_Global.options that sets the limit. */
   readonly option: string;
-  /** How many rows a zone has, or more: known without reading them. */
+  /** Returns an upper bound for a zone's row count without reading rows. */
   countRows(view: ZoneView, zone: ZoneUuid): number;
-  /** All rows of a zone, in the order in which they came. */
+  /** Returns a zone's rows in order of arrival. */
   listRows(view: ZoneView, zone: ZoneUuid): readonly R[];
-  /** Whether a row has become something here. */
+  /** Checks whether a row has a counterpart in this zone. */
   isImported(view: ZoneView, row: R): boolean;
-  /** The columns that decide whether it is, and whether it counts at all. */
+  /** The columns that determine whether a row is imported and whether it counts. */
   readonly identityColumns: readonly (keyof R)[];
 }
 
 /**
- * Makes a function from a quota's lists of rows to lists of units. Each of a thousand changes in a batch may
- * name the same thousand successors: they get the same list, which is gone through once.
+ * Creates a function that maps a quota's row lists to lists of work keys. A thousand changes in a batch may
+ * yield the same thousand rows; they share one key list, which is iterated once.
  */
 export function createKeyListMapper<R>(getKeys: (view: ZoneView, row: R) => readonly string[]) {
   const getKeyList = memoizePerPass((view: ZoneView, rows: readonly R[]) =>
@@ -57,12 +56,12 @@ export class Quota<R extends ZoneRow> {
     return this.#spec.option;
   }
 
-  /** Whether there is a limit. */
+  /** Checks whether a limit is configured. */
   isSet(view: ZoneView): boolean {
     return this.#limit(view) !== null;
   }
 
-  /** Why a row of another zone is left out: its zone has too many. null if it hasn't. */
+  /** Returns a rejection if a row exceeds its zone's quota, otherwise null. */
   check(view: ZoneView, plan: WarningSink, row: R): Rejection | null {
     warnInvalidNumber(view, plan, this.option);
     if (!this.#mayExceed(view, row.availability_zone)) return null;
@@ -72,10 +71,7 @@ export class Quota<R extends ZoneRow> {
     return { reason: `too-many-${this.#spec.resource}`, decidedBy: zoneOptionRef(view, this.option) };
   }
 
-  /**
-   * Lists of the rows that take the places of one that went, or is another one now: to be planned, since
-   * nothing about themselves has changed.
-   */
+  /** Returns lists of the unchanged rows whose admission depends on a deleted or modified row. */
   findRowsAffectedByChange(
     view: ZoneView,
     change: RowChange<R>,
@@ -88,7 +84,7 @@ export class Quota<R extends ZoneRow> {
       return this.#spec.identityColumns.some((column) => isColumnChanged(change, column))
         ? [this.listCompetingRows(view, zone)]
         : [];
-    // One that comes from another zone may be here already, and then takes somebody's place.
+    // A row that moves in from another zone may already be imported, and then displaces another row.
     const displaced = now === null ? [] : this.listCompetingRows(view, now.availability_zone);
     return [displaced, this.#mayExceed(view, zone, size) ? this.#listRowsNearLimit(view, zone, size) : []];
   }
@@ -112,7 +108,7 @@ export class Quota<R extends ZoneRow> {
     return [[row], this.#listDisplacedRows(view, row.availability_zone, size)];
   }
 
-  /** All rows of a zone that has more than it may have; none of another one. */
+  /** Returns all rows of a zone that may exceed the limit, and none otherwise. */
   readonly listCompetingRows = memoizePerPass((view: ZoneView, zone: ZoneUuid): readonly R[] =>
     this.#mayExceed(view, zone) ? this.#spec.listRows(view, zone) : [],
   );
@@ -121,7 +117,10 @@ export class Quota<R extends ZoneRow> {
     return getNumericZoneOption(view, this.option);
   }
 
-  /** Whether another zone may have exceeded the limit, or had before it lost some rows. Reads no row. */
+  /**
+   * Checks, without reading rows, whether a remote zone may exceed the limit, counting `removedCount` deleted
+   * rows.
+   */
   #mayExceed(view: ZoneView, zone: ZoneUuid, removedCount = 0): boolean {
     const limit = this.#limit(view);
     return limit !== null && zone !== view.zone && this.#spec.countRows(view, zone) + removedCount > limit;
@@ -151,7 +150,7 @@ export class Quota<R extends ZoneRow> {
     },
   );
 
-  /** null if all rows of the zone may be here. */
+  /** Returns the admitted rows of a zone, or null if all are admitted. */
   readonly #admitted = memoizePerPass((view: ZoneView, zone: ZoneUuid): ReadonlySet<Uuid> | null => {
     const { imported, waiting } = this.#partitionRows(view, zone);
     const limit = this.#limit(view);
@@ -159,7 +158,6 @@ export class Quota<R extends ZoneRow> {
     return new Set([...imported, ...waiting].slice(0, limit).map((row) => row._uuid));
   });
 
-  /** Rows that have become something here, and those that haven't. */
   readonly #partitionRows = memoizePerPass((view: ZoneView, zone: ZoneUuid) => {
     const imported: R[] = [];
     const waiting: R[] = [];
@@ -174,7 +172,7 @@ export class Quota<R extends ZoneRow> {
     const subject: RowRef = { database: "icSb", table: "Availability_Zone", uuid: zone, name };
     return {
       reason: `too-many-${resource}`,
-      // Without the number that there are: that changes, and the same warning is shown once only.
+      // The actual count is omitted, because a changing message would defeat log deduplication.
       text: `zone ${name} has more ${resource} than NB_Global.options:${this.option}=${view.options.get(this.option)} allows: ignoring the newest ${resource}`,
       subject,
       decidedBy: zoneOptionRef(view, this.option),

@@ -1,9 +1,9 @@
-/** Why something that is asked for is left out, and what is said of options that are no good. */
+/** Rejections, and warnings about invalid options. */
 import type { DecidingRow, PrefixFilter, ReasonCode, ZoneView } from "#core/model/index";
 import { nbGlobalRef, parseOptionNumber } from "#core/model/index";
 import type { Plan } from "#core/reconcile/index";
 
-/** Why something is left out, and which row and option decided it. */
+/** The reason for rejecting an object, and the row and option that caused it. */
 export interface Rejection {
   readonly reason: ReasonCode;
   readonly decidedBy?: DecidingRow;
@@ -13,8 +13,7 @@ export interface Rejection {
 const MAX_VALUE_LENGTH = 80;
 
 /**
- * Formats a drop as the reason for a deletion: the reason code, then the row and the option that decided.
- *
+ * Formats a rejection as the reason for a deletion: the reason code, then the deciding row and option.
  * @example "rejected: deny-list (Logical_Router lr1 options:ic-route-deny-learn=10.0.0.0/8)"
  */
 export function describeRejection({ reason, decidedBy }: Rejection): string {
@@ -26,14 +25,15 @@ export function describeRejection({ reason, decidedBy }: Rejection): string {
   return `rejected: ${reason} (${row} options:${option}${value === "" ? " is not set" : `=${shown}`})`;
 }
 
-/** Whoever wants to know of bad data: a plan, as a rule. */
+/** A receiver of warnings, usually a plan. */
 export type WarningSink = Pick<Plan, "warn">;
 
 /** Discards warnings, for callers that need only the result of a rule. */
 export const DISCARD_WARNINGS: WarningSink = { warn: () => {} };
 
 /**
- * Bad entries of one option that are named: there may be as many as fit into it, and every route asks again.
+ * Limits the warnings per option: a list can have thousands of invalid entries and is checked for every
+ * route.
  */
 const MAX_REPORTED_ENTRIES = 3;
 

@@ -1,19 +1,17 @@
-/**
- * Ordered rules that keep something from being done.
- */
+/** Ordered lists of rules that can reject an object. */
 import { memoizeByRow } from "#core/model/index";
 import type { Rejection } from "./rejection.ts";
 
 export interface RejectionRule<C> {
-  /** For programs; unique in its list. */
+  /** A machine-readable name, unique within its list. */
   readonly name: string;
-  /** Why something is left out by this rule; null if it passes. */
+  /** Returns a rejection, or null if the rule passes. */
   readonly check: (context: C) => Rejection | null;
-  /** All reasons, the first one first, where each would have to be mended. */
+  /** Returns all rejections in order, for a rule that can fail for several independent reasons. */
   readonly checkAll?: (context: C) => readonly Rejection[];
 }
 
-/** What the first rule says that holds; null if none does. The rules behind it are not looked at. */
+/** Returns the first rejection, or null if all rules pass. Later rules are not evaluated. */
 export function findFirstRejection<C>(rules: readonly RejectionRule<C>[], context: C): Rejection | null {
   for (const rule of rules) {
     const rejection = rule.check(context);
@@ -22,19 +20,19 @@ export function findFirstRejection<C>(rules: readonly RejectionRule<C>[], contex
   return null;
 }
 
-/** What a rule says, for who asks why. */
+/** The result of one rule. */
 export interface RuleEvaluation {
   readonly rule: string;
-  /** null: it passes. */
+  /** Null if the rule passes. */
   readonly rejection: Rejection | null;
 }
 
-/** One for all that pass a rule: there are many. */
+/** Passing results are common, so each rule shares one object. */
 const getPassingEvaluation = memoizeByRow(
   (rule: Pick<RejectionRule<never>, "name">): RuleEvaluation => ({ rule: rule.name, rejection: null }),
 );
 
-/** What every rule says, those behind the first that holds too: they are what is next once that is mended. */
+/** Evaluates every rule, so that the caller can show all rejections that need a fix. */
 export function evaluateRules<C>(rules: readonly RejectionRule<C>[], context: C): RuleEvaluation[] {
   const evaluations: RuleEvaluation[] = [];
   for (const rule of rules) {

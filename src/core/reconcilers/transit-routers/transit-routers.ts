@@ -1,9 +1,8 @@
 /**
- * Transit routers: each has a logical router here, and one datapath with a tunnel key in the global database,
- * which the leader makes.
+ * Reconciles transit routers. Each has a logical router in NB, and an IC-SB datapath that the leader creates.
  *
- * A unit is either the logical router of a transit router, by name, or its datapath, by the transit router's
- * uuid, which is all that a datapath knows of it.
+ * A work key identifies either the logical router, by name, or the datapath, by the transit router's UUID,
+ * because the datapath does not store the name.
  */
 import type { Uuid } from "ovsdb-client-ts";
 import { isUuid } from "ovsdb-client-ts";
@@ -113,7 +112,9 @@ function keysForChangedDatapath(change: RowChange<DatapathBinding>, view: ZoneVi
   return [...keys, ...keysWaitingForTunnelKey(view, oldAndNewRows(change))];
 }
 
-/** The datapaths of transit routers that may have waited for the key of another one. */
+/**
+ * Returns the work keys of transit router datapaths that may be waiting for the tunnel keys of `datapaths`.
+ */
 function keysWaitingForTunnelKey(view: ZoneView, datapaths: readonly DatapathBinding[]): string[] {
   const routers = datapaths.flatMap((row) =>
     getTransitRouterIndexes(view).nbTransitRouterByKey.find(String(row.tunnel_key)),
@@ -124,7 +125,10 @@ function keysWaitingForTunnelKey(view: ZoneView, datapaths: readonly DatapathBin
   });
 }
 
-/** The datapaths of transit routers whose keys somebody else had, who came or went. */
+/**
+ * Returns the work keys of router datapaths that share a tunnel key with an added or deleted switch or
+ * router.
+ */
 function keysSharingTunnelKey(
   view: ZoneView,
   holders: Parameters<typeof findDatapathsSharingKeysByOwner>[1],
@@ -204,7 +208,7 @@ function planRouter(view: ZoneView, plan: Plan, name: string): void {
   reconcileRows(view, plan, {
     database: "nb",
     table: "Logical_Router",
-    // Somebody may put a port there meanwhile, and then it has to stay.
+    // The deletion must fail if another client adds a port concurrently.
     verify: router === undefined ? [] : ["ports"],
     existing,
     matchKeys: () => [""],

@@ -1,7 +1,6 @@
 /**
- * Transit switches: each has a logical switch here, and one datapath with a tunnel key in the global
- * database, which the leader makes. A unit is a transit switch's name; the empty one stands for datapaths of
- * none.
+ * Reconciles transit switches. Each has a logical switch in NB, and an IC-SB datapath that the leader
+ * creates. Work keys are transit switch names; the empty key covers orphaned datapaths.
  */
 import type { ZoneView } from "#core/model/index";
 import {
@@ -81,7 +80,7 @@ export const transitSwitchReconciler: Reconciler = {
   },
 };
 
-/** The transit switches whose keys somebody else had, who came or went. */
+/** Returns the transit switches that share a tunnel key with an added or deleted switch or router. */
 function findSwitchesSharingKeys(
   view: ZoneView,
   holders: Parameters<typeof findDatapathsSharingKeysByOwner>[1],
@@ -90,8 +89,8 @@ function findSwitchesSharingKeys(
 }
 
 /**
- * Datapaths of nothing: a conversion to an older schema and back leaves such rows of what was a transit
- * router's.
+ * Deletes datapaths without an owner. A schema downgrade and upgrade turns transit router datapaths into
+ * these.
  */
 function deleteOrphanDatapaths(view: ZoneView, plan: Plan): void {
   for (const row of view.icSbIndexes.datapathBySwitch.find("")) {
@@ -192,7 +191,7 @@ function planSwitch(
   reconcileRows(view, plan, {
     database: "nb",
     table: "Logical_Switch",
-    // Somebody may put a port there meanwhile, and then it has to stay.
+    // The deletion must fail if another client adds a port concurrently.
     verify: transitSwitch === undefined ? [] : ["ports"],
     existing: chosen === undefined ? others : [chosen, ...others],
     matchKeys: () => [""],
