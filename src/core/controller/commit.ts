@@ -1,24 +1,22 @@
-/** Has a server do what was planned. */
 import { ConnectionError } from "ovsdb-client-ts";
 import type { CommitOutcome, PlannedTransaction } from "../reconcile/index.ts";
 import { applyOperations } from "../reconcile/index.ts";
 import type { DatabaseConnections } from "./connections.ts";
 import type { ZoneLockLease } from "./zone-lock-lease.ts";
 
-/** The lock that the one active instance of an availability zone has on its southbound database. */
+/** The SB lock that the active instance of a zone holds. */
 export const ZONE_LOCK = "ovn_ic";
 
-/** Errors that say nothing of a transaction: the server's disk is full, or its cluster can't agree. */
+/** Errors that are unrelated to the transaction, such as a full disk or a cluster without quorum. */
 const UNAVAILABLE_ERRORS: ReadonlySet<string> = new Set(["I/O error", "cluster error"]);
-/** Nor does this one: the server is a backup, or the remote is read-only. */
+/** The error of a backup server or a read-only remote. */
 const READ_ONLY_ERROR = "not allowed";
 
 /**
  * Commits a transaction while this instance holds the zone lock. Never throws.
  *
  * @param lease null for a standby's failover write, which does not require the lock
- * @param verifyRows whether rows that are written to must be as they are known here; so it is with relays,
- *   whatever this says
+ * @param verifyRows whether the written rows must be unchanged since planning; always true with relays
  */
 export async function commitPlanned(
   connections: DatabaseConnections,
@@ -42,13 +40,13 @@ export async function commitPlanned(
     }
     if (result.status === "notLocked") return { status: "notLocked", text: "not owner" };
     if (result.status !== "error" && result.status !== "tryAgain") return { status: result.status };
-    // A relay has yet to tell what is otherwise than it was read.
+    // Wait until the relay has delivered the conflicting change before replanning.
     if (connection.relayed) await connection.client.sync().catch(() => undefined);
     return { status: result.status, text: result.status === "error" ? result.error.message : result.reason };
   } catch (error) {
     // The controller is being closed.
     if (error instanceof ConnectionError) return { status: "tryAgain", text: error.message };
-    // What can't be written under the server's schema is refused before it is sent.
+    // The client rejects values that violate the server's schema before sending them.
     return { status: "error", text: error instanceof Error ? error.message : String(error) };
   }
 }

@@ -1,13 +1,11 @@
 /**
- * Keeps the replicas' conditions as the planners' needs are.
+ * Keeps the monitor conditions of the replicas up to date.
  *
- * States of a need: known (its condition is what the rows now known ask for); in doubt (a row changed that
- * may ask for another one). `update` makes all known, and asks the servers for what has changed. A table is
- * incomplete while the server has not acknowledged its condition whole; what comes meanwhile may put further
- * needs in doubt. For needs of single rows see `row-selector-tracker.ts`.
+ * A watched change marks a condition as stale. `update` recomputes the stale conditions and sends those that
+ * changed. A table is incomplete until the server has acknowledged its whole condition, and the rows that
+ * arrive may make other conditions stale. See `row-selector-tracker.ts` for single-row clauses.
  *
- * Long conditions that bring many rows grow in portions: what a server sends for one is taken in in one turn
- * of the event loop.
+ * Long conditions are extended in steps, because each reply is processed in one turn of the event loop.
  */
 import type { ChangeSet, Condition, OvsSchema, Where, WhereRequests } from "ovsdb-client-ts";
 import type { DatabaseName, RowChange, TableKey, ZoneView } from "../model/index.ts";
@@ -17,21 +15,19 @@ import type { DatabaseConnections } from "./connections.ts";
 import { RowSelectorTracker } from "./row-selector-tracker.ts";
 
 /**
- * Conditions that are added at once, or a part of all if there are very many: a server looks at all its rows
- * each time. Each may bring 1000 routes.
+ * Clauses added per step; each may select 1000 routes. The number of steps is limited, because the server
+ * scans the whole table for each.
  */
 const MIN_CLAUSES_PER_STEP = 32;
 const MAX_STEPS = 5;
 
-/** What one need asks for. */
+/** A requested value of a monitor condition. */
 interface ConditionRequest {
   readonly condition: MonitorCondition;
   readonly where: Where;
-  /** To be called when a server has sent it, also if something else was asked for since. */
+  /** Called when the server has sent the rows, even if a newer request exists. */
   readonly onAcknowledged?: () => void;
-  /**
-   * On the way there: what a server has sent already, then also a first portion of what is new, and so on.
-   */
+  /** The conditions to send in order, each a superset of the previous. */
   readonly steps: readonly Where[];
 }
 
@@ -44,12 +40,12 @@ export class ConditionManager {
   readonly #onAcknowledged: () => void;
   readonly #stale: Set<MonitorCondition>;
   readonly #requested = new Map<MonitorCondition, ConditionRequest>();
-  /** What a server has acknowledged: the last portion, and what it belongs to if that was all of it. */
+  /** The last acknowledged step of each condition, and the last request that was fully acknowledged. */
   readonly #acknowledgedWhere = new Map<MonitorCondition, Where>();
   readonly #completed = new Map<MonitorCondition, ConditionRequest>();
   readonly #selectorTrackers = new Map<MonitorCondition, RowSelectorTracker>();
 
-  /** @param onAcknowledged called whenever a server has sent what was asked for */
+  /** @param onAcknowledged called whenever a server has sent the requested rows */
   constructor(
     connections: DatabaseConnections,
     conditions: readonly MonitorCondition[],
@@ -63,7 +59,7 @@ export class ConditionManager {
     this.#onAcknowledged = onAcknowledged;
   }
 
-  /** Puts in doubt what changed rows may concern. */
+  /** Marks the conditions that the changes affect as stale. */
   handleChanges<S extends OvsSchema>(database: DatabaseName, changes: ChangeSet<S>): void {
     for (const condition of this.#conditions) {
       const watches = condition.watches[database] as
@@ -75,19 +71,19 @@ export class ConditionManager {
     }
   }
 
-  /** Puts everything in doubt: the servers' schemas may be others. */
+  /** Marks all conditions as stale, for example because a schema may have changed. */
   invalidateAll(): void {
     for (const condition of this.#conditions) this.#stale.add(condition);
   }
 
-  /** Asks for the rows that are needed now. */
+  /** Recomputes the stale conditions and sends the changes to the servers. */
   update(): void {
     if (this.#stale.size === 0) return;
     const requests = this.#view.passCache.run(() => this.#changedRequests());
     this.#stale.clear();
     for (const [database, requested] of requests) {
       const { syncLock } = this.#connections[database];
-      // Only for its first rows: a zone that is at work must not wait for others.
+      // Only the initial dump takes the lock, because a running zone must not wait for other zones.
       const needsLock = ({ condition, where }: ConditionRequest) =>
         syncLock !== null &&
         condition.needsSyncLock === true &&
@@ -99,7 +95,7 @@ export class ConditionManager {
     }
   }
 
-  /** What is asked for now and wasn't before. */
+  /** Returns the requests for the stale conditions whose value has changed. */
   #changedRequests(): Map<DatabaseName, ConditionRequest[]> {
     const requests = new Map<DatabaseName, ConditionRequest[]>();
     for (const condition of this.#stale) {
@@ -114,7 +110,7 @@ export class ConditionManager {
     return requests;
   }
 
-  /** null: as before. */
+  /** Returns null if the condition is unchanged. */
   #buildRequest(condition: MonitorCondition, where: Where): ConditionRequest | null {
     if (JSON.stringify(this.#requested.get(condition)?.where) === JSON.stringify(where)) return null;
     return {
@@ -133,7 +129,7 @@ export class ConditionManager {
     return { condition, where, steps: [where], onAcknowledged: () => tracker.acknowledge(number) };
   }
 
-  /** Tables that may lack rows which are needed, besides those of `pendingPorts`. */
+  /** Tables that may lack required rows, not counting the rows of `pendingPorts`. */
   get incompleteTables(): Set<TableKey> {
     const isMissingRows = (condition: MonitorCondition) =>
       this.#selectorTrackers.get(condition)?.isIncomplete ?? !this.#isComplete(condition);
@@ -144,7 +140,7 @@ export class ConditionManager {
     );
   }
 
-  /** The names of ports of which rows may be missing that no other one needs. */
+  /** The names of the ports whose own rows may be missing. */
   get pendingPorts(): Set<string> {
     return new Set([...this.#selectorTrackers.values()].flatMap(({ pendingPorts }) => pendingPorts));
   }
@@ -158,15 +154,14 @@ export class ConditionManager {
   }
 
   async #sendRequests(database: DatabaseName, all: readonly ConditionRequest[]): Promise<void> {
-    // Others may be asked for since.
+    // Skip requests that have been superseded.
     const current = () => all.filter((one) => this.#requested.get(one.condition) === one);
     const remaining = () => current().filter((one) => this.#completed.get(one.condition) !== one);
     try {
       for (let step = 0; remaining().length > 0; step++)
         await this.#setConditions(database, current(), (one) => one.steps[step] ?? one.where);
     } catch {
-      // When the replica is closed nobody waits any more. A server that can't take the conditions has to send
-      // everything.
+      // Stop if the replica is closed. Otherwise the server rejected the conditions, so monitor all rows.
       if (this.#connections[database].replica.ended !== null) return;
       try {
         await this.#setConditions(database, current(), () => true);
@@ -182,7 +177,7 @@ export class ConditionManager {
     this.#onAcknowledged();
   }
 
-  /** Has a server send some rows. @throws if it doesn't. */
+  /** Sends conditions and waits for the rows. Throws if the request fails. */
   async #setConditions(
     database: DatabaseName,
     requested: readonly ConditionRequest[],
@@ -190,7 +185,7 @@ export class ConditionManager {
   ): Promise<void> {
     const wheres = requested.map((one) => [one, where(one)] as const);
     const request = Object.fromEntries(wheres.map(([{ condition }, rows]) => [condition.table, rows]));
-    // A need names a table of its database, and columns of that table.
+    // Each condition refers to a table of this database and to columns of that table.
     await this.#connections[database].replica.setConditions(request as WhereRequests<never>);
     for (const [one, rows] of wheres) {
       one.onAcknowledged?.();
@@ -201,7 +196,9 @@ export class ConditionManager {
   }
 }
 
-/** From what is known to what is wanted. What is known and still wanted stays all the time. */
+/**
+ * Splits a condition change into steps. Every step includes the acknowledged clauses that are still required.
+ */
 function splitIntoSteps(where: Where, known: Where): Where[] {
   if (typeof where === "boolean" || known === true) return [where];
   const texts = new Set((known || []).map((one) => JSON.stringify(one)));

@@ -1,4 +1,4 @@
-/** The four databases of a controller: clients, and replicas of what planners read. */
+/** The OVSDB clients and replicas of a controller's four databases. */
 import type {
   ChangeSet,
   DatabaseSchema,
@@ -22,10 +22,7 @@ import { sb } from "../schema/sb.ts";
 import { InitialSyncLock } from "./initial-sync-lock.ts";
 import type { ControllerConnectOptions } from "./options.ts";
 
-/**
- * Parsed it can take several times as much, and there are four servers: what is broken must not take all
- * memory.
- */
+/** Bounds the memory that a faulty server can consume. A parsed message is several times larger. */
 export const MAX_MESSAGE_BYTES = 128 * 1024 * 1024;
 
 /**
@@ -34,34 +31,34 @@ export const MAX_MESSAGE_BYTES = 128 * 1024 * 1024;
  */
 const RECONNECT_BACKOFF = { min: 250, max: 1000, jitter: 0.25 };
 
-/** Fewer rows take a server less time than it takes to pass a turn on. */
+/** A smaller dump takes less time than handing over the lock. */
 const MIN_ROWS_FOR_SYNC_LOCK = 2000;
 
 /**
- * Whether what a peer said shows that it never will do: it speaks no OVSDB, or is a relay, which has no locks
- * that count.
+ * Checks whether retrying is pointless: the peer is not an OVSDB server, or is a relay, whose locks are
+ * local.
  */
 function isUnusableServerError(error: OvsdbError | null): boolean {
   if (error?.cause instanceof ProtocolError) return true;
   return error instanceof UnsuitableServerError && error.reason.startsWith("relay ");
 }
 
-/** One database: the connection, and the replica that planners read. */
+/** The client and the replica of one database. */
 export class DatabaseConnection<S extends OvsSchema> {
   readonly client: OvsdbClient<S>;
   readonly replica: Replica<S>;
-  /** Whether the replica may be some time behind the server that transactions go to. */
+  /** Whether the replica reads from a relay and may lag behind the server that receives transactions. */
   readonly relayed: boolean;
-  /** null: everything is asked for at once. */
+  /** Null if dumps are not serialized. */
   readonly syncLock: InitialSyncLock | null;
-  /** Remotes where something listens that is no server to work with. */
+  /** Remotes whose peer is not a usable server. */
   readonly #unusableRemotes = new Set<string>();
   readonly #remoteCount: number;
   #schema: DatabaseSchema | null = null;
-  /** The tables and columns that there were when `schemaChanged` was asked last. */
+  /** The server's tables and columns at the last call of `schemaChanged`. */
   #columns = "";
 
-  /** @param syncLockTables tables of which all zones read much */
+  /** @param syncLockTables tables whose dump is large for every zone */
   constructor(
     schema: S,
     remotes: string,
@@ -94,15 +91,12 @@ export class DatabaseConnection<S extends OvsSchema> {
     });
   }
 
-  /** Whether none of the remotes leads to a server: to wait for one is of no use. */
+  /** Whether every remote leads to an unusable peer, so that waiting is pointless. */
   get allRemotesUnusable(): boolean {
     return this.#unusableRemotes.size >= this.#remoteCount;
   }
 
-  /**
-   * Why the database is not connected, as far as it is known, with the remote that was tried last; null while
-   * it is.
-   */
+  /** The last remote and its connection error; null while connected. */
   get failure(): string | null {
     if (this.client.connected) return null;
     const { remote, lastError } = this.client.session;
@@ -111,7 +105,7 @@ export class DatabaseConnection<S extends OvsSchema> {
     return remote === null || message.startsWith(`${remote}: `) ? message : `${remote}: ${message}`;
   }
 
-  /** What a view reads. */
+  /** The row source for a `ZoneView`. */
   get source(): RowSource<S> {
     const schema = () => this.#serverSchema;
     const { replica } = this;
@@ -123,10 +117,7 @@ export class DatabaseConnection<S extends OvsSchema> {
     };
   }
 
-  /**
-   * A transaction of columns that are only known at run time: planners' operations were typed where they were
-   * made.
-   */
+  /** Starts an untyped transaction. Operations are type-checked where reconcilers plan them. */
   transaction(): Transaction<OvsSchema> {
     return this.replica.transaction() as unknown as Transaction<OvsSchema>;
   }
@@ -135,10 +126,7 @@ export class DatabaseConnection<S extends OvsSchema> {
     this.replica.subscribe(listener);
   }
 
-  /**
-   * Whether the server has other tables or columns than when this was asked last: with the same rows, other
-   * things may have to be done.
-   */
+  /** Checks whether the server's tables or columns have changed since the last call. Plans depend on them. */
   schemaChanged(): boolean {
     const tables = [...(this.#serverSchema?.tables ?? [])];
     const columns = tables.map(([name, table]) => `${name}: ${[...table.columns.keys()].join()}`).join("; ");
@@ -149,11 +137,11 @@ export class DatabaseConnection<S extends OvsSchema> {
 
   async #reload({ send, needsDump }: ReloadRequest, syncLockTables: readonly string[]): Promise<void> {
     const { syncLock, replica } = this;
-    // A need names a table of its database.
+    // The table names come from this database's monitor conditions.
     const isLarge = syncLockTables.some(
       (table) => replica.table(table as TableName<S>).size >= MIN_ROWS_FOR_SYNC_LOCK,
     );
-    // Still busy: the connection was lost before the rows had come for the first time.
+    // The lock is still busy if the connection was lost during the initial dump.
     if (syncLock !== null && (isLarge || syncLock.busy) && (await needsDump()))
       await syncLock.runExclusive(send);
     else send();
@@ -167,7 +155,7 @@ export class DatabaseConnection<S extends OvsSchema> {
 
 export type DatabaseConnections = { readonly [D in DatabaseName]: DatabaseConnection<Schemas[D]> };
 
-/** Makes the four connections, not started. */
+/** Creates the four connections without starting them. */
 export function createConnections(
   options: ControllerConnectOptions,
   conditions: readonly MonitorCondition[],
@@ -191,8 +179,8 @@ export function createConnections(
 }
 
 /**
- * Resolves once all that was written before is known here, as far as it comes by way of relays; null: none
- * does. What a relay that is lost would have told, comes with the next connection.
+ * Waits until the relayed replicas contain all earlier writes. Returns null if no relay is used. Errors are
+ * ignored, because a replica catches up when it reconnects.
  */
 export function syncRelays(connections: DatabaseConnections): Promise<unknown> | null {
   const relayed = Object.values(connections).filter((connection) => connection.relayed);
@@ -200,8 +188,8 @@ export function syncRelays(connections: DatabaseConnections): Promise<unknown> |
 }
 
 /**
- * Every row and column that is described and not only about traffic, except for rows of which only some are
- * needed, or later: those are asked for when it is known which.
+ * Builds the initial monitor requests. They exclude data plane columns and server configuration. Tables with
+ * a monitor condition start empty.
  */
 function buildTableRequests<S extends OvsSchema>(
   conditions: readonly MonitorCondition[],

@@ -322,14 +322,14 @@ export class Controller {
     if (disabled.length > 0) this.#options.onFeaturesDisabled?.(disabled);
   }
 
-  /** Whether all is there that was asked for at first. */
+  /** Checks whether every replica has received its initial dump. */
   #areRowsComplete(): boolean {
     return DATABASE_NAMES.every((name) => this.connections[name].replica.complete);
   }
 
   /**
-   * Asks for further rows that are needed. Once work has begun they keep only those waiting who read them.
-   * Returns whether it can begin.
+   * Updates the monitor conditions and returns whether work can start. After the start, missing rows delay
+   * only the reconcilers that read them.
    */
   #requestRows(): boolean {
     if (!this.#tracksChanges) this.view.refreshIdentity();
@@ -337,7 +337,7 @@ export class Controller {
     const { incompleteTables, pendingPorts } = this.#conditions;
     this.#setIncomplete(incompleteTables, pendingPorts);
     const began = this.state === "active" || this.state === "standby";
-    // Who may write begins with a part. Who only looks gets to see everything.
+    // The lock holder starts with partial tables. Other instances wait, so that readers see complete data.
     if (!this.#locks.holdsZoneLock) return began || incompleteTables.size + pendingPorts.size === 0;
     return began || [...incompleteTables].every((table) => this.scheduler.acceptsPartialTable(table));
   }
@@ -372,7 +372,7 @@ export class Controller {
     this.#setIncomplete(this.view.incompleteTables, this.view.pendingPorts);
   }
 
-  /** Everything that came in one turn of the event loop is planned together. */
+  /** Batches all changes that arrive in one turn of the event loop. */
   #scheduleTick(): void {
     if (this.#tickScheduled || this.#isClosed) return;
     this.#tickScheduled = true;
@@ -394,7 +394,7 @@ export class Controller {
     const transactions = this.scheduler.planNext(began);
     if (this.scheduler.counters.planned > planned) this.#options.onPlanned?.(performance.now() - began);
     for (const transaction of transactions) void this.#commitScheduled(transaction);
-    // There may be more that needn't wait for these to be answered. What has arrived meanwhile comes first.
+    // More work may be ready before these transactions complete. Yield first, to process pending input.
     if (transactions.length > 0 || this.scheduler.interrupted) this.#scheduleTick();
   }
 

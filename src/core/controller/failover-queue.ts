@@ -26,7 +26,7 @@ import type { CommitOutcome, FailoverReconciler, PlannedTransaction } from "../r
 import { ALL_KEYS, ChangeBatch, collectAffectedKeys, Plan, TunnelKeyAllocator } from "../reconcile/index.ts";
 import { computeBackoffMs } from "../scheduler/index.ts";
 
-/** Time that a standby gives the active instance to pass on a move. */
+/** Time that a standby gives the active instance to propagate a move. */
 const STANDBY_DELAY_MS = 500;
 
 /** A backup server that is promoted keeps its connections, so only a retry detects that it accepts writes. */

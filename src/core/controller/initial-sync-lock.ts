@@ -1,9 +1,9 @@
 /**
- * Controllers that start together, or connect again together, read their routes one after the other.
+ * Serializes the route dumps of controllers that start or reconnect together.
  *
- * A server answers all that it was asked before it does anything else: with a dump for each zone it misses
- * heartbeats and probes, its clients give up, and ask anew. The line is a lock of the server that is read
- * from; a relay has its own. It is a courtesy and guards no data, so nobody depends on its holder.
+ * The server handles all pending requests before other work. With a dump for each zone it misses heartbeats
+ * and probes, so clients disconnect and request their dumps again. The lock is on the server or relay that is
+ * read. It is advisory and protects no data, so waiters time out.
  */
 import type { Connection, JsonValue, Session } from "ovsdb-client-ts";
 import { isJsonObject } from "ovsdb-client-ts";
@@ -11,16 +11,16 @@ import { isJsonObject } from "ovsdb-client-ts";
 export const INITIAL_SYNC_LOCK = "ovn_ic_dump";
 
 /**
- * Patience is counted in rounds. One lasts so many milliseconds, or until the server has answered an echo:
- * while it is busy with those ahead, to give up would only make that worse.
+ * The wait is counted in polls. A poll lasts this long or until the server answers an echo, whichever is
+ * later, because giving up while the server is busy would add to its load.
  */
 const POLL_INTERVAL_MS = 100;
 
-/** How many, is chosen by chance between these: who gives up is not to do so with all others. */
+/** The number of polls is random within this range, so that waiters do not time out together. */
 const MIN_WAIT_POLLS = 10;
 const MAX_WAIT_POLLS = 50;
 
-/** Milliseconds that a turn lasts at most: rows that a relay is to send may wait for its source. */
+/** Maximum time to hold the lock, because a relay may be waiting for its upstream server. */
 const MAX_HOLD_MS = MAX_WAIT_POLLS * POLL_INTERVAL_MS;
 
 interface LockHold {
@@ -38,12 +38,12 @@ export class InitialSyncLock {
     this.#session = session;
   }
 
-  /** Whether something waits for its turn, or is not done yet. */
+  /** Whether any call of `runExclusive` is waiting or running. */
   get busy(): boolean {
     return this.#users > 0;
   }
 
-  /** Does something when it is our turn; at once without a connection. Calls that overlap share one. */
+  /** Runs `work` under the lock, or immediately if disconnected. Overlapping calls share the lock. */
   async runExclusive(work: () => Promise<void> | void): Promise<void> {
     const hold = this.#join();
     this.#users++;
@@ -64,7 +64,9 @@ export class InitialSyncLock {
     return this.#hold;
   }
 
-  /** Not by a `Lock`, which ends the connection when it is refused: backups and read-only remotes do that. */
+  /**
+   * Does not use `Lock`, which disconnects if the request is rejected, as on backups and read-only remotes.
+   */
   #acquire(connection: Connection): Promise<void> {
     return new Promise((resolve) => {
       let pollsLeft = MIN_WAIT_POLLS + Math.random() * (MAX_WAIT_POLLS - MIN_WAIT_POLLS);
@@ -93,7 +95,7 @@ export class InitialSyncLock {
   }
 }
 
-/** Resolves when something has ended, however it did, or after so many milliseconds. */
+/** Resolves when `done` settles or the timeout expires. */
 function waitAtMost(done: Promise<void>, milliseconds: number): Promise<void> {
   return new Promise((resolve) => {
     const end = () => {

@@ -1,6 +1,6 @@
 /**
- * How often silent servers are asked whether they are still there: NB_Global and IC_NB_Global,
- * options:ic_probe_interval (ovn-nb(5)).
+ * Applies `options:ic_probe_interval` of NB_Global and IC_NB_Global as the inactivity probe interval
+ * (ovn-nb(5)).
  */
 import type { DatabaseName, ZoneView } from "../model/index.ts";
 import { DATABASE_NAMES } from "../model/index.ts";
@@ -10,9 +10,9 @@ const DEFAULT_PROBE_INTERVAL_MS = 5000;
 const MIN_PROBE_INTERVAL_MS = 1000;
 
 /**
- * The interval in milliseconds that an option asks for; 0: never.
+ * Parses a probe interval in milliseconds. 0 disables probes; other values are raised to at least 1000.
  *
- * @returns null if it asks for nothing, or for nonsense.
+ * @returns null if the option is unset or invalid.
  * @example parseProbeInterval("250"); // 1000
  */
 export function parseProbeInterval(text: string | undefined): number | null {
@@ -21,7 +21,7 @@ export function parseProbeInterval(text: string | undefined): number | null {
   return milliseconds === 0 ? 0 : Math.max(milliseconds, MIN_PROBE_INTERVAL_MS);
 }
 
-/** Keeps the probes of four connections as the options say. */
+/** Keeps the probe intervals of the four connections in sync with the options. */
 export class ProbeIntervalUpdater {
   readonly #connections: DatabaseConnections;
   readonly #intervals = new Map<DatabaseName, number>();
@@ -30,7 +30,7 @@ export class ProbeIntervalUpdater {
     this.#connections = connections;
   }
 
-  /** To be called when options may have changed. */
+  /** Must be called when the options may have changed. */
   update(view: ZoneView): void {
     const local = parseProbeInterval(view.options.get("ic_probe_interval"));
     const ic = parseProbeInterval(view.icNb.IC_NB_Global.first()?.options.get("ic_probe_interval"));
@@ -40,7 +40,7 @@ export class ProbeIntervalUpdater {
   #update(name: DatabaseName, configured: number | null): void {
     const { client } = this.#connections[name];
     const before = this.#intervals.get(name);
-    // Who never asked for anything has the session's own default.
+    // Keep the session's default if the option has never been set.
     if (configured === null && before === undefined) return;
     const interval =
       configured ?? (client.session.remote?.startsWith("unix:") ? 0 : DEFAULT_PROBE_INTERVAL_MS);

@@ -1,24 +1,24 @@
 /**
- * The conditions of a need that names single rows, and which of them the server has acknowledged.
+ * Tracks which clauses of a `RowSelector` condition the server has acknowledged.
  *
- * Other zones may make ports faster than a server takes other conditions. Then the last request is never
- * answered, so each condition counts by itself: its rows are there once a request is acknowledged since which
- * it has been in all.
+ * Other zones can add ports faster than the server applies condition changes, so the latest request may never
+ * be acknowledged. Each clause is therefore tracked separately: it is complete once the server acknowledges
+ * any request in the unbroken series that contains it.
  */
 import type { Condition } from "ovsdb-client-ts";
 import type { RowSelector } from "../reconcile/index.ts";
 
 export class RowSelectorTracker {
-  /** By the text of each condition of the last request, the number of the one since which it is asked for. */
+  /** Maps each clause of the last request to the number of the request that introduced it. */
   #firstRequestByClause = new Map<string, number>();
   #requests = 0;
   #acknowledged = 0;
   #pending: { readonly since: number; readonly port: string | null }[] = [];
 
   /**
-   * Takes in what is needed now.
+   * Sets the required rows.
    *
-   * @returns the next request; null if the last one brings all that. What it brings besides may stay.
+   * @returns the next request, or null if the last request already covers them.
    */
   update(rows: readonly RowSelector[]): { readonly where: Condition[]; readonly number: number } | null {
     const number = this.#requests + 1;
@@ -38,23 +38,23 @@ export class RowSelectorTracker {
     return { where, number };
   }
 
-  /** The server has sent the rows of a request, or of a later one. */
+  /** Records that the server has sent the rows of a request. */
   acknowledge(number: number): void {
     this.#acknowledged = Math.max(this.#acknowledged, number);
     this.#pending = this.#pending.filter(({ since }) => since > number);
   }
 
-  /** The server has refused: all is to be asked for anew. */
+  /** Makes the next `update` request all clauses again, after the server has rejected a request. */
   reset(): void {
     this.#firstRequestByClause.clear();
   }
 
-  /** Whether rows may be missing that anybody could look at. */
+  /** Whether rows may be missing that are not specific to one port. */
   get isIncomplete(): boolean {
     return this.#pending.some(({ port }) => port === null);
   }
 
-  /** The ports of which rows may be missing. */
+  /** The ports whose rows may be missing. */
   get pendingPorts(): string[] {
     return this.#pending.flatMap(({ port }) => port ?? []);
   }

@@ -1,13 +1,10 @@
 /**
- * Finds out when all that was written before IC_NB_Global.nb_ic_cfg got its present value is known here:
- * after the answer to a `sync` of each client.
- *
- * States: idle; asking (they are on their way). All answered → idle, and the value is confirmed; one lost →
- * idle, to be asked again once the replicas are complete.
+ * Confirms that the replicas contain all writes that preceded an IC_NB_Global.nb_ic_cfg value, by a `sync`
+ * round trip on each connection.
  */
 import type { DatabaseConnections } from "./connections.ts";
 
-/** The value itself comes from IC-NB, in order with what else was written there. */
+/** IC-NB needs no round trip, because the value arrives in order with its other changes. */
 const SYNCED_DATABASES = ["nb", "sb", "icSb"] as const;
 
 export class SequenceBarrier {
@@ -20,7 +17,7 @@ export class SequenceBarrier {
     this.#onConfirmed = onConfirmed;
   }
 
-  /** Asks for a value to be confirmed. Does nothing while that is under way. */
+  /** Starts the confirmation of a value, unless it is already in progress. */
   async confirm(value: number | bigint): Promise<void> {
     if (this.#pendingValue === value) return;
     this.#pendingValue = value;
@@ -28,7 +25,7 @@ export class SequenceBarrier {
       await Promise.all(SYNCED_DATABASES.map((name) => this.#connections[name].client.sync()));
       if (this.#pendingValue === value) this.#onConfirmed(value);
     } catch {
-      // The connection is lost: when it is back, its replica's becoming complete leads here again.
+      // The connection was lost. The controller calls `confirm` again when the replica is complete.
     } finally {
       if (this.#pendingValue === value) this.#pendingValue = null;
     }

@@ -1,12 +1,10 @@
 /**
- * Whether the zone's lock is still ours, for what is written to other servers than the one that has the lock:
- * these can't assert it.
+ * Confirms the zone lock before writes to databases other than SB, whose transactions cannot assert it.
  *
- * A process that was stopped, or whose connection to SB is dead without a sign of it, believes for a while
- * that it holds a lock that another instance was given meanwhile. So before a write somewhere else SB must
- * have answered lately. A server takes the lock away only after it has heard nothing for two probe intervals
- * of at least a second each (ovn-sb(5), Connection:inactivity_probe), hence for a second from when the
- * question was sent nobody else can have it.
+ * A suspended process, or one with a half-open SB connection, may not have noticed that it lost the lock. The
+ * server revokes a lock only after two idle probe intervals of at least one second each (ovn-sb(5),
+ * Connection:inactivity_probe). An answered echo therefore guarantees the lock for one second after it was
+ * sent.
  */
 import type { Lock, Session } from "ovsdb-client-ts";
 
@@ -15,7 +13,6 @@ const LEASE_DURATION_MS = 1000;
 export class ZoneLockLease {
   readonly #session: Session;
   readonly #lock: Lock;
-  /** Until when it is certain. */
   #expiresAt = Number.NEGATIVE_INFINITY;
   #renewal: Promise<boolean> | null = null;
 
@@ -27,7 +24,7 @@ export class ZoneLockLease {
     });
   }
 
-  /** Whether the lock is held now; asks the server if it hasn't answered lately. */
+  /** Checks whether the lock is held. Sends an echo if the lease has expired. */
   async isHeld(): Promise<boolean> {
     while (this.#lock.held) {
       if (performance.now() < this.#expiresAt) return true;
@@ -37,7 +34,9 @@ export class ZoneLockLease {
     return false;
   }
 
-  /** What the server said before its answer is known by then, the loss of the lock included. */
+  /**
+   * Renews the lease. Messages are ordered, so a notification of a lost lock arrives before the echo reply.
+   */
   async #renew(): Promise<boolean> {
     const sentAt = performance.now();
     try {

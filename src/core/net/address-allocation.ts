@@ -1,8 +1,10 @@
-/** Which network is in use, and what is free in it: for ports that are to get an address. */
+/** Selects a subnet and a free address for a new port. */
 import type { Prefix } from "./prefix.ts";
 import { clearHostBits, formatPrefix, parsePrefix, prefixContains } from "./prefix.ts";
 
-/** The networks of some addresses, those with the most first; of as many by name: all are told the same. */
+/**
+ * Returns the networks of the addresses, most used first. Ties are sorted as text, so that all callers agree.
+ */
 export function rankNetworksByUsage(addresses: readonly Prefix[]): Prefix[] {
   const counts = new Map<string, number>();
   for (const address of addresses) {
@@ -14,15 +16,15 @@ export function rankNetworksByUsage(addresses: readonly Prefix[]): Prefix[] {
     .flatMap(([text]) => parsePrefix(text) ?? []);
 }
 
-/** The lowest address of a network that is not taken; null if all are. */
+/** Returns the lowest free host address of a network, or null if there is none. */
 export function findLowestFreeAddress(network: Prefix, isTaken: (address: Prefix) => boolean): Prefix | null {
   const length = network.family === 4 ? 32 : 128;
   const isInNetwork = (address: Prefix) => prefixContains(network, { ...address, length });
-  // Of a link between two all addresses are theirs.
+  // Both addresses of a /31 or /127 are usable.
   const isPointToPoint = network.length === length - 1;
   for (let host = isPointToPoint ? 0 : 1; ; host++) {
     const address = addHostOffset(network, host);
-    // The last address of an IPv4 network is for broadcasts.
+    // The last address of an IPv4 network is the broadcast address.
     if (
       !isInNetwork(address) ||
       (network.family === 4 && !isPointToPoint && !isInNetwork(addHostOffset(network, host + 1)))

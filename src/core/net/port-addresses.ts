@@ -1,5 +1,5 @@
 /**
- * The address text of OVN ports: `MAC [IP[/LENGTH]]…`, as in Logical_Switch_Port.addresses and
+ * Parses port addresses of the form `MAC [IP[/LENGTH]]…`, as in Logical_Switch_Port.addresses and
  * Port_Binding.mac (ovn-nb(5)).
  */
 import type { Prefix } from "./prefix.ts";
@@ -14,10 +14,9 @@ export interface PortAddresses {
 }
 
 /**
- * Parses one element of a port's addresses. What follows the first word that is no address is ignored, as OVN
- * does.
+ * Parses one element of a port's addresses. As in OVN, parsing stops at the first invalid IP address.
  *
- * @returns null if the text doesn't begin with an Ethernet address (`unknown`, `dynamic`, `router`, empty).
+ * @returns null if the text does not start with a MAC address (`unknown`, `dynamic`, `router`, empty).
  * @example parsePortAddresses("aa:bb:cc:00:00:01 169.254.100.1/24 fd00::1/64")?.ipv4.length; // 1
  */
 export function parsePortAddresses(text: string): PortAddresses | null {
@@ -34,9 +33,9 @@ export function parsePortAddresses(text: string): PortAddresses | null {
 }
 
 /**
- * Parses one element of a port's addresses whole: a MAC, and nothing but addresses after it.
+ * Like `parsePortAddresses`, but rejects trailing text.
  *
- * @returns null if it is anything else.
+ * @returns null unless the text is a MAC address followed only by IP addresses.
  * @example parsePortAddressesStrict("aa:bb:cc:00:00:01 10.0.0.1 and more"); // null
  */
 export function parsePortAddressesStrict(text: string): PortAddresses | null {
@@ -47,8 +46,7 @@ export function parsePortAddressesStrict(text: string): PortAddresses | null {
 }
 
 /**
- * What addresses are found by: a MAC or an IP address, without a length, in one of the ways in which it can
- * be written.
+ * Returns the index key of a MAC or IP address: its canonical form without a prefix length.
  *
  * @returns null if the text is neither.
  * @example hostKey("FD00:0::1/64"); // "fd00::1"
@@ -62,12 +60,14 @@ export function hostKey(text: string): string | null {
   return prefix === null ? null : formatAddress(prefix);
 }
 
-/** Whether a key of an address is that of a MAC. */
+/** Checks whether a host key is a MAC address. */
 export function isMacKey(key: string): boolean {
   return MAC_PATTERN.test(key);
 }
 
-/** The keys of all addresses in texts of ports, up to the first word of each that is none. */
+/**
+ * Returns the distinct host keys in port address strings. Each string is read up to its first invalid word.
+ */
 export function hostKeys(texts: readonly string[]): string[] {
   const keys = new Set<string>();
   for (const text of texts) {
@@ -82,9 +82,8 @@ export function hostKeys(texts: readonly string[]): string[] {
 }
 
 /**
- * Whether a text is an element of an address set: an Ethernet, IPv4 or IPv6 address, with a mask or, if it is
- * an IP address, a length after it (ovn-nb(5), Address_Set).
- *
+ * Checks whether a string is a valid address set element: a MAC, IPv4 or IPv6 address with an optional mask
+ * or, for IP addresses, prefix length (ovn-nb(5), Address_Set).
  * @example isAddressSetElement("10.0.0.0/8"); // true
  */
 export function isAddressSetElement(text: string): boolean {

@@ -1,26 +1,22 @@
-/**
- * Lists of prefixes that allow or deny routes: the values of ic-route-filter-adv, ic-route-deny-learn and
- * their like (ovn-nb(5)).
- */
+/** Prefix lists, as in the options ic-route-filter-adv and ic-route-deny-learn (ovn-nb(5)). */
 import type { Prefix } from "./prefix.ts";
 import { clearHostBits, compareAddresses, parseRoutePrefix, prefixContains } from "./prefix.ts";
 
 export interface PrefixList {
   readonly prefixes: readonly Prefix[];
-  /** The networks of those that lie in no other one, in ascending order: a list may have thousands. */
+  /** The networks that no other entry contains, sorted for binary search. */
   readonly outermost: readonly Prefix[];
-  /** Entries that are no prefix: they match nothing. */
+  /** Invalid entries, which match nothing. */
   readonly invalid: readonly string[];
-  /** Whether there is any entry, a bad one included. An allow list that exists lets nothing else pass. */
+  /** Whether the list has any entry, valid or not. If so, an allow list rejects all unmatched prefixes. */
   readonly exists: boolean;
 }
 
 export const EMPTY_PREFIX_LIST: PrefixList = { prefixes: [], outermost: [], invalid: [], exists: false };
 
 /**
- * Parses a comma-separated list of prefixes. White space before an entry is skipped and empty entries are
- * ignored; one of white space alone is a bad entry, as in the C controller.
- *
+ * Parses a comma-separated list of prefixes. Leading white space and empty entries are ignored. As in OVN's
+ * ovn-ic, an entry that consists only of white space is invalid.
  * @example parsePrefixList("10.0.0.0/8, fd00::/8").prefixes.length; // 2
  */
 export function parsePrefixList(text: string | undefined): PrefixList {
@@ -53,7 +49,7 @@ function findOutermostPrefixes(prefixes: readonly Prefix[]): Prefix[] {
   return outermost;
 }
 
-/** Whether a prefix equals an entry of the list or is more specific than one. */
+/** Checks whether a prefix equals or is more specific than an entry of the list. */
 export function prefixListMatches({ outermost }: PrefixList, prefix: Prefix): boolean {
   for (let low = 0, high = outermost.length; low < high; ) {
     const middle = (low + high) >>> 1;

@@ -1,9 +1,8 @@
 /**
- * IPv4 and IPv6 addresses and prefixes, as OVN reads and writes them.
+ * IPv4 and IPv6 addresses and prefixes, in OVN's syntax.
  *
- * A prefix keeps its host bits (`10.0.1.1/24` stays that): OVN compares and stores routes this way. Addresses
- * are 32-bit words, one for IPv4 and four for IPv6, because a controller compares hundreds of thousands of
- * them.
+ * A prefix keeps its host bits, as in `10.0.1.1/24`, because OVN compares and stores routes that way.
+ * Addresses are stored as 32-bit words, because a controller compares hundreds of thousands of them.
  */
 
 export interface Address {
@@ -28,7 +27,7 @@ export function parseAddress(text: string): Address | null {
   return words && { family: words.length === 1 ? 4 : 6, words };
 }
 
-/** Parses a next hop: an address; a length after it says nothing, and is ignored as in OVN. */
+/** Parses a next hop address. As in OVN, a prefix length is accepted and ignored. */
 export function parseNexthop(text: string): Address | null {
   return parseRoutePrefix(text);
 }
@@ -76,22 +75,21 @@ export function parsePrefix(text: string): Prefix | null {
   return length === null || length > bits ? null : { family, words, length };
 }
 
-/** The text of an address; IPv6 as RFC 5952 and inet_ntop(3) write it. */
+/** Formats an address. IPv6 follows RFC 5952 and inet_ntop(3). */
 export function formatAddress(address: Address): string {
   if (address.family === 4) return formatIpv4(address.words[0] ?? 0);
   return formatIpv6(address.words);
 }
 
 /**
- * The text of a prefix in the canonical form of OVN: the length is always there, host bits are kept.
- *
+ * Formats a prefix in OVN's canonical form, which always has a length and keeps the host bits.
  * @example formatPrefix({ family: 4, words: [0x0a050505], length: 32 }); // "10.5.5.5/32"
  */
 export function formatPrefix(prefix: Prefix): string {
   return `${formatAddress(prefix)}/${prefix.length}`;
 }
 
-/** The canonical text of a prefix, null if it can't be parsed. */
+/** Returns the canonical form of a prefix, or null if it is invalid. */
 export function canonicalizePrefix(text: string): string | null {
   const prefix = parseRoutePrefix(text);
   return prefix && formatPrefix(prefix);
@@ -100,17 +98,12 @@ export function canonicalizePrefix(text: string): string | null {
 const PLAIN_IPV4 =
   /^(?:(?:[1-9]?[0-9]|1[0-9][0-9]|2[0-4][0-9]|25[0-5])\.){3}(?:[1-9]?[0-9]|1[0-9][0-9]|2[0-4][0-9]|25[0-5])\/(?:[12]?[0-9]|3[0-2])$/;
 
-/**
- * Whether a text is an IPv4 prefix in canonical form already, as nearly all are: quicker than to parse it.
- */
+/** Checks whether a string is a canonical IPv4 prefix. This common case is faster to check than to parse. */
 export function isPlainIpv4Prefix(text: string): boolean {
   return PLAIN_IPV4.test(text);
 }
 
-/**
- * Whether a text is an IPv4 prefix in canonical form without host bits, as most are: quicker than to parse
- * it.
- */
+/** Checks whether a string is a canonical IPv4 prefix without host bits. Faster than parsing. */
 export function isPlainIpv4Network(text: string): boolean {
   let word = 0;
   let octet = 0;
@@ -135,17 +128,14 @@ export function isPlainIpv4Network(text: string): boolean {
   return octet === 0 ? word === 0 : (word & (0xffffffff << (32 - octet))) >>> 0 === word;
 }
 
-/**
- * Whether `inner` (an address or a prefix) is the network of `outer` or lies within it; false across
- * families.
- */
+/** Checks whether `inner` equals or lies within the network of `outer`. False if the families differ. */
 export function prefixContains(outer: Prefix, inner: Address | Prefix): boolean {
   if (outer.family !== inner.family) return false;
   if ("length" in inner && inner.length < outer.length) return false;
   return isSameNetwork(outer, inner, outer.length);
 }
 
-/** Whether two addresses agree in their first `length` bits. */
+/** Checks whether two addresses have the same first `length` bits. */
 export function isSameNetwork(a: Address, b: Address, length: number): boolean {
   if (a.family !== b.family) return false;
   for (let i = 0, left = length; left > 0; i++, left -= 32) {
@@ -155,7 +145,7 @@ export function isSameNetwork(a: Address, b: Address, length: number): boolean {
   return true;
 }
 
-/** The same prefix with the host bits cleared. */
+/** Returns the prefix with its host bits cleared. */
 export function clearHostBits(prefix: Prefix): Prefix {
   const words = prefix.words.map((word, i) => {
     const bits = Math.min(Math.max(prefix.length - 32 * i, 0), 32);
@@ -164,12 +154,12 @@ export function clearHostBits(prefix: Prefix): Prefix {
   return { family: prefix.family, words, length: prefix.length };
 }
 
-/** Whether a prefix is a default route: its length is 0. */
+/** Checks whether a prefix has length 0. */
 export function isDefaultRoute(prefix: Prefix): boolean {
   return prefix.length === 0;
 }
 
-/** Whether a prefix lies in 169.254.0.0/16 or fe80::/10, whose routes are never exchanged. */
+/** Checks whether a prefix is in 169.254.0.0/16 or fe80::/10. Such routes are never exchanged. */
 export function isLinkLocal(prefix: Prefix): boolean {
   const first = prefix.words[0] ?? 0;
   if (prefix.family === 4) return prefix.length >= 16 && first >>> 16 === 0xa9fe;
@@ -177,14 +167,14 @@ export function isLinkLocal(prefix: Prefix): boolean {
 }
 
 /**
- * Whether a next hop is an IPv6 link-local address: fe80::/64 only. 169.254.x and fe80:10:: are ordinary next
+ * Checks whether a next hop is in fe80::/64. Addresses such as 169.254.0.1 and fe80:10::1 are valid next
  * hops.
  */
 export function isLinkLocalNexthop(address: Address): boolean {
   return address.family === 6 && address.words[0] === 0xfe800000 && address.words[1] === 0;
 }
 
-/** IPv6 addresses in ::ffff:0:0/96 are another way to write IPv4 ones, and so are prefixes of them. */
+/** Converts an IPv4-mapped address or prefix (::ffff:0:0/96) to IPv4. Returns other values unchanged. */
 export function unmapIpv4(address: Address | Prefix): Address | Prefix {
   if (address.family === 4) return address;
   const [first, second, third, last = 0] = address.words;
@@ -193,48 +183,47 @@ export function unmapIpv4(address: Address | Prefix): Address | Prefix {
   return { family: 4, words: [last], ...("length" in address ? { length: address.length - 96 } : {}) };
 }
 
-/** Whether an address or prefix lies in 127.0.0.0/8 or is ::1. */
+/** Checks whether an address or prefix is in 127.0.0.0/8 or is ::1. */
 export function isLoopback(address: Address | Prefix): boolean {
   return LOOPBACK.some((network) => prefixContains(network, unmapIpv4(address)));
 }
 
-/** Whether an address or prefix lies in 224.0.0.0/4 or ff00::/8. */
+/** Checks whether an address or prefix is in 224.0.0.0/4 or ff00::/8. */
 export function isMulticast(address: Address | Prefix): boolean {
   return MULTICAST.some((network) => prefixContains(network, unmapIpv4(address)));
 }
 
-/** Whether an address can be a host's: not in 0.0.0.0/8, ::/96, 255.255.255.255, loopback or multicast. */
+/** Checks that an address is not loopback, multicast, 255.255.255.255, or in 0.0.0.0/8 or ::/96. */
 export function isUnicast(address: Address): boolean {
   if (isLoopback(address) || isMulticast(address)) return false;
   return !NON_HOST_NETWORKS.some((network) => prefixContains(network, unmapIpv4(address)));
 }
 
-/** Whether two addresses are the same one, however they are written. */
+/** Checks whether two addresses are equal. */
 export function isSameAddress(a: Address, b: Address): boolean {
   return isSameNetwork(a, b, a.family === 4 ? 32 : 128);
 }
 
-/** For sorting: IPv4 first, and then as numbers. */
+/** Compares addresses numerically, with IPv4 before IPv6. */
 export function compareAddresses(a: Address, b: Address): number {
   let order = a.family - b.family;
   for (let i = 0; order === 0 && i < a.words.length; i++) order = (a.words[i] ?? 0) - (b.words[i] ?? 0);
   return order;
 }
 
-/** Whether one of two prefixes lies within the other, or both are the same network. */
+/** Checks whether either prefix contains the other. */
 export function prefixesOverlap(a: Prefix, b: Prefix): boolean {
   return isSameNetwork(a, b, Math.min(a.length, b.length));
 }
 
 const ZERO = 0x30;
-/** What `.` is relative to `0`. */
+/** Character codes relative to `0`. */
 const DOT = 0x2e - ZERO;
 const SLASH = 0x2f - ZERO;
 
-// All of these go through a text by hand, and cut nothing out of it: a controller parses hundreds of
-// thousands, and regular expressions and `split` take several times as long.
+// These parsers scan characters directly, because regular expressions and `split` are several times slower.
 
-/** One to three digits, up to the end of the text. */
+/** Parses one to three digits at the end of the text. */
 function parseLength(text: string, from: number): number | null {
   if (from === text.length || text.length - from > 3) return null;
   let length = 0;
@@ -253,7 +242,7 @@ function parseMask(text: string, family: 4 | 6): number | null {
   return /^1*0*$/.test(bits) ? bits.lastIndexOf("1") + 1 : null;
 }
 
-/** The address with which a text begins. */
+/** Parses the address in the first `end` characters. */
 function parseWords(text: string, end: number): number[] | null {
   const word = parseIpv4(text, 0, end);
   return word === null ? parseIpv6(text, end) : [word];
@@ -278,10 +267,10 @@ function parseIpv4(text: string, from: number, end: number): number | null {
   return dots === 3 && digits > 0 && octet <= 255 ? word * 256 + octet : null;
 }
 
-/** RFC 4291 §2.2. */
+/** Parses an IPv6 address (RFC 4291 §2.2). */
 function parseIpv6(text: string, end: number): number[] | null {
   const groups: number[] = [];
-  // How many groups there are before `::`.
+  // The number of groups before `::`, or -1.
   let gap = text.startsWith("::") ? 0 : -1;
   for (let at = gap === 0 ? 2 : 0; at < end && groups.length <= 8; ) {
     const from = at;
@@ -310,7 +299,7 @@ function parseIpv6(text: string, end: number): number[] | null {
   return words;
 }
 
-/** −1 for what is none. */
+/** Returns -1 if the character is not a hex digit. */
 function parseHexDigit(text: string, at: number): number {
   const code = text.charCodeAt(at);
   if (code >= ZERO && code <= ZERO + 9) return code - ZERO;

@@ -1,22 +1,18 @@
-/** The virtual addresses of load balancers (ovn-nb(5), Load_Balancer.vips). */
+/** Parses load balancer VIPs (ovn-nb(5), Load_Balancer.vips). */
 import type { Prefix } from "./prefix.ts";
 import { formatPrefix, parseAddress } from "./prefix.ts";
 
-/**
- * `[IP]:PORT` or `[IP]`, and `IP:PORT`; a port may be left out after its colon, and is what strtol(3) takes
- * for a number.
- */
+/** Match `[IP]:PORT`, `[IP]` and `IP:PORT`. The port may be empty and follows the syntax of strtol(3). */
 const BRACKETED_VIP = /^\[([^\]]*)\](?::([ \t\n\v\f\r]*\+?[0-9]+)?)?$/;
 const VIP_WITH_PORT = /^([^:]*):([ \t\n\v\f\r]*\+?[0-9]+)?$/;
 
 /**
- * The address in a key of Load_Balancer.vips: `IP`, `IP:PORT` or `[IP6]:PORT`, as a prefix of full length.
+ * Parses a key of Load_Balancer.vips (`IP`, `IP:PORT` or `[IP6]:PORT`) as a host prefix.
  *
- * It is read as strictly as northd reads it (seen with 23.03.1 and 26.03.1): what northd takes for no address
- * has no flows, and must not draw traffic. Routes are read otherwise: `10.0.0.05` is an address there, and
- * none here.
+ * The syntax is as strict as northd's (observed in 23.03.1 and 26.03.1), because a VIP that northd rejects
+ * has no flows and must not attract traffic. For example, `10.0.0.05` is valid in a route but not as a VIP.
  *
- * @returns null if there is none.
+ * @returns null if the key is invalid.
  * @example formatPrefix(parseVip("[fd00::1]:80")); // "fd00::1/128"
  */
 export function parseVip(key: string): Prefix | null {
@@ -26,19 +22,19 @@ export function parseVip(key: string): Prefix | null {
   return address && { ...address, length: address.family === 4 ? 32 : 128 };
 }
 
-/** The port in such a key; null if it has none, and so stands for all. */
+/** Returns the port of a VIP key, or null if the VIP covers all ports. */
 export function parseVipPort(key: string): number | null {
   const [, , port = ""] = BRACKETED_VIP.exec(key) ?? VIP_WITH_PORT.exec(key) ?? [];
   return Number(port) || null;
 }
 
-/** Whether the dotted part of an address has an octet as inet_pton(3) does not take it. */
+/** Checks for an IPv4 octet with a leading zero, which inet_pton(3) rejects. */
 function hasLeadingZeros(text: string): boolean {
   const dotted = text.slice(text.lastIndexOf(":") + 1);
   return dotted.includes(".") && dotted.split(".").some((octet) => octet.length > 1 && octet.startsWith("0"));
 }
 
-/** The virtual addresses of a load balancer, as prefixes in canonical text. */
+/** Returns the distinct VIPs of a load balancer as canonical prefixes. */
 export function listVipPrefixes(loadBalancer: { readonly vips: ReadonlyMap<string, string> }): string[] {
   const prefixes = [...loadBalancer.vips.keys()].flatMap((key) => parseVip(key) ?? []);
   return [...new Set(prefixes.map(formatPrefix))];

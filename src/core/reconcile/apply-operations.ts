@@ -1,4 +1,4 @@
-/** From what planners ask for to a transaction of the client. */
+/** Converts planned operations to an OVSDB transaction. */
 import type { Datum, DatumInput, OvsSchema, Transaction, Uuid } from "ovsdb-client-ts";
 import type {
   ColumnValues,
@@ -11,15 +11,14 @@ import type {
 import { isPlaceholder } from "./operations.ts";
 import type { WorkItemOperations } from "./work-item.ts";
 
-/** The lock that the holder of the right to write rows of no AZ has on the global database. */
+/** The IC-SB lock, whose holder writes the rows that belong to no zone. */
 export const IC_SB_LOCK = "ovn_ic_sb";
 
 /**
- * Puts the operations of some units into a transaction.
+ * Adds the operations of work items to a transaction. Operations on a row that the same transaction deletes
+ * are skipped.
  *
- * What one unit does to a row that another one deletes in the same transaction is left out.
- *
- * @param verifyRows whether it must fail if what is overwritten or deleted is not as it was known
+ * @param verifyRows whether the transaction fails if an updated or deleted row has changed since planning
  */
 export function applyOperations(
   transaction: Transaction<OvsSchema>,
@@ -48,10 +47,7 @@ class TransactionBuilder {
   readonly #verifyRows: boolean;
   readonly #deletesAdded = new Set<Uuid>();
   readonly #inserted = new Map<string, Uuid>();
-  /**
-   * What each column that holds references gets and loses: written together, since there may be thousands for
-   * one row.
-   */
+  /** Added and removed references by parent row. They are merged, because one row may have thousands. */
   readonly #referenceChanges = new Map<Uuid, ReferenceChanges[]>();
 
   constructor(transaction: Transaction<OvsSchema>, deleted: ReadonlySet<Uuid>, verifyRows: boolean) {
@@ -60,13 +56,13 @@ class TransactionBuilder {
     this.#verifyRows = verifyRows;
   }
 
-  /** Placeholders mean something within one unit only. */
+  /** Adds the operations of one work item, which is the scope of its placeholders. */
   addOperations(operations: readonly PlannedOperation[]): void {
     this.#inserted.clear();
     for (const operation of operations) this.#apply(operation);
   }
 
-  /** To be called once all units are applied. */
+  /** Must be called after the last `addOperations`. */
   finish(): void {
     for (const list of this.#referenceChanges.values()) {
       for (const { parent, added, removed } of list) {
@@ -141,7 +137,7 @@ class TransactionBuilder {
   }
 
   #resolveAll(columns: ColumnValues): ColumnValues {
-    // Only an insert before it in its unit can be referred to.
+    // A placeholder can refer only to an earlier insertion of the same work item.
     if (this.#inserted.size === 0) return columns;
     const resolved: Record<string, DatumInput> = {};
     for (const column in columns) resolved[column] = this.#resolve(columns[column] ?? null);

@@ -1,7 +1,4 @@
-/**
- * Operations as people and programs see them: per database, table and row, what would be inserted, changed or
- * deleted, and why.
- */
+/** Converts planned operations to per-row descriptions for display and JSON output. */
 import type { DatumInput } from "ovsdb-client-ts";
 import type { DatabaseName } from "../model/index.ts";
 import { SCHEMAS } from "../model/index.ts";
@@ -22,7 +19,7 @@ export type JsonColumn =
 export interface ColumnChange {
   readonly old?: JsonColumn;
   readonly new?: JsonColumn;
-  /** How the new value was chosen, if it may be another one by the time of the writing. */
+  /** How the new value was allocated, if the committed value may differ. */
   readonly choice?: "lowest free";
 }
 
@@ -32,27 +29,27 @@ export interface RowDescription {
   readonly database: string;
   readonly table: string;
   readonly action: "insert" | "update" | "delete";
-  /** null for a row that is not there yet. */
+  /** Null if the row does not exist yet. */
   readonly uuid: string | null;
-  /** What people know the row by. */
+  /** The row's display name. */
   readonly name: string;
-  /** What the columns are and will be; keys of maps are written `column:key`. */
+  /** The changed columns. A map key is written as `column:key`. */
   readonly columns: { readonly [column: string]: ColumnChange };
-  /** The rule that asks for it. */
+  /** The reconciler and the reason for the change. */
   readonly why: string;
-  /** What somebody else has to do before: only then it is written. */
+  /** An external event that must happen before the row is written. */
   readonly after?: string;
 }
 
-/** A row that is not there yet, as others that refer to it are described. */
+/** A row that does not exist yet, as shown in references to it. */
 export interface NewRow {
   readonly table: string;
   readonly name: string;
-  /** What has to happen before it is there, if somebody else makes it. */
+  /** The external event that creates the row, if any. */
   readonly after?: string | undefined;
 }
 
-/** By what stands for their uuids. */
+/** New rows by placeholder or simulated UUID. */
 export type NewRows = ReadonlyMap<string, NewRow>;
 
 const NO_NEW_ROWS: NewRows = new Map();
@@ -83,12 +80,12 @@ export function describeSimulatedRows(
   );
 }
 
-/** What one unit does to one database. */
+/** Describes the operations of one work item on one database. */
 class OperationDescriber {
   readonly #database: DatabaseName;
   readonly #operations: readonly PlannedOperation[];
   readonly #newRows: NewRows;
-  /** By their placeholders. */
+  /** Inserted rows by placeholder. */
   readonly #inserted = new Map<string, NewRow>();
 
   constructor(database: DatabaseName, operations: readonly PlannedOperation[], newRows: NewRows) {
@@ -154,7 +151,7 @@ class OperationDescriber {
     return changes;
   }
 
-  /** Zones that look for a key at the same time find the same one, and one of them gets it. */
+  /** Marks tunnel keys as provisional, because another zone may allocate the same key first. */
   #newValue(column: string, value: DatumInput): ColumnChange {
     const isChosen = this.#database === "icSb" && column === "tunnel_key";
     return { new: this.#toJson(value), ...(isChosen ? { choice: "lowest free" } : {}) };
@@ -169,7 +166,7 @@ class OperationDescriber {
     return Object.fromEntries(pairs.map(([key, one]) => [String(key), this.#toJson(one)]));
   }
 
-  /** A row that is not there yet has no uuid that would tell anybody anything. */
+  /** Formats a reference to a new row by name, because its UUID is meaningless. */
   #formatReference(text: string): string | undefined {
     const row = this.#inserted.get(text) ?? this.#newRows.get(text);
     return row && `(new ${row.table} ${row.name})`;

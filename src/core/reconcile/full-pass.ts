@@ -1,7 +1,4 @@
-/**
- * A full pass from what the databases hold now, without an engine: what a dry run shows, and what must be
- * nothing once all is in order.
- */
+/** A full reconciliation pass without a scheduler, for dry runs and convergence checks. */
 import type { Diagnostic, ZoneView } from "../model/index.ts";
 import { DATABASE_NAMES, findOrphans } from "../model/index.ts";
 import { Plan } from "./plan.ts";
@@ -16,18 +13,15 @@ export interface FullPassOptions {
   readonly explain?: (diagnostic: Diagnostic) => void;
   readonly finding?: (diagnostic: Diagnostic) => void;
   readonly observers?: readonly PlanObserver[];
-  /**
-   * Who leads: the engine knows, if nothing is said here. true shows what the leader would write, whoever
-   * that is.
-   */
+  /** Whether to plan as the leader. Default: `view.leader`. */
   readonly leader?: boolean;
 }
 
 /**
- * Plans every unit once. What depends on the outcome of the first writes (a row's uuid, a key, what northd
- * makes of it) is not in it.
+ * Plans every work item once. Changes that depend on the result of these writes, such as new UUIDs, tunnel
+ * keys or northd's rows, are not included.
  *
- * @returns for each database that would be written to, what each unit would do.
+ * @returns one transaction for each database with changes.
  */
 export function planFullPass(
   view: ZoneView,

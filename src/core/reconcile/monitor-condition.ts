@@ -8,21 +8,21 @@
 import type { Where } from "ovsdb-client-ts";
 import type { DatabaseName, RowChange, RowOf, TableKey, TableOf, ZoneView } from "../model/index.ts";
 
-/** What is needed of one table. */
+/** The rows to replicate from one table. */
 export type MonitorCondition = MonitoredTable &
   (
     | { readonly where: (view: ZoneView) => Where }
-    // Where nearly all conditions name single rows: they need no portions, and may stay for a while.
+    // For clauses that each select a single row. They are sent in one step, and stale clauses may remain.
     | { readonly rows: (view: ZoneView) => readonly RowSelector[] }
   );
 
-/** The row, as a rule it is one, that has a value in a column. */
+/** A clause that selects a row, usually exactly one, by a column value. */
 export interface RowSelector {
   readonly column: string;
   readonly value: string;
   /**
-   * The one port whose units look at it, and wait for it (`ZoneView.pendingPorts`); null: all who read the
-   * table.
+   * The port whose work items wait for this row (`ZoneView.pendingPorts`); null if all readers of the table
+   * wait.
    */
   readonly port: string | null;
 }
@@ -31,13 +31,12 @@ interface MonitoredTable {
   readonly database: DatabaseName;
   readonly table: string;
   /**
-   * Whether conditions name `_uuid`: then servers are asked for that column too, which for 100,000 rows is no
-   * trifle.
+   * Whether clauses use `_uuid`. That column must then be monitored too, which is expensive for 100,000 rows.
    */
   readonly byUuid?: boolean;
-  /** Whether all zones ask the global server for much of it when they start, and should take turns. */
+  /** Whether the initial dump is large enough that zones should serialize it with `InitialSyncLock`. */
   readonly needsSyncLock?: boolean;
-  /** Changes after which other rows may be needed. */
+  /** The changes that invalidate the condition. */
   readonly watches: ConditionWatches;
 }
 
@@ -50,10 +49,7 @@ export function getTableKey(condition: MonitorCondition): TableKey {
   return `${condition.database}.${condition.table}`;
 }
 
-/**
- * The tables of a database that are not read whole, or not at once, and whether rows of them are asked for by
- * their `_uuid`.
- */
+/** Maps each table of a database that has a monitor condition to its `byUuid` setting. */
 export function listConditionalTables(
   conditions: readonly MonitorCondition[],
   database: DatabaseName,

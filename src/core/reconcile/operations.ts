@@ -1,16 +1,15 @@
 /**
- * What planners ask for: plain data, for one database each. `apply-operations.ts` turns it into transactions,
- * the dry run prints it.
+ * Planned operations as plain data. `apply-operations.ts` converts them to transactions.
  *
- * A row to be inserted is known by a placeholder instead of its uuid, which other operations of the same unit
- * may refer to.
+ * An inserted row has a placeholder instead of a UUID. Other operations of the same work item can refer to
+ * it.
  */
 import type { DatumInput, OvsSchema, Row, Uuid } from "ovsdb-client-ts";
 
 export type UntypedRow = Row<OvsSchema, string>;
 export type ColumnValues = { readonly [column: string]: DatumInput };
 
-/** Keys of map columns to be set, or removed (null). Other keys of these columns belong to somebody else. */
+/** Map keys to set, or to remove if null. Other keys of these columns are not modified. */
 export type MapKeyChanges = { readonly [column: string]: { readonly [key: string]: string | null } };
 
 /** The set column of a row that holds the only reference to a row of a non-root table. */
@@ -22,9 +21,11 @@ export interface ParentRef {
 
 interface OperationBase {
   readonly table: string;
-  /** Whose wish it is, for people: `learned-routes: IC-SB Route 10.0.2.0/24 via 169.254.100.2 on ts1`. */
+  /**
+   * The human-readable reason, such as `learned-routes: IC-SB Route 10.0.2.0/24 via 169.254.100.2 on ts1`.
+   */
   readonly why: string;
-  /** The row belongs to no AZ: only the holder of the global lock may write it. */
+  /** Whether the write requires the IC-SB lock, because the row belongs to no zone. */
   readonly leader: boolean;
 }
 
@@ -46,11 +47,11 @@ export interface DeleteOperation extends OperationBase {
   readonly kind: "delete";
   readonly old: UntypedRow;
   readonly parent: ParentRef | null;
-  /** Columns that must be as they were for the row to be deleted; else all is planned anew. */
+  /** Columns that must be unchanged; otherwise the transaction fails and is replanned. */
   readonly verify: readonly string[];
 }
 
-/** The transaction fails, to be planned anew, if any row has these values. */
+/** An assertion that no row has these values. If it fails, the transaction is replanned. */
 export interface AbsentOperation extends OperationBase {
   readonly kind: "absent";
   readonly values: ColumnValues;
@@ -60,19 +61,19 @@ export type PlannedOperation = InsertOperation | UpdateOperation | DeleteOperati
 
 const PLACEHOLDER_PREFIX = "\u0000row";
 
-/** A placeholder for the uuid of a row to be inserted. */
+/** Creates a placeholder for the UUID of an inserted row. */
 export function createPlaceholder<T extends string>(n: number): Uuid<T> {
   return `${PLACEHOLDER_PREFIX}${n}` as Uuid<T>;
 }
 
-/** Whether an atom stands for a row to be inserted. */
+/** Checks whether an atom is a UUID placeholder. */
 export function isPlaceholder(atom: unknown): atom is Uuid {
   return typeof atom === "string" && atom.startsWith(PLACEHOLDER_PREFIX);
 }
 
 const NAME_COLUMNS = ["name", "logical_port", "ip_prefix", "ip", "transit_switch", "chassis_name"];
 
-/** What people know a row by. */
+/** Returns the display name of a row. */
 export function getRowName(columns: ColumnValues | UntypedRow): string {
   const text = (column: string): string => {
     const value = columns[column];

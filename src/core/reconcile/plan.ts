@@ -1,7 +1,4 @@
-/**
- * What planning one unit yields: operations for each database, warnings about bad data, and, if somebody
- * wants to know, the reason for everything that was left out.
- */
+/** The output of planning one work item: operations for each database, and diagnostics. */
 import type { ColumnSchema, DatumInput, Insert, Uuid } from "ovsdb-client-ts";
 import type { DatabaseName, Diagnostic, RowOf, Schemas, TableOf } from "../model/index.ts";
 import { DATABASE_NAMES, SCHEMAS } from "../model/index.ts";
@@ -11,17 +8,14 @@ import type { TunnelKeyAllocator } from "./tunnel-keys.ts";
 import { validateColumnValue } from "./validate-value.ts";
 
 export interface PlanOptions {
-  /** Called for everything left out; null when nobody asks, and then nothing is computed for it. */
+  /** Called for each rejected object. If null, these diagnostics are not computed. */
   readonly explain: ((diagnostic: Diagnostic) => void) | null;
-  /** Called for bad data. The same warning comes again with every pass: whoever shows it limits its rate. */
+  /** Called for invalid data, on every pass. The caller limits the rate. */
   readonly warn: (diagnostic: Diagnostic) => void;
-  /**
-   * Called for what the rules allow and is most likely a mistake; null when nobody asks. The same comes again
-   * whenever the unit is planned.
-   */
+  /** Called for valid configuration that is probably a mistake, on every pass. Null disables these checks. */
   readonly finding: ((diagnostic: Diagnostic) => void) | null;
   readonly tunnelKeys: TunnelKeyAllocator;
-  /** What a server's schema says of a column. */
+  /** Returns the server's schema of a column. */
   readonly columnOf: (database: DatabaseName, table: string, column: string) => ColumnSchema | undefined;
 }
 
@@ -31,7 +25,7 @@ export interface OperationMetadata {
   readonly why: string;
   readonly leader?: boolean;
   readonly parent?: ParentRef | null;
-  /** Columns that must be as they are now for the row to be deleted. */
+  /** Columns that must be unchanged for a deletion to succeed. */
   readonly verify?: readonly string[];
 }
 
@@ -42,7 +36,7 @@ export class Plan {
   readonly finding: ((diagnostic: Diagnostic) => void) | null;
   readonly tunnelKeys: TunnelKeyAllocator;
   readonly #columnOf: PlanOptions["columnOf"];
-  /** What stands for rows that can't be made. */
+  /** Placeholders of insertions that failed validation. */
   readonly #invalidPlaceholders = new Set<string>();
   #inserted = 0;
   #waitsForRows = false;
@@ -55,7 +49,7 @@ export class Plan {
     this.#columnOf = options.columnOf;
   }
 
-  /** Says, and counts, that something is left out which others have asked for. */
+  /** Reports a rejected object through both `warn` and `explain`. */
   reject(diagnostic: Diagnostic): void {
     this.warn(diagnostic);
     this.explain?.(diagnostic);
@@ -65,23 +59,20 @@ export class Plan {
     return DATABASE_NAMES.every((name) => this.operations[name].length === 0);
   }
 
-  /**
-   * Asks that the unit is planned when all its planner's tables are known whole, and more rows have come:
-   * until then it is left as it is.
-   */
+  /** Defers the work item until more rows have arrived and the reconciler's tables are complete. */
   waitForRows(): void {
     this.#waitsForRows = true;
   }
 
-  /** Whether that was asked for. */
+  /** Whether `waitForRows` was called. */
   get waitsForRows(): boolean {
     return this.#waitsForRows;
   }
 
   /**
-   * Asks for a new row. Returns what stands for its uuid in this plan. What the server's schema forbids is
-   * left out with a warning, and so is what would refer to it: sent, it would be refused, and all else that
-   * goes with it.
+   * Plans an insertion and returns a placeholder for the row's UUID. A row that violates the server's schema
+   * is skipped with a warning, as are operations that refer to it, because it would fail the whole
+   * transaction.
    */
   insert<D extends DatabaseName, T extends TableOf<D>>(
     database: D,
@@ -105,7 +96,7 @@ export class Plan {
     return uuid;
   }
 
-  /** Asks for other values in a row: whole columns, and single keys of maps. */
+  /** Plans an update of whole columns and of individual map keys. */
   update<D extends DatabaseName, T extends TableOf<D>>(
     database: D,
     table: T,
@@ -126,7 +117,7 @@ export class Plan {
     });
   }
 
-  /** Asks for a row to be deleted; one of a non-root table goes when its holder lets it go. */
+  /** Plans a deletion. A row of a non-root table is removed from its parent instead. */
   delete<D extends DatabaseName, T extends TableOf<D>>(
     database: D,
     table: T,
@@ -144,14 +135,14 @@ export class Plan {
     });
   }
 
-  /** Makes the transaction depend on there being no row with these values. */
+  /** Asserts that no row has these values. */
   requireAbsent<D extends DatabaseName, T extends TableOf<D>>(
     database: D,
     table: T,
     values: Insert<Schemas[D], T>,
     metadata: OperationMetadata,
   ): void {
-    // Such a row can't be, then, and what should be made instead neither.
+    // No row can have invalid values, and the corresponding insertion is skipped too.
     if (this.#findInvalidColumn(database, table, values as ColumnValues, {}) !== null) return;
     this.operations[database].push({
       kind: "absent",
@@ -161,7 +152,7 @@ export class Plan {
     });
   }
 
-  /** Whether the server's schema allows what is to be written; else it is said. */
+  /** Validates values against the server's schema, and reports a violation. */
   #validate(
     database: DatabaseName,
     table: string,
@@ -172,7 +163,7 @@ export class Plan {
   ): boolean {
     const found = this.#findInvalidColumn(database, table, columns, keys);
     if (found === null) return true;
-    // What it refers to was said already.
+    // The invalid row that this row refers to has already been reported.
     if (found.text === null) return false;
     const name = getRowName(old ?? columns);
     this.reject({

@@ -1,9 +1,8 @@
 /**
- * What should be, against what is: the one place where differences become operations.
+ * Compares desired and existing rows, and plans the operations that remove the differences.
  *
- * Rows are paired by keys, the most exact first: a row that exists and one that is wanted belong together if
- * their first keys are equal; of those that are left, if their second keys are, and so on. Of several rows
- * with one key the first one is taken.
+ * Rows are matched by a list of keys, most specific first: by the first key, then the remaining rows by the
+ * second key, and so on. If several rows have the same key, the first is matched.
  */
 import type { Datum, DatumInput, Insert } from "ovsdb-client-ts";
 import { datumEquals, makeMap, makeSet } from "ovsdb-client-ts";
@@ -13,15 +12,15 @@ import type { ColumnValues, MapKeyChanges, ParentRef, UpdateOperation } from "./
 import { isPlaceholder } from "./operations.ts";
 import type { Plan } from "./plan.ts";
 
-/** A row that should be. */
+/** The desired state of a row. */
 export interface DesiredRow<D extends DatabaseName, T extends TableOf<D>> {
-  /** As many as `matchKeys` returns. */
+  /** The match keys, in the same order as those of `matchKeys`. */
   readonly keys: readonly string[];
-  /** Columns that belong to the unit whole. */
+  /** Columns that the work item owns entirely. */
   readonly columns: Insert<Schemas[D], T>;
-  /** Single keys of map columns that belong to the unit. */
+  /** Individual map keys that the work item owns. */
   readonly mapKeys?: MapKeyChanges;
-  /** Columns that are only set when the row is made. */
+  /** Columns that are set only on insertion. */
   readonly initial?: () => Insert<Schemas[D], T>;
   readonly why: string;
 }
@@ -30,20 +29,23 @@ export interface RowReconciliation<D extends DatabaseName, T extends TableOf<D>>
   readonly database: D;
   readonly table: T;
   readonly desired: readonly DesiredRow<D, T>[];
-  /** All rows that the unit owns. */
+  /** All rows that the work item owns. */
   readonly existing: Iterable<RowOf<D, T>>;
-  /** Fewer of a row that may be paired by the more exact ones only; none of one that has to go. */
+  /**
+   * Returns the match keys of a row. A shorter list allows only specific matches; an empty list deletes the
+   * row.
+   */
   readonly matchKeys: (row: RowOf<D, T>) => readonly string[];
-  /** Why a row is not wanted any more. */
+  /** Explains why a row is deleted. */
   readonly deletionReason: (row: RowOf<D, T>) => string;
   readonly leader?: boolean;
-  /** Columns that must be as they are now for a row to be deleted. */
+  /** Columns that must be unchanged for a deletion to succeed. */
   readonly verify?: readonly string[];
-  /** For rows of a non-root table: what holds a new row, and what holds an existing one. */
+  /** For non-root tables: returns the parent of an existing row, or of a new row if called with null. */
   readonly parent?: (row: RowOf<D, T> | null) => ParentRef | null;
 }
 
-/** Asks for what makes the rows that the unit owns those that it should have. */
+/** Plans the insertions, updates and deletions that turn the existing rows into the desired rows. */
 export function reconcileRows<D extends DatabaseName, T extends TableOf<D>>(
   view: ZoneView,
   plan: Plan,
@@ -65,7 +67,7 @@ export function reconcileRows<D extends DatabaseName, T extends TableOf<D>>(
   }
 }
 
-/** Asks for other values in one row, as far as they differ and the server has such columns. */
+/** Plans an update of the values that differ. Columns that the server's schema lacks are skipped. */
 export function updateRow<D extends DatabaseName, T extends TableOf<D>>(
   view: ZoneView,
   plan: Plan,
@@ -81,10 +83,7 @@ export function updateRow<D extends DatabaseName, T extends TableOf<D>>(
   plan.update(database, table, row, (columns ?? {}) as Insert<Schemas[D], T>, keys ?? {}, metadata);
 }
 
-/**
- * Whether a row is as an update has asked for. New rows that it was to refer to have got their uuids since,
- * and are not looked at.
- */
+/** Checks whether a row has the values of an update. Columns with placeholders are ignored. */
 export function isUpdateApplied(
   row: object,
   { columns, keys }: Pick<UpdateOperation, "columns" | "keys">,
@@ -116,7 +115,7 @@ function matchRows<D extends DatabaseName, T extends TableOf<D>>(
 ): RowMatches<D, T> {
   let unmatched = [...task.existing];
   const [row] = unmatched;
-  // These are most: a row that is missing, and one that is there.
+  // Fast paths for the common cases of zero or one row.
   if (row === undefined) return { pairs: [], missing: task.desired, unmatched };
   const [only] = task.desired;
   if (only === undefined) return { pairs: [], missing: [], unmatched };
@@ -137,7 +136,7 @@ function matchRows<D extends DatabaseName, T extends TableOf<D>>(
   return { pairs, missing, unmatched };
 }
 
-/** Leaves out what the server's schema lacks. */
+/** Removes the columns that the server's schema lacks. */
 function omitUnknownColumns<D extends DatabaseName, T extends TableOf<D>, V extends object>(
   view: ZoneView,
   database: D,
@@ -201,7 +200,7 @@ function diffMapKeys(row: object, desiredRow: MapKeyChanges): MapKeyChanges | nu
   return changes;
 }
 
-/** What planners hand in, in the form that rows have. */
+/** Converts a reconciler's value to the representation used in rows. */
 function toDatum(value: DatumInput, like: Datum | undefined): Datum {
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value) || value instanceof Set) return makeSet(value);

@@ -1,14 +1,10 @@
 /**
- * A planner owns one kind of object. It names its units, says which rows feed which unit, and plans one unit
- * at a time.
+ * A reconciler manages one kind of object. It lists its work keys, maps row changes to keys with watches, and
+ * plans one work item at a time. Reconcilers are stateless: they read the view and write to the plan.
  *
- * Planners are pure: what they know comes from the view, what they want goes into the plan. They keep nothing
- * between calls.
- *
- * What a feed must do so that no unit is forgotten: from the old *and* the new row, follow the present
- * references to the unit. A path from a row to a unit that has been cut in the same batch was cut at some row
- * nearer to the unit; that row is in the batch too, and its own feed finds the unit. What only the rows on
- * the far side of the cut knew is in `batch`.
+ * To find every affected key, a watch must follow the current references from both the old and the new row.
+ * If the same batch removed a reference on that path, the row that held it is also in the batch, and its
+ * watch finds the key. `batch.getOldRow` provides the rows that are no longer reachable.
  */
 import type {
   ChangeBatchContext,
@@ -24,24 +20,24 @@ import { DATABASE_NAMES, memoizeByRow } from "../model/index.ts";
 import type { MonitorCondition } from "./monitor-condition.ts";
 import type { Plan } from "./plan.ts";
 
-/** Every unit of the planner. */
+/** Selects every work item of a reconciler. */
 export const ALL_KEYS: unique symbol = Symbol("all keys");
 
 /**
- * Keys of units. What is in lists of its own is gone through once, however many changes of a batch name the
- * same list; long ones are found only then (`lazyKeys`).
+ * The result of a watch. A nested list is iterated once per batch, even if many changes return the same list.
+ * Use `lazyKeys` for long lists.
  */
 export type WorkKeys = readonly (string | Iterable<string>)[] | typeof ALL_KEYS;
 
 /**
- * Keys of units that are looked for when somebody goes through them, perhaps some turns of the event loop
- * later. What cuts the way to one of them meanwhile is a change that feeds it.
+ * Creates a key list that is computed on iteration, possibly in a later turn of the event loop. A change that
+ * removes a key from the list in the meantime enqueues that key through its own watch.
  */
 export function lazyKeys(find: () => Iterable<string>): Iterable<string> {
   return { [Symbol.iterator]: () => find()[Symbol.iterator]() };
 }
 
-/** The units that a changed row may concern. Too many is a waste, too few is an error. */
+/** Returns the work keys that a row change may affect. Extra keys are harmless; a missing key is a bug. */
 export type Watch<R> = (change: RowChange<R>, view: ZoneView, batch: ChangeBatchContext) => WorkKeys;
 
 export type Watches = {
@@ -51,11 +47,11 @@ export type Watches = {
 export interface Reconciler {
   readonly name: string;
   /**
-   * Databases that its operations are for. While one of them answers a transaction, none of its units is
-   * planned: but see `independent`.
+   * The databases that the reconciler writes. Unless it is `independent`, it is not planned while any of them
+   * has a transaction in flight.
    */
   readonly writes: readonly DatabaseName[];
-  /** Whether it makes a difference to the units who holds the global lock. */
+  /** Whether the plans depend on holding the IC-SB lock. */
   readonly dependsOnLeader: boolean;
   readonly watches: Watches;
   /**
@@ -66,38 +62,36 @@ export interface Reconciler {
   /** Schema features that the reconciler checks with `view.supports`. Unsupported ones are reported to the user. */
   readonly features?: readonly SchemaFeature[];
   /**
-   * Whether what its units write has nothing to do with one another: then it doesn't matter which of them a
-   * server has committed when others are planned.
+   * Whether the work items do not depend on each other's writes, so that their transactions can be pipelined.
    */
   readonly independent?: boolean;
   /**
-   * Tables of which it can do with a part of the rows. Where what is missing might matter to a unit
-   * (`ZoneView.incomplete`), it asks to be planned when everything is there (`Plan.wait`).
+   * Tables that may be incomplete during planning. A work item that could depend on missing rows must check
+   * `ZoneView.incompleteTables` and call `Plan.waitForRows`.
    */
   readonly partialTables?: readonly TableKey[];
   /**
-   * Whether its unit is this zone's own row: to be made anew when another deployment has our name, too, and
-   * has taken the row for its own.
+   * Whether the work item manages the zone's own row. The zone abandons that row if another deployment with
+   * the same name takes it over.
    */
   readonly ownsZoneRow?: boolean;
-  /** Whether it is planned only when no unit of any other planner has anything left to be done. */
+  /** Whether the reconciler is planned only after all other work items are done or stalled. */
   readonly runsLast?: boolean;
-  /** What people know a unit by, where the parts of its key don't tell them. */
+  /** Returns the display name of a work item. Default: the parts of its key. */
   formatKey?(key: string, view: ZoneView): string | undefined;
-  /** The keys of all units that have, or should have, anything; but see `orphanKeys`. */
+  /** Returns the keys of all existing and desired objects. May omit `orphanKeys`. */
   keys(view: ZoneView): Iterable<string>;
   /**
-   * The keys of units that have something, and that no row of the `partialTables` tables leads to: `keys` may
-   * leave them out. They are asked for once these tables are known whole. Before that it would be nearly
-   * all, and each would be planned only to wait.
+   * Yields the keys of existing objects that no row of `partialTables` refers to. Called only once those
+   * tables are complete, because until then nearly every object looks orphaned.
    *
-   * Null stands for a row that was looked at and is none: the search can be interrupted there.
+   * Yields null for each row that is not an orphan, so that the caller can interrupt the scan.
    */
   orphanKeys?(view: ZoneView): Generator<string | null, void, void>;
   plan(key: string, view: ZoneView, plan: Plan): void;
 }
 
-/** The keys of all units of a planner, each once. */
+/** Returns the distinct keys of a reconciler, including orphans. */
 export function listAllKeys(reconciler: Reconciler, view: ZoneView): Set<string> {
   const keys = new Set(reconciler.keys(view));
   for (const key of reconciler.orphanKeys?.(view) ?? []) if (key !== null) keys.add(key);
@@ -113,9 +107,9 @@ export interface FailoverReconciler extends Reconciler {
   target(key: string, view: ZoneView): { readonly source: DatabaseName; readonly value: string } | null;
 }
 
-/** What a controller goes by: what should exist, and which rows that takes. */
+/** The reconcilers and monitor conditions of a controller. */
 export interface ControllerRules {
-  /** In the order in which they are planned. */
+  /** In planning order. */
   readonly reconcilers: readonly Reconciler[];
   /** At most one for each table. Tables without a condition are replicated in full. */
   readonly conditions: readonly MonitorCondition[];
@@ -128,7 +122,7 @@ export interface ControllerRules {
   };
 }
 
-/** The tables that a planner reads: those that feed it. */
+/** Returns the tables that a reconciler watches, which are also the tables that it reads. */
 export const getWatchedTables = memoizeByRow((reconciler: Reconciler): readonly TableKey[] =>
   DATABASE_NAMES.flatMap((database) =>
     Object.keys(reconciler.watches[database] ?? {}).map((table): TableKey => `${database}.${table}`),

@@ -1,10 +1,9 @@
 /**
- * Tunnel keys for datapaths and ports: the one that a switch or port has here already, if it is free, so that
- * packets go on when the global database was made anew; else the lowest free one, so that controllers that
- * race for one key choose the same, and the server lets one of them win.
+ * Allocates tunnel keys for datapaths and ports. A row keeps its local key if that is free, so that traffic
+ * continues after IC-SB is recreated. Otherwise it gets the lowest free key, so that racing controllers
+ * choose the same key and the server accepts only one of them.
  *
- * One allocator lives for one round of planning: it knows the keys that the databases hold, and those it gave
- * away in this round.
+ * An allocator is valid for one planning round.
  */
 import type { ZoneView } from "../model/index.ts";
 import { sortByTunnelKey } from "../model/index.ts";
@@ -14,7 +13,7 @@ import type { PlannedOperation } from "./operations.ts";
 interface KeyRange {
   readonly min: number;
   readonly max: number;
-  /** Where the search begins; what lies below is the last resort. */
+  /** The first key to try. Lower keys are used last. */
   readonly start: number;
 }
 
@@ -22,10 +21,10 @@ const DATAPATH_KEY_RANGE: KeyRange = { min: 16711681, max: 16777215, start: 1671
 const VXLAN_DATAPATH_KEY_RANGE: KeyRange = { min: 1024, max: 4095, start: 1025 };
 const PORT_KEY_RANGE: KeyRange = { min: 1, max: 32767, start: 1 };
 
-/** The option with the key that a switch, router or port has in this zone. */
+/** The NB option with the current tunnel key of a switch, router or port. */
 const REQUESTED_KEY_OPTION = "requested-tnl-key";
 
-/** What a switch, router or port has as its options in this zone, if it is there. */
+/** The options of the NB switch, router or port; undefined if the row does not exist. */
 type RowOptions = ReadonlyMap<string, string> | undefined;
 
 export class TunnelKeyAllocator {
@@ -38,14 +37,14 @@ export class TunnelKeyAllocator {
     this.#view = view;
   }
 
-  /** A free key for a transit switch's datapath; null when all are in use. */
+  /** Allocates a datapath key. Returns null if all keys are in use. */
   allocateDatapathKey(vxlanMode: boolean, options: RowOptions): number | null {
     const range = vxlanMode ? VXLAN_DATAPATH_KEY_RANGE : DATAPATH_KEY_RANGE;
     const used = (key: number) => this.#view.icSbIndexes.datapathByKey.has(key);
     return this.#allocate(`datapath ${range.min}`, range, used, options);
   }
 
-  /** A free key for a port on a transit switch, whichever zone's; null when all are in use. */
+  /** Allocates a port key that no zone uses on the transit switch. Returns null if all keys are in use. */
   allocatePortKey(transitSwitch: string, options: RowOptions): number | null {
     const { portBySwitchAndKey } = this.#view.icSbIndexes;
     const used = (key: number) => portBySwitchAndKey.has(transitSwitch, key);
@@ -76,13 +75,13 @@ export class TunnelKeyAllocator {
     return found;
   }
 
-  /** How often a key was asked for in vain. */
+  /** The number of allocations that found no free key. */
   get failedAllocations(): number {
     return this.#failedAllocations;
   }
 }
 
-/** Whether an operation makes a port with a key that was free when it was planned, and is another's now. */
+/** Checks whether an operation inserts a port whose tunnel key was taken after planning. */
 export function hasTunnelKeyConflict(view: ZoneView, operation: PlannedOperation): boolean {
   if (operation.kind !== "insert" || operation.table !== "Port_Binding") return false;
   const { transit_switch: name, tunnel_key: key } = operation.columns;
@@ -91,9 +90,8 @@ export function hasTunnelKeyConflict(view: ZoneView, operation: PlannedOperation
 }
 
 /**
- * The key that a datapath should have: the one that it has, unless the mode forbids it or another datapath
- * has it too (left by a race of controllers that don't take the lock); otherwise a free one, null when there
- * is none.
+ * Selects the key of a datapath. It keeps the current key unless that is out of range or a duplicate, which
+ * controllers that ignore the lock can cause. Returns null if a new key is needed and none is free.
  */
 export function selectDatapathKey(
   view: ZoneView,
@@ -104,13 +102,12 @@ export function selectDatapathKey(
 ): number | null {
   const key = current === undefined ? undefined : Number(current.tunnel_key);
   const canKeep = key !== undefined && isDatapathKey(key, vxlanMode) && !losesKeyConflict(view, current);
-  // A key that it must not keep is the one that it has here.
+  // If the datapath must change its key, the NB option holds the old key and must be ignored.
   return canKeep ? key : keys.allocateDatapathKey(vxlanMode, current === undefined ? options : undefined);
 }
 
 /**
- * Whether the key that a transit router has here is still that of a datapath which is about to go: the router
- * was made anew, and can have the key then.
+ * Checks whether a recreated transit router's key is still held by a datapath that is about to be deleted.
  */
 export function isKeyPendingRelease(view: ZoneView, options: RowOptions): boolean {
   const holders = [...view.icSbIndexes.datapathByKey.find(Number(options?.get(REQUESTED_KEY_OPTION)))];
@@ -119,13 +116,13 @@ export function isKeyPendingRelease(view: ZoneView, options: RowOptions): boolea
   );
 }
 
-/** Whether a transit switch's key may stay in the present mode. */
+/** Checks whether a datapath key is in the range for the mode. */
 function isDatapathKey(key: number, vxlanMode: boolean): boolean {
   const range = vxlanMode ? VXLAN_DATAPATH_KEY_RANGE : DATAPATH_KEY_RANGE;
   return key >= range.min && key <= range.max;
 }
 
-/** How many keys there are for transit switches and routers in the present mode, and how many are in use. */
+/** Returns the size of the datapath key range for the current mode, and the number of keys in use. */
 export function getDatapathKeyUsage({ icSb, vxlanMode }: ZoneView): {
   readonly size: number;
   readonly used: number;
@@ -137,10 +134,10 @@ export function getDatapathKeyUsage({ icSb, vxlanMode }: ZoneView): {
 }
 
 /**
- * The datapaths of one transit switch or router: the first is the one to be kept. Any zone can add one, and
- * the key that is in use here must not change for that.
+ * Sorts the datapaths of one transit switch or router so that the first is kept. The key in local use comes
+ * first, because any zone can insert a duplicate.
  *
- * @param options what the switch or router here has as its options; asked for only if it makes a difference
+ * @param options returns the options of the NB row; called only if there are duplicates
  */
 export function sortDatapathsByPreference(
   datapaths: readonly DatapathBinding[],
@@ -152,8 +149,8 @@ export function sortDatapathsByPreference(
 }
 
 /**
- * Of several datapaths with one key, that with the lowest uuid keeps it. One of nothing doesn't count, nor
- * one of several of the same switch or router: it is about to go, or its change leads here again.
+ * Checks whether a datapath with a lower UUID has the same key. Orphans and duplicates do not count: they are
+ * about to be deleted, or their next change requeues this datapath.
  */
 function losesKeyConflict(view: ZoneView, datapath: DatapathBinding | undefined): boolean {
   if (datapath === undefined) return false;
@@ -175,7 +172,7 @@ function hasTransitOwner(
     : view.icNbIndexes.transitSwitchByName.has(name);
 }
 
-/** The datapaths of one transit switch or router, this one among them. */
+/** Returns all datapaths with the same owner, including the given datapath. */
 function listSiblingDatapaths(
   view: ZoneView,
   { type, transit_switch: name, nb_ic_uuid: uuid }: DatapathBinding,
@@ -185,15 +182,12 @@ function listSiblingDatapaths(
     : listSwitchDatapaths(view, name);
 }
 
-/** The datapaths of a transit switch in the global database: one, as a rule. */
+/** Returns the IC-SB datapaths of a transit switch; normally one. */
 export function listSwitchDatapaths(view: ZoneView, name: string): DatapathBinding[] {
   return view.icSbIndexes.datapathBySwitch.find(name).filter((row) => row.type !== "transit-router");
 }
 
-/**
- * All datapaths that have the keys of some, or of others of the same transit switch or router, which may be
- * the only one now.
- */
+/** Returns `datapaths`, their siblings, and all datapaths that share a tunnel key with any of them. */
 export function findDatapathsSharingKeys(
   view: ZoneView,
   datapaths: readonly DatapathBinding[],
@@ -204,7 +198,7 @@ export function findDatapathsSharingKeys(
   return [...found];
 }
 
-/** The datapaths about whose keys a transit switch or router decides that came or went. */
+/** Like `findDatapathsSharingKeys`, for the datapaths of added or deleted transit switches or routers. */
 export function findDatapathsSharingKeysByOwner(
   view: ZoneView,
   holders: readonly { readonly _uuid: string; readonly name: string }[],

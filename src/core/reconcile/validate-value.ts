@@ -1,16 +1,15 @@
 /**
- * Whether a server would take a value: what its schema says of a column, looked at before anything is sent.
- * What one server may hold another one need not take: its schema is of another release, or the server is
- * broken.
+ * Validates values against a server's schema before they are sent. A value that was read from one server may
+ * be invalid on another, because the schema versions differ or the source server is faulty.
  */
 import type { Atom, BaseType, ColumnSchema, DatumInput } from "ovsdb-client-ts";
 import { isUuid } from "ovsdb-client-ts";
 import { isPlaceholder } from "./operations.ts";
 
 /**
- * What is wrong with a value for a column; null if nothing is. Placeholders are uuids.
+ * Returns the reason why a value is invalid for a column, or null. Placeholders count as UUIDs.
  *
- * @example validateColumnValue(70000, port); // "70000 is more than 65535"
+ * @example validateColumnValue(70000, port); // "70000 is greater than 65535"
  */
 export function validateColumnValue(value: DatumInput, column: ColumnSchema): string | null {
   if (typeof value !== "object") {
@@ -50,7 +49,10 @@ function validateAtoms(elements: Iterable<Atom>, base: BaseType): string | null 
 }
 
 const PRINTABLE_ASCII = /^[ -~]*$/;
-/** What a server can't read in JSON: it drops the connection, and with it all that is under way. */
+/**
+ * Characters that the server's JSON parser rejects. It then closes the connection, failing all pending
+ * requests.
+ */
 const UNSENDABLE = /\0|\p{Surrogate}/u;
 
 function validateAtom(value: Atom, base: BaseType): string | null {
@@ -62,7 +64,7 @@ function validateAtom(value: Atom, base: BaseType): string | null {
     if (!PRINTABLE_ASCII.test(value) && UNSENDABLE.test(value))
       return `${formatValue(value)} contains a null character or an unpaired surrogate`;
     if (base.type === "uuid" || (base.min === null && base.max === null)) return null;
-    // Servers count characters, not halves of surrogate pairs.
+    // The server counts code points, not UTF-16 code units.
     return validateRange([...value].length, base, `the length of ${formatValue(value)}`);
   }
   return typeof value === "boolean" ? null : validateRange(value, base, formatValue(value));

@@ -1,4 +1,4 @@
-/** From changed rows to the units that they concern. */
+/** Maps row changes to work keys. */
 import type { ChangeSet, OvsSchema } from "ovsdb-client-ts";
 import type {
   ChangeBatchContext,
@@ -13,8 +13,8 @@ import type { Reconciler, Watch } from "./reconciler.ts";
 import { ALL_KEYS } from "./reconciler.ts";
 
 /**
- * The keys of a planner's units that some changes of a database concern, some of them more than once;
- * `ALL_KEYS` for every unit. What is in lists is gone through only when the caller does.
+ * Returns the work keys that a batch affects, or `ALL_KEYS`. Keys may repeat. Nested lists are iterated
+ * lazily.
  */
 export function collectAffectedKeys<S extends OvsSchema>(
   reconciler: Reconciler,
@@ -25,7 +25,7 @@ export function collectAffectedKeys<S extends OvsSchema>(
   const lists = new Set<Iterable<string>>();
   for (const [table, watch] of Object.entries(reconciler.watches[batch.database] ?? {})) {
     for (const change of batch.getChanges(table)) {
-      // The changes of a table are of rows of that table, which is what its feed takes.
+      // The watch and the change belong to the same table.
       const affected = (watch as Watch<unknown>)(change, view, batch);
       if (affected === ALL_KEYS) return ALL_KEYS;
       for (const one of affected) {
@@ -34,8 +34,8 @@ export function collectAffectedKeys<S extends OvsSchema>(
       }
     }
   }
-  // Servers tell rows in no order. In that of their keys, the routes of one transaction are for a few routers
-  // instead of hundreds, each of which is a row that the server writes and tells of.
+  // Updates arrive unordered. Sorting groups the routes of a transaction by router, so that the server
+  // rewrites and broadcasts a few router rows instead of hundreds.
   return concatIterables([reconciler.independent === true ? [...keys].sort() : keys, ...lists]);
 }
 
@@ -43,7 +43,7 @@ function* concatIterables(lists: readonly Iterable<string>[]): Generator<string,
   for (const list of lists) yield* list;
 }
 
-/** The changes of one batch, by table, to be asked for single rows. */
+/** A batch of changes, indexed by table and by UUID. */
 export class ChangeBatch<S extends OvsSchema> implements ChangeBatchContext {
   readonly database: DatabaseName;
   readonly #changes: ChangeSet<S>;
@@ -64,7 +64,6 @@ export class ChangeBatch<S extends OvsSchema> implements ChangeBatchContext {
     return this.#changes.length;
   }
 
-  /** The changes of a table's rows. */
   getChanges(table: string): readonly RowChange<unknown>[] {
     return this.#tables.get(table) ?? [];
   }
@@ -75,7 +74,7 @@ export class ChangeBatch<S extends OvsSchema> implements ChangeBatchContext {
     uuid: string,
   ): RowOf<D, T> | undefined {
     if (database !== this.database) return undefined;
-    // A uuid occurs in one table only, so the row found is of the table asked for.
+    // UUIDs are unique across tables, so the row has the requested type.
     return this.#index().get(uuid) as RowOf<D, T> | undefined;
   }
 

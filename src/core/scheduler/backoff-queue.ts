@@ -1,4 +1,3 @@
-/** What units wait for: a time, the turn of their group, or something that no feed tells of. */
 import type { DatabaseName } from "../model/index.ts";
 import type { PlannedTransaction, Reconciler } from "../reconcile/index.ts";
 import type { QuarantineGroup, WorkItemState } from "./work-item-state.ts";
@@ -14,24 +13,23 @@ import {
 const INITIAL_BACKOFF_MS = 100;
 const MAX_BACKOFF_MS = 30_000;
 
-/** Milliseconds to wait after so many failures. */
+/** Returns the delay in milliseconds after a number of failures. */
 export function computeBackoffMs(failures: number): number {
   return Math.min(INITIAL_BACKOFF_MS * 2 ** (failures - 1), MAX_BACKOFF_MS);
 }
 
-/** A server could write nothing, and is asked again at some time. */
+/** A period in which a server accepts no writes. */
 interface Outage {
   readonly until: number;
-  /** Whether it is expected to say the same then. */
+  /** Whether the next attempt is expected to fail too. */
   readonly persistent: boolean;
 }
 
 /**
- * Backoff, and quarantine. A group of units that was refused is halved, until the offender is alone. Whoever
- * was refused alone is planned alone until that database has accepted it.
+ * Delays and quarantines failing work items. A rejected batch is bisected until the failing item is isolated.
+ * That item is then planned alone until the database accepts it.
  */
 export class BackoffQueue {
-  /** Whose time has not come. */
   readonly #delayed = new Set<WorkItemState>();
   #groups: QuarantineGroup[] = [];
   readonly #outages = new Map<DatabaseName, Outage>();
@@ -41,34 +39,34 @@ export class BackoffQueue {
   }
 
   /**
-   * What all units of a planner wait for, also those that were not sent: there may be 100,000. One that has
-   * other databases to write to goes on. The last one waits for any: it would say that all is in place.
+   * Returns the outage that blocks all items of a reconciler, including up to 100,000 that were not sent. A
+   * reconciler that writes several databases continues. A `runsLast` reconciler waits for any outage, because
+   * it would acknowledge unwritten changes.
    */
   getOutage({ writes: [database, other], runsLast }: Reconciler): Outage | undefined {
     if (runsLast === true) return [...this.#outages.values()][0];
     return database === undefined || other !== undefined ? undefined : this.#outages.get(database);
   }
 
-  /** Lets a unit wait; for ever is until something that feeds it changes. */
+  /** Delays an item. With `Infinity`, it waits for the next change that affects it. */
   add(item: WorkItemState, until: number): void {
     deferUntil(item, until);
     this.#delayed.add(item);
     this.#isolate(item);
   }
 
-  /** Ends the wait of a unit for its time. */
   cancelDelay(item: WorkItemState): void {
     deferUntil(item, 0);
     this.#delayed.delete(item);
   }
 
-  /** Ends the waits that are over. */
+  /** Ends the delays and outages that have expired. */
   expire(now: number): void {
     for (const item of this.#delayed) if (item.phase.from <= now) this.cancelDelay(item);
     for (const [database, { until }] of this.#outages) if (until <= now) this.#outages.delete(database);
   }
 
-  /** When the first wait is over; null if none ends by itself. */
+  /** The earliest finite end of a delay or outage, or null. */
   get deadline(): number | null {
     let earliest = Number.POSITIVE_INFINITY;
     for (const item of this.#delayed) earliest = Math.min(earliest, item.phase.from);
@@ -76,35 +74,38 @@ export class BackoffQueue {
     return earliest === Number.POSITIVE_INFINITY ? null : earliest;
   }
 
-  /** A transaction that a unit is in was answered. */
+  /** Records that one of an item's transactions has completed. */
   completeTransaction(item: WorkItemState, transaction: PlannedTransaction): void {
     markCompleted(item, transaction);
     this.#isolate(item);
   }
 
-  /** Units were refused together: each half of them is planned by itself. */
+  /** Splits a rejected batch into two groups that are planned separately. */
   bisect(database: DatabaseName, items: readonly WorkItemState[]): void {
     const half = Math.ceil(items.length / 2);
     this.#quarantine(database, items.slice(0, half));
     this.#quarantine(database, items.slice(half));
   }
 
-  /** Units have lost races: they go on by themselves after a moment, in which all others have their turn. */
+  /**
+   * Retries items that lost a race for a tunnel key, separately and after a short delay, so that others
+   * proceed.
+   */
   retryAfterKeyConflict(database: DatabaseName, items: readonly WorkItemState[], now: number): void {
     this.#quarantine(database, items);
     for (const item of items) this.add(item, now + INITIAL_BACKOFF_MS);
   }
 
-  /** A unit was refused with nobody else around: it waits, longer each time. */
+  /** Applies exponential backoff to an item that was rejected alone. */
   backOffAfterSoloFailure(item: WorkItemState, now: number): void {
     recordSoloFailure(item);
     this.add(item, now + computeBackoffMs(item.soloFailures));
   }
 
   /**
-   * The units of the groups whose turn it is: those whose time has come and who may be planned, once their
-   * databases are free. Until then they reserve these. Who is held reserves nothing, for what it waits for
-   * may be a unit that writes there, and the rest of its group goes without it.
+   * Returns the due items of the groups whose databases are free. A group with due items reserves its
+   * databases. Blocked items reserve nothing, because they may be waiting for a write to the same database;
+   * their group proceeds without them.
    */
   takeGroups(
     isFree: (database: DatabaseName) => boolean,
@@ -114,14 +115,14 @@ export class BackoffQueue {
     const remaining: QuarantineGroup[] = [];
     const taken: WorkItemState[][] = [];
     for (const group of this.#groups) {
-      // There may be a group for each route, and only one has its turn.
+      // Fast path: there may be a group for each route, and only one per database can run.
       if (reserved.has(group.database)) {
         remaining.push(group);
         continue;
       }
       const members = group.items.filter((item) => getQuarantineGroup(item) === group);
       const items = members.filter(({ phase, reconciler }) => phase.from === 0 && !isBlocked(reconciler));
-      // One that has had its turn is found empty the next time.
+      // A group that has been planned is empty on the next call, and is dropped then.
       if (members.length > 0) remaining.push(group);
       if (items.length === 0) continue;
       const writes = new Set(items.flatMap(({ reconciler }) => reconciler.writes)).add(group.database);

@@ -1,7 +1,4 @@
-/**
- * What servers' answers mean for the units of a transaction: which are done, which are tried again, when, and
- * with whom.
- */
+/** Handles commit outcomes: decides which work items are retried, when, and in which batches. */
 import type { DatabaseName, ZoneView } from "../model/index.ts";
 import type { CommitOutcome, PlannedOperation, PlannedTransaction } from "../reconcile/index.ts";
 import { hasTunnelKeyConflict } from "../reconcile/index.ts";
@@ -20,21 +17,21 @@ import {
 import type { WorkQueue } from "./work-queue.ts";
 import type { WriteConflictDamper } from "./write-conflict-damper.ts";
 
-/** Milliseconds after which a server that could write nothing is asked again. */
+/** The retry interval for a server that accepts no writes. */
 const UNAVAILABLE_RETRY_MS = 1000;
-/** Refusals for a lock that we hold as far as we know, after which that is no passing thing. */
+/** Consecutive "not owner" errors for a held lock after which the failure counts as persistent. */
 const PERSISTENT_LOCK_FAILURES = 3;
 
-/** What was done since the start. */
+/** Totals since the scheduler was created. */
 export interface SchedulerCounters {
-  /** Units named by feeds and full passes. */
+  /** Work items enqueued by watches and full passes. */
   enqueued: number;
-  /** Full passes asked for. */
+  /** Full passes requested. */
   fullPasses: number;
-  /** Units planned, and rows read for it. */
+  /** Work items planned, and the rows that they read. */
   planned: number;
   rowsRead: number;
-  /** Transactions. */
+  /** Transactions by outcome. */
   committed: number;
   refused: number;
 }
@@ -48,7 +45,7 @@ export interface CommitOutcomeHandlerOptions {
   readonly problems: ProblemReporter;
 }
 
-/** Whether operations depend on a lock that their own server has granted. */
+/** Checks whether operations assert a lock on their own server. */
 function needsLock(database: DatabaseName, operations: readonly PlannedOperation[]): boolean {
   return database === "sb" || operations.some(({ leader }) => leader);
 }
@@ -57,9 +54,9 @@ export class CommitOutcomeHandler {
   readonly #options: CommitOutcomeHandlerOptions;
   readonly #backoff: BackoffQueue;
   readonly #counters: SchedulerCounters;
-  /** How often a server said in a row that we don't hold its lock. */
+  /** Consecutive "not owner" errors by database. */
   readonly #lockFailures = new Map<DatabaseName, number>();
-  /** The unit that is named for all while a server can write nothing. */
+  /** The single item under which each database's outage is reported. */
   readonly #outageReporters = new Map<DatabaseName, WorkItemState>();
 
   constructor(options: CommitOutcomeHandlerOptions) {
@@ -68,7 +65,7 @@ export class CommitOutcomeHandler {
     this.#counters = options.counters;
   }
 
-  /** Takes in how a transaction ended, for the units that are in it. */
+  /** Applies the outcome of a transaction to its work items. */
   handle(
     transaction: PlannedTransaction,
     parts: readonly TransactionPart[],
@@ -106,9 +103,9 @@ export class CommitOutcomeHandler {
   }
 
   /**
-   * The server does not know that we hold a lock. As a rule that is true: the news are on their way. If it
-   * stays so, the lock was granted by somebody who can't: what needs it waits longer and longer, and what
-   * doesn't goes on without it.
+   * Handles a failed lock assertion. Usually the lock was lost and the notification is in flight. If the
+   * error persists, the lock came from the wrong server: items that need it back off, and the others
+   * continue.
    */
   #handleNotLocked(
     database: DatabaseName,
@@ -131,7 +128,7 @@ export class CommitOutcomeHandler {
       );
   }
 
-  /** No unit is to blame, and all can go on as soon as the server can. */
+  /** Handles an outage. No item is at fault, so all are retried at a fixed interval. */
   #handleUnavailable(
     database: DatabaseName,
     items: readonly WorkItemState[],
@@ -154,11 +151,11 @@ export class CommitOutcomeHandler {
   }
 
   /**
-   * Once is normal: somebody was faster. Everything is planned anew then. What is refused again is split, and
-   * what is refused alone has to wait.
+   * Handles a rejected transaction. The first rejection is usually a race, so all items are replanned. A
+   * batch that is rejected again is bisected, and a single rejected item backs off.
    *
-   * A lost race for a key is nobody's fault, however often: all zones that join a switch together want the
-   * same one, and each time one of them gets it.
+   * A tunnel key conflict never counts as a failure: zones that join a switch together all choose the same
+   * key, and only one wins each round.
    */
   #handleRejected(
     database: DatabaseName,

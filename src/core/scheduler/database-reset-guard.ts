@@ -1,21 +1,21 @@
 /**
- * Interconnection databases that were made anew. While the northbound one lacks what the zone has, nothing
- * may be written at all. In the southbound one zones come back one after the other: until all had their time,
- * nothing is deleted here.
+ * Protects the zone after an IC database is recreated. All writes are suspended while a new IC-NB lacks the
+ * zone's resources. After IC-SB is recreated, local deletions are delayed so that other zones can register
+ * again.
  */
 import type { DatabaseName, Diagnostic, ZoneView } from "../model/index.ts";
 import { describeIcSbReset, describeOrphans, isIcSbReplaced } from "../model/index.ts";
 import type { PlannedOperation } from "../reconcile/index.ts";
 import type { WriteDelay } from "./write-conflict-damper.ts";
 
-/** Milliseconds that other zones have to register again. With 16 zones it took them 15 seconds. */
+/** Time for other zones to register again. In a test, 16 zones needed 15 seconds. */
 const REREGISTRATION_GRACE_MS = 30_000;
 
 export class DatabaseResetGuard {
   readonly #view: ZoneView;
   readonly #warn: (diagnostic: Diagnostic) => void;
   #isBlocked = false;
-  /** Until when others have time; null while the southbound database is the one of before. */
+  /** The end of the grace period; null if IC-SB was not replaced. */
   #graceDeadline: number | null = null;
 
   constructor(view: ZoneView, warn: (diagnostic: Diagnostic) => void = () => {}) {
@@ -23,13 +23,13 @@ export class DatabaseResetGuard {
     this.#warn = warn;
   }
 
-  /** Looks at the databases. Returns whether something may be written. */
+  /** Checks the IC databases for a reset. Returns whether writes are allowed. */
   mayWrite(now: number): boolean {
     const blocker = describeOrphans(this.#view);
     this.#isBlocked = blocker !== null;
     if (blocker !== null) {
       this.#warn(blocker);
-      // Who is held registers nowhere, and others are, too: their time begins when that is over.
+      // No zone can register while writes are suspended, so the grace period starts afterwards.
       this.#graceDeadline = null;
       return false;
     }
@@ -41,12 +41,12 @@ export class DatabaseResetGuard {
     return true;
   }
 
-  /** Whether nothing could be written when that was last looked at: only a change can end it. */
+  /** Whether the last check suspended writes. Only a database change can end that state. */
   get isBlocked(): boolean {
     return this.#isBlocked;
   }
 
-  /** Until when operations have to wait that delete something here; null if they don't. */
+  /** Returns the delay for operations that delete NB or SB rows during the grace period, otherwise null. */
   getDelay(database: DatabaseName, operations: readonly PlannedOperation[], now: number): WriteDelay | null {
     if (
       this.#graceDeadline === null ||

@@ -1,16 +1,16 @@
 /**
- * Another deployment with this zone's name, as far as it can be seen: gateways under our own row that are
- * none of this zone's chassis. One alone proves nothing, a chassis that is gone leaves such a one too; but
- * that somebody makes again what we delete does.
+ * Detects another deployment with this zone's name, from gateways that belong to this zone's row but match no
+ * local chassis. A deleted chassis also leaves such a gateway, so the result is used only during a write
+ * conflict.
  */
 import type { ChangeSet, OvsSchema } from "ovsdb-client-ts";
 import type { DatabaseName, ZoneView } from "../model/index.ts";
 import { isTrue } from "../model/index.ts";
 import type { Gateway } from "../schema/ic-sb.ts";
 
-/** Gateways that are remembered: enough to find the other deployment by. */
+/** Enough gateways to identify the other deployment. */
 const MAX_TRACKED_GATEWAYS = 8;
-/** Milliseconds for which they are: with the longest pauses they come back once a minute. */
+/** Longer than the maximum dampening delay, at which the gateways reappear once per minute. */
 const GATEWAY_TTL_MS = 180_000;
 
 interface ForeignGateway {
@@ -20,17 +20,14 @@ interface ForeignGateway {
 
 export class DuplicateZoneDetector {
   readonly #view: ZoneView;
-  /**
-   * Tunnel addresses of gateways by their names. They come and go with every write of either side, so that
-   * they have to be remembered.
-   */
+  /** Foreign gateways by name. They are cached because each deployment keeps deleting the other's rows. */
   readonly #gateways = new Map<string, ForeignGateway>();
 
   constructor(view: ZoneView) {
     this.#view = view;
   }
 
-  /** To be called with everything that changes. */
+  /** Must be called for every batch of changes. */
   handleChanges<S extends OvsSchema>(database: DatabaseName, changes: ChangeSet<S>, now: number): void {
     if (database !== "icSb") return;
     for (const { table, uuid } of changes) {
@@ -43,11 +40,11 @@ export class DuplicateZoneDetector {
     const { zone, icSb } = this.#view;
     if (gateway === undefined || zone === null) return;
     if (gateway.availability_zone !== zone) {
-      // The other deployment has a name of its own now, if it ever shared ours.
+      // The gateway's deployment no longer uses this zone's row.
       this.#gateways.delete(gateway.name);
       return;
     }
-    // Both may have a gateway of one name, which is now ours and now the other's.
+    // Both deployments may have a gateway with this name, so keep any existing entry.
     if (this.#view.isOwnGateway(gateway)) return;
     this.#gateways.delete(gateway.name);
     const ips = gateway.encaps.flatMap((uuid) => icSb.Encap.get(uuid)?.ip ?? []);
@@ -56,7 +53,7 @@ export class DuplicateZoneDetector {
     if (this.#gateways.size > MAX_TRACKED_GATEWAYS && oldest !== undefined) this.#gateways.delete(oldest);
   }
 
-  /** What two deployments with one name look like to people; null if there is no sign of a second one. */
+  /** Describes the duplicate zone name, or returns null if there is no sign of another deployment. */
   describe(now: number): string | null {
     for (const [gateway, { seen }] of this.#gateways)
       if (now - seen > GATEWAY_TTL_MS) this.#gateways.delete(gateway);

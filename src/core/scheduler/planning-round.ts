@@ -1,4 +1,4 @@
-/** What is planned together, to be sent together; and what is on its way. */
+/** The transactions of one planning round, and the transactions in flight. */
 import type { DatabaseName, ZoneView } from "../model/index.ts";
 import { DATABASE_NAMES } from "../model/index.ts";
 import type { PlannedOperation, PlannedTransaction, PlanOptions, Reconciler } from "../reconcile/index.ts";
@@ -6,20 +6,20 @@ import { Plan, TunnelKeyAllocator } from "../reconcile/index.ts";
 import type { WorkItemState } from "./work-item-state.ts";
 import { markSent } from "./work-item-state.ts";
 
-/** A unit of a transaction, and what it writes. */
+/** The operations of one work item in a transaction. */
 export interface TransactionPart {
   readonly item: WorkItemState;
   readonly operations: readonly PlannedOperation[];
 }
 
-/** One whose units are known to the engine. */
+/** A transaction whose parts refer to the scheduler's work item state. */
 interface RoundTransaction extends PlannedTransaction {
   readonly parts: TransactionPart[];
 }
 
 export class PlanningRound {
   readonly tunnelKeys: TunnelKeyAllocator;
-  /** Databases that somebody waits for who comes first: for these nothing more may be planned. */
+  /** Databases that are reserved for higher-priority work items. No other items are planned for them. */
   readonly reserved = new Set<DatabaseName>();
   planned = 0;
 
@@ -27,7 +27,7 @@ export class PlanningRound {
   readonly #options: Partial<Pick<PlanOptions, "warn" | "explain" | "finding">>;
   readonly #transactions = new Map<DatabaseName, RoundTransaction>();
   readonly #operations = { nb: 0, sb: 0, icNb: 0, icSb: 0 };
-  /** One that nothing was put into: of many units few have anything to be done. */
+  /** An empty plan for reuse, because most work items need no changes. */
   #sparePlan: Plan | null = null;
 
   constructor(view: ZoneView, options: Partial<Pick<PlanOptions, "warn" | "explain" | "finding">>) {
@@ -36,7 +36,7 @@ export class PlanningRound {
     this.#options = options;
   }
 
-  /** A plan with nothing in it. */
+  /** Returns an empty plan. */
   acquirePlan(): Plan {
     const { warn = () => {}, explain = null, finding = null } = this.#options;
     const { columnOf } = this.#view.schemas;
@@ -46,12 +46,12 @@ export class PlanningRound {
     return plan;
   }
 
-  /** Takes back one that is empty still. */
+  /** Keeps a plan for reuse. The plan must still be empty. */
   releasePlan(plan: Plan): void {
     this.#sparePlan = plan;
   }
 
-  /** Sends a unit's operations with all others for that database. */
+  /** Adds a work item's operations to the round's transaction for a database. */
   addOperations(item: WorkItemState, database: DatabaseName, operations: readonly PlannedOperation[]): void {
     const transaction = this.#transactions.get(database) ?? { database, parts: [] };
     this.#transactions.set(database, transaction);
@@ -60,7 +60,7 @@ export class PlanningRound {
     this.#operations[database] += operations.length;
   }
 
-  /** How many there are so far for some databases. */
+  /** Counts the operations planned so far for the given databases. */
   countOperations(databases: readonly DatabaseName[]): number {
     let sum = 0;
     for (const database of databases) sum += this.#operations[database];
@@ -72,15 +72,15 @@ export class PlanningRound {
   }
 }
 
-/** Transactions of one database that independent planners may have without an answer. */
+/** Maximum number of transactions in flight per database for an independent reconciler. */
 const MAX_PIPELINED_TRANSACTIONS = 2;
 
 /**
- * Transactions without an answer.
+ * The transactions that are waiting for a reply.
  *
- * One per database, as a rule: every plan then rests on all that was committed before. A planner whose units
- * have nothing to do with one another may have several: while the server writes one, the next is made. Both
- * cost about the same, so more than two would gain nothing (bench/NOTES.md).
+ * Normally there is at most one per database, so that each plan reflects all earlier commits. An independent
+ * reconciler can plan the next transaction while the server commits the previous one. Both steps take about
+ * the same time, so a deeper pipeline gains nothing (bench/NOTES.md).
  */
 export class InFlightTransactions {
   readonly #transactions = new Map<PlannedTransaction, readonly TransactionPart[]>();
@@ -89,7 +89,7 @@ export class InFlightTransactions {
     this.#transactions.set(transaction, transaction.parts);
   }
 
-  /** A transaction has been answered. Returns what was in it. */
+  /** Removes a completed transaction and returns its parts. */
   take(transaction: PlannedTransaction): readonly TransactionPart[] {
     const parts = this.#transactions.get(transaction) ?? [];
     this.#transactions.delete(transaction);
@@ -100,10 +100,7 @@ export class InFlightTransactions {
     return this.#listForDatabase(database).length > 0;
   }
 
-  /**
-   * Whether units of a planner may be planned now, as far as one of the databases that it writes to is
-   * concerned.
-   */
+  /** Checks whether the transactions in flight for a database allow planning a reconciler. */
   canPlan(reconciler: Reconciler, database: DatabaseName): boolean {
     const transactions = this.#listForDatabase(database);
     if (transactions.length === 0) return true;

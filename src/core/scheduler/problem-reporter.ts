@@ -1,4 +1,4 @@
-/** What is wrong with units, and who is told of it, once. */
+/** Assigns problems to work items and reports each problem once. */
 import type { DatabaseName, ZoneView } from "../model/index.ts";
 import type { WorkItemProblem } from "../reconcile/index.ts";
 import { formatWorkItemName } from "../reconcile/index.ts";
@@ -10,7 +10,7 @@ import type { WriteConflictDamper } from "./write-conflict-damper.ts";
 const WRITE_CONFLICT_MESSAGE =
   "write conflict: another client keeps reverting this change (check for a second controller, a script or a CMS); retrying with a backoff of up to 1 minute";
 
-/** Milliseconds after which it is said again that two deployments have one name, while that lasts. */
+/** The interval at which a persistent duplicate zone name is reported again. */
 const DUPLICATE_ZONE_LOG_INTERVAL_MS = 600_000;
 
 export class ProblemReporter {
@@ -20,7 +20,7 @@ export class ProblemReporter {
   readonly #onProblem: (problem: WorkItemProblem) => void;
   #nextDuplicateZoneLogAt = Number.NEGATIVE_INFINITY;
 
-  /** @param onProblem called when a unit begins to have a problem */
+  /** @param onProblem called when a work item starts to fail */
   constructor(
     view: ZoneView,
     duplicateZone: DuplicateZoneDetector,
@@ -33,7 +33,9 @@ export class ProblemReporter {
     this.#onProblem = onProblem;
   }
 
-  /** Units have a problem, the same for all of them: it is said of the first that didn't have it before. */
+  /**
+   * Assigns the same problem to all items, and reports it for the first item that did not already have it.
+   */
   report(items: readonly WorkItemState[], text: string): void {
     const firstNew = items.find((item) => !isSameProblem(item.problem, text));
     for (const item of items) this.#assignProblem(item, text);
@@ -41,9 +43,8 @@ export class ProblemReporter {
   }
 
   /**
-   * What units wrote to a database is changed back again and again. Between its writes such a unit may have
-   * been clean, so that what was said of it is known from its reversals; of two deployments with one name it
-   * is said once for all units.
+   * Assigns a write conflict to items. An item may leave the queue between writes, so the damper determines
+   * whether the conflict is new. A duplicate zone name is reported once for all items.
    */
   reportWriteConflict(items: readonly WorkItemState[], database: DatabaseName, now: number): void {
     const duplicateZone = database === "icSb" ? this.#duplicateZoneDetector.describe(now) : null;
@@ -55,13 +56,13 @@ export class ProblemReporter {
     this.#onProblem(reported.problem);
   }
 
-  /** A unit that is contested waits, and has its problem meanwhile. It was said when it was written. */
+  /** Assigns a write conflict to a delayed item. The conflict was already reported after the commit. */
   markWriteConflict(item: WorkItemState, now: number): void {
     if (item.problem === null)
       this.#assignProblem(item, this.#duplicateZoneDetector.describe(now) ?? WRITE_CONFLICT_MESSAGE);
   }
 
-  /** A next conflict of names is another one. */
+  /** Allows the next duplicate zone name to be reported immediately. */
   resetDuplicateZoneRateLimit(): void {
     this.#nextDuplicateZoneLogAt = Number.NEGATIVE_INFINITY;
   }
@@ -74,9 +75,8 @@ export class ProblemReporter {
 const UUID_PATTERN = /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
 
 /**
- * Whether a problem is one that was known before. A server names the rows of which it refuses one by their
- * uuids, which are other ones with every attempt, and so is which of them it calls the first: what counts is
- * that the words are the same.
+ * Compares problems, ignoring UUIDs and word order. The server's error names the conflicting rows with
+ * different UUIDs and in a different order on each attempt.
  */
 function isSameProblem(before: WorkItemProblem | null, text: string): boolean {
   return before !== null && normalizeMessage(before.text) === normalizeMessage(text);

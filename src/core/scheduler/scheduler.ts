@@ -1,21 +1,18 @@
 /**
- * The engine: what changed, in; transactions, out. It decides which units are planned when and together, and
- * plans nothing itself. It knows no client, no clock and no logger: changes, outcomes and the time are handed
- * in.
+ * Turns row changes into transactions by deciding when each work item is planned and which items are batched.
+ * The scheduler performs no I/O: the caller provides changes, commit outcomes and the time.
  *
- * What a unit goes through is in `work-item-state.ts`. Besides, it is contested when somebody keeps changing
- * back what it wrote: it waits then, longer each time, whatever feeds it (`write-conflict-damper.ts`).
+ * See `work-item-state.ts` for the lifecycle of an item and `write-conflict-damper.ts` for dampening. The
+ * controller enables the scheduler when the replicas are complete and it holds the zone lock. A disabled
+ * scheduler only queues work.
  *
- * States of the engine: closed (nothing is planned, changes are noted) ↔ open. Whoever knows that all
- * replicas are complete and the lock is held opens it. It is settled when it is open, no table lacks rows,
- * and every unit is clean.
- *
- * Invariants: nothing is planned while the engine is closed, held (`isBlocked`), or a table that the planner
- * reads lacks rows, hence nothing deleted from what is not known whole; a planner that can do with a part of
- * a table says which units have to wait (`Plan.wait`). The last planner's units are planned only when all
- * others' are clean, or given up for the time being. At most one transaction per database is in flight, and
- * no unit that writes to that database is planned meanwhile: every plan rests on all that was committed
- * before. For planners that are independent see `InFlightTransactions`.
+ * Invariants:
+ * - Nothing is planned while the scheduler is disabled or blocked (`isBlocked`).
+ * - A reconciler is not planned while a table that it reads is incomplete, so missing rows never cause
+ *   deletions. A reconciler with `partialTables` defers the affected items itself (`Plan.waitForRows`).
+ * - A `runsLast` reconciler is planned only when all other items are done or stalled.
+ * - Each database has at most one transaction in flight, and no item that writes to it is planned meanwhile,
+ *   so each plan reflects all earlier commits. See `InFlightTransactions` for independent reconcilers.
  */
 import type { ChangeSet, OvsSchema, Uuid } from "ovsdb-client-ts";
 import type { DatabaseName, Diagnostic, ReconcileContext, TableKey, ZoneSources } from "../model/index.ts";
@@ -52,40 +49,39 @@ import { WriteConflictDamper } from "./write-conflict-damper.ts";
 
 export interface SchedulerOptions {
   readonly sources: ZoneSources;
-  /** In the order in which they are planned. */
+  /** In planning order. */
   readonly reconcilers: readonly Reconciler[];
   readonly warn?: (diagnostic: Diagnostic) => void;
   readonly explain?: (diagnostic: Diagnostic) => void;
   readonly finding?: (diagnostic: Diagnostic) => void;
   readonly observers?: readonly PlanObserver[];
-  /** Called when a unit begins to have a problem. */
+  /** Called when a work item starts to fail. */
   readonly onProblem?: (problem: WorkItemProblem) => void;
 }
 
 /**
- * Operations in one transaction, after which what is left waits for the next. So many are planned, encoded
- * and sent in one turn of the event loop, and keep a server busy for as long.
+ * Operations after which a transaction is sent. Bounds the time spent in one turn of the event loop and on
+ * the server.
  */
 const MAX_OPERATIONS = 1000;
 
 /**
- * The same of planners that may have several transactions under way. The text of one has to fit into the
- * buffer of a socket (208 KiB, where nobody has changed it), so that the server can take the next one in
- * while this process is busy with something else. An operation has 320 bytes, with long prefixes 380.
+ * The limit for pipelined transactions. One transaction must fit in the socket buffer (208 KiB by default),
+ * so that the server can read it while this process is busy. An operation takes 320 to 380 bytes.
  */
 const MAX_INDEPENDENT_OPERATIONS = 500;
 
-/** The same while the server has nothing to do: it begins with these, while the next ones are planned. */
+/** The limit for the first pipelined transaction, so that an idle server starts early. */
 const MAX_INITIAL_OPERATIONS = 100;
 
-/** Units that are named, or planned, in one turn. */
+/** Work items that are enqueued or planned in one turn of the event loop. */
 const MAX_ITEMS_PER_TICK = 3000;
 
 type TableNames = { readonly [D in DatabaseName]?: readonly string[] };
 
 /**
- * The tables that say who we are. While we have no row of our name, what our gateways and ports are in says
- * it, too.
+ * The tables that determine the zone's identity. While no row has the zone's name, gateways and ports also
+ * do.
  */
 const IDENTITY_TABLES: TableNames = { nb: ["NB_Global"], icSb: ["Availability_Zone"] };
 const AMBIGUOUS_IDENTITY_TABLES: TableNames = {
@@ -105,7 +101,7 @@ export class Scheduler {
   };
   readonly #options: SchedulerOptions;
   readonly #observers: readonly PlanObserver[];
-  /** What counts besides rows: the view shows it to planners. */
+  /** Shared with the view, which exposes it to reconcilers. */
   readonly #context: { -readonly [C in keyof ReconcileContext]: ReconcileContext[C] } = {
     leader: false,
     confirmedNbIcCfg: null,
@@ -116,12 +112,9 @@ export class Scheduler {
   readonly #inFlight = new InFlightTransactions();
   readonly #enumerator: KeyEnumerator;
   readonly #backoff = new BackoffQueue();
-  /** Units that found no free tunnel key. */
+  /** Items that found no free tunnel key. */
   readonly #parkedForTunnelKey = new ParkedItems();
-  /**
-   * Units that asked to wait until all tables are known whole of which their planner can do with a part
-   * (`Reconciler.partialTables`), or for the rows of a port.
-   */
+  /** Items that wait for their reconciler's `partialTables` or for the rows of a port. */
   readonly #parkedForRows = new ParkedItems();
   readonly #damper = new WriteConflictDamper();
   readonly #duplicateZoneDetector: DuplicateZoneDetector;
@@ -130,7 +123,7 @@ export class Scheduler {
   readonly #outcomeHandler: CommitOutcomeHandler;
   #enabled = false;
   #interrupted = false;
-  /** Whether our name changed while our row, under the former one, was on its way to the server. */
+  /** Whether the zone was renamed while the insertion of its row was in flight. */
   #identityRefreshPending = false;
 
   constructor(options: SchedulerOptions) {
@@ -159,19 +152,18 @@ export class Scheduler {
     });
   }
 
-  /** What planners know. */
   get view(): ZoneView {
     return this.#view;
   }
 
-  /** Lets it work, or holds it. What is in flight stays so. */
+  /** Enables or suspends planning. Transactions in flight are not cancelled. */
   setEnabled(enabled: boolean): void {
     this.#enabled = enabled;
   }
 
   /**
-   * Says which tables may lack rows that planners need. Who reads one of them is not planned meanwhile,
-   * unless a part of it will do. For the rows of ports that are `pendingPorts` only their own units wait.
+   * Sets the tables that may lack required rows. Reconcilers that read them wait, unless they accept partial
+   * tables. For `pendingPorts`, only the work items of those ports wait.
    */
   setIncomplete(tables: ReadonlySet<TableKey>, pendingPorts: ReadonlySet<string> = new Set()): void {
     const hasNewRows =
@@ -184,14 +176,14 @@ export class Scheduler {
     for (const [reconciler, keys] of waited) this.#enqueueKeys(reconciler, keys);
   }
 
-  /** Whether work can begin before a table is known whole. */
+  /** Checks whether any reconciler can start before a table is complete. */
   acceptsPartialTable(table: TableKey): boolean {
     return [...this.#queue.reconcilers].some(({ partialTables }) => partialTables?.includes(table) === true);
   }
 
   /**
-   * Says that all that was there before IC_NB_Global.nb_ic_cfg got this value is known. Before it is
-   * answered, everything is tried once more.
+   * Records that the replicas contain all writes before this IC_NB_Global.nb_ic_cfg value. Failing items are
+   * retried once before the value is acknowledged.
    */
   setConfirmed(nbIcCfg: number | bigint | null): void {
     this.#context.confirmedNbIcCfg = nbIcCfg;
@@ -200,7 +192,7 @@ export class Scheduler {
       if (reconciler.runsLast === true) this.#enqueueKeys(reconciler, ALL_KEYS);
   }
 
-  /** Says whether we hold the global lock. */
+  /** Sets whether this instance holds the IC-SB lock. */
   setLeader(leader: boolean): void {
     if (this.#context.leader === leader) return;
     this.#context.leader = leader;
@@ -208,7 +200,7 @@ export class Scheduler {
       if (reconciler.dependsOnLeader) this.#enqueueKeys(reconciler, ALL_KEYS);
   }
 
-  /** Asks for a full pass: every unit is planned. */
+  /** Starts a full pass over all work items. */
   enqueueAll(): void {
     this.counters.fullPasses++;
     this.#identityRefreshPending = false;
@@ -216,7 +208,7 @@ export class Scheduler {
     for (const reconciler of this.#queue.reconcilers) this.#enqueueKeys(reconciler, ALL_KEYS);
   }
 
-  /** Takes in what a replica announced. `now` is as for `planNext`. */
+  /** Enqueues the work items that a replica's changes affect. `now` is as for `planNext`. */
   handleChanges<S extends OvsSchema>(database: DatabaseName, changes: ChangeSet<S>, now: number): void {
     this.#duplicateZoneDetector.handleChanges(database, changes, now);
     this.#view.reassignedRows.handleChanges(database, changes, this.#view.zone);
@@ -240,25 +232,19 @@ export class Scheduler {
         this.#enqueueKeys(reconciler, keys);
   }
 
-  /** The transactions to be sent now. `now` is in milliseconds of any clock that never goes back. */
+  /** Plans and returns the next transactions to send. `now` is monotonic time in milliseconds. */
   planNext(now: number): PlannedTransaction[] {
     this.#interrupted = false;
     if (!this.#enabled) return [];
     return this.#view.passCache.run(() => (this.#resetGuard.mayWrite(now) ? this.#planRounds(now) : []));
   }
 
-  /**
-   * Whether nothing may be written, whoever leads: the northbound interconnection database is another one
-   * than before, and lacks what the zone has.
-   */
+  /** Whether all writes are suspended, because IC-NB was replaced and lacks resources of this zone. */
   get isBlocked(): boolean {
     return findOrphans(this.#view) !== null;
   }
 
-  /**
-   * Whether `planNext` has ended before it was through, so that others have their turn: it is to be called
-   * again.
-   */
+  /** Whether `planNext` stopped early to yield to the event loop and must be called again. */
   get interrupted(): boolean {
     return this.#interrupted;
   }
@@ -277,24 +263,24 @@ export class Scheduler {
     }
   }
 
-  /** Takes in how a transaction ended. */
+  /** Processes the outcome of a transaction that `planNext` returned. */
   handleOutcome(transaction: PlannedTransaction, outcome: CommitOutcome, now: number): void {
     const parts = this.#inFlight.take(transaction);
     if (transaction.database === "icSb" && this.#identityRefreshPending) this.#resolveIdentity(outcome);
     this.#outcomeHandler.handle(transaction, parts, outcome, now);
   }
 
-  /** When something that waits is due; null if nothing waits, or may not be done anyhow. */
+  /** The time at which the next delayed item is due; null if there is none or planning is suspended. */
   get deadline(): number | null {
     return this.#enabled && !this.#resetGuard.isBlocked ? this.#backoff.deadline : null;
   }
 
-  /** Whether nothing is left to be done: no row is missing and every unit is clean. */
+  /** Whether all tables are complete and no work is pending. */
   get settled(): boolean {
     return this.#hasAllRows && !this.#enumerator.pending && this.#queue.size === 0;
   }
 
-  /** Whether nothing is left but what the servers refuse again and again, or what can't be planned. */
+  /** Whether writes are suspended, or all remaining items are stalled. */
   get stuck(): boolean {
     const isUnwritable = (reconciler: Reconciler) => this.#backoff.getOutage(reconciler)?.persistent === true;
     return (
@@ -306,12 +292,12 @@ export class Scheduler {
     return this.#enabled && this.#view.incompleteTables.size + this.#view.pendingPorts.size === 0;
   }
 
-  /** How many units are not clean. */
+  /** The number of pending work items. */
   get queueLength(): number {
     return this.#queue.size;
   }
 
-  /** The units that can't be brought into order. */
+  /** The problems of the failing work items. */
   get problems(): WorkItemProblem[] {
     return [...this.#queue].flatMap((item) => item.problem ?? []);
   }
@@ -320,11 +306,12 @@ export class Scheduler {
     const tables =
       (this.#view.isIdentityAmbiguous ? AMBIGUOUS_IDENTITY_TABLES : IDENTITY_TABLES)[database] ?? [];
     if (!changes.some(({ table }) => tables.includes(table))) return false;
-    // Before there is our row, nothing else is written there.
+    // Until the zone has a row, the only possible IC-SB transaction is the insertion of that row.
     if (database === "nb")
       this.#identityRefreshPending = this.#view.zone === null && this.#inFlight.has("icSb");
     if (this.#identityRefreshPending) return false;
-    // With a new name, a row that others keep is left to them: they would rename it back.
+    // After a rename, abandon a row that another deployment shares, because that deployment would rename it
+    // back.
     if (this.#view.nb.NB_Global.first()?.name !== this.#view.identity.name) {
       if (this.#damper.isDamping(now) && this.#duplicateZoneDetector.describe(now) !== null)
         this.#view.resetIdentity();
@@ -334,10 +321,7 @@ export class Scheduler {
     return !isSameIdentity(this.#view.identity, this.#view.refreshIdentity());
   }
 
-  /**
-   * Whether another zone's row came or went: a quarrel about a name is over then, as a rule, and if it isn't
-   * it begins anew.
-   */
+  /** Checks whether another zone was added or deleted, which usually ends a duplicate name conflict. */
   #zonesChanged<S extends OvsSchema>(changes: ChangeSet<S>): boolean {
     return changes.some(
       ({ table, uuid, old, new: now }) =>
@@ -345,15 +329,15 @@ export class Scheduler {
     );
   }
 
-  /** Lets everything go on at once that waits because somebody has changed it back. */
+  /** Ends all delays that write conflicts caused. */
   #resetDamping(): void {
     if (this.#damper.reset())
       for (const item of this.#queue) if (item.persistent) this.#backoff.cancelDelay(item);
   }
 
   /**
-   * Our row under the former name is, or isn't, in the database now. If that is not known, the next change of
-   * these tables tells.
+   * Refreshes the identity once the insertion under the previous name has completed. If its outcome is
+   * unknown, the next change of the identity tables does that.
    */
   #resolveIdentity({ status }: CommitOutcome): void {
     this.#identityRefreshPending = false;
@@ -362,7 +346,7 @@ export class Scheduler {
     this.enqueueAll();
   }
 
-  /** Makes units due. What they waited for may just have come, so their delay is over. */
+  /** Enqueues work items and cancels their delays, because the cause of a failure may be gone. */
   #enqueueKeys(reconciler: Reconciler, keys: Iterable<string> | typeof ALL_KEYS): void {
     if (keys === ALL_KEYS) this.#enumerator.startFullPass(reconciler);
     else for (const key of keys) this.#enqueue(reconciler, key);
@@ -388,10 +372,11 @@ export class Scheduler {
     for (const reconciler of this.#queue.reconcilers) {
       if (!this.#mayPlan(round, reconciler)) continue;
       const limit = this.#getOperationLimit(reconciler);
-      // Routes are learned while others are advertised.
+      // Independent reconcilers have a limit per database, so that learning and advertising run concurrently.
       const counted = reconciler.independent === true ? reconciler.writes : DATABASE_NAMES;
       for (const item of this.#queue.itemsFor(reconciler)) {
-        // Who comes after an independent planner may have more, and must not wait until that one is done.
+        // A later reconciler may have a higher limit and must not wait for an independent reconciler to
+        // finish.
         if (round.countOperations(counted) >= limit) break;
         this.#interrupted = round.planned >= MAX_ITEMS_PER_TICK;
         if (this.#interrupted) return;
@@ -406,10 +391,7 @@ export class Scheduler {
     return isBusy ? MAX_INDEPENDENT_OPERATIONS : MAX_INITIAL_OPERATIONS;
   }
 
-  /**
-   * Keeps independent planners, which could have one transaction after the other under way for long, from
-   * overtaking everybody else.
-   */
+  /** Reserves databases for waiting reconcilers, so that pipelined transactions cannot starve them. */
   #reserve(round: PlanningRound, now: number): void {
     for (const reconciler of this.#queue.reconcilers) {
       if (
@@ -429,14 +411,16 @@ export class Scheduler {
     return !reconciler.writes.some(isBusy) && !this.#isReconcilerBlocked(reconciler);
   }
 
-  /** Whether a planner has to wait: for its server, for rows, or, being the last one, for all others. */
+  /**
+   * Checks whether a reconciler must wait for its server, for rows or, with `runsLast`, for all other items.
+   */
   #isReconcilerBlocked(reconciler: Reconciler): boolean {
     if (this.#backoff.getOutage(reconciler) !== undefined) return true;
     if (reconciler.runsLast !== true) return this.#hasIncompleteTables(reconciler, reconciler.partialTables);
     return !this.#hasAllRows || !this.#queue.isDrained;
   }
 
-  /** Whether tables that a planner reads may lack rows, besides some that don't matter. */
+  /** Checks whether a reconciler reads an incomplete table that is not in `ignored`. */
   #hasIncompleteTables(reconciler: Reconciler, ignored: readonly TableKey[] = []): boolean {
     const { incompleteTables } = this.#view;
     if (incompleteTables.size === 0) return false;
@@ -488,7 +472,7 @@ export class Scheduler {
     else if (wait > 0) this.#backoff.add(item, wait);
   }
 
-  /** Whether what was written to a row is still so. Of rows that were made, or deleted, nothing is said. */
+  /** Checks whether an update is still in effect. Returns true for other operations. */
   #isApplied(database: DatabaseName, operation: PlannedOperation): boolean {
     if (operation.kind !== "update") return true;
     const tables: { readonly [table: string]: { get(uuid: Uuid): object | undefined } } =
@@ -497,23 +481,19 @@ export class Scheduler {
     return row !== undefined && isUpdateApplied(row, operation);
   }
 
-  /** Somebody has changed back what a unit wrote: it waits, and counts as given up meanwhile. */
+  /** Delays an item whose write was reverted. It counts as stalled meanwhile. */
   #delayConflictingItem(item: WorkItemState, until: number, now: number): void {
     setPersistent(item, true);
     this.#backoff.add(item, until);
     this.#problems.markWriteConflict(item, now);
-    // Another deployment has given our row its own name, again: the row is left to it, and we get one of our
-    // own.
+    // If another deployment keeps renaming the zone's row, abandon that row and register a new one.
     if (item.reconciler.ownsZoneRow !== true || this.#duplicateZoneDetector.describe(now) === null) return;
     this.#view.resetIdentity();
     this.#damper.reset();
     this.enqueueAll();
   }
 
-  /**
-   * A mistake in a planner must not stop all others. The unit is planned again when something that feeds it
-   * changes.
-   */
+  /** Isolates an exception in a reconciler. The item is retried after the next change that affects it. */
   #handlePlanError(item: WorkItemState, error: unknown): void {
     this.#backoff.add(item, Number.POSITIVE_INFINITY);
     this.#problems.report(

@@ -1,32 +1,27 @@
 /**
- * One unit's life. Nothing but the functions here assigns a field of a unit; one that doesn't fit the phase
- * throws.
+ * The state machine of a work item. Only these functions modify an item, and invalid transitions throw. An
+ * item that is up to date has no state.
  *
- * Phases, and what leaves each. A unit that is not known is clean: nothing is to be done, and nothing kept.
- * - queued: to be planned from some time on. An empty plan → clean; operations → in flight (`markSent`);
- *   nothing that may be written now → queued later.
- * - in flight: its operations are in transactions without an answer. What comes after them is noted
- *   meanwhile: from when it is due, and in what group it is quarantined. All answered (`markCompleted`) →
- *   quarantined or queued: after a success too, since only an empty plan proves that it is done.
- * - quarantined: it was in a transaction that the server refused twice. It waits for the turn of its group,
- *   which is planned apart from all others (`backoff-queue.ts`). Its turn has come (`markPlanning`) → queued.
+ * - queued: planned once `from` has passed. An empty plan removes the item, operations put it in flight
+ *   (`markSent`), and a delayed write requeues it.
+ * - in flight: waiting for its transactions. After the last reply (`markCompleted`) it is quarantined or
+ *   queued, even on success, because only an empty plan proves that it is up to date.
+ * - quarantined: part of a batch that was rejected twice. Its group is planned separately from other items
+ *   (`backoff-queue.ts`), which returns it to queued (`markPlanning`).
  *
- * A changed row that feeds it makes it due at once, from any phase (`deferUntil` until 0).
+ * A watched change cancels the delay in any phase (`deferUntil` with 0).
  */
 import type { DatabaseName } from "../model/index.ts";
 import type { PlannedTransaction, WorkItem, WorkItemProblem } from "../reconcile/index.ts";
 
-/**
- * Units to be planned together, and apart from all others, since one of them spoils their transaction with a
- * database.
- */
+/** Work items that are planned together and apart from all others, to isolate the cause of a rejection. */
 export interface QuarantineGroup {
   readonly database: DatabaseName;
-  /** Those that were in it at the beginning: `getQuarantineGroup` tells who still is. */
+  /** The initial members. `getQuarantineGroup` returns an item's current group. */
   readonly items: readonly WorkItemState[];
 }
 
-/** `from`: in milliseconds of the clock that the engine is told; 0 is at once. */
+/** The phase of a work item. `from` is the earliest planning time in monotonic milliseconds; 0 means now. */
 export type WorkItemPhase =
   | { readonly name: "queued"; readonly from: number }
   | {
@@ -37,19 +32,19 @@ export type WorkItemPhase =
     }
   | { readonly name: "quarantined"; readonly from: number; readonly group: QuarantineGroup };
 
-/** What servers have said of a unit lately. */
+/** The recent commit outcomes of a work item. */
 interface CommitHistory {
-  /** Since the last success: who has refused it, how often it was alone then, and who was the last. */
+  /**
+   * Since the last success: the rejecting databases, the failures as a single item, and the last rejecting
+   * database.
+   */
   readonly rejectedBy: readonly DatabaseName[];
   readonly soloFailures: number;
   readonly lastRejectedBy: DatabaseName | null;
   /** Commits since the last empty plan. */
   readonly commits: number;
   readonly problem: WorkItemProblem | null;
-  /**
-   * Whether the problem is one that more attempts don't solve: somebody keeps changing back what it writes,
-   * or the server denies a lock, or is read-only.
-   */
+  /** Whether retries cannot fix the problem: a write conflict, a denied lock or a read-only server. */
   readonly persistent: boolean;
 }
 
@@ -58,12 +53,12 @@ export type WorkItemState = WorkItem & { readonly phase: WorkItemPhase } & Commi
 const DUE_NOW: WorkItemPhase = { name: "queued", from: 0 };
 const NO_DATABASES: readonly DatabaseName[] = [];
 
-/** Commits of a unit in a row, without an empty plan between them, after which it is slowed down. */
+/** Consecutive commits without an empty plan after which an item backs off. */
 export const MAX_CONSECUTIVE_COMMITS = 10;
-/** Refusals of a unit alone, after which it is not expected to be accepted by and by. */
+/** Failures as a single item after which the item counts as stalled. */
 const PERSISTENT_FAILURE_COUNT = 3;
 
-/** A unit that is due. */
+/** Creates the state of an item that is due now. */
 export function createItemState({ reconciler, key }: WorkItem): WorkItemState {
   return {
     reconciler,
@@ -78,7 +73,7 @@ export function createItemState({ reconciler, key }: WorkItem): WorkItemState {
   };
 }
 
-/** Whether it may be planned, as far as its own life is concerned. */
+/** Checks whether an item is queued and its delay has passed. */
 export function isDue({ phase }: WorkItemState, now: number): boolean {
   return phase.name === "queued" && phase.from <= now;
 }
@@ -87,18 +82,18 @@ export function isInFlight({ phase }: WorkItemState): boolean {
   return phase.name === "in flight";
 }
 
-/** The group that it is in, or will be when it is answered. */
+/** Returns the item's group, or the group that it joins when its transactions complete. */
 export function getQuarantineGroup({ phase }: WorkItemState): QuarantineGroup | null {
   return phase.name === "queued" ? null : phase.group;
 }
 
-/** It is about to be planned. */
+/** Records that planning starts. Throws if the item is in flight. */
 export function markPlanning(item: WorkItemState): void {
   if (item.phase.name === "in flight") throw createTransitionError(item, "planned");
   if (item.phase !== DUE_NOW) asMutable(item).phase = DUE_NOW;
 }
 
-/** Operations of its plan are in a transaction. */
+/** Records that the item's operations were added to a transaction. */
 export function markSent(item: WorkItemState, transaction: PlannedTransaction): void {
   const { phase } = item;
   if (phase.name === "quarantined") throw createTransitionError(item, "sent");
@@ -112,7 +107,7 @@ export function markSent(item: WorkItemState, transaction: PlannedTransaction): 
   asMutable(item).phase = next;
 }
 
-/** A transaction was answered. Where no other one is left, what comes next begins. */
+/** Records a completed transaction. After the last one, the item is queued or quarantined. */
 export function markCompleted(item: WorkItemState, transaction: PlannedTransaction): void {
   const { phase } = item;
   if (phase.name !== "in flight" || !phase.transactions.includes(transaction))
@@ -124,24 +119,24 @@ export function markCompleted(item: WorkItemState, transaction: PlannedTransacti
   else asMutable(item).phase = from === 0 ? DUE_NOW : { name: "queued", from };
 }
 
-/** It must not be planned before some time. */
+/** Sets the earliest time at which the item is planned. */
 export function deferUntil(item: WorkItemState, from: number): void {
   if (item.phase.from !== from) asMutable(item).phase = { ...item.phase, from };
 }
 
-/** It is to be planned with a group, and with nobody else. */
+/** Assigns the item to a quarantine group. */
 export function markQuarantined(item: WorkItemState, group: QuarantineGroup): void {
   const { phase } = item;
   if (phase.name === "in flight") asMutable(item).phase = { ...phase, group };
   else asMutable(item).phase = { name: "quarantined", from: phase.from, group };
 }
 
-/** A database has taken what it wrote. */
+/** Records that a database committed the item's operations. */
 export function recordAccepted(item: WorkItemState, database: DatabaseName): void {
   const record = asMutable(item);
   record.commits++;
   record.persistent = false;
-  // What another one has refused is refused still.
+  // Keep the failure if a different database caused it.
   if (item.lastRejectedBy !== null && item.lastRejectedBy !== database) return;
   record.rejectedBy = NO_DATABASES;
   record.soloFailures = 0;
@@ -149,37 +144,35 @@ export function recordAccepted(item: WorkItemState, database: DatabaseName): voi
   record.problem = null;
 }
 
-/** A database has refused a transaction in which it was, alone or with others. */
+/** Records that a database rejected a transaction that included the item. */
 export function recordRejected(item: WorkItemState, database: DatabaseName): void {
   if (!item.rejectedBy.includes(database)) asMutable(item).rejectedBy = [...item.rejectedBy, database];
   asMutable(item).lastRejectedBy = database;
 }
 
-/** A database could write nothing, whoever asked: that doesn't count against it. */
+/** Records an outage of a database, which does not count as a rejection of the item. */
 export function recordUnavailable(item: WorkItemState, database: DatabaseName, persistent: boolean): void {
   asMutable(item).lastRejectedBy ??= database;
   asMutable(item).persistent = persistent;
 }
 
-/** It was the only one there, and not for the first time. */
+/** Records a repeated rejection of a transaction that contained only this item. */
 export function recordSoloFailure(item: WorkItemState): void {
   asMutable(item).soloFailures++;
 }
 
-/** Something is wrong with it. */
 export function setProblem(item: WorkItemState, problem: WorkItemProblem): void {
   asMutable(item).problem = problem;
 }
 
-/** Whether more attempts would solve nothing, as long as nothing changes. */
 export function setPersistent(item: WorkItemState, persistent: boolean): void {
   asMutable(item).persistent = persistent;
 }
 
-/** Whether it waits with a problem that more attempts don't solve, unless something changes. */
+/** Checks whether an item is delayed by a problem that retries alone will not fix. */
 export function isStalled({ phase, problem, persistent, soloFailures, commits }: WorkItemState): boolean {
   if (phase.name === "in flight" || phase.from === 0) return false;
-  // What a server has against all units is the problem of one of them only.
+  // An outage is assigned as a problem to only one of its items.
   if (persistent) return true;
   if (problem === null) return false;
   return (

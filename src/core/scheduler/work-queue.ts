@@ -1,14 +1,14 @@
-/** The units of all planners that are not clean. */
+/** The pending work items of all reconcilers. */
 import type { Reconciler } from "../reconcile/index.ts";
 import type { WorkItemState } from "./work-item-state.ts";
 import { createItemState, isStalled } from "./work-item-state.ts";
 
 export class WorkQueue {
   readonly #items: ReadonlyMap<Reconciler, Map<string, WorkItemState>>;
-  /** Those of them that are urgent. */
+  /** The subset of items that are urgent. */
   readonly #urgent: ReadonlyMap<Reconciler, Set<WorkItemState>>;
 
-  /** @param reconcilers in the order in which they are planned */
+  /** @param reconcilers in planning order */
   constructor(reconcilers: readonly Reconciler[]) {
     this.#items = new Map(reconcilers.map((reconciler) => [reconciler, new Map<string, WorkItemState>()]));
     this.#urgent = new Map(reconcilers.map((reconciler) => [reconciler, new Set<WorkItemState>()]));
@@ -19,8 +19,8 @@ export class WorkQueue {
   }
 
   /**
-   * The urgent ones and the oldest ones by turns, so that neither kind waits for the end of the other. The
-   * former may come twice.
+   * Yields urgent and oldest items alternately, so that neither kind starves. An urgent item may appear
+   * twice.
    */
   *itemsFor(reconciler: Reconciler): Generator<WorkItemState, void, void> {
     const oldest = this.#items.get(reconciler)?.values();
@@ -32,7 +32,7 @@ export class WorkQueue {
     yield* oldest ?? [];
   }
 
-  /** Makes a unit urgent, until it is clean. */
+  /** Marks an item as urgent until it is removed. */
   expedite(item: WorkItemState): void {
     this.#urgent.get(item.reconciler)?.add(item);
   }
@@ -42,7 +42,7 @@ export class WorkQueue {
     return false;
   }
 
-  /** A unit, which is due if it was clean. */
+  /** Returns the queued item for a key, or adds an item that is due now. */
   getOrAdd(reconciler: Reconciler, key: string): WorkItemState {
     const items = this.#items.get(reconciler);
     const known = items?.get(key);
@@ -56,7 +56,6 @@ export class WorkQueue {
     return this.#items.get(item.reconciler)?.get(item.key) === item;
   }
 
-  /** A unit is clean. */
   remove(item: WorkItemState): void {
     this.#items.get(item.reconciler)?.delete(item.key);
     this.#urgent.get(item.reconciler)?.delete(item);
@@ -67,13 +66,11 @@ export class WorkQueue {
   }
 
   /**
-   * Whether all units but those of the last planners are clean or given up.
+   * Whether every item is done or stalled, except those of `runsLast` reconcilers.
    *
-   * What is refused again and again, and nothing has changed since that might help, does not hold up the last
-   * ones, with which a zone says that all is in place: "all" is what can be. What is wrong with one row,
-   * perhaps since months, and is reported here, would otherwise let everybody wait for ever who asks all
-   * zones of a fleet about anything. That is no different from what is skipped with a warning. Whoever asks
-   * makes it be tried once more, and so does a change that feeds it: then that comes first.
+   * Stalled items must not block the acknowledgement of `nb_ic_cfg`: one permanently rejected row would make
+   * `--wait=sb` hang for all zones. Like rows that are skipped with a warning, they are only reported. A new
+   * `nb_ic_cfg` or a watched change retries them before the acknowledgement.
    */
   get isDrained(): boolean {
     for (const [reconciler, items] of this.#items) {
@@ -84,9 +81,9 @@ export class WorkQueue {
   }
 
   /**
-   * Whether something is left, and all of that is given up.
+   * Checks whether the queue is not empty and all its items are stalled.
    *
-   * @param isUnwritable whether all units of a planner count so, tried or not
+   * @param isUnwritable returns true if all items of a reconciler count as stalled, even if not yet attempted
    */
   isStuck(isUnwritable: (reconciler: Reconciler) => boolean): boolean {
     for (const item of this) if (!isStalled(item) && !isUnwritable(item.reconciler)) return false;

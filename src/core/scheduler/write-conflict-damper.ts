@@ -1,80 +1,76 @@
 /**
- * Who keeps changing back what we write: another deployment with this zone's name, a script, a CMS that
- * tidies up.
+ * Dampens writes that another client keeps reverting, such as a deployment with the same zone name, a script
+ * or a CMS.
  *
- * A unit that writes the very same to a database again has been reversed: what it wrote is no longer there,
- * and what it wants hasn't changed. (Had its wish changed meanwhile, it would have written something else in
- * between.) After three reversals within a minute that write is *contested*: the next one waits, twice as
- * long each time, up to a minute; whatever else the unit wants is written at once. The war is over when a
- * minute has passed without a reversal, or when the unit leaves it at what others have made of it: a port
- * that moves to another zone is that zone's to write.
+ * If a work item commits the same operations twice in a row, the first write was reverted. After three such
+ * repeats within a minute, the write is in conflict: each retry is delayed twice as long, up to a minute.
+ * Different operations of the same item are not delayed. The conflict ends after a minute without a repeat,
+ * or when the item accepts the other client's value, as when a port moves to another zone.
  *
- * Who changes back one thing after the other has the unit write a few things by turns. So does a CMS that
- * changes its mind, which is its right: that waits only after twenty turns within a minute, and never for
- * more than a second.
+ * An item that alternates between a few writes may be in conflict, or may be following legitimate CMS
+ * changes. It is delayed only after 20 alternations within a minute, and by at most a second.
  *
- * All waits end with a second of the clock, so that contested writes, however many, are made together, once a
- * second at most.
+ * Delays end on whole seconds, so that conflicting writes are batched and sent at most once per second.
  */
 import type { DatumInput } from "ovsdb-client-ts";
 import type { DatabaseName } from "../model/index.ts";
 import type { PlannedOperation, Reconciler, WorkItem } from "../reconcile/index.ts";
 import { isPlaceholder } from "../reconcile/index.ts";
 
-/** Milliseconds within which reversals belong together. */
+/** The period within which repeats are counted. */
 const CONFLICT_WINDOW_MS = 60_000;
-/** Reversals within that time that are suffered without a pause. */
+/** Repeats within the window after which dampening starts. */
 const MAX_UNDAMPED_REPEATS = 3;
-/** The same for what is written by turns, of so many things. */
+/** Alternations within the window after which dampening starts. */
 const MAX_UNDAMPED_ALTERNATIONS = 20;
 const MAX_TRACKED_FINGERPRINTS = 8;
 const TICK_MS = 1000;
 const MAX_DELAY_MS = 60_000;
 
-/** What a unit has written last, and when. After a start there is one for each route, so it is small. */
+/** The last write of a work item. Kept small, because there is one per route after startup. */
 interface WriteRecord {
   readonly hash: number;
   readonly at: number;
   readonly history: WriteHistory;
 }
 
-/** What went before, lately. */
+/** The recent writes of a work item. */
 interface WriteHistory {
-  /** When the same was written before, the last few times. */
+  /** The times of the last few identical writes. */
   readonly times: readonly number[];
-  /** Pauses so far. */
+  /** The number of delays so far. */
   readonly delayCount: number;
-  /** Until when it must not be written again, nor what was written before it. */
+  /** The time before which this write and those in `previousHashes` must not be repeated. */
   readonly until: number;
-  /** What else was written before it, the last first. */
+  /** Fingerprints of earlier, different writes, newest first. */
   readonly previousHashes: readonly number[];
-  /** The operations, if they have been written more than once. */
+  /** The operations, if they were written more than once. */
   readonly repeated: readonly PlannedOperation[] | null;
-  /** When something was written that is not what was written last, and had been written before. */
+  /** The times at which the item returned to a write in `previousHashes`. */
   readonly alternations: readonly number[];
 }
 
-/** Why something has to wait. */
+/** A delay of a write. */
 export interface WriteDelay {
   readonly until: number;
-  /** Whether it is contested. */
+  /** Whether the cause is a write conflict. */
   readonly isConflict: boolean;
 }
 
 export class WriteConflictDamper {
-  /** Until when nothing contested is written, since something just was. */
+  /** The earliest time for the next conflicting write. */
   #nextWriteAt = 0;
-  /** Who was told a time keeps it: more may wait for one than go into a transaction. */
+  /** Deadlines stay fixed once assigned, because more items may be waiting than fit in one transaction. */
   readonly #assignedDeadlines = new WeakMap<WriteRecord, number>();
   #lastPrunedAt = Number.NEGATIVE_INFINITY;
-  /** What was written last, by planner, database and unit, in the order of time. */
+  /** The last write by reconciler, database and work key, oldest first. */
   readonly #lastWrites = new Map<Reconciler, Record<DatabaseName, Map<string, WriteRecord>>>();
 
   /**
-   * Takes in what a unit has written.
+   * Records a committed write.
    *
-   * @param now milliseconds of any clock that never goes back
-   * @returns whether it is contested
+   * @param now monotonic time in milliseconds
+   * @returns whether the write is in conflict
    */
   recordCommit(
     item: WorkItem,
@@ -99,8 +95,8 @@ export class WriteConflictDamper {
   }
 
   /**
-   * Takes in that a unit wants nothing of a database. If what it wrote there isn't so any more, its wish has
-   * changed.
+   * Records that a work item planned no change to a database. If its last write is no longer applied, the
+   * desired state has changed and the conflict ends.
    */
   recordNoChange(
     item: WorkItem,
@@ -112,7 +108,7 @@ export class WriteConflictDamper {
     if (repeated && !repeated.every(isApplied)) records.delete(item.key);
   }
 
-  /** Until when something has to wait that a unit wants to write; null if it doesn't. */
+  /** Returns the delay for a planned write, or null. */
   getDelay(
     item: WorkItem,
     database: DatabaseName,
@@ -129,7 +125,7 @@ export class WriteConflictDamper {
     return { until: deadline, isConflict: true };
   }
 
-  /** Whether something is contested now. */
+  /** Checks whether any write is in conflict. */
   isDamping(now: number): boolean {
     for (const records of this.#allRecords())
       for (const written of records.values())
@@ -137,18 +133,18 @@ export class WriteConflictDamper {
     return false;
   }
 
-  /** Whether a unit's first pause has just begun. */
+  /** Checks whether a work item is in its first delay. */
   isFirstDelay(item: WorkItem, database: DatabaseName): boolean {
     return this.#getRecords(item, database).get(item.key)?.history.delayCount === 1;
   }
 
-  /** Whether a unit writes a few things by turns: that has its own, shorter, waits. */
+  /** Checks whether a work item has recently alternated between writes, which has its own shorter delay. */
   isAlternating(item: WorkItem, database: DatabaseName, now: number): boolean {
     const last = this.#getRecords(item, database).get(item.key)?.history.alternations.at(-1);
     return last !== undefined && now - last <= CONFLICT_WINDOW_MS;
   }
 
-  /** Ends all pauses: what they were about may have changed. Returns whether there were any. */
+  /** Ends all conflict delays. Returns whether there were any. */
   reset(): boolean {
     let paused = false;
     for (const records of this.#allRecords())
@@ -160,7 +156,7 @@ export class WriteConflictDamper {
     return paused;
   }
 
-  /** What all units of a unit's planner have written to a database. */
+  /** Returns the write records of the item's reconciler for a database. */
   #getRecords({ reconciler }: WorkItem, database: DatabaseName): Map<string, WriteRecord> {
     let known = this.#lastWrites.get(reconciler);
     if (known === undefined) {
@@ -170,7 +166,10 @@ export class WriteConflictDamper {
     return known[database];
   }
 
-  /** Not for each unit: to find the first entry of a Map takes a look at all that were deleted before it. */
+  /**
+   * Runs at most once per second, because finding the first entry of a Map scans all deleted entries before
+   * it.
+   */
   #prune(now: number): void {
     if (now - this.#lastPrunedAt < TICK_MS) return;
     this.#lastPrunedAt = now;
@@ -191,7 +190,7 @@ const EMPTY_HISTORY: WriteHistory = {
   alternations: [],
 };
 
-/** @param last what the unit wrote before, if that was lately */
+/** @param last the item's previous write, or null if it has expired */
 function historyAfterDifferentWrite(last: WriteRecord | null, hash: number, now: number): WriteHistory {
   if (last === null) return EMPTY_HISTORY;
   const { history } = last;
@@ -206,7 +205,7 @@ function historyAfterDifferentWrite(last: WriteRecord | null, hash: number, now:
   return { ...EMPTY_HISTORY, until, previousHashes, alternations };
 }
 
-/** Times within the window, the last ones. */
+/** Returns the last `limit` times within the window. */
 function filterRecent(times: readonly number[], now: number, limit: number): number[] {
   return times.filter((time) => now - time <= CONFLICT_WINDOW_MS).slice(-limit);
 }
@@ -228,12 +227,11 @@ function historyAfterRepeatedWrite(
   return { ...history, times, delayCount, until, repeated };
 }
 
-/** Whether what was written has lasted. */
 function isExpired({ at, history }: WriteRecord, now: number): boolean {
   return now - Math.max(at, history.until) > CONFLICT_WINDOW_MS;
 }
 
-/** Forgets what was written long ago. Pauses may keep one longer than those after it, which then go later. */
+/** Deletes expired records from the front. A delayed record can postpone the deletion of later records. */
 function pruneExpired(records: Map<string, WriteRecord>, now: number): void {
   for (const [key, written] of records) {
     if (!isExpired(written, now)) return;
@@ -242,8 +240,8 @@ function pruneExpired(records: Map<string, WriteRecord>, now: number): void {
 }
 
 /**
- * A number that tells one wish from another. What the server or an allocator makes of the wish is left out:
- * uuids of new rows and of rows that new ones refer to, and tunnel keys.
+ * Hashes operations. Values that differ between attempts are excluded: placeholders and allocated tunnel
+ * keys.
  */
 function fingerprint(operations: readonly PlannedOperation[]): number {
   let hash = 0x811c9dc5 | 0;
@@ -261,7 +259,7 @@ function fingerprint(operations: readonly PlannedOperation[]): number {
   return hash;
 }
 
-/** FNV-1a, with an end of the text. */
+/** Applies FNV-1a to a string and a terminator. */
 function mix(hash: number, text: string): number {
   let mixed = hash;
   for (let i = 0; i < text.length; i++) mixed = Math.imul(mixed ^ text.charCodeAt(i), 0x01000193);

@@ -1,6 +1,6 @@
 /**
- * A plan in a file: one line of JSON with the rows that were to be written when it was made. It is carried
- * out by planning anew: only if that comes to the same is anything written, and nothing that it doesn't name.
+ * Saved plans: one line of JSON that lists the planned row changes. To apply a saved plan, the caller plans
+ * again, requires the same result, and writes only the listed rows.
  */
 import type { JsonObject, JsonValue } from "ovsdb-client-ts";
 import { isJsonObject, parseJson } from "ovsdb-client-ts";
@@ -17,11 +17,10 @@ export interface SavedPlan {
   readonly rows: readonly RowDescription[];
 }
 
-/** A text that is no plan, or none that can be read. */
+/** An invalid or unsupported plan file. */
 export class PlanFileError extends Error {}
 
 export function serializePlan({ zone, createdAt, rows }: SavedPlan): string {
-  // Descriptions are plain data: what JSON leaves out of them is not there.
   return `${JSON.stringify({ format: PLAN_FORMAT, version: PLAN_VERSION, zone, createdAt, rows })}\n`;
 }
 
@@ -91,13 +90,13 @@ function parseValue(json: JsonValue): JsonColumn {
   return Object.fromEntries(Object.entries(json).map(([key, value]) => [key, parseValue(value)]));
 }
 
-/** What has become of a plan: rows that it names and that are not to be written so any more, and others. */
+/** The differences between a saved plan and the current plan. */
 export interface PlanDrift {
   readonly gone: readonly RowDescription[];
   readonly added: readonly RowDescription[];
 }
 
-/** Compares two plans of one zone; null if they come to the same. */
+/** Compares two plans of a zone. Returns null if they are equivalent. */
 export function comparePlans(
   saved: readonly RowDescription[],
   now: readonly RowDescription[],
@@ -118,14 +117,14 @@ function getRowSignature({ why: _why, columns, ...row }: RowDescription): string
   return JSON.stringify([row.database, row.table, row.action, row.name, row.uuid, row.after, values]);
 }
 
-/** Tunnel keys are chosen when they are written, and others follow them. */
+/** Checks whether a column holds a tunnel key, which is allocated only at commit time. */
 function isAllocatedAtCommit(column: string, { choice }: ColumnChange): boolean {
   return choice !== undefined || column.endsWith(":requested-tnl-key");
 }
 
-/** What a plan allows to be written. */
+/** The writes that a saved plan allows. */
 export class PlanAllowlist {
-  /** The values that a column may get, by row and column; null: any. */
+  /** The allowed values by row and column; null allows any value. */
   readonly #values = new Map<string, Map<string, Set<string> | null>>();
 
   constructor(rows: readonly RowDescription[]) {
@@ -134,14 +133,14 @@ export class PlanAllowlist {
       this.#values.set(getRowKey(row), values);
       for (const [column, value, open] of listNewValues(row)) {
         const known = values.get(column);
-        // A row that was new has a uuid by now.
+        // A reference to a new row is a UUID by the time it is written.
         if (open || value.includes('"(new ')) values.set(column, null);
         else if (known !== null) values.set(column, (known ?? new Set()).add(value));
       }
     }
   }
 
-  /** The rows of a transaction that the plan doesn't name, or not so. */
+  /** Returns the rows of a transaction that the plan does not allow. */
   findUnplannedRows(transaction: PlannedTransaction): RowDescription[] {
     return describeRows([transaction]).filter((row) => {
       const values = this.#values.get(getRowKey(row));
@@ -154,12 +153,12 @@ export class PlanAllowlist {
   }
 }
 
-/** What is inserted and what is changed afterwards may come at once. */
+/** Returns the same key for an insertion and an update, because a real run may merge them. */
 function getRowKey({ database, table, action, name }: RowDescription): string {
   return JSON.stringify([database, table, action === "delete", name]);
 }
 
-/** Columns with their new values; those of maps key by key. */
+/** Returns the new value of each column, with maps split into their keys. */
 function listNewValues({
   columns,
 }: RowDescription): (readonly [column: string, value: string, open: boolean])[] {

@@ -1,7 +1,4 @@
-/**
- * Plays what a controller would do to its end, on copies in memory: plans, writes there, and plans again,
- * until nothing is left.
- */
+/** Simulates a controller on in-memory databases: plans and applies changes until none remain. */
 import type { ZoneSources, ZoneView } from "../model/index.ts";
 import type {
   FullPassOptions,
@@ -16,7 +13,7 @@ import { describeSimulatedRows, formatWorkItemName, planFullPass } from "../reco
 import { bindRemotePorts } from "./simulated-northd.ts";
 import { copyDatabases, SimulatedZone } from "./simulated-zone.ts";
 
-/** From a new zone to its end it takes six. */
+/** A new zone converges in six rounds. */
 const MAX_ROUNDS = 50;
 
 /** The result of a dry run. */
@@ -35,7 +32,11 @@ export interface Simulation {
 
 type SimulationOptions = Omit<FullPassOptions, "leader">;
 
-/** @param sources must not change meanwhile: nothing but memory is waited for */
+/**
+ * Simulates reconciliation on copies of the databases. Performs no I/O.
+ *
+ * @param sources must not change during the simulation
+ */
 export function simulate(
   sources: ZoneSources,
   reconcilers: readonly Reconciler[],
@@ -44,7 +45,7 @@ export function simulate(
   return simulateInPlace(new SimulatedZone(copyDatabases(sources)), reconcilers, options);
 }
 
-/** Does it on copies that somebody has made, and goes on to use. */
+/** Like `simulate`, but modifies the caller's simulated zone. */
 export async function simulateInPlace(
   zone: SimulatedZone,
   reconcilers: readonly Reconciler[],
@@ -95,7 +96,10 @@ class SimulationRun {
     });
   }
 
-  /** Writes what some units ask for; what a server would refuse is left out, for good. */
+  /**
+   * Applies the operations of work items. Bisects a rejected batch, and excludes failing items from later
+   * rounds.
+   */
   async write(database: PlannedTransaction["database"], parts: readonly WorkItemOperations[]): Promise<void> {
     const result = await this.zone.write(database, parts);
     if (result.status === "committed") this.#record({ database, parts });

@@ -1,15 +1,12 @@
 /**
- * What ovn-northd is sure to do with what a controller writes, as far as controllers wait for it: it makes a
- * Port_Binding for each port of another zone. When it does so is its own affair, so whatever rests on it is
- * told with that condition.
- *
- * Which keys it takes nobody here asks: any do that are free.
+ * Simulates the only northd action that reconcilers wait for: creating the SB Port_Binding of a remote port.
+ * Changes that depend on it are described with that precondition. The simulated tunnel keys are arbitrary.
  */
 import type { Uuid } from "ovsdb-client-ts";
 import type { RowOf, ZoneView } from "../model/index.ts";
 import type { SimulatedZone } from "./simulated-zone.ts";
 
-/** Binds all ports of other zones that northd has not bound yet. Returns whether there were any. */
+/** Creates the missing SB bindings of remote ports. Returns whether it created any. */
 export async function bindRemotePorts(zone: SimulatedZone): Promise<boolean> {
   const { view } = zone;
   const unbound = view.nbIndexes.switchPortByType
@@ -48,7 +45,6 @@ export async function bindRemotePorts(zone: SimulatedZone): Promise<boolean> {
   return (await transaction.commit()).status === "committed";
 }
 
-/** By their logical switches. */
 function indexDatapathsBySwitch(view: ZoneView): Map<string, Uuid<"Datapath_Binding">> {
   const getSwitchUuid = (row: RowOf<"sb", "Datapath_Binding">) =>
     row.nb_uuid ?? row.external_ids.get("logical-switch");

@@ -1,4 +1,4 @@
-/** Copies of the four databases: what is written there no server hears of, but planners see it. */
+/** In-memory copies of a zone's four databases, for dry runs. */
 import type { ChangeSet, CommitResult, OvsSchema, Transaction } from "ovsdb-client-ts";
 import { MemoryDatabase } from "ovsdb-client-ts";
 import type { DatabaseName, Schemas, ZoneSources } from "../model/index.ts";
@@ -11,26 +11,26 @@ type MemoryDatabases = { readonly [D in DatabaseName]: MemoryDatabase<Schemas[D]
 export class SimulatedZone {
   readonly databases: MemoryDatabases;
   readonly view: ZoneView;
-  /** Rows that are only here. */
+  /** The rows that the simulation has inserted. */
   readonly newRows = new Map<string, NewRow>();
-  /** Those that somebody else has to make, and after what they are there. */
+  /** Maps the UUID of a row that another program would create to a description of that event. */
   readonly preconditions = new Map<string, string>();
 
-  /** @param databases are written to */
+  /** @param databases modified in place */
   constructor(databases: MemoryDatabases) {
     this.databases = databases;
     const { icNb } = databases;
     this.view = new ZoneView(this.databases, {
       leader: true,
       incompleteTables: new Set(),
-      // What is written here is known here.
+      // Simulated writes are visible immediately.
       get confirmedNbIcCfg() {
         for (const row of icNb.table("IC_NB_Global")) return row.nb_ic_cfg;
         return null;
       },
     });
     for (const name of DATABASE_NAMES) {
-      // Only tables and uuids are looked at.
+      // The listener does not depend on the schema.
       const database = this.databases[name] as unknown as MemoryDatabase<OvsSchema>;
       database.subscribe((changes: ChangeSet) => {
         this.view.reassignedRows.handleChanges(name, changes, this.view.zone);
@@ -42,9 +42,9 @@ export class SimulatedZone {
     this.view.refreshIdentity();
   }
 
-  /** Does what planners ask for, all or nothing. */
+  /** Applies planned operations atomically. */
   write(database: DatabaseName, parts: readonly WorkItemOperations[]): Promise<CommitResult> {
-    // Planners' operations were typed where they were made.
+    // Operations are type-checked where reconcilers plan them.
     const transaction = this.databases[database].transaction() as unknown as Transaction<OvsSchema>;
     applyOperations(transaction, parts);
     return transaction.commit();

@@ -1,12 +1,12 @@
 /**
- * Where OVN's databases are found when nobody says: environment variables and default sockets, as in
- * ovn-nbctl(8), ovn-sbctl(8), ovn-ic-nbctl(8) and ovn-ic-sbctl(8).
+ * Default database remotes, from environment variables and socket paths, as in ovn-nbctl(8), ovn-sbctl(8),
+ * ovn-ic-nbctl(8) and ovn-ic-sbctl(8).
  */
 
 /** One of the four databases: a zone's NB or SB, IC-NB or IC-SB. */
 export type DatabaseName = "nb" | "sb" | "icNb" | "icSb";
 
-/** The part of `process.env` that matters. */
+/** Environment variables, such as `process.env`. */
 export type Environment = Readonly<Record<string, string | undefined>>;
 
 const REMOTE_DEFAULTS: Readonly<
@@ -19,8 +19,7 @@ const REMOTE_DEFAULTS: Readonly<
 };
 
 /**
- * OVN's run directory: OVN_RUNDIR, or /var/run/ovn.
- *
+ * Returns OVN's run directory: OVN_RUNDIR, or /var/run/ovn.
  * @example getRunDirectory(process.env); // "/var/run/ovn"
  */
 export function getRunDirectory(environment: Environment): string {
@@ -28,9 +27,7 @@ export function getRunDirectory(environment: Environment): string {
 }
 
 /**
- * The remotes of a database: the value of its environment variable, even if that is empty, or the default
- * socket.
- *
+ * Returns the value of the database's environment variable, even if empty, or else its default socket.
  * @example getDefaultRemote("icNb", {}); // "unix:/var/run/ovn/ovn_ic_nb_db.sock"
  */
 export function getDefaultRemote(database: DatabaseName, environment: Environment): string {

@@ -1,6 +1,5 @@
 /**
- * Things by their keys, each group in the order in which they came. One with several keys is in several.
- *
+ * Groups items by key, preserving their order. An item with several keys is in several groups.
  * @example groupByKeys(["ab", "b"], (word) => [...word]); // Map { "a" => ["ab"], "b" => ["ab", "b"] }
  */
 export function groupByKeys<T, K>(items: Iterable<T>, getKeys: (item: T) => readonly K[]): Map<K, T[]> {

@@ -1,6 +1,7 @@
-/** What somebody may have meant who has typed something else. */
 
-/** The one name that is at most two typing errors away, fewer for short words. */
+/**
+ * Returns the closest name within an edit distance of 2, or less for short names, for "did you mean" hints.
+ */
 export function findClosestMatch(name: string, known: Iterable<string>): string | undefined {
   let best: string | undefined;
   let minDistance = Math.min(2, Math.floor(name.length / 3)) + 1;
@@ -11,7 +12,7 @@ export function findClosestMatch(name: string, known: Iterable<string>): string 
   return best;
 }
 
-/** Levenshtein's distance: how many letters to insert, delete or replace. */
+/** Returns the Levenshtein distance. */
 function editDistance(a: string, b: string): number {
   let previous = Array.from({ length: b.length + 1 }, (_, j) => j);
   for (let i = 1; i <= a.length; i++) {

@@ -1,9 +1,8 @@
-/** Names that are said one by one; of more only how many there are. */
 const MAX_LISTED_NAMES = 3;
 
 /**
- * What things are called, for a sentence: one text, or none if there is nothing.
- *
+ * Formats a noun and up to three names, followed by the number of omitted names. Returns a list with that
+ * phrase, or an empty list if there are no names.
  * @example summarizeNames("port", ["a", "b"]) // ["ports a, b"]
  */
 export function summarizeNames(noun: string, names: readonly string[], plural = `${noun}s`): string[] {

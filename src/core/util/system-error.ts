@@ -1,9 +1,6 @@
-/** What the system says of files, for people. */
 
 /**
- * Why something could not be done with a file: the words of Node's error, without its code, its call and the
- * file's name, which whoever tells it has said already.
- *
+ * Returns the description in a Node.js file system error, without the code, system call and path.
  * @example describeErrno(error); // "no such file or directory"
  */
 export function describeErrno(error: unknown): string {
