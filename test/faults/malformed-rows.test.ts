@@ -202,10 +202,10 @@ it("absurd rows are left alone and named, and everything else goes on", {
   const printed = readFileSync(join(directory, "az1"), "utf8");
   expect(printed).not.toMatch(/[^\n\P{Cc}]|\u202e/u);
   // Which of so many are named is a matter of the limit, and of their uuids.
-  expect(printed).toMatch(/Logical_Router_Static_Route [-0-9a-f]{36} of router bad\\x1b.* is no prefix/);
-  expect(printed).toMatch(/ISB Route .* via 169\.254\.100\.9 on ts1 is not learned: invalid-prefix/);
+  expect(printed).toMatch(/Logical_Router_Static_Route [-0-9a-f]{36} of router bad\\x1b.*: invalid prefix "/);
+  expect(printed).toMatch(/IC-SB Route .* via 169\.254\.100\.9 on ts1 is not learned: invalid-prefix/);
   // Of a list of nonsense the first few are named.
-  const named = printed.matchAll(/ic-route-denylist: "(\S+)" is not a prefix/g);
+  const named = printed.matchAll(/ic-route-denylist: ignoring invalid prefix "(\S+)"/g);
   expect(new Set([...named].map(([, entry]) => entry))).toEqual(
     new Set(["1.2.0.4/33", "1.2.1.4/33", "1.2.2.4/33"]),
   );

@@ -132,7 +132,7 @@ describe("address sets of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => 
     const { reason, text } = warned.find((diagnostic) => diagnostic.text.includes("pg1_ip4")) ?? {};
     expect(reason).toBe("address-set-name-taken");
     expect(text).toBe(
-      "address set pg1_ip4 of other zones is not learnt: northd makes the one of that name, of port group pg1",
+      "address set pg1_ip4 of other zones is not learned: ovn-northd generates a set with this name for port group pg1",
     );
     expect(dropped.counts.get("address-set-name-taken")).toBe(names.length);
 
@@ -203,7 +203,7 @@ describe("address sets of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => 
     ]);
     expect(warned.find(({ text }) => text.includes("as1"))).toMatchObject({
       reason: "invalid-address-set-element",
-      text: 'address set as1 of zone az1: "$other", "10.0.0", "all of it" can\'t be in an address set, and are left out',
+      text: 'address set as1 of zone az1: ignoring invalid elements "$other", "10.0.0", "all of it"',
     });
   });
 });

@@ -76,7 +76,7 @@ describe("the availability zone", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     const [ours, other] = before.zones;
     expect(warned.join("\n")).toMatch(
       new RegExp(
-        `zone-name-taken: .*another zone .*${other?.[1]}.*stays az1 \\(Availability_Zone ${ours?.[1]}`,
+        `zone-name-taken: .*another zone .*${other?.[1]}.*remains az1 \\(Availability_Zone ${ours?.[1]}`,
       ),
     );
 
@@ -174,7 +174,7 @@ describe("servers of different releases", { timeout: 2 * WAIT_TIMEOUT_MS }, () =
     const { sandbox, az1, settled } = await startTwoZones({
       onFeaturesDisabled: (features) => output.push(...features),
     });
-    expect(output[0]).toMatch(/^transit routers are off: OVN_IC_Northbound \S+ has no Transit_Router$/);
+    expect(output[0]).toMatch(/^transit routers are disabled: OVN_IC_Northbound \S+ has no Transit_Router$/);
     expect(output).toHaveLength(new Set(output).size);
     const before = output.length;
     const server = sandbox.processes.get("ic-sb");

@@ -13,12 +13,12 @@ describe("sync --dry-run", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     const { status, stdout } = await runSyncCommand(sandbox, "--dry-run");
     expect(status).toBe(2);
     expect(stdout).toContain(
-      "ISB Route 10.0.2.1/24 via 169.254.100.2 on ts1 for router lr1 is rejected: " +
+      "IC-SB Route 10.0.2.1/24 via 169.254.100.2 on ts1 for router lr1 is rejected: " +
         "deny-list (Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.0.0/8)",
     );
     expect(stdout).toContain(
       "of router lr1 on ts1 is rejected: allow-list (Logical_Router lr1 options:ic-route-filter-adv=172.16.0.0/12)",
     );
-    expect(stdout).not.toContain("no ISB Route");
+    expect(stdout).not.toContain("no IC-SB Route");
   });
 });

@@ -20,7 +20,7 @@ import {
 
 const ZONES = ["az1", "az2", "az3"] as const;
 const CONFLICT =
-  /^two deployments use the name az1: this one has gateway (\S+) \((\S+)\), the other one gateway (\S+) \((\S+)\)/;
+  /^two deployments use the zone name az1: this deployment has gateway (\S+) \((\S+)\), the other has gateway (\S+) \((\S+)\)/;
 
 interface ObservedController extends TestController {
   readonly messages: string[];
@@ -110,7 +110,7 @@ describe("two deployments with one name", { timeout: 4 * WAIT_TIMEOUT_MS }, () =
       await one.waitUntil(() => one.messages.some((text) => CONFLICT.test(text)), timeoutSignal());
     const told = az1.messages.find((text) => CONFLICT.test(text))?.match(CONFLICT) ?? [];
     expect(told.slice(1)).toEqual(["gw1", "10.255.0.1", "gw2", "10.255.0.2"]);
-    expect(az2.messages.find((text) => CONFLICT.test(text))).toMatch(/this one has gateway gw2/);
+    expect(az2.messages.find((text) => CONFLICT.test(text))).toMatch(/this deployment has gateway gw2/);
 
     await waitForPause(az1, 3000);
 
@@ -175,7 +175,7 @@ describe("two deployments with one name", { timeout: 4 * WAIT_TIMEOUT_MS }, () =
 
     // That something else is contested doesn't bring the quarrel back.
     const isContested = () =>
-      az1.messages.some((text) => text.startsWith("somebody else keeps changing back"));
+      az1.messages.some((text) => text.startsWith("write conflict: another client keeps reverting"));
     while (!isContested()) {
       const writes = az1.written.length;
       await sandbox.run("ovn-ic-sbctl", ["--if-exists", "destroy", "Gateway", "gw1"]);
@@ -215,7 +215,7 @@ describe("two deployments with one name", { timeout: 4 * WAIT_TIMEOUT_MS }, () =
     const [az1, az2] = [createObservedController(sandbox, "az1"), createObservedController(sandbox, "az2")];
     az1.start();
     az2.start();
-    const told = /this one has gateway gw1 \(10\.255\.0\.1\), the other one gateway gw1 \(10\.255\.0\.2\)/;
+    const told = /this deployment has gateway gw1 \(10\.255\.0\.1\), the other has gateway gw1 \(10\.255\.0\.2\)/;
     await az1.waitUntil(() => az1.messages.some((text) => told.test(text)), timeoutSignal());
     // Renamed, the second one gets a row of its own, and only the name of the gateway is left to be mended.
     await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", "name=az2"], "az2");

@@ -22,7 +22,7 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await renameZone(sandbox, "");
     const before = countTransactions(sandbox);
     const stderr =
-      "ovn-ic sync: NB_Global.name is empty: this availability zone takes no part; give it a name: ovn-nbctl set NB_Global . name=NAME\n";
+      "ovn-ic sync: NB_Global.name is empty: interconnection is disabled for this zone; to enable it, run: ovn-nbctl set NB_Global . name=NAME\n";
     for (const options of [[], ["--quiet"], ["--dry-run"]])
       expect(await runSyncCommand(sandbox, ...options)).toEqual({ status: 1, stdout: "", stderr });
     const json = await runSyncCommand(sandbox, "--json");
@@ -51,7 +51,7 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(await listLearnedRoutes(sandbox, "az1")).toEqual(["10.0.2.1/24 169.254.100.2"]);
     await renameZone(sandbox, "north");
     const held =
-      "this zone is called north now, and the Availability_Zone row of az1 still holds its gateway gw1 and port ts1-az1: ";
+      "this zone is named north, but Availability_Zone az1 still owns its gateway gw1 and port ts1-az1: ";
     const plan = await runSyncCommand(sandbox, "--dry-run");
     expect(plan).toMatchObject({ status: 1 });
     expect(plan.stderr).toContain(held);
@@ -73,11 +73,11 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
       ]),
     });
 
-    const [, way = ""] = /new one: ovn-ic-sbctl (.*)$/m.exec(done.stderr) ?? [];
+    const [, way = ""] = /rename the row: ovn-ic-sbctl (.*)$/m.exec(done.stderr) ?? [];
     await sandbox.run("ovn-ic-sbctl", way.split(" "));
     const mended = await runSyncCommand(sandbox);
     expect(mended.status).toBe(0);
-    expect(mended.stderr).not.toContain("still holds");
+    expect(mended.stderr).not.toContain("still owns");
     expect(await selectRows(sandbox, "ic.sb", "Availability_Zone", "name")).toEqual([["az2"], ["north"]]);
     expect((await selectRows(sandbox, "ic.sb", "Gateway", "name")).flat()).toEqual(["gw1", "gw2"]);
     expect(await listLearnedRoutes(sandbox, "az1")).toEqual(["10.0.2.1/24 169.254.100.2"]);
@@ -91,9 +91,9 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
       const done = await runSyncCommand(sandbox);
       expect(done).toMatchObject({ status: 1, stdout: "" });
       expect(done.stderr).toContain(
-        "the Availability_Zone row of az1 still holds its gateway gw1 and port ts1-az1: ",
+        "Availability_Zone az1 still owns its gateway gw1 and port ts1-az1: ",
       );
-      expect(done.stderr).toMatch(/az2 is another zone's name \(Availability_Zone [0-9a-f-]{36}\)/);
+      expect(done.stderr).toMatch(/Another zone uses the name az2 \(Availability_Zone [0-9a-f-]{36}\)/);
     }
     // Nothing but the new name itself was written, by us or anybody.
     const after = countTransactions(sandbox);
@@ -105,7 +105,7 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await renameZone(sandbox, "az1");
     const mended = await runSyncCommand(sandbox);
     expect(mended.status).toBe(0);
-    expect(mended.stderr).not.toContain("still holds");
+    expect(mended.stderr).not.toContain("still owns");
   });
 
   it("--timeout with a database away is not an error but not in sync", async () => {

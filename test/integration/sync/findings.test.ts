@@ -37,39 +37,39 @@ const MISCONFIGURATIONS: readonly {
   {
     reason: "router-port-missing",
     make: (sandbox) => nbctl(sandbox, "lsp-set-options", "ts1-az1", "router-port=lr1-ts2"),
-    text: /^zone az1: port ts1-az1 on ts1: options:router-port is lr1-ts2, and no router has a port of that name$/,
+    text: /^zone az1: port ts1-az1 on ts1: options:router-port is lr1-ts2, but that router port does not exist$/,
     mend: (sandbox) => nbctl(sandbox, "lsp-set-options", "ts1-az1", "router-port=lr1-ts1"),
   },
   {
     reason: "no-router-port",
     make: (sandbox) => nbctl(sandbox, "clear", "Logical_Switch_Port", "ts1-az1", "options"),
-    text: /^zone az1: port ts1-az1 on ts1: options:router-port is not set: no router is behind it$/,
+    text: /^zone az1: port ts1-az1 on ts1: options:router-port is not set$/,
     mend: (sandbox) => nbctl(sandbox, "lsp-set-options", "ts1-az1", "router-port=lr1-ts1"),
   },
   {
     reason: "no-gateway-chassis",
     make: (sandbox) => nbctl(sandbox, "lrp-del-gateway-chassis", "lr1-ts1", "gw1"),
-    text: /^zone az1: router lr1, port lr1-ts1 \(169\.254\.100\.1\/24\) behind ts1-az1 on ts1: it has no gateway chassis/,
+    text: /^zone az1: router lr1, port lr1-ts1 \(169\.254\.100\.1\/24\) behind ts1-az1 on ts1: unreachable from other zones: no gateway chassis/,
     mend: (sandbox) => setGateway(sandbox, "az1", "gw1"),
   },
   {
     reason: "gateway-not-bound",
     make: (sandbox) => sandbox.run("ovn-sbctl", ["lsp-unbind", "cr-lr1-ts1"], "az1"),
-    text: /^zone az1: router lr1, port lr1-ts1 .* on ts1: none of its gateway chassis has taken it/,
+    text: /^zone az1: router lr1, port lr1-ts1 .* on ts1: unreachable from other zones: not claimed by any gateway chassis/,
     mend: (sandbox) => sandbox.run("ovn-sbctl", ["lsp-bind", "cr-lr1-ts1", "gw1"], "az1"),
   },
   {
     reason: "gateway-not-interconn",
     make: (sandbox) =>
       sandbox.run("ovn-sbctl", ["remove", "Chassis", "gw1", "other_config", "is-interconn"], "az1"),
-    text: /^zone az1: router lr1, port lr1-ts1 .* on ts1: its gateway chassis gw1 is not made known to other zones/,
+    text: /^zone az1: router lr1, port lr1-ts1 .* on ts1: gateway chassis gw1 is not enabled for interconnection/,
     mend: (sandbox) =>
       sandbox.run("ovn-sbctl", ["set", "Chassis", "gw1", "other_config:is-interconn=true"], "az1"),
   },
   {
     reason: "nexthop-not-on-network",
     make: (sandbox) => nbctl(sandbox, "set", "Logical_Router_Port", "lr1-ts1", "networks=192.168.9.1/24"),
-    text: /^zone az1: router lr1 does not learn 10\.0\.2\.1\/24 of zone az2 on ts1: the next hop 169\.254\.100\.2 is in no network of port lr1-ts1 \(192\.168\.9\.1\/24\)$/,
+    text: /^zone az1: router lr1 does not learn 10\.0\.2\.1\/24 of zone az2 on ts1: next hop 169\.254\.100\.2 is not in any network of port lr1-ts1 \(192\.168\.9\.1\/24\)$/,
     mend: (sandbox) => nbctl(sandbox, "set", "Logical_Router_Port", "lr1-ts1", "networks=169.254.100.1/24"),
   },
 ];

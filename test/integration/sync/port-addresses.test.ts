@@ -89,7 +89,7 @@ describe("addresses of ports of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, 
       expect(dropped.counts.get("port-address-invalid")).toBe(1);
     }
     expect(warnings("port-address-invalid")[0]).toBe(
-      'port ts1-az2 of another zone on ts1: its address "router" is not understood, and taken for unknown',
+      'remote port ts1-az2 on ts1: invalid address "router"; using "unknown"',
     );
     expect(Math.max(...warnings("port-address-invalid").map((text) => text.length))).toBeLessThan(300);
   });
@@ -102,8 +102,8 @@ describe("addresses of ports of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, 
     await settled();
     expect(await remote()).toBe(both);
     expect(warnings("port-address-taken").at(-1)).toBe(
-      "port ts1-az2 of another zone on ts1 has the address 169.254.100.1 of ts1-az1 here: " +
-        "one of them must change (NB_Global.options:ic-port-address-check=true leaves such ports out)",
+      "remote port ts1-az2 on ts1 has the same address 169.254.100.1 as local port ts1-az1: " +
+        "change one of them (NB_Global.options:ic-port-address-check=true rejects such ports)",
     );
     await nbctl("set", "NB_Global", ".", "options:ic-port-address-check=true");
     await settled();

@@ -36,9 +36,9 @@ describe("ports of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(listRejectionReasons(zones.az1).filter((reason) => reason === "port-name-taken")).toHaveLength(3);
     expect(listWarnings(zones.az1)).toEqual(
       expect.arrayContaining([
-        "port lr1-taken of another zone on ts1 can't be made: a router port has this name",
+        "cannot create remote port lr1-taken on ts1: a router port has this name",
         expect.stringContaining(
-          "port cr-lr1-taken of another zone on ts1 can't be made: the name is reserved for the chassisredirect port",
+          "cannot create remote port cr-lr1-taken on ts1: the name is reserved for the chassisredirect port",
         ),
       ]),
     );
@@ -155,10 +155,10 @@ describe("ports that IC-NB asks for", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(routerPorts.flat()).toEqual(["lr1-ls1", "lr1-ts1", "trp-fine"]);
     expect(listWarnings(zones.az1)).toEqual(
       expect.arrayContaining([
-        "Transit_Switch_Port lr1-ls1 can't be made: a router port has this name",
-        expect.stringContaining("Transit_Switch_Port cr-lr1-ls1 can't be made: the name is reserved"),
-        "Transit_Router_Port ls1-lr1 can't be made: a switch port has this name",
-        expect.stringContaining("Transit_Router_Port cr-lr1-ts1 can't be made: the name is reserved"),
+        "cannot create Transit_Switch_Port lr1-ls1: a router port has this name",
+        expect.stringContaining("cannot create Transit_Switch_Port cr-lr1-ls1: the name is reserved"),
+        "cannot create Transit_Router_Port ls1-lr1: a switch port has this name",
+        expect.stringContaining("cannot create Transit_Router_Port cr-lr1-ts1: the name is reserved"),
       ]),
     );
   });

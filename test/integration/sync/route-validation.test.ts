@@ -225,8 +225,8 @@ describe("what is not learned", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(await listLearnedRoutes(sandbox, "az1")).toHaveLength(2);
     expect(listWarnings(az1)).toEqual(
       expect.arrayContaining([
-        expect.stringContaining('ic-route-learn-min-plen: "x" is no length'),
-        expect.stringContaining('ic-max-routes: "-1" is no whole number'),
+        expect.stringContaining('ic-route-learn-min-plen: ignoring invalid prefix length "x"'),
+        expect.stringContaining('ic-max-routes: ignoring "-1": expected a non-negative integer'),
       ]),
     );
   });
@@ -249,7 +249,7 @@ describe("the most routes of a zone", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(listRejectionReasons(az1)).toEqual(Array(3).fill("too-many-routes ic-max-routes"));
     // One warning for all of them.
     expect(listWarnings(az1)).toEqual([
-      "zone az9 has more routes than NB_Global.options:ic-max-routes=2 allows: those that came first stay, the others are left out",
+      "zone az9 has more routes than NB_Global.options:ic-max-routes=2 allows: ignoring the newest routes",
     ]);
     // A controller that starts keeps what is there, whatever comes first then.
     await az1.close();

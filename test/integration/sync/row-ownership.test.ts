@@ -58,8 +58,8 @@ describe("a zone's rows", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await settled();
     expect(await list()).toEqual(before);
     expect(warnings("zone-renamed")[0]).toBe(
-      `somebody else has renamed this zone's row (Availability_Zone ${before.zones[0]?.[1]}) to az9: it is called az1 again, ` +
-        "as NB_Global.name says, which has not changed",
+      `another client renamed this zone (Availability_Zone ${before.zones[0]?.[1]}) to az9: restoring the name az1 ` +
+        "from NB_Global.name",
     );
     expect(dropped.counts.get("zone-renamed")).toBe(0);
     expect(problems).toEqual([]);
@@ -81,7 +81,7 @@ describe("a zone's rows", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await settled();
     expect(az1.view.zoneName).toBe("az9");
     expect(warnings("zone-name-taken")[0]).toMatch(
-      /^somebody else has renamed this zone's row from az1 to az9, and given its name away; /,
+      /^another client renamed this zone from az1 to az9 and reassigned its name; /,
     );
     await global((transaction, replica) => {
       for (const row of replica.table("Availability_Zone"))
@@ -179,10 +179,10 @@ describe("a zone's rows", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await az1.waitUntil(() => az1.written.length > first && isOurs(), AbortSignal.timeout(WAIT_TIMEOUT_MS));
     expect(await list()).toEqual(before);
     expect(warnings("row-reassigned").sort()).toEqual([
-      "somebody else has given Gateway gw1 to zone az2: it was this zone's since its controller was started, " +
-        "and Chassis gw1 is of this zone, so that it is this zone's again",
-      "somebody else has given Port_Binding ts1-az1 to zone az2: it was this zone's since its controller was started, " +
-        "and the port is on ts1 here, so that it is this zone's again",
+      "another client reassigned Gateway gw1 from this zone to zone az2: " +
+        "reclaiming it because Chassis gw1 is local",
+      "another client reassigned Port_Binding ts1-az1 from this zone to zone az2: " +
+        "reclaiming it because the port is on ts1 in this zone",
     ]);
     expect(dropped.counts.get("row-reassigned")).toBe(0);
     // No route, gateway or port was withdrawn.
@@ -200,7 +200,7 @@ describe("a zone's rows", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
         AbortSignal.timeout(WAIT_TIMEOUT_MS),
       );
     }
-    expect(problems.some((text) => text.includes("keeps changing back"))).toBe(true);
+    expect(problems.some((text) => text.includes("keeps reverting"))).toBe(true);
     expect(await list()).toEqual(before);
   });
 });

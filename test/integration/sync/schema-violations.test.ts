@@ -19,8 +19,8 @@ describe("values that a server would refuse", { timeout: 2 * WAIT_TIMEOUT_MS }, 
     const [text, ...more] = [...new Set(warnings("schema-violation"))];
     expect(more).toEqual([]);
     expect(text).toBe(
-      "OVN_Southbound Service_Monitor vm2 is not written (service-monitors: ISB Service_Monitor of vm2 from zone az9): " +
-        "the server's schema forbids it, port: 70000 is more than 65535",
+      "cannot write OVN_Southbound Service_Monitor vm2 (service-monitors: IC-SB Service_Monitor of vm2 from zone az9): " +
+        "schema violation in column port: 70000 is greater than 65535",
     );
     expect(dropped.counts.get("schema-violation")).toBe(1);
 

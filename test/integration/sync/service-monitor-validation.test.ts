@@ -21,7 +21,7 @@ describe("service monitors that other zones ask for", { timeout: 2 * WAIT_TIMEOU
     await settled();
     expect(monitored()).toEqual(["vm2:80", "vm2:82", "vm2:84", "vm4:86"]);
     expect(warnings("monitor-ip-port-mismatch")[0]).toBe(
-      "service monitor of vm2, 10.0.2.9 port 81, that zone az1 asks for: 10.0.2.9 is no address of vm2",
+      "service monitor of vm2 (10.0.2.9 port 81) requested by zone az1: 10.0.2.9 is not an address of vm2",
     );
     expect(
       warnings("monitor-source-not-remote").some((text) => text.includes("an address of this zone")),
@@ -70,7 +70,7 @@ describe("service monitors that other zones ask for", { timeout: 2 * WAIT_TIMEOU
       [80, known],
       [81, {}],
     ]);
-    expect(warnings("monitor-option-unknown")[0]).toMatch(/its options run are not known/);
+    expect(warnings("monitor-option-unknown")[0]).toMatch(/ignoring unknown options run/);
   });
 
   it("are off where the administrator says so, for all zones or for some", async () => {
@@ -121,7 +121,7 @@ describe("service monitors that other zones ask for", { timeout: 2 * WAIT_TIMEOU
     await settled();
     expect(monitored()).toEqual(["vm2:90", "vm2:91", "vm2:95"]);
     expect([...new Set(warnings("too-many-monitors"))]).toEqual([
-      "zone az1 asks for 4 service monitors, and NB_Global.options:ic-max-svc-monitors is 2: those that came later are left out",
+      "zone az1 requests 4 service monitors, but NB_Global.options:ic-max-svc-monitors is 2: ignoring the newest monitors",
     ]);
     expect(dropped.counts.get("too-many-monitors")).toBe(2);
 

@@ -59,7 +59,7 @@ export function checkTunnelAddress(
 ): Rejection | null {
   const describe = ({ reason, text, decidedBy }: EncapProblem, outcome: string): Diagnostic => ({
     reason,
-    text: `remote gateway ${subject.name}: tunnel address ${encap.ip} (${encap.type}) ${text}${outcome}`,
+    text: `Gateway ${subject.name} of another zone: tunnel address ${encap.ip} (${encap.type}) ${text}${outcome}`,
     subject,
     ...(decidedBy === undefined ? {} : { decidedBy }),
   });

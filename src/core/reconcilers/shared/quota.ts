@@ -127,7 +127,7 @@ export class Quota<R extends ZoneRow> {
   }
 
   /**
-   * Lists the waiting rows that have room, and the imported rows that a batch may have moved across the limit:
+   * Lists the waiting rows that fit the limit, and the imported rows that a batch may have moved across the limit:
    * each change shifts them by at most one position. An imported route matters because another router may not
    * have learned it yet.
    */

@@ -3,7 +3,7 @@ import { RowSelectorTracker } from "#core/controller/row-selector-tracker";
 
 const ports = (...names: string[]) => names.map((port) => ({ column: "name", value: port, port }));
 
-it("a port's rows are there with the first request that had it, whatever was asked for since", () => {
+it("completes a port when its first request is acknowledged, despite later requests", () => {
   const rows = new RowSelectorTracker();
   rows.update(ports("a"));
   rows.update(ports("a", "b"));
@@ -11,14 +11,14 @@ it("a port's rows are there with the first request that had it, whatever was ask
   expect(rows).toMatchObject({ pendingPorts: ["b"], isIncomplete: false });
 });
 
-it("but not if a request in between has left it out", () => {
+it("keeps a port pending if an intermediate request omitted it", () => {
   const rows = new RowSelectorTracker();
   for (const name of ["a", "b", "a"]) rows.update(ports(name));
   rows.acknowledge(2);
   expect(rows.pendingPorts).toEqual(["a"]);
 });
 
-it("to need less, and then the same again, takes no request", () => {
+it("sends no request when a clause is dropped and then required again", () => {
   const rows = new RowSelectorTracker();
   rows.update(ports("a", "b"));
   rows.acknowledge(1);
@@ -29,7 +29,7 @@ it("to need less, and then the same again, takes no request", () => {
   ]);
 });
 
-it("a row that is no single port's holds up all", () => {
+it("marks the table incomplete for a pending row without a port", () => {
   const rows = new RowSelectorTracker();
   rows.update([{ column: "type", value: "remote", port: null }]);
   expect(rows.isIncomplete).toBe(true);

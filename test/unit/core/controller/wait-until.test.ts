@@ -1,10 +1,9 @@
-// Many who wait for one controller, and hand it the same signal.
 
 import { expect, onTestFinished, test } from "vitest";
 import { Controller } from "#core/controller/controller";
 import { CONTROLLER_RULES } from "#core/reconcilers/registry";
 
-test("a hundred waits on one signal end with it, and leave no warning of a leak", async () => {
+test("100 waits on one signal all abort without a listener leak warning", async () => {
   const warnings: Error[] = [];
   const onWarning = (warning: Error) => void warnings.push(warning);
   process.on("warning", onWarning);

@@ -71,7 +71,7 @@ const CASES: readonly (readonly [code: string, wrong: object, text: string, almo
   [
     "IC0901",
     { schema: { ...oldSchema, version: "2.4.0" }, probe: undefined, server: null },
-    "address sets are off: OVN_IC_Southbound 2.4.0 has no Address_Set",
+    "address sets are disabled: OVN_IC_Southbound 2.4.0 has no Address_Set",
     {},
   ],
   [

@@ -3,9 +3,9 @@ import type { ZoneIdentity } from "#core/model/zone-identity";
 import { NO_IDENTITY, resolveIdentity } from "#core/model/zone-identity";
 import type { AvailabilityZone } from "#core/schema/ic-sb";
 
-/** The name of the row with our gateways. */
+/** The name of the row that owns the local gateways. */
 let ownZone = "";
-/** The name of a row that is certain to be another zone's. */
+/** The name of a row that certainly belongs to another zone. */
 let foreignZone = "";
 
 function createZoneLookup(...names: string[]) {
@@ -20,13 +20,13 @@ function createZoneLookup(...names: string[]) {
 
 const unregistered: ZoneIdentity = { ...NO_IDENTITY, name: "az1" };
 
-describe("a zone's row", () => {
-  it("is the one that bears its name", () => {
+describe("resolveIdentity", () => {
+  it("selects the row with the zone's name", () => {
     expect(resolveIdentity(NO_IDENTITY, "az1", createZoneLookup("az1", "az2")).zone).toBe("uuid of az1");
     expect(resolveIdentity(NO_IDENTITY, "az1", createZoneLookup("az2")).zone).toBeNull();
   });
 
-  it("stays the one that bore the former name", () => {
+  it("keeps the row after the zone is renamed", () => {
     const before = resolveIdentity(NO_IDENTITY, "az1", createZoneLookup("az1"));
     expect(resolveIdentity(before, "paris", createZoneLookup("az1")).zone).toBe("uuid of az1");
     expect(resolveIdentity(before, "", createZoneLookup("az1"))).toMatchObject({
@@ -35,7 +35,7 @@ describe("a zone's row", () => {
     });
   });
 
-  it("stays the same while another zone's row has the new name, however often one looks", () => {
+  it("keeps the row on repeated calls while another zone has the new name", () => {
     const zones = createZoneLookup("az1", "az2");
     const before = resolveIdentity(NO_IDENTITY, "az1", zones);
     const refused = resolveIdentity(before, "az2", zones);
@@ -46,7 +46,7 @@ describe("a zone's row", () => {
     expect(resolveIdentity(later, "az1", zones).zone).toBe("uuid of az1");
   });
 
-  it("has been named by us until we want another name, whatever others call it", () => {
+  it("keeps the name confirmed after a foreign rename, until NB_Global.name changes", () => {
     const before = resolveIdentity(NO_IDENTITY, "az1", createZoneLookup("az1"));
     expect(before.nameConfirmed).toBe(true);
     const ownZone = { ...createZoneLookup("az9"), get: () => createZoneLookup("az9").findByName("az9") };
@@ -59,7 +59,7 @@ describe("a zone's row", () => {
     expect(resolveIdentity(before, "", createZoneLookup("az1")).nameConfirmed).toBe(false);
   });
 
-  it("is never one that is certain to be another zone's", () => {
+  it("never selects a foreign row", () => {
     foreignZone = "az2";
     try {
       const zones = createZoneLookup("az1", "az2");
@@ -74,7 +74,7 @@ describe("a zone's row", () => {
     }
   });
 
-  it("is left for the one with our name where our gateways are", () => {
+  it("switches to the row that has the zone's name and gateways", () => {
     const zones = createZoneLookup("north", "az1");
     const before = resolveIdentity(NO_IDENTITY, "north", zones);
     expect(resolveIdentity(before, "az1", zones).zone).toBe("uuid of north");
@@ -86,13 +86,13 @@ describe("a zone's row", () => {
     }
   });
 
-  it("is another one only when it is gone", () => {
+  it("selects a different row after the current row is deleted", () => {
     const before = resolveIdentity(NO_IDENTITY, "az1", createZoneLookup("az1"));
     expect(resolveIdentity(before, "az2", createZoneLookup("az2")).zone).toBe("uuid of az2");
     expect(resolveIdentity(before, "az1", createZoneLookup("az2")).zone).toBeNull();
   });
 
-  it("is the one for the former name, too, that comes only after the name has changed", () => {
+  it("selects the row for the previous name if it arrives after a rename", () => {
     expect(resolveIdentity(unregistered, "paris", createZoneLookup("az1")).zone).toBe("uuid of az1");
     expect(resolveIdentity(unregistered, "", createZoneLookup("az1"))).toMatchObject({
       zone: null,

@@ -11,7 +11,7 @@ test.each([
   ["10.0.0.5/32", null],
   ["fd00::1/64", "fd00::2/64"],
   ["fd00::1/127", "fd00::/127"],
-])("beside %s the lowest free address is %s", (text, expected) => {
+])("with %s taken, the lowest free address is %s", (text, expected) => {
   const taken = parsePrefix(text);
   if (taken === null) throw new Error(text);
   const free = findLowestFreeAddress(

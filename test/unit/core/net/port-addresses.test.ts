@@ -9,7 +9,7 @@ import {
 } from "#core/net/port-addresses";
 import { formatPrefix } from "#core/net/prefix";
 
-describe("addresses of ports", () => {
+describe("port addresses", () => {
   it.each([
     ["aa:aa:aa:aa:aa:01", true],
     ["aa:aa:aa:aa:aa:01 169.254.100.1/24 fd00::1/64", true],
@@ -19,7 +19,7 @@ describe("addresses of ports", () => {
     ["aa:aa:aa:aa:aa", false],
     ["unknown", false],
     ["", false],
-  ])("%j are whole: %s", (text, whole) => {
+  ])("strict parsing accepts %j: %s", (text, whole) => {
     expect(parsePortAddressesStrict(text) !== null).toBe(whole);
   });
 
@@ -28,11 +28,11 @@ describe("addresses of ports", () => {
     ["10.0.0.1/24", "10.0.0.1"],
     ["FD00:0::1/64", "fd00::1"],
     ["ten", null],
-  ])("%s have the key %s", (text, key) => {
+  ])("the host key of %s is %s", (text, key) => {
     expect(hostKey(text)).toBe(key);
   });
 
-  it("are found up to the first word that is none", () => {
+  it("hostKeys stops at the first invalid word", () => {
     expect(hostKeys(["aa:aa:aa:aa:aa:01 10.0.0.1/24 x 10.0.0.2", "router", "10.0.0.1"])).toEqual([
       "aa:aa:aa:aa:aa:01",
       "10.0.0.1",
@@ -56,7 +56,7 @@ describe("addresses of ports", () => {
     ["10.0.0.1 10.0.0.2", false],
     ["$other", false],
     ["", false],
-  ])("%j is an element of a set: %s", (text, is) => {
+  ])("%j is a valid address set element: %s", (text, is) => {
     expect(isAddressSetElement(text)).toBe(is);
   });
 });
@@ -69,12 +69,12 @@ describe("parsePortAddresses", () => {
     expect(addresses?.ipv6.map(formatPrefix)).toEqual(["fd00::1/64"]);
   });
 
-  it("stops at the first word that is no address", () => {
+  it("stops at the first invalid address", () => {
     expect(parsePortAddresses("aa:bb:cc:00:00:01 10.0.0.1 junk 10.0.0.2")?.ipv4).toHaveLength(1);
   });
 
   it.each(["", "unknown", "router", "dynamic", "10.0.0.1", "aa:bb:cc:00:00 10.0.0.1"])(
-    "has none in %j",
+    "returns null for %j",
     (text) => {
       expect(parsePortAddresses(text)).toBeNull();
     },

@@ -3,14 +3,14 @@ import { formatPrefix, parsePrefix, prefixContains } from "#core/net/prefix";
 import { parsePrefixList, prefixListMatches } from "#core/net/prefix-list";
 
 describe("parsePrefixList", () => {
-  it("skips white space before entries and empty entries, and keeps bad ones apart", () => {
+  it("skips leading white space and empty entries, and collects invalid entries", () => {
     const list = parsePrefixList(" 10.0.0.0/8,,\tfd00::/8, bad ,10.1.0.0/16 ");
     expect(list.prefixes.map(formatPrefix)).toEqual(["10.0.0.0/8", "fd00::/8"]);
     expect(list.invalid).toEqual(["bad ", "10.1.0.0/16 "]);
     expect(list.exists).toBe(true);
   });
 
-  it("exists as soon as there is any entry, even a bad one", () => {
+  it("reports that a list exists even if its only entry is invalid", () => {
     const exists = (text: string | undefined) => parsePrefixList(text).exists;
     expect([undefined, "", ",", ",,"].map(exists)).toEqual([false, false, false, false]);
     expect([" ", " ,", ", ,", "x"].map(exists)).toEqual([true, true, true, true]);
@@ -27,7 +27,7 @@ describe("parsePrefixList", () => {
     ).toEqual([true, true, false, false, true, false]);
   });
 
-  it("matches what any entry contains, however entries lie in each other, and in whatever order", () => {
+  it("matches nested entries in any order", () => {
     const texts = [
       "0.0.0.0/0",
       "10.0.0.0/8",

@@ -21,13 +21,13 @@ import {
 
 function prefix(text: string) {
   const parsed = parsePrefix(text);
-  if (parsed === null) throw new Error(`${text} is no prefix`);
+  if (parsed === null) throw new Error(`${text} is not a valid prefix`);
   return parsed;
 }
 
 describe("isPlainIpv4Network", () => {
   it.each(["10.0.0.0/8", "0.0.0.0/0", "10.1.2.3/32", "255.255.255.254/31", "128.0.0.0/1"])(
-    "%s is one",
+    "accepts %s",
     (text) => expect(isPlainIpv4Network(text)).toBe(true),
   );
 
@@ -47,10 +47,10 @@ describe("isPlainIpv4Network", () => {
     "128.0.0.0/0",
     ".0.0.0/0",
     "",
-  ])("%s is none", (text) => expect(isPlainIpv4Network(text)).toBe(false));
+  ])("rejects %s", (text) => expect(isPlainIpv4Network(text)).toBe(false));
 });
 
-describe("canonicalPrefix", () => {
+describe("canonicalizePrefix", () => {
   it.each([
     ["10.0.1.1/24", "10.0.1.1/24"],
     ["10.5.5.5", "10.5.5.5/32"],
@@ -63,7 +63,7 @@ describe("canonicalPrefix", () => {
     ["::1.2.3.4", "::1.2.3.4/128"],
     ["1:0:2:3:4:5:6:7", "1:0:2:3:4:5:6:7/128"],
     ["fe80::1/ffff:ffff:ffff:ffff::", "fe80::1/64"],
-  ])("writes %s as %s", (text, canonical) => expect(canonicalizePrefix(text)).toBe(canonical));
+  ])("formats %s as %s", (text, canonical) => expect(canonicalizePrefix(text)).toBe(canonical));
 
   it.each([
     "",
@@ -88,11 +88,11 @@ describe("canonicalPrefix", () => {
     "discard",
     "1:2:3:4:5:6:7:8::",
     "10.0.0.0/ffff::",
-  ])("refuses %j", (text) => expect(parsePrefix(text)).toBeNull());
+  ])("rejects %j", (text) => expect(parsePrefix(text)).toBeNull());
 });
 
-describe("classes of prefixes", () => {
-  it("knows link-local ones by address and length", () => {
+describe("prefix classification", () => {
+  it("detects link-local prefixes by address and length", () => {
     const verdicts = [
       "169.254.0.0/16",
       "169.254.1.1/32",
@@ -106,14 +106,14 @@ describe("classes of prefixes", () => {
     expect(verdicts).toEqual([true, true, false, false, true, true, false, false]);
   });
 
-  it("takes only fe80::/64 for a link-local next hop", () => {
+  it("treats only fe80::/64 as a link-local next hop", () => {
     const verdicts = ["fe80::1", "fe80:10::1", "fe80:0:0:1::1", "169.254.1.1", "fd00::1"].map((text) =>
       isLinkLocalNexthop(prefix(text)),
     );
     expect(verdicts).toEqual([true, false, false, false, false]);
   });
 
-  it("knows default routes", () => {
+  it("detects default routes", () => {
     expect(["0.0.0.0/0", "::/0", "0.0.0.0/1"].map((text) => isDefaultRoute(prefix(text)))).toEqual([
       true,
       true,
@@ -154,7 +154,7 @@ const anyPrefix = fc.oneof(
 );
 
 describe("properties", () => {
-  it("parses what it formats", () => {
+  it("parsePrefix inverts formatPrefix", () => {
     fc.assert(
       fc.property(anyPrefix, (value) => {
         expect(parsePrefix(formatPrefix(value))).toEqual(value);
@@ -167,7 +167,7 @@ describe("properties", () => {
     );
   });
 
-  it("contains its network, and no shorter prefix of it", () => {
+  it("a prefix contains its own network but no shorter prefix", () => {
     fc.assert(
       fc.property(anyPrefix, (value) => {
         expect(prefixContains(clearHostBits(value), value)).toBe(true);
@@ -197,8 +197,8 @@ describe("properties", () => {
   });
 });
 
-describe("IPv4 addresses written as IPv6 ones", () => {
-  it("are what they are in IPv4", () => {
+describe("IPv4-mapped IPv6 addresses", () => {
+  it("are treated as IPv4 addresses", () => {
     expect(isLoopback(prefix("::ffff:127.0.0.0/104"))).toBe(true);
     expect(isMulticast(prefix("::ffff:224.0.0.0/100"))).toBe(true);
     expect(isUnicast(prefix("::ffff:10.0.0.1"))).toBe(true);

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { formatPrefix } from "#core/net/prefix";
 import { listVipPrefixes, parseVip } from "#core/net/vips";
 
-/** Keys of Load_Balancer.vips, and what northd makes of them: 23.03.1 and 26.03.1 agree. */
+/** Keys of Load_Balancer.vips and northd's interpretation, which is the same in 23.03.1 and 26.03.1. */
 const KEYS: readonly (readonly [string, string | null])[] = [
   ["10.0.0.1", "10.0.0.1/32"],
   ["10.0.0.2:80", "10.0.0.2/32"],
@@ -41,7 +41,7 @@ describe("parseVip", () => {
 });
 
 describe("listVipPrefixes", () => {
-  it("reads the address of every form of key, once", () => {
+  it("returns the distinct addresses for all key formats", () => {
     const keys = [
       "10.0.0.1",
       "10.0.0.1:80",

@@ -31,7 +31,7 @@ function validate(column: string, value: Parameters<typeof validateColumnValue>[
   return validateColumnValue(value, described);
 }
 
-describe("whyImpossible", () => {
+describe("validateColumnValue", () => {
   it.each([
     ["key", 1],
     ["key", 32767],
@@ -46,33 +46,33 @@ describe("whyImpossible", () => {
     ["map", new Map([["a", "ä"]])],
     ["real", 0.5],
     ["integer", 2n ** 62n],
-  ])("lets %s be %s", (column, value) => {
+  ])("column %s accepts %s", (column, value) => {
     expect(validate(column, value)).toBeNull();
   });
 
   it.each([
     ["key", 0, "0 is less than 1"],
-    ["key", 70000, "70000 is more than 32767"],
-    ["key", 1.5, "1.5 is no integer"],
-    ["key", "1", '"1" is no integer'],
-    ["key", null, "it must not be empty"],
-    ["key", [1, 2], "2 elements are more than 1"],
-    ["origin", "moon", '"moon" is none of static, connected'],
-    ["short", "abc", 'the length of "abc" is more than 2'],
-    ["short", "\0", '"\\u0000" has characters that can\'t be sent'],
-    ["short", "\ud800", '"\\ud800" has characters that can\'t be sent'],
-    ["many", ["a", "b", "c"], "3 elements are more than 2"],
-    ["many", ["a", 1], "1 is no string"],
-    ["many", { a: "b" }, '{"a":"b"} is no set'],
-    ["some", [], "it must not be empty"],
-    ["row", "nobody", '"nobody" is no uuid'],
-    ["short", createPlaceholder(1), "a row can't be referred to here"],
-    ["map", "a", '"a" is no map'],
-    ["map", ["a"], '["a"] is no map'],
-    ["map", { a: 1 }, "1 is no string"],
-    ["real", Number.NaN, "null is no real"],
-    ["integer", 2n ** 63n, '"9223372036854775808" is no integer'],
-  ])("doesn't let %s be %s", (column, value, text) => {
+    ["key", 70000, "70000 is greater than 32767"],
+    ["key", 1.5, "1.5 is not a valid integer"],
+    ["key", "1", '"1" is not a valid integer'],
+    ["key", null, "must not be empty"],
+    ["key", [1, 2], "2 elements exceed the maximum of 1"],
+    ["origin", "moon", '"moon" is not one of static, connected'],
+    ["short", "abc", 'the length of "abc" is greater than 2'],
+    ["short", "\0", '"\\u0000" contains a null character or an unpaired surrogate'],
+    ["short", "\ud800", '"\\ud800" contains a null character or an unpaired surrogate'],
+    ["many", ["a", "b", "c"], "3 elements exceed the maximum of 2"],
+    ["many", ["a", 1], "1 is not a valid string"],
+    ["many", { a: "b" }, '{"a":"b"} is not a set'],
+    ["some", [], "must not be empty"],
+    ["row", "nobody", '"nobody" is not a valid uuid'],
+    ["short", createPlaceholder(1), "a row reference is not allowed"],
+    ["map", "a", '"a" is not a map'],
+    ["map", ["a"], '["a"] is not a map'],
+    ["map", { a: 1 }, "1 is not a valid string"],
+    ["real", Number.NaN, "null is not a valid real"],
+    ["integer", 2n ** 63n, '"9223372036854775808" is not a valid integer'],
+  ])("column %s rejects %s", (column, value, text) => {
     expect(validate(column, value)).toBe(text);
   });
 });

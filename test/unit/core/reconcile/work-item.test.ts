@@ -14,21 +14,21 @@ const view = {
 
 function formatName(reconcilerName: string, ...parts: [string, ...string[]]): string {
   const found = RECONCILERS.find(({ name }) => name === reconcilerName);
-  if (found === undefined) throw new Error(`no planner ${reconcilerName}`);
+  if (found === undefined) throw new Error(`no reconciler ${reconcilerName}`);
   return formatWorkItemName({ reconciler: found, key: joinKey(...parts) }, view);
 }
 
-describe("units in messages", () => {
-  it("have names for people", () => {
+describe("formatWorkItemName", () => {
+  it("returns readable names", () => {
     expect(formatName("advertised-routes", "ts1", "10.66.2.0/24")).toBe("10.66.2.0/24 on ts1");
     expect(formatName("learned-routes", ROUTER, "10.66.2.0/24")).toBe("10.66.2.0/24 of router lr1");
     expect(formatName("transit-routers", "router", "tr1")).toBe("tr1");
     expect(formatName("availability-zone", "")).toBe("az1");
-    expect(formatName("transit-switches", "")).toBe("datapaths of no transit switch");
+    expect(formatName("transit-switches", "")).toBe("orphaned datapaths");
     expect(formatName("gateways", "gw1")).toBe("gw1");
   });
 
-  it("never have what joins the parts of a key", () => {
+  it("never includes the key separator", () => {
     for (const { name } of RECONCILERS)
       expect(formatName(name, "a", "b", "c", "d", "e")).not.toContain("\u0000");
   });

@@ -97,13 +97,13 @@ describe("a learned route", () => {
     ],
   ])("names the rule with zone options %j and port options %j", (options, portOptions, rule) => {
     expect(reasons(options, router(portOptions), icRoute("az2", "169.254.1.2"))).toEqual([
-      `learned-routes: ISB Route 10.2.0.0/24 via 169.254.1.2 on ts1 for router lr1 is rejected: ${rule}`,
+      `learned-routes: IC-SB Route 10.2.0.0/24 via 169.254.1.2 on ts1 for router lr1 is rejected: ${rule}`,
     ]);
   });
 
-  it("reports a missing ISB Route if the next hop has changed", () => {
+  it("reports a missing IC-SB Route if the next hop has changed", () => {
     expect(reasons({}, router(), icRoute("az2", "169.254.1.3"))).toEqual([
-      "learned-routes: no ISB Route 10.2.0.0/24 via 169.254.1.2 on a transit switch that router lr1 is attached to",
+      "learned-routes: no IC-SB Route 10.2.0.0/24 via 169.254.1.2 on a transit switch that router lr1 is attached to",
     ]);
   });
 });
@@ -127,9 +127,9 @@ describe("an advertised route", () => {
     [
       "the next hop has changed",
       [on, transitSwitch, router(), icRoute("az1", "169.254.1.9")],
-      `${source} is advertised by another ISB Route`,
+      `${source} is advertised by another IC-SB Route`,
     ],
-    ["the transit switch is gone", [on, router(), advertised], "no INB Transit_Switch ts1"],
+    ["the transit switch is gone", [on, router(), advertised], "no IC-NB Transit_Switch ts1"],
     [
       "the source is gone",
       [on, transitSwitch, router(), icRoute("az1", "169.254.1.1", "10.3.0.0/24")],
@@ -160,7 +160,7 @@ describe("a remote chassis", () => {
     ["ic-encap-filter", "10.9.0.0/16", "encap-filter"],
   ])("names %s=%s", (option, value, rule) => {
     expect(deletionReasons(gatewayReconciler, "Chassis", twoZones({ [option]: value }), gateway)).toEqual([
-      `gateways: ISB Gateway gw2 of another zone is rejected: ${rule} (NB_Global options:${option}=${value})`,
+      `gateways: IC-SB Gateway gw2 of another zone is rejected: ${rule} (NB_Global options:${option}=${value})`,
     ]);
   });
 });
@@ -186,11 +186,11 @@ describe("a remote port", () => {
   const namesake: FixtureRows = {
     nb: { Logical_Router: [{ name: "lr1", ports: ["lsp2"] }], Logical_Router_Port: [{ name: "lsp2" }] },
   };
-  const rejected = "ISB Port_Binding lsp2 on ts1 is rejected:";
+  const rejected = "IC-SB Port_Binding lsp2 on ts1 is rejected:";
 
   it.each<[string, FixtureRows[], string]>([
     ["a missing binding", [twoZones(), transitSwitch], "no other zone has a port lsp2"],
-    ["a missing transit switch", [twoZones(), binding], "no INB Transit_Switch ts1"],
+    ["a missing transit switch", [twoZones(), binding], "no IC-NB Transit_Switch ts1"],
     [
       "the quota",
       [twoZones({ "ic-max-ports": "0" }), transitSwitch, binding],
@@ -249,7 +249,7 @@ describe("a service monitor that runs for another zone", () => {
     ["ic-max-svc-monitors", "0", "too-many-monitors"],
   ])("names %s=%s", (option, value, rule) => {
     expect(reasons(twoZones({ [option]: value }), request, backend)).toEqual([
-      `service-monitors: ISB Service_Monitor of vm1 from zone az2 is rejected: ${rule} (NB_Global options:${option}=${value})`,
+      `service-monitors: IC-SB Service_Monitor of vm1 from zone az2 is rejected: ${rule} (NB_Global options:${option}=${value})`,
     ]);
   });
 
@@ -288,7 +288,7 @@ describe("an address set", () => {
     [
       "a port group has taken its name",
       [learning, learned, inIcSb("az2"), { nb: { Port_Group: [{ name: "pg" }] } }],
-      "ISB Address_Set pg_ip4 is rejected: address-set-name-taken (northd makes the one of that name, of port group pg)",
+      "IC-SB Address_Set pg_ip4 is rejected: address-set-name-taken (ovn-northd generates a set with this name for port group pg)",
     ],
   ])("reports that %s", (_name, fixtures, reason) => {
     expect(deletionReasons(addressSetReconciler, "Address_Set", ...fixtures)).toEqual([

@@ -1,10 +1,10 @@
-// The fixtures themselves: rows as they are in production, and nothing that a server would not have.
+// Fixture rows must behave like rows from a real server.
 import { describe, expect, it } from "vitest";
 import { FixtureError } from "#test/harness/memory/fixture-database";
 import { createZoneView, fixtureUuid, MemoryZone } from "#test/harness/memory/memory-zone";
 
-describe("rows as fixtures", () => {
-  it("have the defaults of their types where nothing is said", () => {
+describe("fixture rows", () => {
+  it("have default values in omitted columns", () => {
     const { nb } = createZoneView({ nb: { Logical_Router: [{ name: "lr1", options: { b: "2", a: "1" } }] } });
     expect(nb.Logical_Router.first()).toMatchObject({
       _uuid: fixtureUuid("nb", "Logical_Router", "lr1"),
@@ -23,7 +23,7 @@ describe("rows as fixtures", () => {
     });
   });
 
-  it("refer to each other by name, and are found by indexes", () => {
+  it("refer to each other by name and are indexed", () => {
     const { nbIndexes } = createZoneView({
       nb: {
         Logical_Router: [{ name: "lr1", ports: ["lrp1"] }],
@@ -34,7 +34,7 @@ describe("rows as fixtures", () => {
     expect(nbIndexes.routerByPort.get(port?._uuid ?? "")?.name).toBe("lr1");
   });
 
-  it("can't name a table or a column that isn't there", () => {
+  it("reject unknown tables and columns", () => {
     // @ts-expect-error
     expect(() => createZoneView({ nb: { Logical_Ruter: [], Logical_Router: [{}] } })).not.toThrow();
     // @ts-expect-error
@@ -45,7 +45,7 @@ describe("rows as fixtures", () => {
     expect(createZoneView({}, { without: ["nb.Logical_Router.nam"] }).zone).toBeNull();
   });
 
-  it("can't be what a server would refuse", () => {
+  it("reject data that a server would reject", () => {
     const dangling = { nb: { Logical_Router: [{ name: "lr1", ports: ["lrp1"] }] } };
     expect(() => createZoneView(dangling)).toThrow(
       "row lr1: column ports refers to Logical_Router_Port lrp1, which is not there",
@@ -65,7 +65,7 @@ describe("rows as fixtures", () => {
     ).toThrow("table Availability_Zone has another row with name=az1");
   });
 
-  it("lack what an older server lacks", () => {
+  it("omit the tables and columns that an older schema lacks", () => {
     const {
       schemas,
       icNb,
@@ -84,7 +84,7 @@ describe("rows as fixtures", () => {
     expect(can).toBeTypeOf("function");
   });
 
-  it("change together with what a server changes for it", () => {
+  it("apply the side effects that a server would apply", () => {
     const memoryZone = new MemoryZone({
       nb: {
         Logical_Router: [{ name: "lr1", ports: ["lrp1"], load_balancer: ["lb1"] }],

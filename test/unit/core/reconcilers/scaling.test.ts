@@ -1,4 +1,4 @@
-/** What planners read and name must not grow faster than the world, or the change. */
+/** The rows read and keys enqueued must grow at most linearly with the database or the change. */
 import { describe, expect, it } from "vitest";
 import { summarizeRoutes } from "#core/explain/index";
 import type { Reconciler } from "#core/reconcile/index";
@@ -19,7 +19,7 @@ const OPTIONS = { "ic-route-learn": "true", "ic-route-adv": "true", "ic-route-ad
 const repeatRows = (count: number, one: (n: number) => FixtureRows) =>
   mergeRows(...Array.from({ length: count }, (_, n) => one(n)));
 
-/** Router lrN on a transit switch tsN of its own. All have the same address there. */
+/** Router lrN on its own transit switch tsN. All routers use the same address. */
 function tenant(
   n: number,
   { ports = [], ...more }: FixtureRow<"nb", "Logical_Router"> & { ports?: string[] } = {},
@@ -91,7 +91,7 @@ interface ScalingCase {
   readonly each: (n: number) => FixtureRows;
   readonly once?: FixtureRows;
   readonly options?: Readonly<Record<string, string>>;
-  /** Operations, with so many of them. */
+  /** The expected number of operations for a number of tenants. */
   readonly does: (count: number) => number;
 }
 
@@ -104,16 +104,16 @@ const SCALING_CASES: readonly ScalingCase[] = [
     each: (n) => mergeRows(tenant(n), icRoute(n)),
     does: all,
   },
-  { name: "have learned it", reconciler: learnedRouteReconciler, each: withLearned, does: none },
+  { name: "have learned the same network", reconciler: learnedRouteReconciler, each: withLearned, does: none },
   {
-    name: "have learned more than they may",
+    name: "have learned routes beyond the quota",
     reconciler: learnedRouteReconciler,
     each: withLearned,
     options: { "ic-max-routes": "3" },
     does: (count) => count - 3,
   },
   {
-    name: "have it by a routing protocol",
+    name: "have a dynamic route to the offered network",
     reconciler: learnedRouteReconciler,
     each: (n) => mergeRows(withDynamic(n), icRoute(n)),
     does: none,
@@ -140,7 +140,7 @@ const SCALING_CASES: readonly ScalingCase[] = [
     does: all,
   },
   {
-    name: "advertise the same virtual address",
+    name: "advertise the same VIP",
     reconciler: advertisedRouteReconciler,
     each: (n) => mergeRows(tenant(n, { load_balancer: [`lb${n}`] }), loadBalancer(`lb${n}`)),
     does: all,
@@ -154,7 +154,7 @@ const SCALING_CASES: readonly ScalingCase[] = [
   },
 ];
 
-describe("the cost grows no faster than the number of tenants who", () => {
+describe("the cost is linear in the number of tenants that", () => {
   it.each(SCALING_CASES)("$name", ({ reconciler, each, once = {}, options, does }) => {
     expectLinear(
       (count) => mergeRows(twoZones({ ...OPTIONS, ...options }), once, repeatRows(count, each)),
@@ -163,7 +163,7 @@ describe("the cost grows no faster than the number of tenants who", () => {
   });
 });
 
-/** In a world twice as large, no more than twice as many rows are read. */
+/** Doubling the size must at most double the rows read. */
 function expectLinear(
   given: (count: number) => FixtureRows,
   work: (memoryZone: MemoryZone, count: number) => void,
@@ -181,8 +181,8 @@ function remotePort(n: number, transit_switch: string, address: string): Fixture
   return { icSb: { Port_Binding: [{ ...port, transit_switch, address }] } };
 }
 
-describe("the cost grows no faster than the number of", () => {
-  it("ports of other zones whose address is one of ours on many switches", () => {
+describe("the cost is linear in the number of", () => {
+  it("remote ports whose address is used locally on many switches", () => {
     const each = (n: number) =>
       mergeRows(tenant(n), remotePort(n, `ts${n}`, "02:00:00:00:00:02 169.254.1.1/24"));
     expectLinear(
@@ -196,7 +196,7 @@ describe("the cost grows no faster than the number of", () => {
     );
   });
 
-  it("routes that are looked after when a router is attached", () => {
+  it("routes enqueued when a router is attached", () => {
     const read = (length: number) => {
       const routes = Array.from({ length }, (_, n) => ({
         ...ROUTE,
@@ -213,7 +213,7 @@ describe("the cost grows no faster than the number of", () => {
     expect(read(60)).toBeLessThan(2.1 * read(30));
   });
 
-  it("chassis that come of a zone with too many gateways", () => {
+  it("chassis of a zone that exceeds the gateway quota", () => {
     const gateway = (n: number): FixtureRows => ({
       icSb: {
         Gateway: [{ name: `gw${n}`, availability_zone: "az2", encaps: [`e${n}`] }],
@@ -237,7 +237,7 @@ describe("the cost grows no faster than the number of", () => {
 });
 
 describe.each([learnedRouteReconciler, advertisedRouteReconciler])(
-  "$name has nothing planned again when",
+  "$name enqueues nothing when",
   (reconciler) => {
     const service: FixtureRows = {
       icSb: {
@@ -261,7 +261,7 @@ describe.each([learnedRouteReconciler, advertisedRouteReconciler])(
         enqueues: [],
       },
       {
-        name: "a port gets its tunnel key, and comes up",
+        name: "a port gets its tunnel key and comes up",
         given,
         change: (memoryZone) =>
           memoryZone.change("nb", {
@@ -272,7 +272,7 @@ describe.each([learnedRouteReconciler, advertisedRouteReconciler])(
         enqueues: [],
       },
       {
-        name: "a load balancer gets other backends",
+        name: "a load balancer's backends change",
         given,
         change: (memoryZone) =>
           memoryZone.change("nb", {
@@ -286,7 +286,7 @@ describe.each([learnedRouteReconciler, advertisedRouteReconciler])(
   },
 );
 
-it("ports to routers that are on no transit switch are nothing to what servers are asked for", () => {
+it("router-type ports outside transit switches do not invalidate monitor conditions", () => {
   const elsewhere = (n: number): FixtureRows => ({
     nb: {
       Logical_Switch: [{ name: `ls${n}`, ports: [`up${n}`] }],
@@ -309,7 +309,7 @@ it("ports to routers that are on no transit switch are nothing to what servers a
   expect(asked(20)).toEqual(asked(0));
 });
 
-it("a router with many load balancers learns no network that has an address of one", () => {
+it("a router with many load balancers does not learn a network that contains a VIP", () => {
   const names = Array.from({ length: 10 }, (_, n) => `lb${n}`);
   const loadBalancers = names.map((name, n) => ({ name, vips: { [`10.${n}.0.1:80`]: "" } }));
   const given = mergeRows(twoZones(OPTIONS), tenant(0, { load_balancer: names }), icRoute(0), {
@@ -321,7 +321,7 @@ it("a router with many load balancers learns no network that has an address of o
   });
 });
 
-it("which of two equal learned routes goes doesn't depend on other routers", () => {
+it("the choice between duplicate learned routes does not depend on other routers", () => {
   const twice = (order: readonly string[]) => {
     const external_ids = { "ic-learned-route": fixtureUuid("icSb", "Route", "r99") };
     const routes = order.map((_uuid) => ({ ...ROUTE, _uuid, external_ids, options: { origin: "static" } }));

@@ -1,9 +1,8 @@
 /**
- * What a unit has read feeds it: random worlds, in which rows change by chance. After each change all units
- * that have read anything of what changed are planned again. Those that make something else of it must be
- * among those that feeds name, since nobody would plan the others.
+ * Checks with random walks that the watches are complete. After each change, every work item that read a
+ * changed value is replanned. If its plan differs, a watch must have enqueued it.
  *
- * `OVSDB_TEST_SEED` chooses the worlds, `OVSDB_TEST_WORLDS` how many there are.
+ * `OVSDB_TEST_SEED` selects the initial seed and `OVSDB_TEST_WORLDS` the number of walks.
  */
 import { describe, expect, it } from "vitest";
 import { getWatchedTables } from "#core/reconcile/index";
@@ -13,7 +12,7 @@ import type { RandomChange } from "./random/change-generator.ts";
 import type { MissedUpdate, WalkResult } from "./random/random-walk.ts";
 import { runDirectedWalk, runRandomWalk } from "./random/random-walk.ts";
 
-/** Worlds in which each feed is needed; where planners have changed, a test names those to be added. */
+/** Seeds that together need every watch. If reconcilers change, a failing test lists the seeds to add. */
 const COVERING_SEEDS = [
   5, 755, 530, 635, 388, 176, 790, 404, 321, 464, 219, 697, 8, 191, 10, 13, 11, 12, 19, 31, 46, 569, 978, 931,
   1002, 4,
@@ -29,19 +28,19 @@ const DIRECTED_SCENARIOS: Readonly<Record<string, readonly RandomChange[]>> = {
     { database: "nb", edits: [{ update: "Logical_Router", uuid: "lr1", row: { enabled: true } }] },
   ],
 };
-/** How many others are tried for that. */
+/** The number of additional seeds to search for a missing watch. */
 const MAX_SEARCH_SEEDS = 1000;
 const RANDOM_SEED_COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 5);
 const first = SEED * 1000;
 const RANDOM_SEEDS = Array.from({ length: RANDOM_SEED_COUNT }, (_, i) => first + i);
 const STEPS = 150;
 
-/** Feeds that never have to name a unit, and why. */
+/** Watches that never need to enqueue an item, with the reason. */
 const PASSIVE_WATCHES = new Map([
   ["availability-zone nb.NB_Global", "another name is another identity, whereupon everything is planned"],
   [
     "availability-zone icSb.Gateway",
-    "it is read, so that it has to be known whole, but is no reason to do anything",
+    "the table must be complete, but its changes need no action",
   ],
   ["availability-zone icSb.Port_Binding", "the same"],
   ["availability-zone icSb.Route", "the same"],
@@ -49,18 +48,18 @@ const PASSIVE_WATCHES = new Map([
   ["availability-zone icSb.Address_Set", "the same"],
   [
     "transit-switches icNb.Transit_Router",
-    "a datapath with another one's key, made before what it is for: no world is so unlikely",
+    "needs a datapath with a duplicate key that precedes its owner, which random changes do not produce",
   ],
   ["transit-routers icNb.Transit_Switch", "the same"],
 ]);
 
-/** What need not be said at once, while nothing else is asked for. */
+/** Diagnostics that may be delayed if the plan has no operations. */
 const DEFERRABLE_WARNINGS = [
-  // What another row holds is warned of when that row changes, or ours, and by each full pass.
+  // Rows under a former zone name are reported on a change of either zone row, and on each full pass.
   /^warn: former-zone-owns-rows /,
 ];
 
-/** Tables that are read and feed nothing, and why. */
+/** Tables that are read but not watched, with the reason. */
 const UNWATCHED_TABLES = new Map([
   ["address-sets icSb.Availability_Zone", "the zone's name is in a text"],
   ["gateways icSb.Availability_Zone", "the zone's name is in a text"],
@@ -75,7 +74,7 @@ const UNWATCHED_TABLES = new Map([
   ["availability-zone sb.Encap", ""],
 ]);
 
-describe("what a unit reads", () => {
+describe("under random changes", () => {
   const missedUpdates: MissedUpdate[] = [];
   const missingSeeds: number[] = [];
   const needed = new Set<string>();
@@ -100,7 +99,7 @@ describe("what a unit reads", () => {
     });
   }
 
-  it("feeds it", { timeout: 300_000 }, () => {
+  it("watches enqueue every work item whose plan changes", { timeout: 300_000 }, () => {
     for (const changes of Object.values(DIRECTED_SCENARIOS)) record(runDirectedWalk(0, changes, RECONCILERS));
     for (const seed of [...COVERING_SEEDS, ...REGRESSION_SEEDS]) runSeed(seed);
     for (let seed = 0; idle().length > 0 && seed < MAX_SEARCH_SEEDS; seed++) {
@@ -114,23 +113,23 @@ describe("what a unit reads", () => {
     expect(missedUpdates.filter(isUrgent).slice(0, 5)).toEqual([]);
   });
 
-  it("is all that its plan follows from", () => {
+  it("a plan depends only on its recorded reads", () => {
     expect([...impure]).toEqual([]);
   });
 
-  it("is told by no more feeds than are needed: without any one of them, a unit would have been forgotten", () => {
+  it("every watch is needed for at least one work item", () => {
     expect(idle()).toEqual([]);
   });
 
-  it("is shown so by the chosen worlds; to look for others takes a minute", () => {
+  it("the fixed seeds need every watch, without a search for more seeds", () => {
     expect(missingSeeds, "add these to COVERING_SEEDS").toEqual([]);
   });
 
-  it("is of tables that feed its planner, which so are known whole before anything is planned", () => {
+  it("a reconciler reads only tables that it watches", () => {
     expect([...tables].filter((table) => !all.includes(table) && !UNWATCHED_TABLES.has(table))).toEqual([]);
   });
 
-  it("is all but the lock, and that only where the planner says so", () => {
+  it("only reconcilers with dependsOnLeader depend on the IC-SB lock", () => {
     const leading = RECONCILERS.filter(({ dependsOnLeader: leads }) => leads).map(({ name }) => name);
     expect([...leaderDependent].filter((name) => !leading.includes(name))).toEqual([]);
   });

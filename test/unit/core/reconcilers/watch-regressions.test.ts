@@ -1,4 +1,4 @@
-// Changes after which units were once forgotten, found by random ones.
+// Regression tests for changes that watches once missed, found by random walks.
 import { describe } from "vitest";
 import { gatewayReconciler } from "#core/reconcilers/gateways/gateways";
 import { portBindingReconciler } from "#core/reconcilers/ports/port-bindings";
@@ -21,7 +21,7 @@ const attachedRouter: FixtureRows = {
   },
   icNb: { Transit_Switch: [{ name: "ts1" }] },
 };
-/** The same as the global database knows it, and what another zone advertises there. */
+/** The IC-SB rows for that port, and a route that another zone advertises on the switch. */
 const icRows: FixtureRows = {
   icSb: {
     Port_Binding: [
@@ -53,10 +53,10 @@ const icRows: FixtureRows = {
   },
 };
 
-describe("a port on a transit switch is planned again", () => {
+describe("a port on a transit switch is enqueued", () => {
   itEnqueues(portBindingReconciler, [
     {
-      name: "when a switch that has ports becomes a transit switch's",
+      name: "when its switch becomes a transit switch",
       given: mergeRows(twoZones(), attachedRouter),
       change: (memoryZone) => {
         memoryZone.change("nb", { update: "Logical_Switch", uuid: "ts1", row: { other_config: {} } });
@@ -69,14 +69,14 @@ describe("a port on a transit switch is planned again", () => {
       enqueues: ["ts1-lr1"],
     },
     {
-      name: "when the router's port behind it goes, which northd does not know",
+      name: "when its peer router port is deleted without an SB binding",
       given: mergeRows(twoZones(), attachedRouter),
       change: (memoryZone) =>
         memoryZone.change("nb", { update: "Logical_Router", uuid: "lr1", row: { ports: [] } }),
       enqueues: ["ts1-lr1"],
     },
     {
-      name: "when the router's port is bound to a chassis, before northd has said that it is behind",
+      name: "when its peer is bound to a chassis before SB records the peering",
       given: mergeRows(twoZones(), attachedRouter, {
         sb: { Datapath_Binding: [{ _uuid: "lr1", tunnel_key: 1 }] },
       }),
@@ -88,7 +88,7 @@ describe("a port on a transit switch is planned again", () => {
       enqueues: ["cr-lr1-ts1", "ts1-lr1"],
     },
     {
-      name: "when the chassis of the router's port is a gateway no more, before the global database knows it",
+      name: "when its peer's chassis loses is-interconn before IC-SB is updated",
       given: mergeRows(twoZones(), attachedRouter, {
         sb: {
           Encap: [{ _uuid: "e1", type: "geneve" }],
@@ -102,13 +102,13 @@ describe("a port on a transit switch is planned again", () => {
       enqueues: ["cr-lr1-ts1", "ts1-lr1"],
     },
     {
-      name: "when the router goes that the global database knows behind it",
+      name: "when the router that IC-SB records for it is deleted",
       given: mergeRows(twoZones(), icRows, { nb: { Logical_Router: [{ name: "lr1" }] } }),
       change: (memoryZone) => memoryZone.change("nb", { delete: "Logical_Router", uuid: "lr1" }),
       enqueues: ["ts1-lr1"],
     },
     {
-      name: "when its gateway has another tunnel address",
+      name: "when its gateway's tunnel address changes",
       given: mergeRows(twoZones(), attachedRouter, icRows, {
         icSb: {
           Encap: [
@@ -126,7 +126,7 @@ describe("a port on a transit switch is planned again", () => {
       enqueues: ["ts1-lr1"],
     },
     {
-      name: "when the tunnel address changes by which its router's port is bound, whatever chassis that is said to be of",
+      name: "when its peer's SB encap changes, regardless of chassis_name",
       given: mergeRows(twoZones(), attachedRouter, {
         sb: {
           Encap: [{ _uuid: "e1", type: "geneve", ip: "172.16.0.1", chassis_name: "gw9" }],
@@ -140,7 +140,7 @@ describe("a port on a transit switch is planned again", () => {
       enqueues: ["cr-lr1-ts1", "ts1-lr1"],
     },
     {
-      name: "when what it is reached by changes, whatever gateway that is said to be of",
+      name: "when its IC-SB encap changes, regardless of gateway_name",
       given: mergeRows(twoZones(), {
         icSb: {
           Encap: [{ _uuid: "e2", type: "geneve", ip: "172.16.0.2", gateway_name: "gw9" }],
@@ -163,10 +163,10 @@ describe("a port on a transit switch is planned again", () => {
   ]);
 });
 
-describe("a port of INB is planned again", () => {
+describe("an IC-NB port is enqueued", () => {
   itEnqueues(transitSwitchPortReconciler, [
     {
-      name: "when somebody moves its switch port to another switch",
+      name: "when its switch port moves to another switch",
       given: mergeRows(twoZones(), attachedRouter, {
         nb: {
           Logical_Switch: [
@@ -187,7 +187,7 @@ describe("a port of INB is planned again", () => {
   ]);
   itEnqueues(transitRouterPortReconciler, [
     {
-      name: "when somebody moves its router port to another router",
+      name: "when its router port moves to another router",
       given: mergeRows(twoZones(), {
         nb: {
           Logical_Router: [
@@ -217,16 +217,16 @@ const dynamic: FixtureRows = {
   },
 };
 
-/** Another router has taken the port, of which the global database has not heard yet. */
+/** The port has moved to another router, and IC-SB is not updated yet. */
 const taken: FixtureRows = mergeRows(twoZones(), attachedRouter, icRows, {
   nb: { Logical_Router: [{ name: "lr2" }] },
 });
 const learnedItemName = (network: string) => `${network} of router lr1`;
 
-describe("a route is planned again", () => {
+describe("a route is enqueued", () => {
   itEnqueues(advertisedRouteReconciler, [
     {
-      name: "advertised: when a port goes which another router has taken",
+      name: "advertised: when a port that moved to another router is deleted",
       given: taken,
       change: (memoryZone) => {
         memoryZone.change(
@@ -239,7 +239,7 @@ describe("a route is planned again", () => {
       enqueues: ["10.1.0.1/24 on ts1"],
     },
     {
-      name: "advertised: when a port changes that somebody has given to another zone",
+      name: "advertised: when a port that was reassigned to another zone changes",
       given: mergeRows(twoZones(), attachedRouter, icRows),
       change: (memoryZone) => {
         memoryZone.change("icSb", {
@@ -256,7 +256,7 @@ describe("a route is planned again", () => {
       enqueues: ["10.1.0.1/24 on ts1"],
     },
     {
-      name: "advertised: when northd moves what it has learned from a datapath that is no router's any more",
+      name: "advertised: when a dynamic route moves off a datapath that lost its router",
       given: mergeRows(twoZones(), attachedRouter, icRows, dynamic, {
         sb: { Datapath_Binding: [{ _uuid: "d2", tunnel_key: 2 }] },
       }),
@@ -272,7 +272,7 @@ describe("a route is planned again", () => {
       enqueues: ["10.9.0.0/24 on ts1"],
     },
     {
-      name: "advertised: when a datapath for which northd has learned routes becomes a router's",
+      name: "advertised: when a datapath with dynamic routes gets a router",
       given: mergeRows(twoZones(), attachedRouter, icRows, dynamic),
       change: (memoryZone) =>
         memoryZone.change("sb", {
@@ -285,7 +285,7 @@ describe("a route is planned again", () => {
   ]);
   itEnqueues(learnedRouteReconciler, [
     {
-      name: "learned: when a port goes which another router has taken",
+      name: "learned: when a port that moved to another router is deleted",
       given: taken,
       change: (memoryZone) => {
         memoryZone.change(
@@ -298,7 +298,7 @@ describe("a route is planned again", () => {
       enqueues: [learnedItemName("10.1.0.0/24"), learnedItemName("10.2.0.0/24")],
     },
     {
-      name: "learned: when northd moves what it has learned from a datapath that is no router's any more",
+      name: "learned: when a dynamic route moves off a datapath that lost its router",
       given: mergeRows(twoZones(), attachedRouter, icRows, dynamic, {
         sb: { Datapath_Binding: [{ _uuid: "d2", tunnel_key: 2 }] },
       }),
@@ -314,7 +314,7 @@ describe("a route is planned again", () => {
       enqueues: [learnedItemName("10.9.0.0/24")],
     },
     {
-      name: "learned: when a datapath for which northd has learned routes becomes a router's",
+      name: "learned: when a datapath with dynamic routes gets a router",
       given: mergeRows(twoZones(), attachedRouter, icRows, dynamic),
       change: (memoryZone) =>
         memoryZone.change("sb", {
@@ -325,7 +325,7 @@ describe("a route is planned again", () => {
       enqueues: [learnedItemName("10.9.0.0/24")],
     },
     {
-      name: "learned: when a port of this zone, too, has another address, and next hops are checked",
+      name: "learned: when a local port's address changes with the next hop guard enabled",
       given: mergeRows(twoZones({ "ic-route-learn-check-nexthop": "true" }), attachedRouter, icRows, {
         icSb: {
           Port_Binding: [
@@ -344,10 +344,10 @@ describe("a route is planned again", () => {
   ]);
 });
 
-describe("a service monitor is planned again", () => {
+describe("a service monitor is enqueued", () => {
   itEnqueues(serviceMonitorReconciler, [
     {
-      name: "when another zone gets the name that somebody has taken from this one",
+      name: "when another zone takes this zone's name after a foreign rename",
       given: twoZones(),
       change: (memoryZone) => {
         memoryZone.change("icSb", { update: "Availability_Zone", uuid: "az1", row: { name: "rome" } });
@@ -358,11 +358,11 @@ describe("a service monitor is planned again", () => {
   ]);
 });
 
-describe("what waits for a place is planned again when one is free", () => {
+describe("rows under a quota are enqueued when their admission changes", () => {
   const limited = twoZones({ "ic-max-gateways": "1", "ic-max-ports": "1", "ic-max-routes": "1" });
   itEnqueues(gatewayReconciler, [
     {
-      name: "a gateway, when one that is here already comes to its zone",
+      name: "a gateway, when an imported gateway moves to its zone",
       given: mergeRows(limited, {
         sb: {
           Encap: [{ _uuid: "f3", type: "geneve", ip: "172.16.0.3" }],
@@ -384,7 +384,7 @@ describe("what waits for a place is planned again when one is free", () => {
       enqueues: ["gw2", "gw3"],
     },
     {
-      name: "a gateway, when the chassis of another one is gone",
+      name: "a gateway, when another gateway's chassis is deleted",
       given: mergeRows(limited, {
         sb: {
           Encap: [{ _uuid: "f3", type: "geneve", ip: "172.16.0.3" }],
@@ -415,7 +415,7 @@ describe("what waits for a place is planned again when one is free", () => {
   };
   itEnqueues(portBindingReconciler, [
     {
-      name: "a port, when INB asks for the one that had it",
+      name: "a port, when the admitted port is declared in IC-NB",
       given: mergeRows(limited, attachedRouter, twoPorts),
       change: (memoryZone) =>
         memoryZone.change(
@@ -426,14 +426,14 @@ describe("what waits for a place is planned again when one is free", () => {
       enqueues: ["p2", "p3"],
     },
     {
-      name: "a port, when the one that had it gets another name",
+      name: "a port, when the admitted port is renamed",
       given: mergeRows(limited, attachedRouter, twoPorts),
       change: (memoryZone) =>
         memoryZone.change("icSb", { update: "Port_Binding", uuid: "p2", row: { logical_port: "p4" } }),
       enqueues: ["p2", "p3", "p4"],
     },
     {
-      name: "a port, when somebody has removed the one that had it",
+      name: "a port, when another writer deletes the admitted port",
       given: mergeRows(
         limited,
         attachedRouter,
@@ -452,7 +452,7 @@ describe("what waits for a place is planned again when one is free", () => {
   ]);
   itEnqueues(learnedRouteReconciler, [
     {
-      name: "a route, when somebody has removed the one that had it",
+      name: "a route, when another writer deletes the admitted route",
       given: mergeRows(limited, attachedRouter, icRows, {
         nb: {
           Logical_Router: [{ name: "lr2", static_routes: ["s3"] }],
@@ -559,12 +559,12 @@ describe("rows that are already imported are enqueued when they cross a limit", 
   ]);
 });
 
-describe("a route that is denied is planned again", () => {
+describe("a denied route is enqueued", () => {
   const former = { "ic-route-learn": "true", "ic-route-blacklist": "10.2.0.0/16" };
   const options = { ...former, "ic-route-denylist": "10.2.0.0/16" };
   itEnqueues(learnedRouteReconciler, [
     {
-      name: "when the same list gets its newer name",
+      name: "when the deny list moves to the newer option name",
       given: mergeRows(twoZones(former), attachedRouter, icRows),
       change: (memoryZone) =>
         memoryZone.change("nb", {

@@ -7,7 +7,7 @@ import { MemoryZone } from "#test/harness/memory/memory-zone";
 
 const replacementUuid = labelToUuid("icSb", "IC_SB_Global", "another");
 
-/** az1 knows a gateway of another zone, which is not registered in this southbound database. */
+/** az1 has a remote chassis whose gateway is missing from the new IC-SB. */
 function setUp(more: FixtureRows["nb"] = {}, recordedUuids: object = {}) {
   const memoryZone = new MemoryZone({
     nb: {
@@ -34,7 +34,7 @@ function setUp(more: FixtureRows["nb"] = {}, recordedUuids: object = {}) {
   return { world: memoryZone, engine: scheduler, said: messages, deleted };
 }
 
-it("what others do not make known again in a new southbound database goes after half a minute", () => {
+it("deletes rows that are missing from a recreated IC-SB after 30 seconds", () => {
   const { engine: scheduler, said: messages, deleted } = setUp();
   expect(deleted(1000)).toEqual([]);
   expect(scheduler.settled).toBe(false);
@@ -43,7 +43,7 @@ it("what others do not make known again in a new southbound database goes after 
   expect(messages).toEqual(["ic-sb-recreated"]);
 });
 
-it("that time begins when zones may write again that lacked their transit switches", () => {
+it("starts the grace period when a write suspension ends", () => {
   const ts1 = { name: "ts1", other_config: { "interconn-ts": "ts1" } };
   const {
     world: memoryZone,
@@ -58,7 +58,7 @@ it("that time begins when zones may write again that lacked their transit switch
   expect(deleted(130_000)).toEqual(["Chassis"]);
 });
 
-it("who makes again what is deleted then is given time like anybody else", () => {
+it("backs off when a deleted chassis keeps reappearing", () => {
   const { engine: scheduler } = setUp();
   scheduler.planNext(0);
   let written = 0;

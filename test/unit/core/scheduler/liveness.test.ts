@@ -1,4 +1,7 @@
-/** Whatever has happened, and whatever stays wrong: all is written that can be, and the engine rests. */
+/**
+ * After any history and under any persistent fault, the scheduler commits all possible writes and becomes
+ * idle.
+ */
 import { expect, it } from "vitest";
 import type { DatabaseName, TableKey } from "#core/model/index";
 import type { CommitOutcome, PlannedTransaction, Reconciler } from "#core/reconcile/index";
@@ -9,15 +12,15 @@ const SCENARIO_COUNT = 250;
 const WRITES = [["nb"], ["icSb"], ["nb", "icSb"]] as const;
 const FAILURE_STATUSES = ["tryAgain", "tryAgain", "error", "unknown", "unavailable", "notLocked"] as const;
 
-/** A row that a unit wants. Each has a name of its own, or it would count as contested. */
+/** A desired row. Names are unique, so that writes do not look like conflicts. */
 interface DesiredWrite {
   readonly reconciler: Reconciler;
   readonly key: string;
   readonly database: DatabaseName;
 }
 
-/** What does not get better. */
-type Fault = "none" | "units are refused" | "nb is read-only" | "routes don't come";
+/** A persistent fault. */
+type Fault = "none" | "items are rejected" | "nb is read-only" | "routes never arrive";
 
 class Scenario {
   readonly #rng: () => number;
@@ -36,7 +39,7 @@ class Scenario {
     scheduler.setEnabled(true);
   }
 
-  /** Anything happens. */
+  /** Applies random events. */
   storm(): void {
     const rng = this.#rng;
     const events = [
@@ -54,26 +57,26 @@ class Scenario {
     }
   }
 
-  /** Two minutes in which only the fault is left. The engine is asked only when a controller would. */
+  /** Runs two minutes with only the persistent fault, calling the scheduler only when a controller would. */
   calm(): void {
-    this.#lackRoutes(this.#fault === "routes don't come");
+    this.#lackRoutes(this.#fault === "routes never arrive");
     const end = this.#now + 120_000;
     for (let turns = 0; this.#now < end; turns++) {
-      if (turns > 5000) throw new Error("the engine does not rest");
+      if (turns > 5000) throw new Error("the scheduler does not become idle");
       this.#plan();
       if (this.#sent.length > 0) this.#answer();
       else if (!scheduler.interrupted) this.#now = scheduler.deadline ?? end;
     }
   }
 
-  /** What is not written, though the fault is no reason for that. */
+  /** Returns the missing writes that the fault does not explain. */
   get neglected(): string[] {
     const isExcused = ({ reconciler, key, database }: DesiredWrite) =>
       ({
         none: false,
-        "units are refused": isBad(key),
+        "items are rejected": isBad(key),
         "nb is read-only": reconciler.runsLast === true || database === "nb",
-        "routes don't come": reconciler.runsLast === true || reconciler.watches.icSb?.Route !== undefined,
+        "routes never arrive": reconciler.runsLast === true || reconciler.watches.icSb?.Route !== undefined,
       })[this.#fault];
     return [...this.#wishes.values()].filter((desired) => !isExcused(desired)).map(({ key }) => key);
   }
@@ -127,7 +130,7 @@ class Scenario {
   #commit({ database, parts }: PlannedTransaction): CommitOutcome {
     if (this.#fault === "nb is read-only" && database === "nb")
       return { status: "unavailable", persistent: true };
-    if (this.#fault === "units are refused" && parts.some(({ item }) => isBad(item.key)))
+    if (this.#fault === "items are rejected" && parts.some(({ item }) => isBad(item.key)))
       return { status: "error" };
     for (const { why } of parts.flatMap(({ operations }) => operations)) this.#wishes.delete(why);
     return { status: "committed" };
@@ -138,7 +141,7 @@ function isBad(key: string): boolean {
   return key.endsWith("0");
 }
 
-it.each<Fault>(["none", "units are refused", "nb is read-only", "routes don't come"])(
+it.each<Fault>(["none", "items are rejected", "nb is read-only", "routes never arrive"])(
   "fault: %s",
   (fault) => {
     for (let seed = 0; seed < SCENARIO_COUNT; seed++) {
@@ -146,8 +149,8 @@ it.each<Fault>(["none", "units are refused", "nb is read-only", "routes don't co
       play.storm();
       play.calm();
       expect(play.neglected, `seed ${seed}`).toEqual([]);
-      // By one of these `ovn-ic sync` ends.
-      if (fault !== "routes don't come")
+      // `ovn-icctl sync` exits on either condition.
+      if (fault !== "routes never arrive")
         expect(scheduler.settled || scheduler.stuck, `seed ${seed}`).toBe(true);
     }
   },

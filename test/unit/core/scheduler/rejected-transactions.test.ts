@@ -17,8 +17,8 @@ import {
 
 beforeEach(() => resetScheduler());
 
-describe("a lock that the server denies, though it granted it", () => {
-  it("has what needs it wait longer and longer, with one report, and the rest go on", () => {
+describe("a server that denies a lock it granted", () => {
+  it("makes items that need the lock back off with one report, while others continue", () => {
     script.leader.add("a");
     start("a", "b");
     const refused: number[] = [];
@@ -37,12 +37,12 @@ describe("a lock that the server denies, though it granted it", () => {
     expect([...script.wanted]).toEqual(["a"]);
     expect(refused.length).toBeLessThan(13);
     expect(reported).toHaveLength(1);
-    expect(reported[0]).toMatch(/^a: icSb: not owner, though this server granted the lock/);
+    expect(reported[0]).toMatch(/^a: icSb: not owner, although the server granted the lock/);
     expect(scheduler.stuck).toBe(true);
   });
 });
 
-it("a server that can write nothing is asked again every second, and no unit is to blame", () => {
+it("retries an unavailable server every second without penalizing items", () => {
   start("a", "b", "c");
   let now = 0;
   for (let asked = 0; asked < 10; asked++) {
@@ -57,7 +57,7 @@ it("a server that can write nothing is asked again every second, and no unit is 
   expect(scheduler.problems).toEqual([]);
 });
 
-it("a read-only server is asked once a second, however many units there are", () => {
+it("retries a read-only server once per second, regardless of the number of items", () => {
   const many = Array.from({ length: 2500 }, (_, n) => `unit${n}`);
   start(...many);
   for (const now of [0, 1000, 2000]) {
@@ -72,7 +72,7 @@ it("a read-only server is asked once a second, however many units there are", ()
   expect(scheduler.counters.committed).toBe(3);
 });
 
-it("one unit is named for a read-only server, whichever comes first, and another one when that is done", () => {
+it("reports a read-only server under one item, and under another when that is done", () => {
   start("a", "b", "c");
   const refuse = (now: number) => {
     planNext(now);
@@ -86,7 +86,7 @@ it("one unit is named for a read-only server, whichever comes first, and another
   expect(refuse(2000)).toEqual(["c"]);
 });
 
-it("nobody is told that all is in place while a server is read-only", () => {
+it("does not plan the last reconciler while a server is read-only", () => {
   const told: string[] = [];
   const plan = (key: string) => told.push(key);
   useScheduler([
@@ -112,7 +112,7 @@ it("nobody is told that all is in place while a server is read-only", () => {
   expect(told).toEqual(["all"]);
 });
 
-describe("who was refused again and again keeps nobody from the server while it waits", () => {
+describe("a quarantined item does not reserve its database while it waits", () => {
   it.each(["for all others", "for rows"])("%s", (what) => {
     const other = new ScriptedReconciler();
     const watches = { icSb: { Route: () => [] } };
@@ -131,7 +131,7 @@ describe("who was refused again and again keeps nobody from the server while it 
   });
 });
 
-it("a race that is lost at two servers is one race", () => {
+it("counts rejections by two databases as a single race", () => {
   const plan: Reconciler["plan"] = (name, view, plan) => {
     script.reconciler.plan(name, view, plan);
     plan.insert("icNb", "Transit_Switch", { name }, { why: name });
@@ -146,8 +146,8 @@ it("a race that is lost at two servers is one race", () => {
   }
 });
 
-describe("a refused transaction", () => {
-  it("is tried once more without a word: somebody was faster", () => {
+describe("a rejected transaction", () => {
+  it("is retried once without a report", () => {
     start("a", "b");
     planNext(0);
     completeOldest({ status: "tryAgain" }, 0);
@@ -155,7 +155,7 @@ describe("a refused transaction", () => {
     expect(reported).toEqual([]);
   });
 
-  it.each([[["m"]], [["a"]], [["z"]], [["c", "q", "r"]]])("with %j in it commits all others", (bad) => {
+  it.each([[["with the failing items %j commits all other items"]], [["a"]], [["z"]], [["c", "q", "r"]]])("with %j in it commits all others", (bad) => {
     const all = [..."abcdefghijklmnopqrstuvwxyz"];
     start(...all);
     const committed = runUntilIdle(new Set(bad));
@@ -165,7 +165,7 @@ describe("a refused transaction", () => {
     expect(scheduler.settled).toBe(false);
   });
 
-  it("costs no more than halving does", () => {
+  it("needs no more transactions than a bisection", () => {
     const all = Array.from({ length: 1000 }, (_, i) => `unit${i}`);
     start(...all);
     runUntilIdle(new Set(["unit500"]));
@@ -173,7 +173,7 @@ describe("a refused transaction", () => {
     expect(scheduler.counters.committed).toBeLessThanOrEqual(10);
   });
 
-  it("leaves the offender to be tried again alone, later and later", () => {
+  it("has its failing item retried alone with exponential backoff", () => {
     start("a", "bad");
     runUntilIdle(new Set(["bad"]));
     const delays: number[] = [];
@@ -191,7 +191,7 @@ describe("a refused transaction", () => {
     expect(reported).toEqual(["bad: icSb: constraint violation"]);
   });
 
-  it("is forgotten when the offender is mended", () => {
+  it("has its problem cleared when the failing item succeeds", () => {
     start("a", "bad");
     runUntilIdle(new Set(["bad"]));
     emitGatewayChange("bad");
@@ -201,7 +201,7 @@ describe("a refused transaction", () => {
   });
 });
 
-it("goes on without a unit that can't be planned, until what feeds it changes", () => {
+it("skips an item whose reconciler throws until a watch enqueues it", () => {
   const { plan } = script.reconciler;
   let broken = true;
   Object.assign(script.reconciler, {
@@ -212,7 +212,7 @@ it("goes on without a unit that can't be planned, until what feeds it changes", 
   });
   start("a", "bad", "c");
   expect(runUntilIdle(new Set()).sort()).toEqual(["a", "c"]);
-  expect(reported).toEqual(["bad: can't be planned: nonsense"]);
+  expect(reported).toEqual(["bad: reconciler failed: nonsense"]);
   expect(scheduler.settled).toBe(false);
   expect(scheduler.deadline).toBeNull();
   broken = false;

@@ -20,8 +20,8 @@ import {
 
 beforeEach(() => resetScheduler());
 
-describe("the gate", () => {
-  it("lets nothing be planned while it is closed", () => {
+describe("a disabled scheduler", () => {
+  it("plans nothing", () => {
     script.wanted.add("a");
     scheduler.enqueueAll();
     emitGatewayChange("b");
@@ -30,7 +30,7 @@ describe("the gate", () => {
     expect(scheduler.settled).toBe(false);
   });
 
-  it("keeps what changed meanwhile for when it opens", () => {
+  it("queues changes until it is enabled", () => {
     start("a");
     runUntilIdle(new Set());
     scheduler.setEnabled(false);
@@ -41,7 +41,7 @@ describe("the gate", () => {
     expect(listKeys(planNext(0))).toEqual([["b"]]);
   });
 
-  it("closes between two transactions", () => {
+  it("does not send the next transaction", () => {
     start("a");
     planNext(0);
     scheduler.setEnabled(false);
@@ -51,8 +51,8 @@ describe("the gate", () => {
   });
 });
 
-describe("a table that lacks rows", () => {
-  it("keeps those waiting who read it, whatever seems to be gone from it", () => {
+describe("an incomplete table", () => {
+  it("blocks the reconcilers that read it", () => {
     start("a");
     runUntilIdle(new Set());
     scheduler.setIncomplete(new Set(["icSb.Gateway"]));
@@ -65,13 +65,13 @@ describe("a table that lacks rows", () => {
     expect(listKeys(planNext(0))).toEqual([["b"]]);
   });
 
-  it("keeps nobody else waiting", () => {
+  it("does not block other reconcilers", () => {
     start("a");
     scheduler.setIncomplete(new Set(["icSb.Route", "sb.Gateway"]));
     expect(listKeys(planNext(0))).toEqual([["a"]]);
   });
 
-  it("keeps what was refused waiting too", () => {
+  it("also blocks rejected items", () => {
     start("a", "bad");
     for (let i = 0; i < 2; i++) {
       planNext(0);
@@ -83,7 +83,7 @@ describe("a table that lacks rows", () => {
     expect(runUntilIdle(new Set(["bad"]))).toEqual(["a"]);
   });
 
-  it("is a reason not to be settled, even with nothing to do", () => {
+  it("prevents the settled state even with an empty queue", () => {
     start();
     runUntilIdle(new Set());
     expect(scheduler.settled).toBe(true);
@@ -92,7 +92,7 @@ describe("a table that lacks rows", () => {
   });
 });
 
-describe("a table of which a part will do", () => {
+describe("an incomplete table in partialTables", () => {
   const table = "icSb.Gateway";
   let planned: string[];
 
@@ -114,7 +114,7 @@ describe("a table of which a part will do", () => {
     start("sure", "unsure");
   });
 
-  it("keeps only those units waiting that ask for it", () => {
+  it("defers only the items that call waitForRows", () => {
     expect(scheduler.acceptsPartialTable(table)).toBe(true);
     expect(scheduler.acceptsPartialTable("icSb.Route")).toBe(false);
     expect(runUntilIdle(new Set())).toEqual(["sure"]);
@@ -124,7 +124,7 @@ describe("a table of which a part will do", () => {
     expect(scheduler.settled).toBe(true);
   });
 
-  it("is not waited for any more by a unit that was planned since", () => {
+  it("does not requeue a deferred item that was planned again", () => {
     runUntilIdle(new Set());
     script.wanted.delete("unsure");
     emitGatewayChange("unsure");
@@ -136,7 +136,7 @@ describe("a table of which a part will do", () => {
     expect(planned).toEqual(["unsure"]);
   });
 
-  it("has leftovers looked for when it is whole, and not before; in several turns", () => {
+  it("is scanned for orphans incrementally, and only once complete", () => {
     function* leftovers() {
       for (let n = 0; n < 100_000; n++) yield null;
       yield "left";
@@ -154,7 +154,7 @@ describe("a table of which a part will do", () => {
     expect(scheduler.settled).toBe(true);
   });
 
-  it("is not enough for who lacks another one as well", () => {
+  it("still blocks a reconciler that reads another incomplete table", () => {
     scheduler.setIncomplete(new Set([table, "nb.Logical_Switch"]));
     expect(planNext(0)).toEqual([]);
     scheduler.setIncomplete(new Set([table]));
@@ -162,7 +162,7 @@ describe("a table of which a part will do", () => {
   });
 });
 
-test("independent units that one batch feeds are written in the order of their keys", () => {
+test("independent items of one batch are written in key order", () => {
   const affected = ["lr2 b", "lr1 b", "lr2 a", "lr1 a"];
   useScheduler([{ ...script.reconciler, independent: true, watches: { icSb: { Gateway: () => affected } } }]);
   start();
@@ -172,10 +172,10 @@ test("independent units that one batch feeds are written in the order of their k
   expect(runUntilIdle(new Set())).toEqual(["lr1 a", "lr1 b", "lr2 a", "lr2 b"]);
 });
 
-describe("with thousands of units to be written", () => {
+describe("with thousands of queued items", () => {
   const many = Array.from({ length: 2500 }, (_, n) => `unit${n}`);
 
-  it.each(["late", "unit2499"])("what a small change concerns comes first, and once: %s", (key) => {
+  it.each(["the item of a small change is planned first and once: %s", "unit2499"])("what a small change concerns comes first, and once: %s", (key) => {
     start(...many);
     planNext(0);
     completeOldest({ status: "unknown" }, 0);
@@ -184,7 +184,7 @@ describe("with thousands of units to be written", () => {
     expect(runUntilIdle(new Set())).toEqual([key, ...many.filter((other) => other !== key)]);
   });
 
-  it("small changes without end leave room for these", () => {
+  it("continuous small changes do not starve the queue", () => {
     start(...many);
     planNext(0);
     completeOldest({ status: "unknown" }, 0);
@@ -195,7 +195,7 @@ describe("with thousands of units to be written", () => {
     expect(listKeys(planNext(0))[0]?.slice(0, 4)).toEqual(["more unit0", "unit0", "more unit1", "unit1"]);
   });
 
-  it("what a large one concerns goes to the end, and not before a later small one", () => {
+  it("the items of a large change are planned last, after a later small change", () => {
     const more = many.map((key) => `more ${key}`);
     const watches: Reconciler["watches"] = {
       icSb: { Gateway: ({ new: row }) => (row?.name === "large" ? more : ["late"]) },
@@ -211,7 +211,7 @@ describe("with thousands of units to be written", () => {
   });
 });
 
-describe("the last planner", () => {
+describe("a runsLast reconciler", () => {
   let last: string[];
 
   beforeEach(() => {
@@ -228,7 +228,7 @@ describe("the last planner", () => {
     useScheduler([script.reconciler, reconciler]);
   });
 
-  it("waits until nobody else has anything left to be done", () => {
+  it("waits until all other items are done", () => {
     start("a", "b");
     planNext(0);
     expect(last).toEqual([]);
@@ -238,7 +238,7 @@ describe("the last planner", () => {
     expect(scheduler.settled).toBe(true);
   });
 
-  it("waits for what can't be written, and for rows that are missing", () => {
+  it("waits for failed writes and missing rows", () => {
     start("bad");
     runUntilIdle(new Set(["bad"]));
     expect(last).toEqual([]);
@@ -251,7 +251,7 @@ describe("the last planner", () => {
     expect(last).toEqual(["null"]);
   });
 
-  it("is planned anew when a number is confirmed", () => {
+  it("is replanned when a sequence number is confirmed", () => {
     start();
     runUntilIdle(new Set());
     scheduler.setConfirmed(5);
@@ -262,7 +262,7 @@ describe("the last planner", () => {
 });
 
 describe("transactions", () => {
-  it("take all dirty units at once, one at a time for a database", () => {
+  it("batch all due items, with one in flight per database", () => {
     start("a", "b");
     expect(listKeys(planNext(0))).toEqual([["a", "b"]]);
     script.wanted.add("c");
@@ -274,7 +274,7 @@ describe("transactions", () => {
     expect(listKeys(planNext(0))).toEqual([["c"]]);
   });
 
-  it("lead to settled only when the units plan nothing more", () => {
+  it("lead to the settled state only after an empty plan", () => {
     start("a");
     expect(listKeys(planNext(0))).toEqual([["a"]]);
     script.wanted.delete("a");
@@ -285,7 +285,7 @@ describe("transactions", () => {
     expect(script.planned).toEqual(["a", "a"]);
   });
 
-  it("plan only what is fed", () => {
+  it("contain only enqueued items", () => {
     start("a", "b", "c");
     runUntilIdle(new Set());
     script.planned.length = 0;
@@ -294,7 +294,7 @@ describe("transactions", () => {
     expect(script.planned).toEqual(["b"]);
   });
 
-  it("are planned anew after they were lost on the way", () => {
+  it("are replanned after an unknown outcome", () => {
     start("a");
     planNext(0);
     completeOldest({ status: "unknown" }, 0);
@@ -302,7 +302,7 @@ describe("transactions", () => {
     expect(reported).toEqual([]);
   });
 
-  it("are planned anew, a little later, when the lock was gone", () => {
+  it("are replanned after a delay if the lock was lost", () => {
     start("a");
     planNext(0);
     completeOldest({ status: "notLocked" }, 0);
@@ -311,7 +311,7 @@ describe("transactions", () => {
   });
 });
 
-it("plans the units of a leading planner when the global lock comes or goes", () => {
+it("replans leader-dependent items when the IC-SB lock is acquired or lost", () => {
   start("a");
   runUntilIdle(new Set());
   script.planned.length = 0;
@@ -320,8 +320,8 @@ it("plans the units of a leading planner when the global lock comes or goes", ()
   expect(listKeys(planNext(0))).toEqual([["b"]]);
 });
 
-describe("a planner whose units are independent", () => {
-  /** More than go into one transaction. */
+describe("an independent reconciler", () => {
+  /** More items than fit in one transaction. */
   const many = Array.from({ length: 2500 }, (_, n) => `unit${n}`);
   let other: ScriptedReconciler;
 
@@ -336,7 +336,7 @@ describe("a planner whose units are independent", () => {
     useScheduler([other.reconciler, reconciler]);
   });
 
-  it("has two transactions under way, and a third one when the first is answered", () => {
+  it("has two transactions in flight, and sends a third when the first completes", () => {
     start(...many);
     const [first] = planNext(0);
     const [second] = planNext(0);
@@ -349,7 +349,7 @@ describe("a planner whose units are independent", () => {
     expect(third?.parts[0]?.item.key).toBe(many[(first?.parts.length ?? 0) + (second?.parts.length ?? 0)]);
   });
 
-  it("lets others have their turn, who wait until nothing is under way", () => {
+  it("drains its pipeline for an earlier reconciler", () => {
     start(...many);
     planNext(0);
     other.wanted.add("gateway");
@@ -359,7 +359,7 @@ describe("a planner whose units are independent", () => {
     expect(listKeys(planNext(0))[0]?.[0]).toBe("gateway");
   });
 
-  it("lets those have their turn, too, who come after it", () => {
+  it("drains its pipeline for a later reconciler", () => {
     useScheduler([
       { ...script.reconciler, name: "independent", independent: true, watches: {} },
       other.reconciler,
@@ -372,7 +372,7 @@ describe("a planner whose units are independent", () => {
     expect(listKeys(planNext(0))[0]).toContain("address set");
   });
 
-  it("doesn't wait for another such one that writes to another database", () => {
+  it("does not wait for an independent reconciler of another database", () => {
     const second: Reconciler = {
       ...other.reconciler,
       independent: true,
@@ -385,7 +385,7 @@ describe("a planner whose units are independent", () => {
     expect(listKeys(planNext(0))).toContainEqual(["route"]);
   });
 
-  it("plans what was refused apart from all others, when nothing is under way", () => {
+  it("plans rejected items separately, once nothing is in flight", () => {
     start(...many);
     const committed = runUntilIdle(new Set(["unit3"]));
     expect(committed).toHaveLength(many.length - 1);
@@ -395,7 +395,7 @@ describe("a planner whose units are independent", () => {
 describe("a full pass", () => {
   const many = Array.from({ length: 25_000 }, (_, n) => `unit${n}`);
 
-  it("of many units leaves others their turn, and is not through before", () => {
+  it("over many items yields to the event loop before it completes", () => {
     start(...many);
     let turns = 1;
     for (; planNext(0).length === 0 && scheduler.interrupted; turns++) expect(scheduler.settled).toBe(false);
@@ -403,7 +403,7 @@ describe("a full pass", () => {
     expect(sent).toHaveLength(1);
   });
 
-  it("names what comes while it is under way", () => {
+  it("includes items that appear while it runs", () => {
     start(...many);
     planNext(0);
     script.wanted.add("late");
@@ -413,7 +413,7 @@ describe("a full pass", () => {
   });
 });
 
-describe("a change that concerns many units", () => {
+describe("a change that affects many items", () => {
   const many = Array.from({ length: 25_000 }, (_, n) => `unit${n}`);
 
   beforeEach(() => {
@@ -424,14 +424,14 @@ describe("a change that concerns many units", () => {
     emitGatewayChange("all");
   });
 
-  it("leaves others their turn, and is not through before", () => {
+  it("yields to the event loop before it completes", () => {
     let turns = 1;
     for (; planNext(0).length === 0 && scheduler.interrupted; turns++) expect(scheduler.settled).toBe(false);
     expect(turns).toBeGreaterThan(1);
     expect(sent).toHaveLength(1);
   });
 
-  it("can't keep everything from being planned by coming again and again", () => {
+  it("does not starve planning when it repeats", () => {
     for (let i = 0; i < 5 && sent.length === 0; i++) {
       planNext(0);
       emitGatewayChange("all");
@@ -440,7 +440,7 @@ describe("a change that concerns many units", () => {
   });
 });
 
-test("while the interconnection is held, nobody is to look at what waits", () => {
+test("has no deadline while writes are suspended", () => {
   const { databases } = new MemoryZone({
     nb: {
       NB_Global: [{ name: "az1", external_ids: { "interconn-nb": "another" } }],

@@ -1,18 +1,18 @@
-/** An engine with one scripted planner, and databases without a row: it does what it is told. */
+/** A scheduler with a scripted reconciler and empty databases. */
 import type { ZoneSources } from "#core/model/zone-view";
 import type { Reconciler } from "#core/reconcile/reconciler";
 import type { CommitOutcome, PlannedTransaction } from "#core/reconcile/work-item";
 import { Scheduler } from "#core/scheduler/scheduler";
 import { MemoryZone } from "#test/harness/memory/memory-zone";
 
-/** A planner whose units want one thing each until they have it. */
+/** A reconciler whose work items each plan one write until it is committed. */
 export class ScriptedReconciler {
-  /** Keys of units that have something to write to ISB. */
+  /** Keys of the items with a pending IC-SB write. */
   readonly wanted = new Set<string>();
   readonly planned: string[] = [];
-  /** Keys of units that write what belongs to no zone. */
+  /** Keys of the items whose write needs the IC-SB lock. */
   readonly leader = new Set<string>();
-  /** What units want is another thing when this changes. */
+  /** Changing this changes the desired state of all items. */
   version = 0;
   readonly reconciler: Reconciler = {
     name: "script",
@@ -38,13 +38,13 @@ export let scheduler: Scheduler;
 export let reported: string[];
 export let sent: PlannedTransaction[];
 
-/** To be called before each test. */
+/** Must be called before each test. */
 export function resetScheduler(): void {
   script = new ScriptedReconciler();
   useScheduler([script.reconciler]);
 }
 
-/** Takes another engine, with planners that are like the scripted one. */
+/** Replaces the scheduler with one that runs variants of the scripted reconciler. */
 export function useScheduler(
   reconcilers: readonly Reconciler[],
   sources: ZoneSources = new MemoryZone({}).databases,
@@ -58,21 +58,21 @@ export function useScheduler(
   });
 }
 
-/** What the engine wants to be sent now. */
+/** Plans the next transactions. */
 export function planNext(now: number): PlannedTransaction[] {
   const transactions = scheduler.planNext(now);
   sent.push(...transactions);
   return transactions;
 }
 
-/** Answers the transaction that was sent first of those that have no answer. */
+/** Completes the oldest transaction in flight. */
 export function completeOldest(outcome: CommitOutcome, now: number): void {
   const transaction = sent.shift();
   if (transaction === undefined) throw new Error("nothing was sent");
   scheduler.handleOutcome(transaction, outcome, now);
 }
 
-/** A change of an ISB Gateway, which feeds the unit of that name. */
+/** Reports a change of an IC-SB Gateway, which enqueues the item with that name. */
 export function emitGatewayChange(name: string): void {
   const change = { table: "Gateway", uuid: name, old: null, new: { _uuid: name, name } };
   const changes = Object.assign([change], { initial: false });
@@ -86,13 +86,13 @@ export function start(...wanted: string[]): void {
 }
 
 /**
- * Answers transactions as a server that refuses some units, until the engine has nothing to send. Returns
- * what was committed.
+ * Completes transactions, rejecting those with certain items, until the scheduler is idle. Returns the
+ * committed keys.
  */
 export function runUntilIdle(bad: ReadonlySet<string>, now = 0): string[] {
   const committed: string[] = [];
   for (let turns = 0; ; turns++) {
-    if (turns > 1000) throw new Error("the engine does not come to an end");
+    if (turns > 1000) throw new Error("the scheduler does not become idle");
     const transactions = scheduler.planNext(now);
     if (transactions.length === 0 && !scheduler.interrupted) return committed;
     for (const transaction of transactions) {

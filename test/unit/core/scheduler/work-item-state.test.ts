@@ -1,4 +1,4 @@
-// One unit's life: from which phase what leads to which, and what fits none.
+// Valid and invalid phase transitions of a work item.
 import { expect, test } from "vitest";
 import type { PlannedTransaction, Reconciler } from "#core/reconcile/index";
 import type { QuarantineGroup, WorkItemState } from "#core/scheduler/work-item-state";
@@ -60,26 +60,26 @@ test.each<[names: (keyof typeof steps)[], phase: string, from: number, quarantin
   [["quarantined", "deferred until 7", "fed"], "quarantined", 0, true],
   [["quarantined", "planning"], "queued", 0, false],
   [["quarantined", "planning", "sent", "landed"], "queued", 0, false],
-])("%j: %s from %d on", (names, phase, from, quarantine) => {
+])("after %j, the item is %s from time %d", (names, phase, from, quarantine) => {
   const item = stateAfter(...names);
   expect(item.phase).toMatchObject({ name: phase, from });
   expect(getQuarantineGroup(item)).toBe(quarantine ? group : null);
 });
 
-test("it is due when its time has come, and in no other phase", () => {
+test("an item is due only when it is queued and its delay has passed", () => {
   const item = stateAfter("deferred until 7");
   expect([6, 7, 8].map((now) => isDue(item, now))).toEqual([false, true, true]);
   expect([stateAfter("sent"), stateAfter("quarantined")].map((one) => isDue(one, 9))).toEqual([false, false]);
 });
 
 test.each<[names: (keyof typeof steps)[], step: keyof typeof steps, said: string]>([
-  [["sent"], "planning", "unit gateways gw1 is planned while it is in flight"],
-  [["quarantined"], "sent", "unit gateways gw1 is sent while it is quarantined"],
-  [[], "landed", "unit gateways gw1 is answered while it is queued"],
-  [["quarantined"], "landed", "unit gateways gw1 is answered while it is quarantined"],
-  [["sent"], "landed from the other", "unit gateways gw1 is answered while it is in flight"],
-  [["sent", "landed"], "landed", "unit gateways gw1 is answered while it is queued"],
-])("after %j, %s is wrong", (names, step, messages) => {
+  [["sent"], "planning", "work item gateways gw1 cannot be planned while it is in flight"],
+  [["quarantined"], "sent", "work item gateways gw1 cannot be sent while it is quarantined"],
+  [[], "landed", "work item gateways gw1 cannot be completed while it is queued"],
+  [["quarantined"], "landed", "work item gateways gw1 cannot be completed while it is quarantined"],
+  [["sent"], "landed from the other", "work item gateways gw1 cannot be completed while it is in flight"],
+  [["sent", "landed"], "landed", "work item gateways gw1 cannot be completed while it is queued"],
+])("after %j, %s throws", (names, step, messages) => {
   const item = stateAfter(...names);
   const { phase } = item;
   expect(() => steps[step](item)).toThrow(messages);

@@ -14,12 +14,9 @@ import {
 
 beforeEach(() => resetScheduler());
 
-describe("a unit whose row somebody else changes back", () => {
-  /**
-   * The other side undoes what was written, at once; so much was written until `end`. Time goes on in steps
-   * of some milliseconds.
-   */
-  function war(names: readonly string[], begin: number, end: number, step = 10): number[] {
+describe("a work item whose write is reverted", () => {
+  /** Reverts each write immediately, advancing the time in steps until `end`. */
+  function revertWrites(names: readonly string[], begin: number, end: number, step = 10): number[] {
     const times: number[] = [];
     for (let now = begin; now < end; now += step) {
       for (const transaction of scheduler.planNext(now)) {
@@ -31,27 +28,27 @@ describe("a unit whose row somebody else changes back", () => {
     return times;
   }
 
-  it("writes at once three times, then ever later, and is reported once", () => {
+  it("retries three times immediately, then backs off, and is reported once", () => {
     start("a");
-    const times = war(["a"], 0, 300_000);
+    const times = revertWrites(["a"], 0, 300_000);
     expect(times.slice(0, 4).every((time) => time < 100)).toBe(true);
     const gaps = times.slice(4).map((time, i) => Math.round((time - (times[i + 3] ?? 0)) / 1000));
     expect(gaps).toEqual([2, 2, 4, 8, 16, 32, 60, 60, 60]);
     expect(reported).toEqual([
-      "a: somebody else keeps changing back what it writes (a second controller, a script, a CMS?): written again at growing intervals, up to a minute",
+      "a: write conflict: another client keeps reverting this change (check for a second controller, a script or a CMS); retrying with a backoff of up to 1 minute",
     ]);
   });
 
-  it("is written with all others of its kind, in one transaction a second at most", () => {
+  it("is batched with other conflicting items in at most one transaction per second", () => {
     const names = Array.from({ length: 50 }, (_, i) => `u${i}`);
     start(...names);
-    const [, , , , ...later] = war(names, 0, 120_000, 100);
+    const [, , , , ...later] = revertWrites(names, 0, 120_000, 100);
     const gaps = later.slice(1).map((time, i) => time - (later[i] ?? 0));
     expect(Math.min(...gaps)).toBeGreaterThanOrEqual(1000);
     expect(later.length).toBeLessThan(12);
   });
 
-  it("is back within two seconds of its time, however many there are", () => {
+  it("is retried within two seconds of its deadline, even among many items", () => {
     const names = Array.from({ length: 3500 }, (_, i) => `u${i}`);
     const changedBack = () => {
       start(...names);
@@ -61,53 +58,53 @@ describe("a unit whose row somebody else changes back", () => {
     expect([1000, 2000].flatMap((now) => runUntilIdle(new Set(), now))).toHaveLength(3500);
   });
 
-  it("holds up nothing else", () => {
+  it("does not delay other items", () => {
     start("a");
-    war(["a"], 0, 5000);
+    revertWrites(["a"], 0, 5000);
     script.wanted.add("b");
     emitGatewayChange("b");
     expect(listKeys(scheduler.planNext(5000))).toEqual([["b"]]);
     expect(scheduler.stuck).toBe(false);
   });
 
-  it("is written at once again when it was left alone for a minute", () => {
+  it("is written immediately again after a minute without a conflict", () => {
     start("a");
-    war(["a"], 0, 1000);
+    revertWrites(["a"], 0, 1000);
     script.wanted.clear();
-    war([], 1000, 10_000);
+    revertWrites([], 1000, 10_000);
     script.wanted.add("a");
-    const later = war(["a"], 100_000, 101_000);
+    const later = revertWrites(["a"], 100_000, 101_000);
     expect(later.slice(0, 4).every((time) => time < 100_100)).toBe(true);
     expect(later).toHaveLength(4);
   });
 
-  it("waits for nothing else", () => {
+  it("is not delayed when it writes something different", () => {
     start("a");
-    war(["a"], 0, 5000);
+    revertWrites(["a"], 0, 5000);
     script.version++;
     emitGatewayChange("a");
     expect(listKeys(scheduler.planNext(5000))).toEqual([["a"]]);
   });
 
-  it("goes on at once when another zone came, since that ends most quarrels", () => {
+  it("is retried immediately when another zone registers", () => {
     start("a");
-    war(["a"], 0, 5000);
+    revertWrites(["a"], 0, 5000);
     expect(scheduler.planNext(5000)).toEqual([]);
     const change = { table: "Availability_Zone", uuid: "z", old: null, new: { _uuid: "z", name: "z" } };
     scheduler.handleChanges("icSb", Object.assign([change], { initial: false }) as never, 5000);
     expect(listKeys(scheduler.planNext(5000))).toEqual([["a"]]);
   });
 
-  it("is waited for only while the engine is open", () => {
+  it("has a deadline only while the scheduler is enabled", () => {
     start("a");
-    war(["a"], 0, 5000);
+    revertWrites(["a"], 0, 5000);
     expect(scheduler.planNext(5000)).toEqual([]);
     expect(scheduler.deadline).toBeGreaterThan(5000);
     scheduler.setEnabled(false);
     expect(scheduler.deadline).toBeNull();
   });
 
-  it("may write other things as often as there is a reason", () => {
+  it("is not delayed while its desired state keeps changing", () => {
     start("a");
     for (let now = 0; now < 1000; now += 10) {
       script.version++;
@@ -122,7 +119,7 @@ describe("a unit whose row somebody else changes back", () => {
   });
 
   it.each(["after", "before"])(
-    "may write a few things by turns, and waits a second at most, if it hears of the change %s the answer",
+    "waits at most a second when it alternates and the change arrives %s the reply",
     (order) => {
       start("a");
       const times: number[] = [];
@@ -144,7 +141,7 @@ describe("a unit whose row somebody else changes back", () => {
     },
   );
 
-  it("is slowed down if it wants something new each time, though it has once changed its mind", () => {
+  it("backs off if it never converges, even after one alternation", () => {
     start("a");
     const times: number[] = [];
     for (let now = 0; now < 100_000; now += 10)
@@ -158,7 +155,7 @@ describe("a unit whose row somebody else changes back", () => {
   });
 });
 
-it("slows down a unit whose writes lead to nothing", () => {
+it("backs off a work item that does not converge", () => {
   start("a");
   let commits = 0;
   while (planNext(0).length > 0) {

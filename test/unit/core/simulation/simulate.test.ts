@@ -1,4 +1,3 @@
-// What would be written, played to its end in memory, and what is kept of it.
 import { describe, expect, it } from "vitest";
 import type { Reconciler } from "#core/reconcile/index";
 import { describeRows, updateRow } from "#core/reconcile/index";
@@ -13,8 +12,8 @@ const newZone: FixtureRows = {
   icSb: { IC_SB_Global: [{}] },
 };
 
-describe("a rehearsal", () => {
-  it("goes on until nothing is left, and leaves the rows alone that it began with", async () => {
+describe("simulate", () => {
+  it("runs until no changes remain and does not modify its input", async () => {
     const { databases, view } = new MemoryZone(newZone);
     const { rows, view: then, unfinished } = await simulate(databases, RECONCILERS);
     expect(unfinished).toBeNull();
@@ -27,7 +26,7 @@ describe("a rehearsal", () => {
     expect([then.nb.Logical_Switch.size, view.nb.Logical_Switch.size]).toEqual([1, 0]);
   });
 
-  it("says what a server would refuse, and does the rest", async () => {
+  it("reports rejected items and applies the others", async () => {
     const { databases } = new MemoryZone({
       ...newZone,
       sb: {
@@ -46,7 +45,7 @@ describe("a rehearsal", () => {
     expect(rows).toContainEqual(expect.objectContaining({ table: "Logical_Switch", action: "insert" }));
   });
 
-  it("gives up where one thing undoes another", async () => {
+  it("reports non-convergence if reconcilers undo each other", async () => {
     const restless: Reconciler = {
       name: "restless",
       writes: ["nb"],
@@ -64,13 +63,13 @@ describe("a rehearsal", () => {
   });
 });
 
-describe("a plan that was kept", () => {
+describe("a saved plan", () => {
   const plan = async (rows: FixtureRows) =>
     (await simulate(new MemoryZone(rows).databases, RECONCILERS)).rows;
   const kept = async () =>
     parsePlan(serializePlan({ zone: "az1", createdAt: "", rows: await plan(newZone) })).rows;
 
-  it("is still what is to be done if only keys are others", async () => {
+  it("matches the current plan if only tunnel keys differ", async () => {
     const icSb = { ...newZone.icSb, Datapath_Binding: [{ transit_switch: "x", tunnel_key: 16711682 }] };
     const icNb = { ...newZone.icNb, Transit_Switch: [{ name: "ts1" }, { name: "x" }] };
     expect(comparePlans(await kept(), await plan(newZone))).toBeNull();
@@ -79,7 +78,7 @@ describe("a plan that was kept", () => {
     expect(new Set(moved?.added.map(({ name }) => name))).toEqual(new Set(["x"]));
   });
 
-  it("permits what it names, with these values, and nothing else", async () => {
+  it("allows only its own rows and values", async () => {
     const { transactions } = await simulate(new MemoryZone(newZone).databases, RECONCILERS);
     const permit = new PlanAllowlist(await kept());
     expect(transactions.flatMap((one) => permit.findUnplannedRows(one))).toEqual([]);
@@ -89,12 +88,12 @@ describe("a plan that was kept", () => {
     expect(strangers).toEqual(describeRows(others.transactions).filter(({ name }) => name === "ts2"));
   });
 
-  it("says why a text is none", () => {
-    expect(() => parsePlan("{")).toThrow("it is no JSON");
-    expect(() => parsePlan("{}")).toThrow("it is no plan");
-    expect(() => parsePlan('{"format":"ovn-ic sync plan","version":9}')).toThrow("use a newer one");
+  it("fails to parse with a reason if the file is invalid", () => {
+    expect(() => parsePlan("{")).toThrow("invalid JSON");
+    expect(() => parsePlan("{}")).toThrow("not a sync plan file");
+    expect(() => parsePlan('{"format":"ovn-ic sync plan","version":9}')).toThrow("unsupported plan version 9");
     const rows = [{ database: "OVN_Northbound", table: "T", action: "drop" }];
     const damaged = JSON.stringify({ format: "ovn-ic sync plan", version: 1, zone: "", createdAt: "", rows });
-    expect(() => parsePlan(damaged)).toThrow("it is damaged");
+    expect(() => parsePlan(damaged)).toThrow("corrupt plan");
   });
 });

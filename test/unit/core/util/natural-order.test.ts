@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { compareNatural } from "#core/util/natural-order";
 
-test("numbers in names count as numbers", () => {
+test("sorts numbers in names numerically", () => {
   const sorted = [
     "",
     "24.03.9",
@@ -20,7 +20,7 @@ test("numbers in names count as numbers", () => {
   expect(sorted.toReversed().sort(compareNatural)).toEqual(sorted);
 });
 
-test("however the names come, their order is the same", () => {
+test("sorts names identically for any input order", () => {
   const name = fc.string({ unit: fc.constantFrom("0", "1", "2", "-", ".", "a", "b"), maxLength: 5 });
   fc.assert(
     fc.property(fc.array(name, { maxLength: 6 }), (names) => {

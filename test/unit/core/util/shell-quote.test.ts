@@ -1,4 +1,4 @@
-// Commands that are proposed are pasted into a shell, and names in them are whatever somebody wrote.
+// Suggested commands are pasted into a shell, and contain untrusted names.
 import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { shellQuote } from "#core/util/printable";
@@ -13,7 +13,7 @@ const NAMES = [
   "x ".repeat(2000),
 ];
 
-test("a shell reads the very words, and a terminal obeys none", () => {
+test("quoted words survive a shell unchanged and contain no terminal control characters", () => {
   const line = shellQuote(["printf", "%s\\0", ...NAMES]);
   expect(line).not.toMatch(/[\p{Cc}\u202e]/u);
   const env = { ...process.env, LC_ALL: "C.UTF-8" };

@@ -27,24 +27,24 @@ function nbAddressSet(more: FixtureRow<"nb", "Address_Set"> = {}): FixtureRows {
 
 const expectedInsert = "nb + Address_Set name=as1, addresses=[10.2.0.1], external_ids={ic-learnt=true}";
 
-describe("an address set of this zone", () => {
+describe("a local address set", () => {
   itPlans(addressSetReconciler, [
     {
-      name: "is made known",
+      name: "is advertised",
       given: mergeRows(twoZones(advertiseAndLearn), sbAddressSet()),
       operations: ["icSb + Address_Set name=as1, availability_zone=az1, addresses=[10.1.0.1]"],
     },
     {
-      name: "is left as it is",
+      name: "is unchanged if up to date",
       given: mergeRows(twoZones(advertiseAndLearn), sbAddressSet(), icAddressSet("az1", ["10.1.0.1"])),
     },
     {
-      name: "gets its addresses",
+      name: "has its addresses updated",
       given: mergeRows(twoZones(advertiseAndLearn), sbAddressSet(), icAddressSet("az1", ["10.1.0.9"])),
       operations: ["icSb ~ Address_Set as1 of az1: addresses=[10.1.0.1]"],
     },
     {
-      name: "is not made known, and goes, unless the zone makes any known",
+      name: "is withdrawn if advertising is disabled",
       given: mergeRows(
         twoZones({ ...advertiseAndLearn, "ic-as-adv": "false" }),
         sbAddressSet(),
@@ -54,7 +54,7 @@ describe("an address set of this zone", () => {
       messages: ["explain: address-set-advertising-off of Address_Set as1"],
     },
     {
-      name: "goes when it is not to be known any more",
+      name: "is withdrawn without the ic-adv option",
       given: mergeRows(
         twoZones(advertiseAndLearn),
         sbAddressSet({ options: {} }),
@@ -63,22 +63,22 @@ describe("an address set of this zone", () => {
       operations: ["icSb - Address_Set as1 of az1"],
     },
     {
-      name: "is nothing that older servers know",
+      name: "is ignored with an older schema",
       given: mergeRows(twoZones(advertiseAndLearn), sbAddressSet()),
       without: ["sb.Address_Set.options"],
     },
   ]);
 });
 
-describe("an address set of other zones", () => {
+describe("a remote address set", () => {
   itPlans(addressSetReconciler, [
     {
-      name: "is learnt",
+      name: "is learned",
       given: mergeRows(twoZones(advertiseAndLearn), icAddressSet("az2", ["10.2.0.1"])),
       operations: [expectedInsert],
     },
     {
-      name: "is one of all that have the name",
+      name: "is merged with other zones' sets of the same name",
       given: mergeRows(
         twoZones(advertiseAndLearn),
         icAddressSet("az2", ["10.2.0.1"]),
@@ -90,21 +90,21 @@ describe("an address set of other zones", () => {
       operations: [expectedInsert.replace("[10.2.0.1]", "[10.2.0.1 10.3.0.1]")],
     },
     {
-      name: "is left as it is",
+      name: "is unchanged if up to date",
       given: mergeRows(twoZones(advertiseAndLearn), icAddressSet("az2", ["10.2.0.1"]), nbAddressSet()),
     },
     {
-      name: "goes when no other zone has it",
+      name: "is deleted when no zone advertises it",
       given: mergeRows(twoZones(advertiseAndLearn), nbAddressSet()),
       operations: ["nb - Address_Set as1"],
     },
     {
-      name: "goes when none is to be learnt",
+      name: "is deleted if learning is disabled",
       given: mergeRows(twoZones(), icAddressSet("az2", ["10.2.0.1"]), nbAddressSet()),
       operations: ["nb - Address_Set as1"],
     },
     {
-      name: "is not learnt where there is one of the name",
+      name: "is not learned if a local set has the same name",
       given: mergeRows(
         twoZones(advertiseAndLearn),
         icAddressSet("az2", ["10.2.0.1"]),
@@ -113,7 +113,7 @@ describe("an address set of other zones", () => {
       messages: ["explain: own-address-set-wins of Address_Set as1 of az2, by Address_Set as1"],
     },
     {
-      name: "is not learnt under a name that northd keeps for itself",
+      name: "is not learned if northd reserves the name",
       given: mergeRows(twoZones(advertiseAndLearn), icAddressSet("az2", ["10.2.0.1"], "svc_monitor_mac")),
       messages: [
         "warn: address-set-name-taken of Address_Set svc_monitor_mac of az2",
@@ -121,7 +121,7 @@ describe("an address set of other zones", () => {
       ],
     },
     {
-      name: "is not learnt under the name of what northd makes of a port group",
+      name: "is not learned if a port group generates the name",
       given: mergeRows(twoZones(advertiseAndLearn), icAddressSet("az2", ["10.2.0.1"], "pg1_ip4"), {
         nb: { Port_Group: [{ name: "pg1" }] },
       }),
@@ -131,7 +131,7 @@ describe("an address set of other zones", () => {
       ],
     },
     {
-      name: "is not learnt under the name of what northd has made of something else",
+      name: "is not learned if SB has a generated set with the name",
       given: mergeRows(
         twoZones(advertiseAndLearn),
         icAddressSet("az2", ["10.2.0.1"]),

@@ -4,7 +4,7 @@ import type { FixtureRows } from "#test/harness/memory/memory-zone";
 import { itPlans, mergeRows, twoZones } from "../support/table-tests.ts";
 
 const namedZone: FixtureRows = { nb: { NB_Global: [{ name: "az1" }] } };
-/** All that may hang on a zone's row. */
+/** Rows of every table that a zone can own. */
 const ownedRows: FixtureRows = {
   icSb: {
     Encap: [{ _uuid: "e1", type: "geneve", ip: "10.0.0.1" }],
@@ -21,7 +21,7 @@ const ownedRows: FixtureRows = {
     ],
   },
 };
-/** The gateways of this zone, held by another row than the one with its name. */
+/** The local gateways, registered under a different zone name. */
 const formerZoneRows: FixtureRows = {
   sb: {
     Encap: [{ _uuid: "e1", type: "geneve", ip: "10.0.0.1" }],
@@ -34,21 +34,21 @@ const formerZoneRows: FixtureRows = {
   },
 };
 
-describe("the row of this zone", () => {
+describe("the zone's Availability_Zone row", () => {
   itPlans(availabilityZoneReconciler, [
     {
-      name: "is made where there is none",
+      name: "is created if missing",
       given: namedZone,
       operations: ["icSb + Availability_Zone name=az1"],
     },
-    { name: "is left as it is", given: twoZones() },
+    { name: "is unchanged if up to date", given: twoZones() },
     {
-      name: "is not made while the zone has no name",
+      name: "is not created while the zone has no name",
       given: { nb: { NB_Global: [{}] } },
       messages: ["finding: no-zone-name of NB_Global NB_Global"],
     },
     {
-      name: "is renamed with NB_Global, and the monitors that name it with it",
+      name: "is renamed with NB_Global.name, together with its service monitors",
       given: mergeRows(twoZones(), ownedRows),
       after: (memoryZone) =>
         memoryZone.change("nb", { update: "NB_Global", uuid: "NB_Global", row: { name: "paris" } }),
@@ -58,14 +58,14 @@ describe("the row of this zone", () => {
       ],
     },
     {
-      name: "stays what it is while another zone has the new name",
+      name: "is not renamed while another zone has the new name",
       given: twoZones(),
       after: (memoryZone) =>
         memoryZone.change("nb", { update: "NB_Global", uuid: "NB_Global", row: { name: "az2" } }),
       messages: ["warn: zone-name-taken of Availability_Zone az1, by Availability_Zone az2"],
     },
     {
-      name: "gets its name back that somebody else has changed",
+      name: "has its name restored after another client renames it",
       given: mergeRows(twoZones(), ownedRows),
       after: (memoryZone) =>
         memoryZone.change("icSb", { update: "Availability_Zone", uuid: "az1", row: { name: "rome" } }),
@@ -76,7 +76,7 @@ describe("the row of this zone", () => {
       ],
     },
     {
-      name: "doesn't get its name back while another zone has it",
+      name: "does not have its name restored while another zone uses it",
       given: twoZones(),
       after: (memoryZone) =>
         memoryZone.change(
@@ -87,7 +87,7 @@ describe("the row of this zone", () => {
       messages: ["warn: zone-name-taken of Availability_Zone az1, by Availability_Zone az2"],
     },
     {
-      name: "goes with all that hangs on it when the name is taken away",
+      name: "is deleted with all owned rows when the name is cleared",
       given: mergeRows(twoZones(), ownedRows),
       after: (memoryZone) =>
         memoryZone.change("nb", { update: "NB_Global", uuid: "NB_Global", row: { name: "" } }),
@@ -101,13 +101,13 @@ describe("the row of this zone", () => {
       ],
     },
     {
-      name: "is made beside that of a former name, which holds the gateways",
+      name: "is created even if a former name's row owns the gateways",
       given: mergeRows(namedZone, formerZoneRows),
       operations: ["icSb + Availability_Zone name=az1"],
       messages: ["warn: former-zone-owns-rows of Availability_Zone north"],
     },
     {
-      name: "is not that of another zone with the same name, while a former one holds the gateways",
+      name: "is not adopted from another zone if a former name's row owns the gateways",
       given: mergeRows(namedZone, formerZoneRows, {
         icSb: {
           Availability_Zone: [{ name: "az1" }],

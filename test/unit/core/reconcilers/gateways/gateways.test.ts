@@ -28,7 +28,7 @@ function gateway(
   };
 }
 
-/** The chassis that stands for gateway gw2. */
+/** The remote chassis for gateway gw2. */
 const remoteAt = (ip: string): FixtureRows => ({
   sb: {
     Encap: [{ _uuid: "f2", type: "geneve", ip, chassis_name: "gw2" }],
@@ -45,10 +45,10 @@ const extraGateways = mergeRows(
   gateway("az2", { name: "gw3" }, "10.0.0.3"),
 );
 
-describe("a gateway of this zone", () => {
+describe("a local gateway", () => {
   itPlans(gatewayReconciler, [
     {
-      name: "is made known of a chassis with is-interconn",
+      name: "is registered for a chassis with is-interconn",
       given: mergeRows(twoZones(), chassis()),
       operations: [
         "icSb + Encap type=geneve, ip=10.0.0.1, options={}, gateway_name=gw1",
@@ -56,19 +56,19 @@ describe("a gateway of this zone", () => {
       ],
     },
     {
-      name: "is not made known before the zone has its row",
+      name: "is not registered before the zone",
       given: mergeRows({ nb: { NB_Global: [{ name: "az1" }] } }, chassis()),
     },
     {
-      name: "is not made known of another chassis",
+      name: "is not registered for a chassis without is-interconn",
       given: mergeRows(twoZones(), chassis({ other_config: {} })),
     },
     {
-      name: "is left as it is",
+      name: "is unchanged if up to date",
       given: mergeRows(twoZones(), chassis(), gateway("az1", { name: "gw1", hostname: "h1" }, "10.0.0.1")),
     },
     {
-      name: "gets the chassis' host name and tunnel address",
+      name: "follows the chassis's hostname and tunnel address",
       given: mergeRows(twoZones(), chassis({}, "10.0.0.9"), gateway("az1", { name: "gw1" }, "10.0.0.1")),
       operations: [
         "icSb + Encap type=geneve, ip=10.0.0.9, options={}, gateway_name=gw1",
@@ -76,12 +76,12 @@ describe("a gateway of this zone", () => {
       ],
     },
     {
-      name: "goes with its chassis",
+      name: "is deleted with its chassis",
       given: mergeRows(twoZones(), gateway("az1", { name: "gw1" }, "10.0.0.1")),
       operations: ["icSb - Gateway gw1"],
     },
     {
-      name: "goes when its chassis is no gateway any more",
+      name: "is deleted when its chassis loses is-interconn",
       given: mergeRows(
         twoZones(),
         chassis({ other_config: { "is-interconn": "false" } }),
@@ -90,20 +90,20 @@ describe("a gateway of this zone", () => {
       operations: ["icSb - Gateway gw1"],
     },
     {
-      name: "is left out without a tunnel address",
+      name: "is skipped if it has no encap",
       given: mergeRows(twoZones(), {
         sb: { Chassis: [{ name: "gw1", encaps: [], other_config: { "is-interconn": "true" } }] },
       }),
       messages: ["warn: no-encap of Chassis gw1"],
     },
     {
-      name: "is left out with a type of tunnel only that the server doesn't know",
+      name: "is skipped if the schema supports none of its encap types",
       given: mergeRows(twoZones(), chassis()),
       enums: { "icSb.Encap.type": ["vxlan"] },
       messages: ["warn: encap-type-unknown of Chassis gw1"],
     },
     {
-      name: "is made known without the one of its tunnel addresses that another zone's gateway has",
+      name: "is registered without an encap that a remote gateway uses",
       given: mergeRows(twoZones(), chassis({ encaps: ["e1", "e2"] }), gateway("az2"), {
         sb: { Encap: [{ _uuid: "e2", type: "geneve", ip: "10.0.0.2", chassis_name: "gw1" }] },
       }),
@@ -117,7 +117,7 @@ describe("a gateway of this zone", () => {
       ],
     },
     {
-      name: "is asked for with the only tunnel address that it has, though another zone's gateway has it",
+      name: "is still inserted if a remote gateway uses its only encap",
       given: mergeRows(twoZones(), chassis({}, "10.0.0.2"), gateway("az2")),
       operations: [
         "icSb + Encap type=geneve, ip=10.0.0.2, options={}, gateway_name=gw1",
@@ -129,16 +129,16 @@ describe("a gateway of this zone", () => {
       ],
     },
     {
-      name: "is not made known under a name that another zone has",
+      name: "is not registered if another zone uses its name",
       given: mergeRows(twoZones(), chassis(), gateway("az2", { name: "gw1" })),
       messages: ["warn: gateway-name-taken of Chassis gw1, by Gateway gw1"],
     },
     {
-      name: "is not warned about when a former name's row holds it",
+      name: "causes no warning if it is registered under a former zone name",
       given: mergeRows(twoZones(), chassis(), gateway("az2", { name: "gw1" }, "10.0.0.1")),
     },
     {
-      name: "is taken back from the zone that somebody has given it to",
+      name: "is reclaimed after it is reassigned to another zone",
       given: mergeRows(twoZones(), chassis(), gateway("az1", { name: "gw1", hostname: "h1" }, "10.0.0.1")),
       after: (memoryZone) =>
         memoryZone.change("icSb", { update: "Gateway", uuid: "gw1", row: { availability_zone: "az2" } }),
@@ -148,16 +148,16 @@ describe("a gateway of this zone", () => {
   ]);
 });
 
-describe("a gateway of another zone", () => {
+describe("a remote gateway", () => {
   itPlans(gatewayReconciler, [
     {
       name: "becomes a remote chassis",
       given: mergeRows(twoZones(), gateway("az2")),
       operations: [expectedEncapInsert, expectedChassisInsert],
     },
-    { name: "is left as it is", given: mergeRows(twoZones(), gateway("az2"), remoteChassis) },
+    { name: "is unchanged if up to date", given: mergeRows(twoZones(), gateway("az2"), remoteChassis) },
     {
-      name: "gets its host name and tunnel address, and the mark of a remote chassis",
+      name: "has its hostname, tunnel address and is-remote updated",
       given: mergeRows(twoZones(), gateway("az2", { hostname: "h9" }, "10.0.0.9"), remoteChassis),
       operations: [
         "sb + Encap type=geneve, ip=10.0.0.9, options={}, chassis_name=gw2",
@@ -165,7 +165,7 @@ describe("a gateway of another zone", () => {
       ],
     },
     {
-      name: "gets the options of its tunnel",
+      name: "has its encap options updated",
       given: mergeRows(twoZones(), gateway("az2"), remoteChassis),
       after: (memoryZone) =>
         memoryZone.change("icSb", {
@@ -176,19 +176,19 @@ describe("a gateway of another zone", () => {
       operations: ["sb ~ Encap f2: options={csum=true}"],
     },
     {
-      name: "goes with its row",
+      name: "loses its chassis when it is deleted from IC-SB",
       given: mergeRows(twoZones(), remoteChassis),
       operations: ["sb - Chassis gw2"],
     },
     {
-      name: "is left out without a tunnel address",
+      name: "is skipped if it has no encap",
       given: mergeRows(twoZones(), {
         icSb: { Gateway: [{ name: "gw2", availability_zone: "az2", encaps: [] }] },
       }),
       messages: ["warn: no-encap of Gateway gw2"],
     },
     {
-      name: "is left out with a type of tunnel only that the server doesn't know",
+      name: "is skipped if the schema supports none of its encap types",
       given: mergeRows(twoZones(), gateway("az2", {}, "10.0.0.2", "vxlan")),
       enums: { "sb.Encap.type": ["geneve"] },
       messages: ["warn: encap-type-unknown of Gateway gw2"],
@@ -209,12 +209,12 @@ describe("a gateway of another zone", () => {
       messages: ["warn: encap-ip-invalid of Gateway gw2"],
     },
     {
-      name: "is refused in strict mode if its encap IP is invalid",
+      name: "is rejected in strict mode if its encap IP is invalid",
       given: mergeRows(twoZones(STRICT), gateway("az2", {}, "nonsense")),
       messages: ["warn: encap-ip-invalid of Gateway gw2", "explain: encap-ip-invalid of Gateway gw2"],
     },
     {
-      name: "is left out where its tunnel address is that of a chassis here",
+      name: "is rejected if a local chassis has its tunnel address",
       given: mergeRows(twoZones(), chassis({ other_config: {} }, "10.0.0.2"), gateway("az2")),
       messages: [
         "warn: encap-ip-taken of Gateway gw2, by Chassis gw1",
@@ -222,7 +222,7 @@ describe("a gateway of another zone", () => {
       ],
     },
     {
-      name: "is left out where its tunnel address is not in the filter",
+      name: "is rejected if its tunnel address does not match the filter",
       given: mergeRows(twoZones({ "ic-encap-filter": "10.9.0.0/16" }), gateway("az2")),
       messages: [
         "warn: encap-filter of Gateway gw2, by NB_Global NB_Global ic-encap-filter=10.9.0.0/16",
@@ -230,13 +230,13 @@ describe("a gateway of another zone", () => {
       ],
     },
     {
-      name: "is made where the filter has its address, whatever else is in it",
+      name: "is accepted if it matches a filter that also has invalid entries",
       given: mergeRows(twoZones({ "ic-encap-filter": "bad,10.0.0.0/16" }), gateway("az2")),
       operations: [expectedEncapInsert, expectedChassisInsert],
       messages: ["warn: invalid-filter-entry of NB_Global NB_Global, by ic-encap-filter=bad"],
     },
     {
-      name: "is left out of more than its zone may have: what is here stays",
+      name: "over the quota is rejected in favor of an existing chassis",
       given: mergeRows(
         twoZones({ "ic-max-gateways": "1" }),
         gateway("az2", { name: "gw3" }, "10.0.0.3"),
@@ -249,7 +249,7 @@ describe("a gateway of another zone", () => {
       ],
     },
     {
-      name: "is left out of more than its zone may have: what came first is made",
+      name: "over the quota is rejected in favor of an earlier gateway",
       given: mergeRows(twoZones({ "ic-max-gateways": "1" }), extraGateways),
       operations: [expectedEncapInsert, expectedChassisInsert],
       messages: [
@@ -258,7 +258,7 @@ describe("a gateway of another zone", () => {
       ],
     },
     {
-      name: "is made whatever nonsense the limit is",
+      name: "is accepted if the limit is invalid",
       given: mergeRows(twoZones({ "ic-max-gateways": "few" }), gateway("az2")),
       operations: [expectedEncapInsert, expectedChassisInsert],
       messages: ["warn: invalid-option of NB_Global NB_Global, by ic-max-gateways=few"],

@@ -1,4 +1,3 @@
-// Ports that INB asks for, on transit switches and on transit routers.
 import { describe } from "vitest";
 import { transitRouterPortReconciler } from "#core/reconcilers/ports/transit-router-ports";
 import { transitSwitchPortReconciler } from "#core/reconcilers/ports/transit-switch-ports";
@@ -51,31 +50,31 @@ const expectedSwitchBinding = (gateway: string) =>
 const expectedSwitchPort = (type: string, options: string) =>
   `nb + Logical_Switch_Port type=${type}, addresses=[02:00:00:00:00:01], peer=-, options={interconn-tsp=tsp1, ${options}requested-tnl-key=5}, name=tsp1 in Logical_Switch ts1`;
 
-describe("a port that INB asks for on a transit switch", () => {
+describe("an IC-NB transit switch port", () => {
   itPlans(transitSwitchPortReconciler, [
     {
-      name: "is made known by the leader, if it has no chassis",
+      name: "without a chassis is registered by the leader",
       given: mergeRows(twoZones(), transitSwitchPort()),
       operations: [`${expectedSwitchBinding('""')}, availability_zone=az1, tunnel_key=1 (leader)`],
     },
     {
-      name: "is made known by nobody else then",
+      name: "without a chassis is not registered by a non-leader",
       given: mergeRows(twoZones(), transitSwitchPort()),
       leader: false,
     },
     {
-      name: "is made known by the zone that has its chassis",
+      name: "is registered by the zone that has its chassis",
       given: mergeRows(twoZones(), transitSwitchPort({ chassis: "gw1" }), chassis),
       leader: false,
       operations: [`${expectedSwitchBinding("gw1")}, availability_zone=az1, tunnel_key=1`],
     },
     {
-      name: "becomes a switch port once it is known",
+      name: "becomes a switch port once it is registered",
       given: mergeRows(twoZones(), transitSwitchPort(), switchBinding()),
       operations: [expectedSwitchPort('""', "")],
     },
     {
-      name: "becomes a remote port where another zone has its chassis",
+      name: "becomes a remote port if another zone has its chassis",
       given: mergeRows(
         twoZones(),
         transitSwitchPort({ chassis: "gw2" }),
@@ -84,7 +83,7 @@ describe("a port that INB asks for on a transit switch", () => {
       operations: [expectedSwitchPort("remote", "requested-chassis=gw2, ")],
     },
     {
-      name: "takes the place of what it was taken for by who did not know INB's ports",
+      name: "takes over a remote port that an older controller created",
       given: mergeRows(twoZones(), transitSwitchPort(), switchBinding()),
       after: (memoryZone) =>
         memoryZone.change(
@@ -100,14 +99,14 @@ describe("a port that INB asks for on a transit switch", () => {
       ],
     },
     {
-      name: "is not made where there is a port of the name",
+      name: "is not created if a switch port has its name",
       given: mergeRows(twoZones(), transitSwitchPort(), switchBinding(), {
         nb: { Logical_Switch: [{ name: "other", ports: ["tsp1"] }], Logical_Switch_Port: [{ name: "tsp1" }] },
       }),
       messages: rejectionLines("port-name-taken", "Logical_Switch_Port tsp1"),
     },
     {
-      name: "is not made known where a transit router's port has the name",
+      name: "is not registered if a transit router port has its name",
       given: mergeRows(
         twoZones(),
         transitSwitchPort(),
@@ -116,7 +115,7 @@ describe("a port that INB asks for on a transit switch", () => {
       messages: ["warn: port-name-taken of Transit_Switch_Port tsp1, by Port_Binding tsp1"],
     },
     {
-      name: "goes when INB asks for it no more",
+      name: "is deleted when it is removed from IC-NB",
       given: mergeRows(twoZones(), {
         nb: {
           Logical_Switch: [{ name: "ts1", other_config: { "interconn-ts": "ts1" }, ports: ["tsp1"] }],
@@ -126,7 +125,7 @@ describe("a port that INB asks for on a transit switch", () => {
       operations: ["nb - Logical_Switch_Port tsp1 in Logical_Switch ts1"],
     },
     {
-      name: "is nothing that older servers know",
+      name: "is ignored with an older schema",
       given: mergeRows(twoZones(), transitSwitchPort()),
       without: ["icNb.Transit_Switch_Port"],
     },
@@ -167,45 +166,45 @@ function routerBinding(more: FixtureRow<"icSb", "Port_Binding"> = {}): FixtureRo
 const expectedRouterPort =
   "nb + Logical_Router_Port mac=02:00:00:00:00:01, networks=[10.5.0.1/24], options={interconn-tr=trp1, requested-chassis=gw1, requested-tnl-key=5}, name=trp1 in Logical_Router tr1";
 
-describe("a port that INB asks for on a transit router", () => {
+describe("an IC-NB transit router port", () => {
   itPlans(transitRouterPortReconciler, [
     {
-      name: "is made known by the zone that has its chassis",
+      name: "is registered by the zone that has its chassis",
       given: mergeRows(twoZones(), transitRouterPort(), chassis),
       operations: [
         "icSb + Port_Binding logical_port=trp1, transit_switch=tr1, address=02:00:00:00:00:01, type=transit-router-port, nb_ic_uuid=tr1, availability_zone=az1, tunnel_key=1",
       ],
     },
     {
-      name: "is made known by nobody else",
+      name: "is not registered by other zones",
       given: mergeRows(twoZones(), transitRouterPort({ chassis: "gw2" }), chassis),
     },
     {
-      name: "becomes a router port once it is known",
+      name: "becomes a router port once it is registered",
       given: mergeRows(twoZones(), transitRouterPort(), chassis, routerBinding()),
       operations: [expectedRouterPort],
     },
     {
-      name: "becomes one in every zone",
+      name: "becomes a router port in other zones too",
       given: mergeRows(twoZones(), transitRouterPort(), routerBinding({ availability_zone: "az2" })),
       operations: [expectedRouterPort],
     },
     {
-      name: "is not made where a switch port has the name",
+      name: "is not created if a switch port has its name",
       given: mergeRows(twoZones(), transitRouterPort(), routerBinding({ availability_zone: "az2" }), {
         nb: { Logical_Switch: [{ name: "ls1", ports: ["trp1"] }], Logical_Switch_Port: [{ name: "trp1" }] },
       }),
       messages: rejectionLines("port-name-taken", "Logical_Switch_Port trp1"),
     },
     {
-      name: "is not made where a router port has the name",
+      name: "is not created if a router port has its name",
       given: mergeRows(twoZones(), transitRouterPort(), routerBinding({ availability_zone: "az2" }), {
         nb: { Logical_Router: [{ name: "lr1", ports: ["trp1"] }], Logical_Router_Port: [{ name: "trp1" }] },
       }),
       messages: rejectionLines("port-name-taken", "Logical_Router_Port trp1"),
     },
     {
-      name: "goes when INB asks for it no more",
+      name: "is deleted when it is removed from IC-NB",
       given: mergeRows(twoZones(), routerBinding(), {
         nb: {
           Logical_Router: [{ name: "tr1", options: { "interconn-tr": "tr1" }, ports: ["trp1"] }],
@@ -215,7 +214,7 @@ describe("a port that INB asks for on a transit router", () => {
       operations: ["nb - Logical_Router_Port trp1 in Logical_Router tr1", "icSb - Port_Binding trp1"],
     },
     {
-      name: "is nothing that older servers know",
+      name: "is ignored with an older schema",
       given: mergeRows(twoZones(), transitRouterPort(), chassis),
       without: ["icSb.Datapath_Binding.nb_ic_uuid"],
     },

@@ -19,7 +19,7 @@ function port(more: FixtureRow<"nb", "Logical_Switch_Port"> = {}): FixtureRows {
   };
 }
 
-/** The same as northd and ovn-controller say it, bound to chassis gw1. */
+/** The SB bindings of that port, bound to chassis gw1. */
 const sbBindings: FixtureRows = {
   sb: {
     Encap: [{ _uuid: "e1", type: "geneve", ip: "172.16.0.1", chassis_name: "gw1" }],
@@ -68,17 +68,17 @@ const portWithTunnelKey = port({ options: { "router-port": "lrp1", "requested-tn
 const expectedInsert =
   "icSb + Port_Binding logical_port=lsp1, transit_switch=ts1, availability_zone=az1, address=02:00:00:00:00:01 169.254.1.1/24, gateway=gw1, encap=-, type=transit-switch-port, nb_ic_uuid=ts1, external_ids={router-id=lr1}, tunnel_key=1";
 
-describe("a port of this zone on a transit switch", () => {
+describe("a local port on a transit switch", () => {
   itPlans(portBindingReconciler, [
-    { name: "is made known", given: mergeRows(twoZones(), port(), sbBindings), operations: [expectedInsert] },
-    { name: "is left as it is", given: mergeRows(twoZones(), portWithTunnelKey, sbBindings, icBinding()) },
+    { name: "is registered in IC-SB", given: mergeRows(twoZones(), port(), sbBindings), operations: [expectedInsert] },
+    { name: "is unchanged if up to date", given: mergeRows(twoZones(), portWithTunnelKey, sbBindings, icBinding()) },
     {
-      name: "is told the key that it has",
+      name: "gets its tunnel key from IC-SB",
       given: mergeRows(twoZones(), port(), sbBindings, icBinding({ tunnel_key: 7 })),
       operations: ["nb ~ Logical_Switch_Port lsp1: options:requested-tnl-key=7"],
     },
     {
-      name: "gets the address, gateway and router that it has",
+      name: "has its address, gateway and router updated in IC-SB",
       given: mergeRows(
         twoZones(),
         portWithTunnelKey,
@@ -90,7 +90,7 @@ describe("a port of this zone on a transit switch", () => {
       ],
     },
     {
-      name: "is known without the columns that a server lacks",
+      name: "is registered without the columns that the schema lacks",
       given: mergeRows(twoZones(), port(), sbBindings),
       without: ["icSb.Port_Binding.type", "icSb.Port_Binding.nb_ic_uuid", "icSb.Port_Binding.encap"],
       operations: [expectedInsert.replace("encap=-, type=transit-switch-port, nb_ic_uuid=ts1, ", "")],
@@ -101,12 +101,12 @@ describe("a port of this zone on a transit switch", () => {
       operations: ["icSb - Port_Binding lsp1", expectedInsert],
     },
     {
-      name: "goes with its switch port",
+      name: "is unregistered when its switch port is deleted",
       given: mergeRows(twoZones(), { icNb: { Transit_Switch: [{ name: "ts1" }] } }, icBinding()),
       operations: ["icSb - Port_Binding lsp1"],
     },
     {
-      name: "is not known, and goes, while northd has not made it",
+      name: "is unregistered if it has no SB binding",
       given: mergeRows(twoZones(), portWithTunnelKey, icBinding()),
       operations: ["icSb - Port_Binding lsp1"],
       messages: [
@@ -115,7 +115,7 @@ describe("a port of this zone on a transit switch", () => {
       ],
     },
     {
-      name: "is not known to an old server without a router's port behind it",
+      name: "is not registered without router-port on an older schema",
       given: mergeRows(twoZones(), port({ options: {} }), sbBindings),
       without: ["icSb.Port_Binding.type"],
       messages: [
@@ -124,7 +124,7 @@ describe("a port of this zone on a transit switch", () => {
       ],
     },
     {
-      name: "is not known while another zone has one of the name",
+      name: "is not registered if another zone uses its name",
       given: mergeRows(
         twoZones(),
         portWithTunnelKey,
@@ -137,11 +137,11 @@ describe("a port of this zone on a transit switch", () => {
       ],
     },
     {
-      name: "is left to the zone's former name, whose row holds it",
+      name: "is unchanged if it is registered under a former zone name",
       given: mergeRows(twoZones(), portWithTunnelKey, sbBindings, icBinding({ availability_zone: "az2" })),
     },
     {
-      name: "is taken back from the zone that somebody has given it to",
+      name: "is reclaimed after it is reassigned to another zone",
       given: mergeRows(twoZones(), portWithTunnelKey, sbBindings, icBinding()),
       after: (memoryZone) =>
         memoryZone.change("icSb", {
@@ -153,13 +153,13 @@ describe("a port of this zone on a transit switch", () => {
       messages: ["warn: row-reassigned of Port_Binding lsp1", "explain: row-reassigned of Port_Binding lsp1"],
     },
     {
-      name: "is left to INB, which asks for one of the name",
+      name: "is ignored if IC-NB declares a port with its name",
       given: mergeRows(twoZones(), port(), sbBindings, {
         icNb: { Transit_Switch: [{ name: "ts2", ports: ["lsp1"] }], Transit_Switch_Port: [{ name: "lsp1" }] },
       }),
     },
     {
-      name: "is warned of where no router has the port that it names",
+      name: "is reported if its router port does not exist",
       given: mergeRows(
         twoZones(),
         port({ options: { "router-port": "gone", "requested-tnl-key": "1" } }),
@@ -169,27 +169,27 @@ describe("a port of this zone on a transit switch", () => {
       messages: ["finding: router-port-missing of Logical_Switch_Port lsp1"],
     },
     {
-      name: "is warned of without a gateway",
+      name: "is reported if it has no gateway chassis",
       given: mergeRows(twoZones(), portWithTunnelKey, sbBindings, icBinding({ gateway: "" })),
       after: (memoryZone) => memoryZone.change("sb", { delete: "Port_Binding", uuid: "cr-lrp1" }),
       messages: ["finding: no-gateway-chassis of Logical_Switch_Port lsp1, by Logical_Router_Port lrp1"],
     },
     {
-      name: "is warned of while no gateway has taken it",
+      name: "is reported if no gateway chassis has claimed it",
       given: mergeRows(twoZones(), portWithTunnelKey, sbBindings, icBinding({ gateway: "" })),
       after: (memoryZone) =>
         memoryZone.change("sb", { update: "Port_Binding", uuid: "cr-lrp1", row: { chassis: null } }),
       messages: ["finding: gateway-not-bound of Logical_Switch_Port lsp1, by Logical_Router_Port lrp1"],
     },
     {
-      name: "is warned of where its gateway is none for other zones",
+      name: "is reported if its chassis lacks is-interconn",
       given: mergeRows(twoZones(), portWithTunnelKey, sbBindings, icBinding()),
       after: (memoryZone) =>
         memoryZone.change("sb", { update: "Chassis", uuid: "gw1", row: { other_config: {} } }),
       messages: ["finding: gateway-not-interconn of Logical_Switch_Port lsp1, by Logical_Router_Port lrp1"],
     },
     {
-      name: "is warned of on a gateway router, which can have no gateway chassis",
+      name: "is reported if it is on a gateway router",
       given: mergeRows(twoZones(), portWithTunnelKey, sbBindings, icBinding()),
       after: (memoryZone) =>
         memoryZone.change("nb", {
@@ -224,7 +224,7 @@ function foreignBinding(more: FixtureRow<"icSb", "Port_Binding"> = {}): FixtureR
   };
 }
 
-/** The port here that stands for p2. */
+/** The local switch port for p2. */
 function remotePort(more: FixtureRow<"nb", "Logical_Switch_Port"> = {}): FixtureRows {
   return {
     nb: {
@@ -244,7 +244,7 @@ function remotePort(more: FixtureRow<"nb", "Logical_Switch_Port"> = {}): Fixture
   };
 }
 
-/** What northd makes of it, and its gateway. */
+/** The SB binding of that port, and its gateway. */
 const bindable: FixtureRows = {
   sb: {
     Encap: [{ _uuid: "f2", type: "geneve", ip: "172.16.0.2" }],
@@ -269,21 +269,21 @@ const rejectionLines = (reason: string, of: string) => [
   `explain: ${reason} of ${of}`,
 ];
 
-describe("a port of another zone on a transit switch", () => {
+describe("a remote port on a transit switch", () => {
   itPlans(portBindingReconciler, [
     {
-      name: "is made here",
+      name: "is created in NB",
       given: mergeRows(twoZones(), transitSwitchRows, foreignBinding()),
       operations: [expectedRemotePortInsert],
     },
-    { name: "is left as it is", given: mergeRows(twoZones(), remotePort(), foreignBinding()) },
+    { name: "is unchanged if up to date", given: mergeRows(twoZones(), remotePort(), foreignBinding()) },
     {
       name: "goes",
       given: mergeRows(twoZones(), remotePort()),
       operations: ["nb - Logical_Switch_Port p2 in Logical_Switch ts1"],
     },
     {
-      name: "gets its address and key",
+      name: "has its address and tunnel key updated",
       given: mergeRows(
         twoZones(),
         remotePort({ addresses: [], options: { "requested-tnl-key": "9" } }),
@@ -294,7 +294,7 @@ describe("a port of another zone on a transit switch", () => {
       ],
     },
     {
-      name: "is bound to the chassis that stands for its gateway",
+      name: "is bound to its gateway's chassis",
       given: mergeRows(
         twoZones(),
         remotePort(),
@@ -305,7 +305,7 @@ describe("a port of another zone on a transit switch", () => {
       operations: ["sb ~ Port_Binding p2: chassis=gw2"],
     },
     {
-      name: "is not bound where the CMS says to what it is",
+      name: "is not bound if the CMS has set requested-chassis",
       given: mergeRows(
         twoZones(),
         remotePort({ options: { "requested-tnl-key": "2", "requested-chassis": "x" } }),
@@ -315,7 +315,7 @@ describe("a port of another zone on a transit switch", () => {
       ),
     },
     {
-      name: "is not bound before its gateway is known",
+      name: "is not bound before its gateway exists",
       given: mergeRows(
         twoZones(),
         remotePort(),
@@ -326,7 +326,7 @@ describe("a port of another zone on a transit switch", () => {
       messages: ["explain: gateway-unknown of Port_Binding p2"],
     },
     {
-      name: "is not bound to a gateway of this zone",
+      name: "is not bound to a local gateway",
       given: mergeRows(
         twoZones(),
         remotePort(),
@@ -337,14 +337,14 @@ describe("a port of another zone on a transit switch", () => {
       messages: rejectionLines("gateway-zone-mismatch", "Port_Binding p2"),
     },
     {
-      name: "is reached by the tunnel address that it asks for",
+      name: "requests the tunnel address of its IC-SB encap",
       given: mergeRows(twoZones(), remotePort(), foreignBinding({ encap: "e2" }), gateway("az2")),
       operations: [
         "nb ~ Logical_Switch_Port p2: options:requested-encap-ip=172.16.0.2, external_ids:ic-encap-ip=172.16.0.2",
       ],
     },
     {
-      name: "is reached by the one that the CMS has chosen",
+      name: "keeps a tunnel address that the CMS has set",
       given: mergeRows(
         twoZones(),
         remotePort({ options: { "requested-tnl-key": "2", "requested-encap-ip": "10.0.0.1" } }),
@@ -353,28 +353,28 @@ describe("a port of another zone on a transit switch", () => {
       ),
     },
     {
-      name: "is not made where there is a port of the name",
+      name: "is not created if a switch port has its name",
       given: mergeRows(twoZones(), transitSwitchRows, foreignBinding(), {
         nb: { Logical_Switch: [{ name: "ls1", ports: ["p2"] }], Logical_Switch_Port: [{ name: "p2" }] },
       }),
       messages: rejectionLines("port-name-taken", "Logical_Switch_Port p2"),
     },
     {
-      name: "is not made under the name of a router's port",
+      name: "is not created if a router port has its name",
       given: mergeRows(twoZones(), transitSwitchRows, foreignBinding(), {
         nb: { Logical_Router: [{ name: "lr1", ports: ["p2"] }], Logical_Router_Port: [{ name: "p2" }] },
       }),
       messages: rejectionLines("port-name-taken", "Logical_Router_Port p2"),
     },
     {
-      name: "is not made under a name that northd uses",
+      name: "is not created if northd reserves its name",
       given: mergeRows(twoZones(), transitSwitchRows, foreignBinding({ logical_port: "cr-p2" }), {
         nb: { Logical_Router: [{ name: "lr9", ports: ["p2"] }], Logical_Router_Port: [{ name: "p2" }] },
       }),
       messages: rejectionLines("port-name-taken", "Logical_Switch_Port cr-p2"),
     },
     {
-      name: "is not made under a name that SB has for something else",
+      name: "is not created if an unrelated SB binding has its name",
       given: mergeRows(twoZones(), transitSwitchRows, foreignBinding(), bindable),
       after: (memoryZone) =>
         memoryZone.change("sb", { update: "Port_Binding", uuid: "p2", row: { type: "patch" } }),
@@ -391,7 +391,7 @@ describe("a port of another zone on a transit switch", () => {
       messages: rejectionLines("port-address-invalid", "Port_Binding p2"),
     },
     {
-      name: "is made, with a warning, though a port here has its address",
+      name: "is created with a warning if a local port has its address",
       given: mergeRows(
         twoZones(),
         port(),
@@ -402,7 +402,7 @@ describe("a port of another zone on a transit switch", () => {
       messages: ["warn: port-address-taken of Port_Binding p2, by Logical_Switch_Port lsp1"],
     },
     {
-      name: "is not made where a port here has its address and that is checked",
+      name: "is not created if a local port has its address and the check is enabled",
       given: mergeRows(
         twoZones({ "ic-port-address-check": "true" }),
         port(),
@@ -415,7 +415,7 @@ describe("a port of another zone on a transit switch", () => {
       ),
     },
     {
-      name: "is left out of more than its zone may have",
+      name: "is rejected if its zone exceeds the quota",
       given: mergeRows(twoZones({ "ic-max-ports": "0" }), transitSwitchRows, foreignBinding()),
       messages: [
         "warn: too-many-ports of Availability_Zone az2, by NB_Global NB_Global ic-max-ports=0",

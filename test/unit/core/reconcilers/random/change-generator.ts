@@ -1,7 +1,4 @@
-/**
- * Random changes: rows that come, go, move, or get another value in a column; one of them, or several at
- * once.
- */
+/** Generates random insertions, deletions, moves and column updates, singly or in batches. */
 import type { DatabaseName } from "#core/model/index";
 import { DATABASE_NAMES } from "#core/model/index";
 import type { AnyEdit } from "#test/harness/memory/fixture-database";
@@ -17,7 +14,7 @@ export interface RandomChange {
 
 type AnyValueGenerator = (rng: RandomSource, now: unknown) => unknown;
 
-/** The rows that hold others, which are there only as long as they are held. */
+/** The parent columns of non-root tables. */
 const PARENT_COLUMNS: Readonly<Record<string, { readonly table: string; readonly column: string }>> = {
   "nb.Logical_Switch_Port": { table: "Logical_Switch", column: "ports" },
   "nb.Logical_Router_Port": { table: "Logical_Router", column: "ports" },
@@ -28,10 +25,10 @@ const PARENT_COLUMNS: Readonly<Record<string, { readonly table: string; readonly
   "icSb.Encap": { table: "Gateway", column: "encaps" },
 };
 
-/** Tables that have one row, always. */
+/** Tables that always have exactly one row. */
 const SINGLETON_TABLES = ["NB_Global", "SB_Global", "IC_NB_Global", "IC_SB_Global", "Availability_Zone"];
 
-/** Tables of few rows that concern many units. */
+/** Small tables that affect many work items. */
 const HIGH_FANOUT_TABLES = ["NB_Global", "Chassis", "Transit_Switch", "Transit_Switch_Port", "Gateway"];
 
 export class ChangeGenerator {
@@ -44,7 +41,7 @@ export class ChangeGenerator {
     this.#memoryZone = memoryZone;
   }
 
-  /** Some change, which a server may refuse. */
+  /** Returns a random change, which may be invalid. */
   next(): RandomChange {
     const rng = this.#rng;
     if (rng.withProbability(0.01)) return { database: "icSb", edits: this.#takeName() };
@@ -53,7 +50,7 @@ export class ChangeGenerator {
     return { database, edits: Array.from({ length: count }, () => this.#edits(database)).flat() };
   }
 
-  /** Has another zone's row take the name of this one's. */
+  /** Gives this zone's name to another zone's row. */
   #takeName(): readonly AnyEdit[] {
     const table = "Availability_Zone";
     return [
@@ -64,7 +61,7 @@ export class ChangeGenerator {
 
   #edits(database: DatabaseName): readonly AnyEdit[] {
     const rng = this.#rng;
-    // What a column may be is looked up by the names that it is listed under.
+    // Generators are looked up by table and column name.
     const tables = Object.entries(VALUE_GENERATORS[database]) as [
       string,
       Readonly<Record<string, AnyValueGenerator>>,
@@ -82,7 +79,7 @@ export class ChangeGenerator {
     return [{ update: table, uuid, row: { [column]: columns[column]?.(rng, now) } }];
   }
 
-  /** Some row, rather one that came late: those are what others stumble over. */
+  /** Picks a row, preferring recent rows, which are more likely to cause conflicts. */
   #row(database: DatabaseName, table: string): string | null {
     const all = [...this.#memoryZone.databases[database].store(table)];
     if (all.length === 0) return null;
@@ -100,7 +97,7 @@ export class ChangeGenerator {
     return [{ insert: table, row }, ...this.#attach(database, table, uuid)];
   }
 
-  /** Has some row hold another one. */
+  /** Adds a child row to a random parent. */
   #attach(database: DatabaseName, table: string, uuid: string): readonly AnyEdit[] {
     const parentColumn = PARENT_COLUMNS[`${database}.${table}`];
     const parent = parentColumn === undefined ? null : this.#row(database, parentColumn.table);
@@ -126,13 +123,13 @@ export class ChangeGenerator {
     return [...this.#memoryZone.databases[database].store(parentColumn.table)].flatMap((row) => {
       const held = this.#listChildren(database, parentColumn.table, parentColumn.column, row._uuid);
       const left = held.filter((one) => one !== uuid);
-      // A chassis or a gateway without a tunnel is none.
+      // A chassis or gateway needs at least one encap.
       if (left.length === held.length || (left.length === 0 && parentColumn.column === "encaps")) return [];
       return [{ update: parentColumn.table, uuid: row._uuid, row: { [parentColumn.column]: left } }];
     });
   }
 
-  /** Has another row hold what one held; a static route perhaps both. */
+  /** Moves a child row to another parent. A static route may keep both parents. */
   #move(database: DatabaseName, table: string, uuid: string): readonly AnyEdit[] {
     const released = this.#detach(database, table, uuid);
     const held = this.#attach(database, table, uuid);

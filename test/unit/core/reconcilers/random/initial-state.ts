@@ -1,4 +1,4 @@
-/** How random worlds begin: three zones that are in some order, of which the first one is ours. */
+/** The initial state of a random walk: three zones, of which the first is local. */
 
 import type { FixtureRow, FixtureRows } from "#test/harness/memory/memory-zone";
 import { fixtureUuid } from "#test/harness/memory/memory-zone";
@@ -22,7 +22,7 @@ export function generateInitialRows(rng: RandomSource): FixtureRows {
   return mergeRows(orderly, ...rng.pickSome(CONFLICTING_ROWS, 0.5));
 }
 
-/** What is in the way of ports that are to be made, or of the switch or router that they would be on. */
+/** Rows that conflict with IC ports or with their switch or router. */
 const CONFLICTING_ROWS: readonly FixtureRows[] = [
   {
     nb: {
@@ -122,7 +122,7 @@ function generateNb(rng: RandomSource): NonNullable<FixtureRows["nb"]> {
   };
 }
 
-/** What northd and ovn-controller would make of it. */
+/** The SB rows that northd and ovn-controller would create. */
 function generateSb(rng: RandomSource): NonNullable<FixtureRows["sb"]> {
   const tunnels = rng.withProbability(0.3) ? "vxlan" : "geneve";
   const ports: FixtureRow<"sb", "Port_Binding">[] = ATTACHMENTS.flatMap(({ router, on, n }) => [
@@ -214,7 +214,7 @@ function generateSb(rng: RandomSource): NonNullable<FixtureRows["sb"]> {
   };
 }
 
-/** Older northds say it in external_ids. */
+/** Older versions of northd use external_ids. */
 function generateDatapath(rng: RandomSource, router: string): FixtureRow<"sb", "Datapath_Binding"> {
   const uuid = fixtureUuid("nb", "Logical_Router", router);
   return rng.withProbability(0.5) ? { nb_uuid: uuid } : { external_ids: { "logical-router": uuid } };

@@ -1,4 +1,4 @@
-/** Carries out what planners ask for, in databases of plain rows. */
+/** Applies planned operations to fixture databases. */
 import type { DatumInput } from "ovsdb-client-ts";
 import type { DatabaseName } from "#core/model/index";
 import type { PlannedOperation } from "#core/reconcile/index";
@@ -10,14 +10,14 @@ import type { FixtureDatabases } from "#test/harness/memory/memory-zone";
 export class OperationConverter {
   readonly #databases: FixtureDatabases;
   #insertCount = 0;
-  /** What rows hold when all edits so far are made. */
+  /** The row contents after the edits so far. */
   readonly #children = new Map<string, readonly unknown[]>();
 
   constructor(databases: FixtureDatabases) {
     this.#databases = databases;
   }
 
-  /** The changes that operations come to. */
+  /** Converts operations to fixture changes. */
   toEdits(database: DatabaseName, operations: readonly PlannedOperation[]): AnyEdit[] {
     const insertedUuids = new Map<string, string>();
     this.#children.clear();

@@ -1,4 +1,4 @@
-/** Chance, of which tests ask for rows and values. The same seed gives the same answers. */
+/** A seeded source of random rows and values. */
 import type { Uuid } from "ovsdb-client-ts";
 import type { DatabaseName, TableOf } from "#core/model/index";
 import type { MemoryZone } from "#test/harness/memory/memory-zone";
@@ -6,19 +6,19 @@ import { createRandom, pickRandom } from "#test/harness/random";
 
 export class RandomSource {
   readonly #random: () => number;
-  /** Whose rows are asked for. */
+  /** The databases to pick rows from. */
   memoryZone: MemoryZone | null = null;
 
   constructor(seed: number) {
     this.#random = createRandom(seed);
   }
 
-  /** A number from 0 up to a limit, which it does not reach. */
+  /** Returns a number from 0 up to, but excluding, the limit. */
   below(limit: number): number {
     return Math.floor(this.#random() * limit);
   }
 
-  /** Whether something happens that does so in a part of all cases. */
+  /** Returns true with the given probability. */
   withProbability(probability: number): boolean {
     return this.#random() < probability;
   }
@@ -27,29 +27,29 @@ export class RandomSource {
     return pickRandom(this.#random, values);
   }
 
-  /** Some of them, in their order. */
+  /** Returns a random subset in the original order. */
   pickSome<V>(values: readonly V[], probability = 0.5): V[] {
     return values.filter(() => this.withProbability(probability));
   }
 
-  /** Some of them, and one at least where there are any. */
+  /** Returns a random subset that is empty only if the input is. */
   pickAtLeastOne<V>(values: readonly V[]): V[] {
     return values.length === 0 ? [] : [...this.pickSome(values, 0.3), this.pickOne(values)];
   }
 
-  /** The uuids of a table's rows. */
+  /** Returns the UUIDs of a table's rows. */
   listUuids<D extends DatabaseName, T extends TableOf<D>>(database: D, table: T): Uuid<T>[] {
     const rows = this.memoryZone?.databases[database].store(table) ?? [];
-    return [...rows].map((row) => row._uuid as Uuid<T>); // of that table's rows
+    return [...rows].map((row) => row._uuid as Uuid<T>); // The rows belong to table T.
   }
 
-  /** Any row of a table; null if there is none. */
+  /** Returns a random row, or null if the table is empty. */
   pickUuid<D extends DatabaseName, T extends TableOf<D>>(database: D, table: T): Uuid<T> | null {
     const all = this.listUuids(database, table);
     return all.length === 0 ? null : this.pickOne(all);
   }
 
-  /** A map with some of these keys, or with one of them changed in the map that is there. */
+  /** Returns a map with a random subset of the keys, or the existing map with one key changed. */
   mutateMap(
     pool: Readonly<Record<string, readonly string[]>>,
     now: ReadonlyMap<string, string> | undefined,

@@ -1,4 +1,4 @@
-/** A walk: a random world, in which rows change by chance, and in between by what planners ask for. */
+/** A random walk: alternates random row changes with the changes that the reconcilers plan. */
 import type { DatabaseName, ZoneView } from "#core/model/index";
 import { DATABASE_NAMES } from "#core/model/index";
 import type { Reconciler } from "#core/reconcile/index";
@@ -16,7 +16,7 @@ import { generateInitialRows } from "./initial-state.ts";
 import { OperationConverter } from "./operation-converter.ts";
 import { RandomSource } from "./random-source.ts";
 
-/** A change after which units were forgotten. */
+/** A change for which the watches missed work items. */
 export interface MissedUpdate extends MissedItem {
   readonly seed: number;
   readonly change: string;
@@ -29,7 +29,7 @@ export interface WalkResult {
   readonly view: ZoneView;
 }
 
-/** Rounds in which the world is brought into order before anything changes. */
+/** Maximum reconciliation rounds before the first change. */
 const MAX_SETTLE_ROUNDS = 6;
 
 export function runRandomWalk(seed: number, steps: number, reconcilers: readonly Reconciler[]): WalkResult {
@@ -81,7 +81,7 @@ class RandomWalker implements WalkResult {
     this.tracker = new DependencyTracker(this.#memoryZone.view, recorder, reconcilers);
   }
 
-  /** Carries out what planners ask for, until nothing is left. */
+  /** Applies planned operations until none remain. */
   settle(): void {
     for (let i = 0; i < MAX_SETTLE_ROUNDS; i++) {
       const pending = [...this.tracker.items].filter(({ hasOperations }) => hasOperations);
@@ -116,7 +116,7 @@ class RandomWalker implements WalkResult {
       });
   }
 
-  /** null if a server would refuse it. */
+  /** Returns null if a server would reject the change. */
   #edit(database: DatabaseName, edits: readonly AnyEdit[]): AppliedChanges | null {
     try {
       return this.#memoryZone.edit(database, edits);

@@ -1,6 +1,4 @@
-/**
- * What random rows have in their columns: few values of each, so that rows often have to do with one another.
- */
+/** Generators for random column values. The value sets are small, so that rows often interact. */
 import type { ColumnName, Insert, Row } from "ovsdb-client-ts";
 import type { DatabaseName, Schemas, TableOf } from "#core/model/index";
 import { fixtureUuid } from "#test/harness/memory/memory-zone";
@@ -135,7 +133,7 @@ const PORT_OPTIONS = {
 };
 const key = (c: RandomSource) => c.pickOne([1, 2, 3, 4, 5, 16711682, 16711683, 1025]);
 const portKey = (c: RandomSource) => 1 + c.below(12);
-/** A row that a text refers to. */
+/** A row that a string column refers to. */
 const routerId = (c: RandomSource) =>
   c.pickUuid("nb", "Logical_Router") ?? fixtureUuid("nb", "Logical_Router", "gone");
 const learnedId = (c: RandomSource) => c.pickUuid("icSb", "Route") ?? fixtureUuid("icSb", "Route", "gone");
@@ -155,7 +153,7 @@ const monitor = {
 export const VALUE_GENERATORS: ValueGenerators = {
   nb: {
     NB_Global: {
-      // What concerns single rows is asked for as often as what concerns routes, of which there is more.
+      // Options for individual rows are chosen as often as the more numerous route options.
       options: (c, now) => c.mutateMap(c.pickOne([ROUTE_OPTIONS, OTHER_OPTIONS]), now),
     },
     Logical_Switch: {

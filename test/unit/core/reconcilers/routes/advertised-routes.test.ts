@@ -15,7 +15,7 @@ interface RouterFixtureOptions {
   readonly options?: Readonly<Record<string, string>>;
 }
 
-/** Router lr1 with a static route, and a port on transit switch ts1, in a zone that advertises. */
+/** Router lr1 with a static route and a port on transit switch ts1, in a zone with advertising enabled. */
 function router({ router, port, route, address, options }: RouterFixtureOptions = {}): FixtureRows {
   return mergeRows(twoZones({ "ic-route-adv": "true", ...options }), {
     nb: {
@@ -65,7 +65,7 @@ describe("a static route", () => {
     [
       { name: "is advertised", given: router(), operations: [expectedStaticInsert] },
       {
-        name: "that discards is advertised",
+        name: "with the next hop discard is advertised",
         given: router({ route: { nexthop: "discard" } }),
         operations: [expectedStaticInsert],
       },
@@ -75,23 +75,23 @@ describe("a static route", () => {
         operations: [expectedInsert("10.4.0.0/24", "s1", { tag: "t1" })],
       },
       {
-        name: "is advertised with its claim over connected networks",
+        name: "is advertised with override-connected",
         given: router({ route: { options: { "override-connected": "true" } } }),
         operations: [expectedInsert("10.4.0.0/24", "s1", { options: "override-connected=true" })],
       },
       {
-        name: "is advertised without it where the server has no options",
+        name: "is advertised without override-connected if the schema has no options column",
         given: router({ route: { options: { "override-connected": "true" } } }),
         without: ["icSb.Route.options"],
         operations: [expectedStaticInsert],
       },
       {
-        name: "is advertised by the port's IPv6 address, if the router says so",
+        name: "is advertised with an IPv6 next hop if the router requests it",
         given: router({ router: { options: { "ic-route-ipv4-next-hop-ipv6": "true" } } }),
         operations: [expectedInsert("10.4.0.0/24", "s1", { nexthop: "fd01::1" })],
       },
       {
-        name: "goes when nothing advertises it",
+        name: "is withdrawn when its source is deleted",
         given: mergeRows(routerWithoutRoutes(), {
           icSb: {
             Route: [
@@ -108,7 +108,7 @@ describe("a static route", () => {
         operations: ["icSb - Route r1"],
       },
       ...[2, 100].map((count) => ({
-        name: `goes alone, of ${count} routes to its network`,
+        name: `is the only one withdrawn of ${count} routes to its network`,
         given: mergeRows(routerWithoutRoutes(), {
           icSb: {
             Route: Array.from({ length: count }, (_, n) => ({
@@ -128,22 +128,22 @@ describe("a static route", () => {
         given: router({ route: { external_ids: { "ic-learned-route": id("x") } } }),
       },
       {
-        name: "is not advertised where none is",
+        name: "is not advertised if advertising is disabled",
         given: router({ options: { "ic-route-adv": "false" } }),
         messages: [rejectionLine("advertising-off", `${byNbGlobal} ic-route-adv=false`)],
       },
       {
-        name: "of a policy by source is not advertised",
+        name: "with the policy src-ip is not advertised",
         given: router({ route: { policy: "src-ip" } }),
         messages: [rejectionLine("source-policy")],
       },
       {
-        name: "of another table than the port's is not advertised",
+        name: "in a different route table than the port is not advertised",
         given: router({ route: { route_table: "blue" } }),
         messages: [rejectionLine("route-table-mismatch", `${byRouterPort} route_table=`)],
       },
       {
-        name: "whose next hop is none is not advertised",
+        name: "with an invalid next hop is not advertised",
         given: router({ route: { nexthop: "bad" } }),
         messages: [
           "warn: invalid-nexthop of Logical_Router_Static_Route s1",
@@ -156,37 +156,37 @@ describe("a static route", () => {
         messages: [rejectionLine("link-local-nexthop")],
       },
       {
-        name: "whose prefix is none is not advertised",
+        name: "with an invalid prefix is not advertised",
         given: router({ route: { ip_prefix: "bad" } }),
         messages: ["warn: invalid-prefix of Logical_Router_Static_Route s1", rejectionLine("invalid-prefix")],
       },
       {
-        name: "that is a default route is not advertised, unless that is allowed",
+        name: "that is a default route is not advertised by default",
         given: router({ route: { ip_prefix: "0.0.0.0/0" } }),
         messages: [rejectionLine("default-route-not-allowed", `${byNbGlobal} ic-route-adv-default`)],
       },
       {
-        name: "to link-local addresses is not advertised",
+        name: "with a link-local prefix is not advertised",
         given: router({ route: { ip_prefix: "169.254.7.0/24" } }),
         messages: [rejectionLine("link-local-prefix")],
       },
       {
-        name: "that the zone's list denies is not advertised",
+        name: "that matches the zone's deny list is not advertised",
         given: router({ options: { "ic-route-denylist": "10.0.0.0/8" } }),
         messages: [rejectionLine("deny-list", `${byNbGlobal} ic-route-denylist=10.0.0.0/8`)],
       },
       {
-        name: "that the port's list denies is not advertised",
+        name: "that matches the port's deny list is not advertised",
         given: router({ port: { options: { "ic-route-deny-adv": "10.0.0.0/8" } } }),
         messages: [rejectionLine("deny-list", `${byRouterPort} ic-route-deny-adv=10.0.0.0/8`)],
       },
       {
-        name: "that the router's list does not allow is not advertised",
+        name: "that misses the router's allow list is not advertised",
         given: router({ router: { options: { "ic-route-filter-adv": "10.9.0.0/16" } } }),
         messages: [rejectionLine("allow-list", ", by Logical_Router lr1 ic-route-filter-adv=10.9.0.0/16")],
       },
       {
-        name: "of a family of which the port has no address is not advertised",
+        name: "is not advertised if the port has no address of its family",
         given: router({
           route: { ip_prefix: "fd04::/64", nexthop: "fd09::1" },
           address: "02:00:00:00:00:01 169.254.1.1/24",
@@ -194,7 +194,7 @@ describe("a static route", () => {
         messages: [rejectionLine("no-ipv6-address-on-port", byRouterPort)],
       },
       {
-        name: "is advertised once, of two to one network",
+        name: "that is duplicated is advertised once",
         given: mergeRows(router({ router: { static_routes: ["s1", "s2"] } }), {
           nb: {
             Logical_Router_Static_Route: [{ _uuid: "s2", ip_prefix: "10.4.0.0/24", nexthop: "10.1.0.8" }],
@@ -230,17 +230,17 @@ const dynamic: FixtureRows = {
   },
 };
 
-describe("what is no static route", () => {
+describe("other route sources", () => {
   itPlans(
     advertisedRouteReconciler,
     [
       {
-        name: "is advertised of connected networks, but not of the transit switch's",
+        name: "connected networks are advertised, except the transit network",
         given: mergeRows(routerWithoutRoutes({ router: { ports: ["lrp1", "lrp2"] } }), network),
         operations: [expectedInsert("10.1.0.1/24", "lrp2", { origin: "connected" })],
       },
       {
-        name: "is advertised of connected networks once more in the port's own table",
+        name: "connected networks are also advertised in the port's route table",
         given: mergeRows(
           routerWithoutRoutes({
             router: { ports: ["lrp1", "lrp2"] },
@@ -258,7 +258,7 @@ describe("what is no static route", () => {
         ],
       },
       {
-        name: "is advertised of load balancers, if that is allowed",
+        name: "VIPs are advertised if ic-route-adv-lb is on",
         given: mergeRows(
           routerWithoutRoutes({ router: { load_balancer: ["lb1"] }, options: { "ic-route-adv-lb": "true" } }),
           loadBalancer,
@@ -266,12 +266,12 @@ describe("what is no static route", () => {
         operations: [expectedInsert("192.0.2.1/32", "lb1", { origin: "loadbalancer" })],
       },
       {
-        name: "is not advertised of load balancers else",
+        name: "VIPs are not advertised if ic-route-adv-lb is off",
         given: mergeRows(routerWithoutRoutes({ router: { load_balancer: ["lb1"] } }), loadBalancer),
         messages: [`explain: load-balancer-not-allowed of Load_Balancer lb1${byNbGlobal} ic-route-adv-lb`],
       },
       {
-        name: "is not advertised of load balancers to a server that doesn't know these",
+        name: "VIPs are not advertised if the schema lacks their origin",
         given: mergeRows(
           routerWithoutRoutes({ router: { load_balancer: ["lb1"] }, options: { "ic-route-adv-lb": "true" } }),
           loadBalancer,
@@ -280,7 +280,7 @@ describe("what is no static route", () => {
         messages: ["explain: schema-too-old of Load_Balancer lb1"],
       },
       {
-        name: "is advertised of load balancers in groups",
+        name: "VIPs of load balancer groups are advertised",
         given: mergeRows(
           routerWithoutRoutes({
             router: { load_balancer_group: ["lbg1"] },
@@ -292,12 +292,12 @@ describe("what is no static route", () => {
         operations: [expectedInsert("192.0.2.1/32", "lb1", { origin: "loadbalancer" })],
       },
       {
-        name: "is advertised of what northd has learned",
+        name: "dynamic routes are advertised",
         given: mergeRows(routerWithoutRoutes(), dynamic),
         operations: [expectedInsert("10.8.0.0/24", "lr1", { origin: "connected-dynamic" })],
       },
       {
-        name: "is advertised of that as connected to a server that knows no more",
+        name: "dynamic routes have the origin connected with an older schema",
         given: mergeRows(routerWithoutRoutes(), dynamic),
         enums: { "icSb.Route.origin": ["static", "connected"] },
         operations: [expectedInsert("10.8.0.0/24", "lr1", { origin: "connected" })],

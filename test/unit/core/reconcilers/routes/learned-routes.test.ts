@@ -15,7 +15,7 @@ interface RouterFixtureOptions {
   readonly options?: Readonly<Record<string, string>>;
 }
 
-/** Router lr1, with a port on transit switch ts1, in a zone that learns. */
+/** Router lr1 with a port on transit switch ts1, in a zone with learning enabled. */
 function router({ router, port, binding, options }: RouterFixtureOptions = {}): FixtureRows {
   return mergeRows(twoZones({ "ic-route-learn": "true", ...options }), {
     nb: {
@@ -40,7 +40,7 @@ function router({ router, port, binding, options }: RouterFixtureOptions = {}): 
   });
 }
 
-/** What another zone advertises. */
+/** A route that another zone advertises. */
 function route(more: FixtureRow<"icSb", "Route"> = {}): FixtureRows {
   return {
     icSb: {
@@ -59,7 +59,7 @@ function route(more: FixtureRow<"icSb", "Route"> = {}): FixtureRows {
   };
 }
 
-/** The static route that was learned of it. */
+/** The static route that was learned from it. */
 const learned: FixtureRow<"nb", "Logical_Router_Static_Route"> = {
   _uuid: "s1",
   ip_prefix: "10.2.0.0/24",
@@ -96,30 +96,30 @@ describe("a route of another zone", () => {
     learnedRouteReconciler,
     [
       { name: "is learned", given: mergeRows(router(), route()), operations: [expectedInsert] },
-      { name: "is left as it was learned", given: mergeRows(withStaticRoute(), route()) },
+      { name: "is unchanged if up to date", given: mergeRows(withStaticRoute(), route()) },
       {
-        name: "goes when it is not advertised any more",
+        name: "is deleted when it is withdrawn",
         given: withStaticRoute(),
         operations: ["nb - Logical_Router_Static_Route s1 in Logical_Router lr1"],
       },
       {
-        name: "goes when its row has moved to a switch that the router is not on",
+        name: "is deleted when it moves to a switch that the router is not attached to",
         given: mergeRows(withStaticRoute(), route({ transit_switch: "ts2" })),
         operations: ["nb - Logical_Router_Static_Route s1 in Logical_Router lr1"],
       },
       {
-        name: "takes the place of what its row was before",
+        name: "replaces the route learned from an earlier version of its row",
         given: mergeRows(withStaticRoute({ ip_prefix: "10.3.0.0/24" }), route()),
         operations: [expectedInsert, "nb - Logical_Router_Static_Route s1 in Logical_Router lr1"],
       },
       {
-        name: "goes when nothing is to be learned",
+        name: "is deleted if learning is disabled",
         given: mergeRows(withStaticRoute({}, { options: { "ic-route-learn": "false" } }), route()),
         operations: ["nb - Logical_Router_Static_Route s1 in Logical_Router lr1"],
         messages: [rejectionLine("learning-off", ", by NB_Global NB_Global ic-route-learn=false")],
       },
       {
-        name: "is taken over under another uuid, instead of being replaced",
+        name: "is updated in place if only its UUID changes",
         given: mergeRows(
           withStaticRoute({ external_ids: { "ic-learned-route": fixtureUuid("icSb", "Route", "r0") } }),
           route(),
@@ -127,12 +127,12 @@ describe("a route of another zone", () => {
         operations: ["nb ~ Logical_Router_Static_Route s1: external_ids:ic-learned-route=r1"],
       },
       {
-        name: "stays in the one of two routers with the same row that can learn it",
+        name: "shared by two routers stays only on the router that can learn it",
         given: mergeRows(routerSharingRoute, withStaticRoute(), route()),
         operations: ["nb - Logical_Router_Static_Route s1 in Logical_Router lr0"],
       },
       {
-        name: "gets a row of its own, rather than that another router's is changed",
+        name: "shared by two routers is replaced instead of updated",
         given: mergeRows(withStaticRoute({ options: { origin: "connected" } }), routerSharingRoute, route()),
         operations: [
           "nb - Logical_Router_Static_Route s1 in Logical_Router lr1",
@@ -141,19 +141,19 @@ describe("a route of another zone", () => {
         ],
       },
       {
-        name: "waits while routes come, rather than that what was learned goes",
+        name: "is not deleted while the Route table is incomplete",
         given: withStaticRoute(),
         incomplete: ["icSb.Route"],
         waits: ["10.2.0.0/24 of router lr1"],
       },
       {
-        name: "waits while routes come where their number is limited",
+        name: "waits for the complete Route table if a quota is set",
         given: mergeRows(withStaticRoute({}, { options: { "ic-max-routes": "5" } }), route()),
         incomplete: ["icSb.Route"],
         waits: ["10.2.0.0/24 of router lr1"],
       },
       {
-        name: "is learned by the port of a former name's row",
+        name: "is learned through a port registered under a former zone name",
         given: mergeRows(
           router({ binding: { availability_zone: "az2" } }),
           route({ availability_zone: "az3" }),
@@ -175,42 +175,42 @@ describe("a route is not learned", () => {
     learnedRouteReconciler,
     [
       {
-        name: "whose prefix is none",
+        name: "if its prefix is invalid",
         given: mergeRows(router(), route({ ip_prefix: "bad" })),
         messages: ["warn: invalid-prefix of Route r1", rejectionLine("invalid-prefix")],
       },
       {
-        name: "whose next hop is none",
+        name: "if its next hop is invalid",
         given: mergeRows(router(), route({ nexthop: "bad" })),
         messages: ["warn: invalid-nexthop of Route r1", rejectionLine("invalid-nexthop")],
       },
       {
-        name: "whose next hop is link-local",
+        name: "if its next hop is link-local",
         given: mergeRows(router(), route({ nexthop: "fe80::1" })),
         messages: ["warn: link-local-nexthop of Route r1", rejectionLine("link-local-nexthop")],
       },
       {
-        name: "by a port that has no address in the global database",
+        name: "if the port has no address in IC-SB",
         given: mergeRows(router({ binding: { address: "" } }), route()),
         messages: [rejectionLine("no-address-on-port", lrp)],
       },
       {
-        name: "that the router itself advertises",
+        name: "if the router itself advertises it",
         given: mergeRows(router(), route({ external_ids: { "lr-id": id("lr1") } })),
         messages: [rejectionLine("own-route", ", by Logical_Router lr1")],
       },
       {
-        name: "of this zone, where it doesn't say of which router",
+        name: "if it is local and has no lr-id",
         given: mergeRows(router(), route({ availability_zone: "az1" })),
         messages: [rejectionLine("own-route", ", by Logical_Router lr1")],
       },
       {
-        name: "whose router is no uuid",
+        name: "if its lr-id is not a UUID",
         given: mergeRows(router(), route({ external_ids: { "lr-id": "bad" } })),
         messages: [rejectionLine("invalid-router-id")],
       },
       {
-        name: "with the tag that the port filters",
+        name: "if the port filters its tag",
         given: mergeRows(
           router({ port: { options: { "ic-route-filter-tag": "t1" } } }),
           route({ external_ids: { "ic-route-tag": "t1" } }),
@@ -218,7 +218,7 @@ describe("a route is not learned", () => {
         messages: [rejectionLine("tag", `${lrp} ic-route-filter-tag=t1`)],
       },
       {
-        name: "for another table than the port's",
+        name: "if its route table differs from the port's",
         given: mergeRows(
           router({ port: { options: { route_table: "red" } } }),
           route({ route_table: "blue" }),
@@ -226,57 +226,57 @@ describe("a route is not learned", () => {
         messages: [rejectionLine("route-table-mismatch", `${lrp} route_table=red`)],
       },
       {
-        name: "to a load balancer, unless that is allowed",
+        name: "if it is a VIP and ic-route-learn-lb is off",
         given: mergeRows(router(), route({ origin: "loadbalancer" })),
         messages: [rejectionLine("load-balancer-not-allowed", `${nb} ic-route-learn-lb`)],
       },
       {
-        name: "by a router that is disabled",
+        name: "if the router is disabled",
         given: mergeRows(router({ router: { enabled: false } }), route()),
         messages: [rejectionLine("router-disabled", ", by Logical_Router lr1")],
       },
       {
-        name: "that is a default route, unless that is allowed",
+        name: "if it is a default route and ic-route-learn-default is off",
         given: mergeRows(router(), route({ ip_prefix: "0.0.0.0/0" })),
         messages: [rejectionLine("default-route-not-allowed", `${nb} ic-route-learn-default`)],
       },
       {
-        name: "to link-local addresses",
+        name: "if its prefix is link-local",
         given: mergeRows(router(), route({ ip_prefix: "169.254.9.0/24" })),
         messages: [rejectionLine("link-local-prefix")],
       },
       {
-        name: "to a loopback address, in strict mode",
+        name: "if its prefix is loopback, in strict mode",
         given: mergeRows(router({ options: STRICT }), route({ ip_prefix: "127.0.0.0/8" })),
         messages: [rejectionLine("loopback-prefix")],
       },
       {
-        name: "to a multicast group, in strict mode",
+        name: "if its prefix is multicast, in strict mode",
         given: mergeRows(router({ options: STRICT }), route({ ip_prefix: "224.0.0.0/8" })),
         messages: [rejectionLine("multicast-prefix")],
       },
       {
-        name: "that the zone's list denies in both directions",
+        name: "if it matches ic-route-denylist",
         given: mergeRows(router({ options: { "ic-route-denylist": "10.0.0.0/8" } }), route()),
         messages: [rejectionLine("deny-list", `${nb} ic-route-denylist=10.0.0.0/8`)],
       },
       {
-        name: "that the zone's list of the former name denies",
+        name: "if it matches ic-route-blacklist",
         given: mergeRows(router({ options: { "ic-route-blacklist": "10.0.0.0/8" } }), route()),
         messages: [rejectionLine("deny-list", `${nb} ic-route-blacklist=10.0.0.0/8`)],
       },
       {
-        name: "that the zone's list denies to be learned",
+        name: "if it matches the zone's ic-route-deny-learn",
         given: mergeRows(router({ options: { "ic-route-deny-learn": "10.0.0.0/8" } }), route()),
         messages: [rejectionLine("deny-list", `${nb} ic-route-deny-learn=10.0.0.0/8`)],
       },
       {
-        name: "that the router's list denies",
+        name: "if it matches the router's deny list",
         given: mergeRows(router({ router: { options: { "ic-route-deny-learn": "10.0.0.0/8" } } }), route()),
         messages: [rejectionLine("deny-list", ", by Logical_Router lr1 ic-route-deny-learn=10.0.0.0/8")],
       },
       {
-        name: "that the port's list does not allow, of which a bad entry is ignored",
+        name: "if it misses the port's allow list, whose invalid entry is ignored",
         given: mergeRows(
           router({ port: { options: { "ic-route-filter-learn": "bad,10.9.0.0/16" } } }),
           route(),
@@ -287,12 +287,12 @@ describe("a route is not learned", () => {
         ],
       },
       {
-        name: "whose prefix string equals that of a static route",
+        name: "if a static route has the same prefix string",
         given: mergeRows(withStaticRoute({ nexthop: "10.0.0.9", external_ids: {} }), route()),
         messages: [rejectionLine("own-static-route-wins", ", by Logical_Router_Static_Route s1")],
       },
       {
-        name: "to the network of a static route with other host bits, in strict mode",
+        name: "if a static route differs only in host bits, in strict mode",
         given: mergeRows(
           withStaticRoute(
             { ip_prefix: "10.2.0.9/24", nexthop: "10.0.0.9", external_ids: {} },
@@ -303,7 +303,7 @@ describe("a route is not learned", () => {
         messages: [rejectionLine("own-static-route-wins", ", by Logical_Router_Static_Route s1")],
       },
       {
-        name: "whose next hop is in no network of the port",
+        name: "if its next hop is outside the port's networks",
         given: mergeRows(router(), route({ nexthop: "169.254.9.2" })),
         messages: [
           rejectionLine("nexthop-not-on-network", lrp),
@@ -311,7 +311,7 @@ describe("a route is not learned", () => {
         ],
       },
       {
-        name: "whose next hop is the router's own address, in strict mode",
+        name: "if its next hop is the router's own address, in strict mode",
         given: mergeRows(router({ options: STRICT }), route({ nexthop: "169.254.1.1" })),
         messages: [
           rejectionLine("nexthop-is-own-address", lrp),
@@ -319,12 +319,12 @@ describe("a route is not learned", () => {
         ],
       },
       {
-        name: "whose prefix is shorter than is wanted",
+        name: "if its prefix is shorter than the minimum length",
         given: mergeRows(router({ options: { "ic-route-learn-min-plen": "25" } }), route()),
         messages: [rejectionLine("prefix-too-short", `${nb} ic-route-learn-min-plen=25`)],
       },
       {
-        name: "that overlaps a connected network which is protected",
+        name: "if it overlaps a protected connected network",
         given: mergeRows(
           router({
             router: { ports: ["lrp1", "lrp2"], options: { "ic-route-learn-protect-connected": "true" } },
@@ -340,29 +340,29 @@ describe("a route is not learned", () => {
         ],
       },
       {
-        name: "whose next hop is no port's of its zone, where that is checked",
+        name: "if its next hop fails the next hop guard",
         given: mergeRows(router({ port: { options: { "ic-route-learn-check-nexthop": "true" } } }), route()),
         messages: [rejectionLine("nexthop-zone-mismatch", `${lrp} ic-route-learn-check-nexthop=true`)],
       },
       {
-        name: "to an address of the router's own load balancer",
+        name: "if it covers a VIP of the router",
         given: mergeRows(router({ router: { load_balancer: ["lb1"] } }), route(), {
           nb: { Load_Balancer: [{ name: "lb1", vips: { "10.2.0.7:80": "10.9.0.1:80" } }] },
         }),
         messages: [rejectionLine("own-load-balancer-wins", ", by Load_Balancer lb1")],
       },
       {
-        name: "to a network to which northd has learned one",
+        name: "if the router has a dynamic route to its network",
         given: mergeRows(router(), route(), dynamicRoute),
         messages: [rejectionLine("dynamic-route-wins", ", by Learned_Route l1")],
       },
       {
-        name: "to the network of a Learned_Route with other host bits, in strict mode",
+        name: "if a Learned_Route differs only in host bits, in strict mode",
         given: mergeRows(router({ options: STRICT }), route({ ip_prefix: "10.2.0.1/24" }), dynamicRoute),
         messages: [rejectionLine("dynamic-route-wins", ", by Learned_Route l1")],
       },
       {
-        name: "of a zone that has more than it may have",
+        name: "if its zone exceeds the quota",
         given: mergeRows(router({ options: { "ic-max-routes": "0" } }), route()),
         messages: [
           `warn: too-many-routes of Availability_Zone az2${nb} ic-max-routes=0`,
@@ -374,12 +374,12 @@ describe("a route is not learned", () => {
   );
 });
 
-describe("a route is learned all the same", () => {
+describe("a route is learned", () => {
   itPlans(
     learnedRouteReconciler,
     [
       {
-        name: "whose next hop is a port's of its zone, where that is checked",
+        name: "if its next hop passes the next hop guard",
         given: mergeRows(router({ options: { "ic-route-learn-check-nexthop": "true" } }), route(), {
           icSb: {
             Port_Binding: [
@@ -431,13 +431,13 @@ describe("a route is learned all the same", () => {
         messages: ["finding: nexthop-is-own-address of Route r1, by Logical_Router_Port lrp1"],
       },
       {
-        name: "whatever nonsense the least length is",
+        name: "if the minimum prefix length is invalid",
         given: mergeRows(router({ options: { "ic-route-learn-min-plen": "x" } }), route()),
         operations: [expectedInsert],
         messages: ["warn: invalid-option of NB_Global NB_Global, by ic-route-learn-min-plen=x"],
       },
       {
-        name: "though the zone guards itself, where the router doesn't",
+        name: "if the router disables a guard that the zone enables",
         given: mergeRows(
           router({
             options: { "ic-route-learn-min-plen": "25" },
@@ -448,12 +448,12 @@ describe("a route is learned all the same", () => {
         operations: [expectedInsert],
       },
       {
-        name: "with a claim over connected networks, if that is granted",
+        name: "with override-connected if that is allowed",
         given: mergeRows(router(), route({ options: { "override-connected": "true" } })),
         operations: [expectedInsert.replace("origin=static", "origin=static, override-connected=true")],
       },
       {
-        name: "without the claim that is not granted",
+        name: "without override-connected if that is ignored",
         given: mergeRows(
           router({ options: { "ic-route-learn-ignore-override": "true" } }),
           route({ options: { "override-connected": "true" } }),
@@ -465,9 +465,8 @@ describe("a route is learned all the same", () => {
   );
 });
 
-// Whether a learned row is in order is looked at before anything is compared column by column: both must know
-// the same columns.
-describe("a learned row that differs is put in order", () => {
+// The fast path `isUpToDate` must compare every column that `reconcileRows` writes.
+describe("a modified learned route is repaired", () => {
   const writes: Record<string, FixtureRow<"nb", "Logical_Router_Static_Route">> = {
     ip_prefix: { ip_prefix: "10.2.0.9/24" },
     nexthop: { nexthop: "169.254.1.9" },
@@ -486,7 +485,7 @@ describe("a learned row that differs is put in order", () => {
     ).not.toEqual([]);
   });
 
-  it("in every column and key that is ever written", () => {
+  it("in every column and key that the reconciler writes", () => {
     const given = mergeRows(router(), route({ options: { "override-connected": "true" } }));
     const [operation] = planRows(given);
     const columns = Object.entries(operation?.kind === "insert" ? operation.columns : {}).flatMap(

@@ -3,7 +3,7 @@ import { sequenceNumberReconciler } from "#core/reconcilers/sequence-numbers/seq
 import type { FixtureRows } from "#test/harness/memory/memory-zone";
 import { itPlans, mergeRows } from "../support/table-tests.ts";
 
-/** What is asked for, what zones have said, and what was agreed on. */
+/** The requested, acknowledged and agreed sequence numbers. */
 function sequenceRows(requested: number, az1: number, az2: number, agreed: number): FixtureRows {
   return {
     nb: { NB_Global: [{ name: "az1" }] },
@@ -21,23 +21,23 @@ function sequenceRows(requested: number, az1: number, az2: number, agreed: numbe
 describe("a sequence number", () => {
   itPlans(sequenceNumberReconciler, [
     {
-      name: "is said by this zone when everything is in place",
+      name: "is acknowledged when all work is done",
       given: sequenceRows(2, 1, 1, 1),
       confirmed: 2,
       operations: ["icSb ~ Availability_Zone az1: nb_ic_cfg=2"],
     },
     {
-      name: "is not said before everything that came before is known",
+      name: "is not acknowledged before it is confirmed",
       given: sequenceRows(2, 1, 1, 1),
       confirmed: 1,
     },
     {
-      name: "is not made known while another zone has not said it",
+      name: "is not published until every zone has acknowledged it",
       given: sequenceRows(2, 2, 1, 1),
       confirmed: 2,
     },
     {
-      name: "is made known once all zones have said it",
+      name: "is published once every zone has acknowledged it",
       given: sequenceRows(2, 2, 2, 1),
       confirmed: 2,
       operations: [
@@ -46,24 +46,24 @@ describe("a sequence number", () => {
       ],
     },
     {
-      name: "that all have agreed on is not said by a zone that came later",
+      name: "that is already agreed is not acknowledged by a new zone",
       given: mergeRows(sequenceRows(2, 0, 2, 2)),
       confirmed: 2,
       operations: ["icNb ~ IC_NB_Global IC_NB_Global: sb_ic_cfg=2"],
     },
     {
-      name: "is said again by a zone that is ahead of what is asked for",
+      name: "is reset in a zone that is ahead of IC-NB",
       given: sequenceRows(2, 3, 2, 2),
       confirmed: 2,
       operations: ["icSb ~ Availability_Zone az1: nb_ic_cfg=2"],
     },
     {
-      name: "has its rows made where they are missing",
+      name: "gets its global rows if they are missing",
       given: { nb: { NB_Global: [{ name: "az1" }] }, icSb: { Availability_Zone: [{ name: "az1" }] } },
       operations: ["icNb + IC_NB_Global ", "icSb + IC_SB_Global "],
     },
     {
-      name: "is nothing that older servers know",
+      name: "is ignored with an older schema",
       given: { nb: { NB_Global: [{ name: "az1" }] }, icSb: { Availability_Zone: [{ name: "az1" }] } },
       without: ["icSb.Availability_Zone.nb_ic_cfg"],
     },

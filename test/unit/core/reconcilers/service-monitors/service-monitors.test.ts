@@ -14,7 +14,7 @@ const key = {
   logical_port: "vm1",
 } as const;
 
-/** What northd here wants to know of a backend in zone az2. */
+/** The local northd's monitor of a backend in zone az2. */
 function sbMonitor(more: FixtureRow<"sb", "Service_Monitor"> = {}): FixtureRows {
   return {
     sb: {
@@ -47,7 +47,7 @@ function icMonitor(
   };
 }
 
-/** The backend, in this zone. */
+/** The local backend. */
 function backend(more: FixtureRow<"sb", "Port_Binding"> = {}): FixtureRows {
   return {
     sb: {
@@ -76,27 +76,27 @@ const rejectionLines = (reason: string) => [
 describe("a monitor of a backend in another zone", () => {
   itPlans(serviceMonitorReconciler, [
     {
-      name: "is made known",
+      name: "is published in IC-SB",
       given: mergeRows(twoZones(), mac, sbMonitor()),
       operations: [
         "icSb + Service_Monitor type=load-balancer, ip=10.1.0.5, port=80, protocol=tcp, src_ip=10.9.0.1, logical_port=vm1, options={az-name=az2}, src_mac=02:00:00:00:00:99, source_availability_zone=az1, target_availability_zone=az2",
       ],
     },
     {
-      name: "is not made known before northd has told its address",
+      name: "is not published before northd sets svc_monitor_mac",
       given: mergeRows(twoZones(), sbMonitor()),
     },
     {
-      name: "is not made known for this zone itself",
+      name: "is not published if it targets the local zone",
       given: mergeRows(twoZones(), mac, sbMonitor({ options: { "az-name": "az1" } })),
     },
     {
-      name: "is not made known of a kind that can't be watched",
+      name: "is not published if its type is unsupported",
       given: mergeRows(twoZones(), mac, sbMonitor({ protocol: "icmp" })),
       messages: ["explain: monitor-not-supported of Service_Monitor m1"],
     },
     {
-      name: "is told what the other zone has found",
+      name: "gets its status from IC-SB",
       given: mergeRows(
         twoZones(),
         mac,
@@ -106,31 +106,31 @@ describe("a monitor of a backend in another zone", () => {
       operations: ["sb ~ Service_Monitor m1: status=online"],
     },
     {
-      name: "goes when northd wants it no more",
+      name: "is deleted from IC-SB when northd deletes it",
       given: mergeRows(twoZones(), mac, icMonitor("az1", "az2")),
       operations: ["icSb - Service_Monitor g1"],
     },
     {
-      name: "is nothing that older servers know",
+      name: "is ignored with an older schema",
       given: mergeRows(twoZones(), mac, sbMonitor()),
       without: ["icSb.Service_Monitor"],
     },
   ]);
 });
 
-describe("a monitor that another zone asks for", () => {
+describe("a monitor that another zone requests", () => {
   itPlans(serviceMonitorReconciler, [
     {
-      name: "is run where the backend is up",
+      name: "runs if the backend is up",
       given: mergeRows(twoZones(), mac, icMonitor("az2", "az1"), backend()),
       operations: [expectedSbInsert],
     },
     {
-      name: "is not run where it is not",
+      name: "does not run if the backend is not up",
       given: mergeRows(twoZones(), mac, icMonitor("az2", "az1"), backend({ up: null })),
     },
     {
-      name: "tells the other zone what was found",
+      name: "reports its status in IC-SB",
       given: mergeRows(twoZones(), mac, icMonitor("az2", "az1"), backend(), {
         sb: {
           Service_Monitor: [
@@ -148,21 +148,21 @@ describe("a monitor that another zone asks for", () => {
       operations: ["icSb ~ Service_Monitor g1: status=offline"],
     },
     {
-      name: "is answered by one that northd runs itself",
+      name: "reuses a monitor that northd created",
       given: mergeRows(twoZones(), mac, icMonitor("az2", "az1"), backend(), {
         sb: { Service_Monitor: [{ _uuid: "own", ...key, src_ip: "10.9.0.1", status: "online" }] },
       }),
       operations: ["icSb ~ Service_Monitor g1: status=online"],
     },
     {
-      name: "goes when it is not asked for any more",
+      name: "is deleted when the request is deleted",
       given: mergeRows(twoZones(), mac, backend(), {
         sb: { Service_Monitor: [{ _uuid: "l1", ...key, src_ip: "10.9.0.1", ic_learned: true }] },
       }),
       operations: ["sb - Service_Monitor l1"],
     },
     {
-      name: "is not run where none is to be",
+      name: "does not run if monitor learning is disabled",
       given: mergeRows(
         twoZones({ "ic-svc-monitor-learn": "false" }),
         mac,
@@ -172,7 +172,7 @@ describe("a monitor that another zone asks for", () => {
       messages: ["explain: monitor-learning-off of Service_Monitor g1"],
     },
     {
-      name: "is not run for a zone that is denied",
+      name: "does not run for a denied zone",
       given: mergeRows(
         twoZones({ "ic-svc-monitor-deny": "az3, az2" }),
         mac,
@@ -182,7 +182,7 @@ describe("a monitor that another zone asks for", () => {
       messages: ["explain: monitor-zone-denied of Service_Monitor g1"],
     },
     {
-      name: "is not run at an address that the port doesn't have, in strict mode",
+      name: "does not run in strict mode if the port lacks the address",
       given: mergeRows(
         twoZones(STRICT),
         mac,
@@ -192,12 +192,12 @@ describe("a monitor that another zone asks for", () => {
       messages: rejectionLines("monitor-ip-port-mismatch"),
     },
     {
-      name: "is run at any address of a port that may have others, in strict mode",
+      name: "runs in strict mode at any address of a port with unknown addresses",
       given: mergeRows(twoZones(STRICT), mac, icMonitor("az2", "az1"), backend({ mac: ["unknown"] })),
       operations: [expectedSbInsert],
     },
     {
-      name: "is not run from an address of this zone, in strict mode",
+      name: "does not run in strict mode if its source address is local",
       given: mergeRows(twoZones(STRICT), mac, icMonitor("az2", "az1"), backend(), {
         nb: {
           Logical_Router: [{ name: "lr1", ports: ["lrp1"] }],
@@ -218,7 +218,7 @@ describe("a monitor that another zone asks for", () => {
       messages: rejectionLines("monitor-option-unknown"),
     },
     {
-      name: "is left out of more than a zone may have",
+      name: "is rejected if its zone exceeds the limit",
       given: mergeRows(twoZones({ "ic-max-svc-monitors": "0" }), mac, icMonitor("az2", "az1"), backend()),
       messages: [
         "explain: too-many-monitors of Service_Monitor g1",
@@ -232,7 +232,7 @@ it.each([
   { port: "vm1", most: "1", waits: 1 },
   { port: "another", most: "1", waits: 0 },
   { port: "another", most: "0", waits: 1 },
-])("while $port is asked for, and $most may be run, $waits wait", ({ port, most, waits }) => {
+])("defers $waits with pending port $port and limit $most", ({ port, most, waits }) => {
   const given = mergeRows(twoZones({ "ic-max-svc-monitors": most }), mac, backend(), icMonitor("az2", "az1"));
   const { view } = new MemoryZone(given);
   const outcome = view.withContext({ pendingPorts: new Set([port]) }, () =>

@@ -1,9 +1,8 @@
 /**
- * What each unit of all planners has read, and what it made of it. When rows change, it tells which units
- * make something else of it now, and which of these no feed has named.
+ * Records the reads and the plan of each work item. After a change, it finds the items whose plan changed but
+ * that no watch enqueued.
  *
- * A unit's plan follows from what it reads and nothing else, so that only those units are planned again which
- * have read something that is not the same any more.
+ * A plan depends only on its reads, so only items with a changed read are replanned.
  */
 import type { ZoneView } from "#core/model/index";
 import type { Reconciler } from "#core/reconcile/index";
@@ -17,16 +16,13 @@ export interface TrackedItem {
   readonly reconciler: Reconciler;
   readonly key: string;
   readonly reads: ReadonlySet<string>;
-  /** What it asks for, and what it warns of. */
+  /** The planned operations and warnings. */
   readonly outcome: readonly string[];
-  /** Whether it asks for anything. */
+  /** Whether the plan has operations. */
   readonly hasOperations: boolean;
 }
 
-/**
- * A unit that no feed has named, though it makes something else of what is there now; or that full passes
- * would not find.
- */
+/** A work item whose plan changed although no watch enqueued it, or that a full pass would miss. */
 export interface MissedItem {
   readonly item: string;
   readonly before: readonly string[];
@@ -39,11 +35,13 @@ export class DependencyTracker {
   readonly #reconcilers: readonly Reconciler[];
   readonly #items = new Map<string, TrackedItem>();
   readonly #readers = new Map<string, Set<string>>();
-  /** How often a feed alone has named a unit that had to be: `advertised-routes icSb.Route`. */
+  /**
+   * How often each watch, such as `advertised-routes icSb.Route`, was the only one to find a required item.
+   */
   readonly soleTriggerCounts = new Map<string, number>();
-  /** How often units have made something else of what had changed. */
+  /** The number of plans that changed. */
   differences = 0;
-  /** The tables that units of each planner have read: `advertised-routes icSb.Route`. */
+  /** The tables that each reconciler has read, such as `advertised-routes icSb.Route`. */
   readonly tables = new Set<string>();
 
   constructor(view: ZoneView, recorder: ReadRecorder, reconcilers: readonly Reconciler[]) {
@@ -57,10 +55,7 @@ export class DependencyTracker {
     return this.#items.values();
   }
 
-  /**
-   * Plans everything: after changes of what is no row. Returns the planners of units that make something else
-   * of it.
-   */
+  /** Replans everything after a change of context. Returns the reconcilers whose plans changed. */
   planAll(): string[] {
     for (const reconciler of this.#reconcilers)
       for (const key of listAllKeys(reconciler, this.#view))
@@ -71,7 +66,7 @@ export class DependencyTracker {
     });
   }
 
-  /** Takes in what has changed. */
+  /** Processes a batch of changes. */
   handleChanges(announced: AppliedChanges): MissedItem[] {
     if (announced.identityChanged) {
       this.planAll();
@@ -90,7 +85,7 @@ export class DependencyTracker {
         watchResults
           .get(before.reconciler)
           ?.filter((one) => one.keys === ALL_KEYS || one.keys.has(before.key)) ?? [];
-      // What asks for anything is planned again as soon as that is answered, fed or not.
+      // An item with operations is replanned after its commit, regardless of watches.
       if (before.hasOperations) continue;
       if (isSameOutcome(before, after)) continue;
       this.differences++;
@@ -103,10 +98,7 @@ export class DependencyTracker {
     return missed;
   }
 
-  /**
-   * Units that are there now: those with something to do have to be fed. And those that aren't there have
-   * nothing to do.
-   */
+  /** Checks that new items with operations were enqueued, and that unlisted items have no operations. */
   #checkNewItems(watchResults: ReadonlyMap<Reconciler, readonly WatchResult[]>): MissedItem[] {
     const missed: MissedItem[] = [];
     const listed = new Set<string>();
@@ -128,7 +120,7 @@ export class DependencyTracker {
     for (const [id, tracked] of this.#items) {
       if (listed.has(id)) continue;
       if (tracked.hasOperations)
-        missed.push({ ...this.#describeMissed(null, tracked), before: ["(is not in the list of units)"] });
+        missed.push({ ...this.#describeMissed(null, tracked), before: ["(missing from the full pass)"] });
       this.#untrack(id, tracked);
     }
     return missed;
@@ -143,7 +135,7 @@ export class DependencyTracker {
     };
   }
 
-  /** The units that each feed names. */
+  /** Returns the work keys that each watch enqueues. */
   #collectWatchResults({
     database,
     changes,
@@ -173,7 +165,7 @@ export class DependencyTracker {
     const reads = this.#recorder.record(() => {
       const { plan, diagnostics } = planItem(reconciler, key, this.#view, false);
       hasOperations = !plan.isEmpty;
-      // Any free key is as good as another one, and which are free is nobody's to be told.
+      // Any free tunnel key is acceptable, so watches need not track which keys are free.
       const lines = formatPlan(plan).map((line) => line.replaceAll(/\btunnel_key=\d+/g, "tunnel_key=free"));
       outcome = [...lines, ...new Set(diagnostics.map(formatDiagnostic))];
     });
@@ -207,7 +199,7 @@ function getItemId(reconciler: Reconciler, key: string): string {
   return `${reconciler.name} ${key}`;
 }
 
-/** Whether something is asked for, or said, that was not before. What isn't said any more nobody has kept. */
+/** Checks for new operations or diagnostics. A diagnostic that disappears needs no replanning. */
 function isSameOutcome(before: TrackedItem, after: TrackedItem): boolean {
   return (
     after.hasOperations === before.hasOperations &&

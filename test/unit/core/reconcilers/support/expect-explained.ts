@@ -1,4 +1,4 @@
-/** That `ovn-ic route explain` gives the reasons by which planners leave routes out. */
+/** Asserts that `ovn-icctl route explain` and the reconcilers report the same rejections. */
 import { expect } from "vitest";
 import type { RuleResult } from "#core/explain/index";
 import { explainRoute, listRoutes } from "#core/explain/index";
@@ -7,7 +7,7 @@ import { toFleetState } from "#test/harness/memory/dumps";
 import type { MemoryZone } from "#test/harness/memory/memory-zone";
 import { formatDiagnostic } from "./plan-summary.ts";
 
-/** For `itPlans`: each reason that a planner gave is where the route stopped. */
+/** Asserts that the explanation of a route contains each reason that a reconciler reported. */
 export function expectExplained(memoryZone: MemoryZone, messages: readonly string[]): void {
   const given = messages.filter((line) => line.startsWith("explain: "));
   if (given.length === 0) return;

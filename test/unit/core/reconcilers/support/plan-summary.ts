@@ -1,4 +1,4 @@
-/** What planners ask for and say, in a form that is short enough to be written down in tests. */
+/** Formats planned operations and diagnostics as short strings for assertions. */
 import type { DatumInput } from "ovsdb-client-ts";
 import { isUuid } from "ovsdb-client-ts";
 import type { DatabaseName, Diagnostic, RowRef, ZoneView } from "#core/model/index";
@@ -15,13 +15,13 @@ export interface LoggedDiagnostic {
   readonly diagnostic: Diagnostic;
 }
 
-/** A unit's plan. */
+/** The plan of one work item. */
 export interface ItemPlanResult {
   readonly plan: Plan;
   readonly diagnostics: readonly LoggedDiagnostic[];
 }
 
-/** Plans one unit. Without `explain` as the engine does it, where nobody asks why something is left out. */
+/** Plans one work item. Without `explain`, this matches the scheduler's default. */
 export function planItem(
   reconciler: Reconciler,
   key: string,
@@ -43,15 +43,15 @@ export function planItem(
   return { plan, diagnostics };
 }
 
-/** What all units of a planner ask for, and what they say, line by line. */
+/** The operations and diagnostics of a reconciler, one per line. */
 export interface PlanSummary {
   readonly operations: readonly string[];
   readonly messages: readonly string[];
-  /** Names of the units that want to wait for more rows. */
+  /** Names of the work items that wait for more rows. */
   readonly waits: readonly string[];
 }
 
-/** Plans all units of a planner once, as one round does. */
+/** Plans each work item of a reconciler once, as a single round. */
 export function summarizePlans(reconciler: Reconciler, view: ZoneView): PlanSummary {
   const operations: string[] = [];
   const messages = new Set<string>();
@@ -64,7 +64,7 @@ export function summarizePlans(reconciler: Reconciler, view: ZoneView): PlanSumm
       const lines = formatPlan(plan);
       const quiet = formatPlan(planItem(reconciler, key, view, false, quietKeys).plan);
       if (quiet.join("\n") !== lines.join("\n"))
-        throw new Error(`to explain ${key} makes a difference: ${quiet}`);
+        throw new Error(`enabling explain changes the plan of ${key}: ${quiet}`);
       operations.push(...lines);
       for (const one of diagnostics) messages.add(formatDiagnostic(one));
       if (plan.waitsForRows) waits.push(formatWorkItemName({ reconciler, key }, view));
@@ -80,7 +80,7 @@ export function formatPlan(plan: Plan): string[] {
 }
 
 /**
- * `+` is an insert, `-` a delete, `~` an update, `?` asks that there be no such row.
+ * Formats an operation: `+` inserts, `-` deletes, `~` updates, and `?` asserts that no such row exists.
  *
  * @example "icSb ~ Gateway gw1: hostname=h1, options:x=-"
  */

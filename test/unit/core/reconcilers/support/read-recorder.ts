@@ -1,7 +1,6 @@
 /**
- * Which rows a planner reads, as exactly as it reads them: single columns of rows, single keys of maps, and
- * what it looked for in an index and did not find. It lies under the view, so that nothing that a planner
- * does gets past it.
+ * Records exactly what a reconciler reads: columns, map keys and index lookups, including misses. It wraps
+ * the view's row sources, so no read can bypass it.
  */
 import type {
   Atom,
@@ -26,17 +25,14 @@ import type { AppliedChanges, FixtureDatabases } from "#test/harness/memory/memo
 
 type KeyFunction = (row: AnyRow) => IndexKey | readonly IndexKey[] | undefined;
 
-/**
- * Notes what is read while `record` runs. What was read is told by texts:
- * `nb.Logical_Router:UUID:options:ic-route-adv`.
- */
+/** Records reads while `record` runs, as strings such as `nb.Logical_Router:UUID:options:ic-route-adv`. */
 export class ReadRecorder {
   readonly #tables = new Map<string, RecordingTable>();
   #reads: Set<string> | null = null;
-  /** Rows as they were handed out, each the same object as long as this recording lasts. */
+  /** The wrapped rows, cached so that each keeps its identity during a recording. */
   #rows = new Map<AnyRow, AnyRow>();
 
-  /** To be handed to a `World`. */
+  /** The row sources to pass to a view. */
   readonly wrapSources = ({ nb, sb, icNb, icSb }: FixtureDatabases) => ({
     nb: this.#source(nb),
     sb: this.#source(sb),
@@ -44,7 +40,7 @@ export class ReadRecorder {
     icSb: this.#source(icSb),
   });
 
-  /** What `work` reads. */
+  /** Runs `work` and records its reads. */
   record(work: () => void): ReadonlySet<string> {
     const reads = new Set<string>();
     this.#reads = reads;
@@ -57,10 +53,10 @@ export class ReadRecorder {
     return reads;
   }
 
-  /** What has another value after some changes than before. */
+  /** Returns the reads whose values differ after the changes. */
   listChangedPaths({ database, changes }: AppliedChanges): Set<string> {
     const found = new Set<string>();
-    // Rows of a table that is known by its name only.
+    // The table is identified only by its name.
     for (const { table, old, new: now } of changes)
       this.#tables.get(`${database}.${table}`)?.compare(old as AnyRow | null, now as AnyRow | null, found);
     return found;
@@ -106,7 +102,7 @@ export class ReadRecorder {
     }
     return {
       serverSchema: database.serverSchema,
-      // The table of that name, as the database itself would hand it out.
+      // The wrapper has the same type as the named table.
       table: <T extends TableName<S>>(name: T) =>
         tables.get(name) as unknown as ReplicaTable<Row<S, T>, ColumnName<S, T>>,
     };
@@ -189,7 +185,7 @@ class RecordingTable implements ReplicaTable<AnyRow> {
     };
   }
 
-  /** Adds to `found` what is not the same of one row before and after a change. */
+  /** Adds the differences between two versions of a row to `found`. */
   compare(old: AnyRow | null, now: AnyRow | null, found: Set<string>): void {
     const uuid = (old ?? now)?._uuid;
     if (old === null || now === null) {
@@ -211,7 +207,7 @@ class RecordingTable implements ReplicaTable<AnyRow> {
   }
 }
 
-/** What an index finds a row by. */
+/** Returns the index keys of a row. */
 function listIndexPaths(keys: KeyExtractor<AnyRow>, row: AnyRow | null): Set<string> {
   const found = row === null ? undefined : keys.of(row);
   if (found === undefined) return new Set();
@@ -223,7 +219,7 @@ function joinIndexPath(values: readonly IndexKey[]): string {
   return values.map(String).join("\u0001");
 }
 
-/** The keys of a map that have other values, and what stands for all of them. */
+/** Returns the changed keys of a map, and the marker for the whole map. */
 function diffMapKeys(before: Datum, after: Datum): string[] {
   const [old, now] = [before instanceof Map ? before : new Map(), after instanceof Map ? after : new Map()];
   const keys = [...new Set([...old.keys(), ...now.keys()])].filter((key) => old.get(key) !== now.get(key));

@@ -1,4 +1,4 @@
-/** Tables of tests: rows in, operations and notes out. */
+/** Table-driven reconciler tests: rows in, operations and diagnostics out. */
 import { expect, it } from "vitest";
 import type { Reconciler } from "#core/reconcile/index";
 import { ALL_KEYS, ChangeBatch, collectAffectedKeys, formatWorkItemName } from "#core/reconcile/index";
@@ -7,18 +7,18 @@ import { MemoryZone } from "#test/harness/memory/memory-zone";
 import { summarizePlans } from "./plan-summary.ts";
 
 export interface PlanCase extends MemoryZoneOptions {
-  /** What is planned, for people: it completes "plans …". */
+  /** The test title. */
   readonly name: string;
   readonly given: FixtureRows;
-  /** What happens then, before anything is planned: for what planners know of the past. */
+  /** A change to apply before planning, for behavior that depends on history. */
   readonly after?: (memoryZone: MemoryZone) => void;
   readonly operations?: readonly string[];
-  /** What is said, with what is said only to who asks why. */
+  /** The expected diagnostics, including those of `explain`. */
   readonly messages?: readonly string[];
   readonly waits?: readonly string[];
 }
 
-/** @param check what else is to hold in the world of each case, given what was said there */
+/** @param check additional assertions on the state and diagnostics of each case */
 export function itPlans(
   reconciler: Reconciler,
   cases: readonly PlanCase[],
@@ -40,11 +40,11 @@ export function itPlans(
 }
 
 export interface WatchCase {
-  /** What has changed, for people: it completes "is planned again when …". */
+  /** The test title. */
   readonly name: string;
   readonly given: FixtureRows;
   readonly change: (memoryZone: MemoryZone) => AppliedChanges;
-  /** Names of the units that are to be planned again, in order. */
+  /** Sorted names of the work items that must be enqueued. */
   readonly enqueues: readonly string[];
 }
 
@@ -63,7 +63,7 @@ export function itEnqueues(reconciler: Reconciler, cases: readonly WatchCase[]):
 
 type AnyTables = Record<string, Record<string, unknown[]>>;
 
-/** The rows of several fixtures together. */
+/** Merges the rows of several fixtures. */
 export function mergeRows(...fixtures: readonly FixtureRows[]): FixtureRows {
   const all: AnyTables = {};
   for (const fixture of fixtures) {
@@ -73,14 +73,14 @@ export function mergeRows(...fixtures: readonly FixtureRows[]): FixtureRows {
       for (const [table, list] of Object.entries(tables)) known[table] = [...(known[table] ?? []), ...list];
     }
   }
-  // Each list has rows of the table under whose name it was found.
+  // Each list contains rows of the table that it is stored under.
   return all as unknown as FixtureRows;
 }
 
 /** The NB_Global options of a zone in strict mode. */
 export const STRICT = { "ic-strict": "true" };
 
-/** This zone, az1, another one, az2, and the options of this one. */
+/** The local zone az1 with the given options, and the remote zone az2. */
 export function twoZones(options: Readonly<Record<string, string>> = {}): FixtureRows {
   return {
     nb: { NB_Global: [{ name: "az1", options }] },

@@ -36,7 +36,7 @@ function router(name: string, more: FixtureRow<"nb", "Logical_Router"> = {}): Fi
 describe("a transit router", () => {
   itPlans(transitRouterReconciler, [
     {
-      name: "gets a datapath, which the leader makes, and a router here",
+      name: "gets a datapath and a logical router on the leader",
       given: mergeRows(twoZones(), icNbRouter),
       operations: [
         "nb + Logical_Router options={interconn-tr=tr1}, name=tr1",
@@ -46,29 +46,29 @@ describe("a transit router", () => {
       ],
     },
     {
-      name: "gets only a router from who is not the leader",
+      name: "gets only a logical router on a non-leader",
       given: mergeRows(twoZones(), icNbRouter),
       leader: false,
       operations: ["nb + Logical_Router options={interconn-tr=tr1}, name=tr1"],
     },
     {
-      name: "is nothing that older servers know",
+      name: "is ignored with an older schema",
       given: mergeRows(twoZones(), icNbRouter),
       without: ["icSb.Datapath_Binding.nb_ic_uuid"],
     },
-    { name: "is left as it is", given: mergeRows(twoZones(), icNbRouter, datapath(), router("tr1")) },
+    { name: "is unchanged if up to date", given: mergeRows(twoZones(), icNbRouter, datapath(), router("tr1")) },
     {
-      name: "has its router told the key of its datapath",
+      name: "has its datapath's key copied to the logical router",
       given: mergeRows(twoZones(), icNbRouter, datapath({ tunnel_key: 16711690 }), router("tr1")),
       operations: ["nb ~ Logical_Router tr1: options:requested-tnl-key=16711690"],
     },
     {
-      name: "goes with its datapath and its router",
+      name: "has its datapath and logical router deleted with it",
       given: mergeRows(twoZones(), datapath(), router("tr1")),
       operations: ["nb - Logical_Router tr1", "icSb - Datapath_Binding d1 (leader)"],
     },
     {
-      name: "keeps one datapath and one router of several",
+      name: "has duplicate datapaths and logical routers deleted",
       given: mergeRows(
         twoZones(),
         icNbRouter,
@@ -80,7 +80,7 @@ describe("a transit router", () => {
       operations: ["nb - Logical_Router again if ports", "icSb - Datapath_Binding d2 (leader)"],
     },
     {
-      name: "leaves a router alone that claims to be it and has ports of somebody else",
+      name: "keeps a duplicate logical router that has unmanaged ports",
       given: mergeRows(
         twoZones(),
         icNbRouter,

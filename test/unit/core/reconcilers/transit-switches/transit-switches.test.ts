@@ -33,7 +33,7 @@ const nbSwitch: FixtureRows = {
     ],
   },
 };
-/** Another switch that claims to stand for it. */
+/** A duplicate logical switch for the transit switch. */
 const duplicateClaims: FixtureRows = {
   nb: {
     Logical_Switch: [
@@ -55,7 +55,7 @@ const expectedInsert =
 describe("a transit switch", () => {
   itPlans(transitSwitchReconciler, [
     {
-      name: "gets a datapath, which the leader makes, and a switch here",
+      name: "gets a datapath and a logical switch on the leader",
       given: mergeRows(twoZones(), icNbSwitch),
       operations: [
         "nb + Logical_Switch other_config={interconn-ts=ts1, ic-vxlan_mode=false}, name=ts1",
@@ -65,23 +65,23 @@ describe("a transit switch", () => {
       ],
     },
     {
-      name: "gets only a switch from who is not the leader",
+      name: "gets only a logical switch on a non-leader",
       given: mergeRows(twoZones(), icNbSwitch),
       leader: false,
       operations: ["nb + Logical_Switch other_config={interconn-ts=ts1, ic-vxlan_mode=false}, name=ts1"],
     },
     {
-      name: "gets nothing before the zone has its row",
+      name: "is ignored until the zone is registered",
       given: mergeRows({ nb: { NB_Global: [{ name: "az1" }] } }, icNbSwitch),
     },
-    { name: "is left as it is", given: mergeRows(twoZones(), icNbSwitch, datapath(), nbSwitch) },
+    { name: "is unchanged if up to date", given: mergeRows(twoZones(), icNbSwitch, datapath(), nbSwitch) },
     {
-      name: "has its switch told the key of its datapath",
+      name: "has its datapath's key copied to the logical switch",
       given: mergeRows(twoZones(), icNbSwitch, datapath({ tunnel_key: 16711690 }), nbSwitch),
       operations: ["nb ~ Logical_Switch ts1: other_config:requested-tnl-key=16711690"],
     },
     {
-      name: "gets a key of the fewer that VXLAN has room for",
+      name: "gets a key from the VXLAN range in VXLAN mode",
       given: mergeRows(twoZones(), icNbSwitch, datapath(), nbSwitch, vxlan),
       operations: [
         "nb ~ Logical_Switch ts1: other_config:ic-vxlan_mode=true",
@@ -90,7 +90,7 @@ describe("a transit switch", () => {
       ],
     },
     {
-      name: "gets another key than one that another datapath has, whose uuid is lower",
+      name: "gets a new key if a datapath with a lower UUID has the same key",
       given: mergeRows(
         twoZones(),
         icNbSwitch,
@@ -129,14 +129,14 @@ describe("a transit switch", () => {
       ],
     },
     {
-      name: "keeps its key when a datapath of nothing has it, too",
+      name: "keeps its key if an orphaned datapath has the same key",
       given: mergeRows(twoZones(), icNbSwitch, datapath({ _uuid: "d2" }), nbSwitch, {
         icSb: { Datapath_Binding: [{ _uuid: "d1", transit_switch: "gone", tunnel_key: 16711682 }] },
       }),
       operations: ["icSb - Datapath_Binding d1 (leader)"],
     },
     {
-      name: "keeps the datapath whose key is in use, whatever others there are",
+      name: "keeps the duplicate datapath whose key is in use",
       given: mergeRows(
         twoZones(),
         icNbSwitch,
@@ -147,12 +147,12 @@ describe("a transit switch", () => {
       operations: ["icSb - Datapath_Binding d1 (leader)"],
     },
     {
-      name: "goes with its datapath and its switch",
+      name: "has its datapath and logical switch deleted with it",
       given: mergeRows(twoZones(), datapath(), nbSwitch),
       operations: ["nb - Logical_Switch ts1", "icSb - Datapath_Binding d1 (leader)"],
     },
     {
-      name: "keeps one datapath and one switch of several",
+      name: "has duplicate datapaths and logical switches deleted",
       given: mergeRows(
         twoZones(),
         icNbSwitch,
@@ -164,7 +164,7 @@ describe("a transit switch", () => {
       operations: ["nb - Logical_Switch ts1 again if ports", "icSb - Datapath_Binding d2 (leader)"],
     },
     {
-      name: "leaves a switch alone that claims to be it and has ports of somebody else",
+      name: "keeps a duplicate logical switch that has unmanaged ports",
       given: mergeRows(twoZones(), icNbSwitch, datapath(), {
         nb: {
           Logical_Switch: [
@@ -191,7 +191,7 @@ describe("a transit switch", () => {
   ]);
 });
 
-describe("a datapath of no transit switch", () => {
+describe("a datapath without a transit switch", () => {
   itPlans(transitSwitchReconciler, [
     {
       name: "goes",
@@ -199,12 +199,12 @@ describe("a datapath of no transit switch", () => {
       operations: ["icSb - Datapath_Binding d1 (leader)"],
     },
     {
-      name: "is left to the leader",
+      name: "is not deleted by a non-leader",
       given: mergeRows(twoZones(), datapath({ transit_switch: "" })),
       leader: false,
     },
     {
-      name: "is left alone if it is a transit router's",
+      name: "is kept if it belongs to a transit router",
       given: mergeRows(twoZones(), datapath({ transit_switch: "", type: "transit-router" })),
     },
   ]);
