@@ -100,7 +100,8 @@ export class DatabaseConnection<S extends OvsSchema> {
   get failure(): string | null {
     if (this.client.connected) return null;
     const { remote, lastError } = this.client.session;
-    if (lastError === null) return remote === null ? "no connection attempt yet" : `${remote}: no response yet`;
+    if (lastError === null)
+      return remote === null ? "no connection attempt yet" : `${remote}: no response yet`;
     const { message } = lastError;
     return remote === null || message.startsWith(`${remote}: `) ? message : `${remote}: ${message}`;
   }

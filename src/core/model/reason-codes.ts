@@ -48,8 +48,7 @@ export const REASON_CODES = {
   // Routes, both directions
   "router-disabled": "The router is disabled.",
   "default-route-not-allowed": "The zone has not enabled advertising or learning of default routes.",
-  "load-balancer-not-allowed":
-    "The zone has not enabled advertising or learning of load balancer VIPs.",
+  "load-balancer-not-allowed": "The zone has not enabled advertising or learning of load balancer VIPs.",
   "deny-list": "The prefix matches a deny list.",
   "allow-list": "The prefix does not match the allow list.",
   tag: "The port filters routes with this tag.",

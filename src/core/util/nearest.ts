@@ -1,4 +1,3 @@
-
 /**
  * Returns the closest name within an edit distance of 2, or less for short names, for "did you mean" hints.
  */

@@ -1,4 +1,3 @@
-
 /**
  * Returns the description in a Node.js file system error, without the code, system call and path.
  * @example describeErrno(error); // "no such file or directory"

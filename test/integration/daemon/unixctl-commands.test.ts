@@ -169,7 +169,9 @@ test("rows with long names, of whatever zone, make short lines in the log, and f
   await waitUntil(async () => (await passes()) > before, "one more full pass");
   const warnings = daemon.log.filter((line) => line.includes("|WARN|"));
   expect(warnings.map((line) => line.replace(/x+/g, "x"))).toEqual([
-    expect.stringMatching(/^ovn_ic\|WARN\|local chassis gw-x… \(\d+ more characters\) …x has the same name as/),
+    expect.stringMatching(
+      /^ovn_ic\|WARN\|local chassis gw-x… \(\d+ more characters\) …x has the same name as/,
+    ),
   ]);
   for (const line of daemon.log) expect(line.length).toBeLessThan(1200);
   for (let n = 0; n < 3; n++) {

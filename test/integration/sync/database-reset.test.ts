@@ -64,7 +64,9 @@ describe("a northbound interconnection database that was made anew", { timeout: 
     await Promise.all([resetDatabase(sandbox, "nb"), resetDatabase(sandbox, "sb")]);
     await Promise.all([held(az1), held(az2)]);
     expect([await readZoneState(sandbox, "az1"), await readZoneState(sandbox, "az2")]).toEqual(before);
-    expect(warned[0]).toMatch(/lacks this zone's transit switch ts1: all writes are suspended.*ovn-ic-nbctl ts-add ts1\./);
+    expect(warned[0]).toMatch(
+      /lacks this zone's transit switch ts1: all writes are suspended.*ovn-ic-nbctl ts-add ts1\./,
+    );
 
     // Whoever starts now is as careful.
     await az1.close();

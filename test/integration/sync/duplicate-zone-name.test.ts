@@ -215,7 +215,8 @@ describe("two deployments with one name", { timeout: 4 * WAIT_TIMEOUT_MS }, () =
     const [az1, az2] = [createObservedController(sandbox, "az1"), createObservedController(sandbox, "az2")];
     az1.start();
     az2.start();
-    const told = /this deployment has gateway gw1 \(10\.255\.0\.1\), the other has gateway gw1 \(10\.255\.0\.2\)/;
+    const told =
+      /this deployment has gateway gw1 \(10\.255\.0\.1\), the other has gateway gw1 \(10\.255\.0\.2\)/;
     await az1.waitUntil(() => az1.messages.some((text) => told.test(text)), timeoutSignal());
     // Renamed, the second one gets a row of its own, and only the name of the gateway is left to be mended.
     await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", "name=az2"], "az2");

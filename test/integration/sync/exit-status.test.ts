@@ -90,9 +90,7 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     for (let runs = 0; runs < 3; runs++) {
       const done = await runSyncCommand(sandbox);
       expect(done).toMatchObject({ status: 1, stdout: "" });
-      expect(done.stderr).toContain(
-        "Availability_Zone az1 still owns its gateway gw1 and port ts1-az1: ",
-      );
+      expect(done.stderr).toContain("Availability_Zone az1 still owns its gateway gw1 and port ts1-az1: ");
       expect(done.stderr).toMatch(/Another zone uses the name az2 \(Availability_Zone [0-9a-f-]{36}\)/);
     }
     // Nothing but the new name itself was written, by us or anybody.

@@ -175,11 +175,7 @@ export const portBindingReconciler: Reconciler = {
     }
     const foreign = binding !== undefined && binding.availability_zone !== view.zone;
     if (!foreign)
-      deleteBinding(
-        plan,
-        binding,
-        `port-bindings: no local port ${name} on ${binding?.transit_switch}`,
-      );
+      deleteBinding(plan, binding, `port-bindings: no local port ${name} on ${binding?.transit_switch}`);
     planRemotePort(view, plan, { port, transitSwitch }, foreign ? binding : undefined);
   },
 };
@@ -279,7 +275,13 @@ function planLocalPort(
     return;
   }
   if (binding !== undefined && view.isReassigned(binding)) {
-    reportReclaimedRow(view, plan, icPortRef(binding), binding, `the port is on ${transitSwitch} in this zone`);
+    reportReclaimedRow(
+      view,
+      plan,
+      icPortRef(binding),
+      binding,
+      `the port is on ${transitSwitch} in this zone`,
+    );
   }
   const southbound = view.sbIndexes.portByName.get(port.name);
   reportPortMisconfiguration(view, plan, port, transitSwitch, southbound);

@@ -1,4 +1,3 @@
-
 import { expect, onTestFinished, test } from "vitest";
 import { Controller } from "#core/controller/controller";
 import { CONTROLLER_RULES } from "#core/reconcilers/registry";

@@ -104,7 +104,12 @@ const SCALING_CASES: readonly ScalingCase[] = [
     each: (n) => mergeRows(tenant(n), icRoute(n)),
     does: all,
   },
-  { name: "have learned the same network", reconciler: learnedRouteReconciler, each: withLearned, does: none },
+  {
+    name: "have learned the same network",
+    reconciler: learnedRouteReconciler,
+    each: withLearned,
+    does: none,
+  },
   {
     name: "have learned routes beyond the quota",
     reconciler: learnedRouteReconciler,

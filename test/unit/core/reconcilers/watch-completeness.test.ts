@@ -38,10 +38,7 @@ const STEPS = 150;
 /** Watches that never need to enqueue an item, with the reason. */
 const PASSIVE_WATCHES = new Map([
   ["availability-zone nb.NB_Global", "another name is another identity, whereupon everything is planned"],
-  [
-    "availability-zone icSb.Gateway",
-    "the table must be complete, but its changes need no action",
-  ],
+  ["availability-zone icSb.Gateway", "the table must be complete, but its changes need no action"],
   ["availability-zone icSb.Port_Binding", "the same"],
   ["availability-zone icSb.Route", "the same"],
   ["availability-zone icSb.Service_Monitor", "the same"],

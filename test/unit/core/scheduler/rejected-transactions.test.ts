@@ -155,15 +155,18 @@ describe("a rejected transaction", () => {
     expect(reported).toEqual([]);
   });
 
-  it.each([[["with the failing items %j commits all other items"]], [["a"]], [["z"]], [["c", "q", "r"]]])("with %j in it commits all others", (bad) => {
-    const all = [..."abcdefghijklmnopqrstuvwxyz"];
-    start(...all);
-    const committed = runUntilIdle(new Set(bad));
-    expect(committed.sort()).toEqual(all.filter((key) => !bad.includes(key)));
-    expect(reported.sort()).toEqual(bad.map((key) => `${key}: icSb: constraint violation`));
-    expect(scheduler.problems.map(({ item }) => item.key).sort()).toEqual(bad);
-    expect(scheduler.settled).toBe(false);
-  });
+  it.each([[["with the failing items %j commits all other items"]], [["a"]], [["z"]], [["c", "q", "r"]]])(
+    "with %j in it commits all others",
+    (bad) => {
+      const all = [..."abcdefghijklmnopqrstuvwxyz"];
+      start(...all);
+      const committed = runUntilIdle(new Set(bad));
+      expect(committed.sort()).toEqual(all.filter((key) => !bad.includes(key)));
+      expect(reported.sort()).toEqual(bad.map((key) => `${key}: icSb: constraint violation`));
+      expect(scheduler.problems.map(({ item }) => item.key).sort()).toEqual(bad);
+      expect(scheduler.settled).toBe(false);
+    },
+  );
 
   it("needs no more transactions than a bisection", () => {
     const all = Array.from({ length: 1000 }, (_, i) => `unit${i}`);

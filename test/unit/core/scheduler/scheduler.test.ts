@@ -175,14 +175,17 @@ test("independent items of one batch are written in key order", () => {
 describe("with thousands of queued items", () => {
   const many = Array.from({ length: 2500 }, (_, n) => `unit${n}`);
 
-  it.each(["the item of a small change is planned first and once: %s", "unit2499"])("what a small change concerns comes first, and once: %s", (key) => {
-    start(...many);
-    planNext(0);
-    completeOldest({ status: "unknown" }, 0);
-    script.wanted.add(key);
-    emitGatewayChange(key);
-    expect(runUntilIdle(new Set())).toEqual([key, ...many.filter((other) => other !== key)]);
-  });
+  it.each(["the item of a small change is planned first and once: %s", "unit2499"])(
+    "what a small change concerns comes first, and once: %s",
+    (key) => {
+      start(...many);
+      planNext(0);
+      completeOldest({ status: "unknown" }, 0);
+      script.wanted.add(key);
+      emitGatewayChange(key);
+      expect(runUntilIdle(new Set())).toEqual([key, ...many.filter((other) => other !== key)]);
+    },
+  );
 
   it("continuous small changes do not starve the queue", () => {
     start(...many);

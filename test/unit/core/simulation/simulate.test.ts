@@ -91,7 +91,9 @@ describe("a saved plan", () => {
   it("fails to parse with a reason if the file is invalid", () => {
     expect(() => parsePlan("{")).toThrow("invalid JSON");
     expect(() => parsePlan("{}")).toThrow("not a sync plan file");
-    expect(() => parsePlan('{"format":"ovn-ic sync plan","version":9}')).toThrow("unsupported plan version 9");
+    expect(() => parsePlan('{"format":"ovn-ic sync plan","version":9}')).toThrow(
+      "unsupported plan version 9",
+    );
     const rows = [{ database: "OVN_Northbound", table: "T", action: "drop" }];
     const damaged = JSON.stringify({ format: "ovn-ic sync plan", version: 1, zone: "", createdAt: "", rows });
     expect(() => parsePlan(damaged)).toThrow("corrupt plan");

@@ -70,8 +70,15 @@ const expectedInsert =
 
 describe("a local port on a transit switch", () => {
   itPlans(portBindingReconciler, [
-    { name: "is registered in IC-SB", given: mergeRows(twoZones(), port(), sbBindings), operations: [expectedInsert] },
-    { name: "is unchanged if up to date", given: mergeRows(twoZones(), portWithTunnelKey, sbBindings, icBinding()) },
+    {
+      name: "is registered in IC-SB",
+      given: mergeRows(twoZones(), port(), sbBindings),
+      operations: [expectedInsert],
+    },
+    {
+      name: "is unchanged if up to date",
+      given: mergeRows(twoZones(), portWithTunnelKey, sbBindings, icBinding()),
+    },
     {
       name: "gets its tunnel key from IC-SB",
       given: mergeRows(twoZones(), port(), sbBindings, icBinding({ tunnel_key: 7 })),

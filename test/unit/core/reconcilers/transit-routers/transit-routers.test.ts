@@ -56,7 +56,10 @@ describe("a transit router", () => {
       given: mergeRows(twoZones(), icNbRouter),
       without: ["icSb.Datapath_Binding.nb_ic_uuid"],
     },
-    { name: "is unchanged if up to date", given: mergeRows(twoZones(), icNbRouter, datapath(), router("tr1")) },
+    {
+      name: "is unchanged if up to date",
+      given: mergeRows(twoZones(), icNbRouter, datapath(), router("tr1")),
+    },
     {
       name: "has its datapath's key copied to the logical router",
       given: mergeRows(twoZones(), icNbRouter, datapath({ tunnel_key: 16711690 }), router("tr1")),
