@@ -24,7 +24,7 @@ describe("service monitors that other zones ask for", { timeout: 2 * WAIT_TIMEOU
       "service monitor of vm2 (10.0.2.9 port 81) requested by zone az1: 10.0.2.9 is not an address of vm2",
     );
     expect(
-      warnings("monitor-source-not-remote").some((text) => text.includes("an address of this zone")),
+      warnings("monitor-source-not-remote").some((text) => text.includes("belongs to this zone")),
     ).toBe(true);
     expect([...dropped.counts].sort()).toEqual([
       ["monitor-ip-port-mismatch", 1],

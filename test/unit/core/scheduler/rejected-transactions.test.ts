@@ -155,8 +155,8 @@ describe("a rejected transaction", () => {
     expect(reported).toEqual([]);
   });
 
-  it.each([[["with the failing items %j commits all other items"]], [["a"]], [["z"]], [["c", "q", "r"]]])(
-    "with %j in it commits all others",
+  it.each([[["m"]], [["a"]], [["z"]], [["c", "q", "r"]]])(
+    "with the failing items %j commits all other items",
     (bad) => {
       const all = [..."abcdefghijklmnopqrstuvwxyz"];
       start(...all);

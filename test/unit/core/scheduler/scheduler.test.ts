@@ -175,8 +175,8 @@ test("independent items of one batch are written in key order", () => {
 describe("with thousands of queued items", () => {
   const many = Array.from({ length: 2500 }, (_, n) => `unit${n}`);
 
-  it.each(["the item of a small change is planned first and once: %s", "unit2499"])(
-    "what a small change concerns comes first, and once: %s",
+  it.each(["late", "unit2499"])(
+    "the item of a small change is planned first and once: %s",
     (key) => {
       start(...many);
       planNext(0);
