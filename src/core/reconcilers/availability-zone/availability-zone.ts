@@ -1,6 +1,6 @@
 /**
- * This availability zone's own row in the global database: made, renamed with NB_Global.name, and taken away
- * with all that hangs on it when that name becomes empty. One unit.
+ * Reconciles this zone's Availability_Zone row: creates it, renames it to NB_Global.name, and deletes it with
+ * all owned rows when the name is cleared. There is one work item.
  */
 import type { ZoneView } from "#core/model/index";
 import { isOwnedByZone, ZONE_OWNED_TABLES } from "#core/model/index";
@@ -50,48 +50,45 @@ export const availabilityZoneReconciler: Reconciler = {
       desired: [{ keys: [""], columns: { name }, why: `availability-zone: NB_Global.name is ${name}` }],
       deletionReason: () => "",
     });
-    // Monitors have our own name as long as only somebody else has changed that of the row.
+    // If another client renamed the row, the monitors still have the correct name.
     if (row !== undefined && row.name !== name && !view.zoneRenamed)
       renameMonitors(view, plan, row.name, name);
   },
 };
 
-/**
- * The zone goes on under the name that its row has, and takes the new one when the other zone gives it up:
- * that change feeds this unit.
- */
+/** Warns that the zone keeps its current name until the other zone releases the new name. */
 function warnNameTaken(view: ZoneView, plan: Plan, ownRow: AvailabilityZone, other: AvailabilityZone): void {
   const renamed = view.zoneRenamed
-    ? `somebody else has renamed this zone's row from ${other.name} to ${ownRow.name}, and given its name away; `
+    ? `another client renamed this zone from ${other.name} to ${ownRow.name} and reassigned its name; `
     : "";
   plan.warn({
     reason: "zone-name-taken",
     text:
       renamed +
-      `NB_Global.name is ${other.name}, but that is the name of another zone (Availability_Zone ${other._uuid}): ` +
-      `this zone stays ${ownRow.name} (Availability_Zone ${ownRow._uuid}) until ${other.name} is free; ` +
-      `to keep its name: ovn-nbctl set NB_Global . name=${ownRow.name}`,
+      `NB_Global.name is ${other.name}, but another zone uses that name (Availability_Zone ${other._uuid}): ` +
+      `this zone remains ${ownRow.name} (Availability_Zone ${ownRow._uuid}) until ${other.name} is free; ` +
+      `to keep the current name, run: ovn-nbctl set NB_Global . name=${ownRow.name}`,
     subject: { database: "icSb", table: "Availability_Zone", uuid: ownRow._uuid, name: ownRow.name },
     decidedBy: { database: "icSb", table: "Availability_Zone", uuid: other._uuid, name: other.name },
   });
 }
 
-/** Only a controller of this zone renames its row, and that with NB_Global.name, which is what it was. */
+/** Warns that another client renamed the row although NB_Global.name is unchanged. */
 function warnRenamed(plan: Plan, { _uuid: uuid, name: given }: AvailabilityZone, name: string): void {
   plan.reject({
     reason: "zone-renamed",
     text:
-      `somebody else has renamed this zone's row (Availability_Zone ${uuid}) to ${given}: it is called ${name} again, ` +
-      `as NB_Global.name says, which has not changed`,
+      `another client renamed this zone (Availability_Zone ${uuid}) to ${given}: restoring the name ${name} ` +
+      "from NB_Global.name",
     subject: { database: "icSb", table: "Availability_Zone", uuid, name: given },
   });
 }
 
-/** Service monitors name their zone by its name instead of referring to its row. */
+/** Updates service monitors, which refer to their zone by name. */
 function renameMonitors(view: ZoneView, plan: Plan, before: string, name: string): void {
   const wanted = {
     columns: { source_availability_zone: name },
-    why: `availability-zone: ${before} is called ${name} now`,
+    why: `availability-zone: ${before} was renamed to ${name}`,
   };
   for (const monitor of view.icSb.Service_Monitor) {
     if (monitor.source_availability_zone === before)
@@ -99,12 +96,12 @@ function renameMonitors(view: ZoneView, plan: Plan, before: string, name: string
   }
 }
 
-/** The server refuses to delete a row that others refer to, so all go at once. */
+/** Deletes the zone and its rows in one transaction, to satisfy referential integrity. */
 function deleteZoneRows(view: ZoneView, plan: Plan): void {
   const { retired } = view.identity;
   const row = retired === null ? undefined : view.icSb.Availability_Zone.get(retired);
   if (row === undefined) return;
-  const metadata = { why: `availability-zone: NB_Global.name is empty, ${row.name} takes no part any more` };
+  const metadata = { why: `availability-zone: NB_Global.name is empty, unregistering ${row.name}` };
   for (const table of ZONE_OWNED_TABLES)
     for (const owned of view.icSb[table])
       if (isOwnedByZone(owned, row)) plan.delete("icSb", table, owned, metadata);

@@ -1,6 +1,6 @@
 /**
- * Gateways, both ways: chassis of this zone with is-interconn are made known to the others, and the others'
- * gateways become chassis with is-remote here. A unit is a name, of a chassis, a gateway or both.
+ * Registers local chassis with `is-interconn` as IC-SB gateways, and creates SB chassis with `is-remote` for
+ * the gateways of other zones. Work keys are chassis or gateway names.
  */
 import type { RowRef, ZoneView } from "#core/model/index";
 import { isOptionChanged, isTrue, oldAndNewRows, STRICT_OPTION } from "#core/model/index";
@@ -96,18 +96,19 @@ export const gatewayReconciler: Reconciler = {
 };
 
 /**
- * Whether a gateway that somebody else has given to another zone is ours all the same: it was in this run,
- * and its chassis is there.
+ * Checks whether a gateway was reassigned to another zone while its chassis is still local, and reports it.
  */
 function shouldReclaim(view: ZoneView, plan: Plan, gateway: Gateway): boolean {
   const chassis = view.sbIndexes.chassisByName.get(gateway.name);
   if (!view.isReassigned(gateway) || chassis === undefined || isRemoteChassis(chassis)) return false;
   if (!isTrue(chassis.other_config.get("is-interconn"))) return false;
-  reportReclaimedRow(view, plan, gatewayRef(gateway), gateway, `Chassis ${chassis.name} is of this zone`);
+  reportReclaimedRow(view, plan, gatewayRef(gateway), gateway, `Chassis ${chassis.name} is local`);
   return true;
 }
 
-/** The gateways of a zone that asks for too many, among which those come first that have a chassis here. */
+/**
+ * Returns the gateways that compete with a chassis under the quota. Gateways with a chassis have priority.
+ */
 function listQuotaCompetitors(view: ZoneView, { name }: Chassis): readonly Gateway[] {
   const gateway = view.icSbIndexes.gatewayByName.get(name);
   return gateway === undefined ? [] : GATEWAY_QUOTA.listCompetingRows(view, gateway.availability_zone);
@@ -135,7 +136,7 @@ function planLocalGateway(
   if (wanted === undefined || view.zone === null) {
     if (gateway === undefined) return;
     plan.delete("icSb", "Gateway", gateway, {
-      why: `gateways: ${gateway.name} is no chassis with is-interconn here`,
+      why: `gateways: no local chassis ${gateway.name} with is-interconn`,
     });
     return;
   }
@@ -147,7 +148,7 @@ function planLocalGateway(
     (encap) =>
       current.some((one) => isSameEncap(one, encap)) || isTunnelEndpointFree(view, plan, encap, wanted),
   );
-  // With none left there is no gateway: the server's refusal makes an error of that.
+  // If every endpoint conflicts, send them anyway, so that the server's rejection is reported as an error.
   const usable = free.length > 0 ? free : possible;
   const uuids = usable.map((encap) => {
     const same = current.find((candidate) => isSameEncap(candidate, encap));
@@ -178,13 +179,13 @@ function planLocalGateway(
 }
 
 function planRemoteChassis(view: ZoneView, plan: Plan, gateway: Gateway, chassis: Chassis | undefined): void {
-  const why = `gateways: ISB Gateway ${gateway.name} of another zone`;
+  const why = `gateways: IC-SB Gateway ${gateway.name} of another zone`;
   if (chassis !== undefined && !isRemoteChassis(chassis)) {
-    // The row of a former name holds it: that is said of the zone.
+    // The gateway is registered under the zone's former name, which the zone reconciler reports.
     if (view.isOwnGateway(gateway)) return;
     plan.warn({
       reason: "gateway-name-taken",
-      text: `Chassis ${chassis.name} is of this zone, and another zone has a gateway of the same name: one of them must be renamed`,
+      text: `local chassis ${chassis.name} has the same name as a remote gateway: rename one of them`,
       subject: chassisRef(chassis),
       decidedBy: gatewayRef(gateway),
     });
@@ -198,7 +199,7 @@ function planRemoteChassis(view: ZoneView, plan: Plan, gateway: Gateway, chassis
   const subject = gatewayRef(gateway);
   const rejection = GATEWAY_QUOTA.check(view, plan, gateway);
   if (rejection !== null)
-    plan.explain?.({ ...rejection, text: `gateway ${gateway.name} of another zone is not used`, subject });
+    plan.explain?.({ ...rejection, text: `remote gateway ${gateway.name} is ignored`, subject });
   const rejections = encaps.map((encap) => rejection ?? checkTunnelAddress(view, plan, encap, subject));
   const allowed = encaps.filter((_, i) => rejections[i] === null);
   if (allowed.length === 0) {
@@ -246,7 +247,7 @@ function filterSupportedEncaps<E extends AnyEncap>(
 ): E[] {
   return encaps.filter((encap) => {
     if (view.allowsEnumValue(database, "Encap", "type", encap.type)) return true;
-    const text = `${subject.table} ${subject.name}: the server's schema has no encapsulation type ${encap.type}, it is left out`;
+    const text = `${subject.table} ${subject.name}: ignoring encapsulation type ${encap.type}: not supported by the server's schema`;
     plan.warn({ reason: "encap-type-unknown", text, subject });
     return false;
   });
@@ -255,7 +256,7 @@ function filterSupportedEncaps<E extends AnyEncap>(
 function warnNoEncap(plan: Plan, subject: RowRef): void {
   plan.warn({
     reason: "no-encap",
-    text: `${subject.table} ${subject.name} has no encapsulation and is left out`,
+    text: `${subject.table} ${subject.name} has no encapsulation and is ignored`,
     subject,
   });
 }

@@ -1,7 +1,4 @@
-/**
- * The commonest mistakes with a router's port on a transit switch. None of them keeps the port from being
- * made known, and each of them keeps packets from getting through.
- */
+/** Detects common mistakes in transit port configuration that break forwarding but not registration. */
 import type { ReasonCode, ZoneView } from "#core/model/index";
 import { isTrue, routerPortRef, switchPortRef } from "#core/model/index";
 import type { Plan } from "#core/reconcile/index";
@@ -12,11 +9,11 @@ import { prefixWithZone } from "../shared/diagnostics.ts";
 interface Misconfiguration {
   readonly reason: ReasonCode;
   readonly text: string;
-  /** What to do about it. */
+  /** The suggested fix. */
   readonly advice?: string;
 }
 
-/** What keeps other zones from reaching a router's port, and its packets from getting there. */
+/** A problem that makes a router port unreachable from other zones. */
 interface GatewayMisconfiguration extends Misconfiguration {
   readonly reason:
     | "no-southbound-port-binding"
@@ -26,7 +23,7 @@ interface GatewayMisconfiguration extends Misconfiguration {
     | "gateway-not-interconn";
 }
 
-/** Finds what is wrong with a local port; the first of several, for the others may follow from it. */
+/** Reports only the first problem of a local port, because later problems may be its consequences. */
 export function reportPortMisconfiguration(
   view: ZoneView,
   plan: Plan,
@@ -64,14 +61,18 @@ function describeRouterPort(view: ZoneView, routerPort: LogicalRouterPort, switc
 
 function describeMissingRouterPort(name: string | undefined): Misconfiguration {
   return name === undefined
-    ? { reason: "no-router-port", text: "options:router-port is not set: no router is behind it" }
+    ? { reason: "no-router-port", text: "options:router-port is not set" }
     : {
         reason: "router-port-missing",
-        text: `options:router-port is ${name}, and no router has a port of that name`,
+        text: `options:router-port is ${name}, but that router port does not exist`,
       };
 }
 
-/** @param bound whether northd knows the switch's port */
+/**
+ * Returns the first gateway problem of a router port, or null.
+ *
+ * @param bound whether the peer switch port has an SB Port_Binding
+ */
 export function findGatewayMisconfiguration(
   view: ZoneView,
   routerPort: LogicalRouterPort,
@@ -81,35 +82,35 @@ export function findGatewayMisconfiguration(
   if (!bound)
     return {
       reason: "no-southbound-port-binding",
-      text: "there is no SB Port_Binding for it",
-      advice: "does ovn-northd run?",
+      text: "no SB Port_Binding",
+      advice: "check that ovn-northd is running",
     };
   const router = view.nbIndexes.routerByPort.get(routerPort._uuid);
-  // northd then leaves out all of its ports, and their gateways have nothing to do with that.
+  // northd omits all ports of a disabled router, regardless of their gateways.
   if (router?.enabled === false) return null;
   if (router?.options.has("chassis") === true)
     return {
       reason: "gateway-router",
-      text: "it is on a gateway router (options:chassis), whose ports have no gateway chassis, so that no other zone can reach it",
+      text: "unreachable from other zones: ports of a gateway router (options:chassis) cannot have gateway chassis",
     };
   const gateway = view.sbIndexes.portByName.get(`cr-${name}`);
   if (gateway === undefined)
     return {
       reason: "no-gateway-chassis",
-      text: "it has no gateway chassis, so that no other zone can reach it",
+      text: "unreachable from other zones: no gateway chassis",
       advice: `ovn-nbctl lrp-set-gateway-chassis ${name} CHASSIS`,
     };
   const chassis = gateway.chassis === null ? undefined : view.sb.Chassis.get(gateway.chassis);
   if (chassis === undefined)
     return {
       reason: "gateway-not-bound",
-      text: "none of its gateway chassis has taken it, so that no other zone can reach it",
-      advice: "are they there (ovn-sbctl show)?",
+      text: "unreachable from other zones: not claimed by any gateway chassis",
+      advice: "check that the chassis are running (ovn-sbctl show)",
     };
   if (isTrue(chassis.other_config.get("is-interconn"))) return null;
   return {
     reason: "gateway-not-interconn",
-    text: `its gateway chassis ${chassis.name} is not made known to other zones`,
-    advice: "there, ovs-vsctl set Open_vSwitch . external_ids:ovn-is-interconn=true",
+    text: `gateway chassis ${chassis.name} is not enabled for interconnection`,
+    advice: "on that chassis, run ovs-vsctl set Open_vSwitch . external_ids:ovn-is-interconn=true",
   };
 }

@@ -1,4 +1,4 @@
-/** Ports of other zones on transit switches, as switch ports of type `remote` here. */
+/** Creates switch ports of type `remote` for the transit switch ports of other zones. */
 import type { RowRef, ZoneView } from "#core/model/index";
 import { findSwitchForTransitSwitch, icPortRef, switchPortRef } from "#core/model/index";
 import type { DesiredRow, Plan } from "#core/reconcile/index";
@@ -12,14 +12,13 @@ import { checkPortName, PORT_QUOTA } from "./port-guards.ts";
 import { checkPortAddress, sanitizeRemoteAddresses } from "./remote-port-addresses.ts";
 import { PORT_ENCAPS_FEATURE } from "./tables.ts";
 
-/** Where a switch port is. */
+/** A switch port and its transit switch. */
 export interface SwitchPortLocation {
   readonly port: LogicalSwitchPort | undefined;
-  /** The transit switch that the port is on. */
   readonly transitSwitch: string | undefined;
 }
 
-/** Asks for what makes a port of another zone known here; without `binding` there is none. */
+/** Plans the local switch port for a remote port. Deletes it if `binding` is undefined. */
 export function planRemotePort(
   view: ZoneView,
   plan: Plan,
@@ -27,7 +26,7 @@ export function planRemotePort(
   binding: IcPortBinding | undefined,
 ): void {
   const { port, transitSwitch } = location;
-  // One on a switch that claims to be a transit switch, but isn't used as one, moves to the one that is.
+  // A port on a duplicate transit switch moves to the chosen logical switch.
   const claimed = port !== undefined && view.nbIndexes.switchByPort.has(port._uuid);
   const remote = claimed && port.type === "remote" ? port : undefined;
   const logicalSwitch =
@@ -39,7 +38,7 @@ export function planRemotePort(
     warnPortNameTaken(
       plan,
       switchPortRef(port),
-      `port ${port.name} of another zone can't be made on ${requested.transit_switch}: a port of this name exists`,
+      `cannot create remote port ${port.name} on ${requested.transit_switch}: a port with this name already exists`,
     );
     return;
   }
@@ -59,7 +58,7 @@ export function planRemotePort(
         external_ids: encap.external_ids,
       },
       initial: () => ({ name: wanted.logical_port, type: "remote", up: true }),
-      why: `port-bindings: ISB Port_Binding ${wanted.logical_port} on ${wanted.transit_switch} of another zone`,
+      why: `port-bindings: IC-SB Port_Binding ${wanted.logical_port} on ${wanted.transit_switch} of another zone`,
     });
   }
   const parentSwitch = remote === undefined ? logicalSwitch : view.nbIndexes.switchByPort.get(remote._uuid);
@@ -89,9 +88,9 @@ function describeRemoval(
   if (binding === undefined) return `no other zone has a port ${port.name}`;
   const { transit_switch: transitSwitch } = binding;
   if (!view.icNbIndexes.transitSwitchByName.has(transitSwitch))
-    return `no INB Transit_Switch ${transitSwitch}`;
+    return `no IC-NB Transit_Switch ${transitSwitch}`;
   const verdict = rejection === null ? "on a different logical switch" : describeRejection(rejection);
-  return `ISB Port_Binding ${port.name} on ${transitSwitch} is ${verdict}`;
+  return `IC-SB Port_Binding ${port.name} on ${transitSwitch} is ${verdict}`;
 }
 
 /** Applies the guards and the quota to another zone's port. Returns null if the port is allowed. */
@@ -103,22 +102,22 @@ function checkRemotePort(
   exists: boolean,
 ): Rejection | null {
   const { logical_port: name, transit_switch: transitSwitch } = binding;
-  const description = `port ${name} of another zone on ${transitSwitch}`;
+  const description = `remote port ${name} on ${transitSwitch}`;
   const conflict =
     checkPortName(view, plan, { name, table: "Logical_Switch_Port", exists, description }) ??
     (logicalSwitch === undefined ? null : checkPortAddress(view, plan, binding, logicalSwitch));
   if (conflict !== null) return conflict;
   const rejection = PORT_QUOTA.check(view, plan, binding);
   if (rejection !== null)
-    plan.explain?.({ ...rejection, text: `${description} is left out`, subject: icPortRef(binding) });
+    plan.explain?.({ ...rejection, text: `${description} is ignored`, subject: icPortRef(binding) });
   return rejection;
 }
 
 const REQUESTED_ENCAP_OPTION = "requested-encap-ip";
-/** Tells our request from one that the CMS made. */
+/** Distinguishes the controller's `requested-encap-ip` from a value that the CMS set. */
 const ENCAP_MARKER_KEY = "ic-encap-ip";
 
-/** By which of the gateway's tunnel addresses a port is to be reached, unless the CMS said that itself. */
+/** Returns the keys that select the tunnel address of a remote port, unless the CMS has selected it. */
 function getEncapMapKeys(
   view: ZoneView,
   port: LogicalSwitchPort | undefined,
@@ -134,15 +133,15 @@ function getEncapMapKeys(
   return { options: { [REQUESTED_ENCAP_OPTION]: ip }, external_ids: { [ENCAP_MARKER_KEY]: ip } };
 }
 
-/** Where the packets for a remote port are sent to, unless the CMS said that itself. */
+/** Binds a remote port to its gateway's chassis, unless the CMS has set `requested-chassis`. */
 function planChassis(view: ZoneView, plan: Plan, port: LogicalSwitchPort, binding: IcPortBinding): void {
   const southbound = view.sbIndexes.portByName.get(port.name);
-  // Before northd has made it one of this type it is none of ours.
+  // The binding belongs to a different port until northd sets this type.
   if (southbound?.type !== "remote" || port.options.has("requested-chassis")) return;
   const chassis = findRemoteChassis(view, binding);
   if (!chassis && binding.gateway !== "") reportMissingGateway(plan, binding, chassis === null);
   if (chassis === undefined) return;
-  const why = `port-bindings: ISB Port_Binding ${port.name} has gateway ${binding.gateway}`;
+  const why = `port-bindings: IC-SB Port_Binding ${port.name} has gateway ${binding.gateway}`;
   updateRow(view, plan, "sb", "Port_Binding", southbound, {
     columns: { chassis: chassis?._uuid ?? null },
     why,
@@ -158,7 +157,7 @@ function reportMissingGateway(plan: Plan, binding: IcPortBinding, isForeign: boo
   }
   plan.reject({
     reason: "gateway-zone-mismatch",
-    text: `port ${port} of another zone has gateway ${name}, which is not that zone's here: it gets none`,
+    text: `remote port ${port}: ignoring gateway ${name}: it does not belong to the port's zone`,
     subject,
   });
 }

@@ -1,6 +1,6 @@
 /**
- * Ports of transit routers, as INB asks for them: the zone that has the port's chassis makes it known in ISB,
- * and then it becomes a router port in every zone. A unit is a port's name.
+ * Reconciles IC-NB Transit_Router_Port rows. The zone with the port's chassis registers the port in IC-SB,
+ * and every zone then creates a router port. Work keys are port names.
  */
 import type { RowChange, ZoneView } from "#core/model/index";
 import {
@@ -84,7 +84,7 @@ export const transitRouterPortReconciler: Reconciler = {
     const binding = view.icSbIndexes.portByName.get(name);
     if (icNbPort === undefined || router === undefined) {
       const isOwn = binding?.type === "transit-router-port" && binding.availability_zone === view.zone;
-      const why = `transit-router-ports: no INB Transit_Router_Port ${name}`;
+      const why = `transit-router-ports: no IC-NB Transit_Router_Port ${name}`;
       if (isOwn) plan.delete("icSb", "Port_Binding", binding, { why });
       planRouterPort(view, plan, name, undefined);
       return;
@@ -108,10 +108,7 @@ function* listPortsOnChassis(view: ZoneView, chassis: string): Generator<string,
   for (const port of getPortIndexes(view).icNbTransitRouterPortByChassis.find(chassis)) yield port.name;
 }
 
-/**
- * All ports of a transit router whose logical router came, went, or is another one's now; and those that were
- * moved.
- */
+/** Returns the ports that moved, and all ports of a transit router whose logical router may have changed. */
 function keysForChangedRouter(change: RowChange<LogicalRouter>, view: ZoneView): string[] {
   const names = oldAndNewRows(change).flatMap((row) => row.options.get("interconn-tr") ?? []);
   const moved = symmetricDifference(change.old?.ports, change.new?.ports).flatMap(
@@ -143,7 +140,7 @@ interface ResolvedPort {
   readonly binding: PortBinding;
 }
 
-/** The port of the logical router here; without `requested` there is to be none. */
+/** Plans the local router port. Deletes it if `requested` is undefined. */
 function planRouterPort(view: ZoneView, plan: Plan, name: string, requested: ResolvedPort | undefined): void {
   const existing = [...view.nbIndexes.routerPortByTransitRouterPort.find(name)];
   const portRequest = {
@@ -159,7 +156,7 @@ function planRouterPort(view: ZoneView, plan: Plan, name: string, requested: Res
   if (wanted !== undefined && sameNamePort !== undefined && !existing.includes(sameNamePort)) {
     plan.reject({
       reason: "port-name-taken",
-      text: `Transit_Router_Port ${name} can't be made on ${wanted.router.name}: a port of this name exists`,
+      text: `cannot create Transit_Router_Port ${name} on ${wanted.router.name}: a port with this name already exists`,
       subject: routerPortRef(sameNamePort),
     });
     return;
@@ -179,7 +176,7 @@ function planRouterPort(view: ZoneView, plan: Plan, name: string, requested: Res
           "requested-tnl-key": String(binding.tunnel_key),
         },
       },
-      why: `transit-router-ports: INB Transit_Router_Port ${name} on ${router.name}`,
+      why: `transit-router-ports: IC-NB Transit_Router_Port ${name} on ${router.name}`,
     });
   }
   reconcileRows(view, plan, {
@@ -190,10 +187,10 @@ function planRouterPort(view: ZoneView, plan: Plan, name: string, requested: Res
     desired,
     deletionReason: () => {
       if (rejection !== null)
-        return `transit-router-ports: INB Transit_Router_Port ${name} is ${describeRejection(rejection)}`;
+        return `transit-router-ports: IC-NB Transit_Router_Port ${name} is ${describeRejection(rejection)}`;
       return wanted === undefined
-        ? `transit-router-ports: port ${name} is missing from INB or ISB`
-        : `transit-router-ports: ${name} is not on that router any more`;
+        ? `transit-router-ports: port ${name} is missing from IC-NB or IC-SB`
+        : `transit-router-ports: ${name} is no longer on this router`;
     },
     parent: (row) => {
       const uuid = row === null ? logicalRouter?._uuid : findParentUuid(row._uuid);

@@ -1,7 +1,4 @@
-/**
- * Which service monitors of other zones are run here: whoever can write to the global database can ask for
- * any.
- */
+/** Guards for service monitors of other zones. Any client that can write to IC-SB can request any monitor. */
 import type { Diagnostic, RowRef, ZoneView } from "#core/model/index";
 import {
   getNumericZoneOption,
@@ -22,18 +19,18 @@ const LEARN_OPTION = "ic-svc-monitor-learn";
 const DENY_OPTION = "ic-svc-monitor-deny";
 const MAX_MONITORS_OPTION = "ic-max-svc-monitors";
 
-/** What a monitor is where the schema has no column for it. */
+/** The implied type if the schema has no type column. */
 export const SUPPORTED_MONITOR_TYPE = "load-balancer";
 
-/** What decides for all monitors at once. */
+/** The NB_Global options that affect all monitors. */
 export const MONITOR_OPTIONS = [STRICT_OPTION, LEARN_OPTION, DENY_OPTION, MAX_MONITORS_OPTION] as const;
 
 /** Service_Monitor.options of ovn-sb(5). */
 const KNOWN_OPTIONS = ["interval", "timeout", "success_count", "failure_count"];
-/** By this northd names the zone that is asked, and controllers hand it on. */
+/** The option in which northd names the target zone. Controllers copy it. */
 const ZONE_OPTION = "az-name";
 
-/** What zones ask for, and is run here; for the others it is said why not. */
+/** Returns the requested monitors that pass the guards, and reports the others. */
 export function filterAcceptedMonitors(
   view: ZoneView,
   plan: Plan,
@@ -50,7 +47,7 @@ export function filterAcceptedMonitors(
 
 interface MonitorRejection extends Rejection {
   readonly text: string;
-  /** Whether it is what the administrator wants, and worth no warning. */
+  /** Whether the rejection is configured policy and needs no warning. */
   readonly quiet: boolean;
 }
 
@@ -70,7 +67,7 @@ function checkZonePolicy(
   if (denied.some((name) => name.trim() === zone))
     return {
       reason: "monitor-zone-denied",
-      text: `NB_Global.options:${DENY_OPTION} has ${zone}`,
+      text: `NB_Global.options:${DENY_OPTION} contains ${zone}`,
       quiet: true,
       decidedBy: zoneOptionRef(view, DENY_OPTION),
     };
@@ -87,31 +84,31 @@ function checkAddresses(
   const addresses = port === undefined ? [] : listPortIps(port);
   const target = monitorHostKey(ip);
   if (target === null || (addresses.length > 0 && !addresses.includes(target)))
-    return { reason: "monitor-ip-port-mismatch", text: `${ip} is no address of ${name}`, quiet: false };
+    return { reason: "monitor-ip-port-mismatch", text: `${ip} is not an address of ${name}`, quiet: false };
   const source = monitorHostKey(src_ip);
   if (source !== null && !addresses.includes(source) && !view.nbIndexes.routerPortByAddress.has(source))
     return null;
-  const text = `${src_ip} is ${source === null ? "no address" : "an address of this zone"}, and can't be where another one asks from`;
+  const text = `source address ${src_ip} ${source === null ? "is invalid" : "belongs to this zone"}`;
   return { reason: "monitor-source-not-remote", text, quiet: false };
 }
 
-/** IP addresses that a port is known to have. */
+/** Returns the IP addresses of a port, or an empty list if they are unknown. */
 function listPortIps({ mac }: PortBinding): string[] {
-  // With "unknown" it may have others, too.
+  // A port with the address "unknown" can use any address.
   if (mac.includes("unknown")) return [];
   return hostKeys(mac).filter((key) => !isMacKey(key));
 }
 
 /**
- * Whether what one monitor of a zone is decides about others: it asks for more than it may have, or did
- * before some were gone.
+ * Checks whether a zone may exceed the monitor limit, counting `removedCount` deleted monitors. If so, a
+ * change to one monitor can affect the others.
  */
 export function exceedsMonitorLimit(view: ZoneView, zone: string, removedCount: number): boolean {
   const limit = getNumericZoneOption(view, MAX_MONITORS_OPTION);
   return limit !== null && getMonitorIndexes(view).icSbMonitorBySource.count(zone) + removedCount > limit;
 }
 
-/** Whether a monitor that another zone asks for would be run here. */
+/** Checks whether a monitor targets this zone and passes the guards. */
 export function isMonitorAccepted(view: ZoneView, monitor: ServiceMonitor): boolean {
   return monitor.target_availability_zone === view.zoneName && checkMonitorGuards(view, monitor) === null;
 }
@@ -125,13 +122,13 @@ export function checkMonitorGuards(view: ZoneView, monitor: ServiceMonitor): Rej
   return { reason: "too-many-monitors", decidedBy: zoneOptionRef(view, MAX_MONITORS_OPTION) };
 }
 
-/** The place of a monitor in what its zone asks for, if that is beyond what it may have. */
+/** Returns a monitor's rank within its zone if that exceeds the limit, otherwise null. */
 function getRankOverLimit(view: ZoneView, monitor: ServiceMonitor): number | null {
   const limit = getNumericZoneOption(view, MAX_MONITORS_OPTION);
   const zone = monitor.source_availability_zone;
   if (limit === null || getMonitorIndexes(view).icSbMonitorBySource.count(zone) <= limit) return null;
   const rank = rankMonitors(view, zone).get(monitorKey(monitor));
-  // One that can't be run now takes nobody's place.
+  // A monitor that cannot run does not count toward the limit.
   return rank === undefined || rank < limit ? null : rank;
 }
 
@@ -150,15 +147,12 @@ function isWithinLimit(view: ZoneView, plan: Plan, monitor: ServiceMonitor): boo
   if (rank === limit)
     plan.warn({
       ...diagnostic,
-      text: `zone ${zone} asks for ${rankMonitors(view, zone).size} service monitors, and NB_Global.options:${MAX_MONITORS_OPTION} is ${limit}: those that came later are left out`,
+      text: `zone ${zone} requests ${rankMonitors(view, zone).size} service monitors, but NB_Global.options:${MAX_MONITORS_OPTION} is ${limit}: ignoring the newest monitors`,
     });
   return false;
 }
 
-/**
- * The keys of what a zone asks for and can be run, with their places in the order in which there is room:
- * first what is run already.
- */
+/** Ranks the runnable monitors that a zone requests, by key. Monitors that already run come first. */
 const rankMonitors = memoizePerPass((view: ZoneView, zone: string): ReadonlyMap<string, number> => {
   const keys = new Set<string>();
   for (const monitor of getMonitorIndexes(view).icSbMonitorBySource.find(zone)) {
@@ -183,7 +177,7 @@ function hasPort(view: ZoneView, { logical_port: name }: ServiceMonitor): boolea
   return isPortUp(view.sbIndexes.portByName.get(name));
 }
 
-/** Whether zones can tell each other of such a monitor. */
+/** Checks whether IC-SB can represent a monitor. */
 export function isMonitorSupported(monitor: {
   readonly type: string | null;
   readonly protocol: string | null;
@@ -209,7 +203,7 @@ export function acceptedOptions(
   const kept = [...options].filter(isKnown);
   if (kept.length === options.size) return options;
   const names = [...options].filter((pair) => !isKnown(pair)).map(([name]) => name);
-  const text = `its options ${names.join(", ")} are not known, and left out`;
+  const text = `ignoring unknown options ${names.join(", ")}`;
   plan.reject(toDiagnostic(monitor, { reason: "monitor-option-unknown", text, quiet: false }));
   return new Map(kept);
 }
@@ -219,7 +213,7 @@ function toDiagnostic(monitor: ServiceMonitor, { reason, text }: MonitorRejectio
   const subject: RowRef = { database: "icSb", table: "Service_Monitor", uuid: monitor._uuid, name };
   return {
     reason,
-    text: `service monitor of ${name}, ${ip} port ${port}, that zone ${zone} asks for: ${text}`,
+    text: `service monitor of ${name} (${ip} port ${port}) requested by zone ${zone}: ${text}`,
     subject,
   };
 }

@@ -8,9 +8,7 @@ export function prefixWithZone(view: ZoneView, diagnostic: Diagnostic): Diagnost
   return { ...diagnostic, text: `zone ${view.zoneName || view.identity.name}: ${text}`, summary };
 }
 
-/**
- * Says that somebody else has given a row of ours to another zone, that it is taken back, and why it is ours.
- */
+/** Reports that the controller reclaims a row which another client reassigned to a different zone. */
 export function reportReclaimedRow(
   view: ZoneView,
   plan: Plan,
@@ -22,8 +20,8 @@ export function reportReclaimedRow(
   plan.reject({
     reason: "row-reassigned",
     text:
-      `somebody else has given ${subject.table} ${subject.name} to zone ${zone}: it was this zone's since its controller ` +
-      `was started, and ${evidence}, so that it is this zone's again`,
+      `another client reassigned ${subject.table} ${subject.name} from this zone to zone ${zone}: ` +
+      `reclaiming it because ${evidence}`,
     subject,
   });
 }

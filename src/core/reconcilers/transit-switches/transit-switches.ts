@@ -1,7 +1,6 @@
 /**
- * Transit switches: each has a logical switch here, and one datapath with a tunnel key in the global
- * database, which the leader makes. A unit is a transit switch's name; the empty one stands for datapaths of
- * none.
+ * Reconciles transit switches. Each has a logical switch in NB, and an IC-SB datapath that the leader
+ * creates. Work keys are transit switch names; the empty key covers orphaned datapaths.
  */
 import type { ZoneView } from "#core/model/index";
 import {
@@ -59,7 +58,7 @@ export const transitSwitchReconciler: Reconciler = {
       Logical_Switch_Port: (change, view) => findContendedTransitSwitch(view, change),
     },
   },
-  formatKey: (name) => (name === "" ? "datapaths of no transit switch" : undefined),
+  formatKey: (name) => (name === "" ? "orphaned datapaths" : undefined),
   *keys(view) {
     for (const row of view.icNb.Transit_Switch) yield row.name;
     for (const name of view.nbIndexes.switchByTransitSwitch.keys()) yield String(name);
@@ -81,7 +80,7 @@ export const transitSwitchReconciler: Reconciler = {
   },
 };
 
-/** The transit switches whose keys somebody else had, who came or went. */
+/** Returns the transit switches that share a tunnel key with an added or deleted switch or router. */
 function findSwitchesSharingKeys(
   view: ZoneView,
   holders: Parameters<typeof findDatapathsSharingKeysByOwner>[1],
@@ -90,14 +89,14 @@ function findSwitchesSharingKeys(
 }
 
 /**
- * Datapaths of nothing: a conversion to an older schema and back leaves such rows of what was a transit
- * router's.
+ * Deletes datapaths without an owner. A schema downgrade and upgrade turns transit router datapaths into
+ * these.
  */
 function deleteOrphanDatapaths(view: ZoneView, plan: Plan): void {
   for (const row of view.icSbIndexes.datapathBySwitch.find("")) {
     if (row.type !== null && row.type !== "transit-switch") continue;
     plan.delete("icSb", "Datapath_Binding", row, {
-      why: "transit-switches: a datapath of no transit switch",
+      why: "transit-switches: datapath has no transit switch",
       leader: true,
     });
   }
@@ -114,7 +113,7 @@ function planDatapath(
   transitSwitch: TransitSwitch | undefined,
   datapaths: readonly DatapathBinding[],
 ): void {
-  const why = `transit-switches: INB Transit_Switch ${name}`;
+  const why = `transit-switches: IC-NB Transit_Switch ${name}`;
   const desired: DesiredRow<"icSb", "Datapath_Binding">[] = [];
   if (transitSwitch !== undefined) {
     const [current] = datapaths;
@@ -146,8 +145,8 @@ function planDatapath(
     desired,
     deletionReason: () =>
       transitSwitch === undefined
-        ? `transit-switches: no INB Transit_Switch ${name}`
-        : `transit-switches: ${name} has another datapath`,
+        ? `transit-switches: no IC-NB Transit_Switch ${name}`
+        : `transit-switches: duplicate datapath for ${name}`,
     leader: true,
   });
 }
@@ -186,20 +185,20 @@ function planSwitch(
       columns: {},
       initial: () => ({ name }),
       mapKeys: { other_config: keys },
-      why: `transit-switches: INB Transit_Switch ${name}`,
+      why: `transit-switches: IC-NB Transit_Switch ${name}`,
     });
   }
   reconcileRows(view, plan, {
     database: "nb",
     table: "Logical_Switch",
-    // Somebody may put a port there meanwhile, and then it has to stay.
+    // The deletion must fail if another client adds a port concurrently.
     verify: transitSwitch === undefined ? [] : ["ports"],
     existing: chosen === undefined ? others : [chosen, ...others],
     matchKeys: () => [""],
     desired,
     deletionReason: () =>
       transitSwitch === undefined
-        ? `transit-switches: no INB Transit_Switch ${name}`
-        : `transit-switches: ${name} has another switch`,
+        ? `transit-switches: no IC-NB Transit_Switch ${name}`
+        : `transit-switches: duplicate logical switch for ${name}`,
   });
 }
