@@ -6,7 +6,7 @@
 // - The libraries, by the TypeScript compiler: packages/ovsdb-client-ts/dist and dist/core.
 // - The programs: dist/NAME (build/programs.mjs).
 import { execFileSync } from "node:child_process";
-import { rmSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { buildPrograms } from "./build/programs.mjs";
 
@@ -27,6 +27,9 @@ if (!process.argv.includes("--programs")) {
   // The core's declarations name those of the client.
   buildLibrary("packages/ovsdb-client-ts", "packages/ovsdb-client-ts/dist");
   buildLibrary("src/core", "dist/core");
+  // The root package.json maps this alias to the sources, which are not published.
+  const scope = { type: "module", imports: { "#core/*": "./*.js" } };
+  writeFileSync(join(root, "dist/core/package.json"), JSON.stringify(scope));
 }
 for (const { name, bytes } of await buildPrograms())
   console.log(`dist/${name} ${Math.ceil(bytes / 1024)} kB`);

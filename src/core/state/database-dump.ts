@@ -61,6 +61,7 @@ export function describeUnreachable({ database, remote, reason }: UnreachableDat
     : `${name}: ${remote}: ${reason}`;
 }
 
+/** Options of `dumpDatabase`. */
 export interface DumpOptions {
   /** Credentials for `ssl:` remotes. */
   readonly tls?: TlsOptions;

@@ -12,7 +12,11 @@ import type {
   ServerState,
 } from "./probe-servers.ts";
 
-/** A snapshot or recording file is invalid or cannot be read. */
+/**
+ * A snapshot or recording file is invalid or cannot be read.
+ *
+ * @example if (error instanceof SnapshotError) console.error(error.message);
+ */
 export class SnapshotError extends Error {}
 
 /** Encodes a dump for a line of a snapshot or recording. */
