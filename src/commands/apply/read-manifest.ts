@@ -1,5 +1,3 @@
-// An interconnection from a file: YAML, or JSON, which is YAML, too. Mistakes are told with their place.
-
 import type { ErrorObject } from "ajv/dist/2020.js";
 import { Ajv2020 } from "ajv/dist/2020.js";
 import { isMap, isNode, isScalar, LineCounter, parseDocument } from "yaml";
@@ -8,7 +6,12 @@ import schema from "../../../json-schema/interconnection.json" with { type: "jso
 import { readInputFile } from "../shared/files.ts";
 import { CommandError } from "../shared/index.ts";
 
-/** @param file - : standard input. @throws CommandError */
+/**
+ * Reads and validates a YAML or JSON manifest.
+ *
+ * @param file a path, or "-" for stdin
+ * @throws CommandError with the line and column of each error
+ */
 export function readManifest(file: string): Manifest {
   const lines = new LineCounter();
   const document = parseDocument(readInputFile(file === "-" ? 0 : file).toString("utf8"), {
@@ -28,7 +31,7 @@ export function readManifest(file: string): Manifest {
     verbose: true,
   }).compile<Manifest>(schema);
   if (validate(content)) return content;
-  // Which of two descriptions something doesn't fit says nothing besides the mistake in it.
+  // An "if" error only repeats the error of the branch that failed.
   const errors = (validate.errors ?? []).filter(({ keyword }) => keyword !== "if");
   const messages = errors.map((error) => {
     const { instancePath, params } = error;
@@ -40,7 +43,7 @@ export function readManifest(file: string): Manifest {
     const found = path.length === 0 ? document.contents : document.getIn(path, true);
     const keys = isMap(found) ? found.items.map(({ key }) => key) : [];
     const node = keys.find((key) => isScalar(key) && String(key.value) === unknown) ?? found;
-    const what = unknown === null ? describeSchemaError(error) : `there is no ${unknown} here`;
+    const what = unknown === null ? describeSchemaError(error) : `unknown key "${unknown}"`;
     return `${at((isNode(node) && node.range?.[0]) || 0)}: ${path.length === 0 ? "" : `${path.join(".")}: `}${what}`;
   });
   throw new CommandError([...new Set(messages)].join("\n"));
@@ -51,6 +54,6 @@ function describeSchemaError({ keyword, message = "", params, parentSchema }: Er
   if (keyword === "pattern" && typeof parentSchema?.["description"] === "string")
     return `must be ${parentSchema["description"]}`;
   if (keyword === "type" && params["type"] === "object")
-    return "must have names with what belongs to them, as `ovn-ic export` prints it";
+    return "must be a mapping (see `ovn-icctl export` for an example)";
   return message;
 }

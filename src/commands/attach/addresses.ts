@@ -1,13 +1,16 @@
-// Which addresses a router gets on a transit switch: free ones, that nobody else gets meanwhile.
-
 import type { AddressPool, AttachmentPorts } from "#core/admin/index";
 import { PreconditionError } from "#core/admin/index";
 import { formatPrefix, parsePrefix, prefixesOverlap } from "#core/net/prefix";
+import { shellQuote } from "#core/util/printable";
 import type { AttachmentContext } from "../shared/admin/attachment.ts";
 import { getReservationOwner } from "../shared/admin/attachment.ts";
 import type { AttachOptions } from "./options.ts";
 
-/** The addresses that a router has reserved, or the next free ones. @throws PreconditionError */
+/**
+ * Returns the router's reserved addresses, or else the next free ones.
+ *
+ * @throws PreconditionError if a network is full
+ */
 export function chooseAddresses(context: AttachmentContext, ts: string, pool: AddressPool): string[] {
   const reserved = pool.reservedBy(getReservationOwner(context));
   if (reserved.length > 0) return reserved;
@@ -15,14 +18,14 @@ export function chooseAddresses(context: AttachmentContext, ts: string, pool: Ad
   return pool.nextFreeAddresses().map((address, i) => {
     const network = pool.networks[i];
     if (address === null && network !== undefined)
-      throw new PreconditionError(`${formatPrefix(network)} on ${ts} is full`);
+      throw new PreconditionError(`no free address in ${formatPrefix(network)} on ${ts}`);
     return address ?? "";
   });
 }
 
 /**
- * Where nobody has a port yet, any network will do that neither the zone's routers nor transit routers have:
- * from that of OVN's tutorial on.
+ * Returns the first address of a /24 that no local or transit router uses. The search starts at
+ * 169.254.100.0/24, the network of OVN's tutorial.
  */
 export function findUnusedNetworkAddress({ nb, icNb }: AttachmentContext): string {
   const ports = [...nb.table("Logical_Router_Port"), ...icNb.table("Transit_Router_Port")];
@@ -32,7 +35,7 @@ export function findUnusedNetworkAddress({ nb, icNb }: AttachmentContext): strin
     if (network !== null && !taken.some((used) => prefixesOverlap(used, network)))
       return formatPrefix(network);
   }
-  throw new PreconditionError("it takes an address that is free: --address says which");
+  throw new PreconditionError("cannot find an unused network; use --address");
 }
 
 /** Rejects invalid options that the database schemas would accept. @throws PreconditionError */
@@ -51,11 +54,11 @@ export function validateAttachOptions(
   for (const [wanted, name] of names)
     if (wanted !== undefined && name !== undefined && wanted !== name)
       throw new PreconditionError(
-        `its port is called ${name} already: ovn-ic detach ${zone}/${router} ${ts} removes it`,
+        `the router is already attached with port ${name}\nhint: ${shellQuote(["ovn-icctl", "detach", `${zone}/${router}`, ts])}`,
       );
   for (const { chassis } of gateway ?? [])
     if (sb !== null && sb.table("Chassis").index(["name"]).get(chassis) === undefined)
-      throw new PreconditionError(`zone ${zone} has no chassis ${chassis}: ovn-sbctl show lists them`);
+      throw new PreconditionError(`chassis ${chassis} not found in zone ${zone}\nhint: ovn-sbctl show`);
   const others = (nb.table("Logical_Router").index(["name"]).get(router)?.ports ?? [])
     .flatMap((uuid) => nb.table("Logical_Router_Port").get(uuid) ?? [])
     .filter(({ _uuid }) => _uuid !== ports?.router._uuid);
@@ -69,9 +72,11 @@ export function validateAttachOptions(
       }),
     );
     if (other !== undefined)
-      throw new PreconditionError(`${router} has the network of ${text} at ${other.name} already`);
+      throw new PreconditionError(`${text} overlaps the network of port ${other.name} on ${router}`);
     const owner = pool.findOwner(text);
     if (owner !== null && owner !== ports?.switch.name && owner !== getReservationOwner(context))
-      throw new PreconditionError(`${text} is taken by ${owner}: ovn-ic ipam list ${ts}`);
+      throw new PreconditionError(
+        `${text} is already allocated to ${owner}\nhint: ${shellQuote(["ovn-icctl", "ipam", "list", ts])}`,
+      );
   }
 }

@@ -1,10 +1,8 @@
-// What has become of a router's routes on a transit switch: `attach --wait` ends with it.
-
 import type { RouterSelector, RouteSummary } from "#core/explain/index";
 import { explainRoute, isPropagationPending, summarizeRoutes } from "#core/explain/index";
 import type { FleetState } from "#core/state/fleet-state";
 import { formatCountedNoun } from "#core/util/counted-noun";
-import { toPrintable } from "#core/util/printable";
+import { shellQuote, toPrintable } from "#core/util/printable";
 import type { ConvergenceResult } from "../shared/admin/convergence.ts";
 import {
   formatRouteVerdict,
@@ -13,7 +11,9 @@ import {
 } from "../shared/format/route-explanation.ts";
 import { EXIT_STATUS } from "../shared/output.ts";
 
-/** @returns what is not done yet; or, once controllers have nothing left to do, the verdicts */
+/**
+ * Evaluates `attach --wait`. Returns the reason to keep waiting, or the verdicts once no route is pending.
+ */
 export function checkRoutePropagation(
   fleet: FleetState,
   { zone, router }: RouterSelector,
@@ -23,13 +23,13 @@ export function checkRoutePropagation(
   const found = summarizeRoutes(fleet, from, over);
   if (found.length === 0)
     return {
-      message: toPrintable(`${zone}/${router} has no route to advertise yet.`),
+      message: toPrintable(`${zone}/${router} has no routes to advertise yet.`),
       status: EXIT_STATUS.ok,
     };
   const explain = ({ query: text }: RouteSummary) => explainRoute(fleet, { text, from, to: null, over });
   const pending = found.find(isPropagationPending);
   if (pending !== undefined) return formatRouteVerdict(explain(pending)).replace(/\.$/, "");
-  // What a zone keeps to itself, as it does default routes, nobody waits for; unless it is all.
+  // Ignore routes that the zone does not advertise, such as default routes, unless there are no others.
   const offered = found.filter(({ paths }) => paths.some(({ advertised }) => advertised !== null));
   const reported = offered.length > 0 ? offered : found;
   const stopped = reported.filter(({ verdict }) => verdict === "rejected");
@@ -40,7 +40,9 @@ export function checkRoutePropagation(
   const lines = [
     ...first.map(formatRouteVerdict),
     ...(more > 0
-      ? [`${formatCountedNoun(more, "more route")}: ovn-ic route list --zone ${toPrintable(zone)}`]
+      ? [
+          `${formatCountedNoun(more, "more route")}: ${shellQuote(["ovn-icctl", "route", "list", "--zone", zone])}`,
+        ]
       : []),
     ...new Set(first.flatMap(suggestRouteCommands)),
   ];

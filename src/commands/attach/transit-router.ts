@@ -1,6 +1,3 @@
-// `ovn-ic attach ROUTER TR` and `attach SWITCH TR`: a transit router has a port that leads to a switch of the
-// zone, as any router has, or to a port of a router there.
-
 import type { DatabaseEdit } from "#core/admin/index";
 import {
   addTransitRouterPort,
@@ -25,7 +22,11 @@ import { findUnusedNetworkAddress } from "./addresses.ts";
 import type { AttachOptions } from "./options.ts";
 import { suggestGateways } from "./options.ts";
 
-/** @throws PreconditionError */
+/**
+ * Plans a link from a transit router to a zone's logical switch or logical router.
+ *
+ * @throws PreconditionError if the options are invalid
+ */
 export function planTransitRouterAttach(
   context: AttachmentContext,
   tr: string,
@@ -34,10 +35,9 @@ export function planTransitRouterAttach(
   const { advertise, learn, tag, wait, gateway = [] } = options;
   if ([advertise, learn, tag].some((candidate) => candidate !== undefined) || wait === true)
     throw new PreconditionError(
-      "nobody advertises or learns routes over a transit router: --advertise, --learn, --tag and --wait are for transit switches",
+      "--advertise, --learn, --tag and --wait require a transit switch: transit routers do not exchange routes",
     );
-  if (gateway.length > 1)
-    throw new PreconditionError("a port of a transit router is on one chassis: name one --gateway");
+  if (gateway.length > 1) throw new PreconditionError("a transit router port accepts only one --gateway");
   return isLogicalRouter(context)
     ? planRouterLink(context, tr, options)
     : planSwitchLink(context, tr, options);
@@ -84,7 +84,7 @@ function planRouterLink(context: AttachmentContext, tr: string, options: AttachO
   const peer = choosePeerPortName(context, tr);
   const name = options.routerPort ?? own?.name ?? `lrp-${router}-${tr}`;
   const existing = listTransitRouterPorts(context, tr).find((port) => port.name === peer);
-  // It may have been cut off after the first step.
+  // An earlier run may have been interrupted after the first step.
   const chosen =
     own !== undefined
       ? null
@@ -109,7 +109,7 @@ function planRouterLink(context: AttachmentContext, tr: string, options: AttachO
     peer,
     networks,
     mac,
-    // Packets come in where the transit router's port is.
+    // Traffic enters the zone on the chassis of the transit router port.
     gateways: chassis === null ? null : [{ chassis, priority: DEFAULT_GATEWAY_PRIORITY }],
     suggested: home === null ? [] : [{ chassis: home, priority: DEFAULT_GATEWAY_PRIORITY }],
   };
@@ -122,7 +122,7 @@ function planRouterLink(context: AttachmentContext, tr: string, options: AttachO
     database: "nb",
     zone,
     prerequisite: (txn) => ensureLocalTransitRouterPort(txn, tr, peer),
-    prerequisiteError: `the controller of ${zone} has not made port ${peer} yet: run it again once it has`,
+    prerequisiteError: `the controller of ${zone} has not created port ${peer} yet; retry when it has`,
     fill: (txn) => connectRouter(txn, link),
   };
   return [createEditStep(icEdit, icNb), createEditStep(edit, nb)];
@@ -130,13 +130,17 @@ function planRouterLink(context: AttachmentContext, tr: string, options: AttachO
 
 const DEFAULT_GATEWAY_PRIORITY = 20;
 
-/** The other end of a link: the lowest address of the same network. @throws PreconditionError */
+/**
+ * Returns the lowest other address in the network, for the peer port.
+ *
+ * @throws PreconditionError if there is none
+ */
 function choosePeerAddress(text: string): string {
   const address = parsePrefix(text);
   const other =
     address &&
     findLowestFreeAddress(clearHostBits(address), (candidate) => isSameAddress(candidate, address));
   if (other === null)
-    throw new PreconditionError(`the network of ${text} has no second address, for the transit router`);
+    throw new PreconditionError(`the network of ${text} has no free address for the transit router`);
   return formatPrefix(other);
 }

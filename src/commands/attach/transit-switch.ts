@@ -1,5 +1,3 @@
-// What it takes to attach a router to a transit switch.
-
 import type { Transaction } from "ovsdb-client-ts";
 import { datumEquals } from "ovsdb-client-ts";
 import type { AttachmentSpec, DatabaseEdit } from "#core/admin/index";
@@ -14,11 +12,15 @@ import { chooseAddresses, validateAttachOptions } from "./addresses.ts";
 import type { AttachOptions } from "./options.ts";
 import { suggestGateways } from "./options.ts";
 
-/** @throws PreconditionError */
+/**
+ * Plans the attachment of a router to a transit switch.
+ *
+ * @throws PreconditionError if the options are invalid
+ */
 export function planSwitchAttach(context: AttachmentContext, ts: string, options: AttachOptions): EditStep[] {
   const { zone, router, nb, icNb } = context;
   const { pool } = requireAddressPool(context, ts);
-  // Its controller makes the zone's end of the switch.
+  // The zone's controller creates the local logical switch.
   const prerequisite = (txn: Transaction<Schemas["nb"]>): void => ensureLocalSwitch(txn, ts);
   const txn = nb.replica.transaction();
   prerequisite(txn);
@@ -45,11 +47,11 @@ export function planSwitchAttach(context: AttachmentContext, ts: string, options
   const attachStep = createEditStep({ database: "nb", zone, prerequisite, fill }, nb);
   if (networks === null || (ports !== null && datumEquals([...networks].sort(), ports.router.networks)))
     return [attachStep];
-  // Nobody else gets the addresses meanwhile.
+  // Reserve the addresses first, so that a concurrent command cannot allocate them.
   return [createEditStep(buildReservationEdit(context, ts, networks, ports?.switch.name), icNb), attachStep];
 }
 
-/** What the options say of the router port's own; null: to be removed. */
+/** Returns the router port options to set. A null value removes the option. */
 function buildRouteFilterOptions({ advertise, learn, tag }: AttachOptions): Map<string, string | null> {
   const requested = [
     ["ic-route-filter-adv", advertise === "" ? null : advertise],
@@ -59,7 +61,7 @@ function buildRouteFilterOptions({ advertise, learn, tag }: AttachOptions): Map<
   return new Map(requested.flatMap(([option, value]) => (value === undefined ? [] : [[option, value]])));
 }
 
-/** Ports of all zones share one space of names. */
+/** Port names must be unique across all zones. */
 function chooseSwitchPortName({ zone, router, icSb }: AttachmentContext, ts: string): string {
   const name = `lsp-${ts}-${router}`;
   const port = icSb.table("Port_Binding").index(["logical_port"]).get(name);

@@ -1,20 +1,20 @@
-// What depends on a zone: what would suffer if it went away.
-
 import { buildBackendZoneArgs } from "#core/diagnostics/fixes";
 import { getLearnedRouteSource } from "#core/model/index";
 import type { FleetState } from "#core/state/fleet-state";
 import { formatCountedNoun } from "#core/util/counted-noun";
+import { shellQuote } from "#core/util/printable";
 
+/** The resources that removing a zone would affect. */
 export interface ZoneDependents {
-  /** Routes that it advertises. */
+  /** The number of routes that the zone advertises. */
   readonly advertised: number;
-  /** Routes that others have learned from it, by zone; of zones whose databases are known. */
+  /** The number of routes learned from the zone, for each other zone that was read. */
   readonly learned: ReadonlyMap<string, number>;
-  /** Whether somebody still has routes that nobody advertises any more. */
+  /** Whether any zone has learned routes that are no longer advertised. */
   readonly hasStaleRoutes: boolean;
-  /** Load balancers with backends that are said to be there, by zone. */
+  /** The load balancer backends in the zone, by the zone that monitors them. */
   readonly backends: ReadonlyMap<string, readonly string[]>;
-  /** Zones whose databases are not known. */
+  /** The zones whose databases were not read. */
   readonly unknown: readonly string[];
 }
 
@@ -54,8 +54,8 @@ export function findZoneDependents({ ic, zones }: FleetState, name: string): Zon
 }
 
 /**
- * The command lines that tell load balancers a zone's new name, each with the zone that it is for. Backends
- * that are watched are known; others nobody looks for.
+ * Returns the commands, each with its zone, that update load balancers after a zone is renamed. Only backends
+ * with a health check are found.
  */
 export function listBackendRenameCommands(
   { zones }: FleetState,
@@ -71,20 +71,18 @@ export function listBackendRenameCommands(
   );
 }
 
-/** In words, each with what it is about; none: nothing depends on it, as far as it is known. */
+/** Describes each dependency. Returns [] if none was found. */
 export function describeDependents(
   { advertised, learned, backends }: ZoneDependents,
   name: string,
 ): string[] {
   return [
     ...(advertised > 0
-      ? [`it advertises ${formatCountedNoun(advertised, "route")}: ovn-ic az drain ${name} withdraws them`]
+      ? [
+          `it advertises ${formatCountedNoun(advertised, "route")} (withdraw with \`${shellQuote(["ovn-icctl", "az", "drain", name])}\`)`,
+        ]
       : []),
-    ...[...learned].map(
-      ([zone, many]) => `${zone} has learned ${formatCountedNoun(many, "route")} from there`,
-    ),
-    ...[...backends].map(
-      ([zone, list]) => `load balancers of ${zone} have backends there: ${list.join(", ")}`,
-    ),
+    ...[...learned].map(([zone, many]) => `${zone} has learned ${formatCountedNoun(many, "route")} from it`),
+    ...[...backends].map(([zone, list]) => `load balancers in ${zone} use its backends: ${list.join(", ")}`),
   ];
 }

@@ -1,5 +1,5 @@
-// What `ovn-ic az` does: in the zone's own northbound database where its controller is to act, and in the
-// global southbound database where there is none any more.
+// The `az` subcommands that write. They change the zone's NB if its controller is expected to act, and IC-SB
+// if the controller is gone.
 
 import { OvsdbError, SchemaError } from "ovsdb-client-ts";
 import type { DatabaseEdit } from "#core/admin/index";
@@ -38,7 +38,7 @@ export function drainZone(name: string, options: AzOptions): Promise<number> {
       if (advertised > 0) return `${name} still advertises ${formatCountedNoun(advertised, "route")}`;
       const [zone] = learned.keys();
       return zone !== undefined || hasStaleRoutes
-        ? `${zone ?? "a zone"} still has routes that it has learned`
+        ? `${zone ?? "a zone"} still has learned routes`
         : ROUTES_WITHDRAWN;
     });
   });
@@ -50,21 +50,22 @@ export function decommissionZone(name: string, options: AzOptions): Promise<numb
     const rows = await openDatabase(clients, "icSb", endpoints.icSb, selectAllTables("icSb"), timeout);
     const isRegistered = rows.table("Availability_Zone").index(["name"]).get(name) !== undefined;
     const fleet = await readFleet(options, process.env);
-    // It may have been removed before, by a command that was killed; or it is somebody's mistake.
+    // An interrupted run may have removed the zone already, or the name may be a typo.
     if (!isRegistered && !fleet.zones.has(name))
       writeEscaped(
         2,
-        `ovn-ic az decommission: nobody knows a zone ${toPrintable(name)}: ovn-ic az list has those that there are\n`,
+        `ovn-ic az decommission: unknown zone "${toPrintable(name)}"\nhint: ovn-icctl az list\n`,
       );
     if (isRegistered) {
       const reasons = describeDependents(findZoneDependents(fleet, name), name);
-      const what = reasons.length > 0 ? `it is needed: ${reasons.join("; ")}` : null;
+      const what = reasons.length > 0 ? `still in use: ${reasons.join("; ")}` : null;
       const blocker =
         what ?? (force ? null : await checkControllerStopped(name, clients, endpoints, timeout));
-      const message = `${name}: ${blocker}${force ? "" : `. ${FORCE_HINT}`}`;
-      if (blocker !== null && !dryRun && !force) throw new CommandError(message);
-      // Part of the plan: nothing else says what others lose.
-      if (blocker !== null) writeEscaped(2, `ovn-ic az decommission: ${toPrintable(message)}\n`);
+      const message = `${name}: ${blocker}`;
+      const hint = force ? "" : `\n${FORCE_HINT}`;
+      if (blocker !== null && !dryRun && !force) throw new CommandError(message + hint);
+      // The plan itself does not show what other zones lose.
+      if (blocker !== null) writeEscaped(2, `ovn-ic az decommission: ${toPrintable(message)}${hint}\n`);
     }
     const edit: DatabaseEdit<"icSb"> = {
       database: "icSb",
@@ -75,21 +76,23 @@ export function decommissionZone(name: string, options: AzOptions): Promise<numb
     if (status !== EXIT_STATUS.ok || dryRun) return status;
     return waitForConvergence("az decommission", options, (fleet) => {
       if (fleet.ic.icSbIndexes.zoneByName.has(name))
-        return `${name} has registered again: its controller runs`;
+        return `${name} has registered again: its controller is still running`;
       return findZoneDependents(fleet, name).hasStaleRoutes
-        ? "a zone still has routes that it has learned"
+        ? "a zone still has learned routes"
         : ROUTES_WITHDRAWN;
     });
   });
 }
 
-const FORCE_HINT = "--force does it all the same";
-const ROUTES_WITHDRAWN = converged("All others have let go.");
+const FORCE_HINT = "hint: use --force to proceed anyway";
+const ROUTES_WITHDRAWN = converged("Routes withdrawn from all zones.");
 
-/** Seconds that a controller has to show that it runs: a pass of a large zone takes some. */
+/** A reconciliation pass in a large zone can delay the response by several seconds. */
 const CONTROLLER_PING_TIMEOUT_SECONDS = 10;
 
-/** Why a zone's controller may still run, which would write again what is taken away; null: it doesn't. */
+/**
+ * Returns why the zone's controller may still be running and recreate deleted rows, or null if it is stopped.
+ */
 async function checkControllerStopped(
   name: string,
   clients: ClientPool,
@@ -101,11 +104,12 @@ async function checkControllerStopped(
       clients.openIc(endpoints),
       Math.min(1000 * CONTROLLER_PING_TIMEOUT_SECONDS, toTimeoutMs(timeout)),
     );
-    return typeof replies.get(name) === "number" ? "its controller runs: stop it first" : null;
+    return typeof replies.get(name) === "number" ? "its controller is running; stop it first" : null;
   } catch (error) {
     if (error instanceof SchemaError)
-      return "these databases are too old to tell whether its controller runs: see that it is stopped";
-    if (error instanceof OvsdbError) return `nobody could ask whether its controller runs: ${error.message}`;
+      return "cannot check whether its controller is running: the IC database schemas are too old";
+    if (error instanceof OvsdbError)
+      return `cannot check whether its controller is running: ${error.message}`;
     throw error;
   }
 }
@@ -113,14 +117,14 @@ async function checkControllerStopped(
 export function renameZone(name: string, next: string, options: AzOptions): Promise<number> {
   return withClients(options, async (clients, endpoints) => {
     const { timeout } = options;
-    if (next === "") throw new CommandError("a zone without a name takes no part: it needs one");
+    if (next === "") throw new CommandError("the new zone name must not be empty");
     const [rows, icSb] = await Promise.all([
       openZoneNb(clients, endpoints, name, {}, timeout, next),
       openDatabase(clients, "icSb", endpoints.icSb, { Availability_Zone: true }, timeout),
     ]);
     const [now] = [...rows.table("NB_Global")].map((row) => row.name);
     if (now !== name && now !== next)
-      throw new CommandError(`the zone is neither called ${name} nor ${next}, but "${now}"`);
+      throw new CommandError(`the zone is named "${now}", not "${name}" or "${next}"`);
     const zones = icSb.table("Availability_Zone");
     const edit: DatabaseEdit<"nb"> = {
       database: "nb",
@@ -133,13 +137,13 @@ export function renameZone(name: string, next: string, options: AzOptions): Prom
     for (const [zone, argv] of listBackendRenameCommands(fleet, name, next))
       writeEscaped(
         2,
-        `ovn-ic az rename: a load balancer of ${toPrintable(zone)} calls it ${toPrintable(name)}: ${shellQuote(argv)}\n`,
+        `ovn-ic az rename: a load balancer in ${toPrintable(zone)} still refers to ${toPrintable(name)}; update it: ${shellQuote(argv)}\n`,
       );
     if (status !== EXIT_STATUS.ok || options.dryRun === true) return status;
     return waitForConvergence("az rename", options, ({ ic: { icSbIndexes } }) =>
       icSbIndexes.zoneByName.has(next) && !icSbIndexes.zoneByName.has(name)
-        ? converged(`It is registered as ${next}.`)
-        : `its row is still called ${name}: if its controller doesn't run, ovn-ic az adopt ${name} ${next} renames it`,
+        ? converged(`Zone registered as ${toPrintable(next)}.`)
+        : `the zone is still registered as ${name}; if its controller is stopped, run ${shellQuote(["ovn-icctl", "az", "adopt", name, next])}`,
     );
   });
 }
@@ -148,15 +152,15 @@ export function adoptZone(former: string, name: string, options: AzOptions): Pro
   return withClients(options, async (clients, endpoints) => {
     const { force = false, dryRun = false, timeout } = options;
     if (former === name)
-      throw new CommandError("that is one name: ovn-ic az list has those that are registered");
+      throw new CommandError("the old and new names are the same\nhint: ovn-icctl az list");
     const rows = await openDatabase(clients, "icSb", endpoints.icSb, selectAllTables("icSb"), timeout);
     const isRegistered = rows.table("Availability_Zone").index(["name"]).get(former) !== undefined;
-    // Another zone may live under that name.
+    // Another active zone may be using the old name.
     const blocker =
       isRegistered && !force ? await checkControllerStopped(former, clients, endpoints, timeout) : null;
-    if (blocker !== null && !dryRun) throw new CommandError(`${former}: ${blocker}. ${FORCE_HINT}`);
+    if (blocker !== null && !dryRun) throw new CommandError(`${former}: ${blocker}\n${FORCE_HINT}`);
     if (blocker !== null)
-      writeEscaped(2, `ovn-ic az adopt: ${toPrintable(former)}: ${blocker}. ${FORCE_HINT}\n`);
+      writeEscaped(2, `ovn-ic az adopt: ${toPrintable(former)}: ${blocker}\n${FORCE_HINT}\n`);
     const edit: DatabaseEdit<"icSb"> = {
       database: "icSb",
       zone: null,

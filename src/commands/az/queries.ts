@@ -1,8 +1,9 @@
-// What `ovn-ic az` answers without writing anything.
+// The read-only `az` subcommands.
 
 import { isDrained } from "#core/model/index";
 import type { FleetState } from "#core/state/fleet-state";
 import { toPrintable } from "#core/util/printable";
+import { selectPalette } from "../shared/colours.ts";
 import { readFleet } from "../shared/databases/read-fleet.ts";
 import { formatTextTable } from "../shared/format/table.ts";
 import { CommandError } from "../shared/index.ts";
@@ -10,11 +11,11 @@ import { EXIT_STATUS, print, printJson } from "../shared/output.ts";
 import { describeDependents, findZoneDependents } from "./dependents.ts";
 import type { AzOptions } from "./lifecycle.ts";
 
-/** @throws CommandError if it isn't known which zones there are */
+/** @throws CommandError if IC-SB is unavailable */
 async function readZones(options: AzOptions): Promise<FleetState> {
   const fleet = await readFleet(options, process.env);
   if (!fleet.isAvailable("icSb"))
-    throw new CommandError("OVN_IC_Southbound can't be read: see ovn-ic status");
+    throw new CommandError("cannot read OVN_IC_Southbound\nhint: ovn-icctl status");
   return fleet;
 }
 
@@ -39,7 +40,7 @@ export async function listZones(options: AzOptions): Promise<number> {
     };
   });
   if (options.json === true) printJson("az list", { zones: listed });
-  else if (listed.length === 0) print("No zones.\n\nNext: ovn-ic doctor --join\n");
+  else if (listed.length === 0) print("No zones found.\n\nNext: ovn-icctl doctor --join ZONE\n");
   else {
     const rows = listed.map(({ name, registered, gateways, ports, routes, drained }) => [
       name,
@@ -48,7 +49,7 @@ export async function listZones(options: AzOptions): Promise<number> {
       String(routes),
       registered ? (drained === true ? "drained" : "") : "not registered",
     ]);
-    print(formatTextTable(["ZONE", "GATEWAYS", "PORTS", "ROUTES", ""], rows, process.stdout));
+    print(formatTextTable(["ZONE", "GATEWAYS", "PORTS", "ROUTES", ""], rows));
   }
   return EXIT_STATUS.ok;
 }
@@ -62,19 +63,18 @@ export async function checkSafeToRemove(name: string, options: AzOptions): Promi
   if (options.json === true)
     printJson("az safe-to-remove", { zone: name, safe: reasons.length === 0, reasons, unknown });
   else {
-    const known =
-      unknown.length === 0
-        ? ""
-        : `, as far as it is known: the databases of ${unknown.join(", ")} were not read`;
+    const known = unknown.length === 0 ? "" : ` (not checked: ${unknown.join(", ")})`;
     const nothing = isRegistered
       ? `Nothing depends on ${name}`
-      : `No zone ${name} is registered, and nothing depends on it`;
-    const verdict = reasons.length === 0 ? `${nothing}${known}.` : `${name} is needed:`;
-    print(
-      `${[verdict, ...reasons.map((reason) => `  ${reason}`)].map((line) => toPrintable(line)).join("\n")}\n`,
-    );
+      : `Zone ${name} is not registered, and nothing depends on it`;
+    const verdict = reasons.length === 0 ? `${nothing}${known}.` : `${name} is still in use:`;
+    const palette = await selectPalette(process.stdout, process.env);
+    const style =
+      reasons.length > 0 ? palette.failed : unknown.length > 0 ? palette.warning : palette.healthy;
+    print(`${palette.wrap(style(toPrintable(verdict)))}\n`);
+    for (const reason of reasons) print(`  ${palette.wrap(toPrintable(reason), 2)}\n`);
   }
   if (reasons.length > 0) return EXIT_STATUS.findings;
-  // A script that goes on at 0 must not take "nobody knows" for it.
+  // Scripts treat 0 as permission to remove the zone, so an incomplete check must not return it.
   return unknown.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.unknown;
 }

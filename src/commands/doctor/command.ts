@@ -65,7 +65,9 @@ export function doctorCommand(): Command {
 
 async function doctor(options: Options): Promise<number> {
   if (options.explain !== undefined) {
-    writeEscaped(1, readCheckDocumentation(options.explain.code));
+    const { renderMarkdown } = await import("../shared/format/markdown.ts");
+    const page = readCheckDocumentation(options.explain.code);
+    print(renderMarkdown(page, await selectPalette(process.stdout, process.env)));
     return EXIT_STATUS.ok;
   }
   if (options.join !== undefined) return runJoinChecklist(options.join, options, options.json === true);
@@ -97,7 +99,7 @@ async function diagnose(options: Options): Promise<MutedReport> {
   const mutes = readMutes(getMuteFilePath(config, process.env));
   const chosen = check.filter((one) => !skip.includes(one));
   const fleet = await readFleet(options, process.env);
-  const now = runChecks(fleet, chosen);
+  const now = runChecks(fleet, chosen, { verbose: options.verbose === true });
   const all = options.if === undefined ? now : await findSimulatedProblems(fleet, options.if, now, chosen);
   const muted = applyMutes(
     all,

@@ -1,5 +1,3 @@
-// `ovn-ic doctor --fix`: runs the proposed commands, of which somebody has seen the list.
-
 import { spawnSync } from "node:child_process";
 import type { TlsOptions } from "ovsdb-client-ts";
 import type { DoctorProblem, Fix } from "#core/doctor/index";
@@ -7,9 +5,10 @@ import { shellQuote, toPrintable } from "#core/util/printable";
 import { selfExecCommand } from "#platform/self-exec";
 import { promptConfirmation } from "../shared/confirm.ts";
 import type { FleetEndpoints } from "../shared/databases/endpoints.ts";
+import { formatFix } from "../shared/format/shell-command.ts";
 import { TLS_OPTIONS, writeEscaped } from "../shared/index.ts";
 
-/** Whether a problem can be mended from here, and without knowing more than is in the databases. */
+/** Returns whether a problem's fix can run on this host without input from the operator. */
 export function isFixable({ fix }: DoctorProblem): boolean {
   const isSure = ({ placeholders, condition, host }: Fix) =>
     placeholders === undefined && condition === undefined && host === undefined;
@@ -17,28 +16,26 @@ export function isFixable({ fix }: DoctorProblem): boolean {
 }
 
 /**
- * Shows what would be run, and asks.
+ * Prints the fixes and asks for confirmation.
  *
- * @throws CommandError if there is nobody to answer
+ * @throws CommandError if there is no terminal and `yes` is false
  */
 export async function confirmFixes(problems: readonly DoctorProblem[], yes: boolean): Promise<boolean> {
-  const lines = problems.flatMap(({ code, fix }) =>
-    fix.map(
-      ({ zone, argv }) =>
-        `  ${shellQuote(argv)}  # ${code}${zone === null ? "" : `, in ${toPrintable(zone)}`}\n`,
-    ),
-  );
-  writeEscaped(1, `To be run:\n${lines.join("")}`);
-  return yes || promptConfirmation("Run them?", "--fix asks on a terminal, and there is none: see --yes");
+  const lines = problems.flatMap(({ code, name, fix }) => [
+    `  ${code} ${name}\n`,
+    ...fix.map((command) => `    ${formatFix(command)}\n`),
+  ]);
+  writeEscaped(1, `Planned fixes:\n${lines.join("")}`);
+  return yes || promptConfirmation("Run these commands?", "cannot prompt without a terminal; use --yes");
 }
 
-/** Runs a problem's commands up to the first that fails. Returns whether all went well. */
+/** Runs a problem's fix commands until one fails. Returns whether all of them succeeded. */
 export function runFixCommands({ fix }: DoctorProblem, endpoints: FleetEndpoints): boolean {
   for (const { zone, argv } of fix) {
     writeEscaped(1, `$ ${shellQuote(argv)}\n`);
     const [program = "", ...words] = argv;
     const { tls, environment } = buildConnectionSettings(endpoints, zone, program);
-    // Our own subcommands are run by this very program.
+    // Do not search PATH, where `ovn-ic` may be OVN's daemon.
     const { file, args, options } =
       program === "ovn-ic"
         ? selfExecCommand([...words, ...tls])
@@ -50,17 +47,17 @@ export function runFixCommands({ fix }: DoctorProblem, endpoints: FleetEndpoints
       stdio: ["ignore", "ignore", "pipe"],
     });
     if (status === 0) continue;
-    const reason = error?.message ?? (stderr.trim() || `it ended with status ${status}`);
+    const reason = error?.message ?? (stderr.trim() || `command exited with status ${status}`);
     writeEscaped(2, `ovn-ic doctor: ${toPrintable(reason)}\n`);
     return false;
   }
   return true;
 }
 
-/** How a program finds the databases of a zone, and is let in. */
+/** Returns the TLS arguments and environment variables that connect a program to a zone's databases. */
 function buildConnectionSettings(endpoints: FleetEndpoints, name: string | null, program: string) {
   const zone =
-    endpoints.zones.find((one) => one.name === name) ??
+    endpoints.zones.find((candidate) => candidate.name === name) ??
     (endpoints.zones.length === 1 ? endpoints.zones[0] : undefined);
   const { icNb, icSb } = endpoints;
   const remotes = {
@@ -75,7 +72,7 @@ function buildConnectionSettings(endpoints: FleetEndpoints, name: string | null,
   return { tls: formatTlsArguments(endpoint?.tls ?? {}), environment: { ...known, ...daemons } };
 }
 
-/** TLS options as words of a command line, as far as all programs know them. */
+/** Formats the TLS options that all OVN programs accept. */
 function formatTlsArguments(tls: TlsOptions): string[] {
   return TLS_OPTIONS.flatMap((option) => {
     const value = tls[option.member];

@@ -1,41 +1,35 @@
-// What `ovn-ic doctor` prints for people.
-
 import type { Severity } from "#core/diagnostics/severity";
 import { SEVERITIES } from "#core/diagnostics/severity";
-import type { DoctorProblem, DoctorReport, Fix, MuteState, SkippedChecks } from "#core/doctor/index";
-import { DOCTOR_CHECKS } from "#core/doctor/index";
+import type { DoctorProblem, DoctorReport, MuteState, SkippedChecks } from "#core/doctor/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote, toPrintable } from "#core/util/printable";
-import type { TerminalPalette } from "../shared/colours.ts";
+import type { TerminalPalette, TextStyle } from "../shared/colours.ts";
+import { formatFix } from "../shared/format/shell-command.ts";
 
-/** Problems of one kind that are shown unless somebody wants to see all. */
+/** Problems shown for each check without `--verbose`. */
 const MAX_PROBLEMS_PER_CHECK = 10;
 
+/** Formats the verdict, the problems grouped by check, the skipped checks and the next step. */
 export function formatDiagnosis(
   diagnosis: DoctorReport,
   mutes: readonly MuteState[],
   palette: TerminalPalette,
   verbose: boolean,
 ): string {
-  const { problems } = diagnosis;
   const byCode = new Map<string, DoctorProblem[]>();
-  for (const problem of problems) byCode.set(problem.code, [...(byCode.get(problem.code) ?? []), problem]);
-  // What is told in one line counts as one.
-  const counted = [...byCode.values()].flatMap((several) => {
-    const isBrief = !verbose && several[0] !== undefined && findBriefSummary(several[0]) !== undefined;
-    return isBrief ? several.slice(0, 1) : several;
-  });
-  const parts = [`${formatHeadline({ ...diagnosis, problems: counted })}\n`];
-  for (const several of byCode.values()) parts.push(formatProblems(several, palette, verbose));
-  parts.push(`${[...formatCheckSummary(diagnosis), ...mutes.map(formatMute)].join("\n")}\n`);
-  const [worst] = problems;
-  if (hasUnreachableDatabase(diagnosis) && (worst?.severity ?? "info") === "info")
-    parts.push(
-      `${palette.heading("Next: see whether the servers run that could not be read, and ask again")}\n`,
-    );
-  else if (worst !== undefined)
-    parts.push(`${palette.heading(`Next: ovn-ic doctor --explain ${worst.code}`)}\n`);
-  return parts.join("\n");
+  for (const problem of diagnosis.problems) {
+    const group = byCode.get(problem.code) ?? [];
+    byCode.set(problem.code, group);
+    group.push(problem);
+  }
+  const paragraphs = [
+    palette.wrap(formatHeadline(diagnosis, palette)),
+    ...[...byCode.values()].map((problems) => formatProblems(problems, palette, verbose)),
+    formatCheckSummary(diagnosis, palette, verbose),
+    mutes.map((mute) => palette.wrap(formatMute(mute))).join("\n"),
+    formatNextStep(diagnosis, palette),
+  ];
+  return `${paragraphs.filter((paragraph) => paragraph !== "").join("\n\n")}\n`;
 }
 
 const SEVERITY_LABELS: Readonly<Record<Severity, string>> = {
@@ -44,30 +38,28 @@ const SEVERITY_LABELS: Readonly<Record<Severity, string>> = {
   info: "note",
 };
 
-/** Whether a database didn't answer: what is wrong may be just that. */
+function getSeverityStyle(severity: Severity, palette: TerminalPalette): TextStyle {
+  return { error: palette.failed, warning: palette.warning, info: palette.dim }[severity];
+}
+
 const hasUnreachableDatabase = ({ skipped }: DoctorReport): boolean => skipped.some(({ failed }) => failed);
 
-function formatHeadline(diagnosis: DoctorReport): string {
+function formatHeadline(diagnosis: DoctorReport, palette: TerminalPalette): string {
   const { problems, skipped } = diagnosis;
   const counts = [...SEVERITIES].reverse().flatMap((severity) => {
-    const found = problems.filter((problem) => problem.severity === severity).length;
-    return found === 0 ? [] : [formatCountedNoun(found, SEVERITY_LABELS[severity])];
+    const count = problems.filter((problem) => problem.severity === severity).length;
+    return count === 0 ? [] : [formatCountedNoun(count, SEVERITY_LABELS[severity])];
   });
-  const found = counts.join(", ");
-  const isWrong = problems.some(({ severity }) => severity !== "info");
+  const severity = problems[0]?.severity ?? "info";
+  const style = severity === "error" ? palette.failed : palette.warning;
   if (hasUnreachableDatabase(diagnosis))
-    return `Not everything could be read. In the rest: ${found === "" ? "nothing found" : found}.`;
-  if (isWrong) return `${found}.`;
-  const good = found === "" ? "Nothing found" : `Nothing wrong, ${found}`;
-  return skipped.length === 0 ? `${good}.` : `${good}, but not everything could be told.`;
+    return style(`Results are incomplete: the checks that ran found ${counts.join(", ") || "no problems"}.`);
+  if (severity !== "info") return style(`${counts.join(", ")}.`);
+  const skippedCount = new Set(skipped.flatMap(({ checks }) => checks)).size;
+  if (skippedCount > 0) counts.push(`${formatCountedNoun(skippedCount, "check")} skipped`);
+  return palette.healthy(`No problems found${counts.length === 0 ? "" : ` (${counts.join(", ")})`}.`);
 }
 
-/** What is said of all that a check has found, where that is enough. */
-function findBriefSummary({ code }: DoctorProblem): string | undefined {
-  return DOCTOR_CHECKS.find((check) => check.code === code)?.brief;
-}
-
-/** What one check has found. */
 function formatProblems(
   problems: readonly DoctorProblem[],
   palette: TerminalPalette,
@@ -75,50 +67,54 @@ function formatProblems(
 ): string {
   const [first] = problems;
   if (first === undefined) return "";
-  const most = verbose ? problems.length : MAX_PROBLEMS_PER_CHECK;
-  const colour = { error: palette.delete, warning: palette.update, info: palette.dim }[first.severity];
-  const head = `${colour(SEVERITY_LABELS[first.severity])} ${palette.heading(`${first.code} ${first.name}`)}`;
-  const brief = verbose ? undefined : findBriefSummary(first);
-  if (brief !== undefined) return `${head}: ${brief} (-v tells which)\n`;
-  const lines = problems
-    .slice(0, most)
-    .flatMap(({ text, fix }) => [
-      `  ${toPrintable(text)}`,
-      ...fix.map((one) => `    ${formatFix(one, palette)}`),
-    ]);
-  const left = problems.length - most;
-  if (left > 0) lines.push(`  and ${left} more, which -v shows`);
-  return `${[head, ...lines].join("\n")}\n`;
+  const shown = verbose ? problems : problems.slice(0, MAX_PROBLEMS_PER_CHECK);
+  const label = getSeverityStyle(first.severity, palette)(SEVERITY_LABELS[first.severity]);
+  const lines = shown.flatMap((problem) => [
+    `  ${palette.wrap(formatProblemText(problem), 2)}`,
+    ...problem.fix.map((fix) => `    ${formatFix(fix, palette)}`),
+  ]);
+  if (shown.length < problems.length) lines.push(`  and ${problems.length - shown.length} more (use -v)`);
+  return [`${label} ${palette.heading(`${first.code} ${first.name}`)}`, ...lines].join("\n");
 }
 
-/** A line to be pasted into a shell: where it belongs stands in a comment. */
-export function formatFix({ zone, host, argv, condition }: Fix, palette: TerminalPalette): string {
-  const where = [
-    ...(host === undefined ? [] : [`on ${host}`]),
-    ...(zone === null ? [] : [`in ${zone}`]),
-    ...(condition === undefined ? [] : [`if ${condition}`]),
-  ];
-  const comment = where.length === 0 ? "" : palette.dim(`  # ${toPrintable(where.join(", "))}`);
-  return `${shellQuote(argv)}${comment}`;
+/** Prefixes the zone, unless the text already names it. */
+function formatProblemText({ zone, text }: DoctorProblem): string {
+  const isNamed = zone === null || text.split(/[\s,:;()]+/).includes(zone);
+  return toPrintable(isNamed ? text : `${zone}: ${text}`);
 }
 
-/** What was looked at, and what could not be told. */
-function formatCheckSummary({ checks, skipped }: DoctorReport): string[] {
-  const all = formatCountedNoun(checks.length, "check");
-  if (skipped.length === 0) return [`${all} made.`];
-  return [`${all} made, except:`, ...skipped.map((one) => `  ${formatSkippedChecks(one, checks.length)}`)];
+function formatCheckSummary(
+  { checks, skipped }: DoctorReport,
+  palette: TerminalPalette,
+  verbose: boolean,
+): string {
+  // Checks that the OVN release does not support are skipped on every run. The headline counts them.
+  const shown = skipped.filter(({ failed, zone }) => verbose || failed || zone !== null);
+  if (shown.length === 0) return verbose ? `Ran ${formatCountedNoun(checks.length, "check")}.` : "";
+  const lines = shown.map((group) => `  ${palette.wrap(formatSkippedChecks(group, checks.length), 2)}`);
+  return ["Skipped checks:", ...lines].join("\n");
 }
 
-function formatSkippedChecks({ zone, reason, checks }: SkippedChecks, all: number): string {
-  const codes = checks.length <= 3 ? checks.join(", ") : `${checks.length} of ${all}`;
+function formatSkippedChecks({ zone, reason, checks }: SkippedChecks, total: number): string {
+  const codes = checks.length <= 3 ? checks.join(", ") : `${checks.length} of ${total}`;
   return toPrintable(`${codes}${zone === null ? "" : ` in ${zone}`}: ${reason}`);
 }
 
 function formatMute({ mute: { code, row, until, problems: before }, state, problems }: MuteState): string {
-  const what = toPrintable(row === null ? code : `${code} of ${row}`);
-  if (state === "idle")
-    return `${what} is muted, and not found any more: ovn-ic doctor unmute ${code}${row === null ? "" : `=${shellQuote([row])}`}`;
-  if (state === "ended")
-    return `${what} was muted when there were ${before}: now there are ${problems}, and they are told.`;
-  return `${what}: ${formatCountedNoun(problems, "problem")} muted${until === null ? "" : ` until ${until}`}.`;
+  const name = toPrintable(row === null ? code : `${code} for ${row}`);
+  if (state === "idle") {
+    const argv = ["ovn-icctl", "doctor", "unmute", row === null ? code : `${code}=${row}`];
+    return `${name} is muted but no longer occurs. Remove the mute: ${shellQuote(argv)}`;
+  }
+  if (state === "ended") return `${name} is no longer muted: its count rose from ${before} to ${problems}.`;
+  return `${name}: ${formatCountedNoun(problems, "problem")} muted${until === null ? "" : ` until ${until}`}.`;
+}
+
+function formatNextStep(diagnosis: DoctorReport, palette: TerminalPalette): string {
+  const [worst] = diagnosis.problems;
+  if (worst !== undefined && worst.severity !== "info")
+    return palette.heading(`Next: ovn-icctl doctor --explain ${worst.code}`);
+  return hasUnreachableDatabase(diagnosis)
+    ? palette.heading("Next: check that the database servers are running, then retry")
+    : "";
 }

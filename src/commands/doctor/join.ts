@@ -1,5 +1,3 @@
-// `ovn-ic doctor --join ZONE`: what the zone needs to take part, in order.
-
 import { buildJoinChecklist } from "#core/doctor/index";
 import { UNNAMED_ZONE } from "#core/state/fleet-state";
 import { formatCountedNoun } from "#core/util/counted-noun";
@@ -7,12 +5,13 @@ import { shellQuote, toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { readFleet } from "../shared/databases/read-fleet.ts";
+import { formatFix } from "../shared/format/shell-command.ts";
 import { CommandError } from "../shared/index.ts";
 import { EXIT_STATUS, print, printJson } from "../shared/output.ts";
-import { formatFix } from "./format.ts";
 
 const STEP_LABELS = { done: "done", todo: "TODO", unknown: "?   " } as const;
 
+/** Prints the checklist of `doctor --join ZONE`, and returns the exit status. */
 export async function runJoinChecklist(
   name: string,
   options: FleetOptions,
@@ -20,11 +19,11 @@ export async function runJoinChecklist(
 ): Promise<number> {
   const fleet = await readFleet(options, process.env);
   const nameless = fleet.zones.get(UNNAMED_ZONE);
-  // To be called so is the first thing that a new zone needs.
+  // A new zone has no name yet. Setting it is the first step.
   const zone = fleet.zones.get(name) ?? (nameless === undefined ? undefined : { ...nameless, name });
   if (zone?.dumps == null)
     throw new CommandError(
-      `nobody said where the databases of ${toPrintable(name)} are: --az ${toPrintable(name)},nb=REMOTES,sb=REMOTES`,
+      `unknown zone "${toPrintable(name)}"\nhint: add it to the config file or pass --az ${shellQuote([`${name},nb=REMOTES,sb=REMOTES`])}`,
     );
   const steps = buildJoinChecklist(fleet, zone);
   const left = steps.filter(({ state }) => state === "todo").length;
@@ -34,19 +33,18 @@ export async function runJoinChecklist(
     const palette = await selectPalette(process.stdout, process.env);
     const shown = toPrintable(name);
     const verdict = unclear
-      ? `It can't be told what zone ${shown} needs.`
+      ? palette.warning(`Cannot determine the remaining steps for zone ${shown}.`)
       : left === 0
-        ? `Zone ${shown} has all that it takes.`
-        : `Zone ${shown} needs ${formatCountedNoun(left, "more step")}, in this order.`;
+        ? palette.healthy(`Zone ${shown} is fully configured.`)
+        : palette.warning(`Zone ${shown} needs ${formatCountedNoun(left, "more step")}, in this order.`);
+    const styles = { done: palette.healthy, todo: palette.warning, unknown: palette.dim };
     const lines = steps.flatMap(({ state, text, fix }) => [
-      `${STEP_LABELS[state]}  ${toPrintable(text)}`,
-      ...fix.map((one) => `        ${formatFix(one, palette)}`),
+      `${styles[state](STEP_LABELS[state])}  ${palette.wrap(toPrintable(text), 6)}`,
+      ...fix.map((command) => `        ${formatFix(command, palette)}`),
     ]);
-    const next =
-      left === 0
-        ? shellQuote(["ovn-ic", "status", name])
-        : `${shellQuote(["ovn-ic", "doctor", "--join", name])}, to see what is left`;
-    print(`${[verdict, "", ...lines, "", palette.heading(`Next: ${next}`)].join("\n")}\n`);
+    const next = left === 0 ? ["ovn-icctl", "status", name] : ["ovn-icctl", "doctor", "--join", name];
+    if (left > 0 || unclear) lines.push("", palette.heading(`Next: ${shellQuote(next)}`));
+    print(`${[palette.wrap(verdict), "", ...lines].join("\n")}\n`);
   }
   return unclear ? EXIT_STATUS.unknown : left > 0 ? EXIT_STATUS.findings : EXIT_STATUS.ok;
 }

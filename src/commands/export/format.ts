@@ -1,4 +1,4 @@
-// Writing YAML: loaded only then.
+// A separate module, so that the YAML library is loaded on demand.
 
 import { stringify } from "yaml";
 

@@ -123,7 +123,7 @@ function listAllocations(name: string, options: IpamOptions): Promise<number> {
         owner,
       ]);
       print(`${toPrintable(name)}: ${networks.join(", ") || "no network"}\n`);
-      if (rows.length > 0) print(`\n${formatTextTable(["ADDRESS", "", "BY"], rows, process.stdout)}`);
+      if (rows.length > 0) print(`\n${formatTextTable(["ADDRESS", "", "BY"], rows)}`);
     }
     return EXIT_STATUS.ok;
   });

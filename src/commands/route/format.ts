@@ -1,5 +1,3 @@
-// Text output of `ovn-ic route explain`.
-
 import type {
   FailedRule,
   LearnResult,
@@ -21,22 +19,34 @@ import {
 } from "../shared/format/route-explanation.ts";
 import { formatTextTable } from "../shared/format/table.ts";
 
+/** Formats the verdict, the rule evaluation of each path, the competing routes and the next steps. */
 export function formatRouteExplanation(
   found: RouteExplanation,
   verbose: boolean,
   palette: TerminalPalette,
 ): string {
-  const parts = [`${formatRouteVerdict(found)}\n`];
+  const style = {
+    learned: palette.healthy,
+    advertised: palette.healthy,
+    rejected: palette.failed,
+    "not-found": palette.failed,
+    unknown: palette.warning,
+  }[found.verdict];
+  const parts = [`${palette.wrap(style(formatRouteVerdict(found)))}\n`];
   const shown = verbose ? found.paths : selectRelevantPaths(found.paths);
   const rows = shown.flatMap((path) => formatPathRows(path, verbose));
   const more = found.paths.length - shown.length;
-  if (rows.length > 0) parts.push(formatTextTable(["WHERE", "STATE", "RULES"], rows, process.stdout));
-  if (more > 0) parts.push(`${formatCountedNoun(more, "more way", "more ways")}: -v shows all.\n`);
+  const styles = new Map([
+    [RULE_STATE_LABELS.rejected, palette.failed],
+    ["advertised", palette.healthy],
+    ["learned", palette.healthy],
+  ]);
+  if (rows.length > 0) parts.push(formatTextTable(["PATH", "STATE", "DETAILS"], rows, palette, styles));
+  if (more > 0) parts.push(`${formatCountedNoun(more, "more path")} (use -v).\n`);
   const choices = found.routers.flatMap(formatRouterRows);
-  if (choices.length > 0)
-    parts.push(formatTextTable(["ROUTER", "PACKETS", "ROUTE"], choices, process.stdout));
+  if (choices.length > 0) parts.push(formatTextTable(["ROUTER", "STATE", "ROUTE"], choices, palette));
   const near = found.nearby.map(({ prefix, relation }) => [prefix, relation.replace("-", " ")]);
-  if (near.length > 0) parts.push(formatTextTable(["THERE IS", ""], near, process.stdout));
+  if (near.length > 0) parts.push(formatTextTable(["RELATED PREFIX", "RELATION"], near, palette));
   const next = suggestRouteCommands(found);
   if (next.length > 0) parts.push(`${next.map((line) => palette.heading(line)).join("\n")}\n`);
   return parts.join("\n");
@@ -45,7 +55,7 @@ export function formatRouteExplanation(
 /** Number of paths shown without `--verbose`. */
 const MAX_DISPLAYED_PATHS = 8;
 
-/** Those that say most: on which something stops the route. */
+/** Selects the paths to display, preferring those on which a rule rejects the route. */
 function selectRelevantPaths(paths: readonly RoutePath[]): readonly RoutePath[] {
   const stops = (path: RoutePath) =>
     [path, ...path.learnResults].some(({ checks }) => checks.some(({ state }) => state === "rejected"));
@@ -70,7 +80,7 @@ function formatPathRows(path: RoutePath, verbose: boolean): string[][] {
 function formatLearnRows(path: RoutePath, learnResult: LearnResult, verbose: boolean): string[][] {
   const { transitSwitch, checks } = path;
   const where = `${transitSwitch ?? ""} to ${formatRouterName(learnResult)}`;
-  if (learnResult.state === "unknown") return [[where, "?", "its databases were not read"]];
+  if (learnResult.state === "unknown") return [[where, "?", "the zone's databases were not read"]];
   const end =
     learnResult.learned === null
       ? []
@@ -85,16 +95,16 @@ function formatRouterRows(router: RouterOutcome): string[][] {
   const { bestRoute, overrides, redistribution } = router;
   const candidates = bestRoute?.candidates ?? [];
   const { release, certain } = bestRoute?.northd ?? { release: "", certain: true };
-  const northd = release === "" ? "" : ` (northd ${release}${certain ? "" : ", guessed by the schema"})`;
+  const northd = release === "" ? "" : ` (northd ${release}${certain ? "" : ", inferred from the schema"})`;
   const rows = candidates.map(({ kind, row, nexthop, best }) => [
-    best ? "take" : "don't take",
+    best ? "selected" : "not selected",
     `${kind} ${row.name}${nexthop === null ? "" : ` via ${nexthop}`}`,
   ]);
   const allRows = [
     ...(candidates.length > 1 ? rows : []),
-    ...overrides.slice(0, MAX_LISTED_NAMES).map(({ text }) => ["elsewhere", text]),
+    ...overrides.slice(0, MAX_LISTED_NAMES).map(({ text }) => ["override", text]),
     ...(overrides.length > MAX_LISTED_NAMES
-      ? [["elsewhere", `${overrides.length - MAX_LISTED_NAMES} more, which --json shows`]]
+      ? [["override", `${overrides.length - MAX_LISTED_NAMES} more (see --json)`]]
       : []),
     ...(redistribution === null ? [] : [["", describeRedistribution(redistribution)]]),
   ];
@@ -103,17 +113,17 @@ function formatRouterRows(router: RouterOutcome): string[][] {
 
 function describeRedistribution({ token, ports }: NonNullable<RouterOutcome["redistribution"]>): string {
   return ports.length === 0
-    ? `stays within OVN: no port has "${token}" in dynamic-routing-redistribute`
-    : `leaves by its routing protocol as "${token}" on ${ports.join(", ")}`;
+    ? `not redistributed: no port has "${token}" in dynamic-routing-redistribute`
+    : `redistributed as "${token}" on ${ports.join(", ")}`;
 }
 
 const RULE_STATE_LABELS: Readonly<Record<RuleResult["state"], string>> = {
   passed: "passed",
-  rejected: "STOPPED",
+  rejected: "REJECTED",
   "not-reached": "not reached",
 };
 
-/** @param first what stops the route, here or before it gets here */
+/** @param first the first rule that rejects the route, in `results` or earlier on the path */
 function formatRuleRows(
   results: readonly RuleResult[],
   first: FailedRule | undefined,
@@ -124,7 +134,7 @@ function formatRuleRows(
     const near =
       result.moreSpecific === undefined
         ? ""
-        : `: it allows only ${formatTruncatedNames(result.moreSpecific)} of it`;
+        : `: only ${formatTruncatedNames(result.moreSpecific)} is allowed`;
     const reason = `${formatCause(result)}${near}`;
     return reason.startsWith(result.rule) ? reason : `${result.rule}: ${reason}`;
   };
@@ -137,6 +147,6 @@ function formatRuleRows(
     ...rejected.map((result) => ["", RULE_STATE_LABELS.rejected, formatRule(result)]),
     ...(first === undefined
       ? []
-      : [["", "next stop", next === undefined ? "none, once this is mended" : formatRule(next)]]),
+      : [["", "after fix", next === undefined ? "all other rules pass" : `rejected by ${formatRule(next)}`]]),
   ];
 }

@@ -1,16 +1,14 @@
-// `ovn-ic route list`: all routes of all zones, those that are kept back too.
-
 import { Command, Option } from "commander";
-import type { ListedRoute, RouteState } from "#core/explain/index";
+import type { RouteState } from "#core/explain/index";
 import { listRoutes, ROUTE_STATES, ROUTE_TABLES } from "#core/explain/index";
+import type { Prefix } from "#core/net/prefix";
 import { listUnavailableDatabases } from "#core/state/fleet-state";
-import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
-import { formatCause, formatTruncatedNames } from "../shared/format/route-explanation.ts";
-import { formatTextTable } from "../shared/format/table.ts";
+import { parsePrefixArgument } from "../shared/events/filter.ts";
+import { formatTruncatedNames } from "../shared/format/route-explanation.ts";
 import { writeEscaped } from "../shared/index.ts";
 import type { FailOnSeverity } from "../shared/output.ts";
 import {
@@ -21,11 +19,13 @@ import {
   printJson,
   runSubcommand,
 } from "../shared/output.ts";
+import { formatRouteList, sortRoutes } from "./list-format.ts";
 
 interface RouteListOptions extends FleetOptions {
   readonly state?: readonly RouteState[];
   readonly zone?: readonly string[];
   readonly origin?: readonly string[];
+  readonly prefix?: readonly Prefix[];
   readonly json?: boolean;
   readonly failOn: FailOnSeverity;
 }
@@ -38,6 +38,14 @@ export function routeListCommand(): Command {
     .addOption(new Option("--state <STATE...>", "only those in these states").choices(ROUTE_STATES))
     .option("--zone <ZONE...>", "only as these zones have them")
     .addOption(new Option("--origin <ORIGIN...>", "only those of these origins").choices(ORIGINS))
+    .option(
+      "--prefix <PREFIXES>",
+      "Show only routes within these prefixes",
+      (text: string, previous: readonly Prefix[] = []) => [
+        ...previous,
+        ...text.split(",").map(parsePrefixArgument),
+      ],
+    )
     .option("--json", "print JSON")
     .addOption(failOnOption());
   return addFleetOptions(command).action((options: RouteListOptions) =>
@@ -50,17 +58,18 @@ async function runRouteList(options: RouteListOptions): Promise<number> {
   const fleet = await readFleet(options, process.env, ROUTE_TABLES);
   const is = (wanted: readonly string[] | undefined, value: string | null) =>
     wanted === undefined || (value !== null && wanted.includes(value));
-  const routes = listRoutes(fleet).filter(
+  const matching = listRoutes(fleet).filter(
     (route) => is(state, route.state) && is(zone, route.zone) && is(origin, route.origin),
   );
+  const routes = sortRoutes(matching, options.prefix);
   const firstFiltered = routes.find((route) => route.state === "filtered");
   const unavailable = listUnavailableDatabases(fleet);
   if (json === true) printJson("route list", { routes, unavailable });
   else {
     const palette = await selectPalette(process.stdout, process.env);
-    print(`${formatRouteSummary(routes)}\n`);
-    if (routes.length > 0) print(`\n${formatRouteTable(routes)}`);
-    if (firstFiltered !== undefined) {
+    print(formatRouteList(routes, palette));
+    // Healthy deployments filter routes too, so the hint only appears on request.
+    if (firstFiltered !== undefined && state !== undefined) {
       const next = shellQuote(["ovn-ic", "route", "explain", firstFiltered.prefix]);
       print(`\n${palette.heading(`Next: ${next}`)}\n`);
     }
@@ -72,26 +81,8 @@ async function runRouteList(options: RouteListOptions): Promise<number> {
     writeEscaped(2, `ovn-ic route list: ${formatTruncatedNames(zoneNames)}: ${toPrintable(reason)}\n`);
   }
   if (!fleet.isAvailable("icSb") || !fleet.isAvailable("icNb")) return EXIT_STATUS.unknown;
-  // Most of what is kept back is so on purpose.
+  // Most routes are filtered on purpose.
   return firstFiltered !== undefined && meetsFailThreshold("info", options.failOn)
     ? EXIT_STATUS.findings
     : EXIT_STATUS.ok;
-}
-
-function formatRouteSummary(routes: readonly ListedRoute[]): string {
-  if (routes.length === 0) return "No such routes.";
-  const parts = ROUTE_STATES.flatMap((state) => {
-    const number = routes.filter((route) => route.state === state).length;
-    return number === 0 ? [] : [`${number} ${state}`];
-  });
-  return `${formatCountedNoun(routes.length, "route")}: ${parts.join(", ")}.`;
-}
-
-function formatRouteTable(routes: readonly ListedRoute[]): string {
-  const rows = routes.map((route) => {
-    const { zone, router, state, prefix, origin, transitSwitch, from } = route;
-    const reason = route.reason === undefined ? (zone === from ? "" : `of ${from}`) : formatCause(route);
-    return [zone, router ?? "?", state, prefix, origin ?? "", transitSwitch, reason];
-  });
-  return formatTextTable(["ZONE", "ROUTER", "STATE", "PREFIX", "ORIGIN", "SWITCH", ""], rows, process.stdout);
 }

@@ -1,43 +1,73 @@
-// The colours of what is printed on a terminal.
-
 import type { WriteStream } from "node:tty";
 
-/** Colours for what is printed, or none. */
+/** A function that colours a text. */
+export type TextStyle = (text: string) => string;
+
+/** The colours and the layout of an output stream. */
 export interface TerminalPalette {
-  readonly heading: (text: string) => string;
-  readonly insert: (text: string) => string;
-  readonly update: (text: string) => string;
-  readonly delete: (text: string) => string;
-  readonly dim: (text: string) => string;
+  readonly heading: TextStyle;
+  readonly healthy: TextStyle;
+  readonly warning: TextStyle;
+  readonly failed: TextStyle;
+  readonly insert: TextStyle;
+  readonly update: TextStyle;
+  readonly delete: TextStyle;
+  readonly dim: TextStyle;
+  /** The width in columns. Infinite for files and pipes. */
+  readonly columns: number;
+  /** Returns the number of columns that a text occupies. */
+  readonly measure: (text: string) => number;
+  /** Wraps a line at word boundaries, and indents the continuation lines by `indent` columns. */
+  readonly wrap: (text: string, indent?: number) => string;
 }
 
 const plain = (text: string) => text;
 
+/** The palette for files and pipes: no colours and no wrapping. */
 export const PLAIN_PALETTE: TerminalPalette = {
   heading: plain,
+  healthy: plain,
+  warning: plain,
+  failed: plain,
   insert: plain,
   update: plain,
   delete: plain,
   dim: plain,
+  columns: Number.POSITIVE_INFINITY,
+  measure: (text) => text.length,
+  wrap: plain,
 };
 
+/** Used for terminals that report a width of 0, such as serial consoles. */
+const DEFAULT_COLUMNS = 80;
+
 /**
- * The colours for an output: none unless it is a terminal, or if the environment says NO_COLOR
- * (no-color.org).
+ * Returns the palette for an output stream. Only terminals get wrapping and colours. `NO_COLOR`
+ * (no-color.org) and `TERM=dumb` disable the colours.
  */
 export async function selectPalette(
-  output: Pick<WriteStream, "isTTY">,
+  output: Partial<Pick<WriteStream, "isTTY" | "columns">>,
   env: NodeJS.ProcessEnv,
 ): Promise<TerminalPalette> {
-  const wanted = output.isTTY === true && (env.NO_COLOR ?? "") === "" && env.TERM !== "dumb";
-  if (!wanted) return PLAIN_PALETTE;
-  const { Chalk } = await import("chalk");
-  const chalk = new Chalk({ level: 1 });
+  if (output.isTTY !== true) return PLAIN_PALETTE;
+  const [{ Chalk }, { default: measure }, { wrapText }] = await Promise.all([
+    import("chalk"),
+    import("string-width"),
+    import("./format/wrap.ts"),
+  ]);
+  const chalk = new Chalk({ level: (env.NO_COLOR ?? "") === "" && env.TERM !== "dumb" ? 1 : 0 });
+  const columns = output.columns || DEFAULT_COLUMNS;
   return {
     heading: chalk.bold,
+    healthy: chalk.green,
+    warning: chalk.yellow,
+    failed: chalk.red,
     insert: chalk.green,
     update: chalk.yellow,
     delete: chalk.red,
     dim: chalk.dim,
+    columns,
+    measure,
+    wrap: (text, indent) => wrapText(text, columns, indent),
   };
 }

@@ -76,7 +76,7 @@ async function showSnapshot(file: string, { table, report, json }: ShowOptions):
           .join(", ") ||
           "no rows"),
     ]);
-    print(formatTextTable(["ZONE", "DATABASE", "SCHEMA", "FROM", "ROWS"], rows, process.stdout));
+    print(formatTextTable(["ZONE", "DATABASE", "SCHEMA", "FROM", "ROWS"], rows));
     if (reports.size > 0) print(`\nReports: ${toPrintable([...reports.keys()].join(", "))}\n`);
   }
   return EXIT_STATUS.ok;

@@ -1,12 +1,12 @@
-// `ovn-ic snapshot diff`: what has become of it since, told by what it means.
-
 import { Command } from "commander";
 import type { FleetComparison } from "#core/events/index";
 import { compareFleets } from "#core/events/index";
 import { toPrintable } from "#core/util/printable";
+import type { TerminalPalette } from "../shared/colours.ts";
+import { selectPalette } from "../shared/colours.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, buildFleetState, readDatabases } from "../shared/databases/read-fleet.ts";
-import { formatChangedResource, formatDifference } from "../shared/format/differences.ts";
+import { formatChangedResource, formatDifference, getChangeStyle } from "../shared/format/differences.ts";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "../shared/output.ts";
 
 interface DiffOptions extends FleetOptions {
@@ -33,7 +33,14 @@ async function runSnapshotDiff(a: string, b: string | undefined, options: DiffOp
   ]);
   const comparison = compareFleets(buildFleetState(before), buildFleetState(now));
   if (options.json === true) printJson("snapshot diff", comparison);
-  else print(formatSnapshotDiff(comparison, options.verbose === true));
+  else
+    print(
+      formatSnapshotDiff(
+        comparison,
+        options.verbose === true,
+        await selectPalette(process.stdout, process.env),
+      ),
+    );
   return comparison.differences.length > 0
     ? EXIT_STATUS.findings
     : comparison.unknown.length > 0
@@ -41,16 +48,19 @@ async function runSnapshotDiff(a: string, b: string | undefined, options: DiffOp
       : EXIT_STATUS.ok;
 }
 
-function formatSnapshotDiff({ differences, unknown }: FleetComparison, verbose: boolean): string {
+function formatSnapshotDiff(
+  { differences, unknown }: FleetComparison,
+  verbose: boolean,
+  palette: TerminalPalette,
+): string {
   const lines = differences.flatMap((difference) => [
-    formatDifference(difference),
+    getChangeStyle(difference, palette)(formatDifference(difference)),
     ...(verbose && difference.resources.length > 1
       ? difference.resources.map((resource) => `  ${formatChangedResource(resource)}`)
       : []),
   ]);
   if (lines.length === 0)
-    lines.push(`Nothing is different${unknown.length === 0 ? "" : " in what could be compared"}.`);
-  for (const what of unknown)
-    lines.push(`Not compared, for it could be read in one of them only: ${toPrintable(what)}`);
+    lines.push(`No differences${unknown.length === 0 ? "" : " in the databases that could be compared"}.`);
+  for (const what of unknown) lines.push(`Not compared (available on one side only): ${toPrintable(what)}`);
   return `${lines.join("\n")}\n`;
 }

@@ -1,5 +1,3 @@
-// `ovn-ic snapshot restore`: a global database as a snapshot has it.
-
 import { randomUUID } from "node:crypto";
 import { Command, InvalidArgumentError, Option } from "commander";
 import type { MemoryDatabase, OvsSchema, Transaction } from "ovsdb-client-ts";
@@ -79,7 +77,7 @@ async function runRestore(file: string, options: RestoreCommandOptions): Promise
         server: rows.serverSchema,
         findUser: (name) => (force ? null : findAttachedZone(icSb, name)),
         isWanted: (table) => only === undefined || only.includes(table),
-        // Any table is as good as another.
+        // The probe transaction works with either schema.
         keepUuids: await supportsClientUuids(
           rows.replica.transaction() as unknown as Transaction<OvsSchema>,
           database,
@@ -90,7 +88,7 @@ async function runRestore(file: string, options: RestoreCommandOptions): Promise
       const unknown = database === "icSb" ? except.find((name) => !zones.has(name)) : undefined;
       if (unknown !== undefined)
         throw new CommandError(
-          `--except ${unknown}: the snapshot has ${[...zones.keys()].join(", ") || "no zones"}`,
+          `--except ${unknown}: no such zone in the snapshot (zones: ${[...zones.keys()].join(", ") || "none"})`,
         );
       for (const [name, edit] of zones) {
         if (except.includes(name)) continue;
@@ -103,16 +101,17 @@ async function runRestore(file: string, options: RestoreCommandOptions): Promise
   });
 }
 
-/** It may have been decommissioned since. */
+/** Warns before a zone is recreated, because it may have been decommissioned on purpose. */
 function warnZoneRestored(name: string, rows: MemoryDatabase<OvsSchema>): void {
   const zone = rows.table("Availability_Zone").index(["name"]).get(name);
   const routes = [...rows.table("Route")].filter(
     (route) => route["availability_zone"] === zone?._uuid,
   ).length;
-  const what = routes === 0 ? "" : `, with ${formatCountedNoun(routes, "route")} that others will learn`;
+  const what =
+    routes === 0 ? "" : ` with ${formatCountedNoun(routes, "route")}, which other zones will learn`;
   writeEscaped(
     2,
-    `ovn-ic snapshot restore: zone ${toPrintable(name)} is gone, and comes back${what}: ${shellQuote(["--except", name])} leaves it out\n`,
+    `ovn-ic snapshot restore: deleted zone ${toPrintable(name)} will be recreated${what}; use ${shellQuote(["--except", name])} to skip it\n`,
   );
 }
 
@@ -120,10 +119,12 @@ function warnZoneRestored(name: string, rows: MemoryDatabase<OvsSchema>): void {
 function loadSnapshotRows(dumps: FleetDumps, database: "icNb" | "icSb") {
   for (const [, capture] of iterateDumps(dumps))
     if (capture.database === database) return loadDump<OvsSchema>(SCHEMAS[database], capture);
-  throw new CommandError(`the snapshot lacks ${SCHEMAS[database].name}: it could not be read then`);
+  throw new CommandError(
+    `the snapshot does not contain ${SCHEMAS[database].name}, which was unavailable when it was saved`,
+  );
 }
 
-/** Whether a server lets its clients choose uuids, as Open vSwitch 3.1 and later do: tried, and not done. */
+/** Tests with a dry run whether the server accepts client-chosen UUIDs (Open vSwitch 3.1 and later). */
 async function supportsClientUuids(
   transaction: Transaction<OvsSchema>,
   database: "icNb" | "icSb",

@@ -1,15 +1,13 @@
-// Text output of `ovn-ic status`.
-
 import type { FleetStatus, StageState, ZoneStatus } from "#core/status/status";
 import { findDecisiveStage } from "#core/status/status";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote, toPrintable } from "#core/util/printable";
-import type { TerminalPalette } from "../shared/colours.ts";
+import type { TerminalPalette, TextStyle } from "../shared/colours.ts";
 import { formatTextTable } from "../shared/format/table.ts";
 
 interface FormatOptions {
   readonly verbose: boolean;
-  /** Not from a file. */
+  /** False if the data comes from a file. */
   readonly live: boolean;
 }
 
@@ -19,33 +17,36 @@ export function formatStatus(
   { verbose, live }: FormatOptions,
   palette: TerminalPalette,
 ): string {
-  const parts = [`${formatHeadline(status)}\n`];
+  const parts = [`${palette.wrap(formatHeadline(status, palette))}\n`];
   if (status.zones.length > 0)
-    parts.push(verbose ? formatDetailTable(status.zones) : formatOverviewTable(status.zones));
-  parts.push(`${formatIcSummary(status)}\n`);
-  const next = suggestCommands(status, live);
+    parts.push((verbose ? formatDetailTable : formatOverviewTable)(status.zones, palette));
+  if (status.unreachable.length === 0) parts.push(`${palette.wrap(formatIcSummary(status, verbose))}\n`);
+  const next = suggestCommands(status, live, palette);
   if (next.length > 0) parts.push(`${next.map((line) => palette.heading(line)).join("\n")}\n`);
   return parts.join("\n");
 }
 
-function formatHeadline({ zones, unreachable }: FleetStatus): string {
-  const failed = zones.filter(({ state }) => state === "failed").length;
-  // Without one of these nothing is exchanged any more, and no zone is known to be in order.
-  if (unreachable.length > 0 && failed === 0)
-    return `It can't be told: ${unreachable.length === 1 ? "a global database" : "the global databases"} could not be read.`;
-  if (zones.length === 0) return "No availability zone has registered yet.";
-  const unclear = zones.filter(({ state }) => state === "unknown").length;
-  if (failed > 0)
-    return zones.length === 1
-      ? `Zone ${toPrintable(zones[0]?.zone ?? "")} is not in order.`
-      : `${failed} of ${formatCountedNoun(zones.length, "zone")} ${failed === 1 ? "is" : "are"} not in order.`;
-  if (unclear > 0)
-    return `${formatCountedNoun(zones.length, "zone")}, no step failed; of ${unclear} not all could be told.`;
-  const off = zones.filter(({ state }) => state === "off").length;
+function formatHeadline({ zones, unreachable }: FleetStatus, palette: TerminalPalette): string {
+  const count = (state: StageState) => zones.filter((zone) => zone.state === state).length;
+  const describe = (matching: number) =>
+    zones.length === 1 ? `Zone ${toPrintable(zones[0]?.zone ?? "")}` : `${matching} of ${zones.length} zones`;
+  const [failed, unknown, off] = [count("failed"), count("unknown"), count("off")];
+  if (failed > 0) return palette.failed(`${describe(failed)} ${failed === 1 ? "is" : "are"} unhealthy.`);
+  // Zones exchange nothing without the IC databases, so none of them counts as healthy.
+  if (unreachable.length > 0)
+    return palette.warning(
+      `Status unknown: cannot read ${unreachable.length === 1 ? "one of " : ""}the IC databases.`,
+    );
+  if (zones.length === 0) return palette.warning("No availability zone has registered yet.");
+  if (unknown > 0)
+    return palette.warning(`No failures found. ${describe(unknown)} could not be fully checked.`);
   if (off > 0)
-    return `${formatCountedNoun(zones.length, "zone")}, nothing broken; ${off} with something switched off.`;
-  // There is more that can be wrong than these steps show.
-  return `${formatCountedNoun(zones.length, "zone")}, all steps done.`;
+    return palette.warning(
+      `No failures found. ${describe(off)} ${off === 1 ? "has" : "have"} a disabled stage.`,
+    );
+  return palette.healthy(
+    zones.length === 1 ? `${describe(1)} is healthy.` : `All ${zones.length} zones are healthy.`,
+  );
 }
 
 const STATE_LABELS: Readonly<Record<StageState, string>> = {
@@ -55,16 +56,25 @@ const STATE_LABELS: Readonly<Record<StageState, string>> = {
   unknown: "?",
 };
 
-function formatOverviewTable(zones: readonly ZoneStatus[]): string {
+function getStateStyles({ healthy, failed, warning }: TerminalPalette): Map<string, TextStyle> {
+  return new Map([
+    [STATE_LABELS.ok, healthy],
+    [STATE_LABELS.failed, failed],
+    [STATE_LABELS.off, warning],
+    [STATE_LABELS.unknown, warning],
+  ]);
+}
+
+function formatOverviewTable(zones: readonly ZoneStatus[], palette: TerminalPalette): string {
   const rows = zones.map((zone) => {
     const step = findDecisiveStage(zone.steps);
     const text = step === undefined ? summarizeZone(zone) : `${step.stage}: ${step.text}`;
     return [zone.zone, STATE_LABELS[zone.state], text];
   });
-  return formatTextTable(["ZONE", "STATE", ""], rows, process.stdout);
+  return formatTextTable(["ZONE", "STATE", "DETAILS"], rows, palette, getStateStyles(palette));
 }
 
-/** What of a zone in order is worth a line. */
+/** Summarizes a healthy zone in one line. */
 function summarizeZone({ steps }: ZoneStatus): string {
   const summarySteps = steps.filter(({ stage }) =>
     ["gateways", "ports", "advertised-routes", "learned-routes"].includes(stage),
@@ -72,30 +82,33 @@ function summarizeZone({ steps }: ZoneStatus): string {
   return summarySteps.map(({ text }) => text).join(", ");
 }
 
-function formatDetailTable(zones: readonly ZoneStatus[]): string {
+function formatDetailTable(zones: readonly ZoneStatus[], palette: TerminalPalette): string {
   const rows = zones.flatMap(({ zone, steps }) =>
     steps.map(({ stage, state, text }, i) => [i === 0 ? zone : "", stage, STATE_LABELS[state], text]),
   );
-  return formatTextTable(["ZONE", "STEP", "STATE", ""], rows, process.stdout);
+  return formatTextTable(["ZONE", "STAGE", "STATE", "DETAILS"], rows, palette, getStateStyles(palette));
 }
 
-function formatIcSummary({ ic, unreachable }: FleetStatus): string {
-  if (unreachable.length > 0) return "Not all of the global databases could be read.";
+function formatIcSummary({ ic }: FleetStatus, verbose: boolean): string {
   const { transitSwitches, transitRouters, routes } = ic;
   const counts = [
     formatCountedNoun(transitSwitches, "transit switch", "transit switches"),
     formatCountedNoun(transitRouters, "transit router"),
     ...(routes === null ? [] : [formatCountedNoun(routes, "route")]),
   ];
-  const missing =
-    ic.nbIcCfg === null
-      ? "\nWhether controllers run can't be told: databases of OVN before 24.03 don't show it. Ask each, in its zone:\n`ovn-appctl -t ovn-ic status`."
-      : "";
-  return `${counts.join(", ")}.${missing}`;
+  const lines = [`${counts.join(", ")}.`];
+  if (ic.nbIcCfg === null) {
+    lines.push("Controller liveness was not checked (requires OVN 24.03 or later).");
+    if (verbose) lines.push("To check a controller, run this in its zone: ovn-appctl -t ovn-ic status");
+  }
+  return lines.join("\n");
 }
 
-/** What to type next. */
-function suggestCommands({ zones, ic, unreachable }: FleetStatus, live: boolean): string[] {
+function suggestCommands(
+  { zones, ic, unreachable }: FleetStatus,
+  live: boolean,
+  palette: TerminalPalette,
+): string[] {
   if (unreachable.length > 0) {
     if (!live) return [];
     // If both local sockets are unreachable, the remotes are probably not configured.
@@ -103,26 +116,29 @@ function suggestCommands({ zones, ic, unreachable }: FleetStatus, live: boolean)
       ({ remote }) => remote === null || remote.startsWith("unix:"),
     );
     if (!usesDefaultRemotes || unreachable.length < 2)
-      return ["Next: see whether the servers run that could not be read, and ask again"];
+      return ["Next: check that the database servers are running, then retry"];
     return [
-      "Next: say where they are (OVN_IC_NB_DB and OVN_IC_SB_DB, or --ic-nb-db and --ic-sb-db), or start them here:",
-      "/usr/share/ovn/scripts/ovn-ctl start_ic_ovsdb",
+      palette.wrap(
+        "Next: set OVN_IC_NB_DB and OVN_IC_SB_DB (or --ic-nb-db and --ic-sb-db), or start the IC databases on this host:",
+      ),
+      "  /usr/share/ovn/scripts/ovn-ctl start_ic_ovsdb",
     ];
   }
   if (zones.length === 0)
     return [
-      "Next: name a zone (ovn-nbctl set NB_Global . name=az1), and run its controller (ovn-ic sync, or ovn-ic).",
+      "Next: name a zone and run its controller:",
+      "  ovn-nbctl set NB_Global . name=az1",
+      "  ovn-icctl sync",
     ];
   const fixes = zones.flatMap((zone) => {
     const fix = findDecisiveStage(zone.steps)?.fix;
     return fix === undefined ? [] : [`Next, in ${toPrintable(zone.zone)}: ${shellQuote(fix)}`];
   });
   if (fixes.length > 0) return fixes;
-  // Where there are ports on some, a database without any is not the one that they come from.
+  // If ports exist without a transit switch, this is the wrong IC-NB, and adding a switch would not help.
   const hasPorts = zones.some(({ steps }) =>
     steps.some(({ stage, state }) => stage === "ports" && state === "ok"),
   );
   if (ic.transitSwitches + ic.transitRouters === 0 && !hasPorts) return ["Next: ovn-ic-nbctl ts-add ts1"];
-  const isFailed = zones.some(({ state }) => state === "failed");
-  return [isFailed ? "Next: ovn-ic doctor" : "If packets don't arrive all the same: ovn-ic doctor"];
+  return zones.some(({ state }) => state === "failed") ? ["Next: ovn-icctl doctor"] : [];
 }

@@ -1,12 +1,11 @@
-// What `ovn-ic sync` prints: for people, or one JSON object per line for programs.
-//
-// The JSON has a version, `"version": 1`; it changes when a member is renamed or removed, not when one is
-// added.
+// Text and JSON output of `sync`. The JSON version changes when a member is renamed or removed, but not when
+// one is added.
 
 import { writeSync } from "node:fs";
 import type { Diagnostic } from "#core/model/index";
 import type { JsonColumn, RowCounts, RowDescription, WorkItemProblem } from "#core/reconcile/index";
 import { countRows } from "#core/reconcile/index";
+import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colours.ts";
 import { PLAIN_PALETTE } from "../shared/colours.ts";
@@ -18,17 +17,17 @@ export type SyncStatus = "in-sync" | "changes" | "conflict" | "standby" | "not-c
 export interface SyncReport {
   readonly zone: string;
   readonly status: SyncStatus;
-  /** Why it is not in sync, for people. */
+  /** The reason why the zone is not in sync. */
   readonly message?: string;
   readonly transactions: number;
   readonly rows: readonly RowDescription[];
   readonly notes: readonly Diagnostic[];
-  /** What is most likely a mistake. */
+  /** Probable misconfigurations. */
   readonly findings: readonly Diagnostic[];
   readonly problems: readonly WorkItemProblem[];
 }
 
-/** One line of JSON for a whole run. `rows` are only listed for a dry run: afterwards the counts tell. */
+/** Formats a run as one line of JSON. `withRows` adds the individual rows to the counts. */
 export function formatSyncJson(report: SyncReport, withRows: boolean): string {
   const { zone, status, message, transactions, rows, notes, findings, problems } = report;
   const counts = Object.fromEntries(
@@ -51,15 +50,15 @@ export function formatSyncJson(report: SyncReport, withRows: boolean): string {
   });
 }
 
-/** What was done, for people. */
+/** Formats the number of rows written to each table. */
 export function formatSyncSummary(report: SyncReport): string {
   const { rows, transactions } = report;
   const zone = toPrintable(report.zone);
   if (rows.length === 0 && report.status !== "in-sync") return "";
-  if (rows.length === 0) return `${zone}: in sync, nothing to do\n`;
+  if (rows.length === 0) return `${zone}: in sync, no changes\n`;
   const { inserted, updated, deleted } = sumRowCounts(rows);
   const lines = [
-    `${zone}: ${formatCounts({ inserted, updated, deleted })} in ${plural(transactions, "transaction")}`,
+    `${zone}: ${formatCounts({ inserted, updated, deleted })} in ${formatCountedNoun(transactions, "transaction")}`,
   ];
   for (const [database, tables] of countRows(rows)) {
     for (const [table, counts] of tables) lines.push(`  ${database} ${table}: ${formatCounts(counts)}`);
@@ -67,17 +66,17 @@ export function formatSyncSummary(report: SyncReport): string {
   return `${lines.join("\n")}\n`;
 }
 
-/** What a run would do, for people: by database, table and row. */
+/** Formats the changes of a dry run, grouped by database and table. */
 export function formatSyncPlan(report: SyncReport, palette: TerminalPalette = PLAIN_PALETTE): string {
   const zone = toPrintable(report.zone);
-  if (report.rows.length === 0) return `${zone}: in sync, nothing to do\n`;
+  if (report.rows.length === 0) return `${zone}: in sync, no changes\n`;
   const lines: string[] = [];
   for (const [database, tables] of groupRowsByTable(report.rows)) {
     lines.push(palette.heading(database));
     for (const row of [...tables.values()].flat())
       for (const line of formatRow(row, palette)) lines.push(line);
   }
-  lines.push(`${zone}: to do: ${formatCounts(sumRowCounts(report.rows))}`);
+  lines.push(`${zone}: planned changes: ${formatCounts(sumRowCounts(report.rows))}`);
   return `${lines.join("\n")}\n`;
 }
 
@@ -93,7 +92,7 @@ function groupRowsByTable(rows: readonly RowDescription[]): Map<string, Map<stri
   return databases;
 }
 
-/** A row's change in some words: `+ Logical_Switch ts1`. */
+/** Formats a row change as `+ Logical_Switch ts1`. */
 export function formatRowName({ action, table, name }: RowDescription): string {
   return `${ACTION_SIGNS[action]} ${table} ${toPrintable(name)}`;
 }
@@ -138,11 +137,7 @@ function formatCounts({ inserted, updated, deleted }: RowCounts): string {
   return parts.flatMap(([n, word]) => (n === 0 ? [] : [`${n} ${word}`])).join(", ");
 }
 
-function plural(n: number, word: string): string {
-  return `${n} ${word}${n === 1 ? "" : "s"}`;
-}
-
-/** Says something on standard error. */
+/** Prints a warning to stderr. */
 export function printSyncWarning(text: string): void {
   writeSync(2, `ovn-ic sync: ${toPrintable(text)}\n`);
 }

@@ -1,5 +1,3 @@
-// How a run of `ovn-ic sync` can end, and what is said of it.
-
 import type { Controller } from "#core/controller/index";
 import { DATABASE_NAMES, describeOrphans, SCHEMAS } from "#core/model/index";
 import { describeProblem } from "#core/reconcile/index";
@@ -8,7 +6,7 @@ import type { SyncReport } from "./format.ts";
 
 export type SyncOutcome = Pick<SyncReport, "status" | "message">;
 
-/** Why nothing works although nothing is left to be written; null if that isn't so. */
+/** Returns the error that prevents the zone from taking part even though nothing is pending, or null. */
 export function checkZoneParticipation({ view }: Controller): SyncOutcome | null {
   if (view.identity.name === "") return { status: "error", message: describeUnnamedZone(view).text };
   const held = describeOrphans(view);
@@ -17,13 +15,13 @@ export function checkZoneParticipation({ view }: Controller): SyncOutcome | null
   return former === null ? null : { status: "error", message: describeFormerZone(view, former).text };
 }
 
-/** Everything else is done, and more attempts would not change that. */
+/** Builds the outcome of a run in which only permanently failing work items remain. */
 export function buildFailureOutcome(controller: Controller): SyncOutcome {
   const problems = controller.status.problems.map(describeProblem);
-  return { status: "error", message: `can't be brought in order: ${problems.join("; ")}` };
+  return { status: "error", message: `cannot reconcile: ${problems.join("; ")}` };
 }
 
-/** Fires when a database can't be reached, however long one waits. */
+/** Returns a signal that aborts when retrying cannot make a database reachable. */
 export function signalOnPermanentFailure({ connections }: Controller): AbortSignal {
   const abort = new AbortController();
   for (const name of DATABASE_NAMES)
@@ -33,7 +31,11 @@ export function signalOnPermanentFailure({ connections }: Controller): AbortSign
   return abort.signal;
 }
 
-/** @param when "" or after what. */
+/**
+ * Describes the databases that are not connected.
+ *
+ * @param when a suffix such as " after 30 s", or ""
+ */
 export function describeNotConnected(controller: Controller, written: boolean, when = ""): string {
   const unusable = listUnavailableDatabases(controller, ({ allRemotesUnusable: unusable }) => unusable);
   const names = unusable.length > 0 ? unusable : listUnavailableDatabases(controller);
@@ -41,7 +43,11 @@ export function describeNotConnected(controller: Controller, written: boolean, w
   return `not connected${when}: ${names.join("; ")}${rest}`;
 }
 
-/** @param what ended the run: a time or a signal. */
+/**
+ * Builds the outcome of an interrupted run.
+ *
+ * @param what the timeout or signal that ended the run
+ */
 export function buildNotConvergedOutcome(
   controller: Controller,
   written: boolean,
@@ -53,13 +59,13 @@ export function buildNotConvergedOutcome(
   const rest = problems.length === 0 ? "" : `: ${problems.join("; ")}`;
   return {
     status: "not-converged",
-    message: `still something to be written after ${what}${rest}`,
+    message: `changes still pending after ${what}${rest}`,
   };
 }
 
 type AnyConnection = Controller["connections"][(typeof DATABASE_NAMES)[number]];
 
-/** The databases that are not there, or some of them, and what was said by the last attempt. */
+/** Lists the unavailable databases that match `which`, each with its last connection error. */
 export function listUnavailableDatabases(
   { connections }: Controller,
   which = (_: AnyConnection) => true,
@@ -73,10 +79,10 @@ export function listUnavailableDatabases(
   });
 }
 
-/** Milliseconds of silence after which a server that does not answer is named. */
+/** The delay before unresponsive servers are reported. */
 export const CONNECT_WARNING_DELAY_MS = 2000;
 
-/** Names the databases that are waited for, if any are. */
+/** Reports the databases that the controller is waiting for, if any. */
 export function reportUnavailableDatabases(controller: Controller, report: (text: string) => void): void {
   const names = listUnavailableDatabases(controller);
   if (names.length > 0) report(`waiting for ${names.join("; ")}`);

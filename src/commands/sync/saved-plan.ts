@@ -1,4 +1,4 @@
-// `ovn-ic sync --dry-run --out FILE` keeps a plan, `ovn-ic sync --plan FILE` does just that.
+// `sync --dry-run --out FILE` saves a plan, and `sync --plan FILE` applies it.
 
 import type { PlannedTransaction, RowDescription } from "#core/reconcile/index";
 import type { SavedPlan } from "#core/simulation/index";
@@ -8,33 +8,41 @@ import { CommandError } from "../shared/index.ts";
 import type { SyncReport } from "./format.ts";
 import { formatRowName } from "./format.ts";
 
-/** Keeps what a dry run has found, if it came to its end. @throws CommandError */
+/**
+ * Saves the plan of a dry run, unless the run failed.
+ *
+ * @throws CommandError if the file cannot be written
+ */
 export function savePlanFile(file: string, { zone, rows, message }: SyncReport): void {
   if (message !== undefined) return;
   writeFileAtomically(file, serializePlan({ zone, createdAt: new Date().toISOString(), rows }));
 }
 
 interface PlanRunner {
-  /** Plans, and writes nothing. */
+  /** Performs a dry run. */
   readonly simulate: () => Promise<SyncReport>;
-  /** Writes, as far as it is not forbidden. */
+  /** Commits every transaction for which `vetoTransaction` returns null. */
   readonly write: (
     vetoTransaction: (transaction: PlannedTransaction) => string | null,
   ) => Promise<SyncReport>;
 }
 
-/** Carries out a plan, if that is still what there is to be done. @throws CommandError */
+/**
+ * Applies a saved plan if it still matches the pending changes.
+ *
+ * @throws CommandError if the file is invalid or belongs to another zone
+ */
 export async function applySavedPlan(file: string, { simulate, write }: PlanRunner): Promise<SyncReport> {
   const plan = readPlanFile(file);
   const now = await simulate();
   if (now.message !== undefined) return now;
   if (now.zone !== plan.zone)
-    throw new CommandError(`${file}: the plan is for zone ${plan.zone}, and this is ${now.zone}`);
+    throw new CommandError(`${file}: the plan is for zone ${plan.zone}, not ${now.zone}`);
   const difference = comparePlans(plan.rows, now.rows);
   if (difference !== null) {
     const message = [
-      `${file}: rows have moved since ${plan.createdAt}, and nothing was written: make a new plan`,
-      ...formatRowList("no more to be written", difference.gone),
+      `${file}: the databases have changed since ${plan.createdAt}, so nothing was written; create a new plan`,
+      ...formatRowList("no longer needed", difference.gone),
       ...formatRowList("not in the plan", difference.added),
     ].join("; ");
     return { ...now, status: "conflict", message, transactions: 0, rows: [] };
@@ -47,13 +55,14 @@ export async function applySavedPlan(file: string, { simulate, write }: PlanRunn
     return found.length === 0 ? null : NOT_IN_PLAN_MESSAGE;
   });
   if (unplannedRows.size === 0) return report;
-  const message = formatRowList("rows have moved meanwhile; not in the plan, and not written", [
-    ...unplannedRows.values(),
-  ]);
+  const message = formatRowList(
+    "the databases changed during the run; skipped changes that are not in the plan",
+    [...unplannedRows.values()],
+  );
   return { ...report, status: "conflict", message: message.join() };
 }
 
-const NOT_IN_PLAN_MESSAGE = "it is not in the plan";
+const NOT_IN_PLAN_MESSAGE = "not in the plan";
 
 function readPlanFile(file: string): SavedPlan {
   const text = readInputFile(file).toString("utf8");
@@ -64,7 +73,6 @@ function readPlanFile(file: string): SavedPlan {
   }
 }
 
-/** Rows that are named one by one. */
 const MAX_LISTED_ROWS = 10;
 
 function formatRowList(what: string, rows: readonly RowDescription[]): string[] {

@@ -1,14 +1,12 @@
-// The topology in Graphviz's language.
-
 import type { Topology } from "#core/topology/index";
 import type { GraphEdge, GraphRouterNode, GraphTransitNode, GraphZoneNode, RenderGraph } from "./graph.ts";
 import { buildRenderGraph } from "./graph.ts";
 
+/** Renders a topology in Graphviz's DOT language. */
 export function renderDot(topology: Topology): string {
   return formatDot(buildRenderGraph(topology));
 }
 
-/** Grey, with one colour for what joins zones; a dashed line stands for what gets no packets. */
 const GRAPH_STYLE = `\
   graph [rankdir=LR, ranksep=2.4, nodesep=0.2, pad=0.3];
   node [fontname="Helvetica", fontsize=12, shape=plain];
@@ -37,7 +35,7 @@ export function formatDot({ zones, transits, edges }: RenderGraph): string {
   return `graph interconnection {\n${GRAPH_STYLE}\n${lines.join("\n")}\n}\n`;
 }
 
-/** A card with a row for each port, where its line begins: so nobody has to guess which is whose. */
+/** Formats a router as a table with one row per port, so that each edge starts next to its address. */
 function formatRouterNode(zone: GraphZoneNode, router: GraphRouterNode, ports: readonly string[]): string {
   return formatNode(
     router.id,
@@ -59,8 +57,8 @@ function formatHeaderRow(label: string): string {
 }
 
 /**
- * Graphviz reckons with Helvetica, and where a picture is seen there may be wider letters only: a point more
- * for each, in a cell of its own, is room enough.
+ * Formats a table row with one point of padding per letter. Graphviz measures text in Helvetica, but viewers
+ * may substitute a wider font.
  */
 function formatLabelRow(content: string, letters: number, end = ""): string {
   return `<TR><TD ALIGN="LEFT">${content}</TD><TD ${end} WIDTH="${letters}"></TD></TR>`;
@@ -75,7 +73,7 @@ function formatEdge({ from, to, bound }: GraphEdge, i: number): string {
   return `  ${begin} -- ${to}${bound ? "" : ' [style=dashed, color="#b3321f"]'};`;
 }
 
-/** A text between tags, which may not be empty. */
+/** Escapes text for an HTML-like label, which must not be empty. */
 function escapeLabel(label: string): string {
   return label === "" ? "-" : label.replace(/[&<>"]/g, (character) => `&#${character.charCodeAt(0)};`);
 }

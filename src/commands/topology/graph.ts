@@ -1,10 +1,9 @@
-// The topology as a graph: what dot and mermaid draw. Names are whatever somebody wrote into a row, so nodes
-// have ids of our own.
+// The graph behind the DOT and Mermaid output. Node IDs are generated because names are untrusted.
 
 import type { Topology, TopologyPort, TransitDatapath } from "#core/topology/index";
 import { toPrintable } from "#core/util/printable";
 
-/** A router, or a port without one, in its zone. */
+/** A router, or a port whose router is unknown. */
 export interface GraphRouterNode {
   readonly id: string;
   readonly label: string;
@@ -26,7 +25,7 @@ export interface GraphEdge {
   readonly from: string;
   readonly to: string;
   readonly label: string;
-  /** Whether packets get through: it is bound to a gateway. */
+  /** Whether the port is bound to a gateway and can forward traffic. */
   readonly bound: boolean;
 }
 
@@ -36,7 +35,7 @@ export interface RenderGraph {
   readonly edges: readonly GraphEdge[];
 }
 
-/** Characters of a label: longer ones would be wider than all else. */
+/** Longer labels would distort the layout. */
 const MAX_LABEL_LENGTH = 60;
 
 export function buildRenderGraph({ zones, transits }: Topology): RenderGraph {

@@ -1,8 +1,7 @@
-// The topology in Mermaid's language, which many wikis and forges draw.
-
 import type { Topology } from "#core/topology/index";
 import { buildRenderGraph } from "./graph.ts";
 
+/** Renders a topology as a Mermaid flowchart. */
 export function renderMermaid(topology: Topology): string {
   const { zones, transits, edges } = buildRenderGraph(topology);
   const lines = [
@@ -22,7 +21,7 @@ export function renderMermaid(topology: Topology): string {
   return `${lines.join("\n")}\n`;
 }
 
-/** What Mermaid, Markdown or HTML would obey is written as the number of its character. */
+/** Quotes a label, encoding the characters that Mermaid, Markdown or HTML would interpret. */
 function quoteLabel(text: string): string {
   return `"${text.replace(/[^\p{L}\p{N} .,:/_-]/gu, (character) => `#${character.codePointAt(0)};`)}"`;
 }

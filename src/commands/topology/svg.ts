@@ -1,21 +1,20 @@
-// The topology as a picture, laid out by Graphviz, which is within this program.
-
 import { Graphviz } from "@hpcc-js/wasm-graphviz";
 import type { Topology } from "#core/topology/index";
 import { formatDot } from "./dot.ts";
 import type { GraphEdge, RenderGraph } from "./graph.ts";
 import { buildRenderGraph } from "./graph.ts";
 
-/** With more edges, labels and routers would be too small to be read, and take minutes to be laid out. */
+/** Larger graphs are unreadable in full detail, and their layout takes minutes. */
 const MAX_DETAILED_EDGES = 300;
 
+/** Renders a topology as SVG with the bundled Graphviz. */
 export async function renderSvg(topology: Topology): Promise<string> {
   const graph = buildRenderGraph(topology);
   const graphviz = await Graphviz.load();
   return graphviz.dot(formatDot(graph.edges.length > MAX_DETAILED_EDGES ? collapseByZone(graph) : graph));
 }
 
-/** Zones as a whole, with one line to each transit switch that they are on. */
+/** Collapses each zone into one node, with one edge to each of its transit switches. */
 function collapseByZone({ zones, transits, edges }: RenderGraph): RenderGraph {
   const zoneOf = new Map(
     zones.flatMap(({ id, routers }) => routers.map((router) => [router.id, id] as const)),

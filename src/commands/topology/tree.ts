@@ -1,21 +1,26 @@
-// The topology as a tree, for terminals: transit switches and routers, and who is on them.
-
 import type { Topology, TopologyPort, TransitDatapath } from "#core/topology/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colours.ts";
 import { measureColumns } from "../shared/format/table.ts";
 
+/** Renders each transit switch and transit router as a tree of its ports. */
 export function renderTree(topology: Topology, palette: TerminalPalette): string {
   const { zones, transits, problems } = topology;
   const routes = countRoutesByPort(topology);
   const rows = transits.map(({ ports }) =>
     ports.map((port) => formatPortCells(port, routes.get(port.name) ?? 0, problems)),
   );
-  const widths = measureColumns(rows.flat());
+  const widths = measureColumns(rows.flat(), palette);
   const trees = transits.map((transit, i) => {
     const branches = (rows[i] ?? []).map((cells, n, all) => {
-      const line = cells.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join("  ");
+      const line = cells
+        .map(
+          (cell, column) =>
+            (cell === NO_GATEWAY ? palette.failed(cell) : cell) +
+            " ".repeat((widths[column] ?? 0) - palette.measure(cell)),
+        )
+        .join("  ");
       return `${palette.dim(n === all.length - 1 ? "└─" : "├─")} ${line.trimEnd()}`;
     });
     return [formatTransitHeader(transit, palette), ...branches].join("\n");
@@ -25,14 +30,17 @@ export function renderTree(topology: Topology, palette: TerminalPalette): string
   const parts = [
     formatSummary(topology),
     ...trees,
-    ...(alone.length === 0 ? [] : [`On none of them: ${toPrintable(alone.join(", "))}`]),
-    ...(problems.some(({ severity }) => severity !== "info") ? [palette.heading("Next: ovn-ic doctor")] : []),
+    ...(alone.length === 0 ? [] : [palette.wrap(`Zones without ports: ${toPrintable(alone.join(", "))}`)]),
+    ...(problems.some(({ severity }) => severity !== "info")
+      ? [palette.heading("Next: ovn-icctl doctor")]
+      : []),
   ];
   return `${parts.join("\n\n")}\n`;
 }
 
 function formatSummary({ zones, transits, routes, unavailable }: Topology): string {
-  if (unavailable.some(({ zone }) => zone === null)) return "Not all of the global databases could be read.";
+  if (unavailable.some(({ zone }) => zone === null))
+    return "Topology incomplete: cannot read the IC databases.";
   const several = transits.some(({ kind }) => kind === "router")
     ? formatCountedNoun(transits.length, "transit switch or router", "transit switches and routers")
     : formatCountedNoun(transits.length, "transit switch", "transit switches");
@@ -50,13 +58,15 @@ function formatTransitHeader({ kind, name, key, ports }: TransitDatapath, palett
   return `${palette.heading(toPrintable(name))}  ${palette.dim(details.join(", "))}`;
 }
 
-/** How many routes lead to a port, by its name. */
+/** Counts the advertised routes by port name. */
 function countRoutesByPort({ routes }: Topology): Map<string, number> {
   const counts = new Map<string, number>();
   for (const { port, state } of routes)
     if (port !== null && state === "advertised") counts.set(port, (counts.get(port) ?? 0) + 1);
   return counts;
 }
+
+const NO_GATEWAY = "NO GATEWAY";
 
 function formatPortCells(port: TopologyPort, routes: number, problems: Topology["problems"]): string[] {
   const { name, zone, router, addresses, key, gateway } = port;
@@ -66,7 +76,7 @@ function formatPortCells(port: TopologyPort, routes: number, problems: Topology[
     router ?? name,
     addresses.join(" "),
     `key ${key}`,
-    gateway === null ? "NO GATEWAY" : `by ${gateway}`,
+    gateway === null ? NO_GATEWAY : `via ${gateway}`,
     formatCountedNoun(routes, "route"),
     [...codes].join(" "),
   ].map((cell) => toPrintable(cell));

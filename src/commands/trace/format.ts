@@ -1,5 +1,3 @@
-// What `ovn-ic trace` says to people: the verdict, each way with what is on it, and what to do next.
-
 import type { PacketPath, TraceDirection, TraceObstacle, TraceResult, TraceStep } from "#core/trace/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote, toPrintable } from "#core/util/printable";
@@ -13,6 +11,7 @@ interface EndpointNames {
   readonly target: string;
 }
 
+/** Formats the verdict, the hops of the request and the reply, and the next steps. */
 export function formatTrace(
   found: TraceResult,
   names: EndpointNames,
@@ -20,32 +19,39 @@ export function formatTrace(
   palette: TerminalPalette,
 ): string {
   const { forward, return: back } = found;
-  const next = [...new Set([forward, back].flatMap(suggestCommands))];
+  const next = [...new Set([forward, back].flatMap((direction) => suggestCommands(direction, palette)))];
   const rows = [
     ...formatDirectionRows("forward", forward, verbose),
     [],
     ...formatDirectionRows("return", back, verbose),
   ];
+  const style = {
+    reachable: palette.healthy,
+    unreachable: palette.failed,
+    ambiguous: palette.warning,
+    unknown: palette.warning,
+  }[found.verdict];
+  const styles = new Map([
+    [DROPPED, palette.failed],
+    [MAY_BE_DROPPED, palette.warning],
+  ]);
   return [
-    `${formatHeadline(found, names)}\n`,
-    formatTextTable(
-      ["ZONE", "WHERE", "WHAT"],
-      rows.map((row) => (row.length === 0 ? ["", "", ""] : row)),
-      process.stdout,
-    ),
+    `${palette.wrap(style(formatHeadline(found, names)))}\n`,
+    formatTextTable(["ZONE", "HOP", "DETAILS"], rows, palette, styles),
     ...(next.length === 0 ? [] : [`${next.map((line) => palette.heading(line)).join("\n")}\n`]),
   ].join("\n");
 }
 
+/** Formats the result of `ovn-trace` in each zone next to the predicted result. */
 export function formatOvnTraceComparison(compared: readonly OvnTraceComparison[]): string {
   const rows = compared.map(({ zone, expected, found, agrees }) => {
     const actual = found.length === 0 ? "dropped" : `to ${found.join(", ")}`;
     const predicted = expected.map((port) => (port === null ? "dropped" : `to ${port}`)).join(" or ");
-    return [zone, agrees ? "agrees" : "DISAGREES", agrees ? actual : `${actual}, and not ${predicted}`];
+    return [zone, agrees ? "agrees" : "DISAGREES", agrees ? actual : `${actual} (expected: ${predicted})`];
   });
-  if (rows.length === 0) return "ovn-trace has nothing to compare.\n";
+  if (rows.length === 0) return "No hops to compare with ovn-trace.\n";
   const wrong = compared.filter(({ agrees }) => !agrees).map(({ argv }) => `See: ${shellQuote(argv)}\n`);
-  return [formatTextTable(["ZONE", "OVN-TRACE", "PACKET"], rows, process.stdout), ...wrong].join("\n");
+  return [formatTextTable(["ZONE", "OVN-TRACE", "PACKET"], rows), ...wrong].join("\n");
 }
 
 function formatHeadline(
@@ -63,15 +69,15 @@ function formatHeadline(
   const subject = forward.verdict === "reachable" ? `${from} reaches ${to}` : `${from} to ${to}`;
   switch (verdict) {
     case "reachable":
-      return `${subject}, and the answer comes back.`;
+      return `${subject}, and the reply returns.`;
     case "unreachable":
       return forward.verdict === "reachable"
-        ? `${subject}, but the answer doesn't come back${because}.`
-        : `${from} doesn't reach ${to}${because}.`;
+        ? `${subject}, but the reply does not return${because}.`
+        : `${from} cannot reach ${to}${because}.`;
     case "ambiguous":
-      return `${subject}: it depends on the way that packets take. Some of them get lost${because}.`;
+      return `${subject}: packets are dropped on some paths${because}.`;
     case "unknown":
-      return `${subject}: it can't be told${because}.`;
+      return `${subject}: result unknown${because}.`;
   }
 }
 
@@ -79,7 +85,7 @@ function formatEndpointName(text: string, address: string): string {
   return toPrintable(text === address ? text : `${text} (${address})`);
 }
 
-/** What decides: the first that surely is in the way, or else the first that may be. */
+/** Returns the first certain obstacle, or else the first possible one. */
 function findDecisiveObstacle(obstacles: readonly TraceObstacle[]): TraceObstacle | undefined {
   return obstacles.find(({ certain }) => certain) ?? obstacles[0];
 }
@@ -94,16 +100,14 @@ function formatDirectionRows(
   return [
     ["", title, `${source} to ${destination}`],
     ...shown.flatMap((path, i) => [
-      ...(shown.length > 1 ? [["", `way ${i + 1}`, path.verdict]] : []),
+      ...(shown.length > 1 ? [["", `path ${i + 1}`, path.verdict]] : []),
       ...formatPathRows(path, verbose),
     ]),
-    ...(more === 0
-      ? []
-      : [["", "", `${formatCountedNoun(more, "more way", "more ways")} like these: -v shows all`]]),
+    ...(more === 0 ? [] : [["", "", `${formatCountedNoun(more, "similar path")} not shown (use -v)`]]),
   ];
 }
 
-/** One of each kind: those that end in another way. */
+/** Keeps one path for each distinct sequence of obstacles. */
 function selectDistinctPaths(paths: readonly PacketPath[]): PacketPath[] {
   const kinds = new Map<string, PacketPath>();
   for (const path of paths) {
@@ -113,7 +117,7 @@ function selectDistinctPaths(paths: readonly PacketPath[]): PacketPath[] {
   return [...kinds.values()];
 }
 
-/** Behind what surely stops it, there are only the next obstacles, unless somebody wants all. */
+/** Formats a path. After a certain drop, only further obstacles are listed unless `verbose` is set. */
 function formatPathRows({ steps, obstacles }: PacketPath, verbose: boolean): string[][] {
   const first = findDecisiveObstacle(obstacles);
   const end = verbose || first?.certain !== true ? steps.length : first.after;
@@ -129,11 +133,14 @@ function formatPathRows({ steps, obstacles }: PacketPath, verbose: boolean): str
   return [...passed, ...met(end)];
 }
 
+const DROPPED = "DROPPED";
+const MAY_BE_DROPPED = "MAY BE DROPPED";
+
 function formatObstacleLabel({ certain }: TraceObstacle): string {
-  return certain ? "STOPPED" : "PERHAPS STOPPED";
+  return certain ? DROPPED : MAY_BE_DROPPED;
 }
 
-function formatHop(step: TraceStep): [what: string, how: string] {
+function formatHop(step: TraceStep): [hop: string, details: string] {
   const { name } = step.row;
   switch (step.kind) {
     case "port":
@@ -141,10 +148,10 @@ function formatHop(step: TraceStep): [what: string, how: string] {
     case "router": {
       const { route, nexthop, port, mtu } = step;
       const by = route === null ? "a policy" : `${route.kind} ${route.network}`;
-      return [`router ${name}`, `${by}: to ${nexthop} by ${port}${mtu === null ? "" : `, MTU ${mtu}`}`];
+      return [`router ${name}`, `${by}: to ${nexthop} via ${port}${mtu === null ? "" : `, MTU ${mtu}`}`];
     }
     case "transit":
-      return [`transit ${name}`, `from ${step.from} to ${step.port} of zone ${step.to}`];
+      return [`transit ${name}`, `from ${step.from} to ${step.port} in zone ${step.to}`];
     case "tunnel": {
       const { type, from, to, datapathKey, portKey, overhead } = step;
       const keys = datapathKey === null ? "" : `, keys: datapath ${datapathKey}, port ${portKey}`;
@@ -154,9 +161,9 @@ function formatHop(step: TraceStep): [what: string, how: string] {
       ];
     }
     case "nat":
-      return ["NAT", `${step.side} ${step.from} becomes ${step.to} (${name})`];
+      return ["NAT", `${step.side} ${step.from} translated to ${step.to} (${name})`];
     case "load-balancer":
-      return [`load balancer ${name}`, `${step.from} becomes ${step.to}`];
+      return [`load balancer ${name}`, `${step.from} translated to ${step.to}`];
     case "acl":
       return ["ACL", `${step.action}: ${name}`];
     case "policy":
@@ -164,7 +171,7 @@ function formatHop(step: TraceStep): [what: string, how: string] {
     case "delivery":
       return [
         step.row.table === "Logical_Router" ? `router ${name}` : `port ${name}`,
-        `arrived${formatChassisSuffix(step.chassis)}`,
+        `delivered${formatChassisSuffix(step.chassis)}`,
       ];
   }
 }
@@ -173,12 +180,15 @@ function formatChassisSuffix(chassis: string | null): string {
   return chassis === null ? "" : ` at ${chassis}`;
 }
 
-/** What mends the first obstacle of a direction. */
-function suggestCommands({ paths }: TraceDirection): string[] {
+/** Suggests fixes for the first obstacle of each path. */
+function suggestCommands({ paths }: TraceDirection, palette: TerminalPalette): string[] {
   return selectDistinctPaths(paths).flatMap(({ obstacles }) => {
     const first = findDecisiveObstacle(obstacles);
     if (first?.explanation !== undefined)
-      return [`Route: ${formatRouteVerdict(first.explanation)}`, ...suggestRouteCommands(first.explanation)];
+      return [
+        palette.wrap(`Route: ${formatRouteVerdict(first.explanation)}`),
+        ...suggestRouteCommands(first.explanation),
+      ];
     if (first?.fix === undefined) return [];
     const { zone, argv, host } = first.fix;
     const where = host === undefined ? (zone === null ? "" : `, in ${zone}`) : `, on ${host}`;

@@ -233,8 +233,8 @@ function waitForGoals(
   });
 }
 
-/** What is missing was said while it waited. */
+/** Prints the outcome. Unmet conditions were already reported on stderr. */
 function printResults(results: readonly WaitResult[], met: boolean, seconds: number): void {
-  print(met ? `Reached after ${seconds.toFixed(1)} s:\n` : `Not reached after ${seconds.toFixed(1)} s.\n`);
+  print(met ? `Ready after ${seconds.toFixed(1)} s:\n` : `Not ready after ${seconds.toFixed(1)} s.\n`);
   if (met) for (const { state, text } of results) if (state === "reached") print(`  ${toPrintable(text)}\n`);
 }

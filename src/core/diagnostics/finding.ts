@@ -13,4 +13,6 @@ export interface Finding {
   readonly fix: readonly Fix[];
   /** By what it is known to be the same as what another zone shows of it; default: its first row. */
   readonly key?: string;
+  /** Marks a finding that has no effect yet, and is only reported in verbose mode. */
+  readonly verboseOnly?: boolean;
 }

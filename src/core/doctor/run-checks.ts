@@ -21,7 +21,7 @@ export const DOCTOR_CHECKS: readonly DoctorCheck[] = Object.values(registry).sor
 );
 
 /** A finding, with the check that found it. */
-export interface DoctorProblem extends Omit<Finding, "key"> {
+export interface DoctorProblem extends Omit<Finding, "key" | "verboseOnly"> {
   /** The same for as long as it is the same problem, whatever its text says. */
   readonly id: string;
   readonly code: CheckCode;
@@ -57,7 +57,11 @@ function findUnreachableIcDatabase(
   return names.map((name) => dumps[name]).find((one): one is UnreachableDatabase => !isDatabaseDump(one));
 }
 
-export function runChecks(rawFleet: FleetState, checks: readonly DoctorCheck[]): DoctorReport {
+export function runChecks(
+  rawFleet: FleetState,
+  checks: readonly DoctorCheck[],
+  { verbose = false } = {},
+): DoctorReport {
   const inconsistent = findInconsistentZones(rawFleet);
   const names = new Set(inconsistent.keys());
   const fleet = names.size === 0 ? rawFleet : new FleetState(rawFleet.dumps, rawFleet.rows, names);
@@ -83,7 +87,7 @@ export function runChecks(rawFleet: FleetState, checks: readonly DoctorCheck[]):
     if (away !== undefined) skip(check, null, describeUnreachable(away), true);
     else if (isFleetCheck(check)) {
       const reason = check.skipReason?.(fleet) ?? null;
-      if (reason === null) collectFindings(problems, check, check.find(fleet, rawFleet));
+      if (reason === null) collectFindings(problems, check, check.find(fleet, rawFleet), verbose);
       else skip(check, null, reason, false);
     } else
       for (const zone of fleet.zones.values()) {
@@ -91,7 +95,7 @@ export function runChecks(rawFleet: FleetState, checks: readonly DoctorCheck[]):
         if (inconsistency !== undefined) skip(check, zone.name, inconsistency, true);
         else if (shared.has(zone.name)) skip(check, zone.name, DUPLICATE_NAME_REASON, true);
         else if (isLoaded(zone))
-          collectFindings(problems, check, check.findIn(zone, getZonePlan(zone), fleet));
+          collectFindings(problems, check, check.findIn(zone, getZonePlan(zone), fleet), verbose);
         else skip(check, zone.name, ...describeNotLoaded(zone));
       }
   }
@@ -119,10 +123,12 @@ function collectFindings(
   problems: Map<string, DoctorProblem>,
   check: DoctorCheck,
   found: Iterable<Finding>,
+  verbose: boolean,
 ): void {
   const { code, name, severity } = check;
   const group = getCheckGroup(code);
-  for (const { key, ...finding } of found) {
+  for (const { key, verboseOnly = false, ...finding } of found) {
+    if (verboseOnly && !verbose) continue;
     const { zone, rows } = finding;
     const id = `${code} ${key ?? [zone ?? "", ...rows.map(({ uuid }) => uuid)].join(" ")}`;
     if (!problems.has(id)) problems.set(id, { id, code, name, group, severity, ...finding });

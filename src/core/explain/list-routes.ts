@@ -1,9 +1,11 @@
 /** All routes of all zones, on their way out and on their way in: those that are kept back, too. */
+
 import type { DecidingRow } from "../model/index.ts";
 import type { FleetState } from "../state/fleet-state.ts";
 import { withMemoization } from "../state/fleet-state.ts";
 import type { AdvertiseResult } from "./advertise-results.ts";
 import type { LearnResult } from "./learn-results.ts";
+import type { RoutePropagation } from "./propagation.ts";
 import { listRoutePropagations } from "./propagation.ts";
 import { listFailedRules } from "./rule-results.ts";
 
@@ -19,6 +21,8 @@ export interface ListedRoute {
   readonly router: string | null;
   readonly state: RouteState;
   readonly prefix: string;
+  /** The next hop in IC-SB, or the one that the route would have there. null if there is none. */
+  readonly nexthop: string | null;
   readonly origin: string | null;
   readonly transitSwitch: string;
   /** The zone that advertises it. */
@@ -36,9 +40,9 @@ export interface ListedRoute {
 export function listRoutes(fleet: FleetState): ListedRoute[] {
   return withMemoization(fleet, () => {
     const routes: ListedRoute[] = [];
-    for (const { advertisement, transitSwitch, learnResults } of listRoutePropagations(fleet))
-      for (const step of [advertisement, ...learnResults])
-        routes.push(toListedRoute(advertisement, transitSwitch, step));
+    for (const propagation of listRoutePropagations(fleet))
+      for (const step of [propagation.advertisement, ...propagation.learnResults])
+        routes.push(toListedRoute(propagation, step));
     return routes;
   });
 }
@@ -53,8 +57,7 @@ export function getRouteState(step: AdvertiseResult | LearnResult): RouteState {
 }
 
 function toListedRoute(
-  { zone: from, prefix, origin }: AdvertiseResult,
-  transitSwitch: string,
+  { advertisement: { zone: from, prefix, origin }, transitSwitch, route }: RoutePropagation,
   step: AdvertiseResult | LearnResult,
 ): ListedRoute {
   const { zone, router, checks } = step;
@@ -64,6 +67,7 @@ function toListedRoute(
     router,
     state: getRouteState(step),
     prefix,
+    nexthop: route?.nexthop || null,
     origin,
     transitSwitch,
     from,

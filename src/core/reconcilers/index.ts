@@ -1,5 +1,6 @@
 /** The reconcilers, one directory per feature, and the rules that `doctor` and `route explain` reuse. */
 
+export { ADDRESS_SETS_FEATURE } from "./address-sets/tables.ts";
 export {
   describeFormerZone,
   describeUnnamedZone,
@@ -14,5 +15,6 @@ export { listAdvertisablePrefixes } from "./routes/advertised-routes.ts";
 export type { EvaluatedCandidate } from "./routes/route-evaluation.ts";
 export { evaluateCandidates, evaluateOffers } from "./routes/route-evaluation.ts";
 export { ROUTE_QUOTA } from "./routes/route-guards.ts";
+export { SERVICE_MONITORS_FEATURE } from "./service-monitors/tables.ts";
 export type { Rejection } from "./shared/rejection.ts";
 export type { RuleEvaluation } from "./shared/rules.ts";

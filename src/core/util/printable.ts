@@ -1,22 +1,19 @@
-/** Text from databases as people may see it: names and values are whatever somebody wrote there. */
+/** Escaping and quoting of untrusted text, such as names and values from databases. */
 
-/** Characters of a long text that are shown. */
 const MAX_PRINTED_CHARS = 900;
 
-/**
- * Control characters of ASCII and of ISO 6429, halves of surrogate pairs, and what turns the direction of
- * text (UAX #9).
- */
+/** C0 and C1 control characters, lone surrogates, and bidirectional formatting characters (UAX #9). */
 const UNPRINTABLE = /[\p{Cc}\p{Cs}\u061c\u200e\u200f\u2028\u2029\u202a-\u202e\u2066-\u2069]/gu;
 
 /**
- * A text of one line, without what a terminal would obey, and of reasonable length.
+ * Escapes control characters and truncates the text, so that it is safe to print on one line.
  *
- * Two thirds of what is shown of a long text are its beginning, where it says what it is about, one third its
- * end, where it says why.
+ * Truncation removes the middle: the start of a message names its subject, and the end gives the reason.
  *
- * @param maxChars characters that are shown.
- * @example toPrintable("a\nb\u001b[31m"); // "a\\nb\\x1b[31m"
+ * @param maxChars the number of characters to keep
+ * @example toPrintable("a
+ * b\u001b[31m"); // "a\
+ * b\\x1b[31m"
  */
 export function toPrintable(text: string, maxChars = MAX_PRINTED_CHARS): string {
   const omitted = text.length - maxChars;
@@ -25,22 +22,19 @@ export function toPrintable(text: string, maxChars = MAX_PRINTED_CHARS): string 
   return `${escapeControlChars(text.slice(0, maxChars - tail))}… (${omitted} more characters) …${escapeControlChars(text.slice(-tail))}`;
 }
 
-/** The same for texts of any length. */
+/** Escapes control characters without truncating. */
 export function escapeControlChars(text: string): string {
   return text.replace(UNPRINTABLE, escapeCharacter);
 }
 
-/** The same for texts of several lines, in which tabs may be, too. */
+/** Escapes control characters except newlines and tabs. */
 export function escapeMultiline(text: string): string {
   return text.replace(UNPRINTABLE, (character) =>
     character === "\n" || character === "\t" ? character : escapeCharacter(character),
   );
 }
 
-/**
- * One JSON text, that a terminal doesn't obey either: of control characters, JSON itself escapes only those
- * of ASCII.
- */
+/** Serializes to JSON that is safe to print. `JSON.stringify` only escapes ASCII control characters. */
 export function toPrintableJson(value: unknown): string {
   return JSON.stringify(value).replace(
     /[\u007f-\u009f\u061c\u200e\u200f\u2028\u2029\u202a-\u202e\u2066-\u2069]/g,
@@ -59,19 +53,35 @@ function toUnicodeEscape(character: string): string {
 }
 
 /**
- * Words of a command line, as they can be pasted into a shell. A terminal obeys nothing in it.
+ * Formats a command line for pasting into bash, dash, zsh or fish (3.4 or later). The result contains no
+ * control characters, except for newlines that end a word.
  *
- * It is not to go through `toPrintable`, which would cut a long one: a shell would get other words.
+ * Do not pass the result to `toPrintable`: truncation would change the command.
  */
 export function shellQuote(words: readonly string[]): string {
   return words.map(shellQuoteWord).join(" ");
 }
 
 function shellQuoteWord(word: string): string {
-  if (/^[\w@%+=:,./-]+$/.test(word)) return word;
-  if (escapeControlChars(word) === word) return `'${word.replaceAll("'", "'\\''")}'`;
-  const characters = [...word].map((one) =>
-    one === "\\" || one === "'" ? `\\${one}` : escapeControlChars(one).replace("\\x", "\\u00"),
+  // zsh expands a leading "=", and fish a leading "%".
+  if (/^[\w@+:,./-][\w@%+=:,./-]*$/.test(word)) return word;
+  if (word === "") return "''";
+  // Command substitution strips trailing newlines, so those must be literal.
+  if (word.endsWith("\n")) {
+    let end = word.length;
+    while (word[end - 1] === "\n") end--;
+    return `${end === 0 ? "" : shellQuoteWord(word.slice(0, end))}'${word.slice(end)}'`;
+  }
+  // dash and fish do not support $'...'.
+  if (escapeControlChars(word) !== word)
+    return `"$(printf '${word.replace(/^-|[\\'%!]/g, toOctalEscapes).replace(UNPRINTABLE, toOctalEscapes)}')"`;
+  // Backslashes stay outside the quotes, because fish interprets them inside.
+  return word.replace(/(['\\])|[^'\\]+/g, (text, special) =>
+    special === undefined ? `'${text}'` : `\\${text}`,
   );
-  return `$'${characters.join("")}'`;
+}
+
+function toOctalEscapes(character: string): string {
+  const bytes = [...new TextEncoder().encode(character)];
+  return bytes.map((byte) => `\\${byte.toString(8).padStart(3, "0")}`).join("");
 }

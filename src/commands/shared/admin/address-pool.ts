@@ -1,7 +1,6 @@
-// The addresses of a transit switch, as the global databases have them now.
-
 import { AddressPool, PreconditionError } from "#core/admin/index";
 import type { TransitSwitch } from "#core/schema/ic-nb";
+import { shellQuote } from "#core/util/printable";
 import type { OpenDatabase } from "./open-database.ts";
 
 export interface OpenIcDatabases {
@@ -9,13 +8,19 @@ export interface OpenIcDatabases {
   readonly icSb: OpenDatabase<"icSb">;
 }
 
-/** @throws PreconditionError if there is no such switch */
+/**
+ * Returns a transit switch and its address pool.
+ *
+ * @throws PreconditionError if the switch does not exist
+ */
 export function requireAddressPool(
   { icNb, icSb }: OpenIcDatabases,
   name: string,
 ): { readonly ts: TransitSwitch; readonly pool: AddressPool } {
   const ts = icNb.table("Transit_Switch").index(["name"]).get(name);
   if (ts === undefined)
-    throw new PreconditionError(`there is no transit switch ${name}: ovn-ic-nbctl ts-add ${name} makes one`);
+    throw new PreconditionError(
+      `transit switch ${name} not found\nhint: ${shellQuote(["ovn-ic-nbctl", "ts-add", name])}`,
+    );
   return { ts, pool: new AddressPool(ts, icSb.table("Port_Binding").index(["transit_switch"]).find(name)) };
 }

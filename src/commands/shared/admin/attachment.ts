@@ -1,4 +1,4 @@
-// Database access and address reservations for `ovn-ic attach` and `ovn-ic detach`.
+// Database access and address reservations for `attach` and `detach`.
 
 import type { DatabaseEdit } from "#core/admin/index";
 import { ConflictError } from "#core/admin/index";
@@ -77,7 +77,7 @@ export function buildReservationEdit(
       ({ address, owner: holder }) => wanted.includes(address) && holder !== owner && holder !== port,
     );
     if (taken !== undefined)
-      throw new ConflictError(`${taken.address} was taken by ${taken.owner} meanwhile: run it again`);
+      throw new ConflictError(`${taken.address} was just allocated to ${taken.owner}; run the command again`);
     for (const address of pool.reservedBy(owner))
       if (!wanted.includes(address))
         txn.removeKey("Transit_Switch", ts._uuid, "external_ids", formatReservationKey(address));

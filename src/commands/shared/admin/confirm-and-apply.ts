@@ -1,15 +1,15 @@
-// What all commands that write have in common: they plan, show the plan, ask, and do just that, or nothing.
+// The workflow of all commands that write: plan, print the plan, ask for confirmation, apply.
 //
-// The plan is the command lines that do the same by hand. Each is one transaction, so that a command which
-// was killed can be run again: what is done is no more to be done.
+// A plan consists of the equivalent ctl command lines. Each is one transaction, so an interrupted command can
+// be run again and skips the completed steps.
 
 import { OvsdbError } from "ovsdb-client-ts";
 import type { DatabaseEdit } from "#core/admin/index";
 import { ConflictError, commitEdit, PreconditionError, simulateEdit } from "#core/admin/index";
 import type { DatabaseName } from "#core/model/index";
-import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import { promptConfirmation } from "../confirm.ts";
+import { formatTransaction } from "../format/shell-command.ts";
 import { CommandError, writeEscaped } from "../index.ts";
 import { EXIT_STATUS, print, printJson } from "../output.ts";
 import { toTimeoutMs } from "../seconds.ts";
@@ -21,19 +21,19 @@ export interface ConfirmAndApplyOptions {
   readonly dryRun?: boolean;
   readonly yes?: boolean;
   readonly json?: boolean;
-  /** Whether it is only told what is other than it should be, and nothing if all is well. */
+  /** Only report drift, and print nothing if there is none. */
   readonly quiet?: boolean;
-  /** Seconds that a server has for an answer. */
+  /** The server response timeout in seconds. */
   readonly timeout: number;
 }
 
-/** An edit with the rows that it is about. */
+/** One transaction of a plan. */
 export interface EditStep {
-  /** Whose databases it writes to; null: global ones. */
+  /** The zone whose database is written, or null for the IC databases. */
   readonly zone: string | null;
-  /** The words of the command line that does it; none if there is nothing to be done. */
+  /** Returns the equivalent command line, or [] if nothing needs to change. */
   readonly plan: () => Promise<string[]>;
-  /** What is other than it should be, for who only wants to know. */
+  /** Describes how the database differs from the desired state. */
   readonly drift: () => Promise<string[]>;
   /** @throws ConflictError if the plan is out of date; PreconditionError if the server rejects it */
   readonly write: (planned: readonly string[], timeout: number) => Promise<void>;
@@ -48,7 +48,9 @@ export function createEditStep<D extends DatabaseName>(
     const isStillNeeded = async () => {
       const now = await plan();
       if (now.length > 0 && shellQuote(now) !== shellQuote(planned))
-        throw new ConflictError("rows have moved since it was planned, and it was not written: run it again");
+        throw new ConflictError(
+          "the database changed after planning, so this step was not applied; run the command again",
+        );
       return now.length > 0;
     };
     await waitForControllerRows(
@@ -62,7 +64,7 @@ export function createEditStep<D extends DatabaseName>(
   return { zone: edit.zone, plan, drift, write };
 }
 
-/** Milliseconds that a controller has for what is its to do: usually it takes some. */
+/** How long to wait for the controller to create prerequisite rows. */
 const CONTROLLER_WAIT_MS = 2000;
 
 async function waitForControllerRows<D extends DatabaseName>(
@@ -82,7 +84,7 @@ async function waitForControllerRows<D extends DatabaseName>(
   if (prerequisiteError !== undefined) throw new PreconditionError(prerequisiteError);
 }
 
-/** What can't be done is told in one line. */
+/** Runs `work`, converting precondition and OVSDB errors to `CommandError`. */
 export async function withCommandErrors<T>(work: () => Promise<T>): Promise<T> {
   try {
     return await work();
@@ -93,11 +95,13 @@ export async function withCommandErrors<T>(work: () => Promise<T>): Promise<T> {
   }
 }
 
-/** How often others may write meanwhile, before it is left to whoever asks. */
+/** Limits replanning after concurrent changes. */
 const MAX_PLAN_ATTEMPTS = 20;
 
 /**
- * @param buildSteps the steps, as rows are: asked again when others have written meanwhile
+ * Plans, confirms and applies a list of steps.
+ *
+ * @param buildSteps builds the steps from the current rows; called again after a conflict
  * @returns the exit status
  */
 export function confirmAndApply(
@@ -112,15 +116,15 @@ export function confirmAndApply(
         return await confirmAndApplyOnce(name, buildSteps(), options, done);
       } catch (error) {
         if (!(error instanceof ConflictError) || plans === MAX_PLAN_ATTEMPTS) throw error;
-        writeEscaped(2, `ovn-ic ${name}: others have written meanwhile: planned again\n`);
+        writeEscaped(2, `ovn-ic ${name}: the database changed concurrently; replanning\n`);
       }
     }
   });
 }
 
-const NO_TERMINAL_MESSAGE = "it asks on a terminal before it writes, and there is none: see --yes";
+const NO_TERMINAL_MESSAGE = "cannot prompt without a terminal; use --yes";
 
-/** @param done what was done by earlier plans */
+/** @param done the commands applied so far, including those of earlier attempts */
 async function confirmAndApplyOnce(
   name: string,
   steps: readonly EditStep[],
@@ -145,10 +149,10 @@ async function confirmAndApplyOnce(
     );
     return EXIT_STATUS.findings;
   }
-  if (!json)
-    print(todo.length === 0 ? "Nothing is left to be done.\n" : formatPlannedCommands(lines, dryRun));
+  if (!json) print(todo.length === 0 ? "No changes.\n" : formatPlannedCommands(lines, dryRun));
   const isConfirmed =
-    todo.length === 0 || (!dryRun && (yes || (await promptConfirmation("Do it?", NO_TERMINAL_MESSAGE))));
+    todo.length === 0 ||
+    (!dryRun && (yes || (await promptConfirmation("Apply these changes?", NO_TERMINAL_MESSAGE))));
   if (isConfirmed)
     for (const { step, argv } of todo) {
       await step.write(argv, timeout);
@@ -159,27 +163,12 @@ async function confirmAndApplyOnce(
   return isConfirmed ? EXIT_STATUS.ok : EXIT_STATUS.findings;
 }
 
-/** Commands of one line that are shown, unless somebody wants all. */
-const MAX_DISPLAYED_COMMANDS = 20;
-
 interface PlannedCommand {
   readonly zone: string | null;
   readonly argv: readonly string[];
 }
 
 function formatPlannedCommands(lines: readonly PlannedCommand[], dryRun: boolean): string {
-  const texts = lines.map(({ zone, argv }) => {
-    const commands = shellQuote(argv).split(" -- ");
-    const more = commands.length - MAX_DISPLAYED_COMMANDS;
-    const shown =
-      more > 0
-        ? [
-            ...commands.slice(0, MAX_DISPLAYED_COMMANDS),
-            `... and ${formatCountedNoun(more, "more command")}: see --json`,
-          ]
-        : commands;
-    const where = zone === null ? "" : `  # in ${toPrintable(zone)}`;
-    return `  ${shown.join(" \\\n    -- ")}${where}\n`;
-  });
-  return `${dryRun ? "To be done" : "What is to be done"}, as it would be typed:\n${texts.join("")}`;
+  const commands = lines.map((line) => `  ${formatTransaction(line)}\n`);
+  return `Planned changes${dryRun ? " (dry run)" : ""}:\n${commands.join("")}`;
 }

@@ -1,5 +1,3 @@
-// Waiting until what was written has had its effect in all zones.
-
 import { CHANGE_TABLES } from "#core/events/index";
 import type { FleetState } from "#core/state/fleet-state";
 import { toPrintable } from "#core/util/printable";
@@ -47,13 +45,13 @@ export async function waitForConvergence(
     await watcher.ready(signals.abortSignal);
     while (signals.firstSignal === undefined) {
       const fleet = watcher.follower.fleet();
-      const result = fleet.isAvailable("icSb") ? evaluate(fleet) : "OVN_IC_Southbound can't be read";
+      const result = fleet.isAvailable("icSb") ? evaluate(fleet) : "cannot read OVN_IC_Southbound";
       if (typeof result !== "string") {
         if (!json) print(`${result.message}\n`);
         return result.status;
       }
       if (Date.now() >= end) {
-        writeEscaped(2, `ovn-ic ${name}: after ${timeout} s: ${toPrintable(result)}\n`);
+        writeEscaped(2, `ovn-ic ${name}: timed out after ${timeout} s: ${toPrintable(result)}\n`);
         return EXIT_STATUS.timeout;
       }
       if (result !== lastPending) writeEscaped(2, `ovn-ic ${name}: waiting: ${toPrintable(result)}\n`);

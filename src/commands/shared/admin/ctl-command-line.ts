@@ -1,5 +1,3 @@
-// Changes as the command line that does the same by hand: `ovn-nbctl create ... -- add ...`.
-
 import type {
   AnyRow,
   Atom,
@@ -23,12 +21,12 @@ const CTL_PROGRAMS: Readonly<Record<DatabaseName, string>> = {
   icSb: "ovn-ic-sbctl",
 };
 
-/** The words of one command line that makes some changes; none if there are none. */
+/** Builds the ctl command line that makes the simulated changes. Returns [] if there are none. */
 export function buildCtlCommandLine(database: DatabaseName, { changes, rows }: SimulatedEdit): string[] {
   const commands = new CtlCommandBuilder(parseConstantSchema(SCHEMAS[database]), changes, rows).commands();
   const [first] = commands;
   if (first === undefined) return [];
-  // An option of the first command would be one of the program.
+  // Without "--", an option of the first command would be parsed as a global option.
   const beginning = first[0]?.startsWith("--") === true ? ["--"] : [];
   return [
     CTL_PROGRAMS[database],
@@ -40,9 +38,9 @@ export function buildCtlCommandLine(database: DatabaseName, { changes, rows }: S
 class CtlCommandBuilder {
   readonly #schema: DatabaseSchema;
   readonly #changes: readonly Change[];
-  /** What new rows are called by others of the same line. */
+  /** The `@name` symbols of inserted rows. */
   readonly #symbols = new Map<Uuid, string>();
-  /** Rows that are no more, so that what goes can be read: by uuid, what they are called. */
+  /** The names of deleted rows by UUID, which make the plan easier to read. */
   readonly #deletedRows = new Map<string, { readonly table: string; readonly name: string }>();
   readonly #rows: SimulatedEdit["rows"];
   #lookups = 0;
@@ -57,7 +55,7 @@ class CtlCommandBuilder {
       const column = table === "Port_Binding" ? "logical_port" : "name";
       const name = old?.[column];
       if (row !== null || !isPlainName(name) || this.#countRows(table, column, name) > 0) continue;
-      // Two of one name can only be told apart by their uuids.
+      // Rows with the same name must be identified by UUID.
       const other = seen.get(`${table} ${name}`);
       if (other === undefined) this.#deletedRows.set(uuid, { table, name });
       else this.#deletedRows.delete(other);
@@ -70,7 +68,7 @@ class CtlCommandBuilder {
       const table = this.#schema.tables.get(name);
       if (table === undefined) return [];
       if (old === null) return row === null ? [] : [this.#buildCreate(table, uuid, row)];
-      // What nothing holds any more goes by itself.
+      // The server garbage-collects unreferenced rows of non-root tables.
       if (row === null)
         return table.isRoot ? [["destroy", name, this.#deletedRows.get(uuid)?.name ?? uuid]] : [];
       return [...table.columns.values()].flatMap((column) =>
@@ -100,7 +98,7 @@ class CtlCommandBuilder {
       ([key, value]) => before?.has(key) !== true || before.get(key) !== value,
     );
     const isMap = column.kind === "map";
-    // References are uuids for the programs: they look these up by name first.
+    // References must be UUIDs, so look up each named row first.
     const lookups = removed.flatMap((key, i) => {
       const gone = this.#deletedRows.get(key);
       if (gone === undefined) return [];
@@ -143,7 +141,7 @@ class CtlCommandBuilder {
   }
 }
 
-/** Whether a program takes it for a row's name, and for nothing else. */
+/** Returns whether the ctl programs can only interpret `name` as a record name. */
 function isPlainName(name: Datum | undefined): name is string {
   return typeof name === "string" && /^[A-Za-z_][\w.-]*$/.test(name) && !isUuid(name);
 }

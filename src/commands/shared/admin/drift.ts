@@ -1,5 +1,3 @@
-// What is other than it should be, in words: for who only wants to know.
-
 import type { AnyRow, Change, Datum } from "ovsdb-client-ts";
 import { datumEquals, parseConstantSchema } from "ovsdb-client-ts";
 import type { DatabaseName } from "#core/model/index";
@@ -7,22 +5,25 @@ import { SCHEMAS } from "#core/model/index";
 import { getRowName } from "#core/reconcile/index";
 import { formatBareDatum } from "../datum/index.ts";
 
-/** @param changes what would set it right */
+/**
+ * Describes how a database differs from the desired state.
+ *
+ * @param changes the changes that would remove the drift
+ */
 export function describeDrift(database: DatabaseName, changes: readonly Change[]): string[] {
   const { tables } = parseConstantSchema(SCHEMAS[database]);
   return changes.flatMap(({ table, old, new: now }) => {
     const name = `${table} ${getRowName(old ?? now ?? {})}`;
     if (old === null) return [`${name} is missing`];
-    if (now === null) return [`${name} is one too many`];
+    if (now === null) return [`${name} should not exist`];
     return [...(tables.get(table)?.columns.values() ?? [])].flatMap(({ name: column, key, kind }) => {
-      // Rows that hang on another one are told themselves; one that others have, too, is not.
+      // Child rows are reported separately. Only references to shared rows need a line here.
       if (key.type === "uuid")
         return kind === "optional" && !datumEquals(old[column] ?? null, now[column] ?? null)
-          ? [`${name}: ${column} is another one than it should be`]
+          ? [`${name}: ${column} refers to the wrong row`]
           : [];
       return diffColumn(column, old, now).map(
-        ([what, is, should]) =>
-          `${name}: ${what} is ${is || "not set"}, and should be ${should || "not set"}`,
+        ([what, is, should]) => `${name}: ${what} is ${is || "unset"}, expected ${should || "unset"}`,
       );
     });
   });

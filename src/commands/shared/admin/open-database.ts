@@ -1,5 +1,3 @@
-// The databases that a command writes to, with the rows that it looks at.
-
 import type { Replica } from "ovsdb-client-ts";
 import { OvsdbError, TimeoutError } from "ovsdb-client-ts";
 import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
@@ -11,21 +9,21 @@ import type { DatabaseEndpoint } from "../databases/config-file.ts";
 import { CommandError } from "../index.ts";
 import { toTimeoutMs } from "../seconds.ts";
 
-/** A database's rows: they can be looked at, copied and written. */
+/** A synchronized replica that a command reads and writes. */
 export interface OpenDatabase<D extends DatabaseName> extends RowSource<Schemas[D]> {
   readonly replica: Replica<Schemas[D]>;
 }
 
-/** All tables of a database. */
+/** Selects all tables of a database. */
 export function selectAllTables(database: DatabaseName): DatabaseSelection {
   return Object.fromEntries(Object.keys(SCHEMAS[database].tables).map((table) => [table, true] as const));
 }
 
 /**
- * Reads some tables of a database, and keeps them current.
+ * Opens a replica of some tables and waits until it is in sync.
  *
- * @param timeout seconds
- * @throws CommandError if it can't be read
+ * @param timeout in seconds
+ * @throws CommandError if the database cannot be read
  */
 export async function openDatabase<D extends DatabaseName>(
   clients: ClientPool,
@@ -34,7 +32,7 @@ export async function openDatabase<D extends DatabaseName>(
   tables: DatabaseSelection,
   timeout: number,
 ): Promise<OpenDatabase<D>> {
-  // Somebody waits for the answer: a server that isn't there is said at once, as `ovn-ic status` does.
+  // Do not retry the first connection: an interactive command should fail at once.
   const client = clients.open(database, endpoint, false);
   const replica = client.replica(buildTableRequests<Schemas[D]>(SCHEMAS[database], tables));
   try {
@@ -43,7 +41,7 @@ export async function openDatabase<D extends DatabaseName>(
   } catch (error) {
     if (!(error instanceof OvsdbError)) throw error;
     const { remote, lastError } = client.session;
-    const timeoutMessage = `${SCHEMAS[database].name} at ${remote ?? endpoint.remotes} has not answered within ${timeout} s`;
+    const timeoutMessage = `${SCHEMAS[database].name} at ${remote ?? endpoint.remotes} did not respond within ${timeout} s`;
     throw new CommandError(
       lastError?.message ?? (error instanceof TimeoutError ? timeoutMessage : error.message),
     );
@@ -51,7 +49,7 @@ export async function openDatabase<D extends DatabaseName>(
   return { replica, table: (name) => replica.table(name), serverSchema: client.serverSchema };
 }
 
-/** What there is to be known of routers' places on transit switches. */
+/** The NB tables that describe attachments to transit switches. */
 export const ATTACHMENT_TABLES = {
   Logical_Router: true,
   Logical_Router_Port: true,
@@ -62,10 +60,10 @@ export const ATTACHMENT_TABLES = {
   HA_Chassis: true,
 } as const;
 
-/** What `findAttachedZone` looks at. */
+/** The IC-SB tables that `findAttachedZone` reads. */
 export const ATTACHED_ZONE_TABLES = { Port_Binding: true, Availability_Zone: true } as const;
 
-/** A zone that has ports on a transit switch or router, of all but some; null: none has. */
+/** Returns a zone outside `others` that has a port on a transit switch or router, or null. */
 export function findAttachedZone(
   icSb: OpenDatabase<"icSb">,
   transit: string,

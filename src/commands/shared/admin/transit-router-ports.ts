@@ -11,7 +11,11 @@ export function isTransitRouter({ icNb }: AttachmentContext, name: string): bool
   );
 }
 
-/** Whether it is a router of the zone that is meant, and no switch. @throws PreconditionError */
+/**
+ * Returns true if the name refers to a logical router, and false for a logical switch.
+ *
+ * @throws PreconditionError if it refers to both or neither
+ */
 export function isLogicalRouter({ zone, router: name, nb }: AttachmentContext): boolean {
   const [isRouter, isSwitch] = [
     nb.table("Logical_Router").index(["name"]).count(name) > 0,
@@ -20,8 +24,8 @@ export function isLogicalRouter({ zone, router: name, nb }: AttachmentContext): 
   if (isRouter !== isSwitch) return isRouter;
   throw new PreconditionError(
     isRouter
-      ? `zone ${zone} has a router and a switch called ${name}: one of them needs another name`
-      : `zone ${zone} has neither a router nor a switch called ${name}`,
+      ? `${name} is both a router and a switch in zone ${zone}; rename one of them`
+      : `zone ${zone} has no router or switch named ${name}`,
   );
 }
 
@@ -30,7 +34,7 @@ export function listTransitRouterPorts({ icNb }: AttachmentContext, tr: string):
   return (router?.ports ?? []).flatMap((uuid) => icNb.table("Transit_Router_Port").get(uuid) ?? []);
 }
 
-/** The port that a switch leads to already, or the name of a new one, which all zones are to have. */
+/** Returns the transit router port that a switch is connected to, or a globally unique name for a new one. */
 export function choosePortForSwitch(
   context: AttachmentContext,
   tr: string,
@@ -44,7 +48,7 @@ export function choosePortForSwitch(
   return routerPort ?? known ?? `trp-${tr}-${zone}-${name}`;
 }
 
-/** The transit router's port that a router leads to already, or the name of a new one. */
+/** Returns the transit router port that a router peers with, or the name for a new one. */
 export function choosePeerPortName(context: AttachmentContext, tr: string): string {
   const { zone, router: name } = context;
   return findPeeredRouterPort(context, tr)?.peer ?? `trp-${tr}-${zone}-${name}`;

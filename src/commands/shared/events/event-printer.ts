@@ -1,12 +1,10 @@
-// What has changed, told line by line: for people a storm is one line, and what flaps is told of once.
-
 import type { Command } from "commander";
 import type { ChangeEvent, ExplainedChange } from "#core/events/index";
 import { FlapDampener } from "#core/events/index";
 import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../colours.ts";
 import { formatEventLines } from "../format/change-events.ts";
-import { formatDifference } from "../format/differences.ts";
+import { formatDifference, getChangeStyle } from "../format/differences.ts";
 import { formatJsonOutput } from "../json-output.ts";
 import { print } from "../output.ts";
 import { parseSeconds } from "../seconds.ts";
@@ -33,6 +31,7 @@ export function addEventPrinterOptions(command: Command): Command {
     );
 }
 
+/** Prints change events. Text output summarizes bursts and dampens flapping resources. */
 export class EventPrinter {
   readonly #command: string;
   readonly #options: EventPrinterOptions;
@@ -46,22 +45,22 @@ export class EventPrinter {
     this.#flapDamper = new FlapDampener(options.halfLife * 1000);
   }
 
-  /** @returns false if nobody reads any more */
+  /** Prints the events that match the filters. Returns false if stdout is closed. */
   printEvents(events: readonly ChangeEvent[]): boolean {
     return events
       .flatMap((event) => filterEvent(event, this.#options) ?? [])
       .every((event) => (this.#options.json === true ? this.#printJson(event) : this.#printText(event)));
   }
 
-  /** When something will have come to rest, in milliseconds since 1970; null if nothing flaps. */
+  /** The time at which the next resource stops flapping, in ms since the epoch. null if none is flapping. */
   get nextStableAt(): number | null {
     return this.#options.json === true ? null : this.#flapDamper.nextReuseTime();
   }
 
-  /** Tells what has come to rest by now, and how it is. */
+  /** Prints the current state of the resources that have stopped flapping. */
   printStabilized(at: string): boolean {
     const stabilized = this.#flapDamper.takeStabilized(Date.parse(at));
-    return stabilized.every((event) => this.#printLine(at, formatDifference(event), "it has come to rest"));
+    return stabilized.every((event) => this.#printLine(at, formatDifference(event), "stopped flapping"));
   }
 
   #printJson({ at, kind, zone, change, resources }: ChangeEvent): boolean {
@@ -77,17 +76,18 @@ export class EventPrinter {
       const key = [event.kind, event.zone, resource.name].join("\0");
       const state = this.#flapDamper.recordChange(key, singleEvent, Date.parse(event.at));
       if (state === "steady") stable.push(resource);
-      const note = "it comes and goes: no more is told of it until it rests";
+      const note = "flapping, further changes are suppressed";
       if (state === "started-flapping" && !this.#printLine(event.at, formatDifference(singleEvent), note))
         return false;
     }
     return formatEventLines({ ...event, resources: stable }, this.#options.verbose).every(({ text, why }) =>
-      this.#printLine(event.at, text, why),
+      this.#printLine(event.at, getChangeStyle(event, this.#palette)(text), why),
     );
   }
 
   #printLine(at: string, text: string, cause = ""): boolean {
     const time = new Date(at).toLocaleTimeString("en-GB");
-    return print(`${this.#palette.dim(time)} ${text}${cause === "" ? "" : `: ${toPrintable(cause)}`}\n`);
+    const message = cause === "" ? text : `${text}: ${toPrintable(cause)}`;
+    return print(`${this.#palette.dim(time)} ${this.#palette.wrap(message, time.length + 1)}\n`);
   }
 }

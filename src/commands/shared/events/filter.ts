@@ -1,5 +1,3 @@
-// Which changes somebody wants to hear of.
-
 import type { Command } from "commander";
 import { InvalidArgumentError } from "commander";
 import type { ChangeEvent, ExplainedChange } from "#core/events/index";
@@ -7,7 +5,7 @@ import { RESOURCE_KIND_NAMES } from "#core/events/index";
 import type { Prefix } from "#core/net/prefix";
 import { parsePrefix, prefixContains } from "#core/net/prefix";
 
-/** One of `include`, if there are any, and none of `exclude`. */
+/** A filter. A value must match `include`, unless that is empty, and must not match `exclude`. */
 interface IncludeExclude<T> {
   readonly include: readonly T[];
   readonly exclude: readonly T[];
@@ -40,17 +38,18 @@ export function addEventFilterOptions(command: Command): Command {
     );
 }
 
-/** As they are typed. */
+/** The resource kinds as spelled on the command line. */
 const KINDS: readonly string[] = RESOURCE_KIND_NAMES.map((name) => name.replaceAll(" ", "-"));
 
 function parseKindArgument(text: string): string {
-  if (!KINDS.includes(text)) throw new InvalidArgumentError(`${text} is none of ${KINDS.join(", ")}.`);
+  if (!KINDS.includes(text)) throw new InvalidArgumentError(`Expected one of ${KINDS.join(", ")}.`);
   return text.replaceAll("-", " ");
 }
 
-function parsePrefixArgument(text: string): Prefix {
+/** Parses an option value as an IP prefix. */
+export function parsePrefixArgument(text: string): Prefix {
   const prefix = parsePrefix(text);
-  if (prefix === null) throw new InvalidArgumentError(`${text} is no prefix, as 10.0.0.0/8 is.`);
+  if (prefix === null) throw new InvalidArgumentError(`${text} is not a valid prefix (e.g. 10.0.0.0/8).`);
   return prefix;
 }
 
@@ -69,7 +68,7 @@ function createFilterParser<T>(
   };
 }
 
-/** What is left of events; null if that is nothing. */
+/** Removes the resources that do not match the filters. Returns null if none remain. */
 export function filterEvent(
   event: ChangeEvent,
   { zone, kind, ...options }: EventFilterOptions,

@@ -1,18 +1,21 @@
-// A change in words: a few things with which the same has happened have a line each, and many have one.
-
 import type { ChangeEvent } from "#core/events/index";
 import { formatChangedResource, formatDifference } from "./differences.ts";
 import { formatCause, formatTruncatedNames } from "./route-explanation.ts";
 
+/** One line of `watch` or `replay`. */
 export interface EventLine {
   readonly text: string;
-  /** "" if it is not known. */
+  /** The cause, or "" if it is unknown. */
   readonly why: string;
 }
 
 const MAX_INDIVIDUAL_LINES = 3;
 
-/** @param all whether many have a line each, too */
+/**
+ * Formats an event as one line per resource, or as a single summary line if there are many.
+ *
+ * @param all disables the summary
+ */
 export function formatEventLines(event: ChangeEvent, all = false): EventLine[] {
   const { resources } = event;
   if (all || resources.length <= MAX_INDIVIDUAL_LINES)

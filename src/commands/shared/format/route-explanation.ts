@@ -5,24 +5,23 @@ import type { RouteExplanation, RoutePath, RouterOutcome } from "#core/explain/i
 import { listFailedRules, PARTICIPATION_RULES } from "#core/explain/index";
 import { shellQuote, toPrintable } from "#core/util/printable";
 
-/** What has become of a route, in a sentence. */
+/** Summarizes a route explanation in one sentence. */
 export function formatRouteVerdict(found: RouteExplanation): string {
   const { query, prefix, verdict, routers, unavailable } = found;
-  if (prefix === null && verdict !== "unknown")
-    return `${toPrintable(query)}: no prefix that anybody has covers it.`;
+  if (prefix === null && verdict !== "unknown") return `No known prefix covers ${toPrintable(query)}.`;
   const what = toPrintable(prefix === null || query === prefix ? query : `${query} (${prefix})`);
   const learners = routers.filter(({ state }) => state === "learned").map(formatRouterName);
   switch (verdict) {
     case "learned":
       return `${what} is learned by ${formatTruncatedNames(learners)}${formatUnusedRouteSuffix(routers)}.`;
     case "advertised":
-      return `${what} is advertised by ${formatTruncatedNames([...new Set(found.paths.map(formatRouterName))])}, and there is no other router that could learn it.`;
+      return `${what} is advertised by ${formatTruncatedNames([...new Set(found.paths.map(formatRouterName))])}, but there is no other router to learn it.`;
     case "not-found":
-      return `${what}: no router of any zone has it, and no zone advertises it.`;
+      return `${what} was not found on any router or in IC-SB.`;
     case "unknown": {
       const [first] = unavailable;
-      const reason = first === undefined ? "" : ` (${first.zone ?? "global"}: ${first.reason})`;
-      return `${what}: it can't be told, for not all that it takes could be read${toPrintable(reason)}.`;
+      const reason = first === undefined ? "" : ` (${first.zone ?? "IC"}: ${first.reason})`;
+      return `${what}: status unknown, cannot read all required databases${toPrintable(reason)}.`;
     }
     case "rejected": {
       const some = learners.length === 0 ? "" : ` It is learned by ${formatTruncatedNames(learners)}.`;
@@ -31,7 +30,7 @@ export function formatRouteVerdict(found: RouteExplanation): string {
   }
 }
 
-/** That a router has the route doesn't mean that packets take it. */
+/** Names the routers that have learned the route but forward traffic differently. */
 function formatUnusedRouteSuffix(routers: readonly RouterOutcome[]): string {
   const isUnused = ({ bestRoute }: RouterOutcome) => {
     const learned = bestRoute?.candidates.filter(({ kind }) => kind === "learned") ?? [];
@@ -43,18 +42,18 @@ function formatUnusedRouteSuffix(routers: readonly RouterOutcome[]): string {
   const formatClause = (some: readonly RouterOutcome[], what: string) =>
     some.length === 0
       ? ""
-      : `, ${isOnly ? "which" : `but ${formatTruncatedNames(some.map(formatRouterName))}`} sends ${what} another way`;
-  return formatClause(unused, "packets") + formatClause(partly, "some packets");
+      : `, ${isOnly ? "which" : `but ${formatTruncatedNames(some.map(formatRouterName))}`} ${isOnly || some.length === 1 ? "forwards" : "forward"} ${what} on another path`;
+  return formatClause(unused, "the traffic") + formatClause(partly, "some traffic");
 }
 
 function describeRejection({ paths, routers }: RouteExplanation): string {
-  // A router may have learned it all the same, over another switch.
+  // Ignore routers that learned the route over another transit switch.
   const missing = new Set(routers.filter(({ state }) => state === "rejected").map(formatRouterName));
   for (const path of paths)
     for (const learnResult of path.learnResults)
       if (learnResult.state === "rejected" && missing.has(formatRouterName(learnResult)))
-        return `of ${formatRouterName(path)} is not learned by ${formatRouterName(learnResult)}: ${formatCause(listFailedRules(learnResult.checks)[0] ?? {})}`;
-  // The one that got furthest is what somebody is likely to ask about.
+        return `from ${formatRouterName(path)} is not learned by ${formatRouterName(learnResult)}: ${formatCause(listFailedRules(learnResult.checks)[0] ?? {})}`;
+  // The path that passed the most rules is probably the one that the user means.
   const stopped = paths.filter(({ advertised }) => advertised === null);
   const passed = ({ checks }: RoutePath) => checks.filter(({ state }) => state === "passed").length;
   const [furthest] = stopped.sort((a, b) => passed(b) - passed(a));
@@ -73,16 +72,20 @@ export function formatRouterName({
   return router === null ? zone : `${zone}/${router}`;
 }
 
-/** So many are named. */
+/** The number of names that a list shows before "and N more". */
 export const MAX_LISTED_NAMES = 3;
 
-/** @param total how many there are, if not all names are known */
+/**
+ * Formats a list such as "a, b, c and 2 more".
+ *
+ * @param total the full count, if `names` is incomplete
+ */
 export function formatTruncatedNames(names: readonly string[], total = names.length): string {
   const more = total > MAX_LISTED_NAMES ? ` and ${total - MAX_LISTED_NAMES} more` : "";
   return toPrintable(`${names.slice(0, MAX_LISTED_NAMES).join(", ")}${more}`);
 }
 
-/** The reason of a stop, with the row and the option that decide. */
+/** Formats a reason code with the row and the option that caused it. */
 export function formatCause({ reason = "?", decidedBy }: ChangeCause): string {
   if (decidedBy === undefined) return reason;
   const { table, name, uuid, option, value } = decidedBy;
@@ -95,14 +98,14 @@ export function formatCause({ reason = "?", decidedBy }: ChangeCause): string {
   return `${reason} (${table} ${name || uuid}${set})`;
 }
 
-/** Lists of prefixes can be long: `--json` has them whole. */
+/** Prefix lists can be long. `--json` prints them in full. */
 const MAX_VALUE_LENGTH = 60;
 
 function truncateValue(text: string): string {
   return text.length > MAX_VALUE_LENGTH ? `${text.slice(0, MAX_VALUE_LENGTH)}...` : text;
 }
 
-/** Reasons that no single option mends, and for which doctor has a command. */
+/** Reasons that no single option fixes, but for which `doctor` suggests a command. */
 const DOCTOR_REASONS: ReadonlySet<string> = new Set([
   "nexthop-not-on-network",
   "nexthop-is-own-address",
@@ -112,15 +115,15 @@ const DOCTOR_REASONS: ReadonlySet<string> = new Set([
   "no-ipv6-address-on-port",
 ]);
 
-/** What to type next, as lines. */
+/** Returns the "Next:" lines for a route explanation. */
 export function suggestRouteCommands({ paths, routers, verdict, prefix }: RouteExplanation): string[] {
-  if (verdict === "not-found" || prefix === null) return ["Next: ovn-ic route list"];
-  // doctor has the command that lets packets pass before the policy is asked.
+  if (verdict === "not-found" || prefix === null) return ["Next: ovn-icctl route list"];
+  // IC0616 suggests a policy that exempts the traffic.
   if (
     verdict === "learned" &&
     routers.some(({ overrides }) => overrides.some(({ kind }) => kind === "policy"))
   )
-    return ["Next: ovn-ic doctor --check IC0616"];
+    return ["Next: ovn-icctl doctor --check IC0616"];
   if (verdict !== "rejected") return [];
   const steps = paths.flatMap((path) =>
     [path, ...path.learnResults].flatMap(({ zone, checks }) => {
@@ -130,7 +133,7 @@ export function suggestRouteCommands({ paths, routers, verdict, prefix }: RouteE
       const isUpToZone = PARTICIPATION_RULES.includes(stop.rule) && stop.rule !== "controller";
       if (isUpToZone) return [`Next: ${shellQuote(["ovn-ic", "status", zone])}`];
       return stop.rule === "controller" || DOCTOR_REASONS.has(stop.reason ?? "")
-        ? ["Next: ovn-ic doctor"]
+        ? ["Next: ovn-icctl doctor"]
         : [];
     }),
   );

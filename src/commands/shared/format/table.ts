@@ -1,82 +1,46 @@
-// Borderless text tables.
-
-import type { WriteStream } from "node:tty";
-import Table from "cli-table3";
 import { toPrintable } from "#core/util/printable";
+import type { TerminalPalette, TextStyle } from "../colours.ts";
+import { PLAIN_PALETTE } from "../colours.ts";
 
-/** cli-table3 takes time by the square of the rows. */
-const MAX_WRAPPED_ROWS = 500;
+const COLUMN_GAP = 2;
 
-/** Formats a borderless table. The last column wraps at the terminal width, except in long tables. */
+/** If less room remains for the last column, its text moves below the row. */
+const MIN_WRAPPED_COLUMNS = 20;
+const CONTINUATION_INDENT = 4;
+
+/**
+ * Formats a borderless table. Cells are escaped, and the last column wraps at the terminal width.
+ *
+ * @param styles the colour of each state label. Applies to all columns but the first and the last.
+ */
 export function formatTextTable(
   head: readonly string[],
   rows: readonly (readonly string[])[],
-  output: Pick<WriteStream, "isTTY" | "columns">,
+  palette: TerminalPalette = PLAIN_PALETTE,
+  styles: ReadonlyMap<string, TextStyle> = new Map(),
 ): string {
-  if (rows.length > MAX_WRAPPED_ROWS) return formatPaddedTable([head, ...rows]);
-  const none = "";
-  const table = new Table({
-    head: [...head],
-    chars: {
-      top: none,
-      "top-mid": none,
-      "top-left": none,
-      "top-right": none,
-      bottom: none,
-      "bottom-mid": none,
-      "bottom-left": none,
-      "bottom-right": none,
-      left: none,
-      "left-mid": none,
-      mid: none,
-      "mid-mid": none,
-      right: none,
-      "right-mid": none,
-      middle: none,
-    },
-    style: { "padding-left": 0, "padding-right": 2, head: [], border: [], compact: true },
-    wordWrap: true,
-    colWidths: computeColumnWidths(head, rows, output),
+  const cells = [head, ...rows].map((row) => row.map((cell) => toPrintable(cell)));
+  const widths = measureColumns(cells, palette).slice(0, -1);
+  const offset = widths.reduce((sum, width) => sum + width + COLUMN_GAP, 0);
+  const room = palette.columns - offset;
+  const lines = cells.map((row) => {
+    const padded = widths.map((width, i) => {
+      const cell = row[i] ?? "";
+      const style = i === 0 ? undefined : styles.get(cell);
+      return (style?.(cell) ?? cell) + " ".repeat(width - palette.measure(cell) + COLUMN_GAP);
+    });
+    const [start, last] = [padded.join(""), row[widths.length] ?? ""];
+    if (last === "" || palette.measure(last) <= room) return (start + last).trimEnd();
+    if (room >= MIN_WRAPPED_COLUMNS) return start + palette.wrap(last, offset);
+    return `${start.trimEnd()}\n${" ".repeat(CONTINUATION_INDENT)}${palette.wrap(last, CONTINUATION_INDENT)}`;
   });
-  for (const row of rows) table.push(row.map((cell) => toPrintable(cell)));
-  return `${table.toString().replace(/ +$/gm, "")}\n`;
-}
-
-function formatPaddedTable(rows: readonly (readonly string[])[]): string {
-  const cells = rows.map((row) => row.map((cell) => toPrintable(cell)));
-  const widest = measureColumns(cells);
-  const lines = cells.map((row) =>
-    row
-      .map((cell, i) => cell.padEnd((widest[i] ?? 0) + 2))
-      .join("")
-      .trimEnd(),
-  );
   return `${lines.join("\n")}\n`;
 }
 
-/** null: as wide as its widest cell. */
-function computeColumnWidths(
-  head: readonly string[],
-  rows: readonly (readonly string[])[],
-  output: Pick<WriteStream, "isTTY" | "columns">,
-): (number | null)[] {
-  if (output.isTTY !== true) return head.map(() => null);
-  const last = head.length - 1;
-  const taken = head
-    .slice(0, last)
-    .map(
-      (title, i) =>
-        rows.reduce((most, row) => Math.max(most, toPrintable(row[i] ?? "").length), title.length) + 2,
-    );
-  // A terminal that doesn't know how wide it is says 0.
-  const left = (output.columns || 80) - taken.reduce((sum, width) => sum + width, 0);
-  return [...taken, Math.max(left, 20)];
-}
-
-/** Returns the length of the longest cell of each column. */
-export function measureColumns(rows: readonly (readonly string[])[]): number[] {
+/** Returns the width of the widest cell of each column. */
+export function measureColumns(rows: readonly (readonly string[])[], { measure }: TerminalPalette): number[] {
   const widths: number[] = [];
   for (const row of rows)
-    for (const [column, { length }] of row.entries()) widths[column] = Math.max(widths[column] ?? 0, length);
+    for (const [column, cell] of row.entries()) widths[column] = Math.max(widths[column] ?? 0, measure(cell));
   return widths;
 }

@@ -1,21 +1,19 @@
-// The topology as a page: one file, that needs nothing else and asks nobody for anything.
-
 import { createHash } from "node:crypto";
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
 import type { Topology } from "#core/topology/index";
 
-/** What the build has made of src/web. */
+/** The bundled contents of src/web. */
 interface WebUiAssets {
   readonly script: string;
   readonly style: string;
 }
 
 /**
- * The page of a topology. Names are whatever somebody wrote into a row: they are in the compressed data
- * alone, and the page's script makes texts of them, never elements.
+ * Renders a topology as a self-contained HTML page. Untrusted names only appear in the compressed data, and
+ * the script inserts them as text nodes.
  *
- * @param live of a page that asks its server for what changes: from which event on
+ * @param live the event ID from which the page requests updates; omitted for a static page
  */
 export async function renderHtml(topology: Topology, live?: string): Promise<string> {
   const { script, style } = loadWebUiAssets();
@@ -32,7 +30,7 @@ export async function renderHtml(topology: Topology, live?: string): Promise<str
 <style id="${CYTOSCAPE_STYLE_ID}">${style}</style>
 </head>
 <body>
-<noscript>This page is drawn by its own script, which is turned off here. \`ovn-ic topology\` prints a tree.</noscript>
+<noscript>This page requires JavaScript. For a text version, run \`ovn-icctl topology\`.</noscript>
 <script id="topology" type="application/octet-stream"${live === undefined ? "" : ` data-live="${live}"`}>${data.toString("base64")}</script>
 <script>${script}</script>
 </body>
@@ -40,10 +38,10 @@ export async function renderHtml(topology: Topology, live?: string): Promise<str
 `;
 }
 
-/** Cytoscape adds a style of its own, which the policy forbids, unless there is an element with this id. */
+/** Unless an element has this ID, Cytoscape injects a style sheet, which the policy forbids. */
 const CYTOSCAPE_STYLE_ID = "__________cytoscape_stylesheet";
 
-/** Nothing but our own script and style, known by their hashes; and no text that becomes an element. */
+/** Allows only the embedded script and style sheet, and forbids creating elements from strings. */
 function buildContentSecurityPolicy(script: string, style: string, isLive: boolean): string {
   const hash = (text: string) => `'sha256-${createHash("sha256").update(text).digest("base64")}'`;
   return [
@@ -63,5 +61,5 @@ function loadWebUiAssets(): WebUiAssets {
   const parts: unknown = JSON.parse(__OVN_IC_PAGE__);
   if (typeof parts === "object" && parts !== null && "script" in parts && "style" in parts)
     return { script: String(parts.script), style: String(parts.style) };
-  throw new Error("this program was built without its page");
+  throw new Error("this build does not include the web UI");
 }

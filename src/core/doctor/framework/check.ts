@@ -35,8 +35,6 @@ export interface CheckMetadata {
   readonly title: string;
   /** The first check that may find what follows from this: the cause is told before that. */
   readonly leadsTo?: CheckCode;
-  /** What people are told instead of each finding, unless they want to see all. */
-  readonly brief?: string;
 }
 
 /** A check of the interconnection databases, and of whatever else is known. */

@@ -1,18 +1,75 @@
-import type { WriteStream } from "node:tty";
 import { describe, expect, it } from "vitest";
 import { PLAIN_PALETTE, selectPalette } from "#commands/shared/colours";
+import { renderMarkdown } from "#commands/shared/format/markdown";
+import { formatTextTable } from "#commands/shared/format/table";
 
-describe("colours", () => {
+const terminal = (columns: number, env: NodeJS.ProcessEnv = { NO_COLOR: "1" }) =>
+  selectPalette({ isTTY: true, columns }, env);
+
+describe("selectPalette", () => {
+  it("neither colours nor wraps a pipe", async () => {
+    expect(await selectPalette({ isTTY: false, columns: 5 }, {})).toBe(PLAIN_PALETTE);
+  });
+
+  it.each([{ NO_COLOR: "1" }, { TERM: "dumb" }])("wraps without colours for %j", async (env) => {
+    const { heading, failed, wrap } = await terminal(8, env);
+    expect(wrap(heading(failed("one two three")))).toBe("one two\nthree");
+  });
+
+  it("colours states and changes on a terminal", async () => {
+    const palette = await terminal(80, { TERM: "xterm", NO_COLOR: "" });
+    const colours = ["\u001b[32mx\u001b[39m", "\u001b[33mx\u001b[39m", "\u001b[31mx\u001b[39m"];
+    expect([palette.healthy, palette.warning, palette.failed].map((style) => style("x"))).toEqual(colours);
+    expect([palette.insert, palette.update, palette.delete].map((style) => style("x"))).toEqual(colours);
+  });
+
+  it("assumes 80 columns if the terminal reports 0", async () => {
+    expect((await terminal(0)).columns).toBe(80);
+  });
+});
+
+describe("wrap", () => {
   it.each([
-    ["a file", { isTTY: false }, {}],
-    ["NO_COLOR", { isTTY: true }, { NO_COLOR: "1" }],
-    ["a dumb terminal", { isTTY: true }, { TERM: "dumb" }],
-  ])("are left out for %s", async (_, output, env) => {
-    expect(await selectPalette(output as Pick<WriteStream, "isTTY">, env)).toBe(PLAIN_PALETTE);
+    ["a long word", "row 0123456789abcdef is stale", "row\n  0123456789abcdef\n  is stale"],
+    ["a code span", "try `ovn-nbctl lr-list x` first", "try\n  `ovn-nbctl lr-list x`\n  first"],
+    ["a final command", "hint: ovn-icctl az drain 'a  b'", "hint:\n  ovn-icctl az drain 'a  b'"],
+  ])("does not split %s", async (_, text, expected) => {
+    expect((await terminal(14)).wrap(text, 2)).toBe(expected);
+  });
+});
+
+describe("formatTextTable", () => {
+  const head = ["ZONE", "STATE", "DETAILS"];
+  const rows = [["東京都", "ok", "two gateways and four learned routes"]];
+
+  it("aligns wide characters and wraps the last column", async () => {
+    expect(formatTextTable(head, rows, await terminal(36)).split("\n")).toEqual([
+      "ZONE    STATE  DETAILS",
+      "東京都  ok     two gateways and four",
+      "               learned routes",
+      "",
+    ]);
   });
 
-  it("are there on a terminal", async () => {
-    const palette = await selectPalette({ isTTY: true }, { TERM: "xterm", NO_COLOR: "" });
-    expect(palette.insert("new")).toBe("\u001b[32mnew\u001b[39m");
+  it("moves the last column below the row on a narrow terminal", async () => {
+    expect(formatTextTable(head, rows, await terminal(26))).toContain(
+      "ok\n    two gateways and four\n    learned routes\n",
+    );
   });
+
+  it("colours state labels without shifting columns", async () => {
+    const palette = await terminal(80, {});
+    expect(formatTextTable(head, [["ok", "ok", "x"]], palette, new Map([["ok", palette.healthy]]))).toContain(
+      "\nok    \u001b[32mok\u001b[39m     x\n",
+    );
+  });
+});
+
+it("renderMarkdown reflows prose and leaves code unwrapped", async () => {
+  const page = "# Title\n\nA **short**\nline & [more](x.md) <text>.\n\n- one two three four\n";
+  const code = "    ovn-nbctl set NB_Global . name=az1\n";
+  expect(renderMarkdown(page, await terminal(20))).toBe(
+    "Title\n\n  A short line &\n  more <text>.\n\n  - one two three\n    four\n",
+  );
+  expect(renderMarkdown(code, await terminal(20))).toBe(code);
 });

@@ -16,7 +16,7 @@ import { FleetFixture } from "./fleet-fixture.ts";
 const CASES = [...ZONE_CASES, ...PORT_CASES, ...ROUTE_CASES, ...ROUTE_CONFLICT_CASES, ...STALE_ROW_CASES];
 
 const findProblems = (fixture: FleetFixture): readonly DoctorProblem[] =>
-  runChecks(new FleetState(fixture.dumps), DOCTOR_CHECKS).problems;
+  runChecks(new FleetState(fixture.dumps), DOCTOR_CHECKS, { verbose: true }).problems;
 
 /** `az1: ovn-nbctl …`, with `?` behind what only somebody else can complete or decide. */
 function formatFix({ zone, argv, placeholders, condition }: Fix): string {

@@ -13,7 +13,8 @@ if (!isDatabaseDump(icSb) || icSb.probe === undefined) throw new Error("not capt
 const { probe } = icSb;
 
 const findProblems = (change: object): readonly DoctorProblem[] =>
-  runChecks(new FleetState({ ...others, icSb: { ...icSb, ...change } }), DOCTOR_CHECKS).problems;
+  runChecks(new FleetState({ ...others, icSb: { ...icSb, ...change } }), DOCTOR_CHECKS, { verbose: true })
+    .problems;
 
 const STATE = {
   model: "clustered",

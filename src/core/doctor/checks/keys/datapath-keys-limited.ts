@@ -8,6 +8,9 @@ const VXLAN_MODE_KEY = "ic-vxlan_mode";
 
 const VXLAN_DATAPATH_KEY_LIMIT = 4096;
 
+/** The share of keys in use from which the limit is reported without `--verbose`. */
+const REPORTED_USAGE = 0.75;
+
 export const datapathKeysLimited: ZoneCheck = {
   code: "IC0801",
   name: "datapath-keys-limited",
@@ -28,6 +31,7 @@ export const datapathKeysLimited: ZoneCheck = {
         `other_config:${VXLAN_MODE_KEY}, whatever its value is`,
       rows: marked.map(switchRef),
       key: name,
+      verboseOnly: used < keys * REPORTED_USAGE,
       fix: [
         ...marked.map((row) => {
           const record = uniqueNameOrUuid(row, view.nb.Logical_Switch);

@@ -1,7 +1,7 @@
 import type { ZoneCheck } from "#core/doctor/framework/check";
-import type { DatabaseName } from "#core/model/index";
-import { DATABASE_NAMES, findMissingFeatures } from "#core/model/index";
-import { RECONCILERS } from "#core/reconcilers/index";
+import type { DatabaseName, SchemaFeature, ZoneView } from "#core/model/index";
+import { DATABASE_NAMES, findMissingFeatures, isTrue, TRANSIT_ROUTERS_FEATURE } from "#core/model/index";
+import { ADDRESS_SETS_FEATURE, RECONCILERS, SERVICE_MONITORS_FEATURE } from "#core/reconcilers/index";
 
 const SCHEMA_FILES: Readonly<Record<DatabaseName, string>> = {
   nb: "ovn-nb.ovsschema",
@@ -10,14 +10,24 @@ const SCHEMA_FILES: Readonly<Record<DatabaseName, string>> = {
   icSb: "ovn-ic-sb.ovsschema",
 };
 
+/** Returns the optional features that a zone's configuration requests. */
+function listRequestedFeatures({ options, icNb, sb }: ZoneView): SchemaFeature[] {
+  const sharesAddressSets = ["ic-as-adv", "ic-as-learn"].some((option) => isTrue(options.get(option)));
+  return [
+    ...(sharesAddressSets ? [ADDRESS_SETS_FEATURE] : []),
+    ...([...sb.Service_Monitor].some(({ remote }) => remote) ? [SERVICE_MONITORS_FEATURE] : []),
+    ...(icNb.Transit_Router.size > 0 ? [TRANSIT_ROUTERS_FEATURE] : []),
+  ];
+}
+
 export const schemaOld: ZoneCheck = {
   code: "IC0901",
   name: "schema-old",
   severity: "info",
   title: "a database's schema is old, which switches something off",
-  brief: "schemas are older than this program, and some features are off",
   *findIn({ name, dumps, view }, _planned, fleet) {
     const lacking = findMissingFeatures(view.schemas, RECONCILERS);
+    const requested = findMissingFeatures(view.schemas, [{ features: listRequestedFeatures(view) }]);
     for (const database of DATABASE_NAMES) {
       const features = lacking.filter((one) => one.database === database);
       if (features.length === 0) continue;
@@ -29,6 +39,7 @@ export const schemaOld: ZoneCheck = {
         text: features.map(({ text }) => text).join("; "),
         rows: [],
         key: isIc ? database : `${name} ${database}`,
+        verboseOnly: !requested.some((feature) => feature.database === database),
         fix: [
           {
             zone: isIc ? null : name,

@@ -1,0 +1,62 @@
+import type { ListedRoute } from "#core/explain/index";
+import { ROUTE_STATES } from "#core/explain/index";
+import type { Prefix } from "#core/net/prefix";
+import { clearHostBits, compareAddresses, formatPrefix, parsePrefix, prefixContains } from "#core/net/prefix";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import type { TerminalPalette } from "../shared/colours.ts";
+import { formatCause } from "../shared/format/route-explanation.ts";
+import { formatTextTable } from "../shared/format/table.ts";
+
+function parseNetwork(text: string): Prefix | null {
+  const prefix = parsePrefix(text);
+  return prefix && clearHostBits(prefix);
+}
+
+/**
+ * Sorts routes by network: IPv4, IPv6, then invalid prefixes. The instances of a network keep their order.
+ *
+ * @param within if given, selects the routes inside these prefixes
+ */
+export function sortRoutes(routes: readonly ListedRoute[], within?: readonly Prefix[]): ListedRoute[] {
+  return routes
+    .map((route) => ({ route, network: parseNetwork(route.prefix) }))
+    .filter(
+      ({ network }) => within?.some((outer) => network !== null && prefixContains(outer, network)) ?? true,
+    )
+    .sort(({ network: a }, { network: b }) =>
+      a === null || b === null
+        ? Number(a === null) - Number(b === null)
+        : a.family - b.family || compareAddresses(a, b) || a.length - b.length,
+    )
+    .map(({ route }) => route);
+}
+
+/**
+ * Formats a summary and a table. A route is a network from one zone. It has an instance, and a table row,
+ * for each router and transit switch that advertises, learns or filters it.
+ */
+export function formatRouteList(instances: readonly ListedRoute[], palette: TerminalPalette): string {
+  if (instances.length === 0) return "No routes found.\n";
+  const routes = new Set<string>();
+  const rows = instances.map((instance) => {
+    const { zone, router, state, prefix, nexthop, origin, transitSwitch, from, reason } = instance;
+    const network = parseNetwork(prefix);
+    const name = network === null ? prefix : formatPrefix(network);
+    routes.add(`${name} ${from}`);
+    const details = reason === undefined ? (zone === from ? "" : `from ${from}`) : formatCause(instance);
+    return [name, nexthop || "-", zone, router ?? "?", state, origin ?? "", transitSwitch, details];
+  });
+  const states = ROUTE_STATES.flatMap((state) => {
+    const count = instances.filter((instance) => instance.state === state).length;
+    return count === 0 ? [] : [`${count} ${state}`];
+  });
+  const summary = `${formatCountedNoun(routes.size, "route")}, ${formatCountedNoun(instances.length, "instance")}: ${states.join(", ")}.`;
+  const head = ["PREFIX", "NEXT HOP", "ZONE", "ROUTER", "STATE", "ORIGIN", "SWITCH", ""];
+  const styles = new Map([
+    ["advertised", palette.healthy],
+    ["learned", palette.healthy],
+    ["filtered", palette.warning],
+    ["pending", palette.warning],
+  ]);
+  return `${summary}\n\n${formatTextTable(head, rows, palette, styles)}`;
+}

@@ -1,0 +1,39 @@
+import type { Fix } from "#core/diagnostics/fixes";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import { shellQuote, toPrintable } from "#core/util/printable";
+import type { TerminalPalette } from "../colours.ts";
+import { PLAIN_PALETTE } from "../colours.ts";
+
+/** Formats a command for pasting, with a comment that states where and when to run it. */
+export function formatFix(fix: Fix, palette: TerminalPalette = PLAIN_PALETTE): string {
+  return shellQuote(fix.argv) + formatComment(fix, palette);
+}
+
+/** Commands shown for each transaction. `--json` lists all of them. */
+const MAX_DISPLAYED_COMMANDS = 20;
+
+/** Formats a ctl command line like `formatFix`, but with a continuation line for each `--`. */
+export function formatTransaction(fix: Fix): string {
+  const commands: string[][] = [[]];
+  for (const word of fix.argv)
+    if (word === "--") commands.push([]);
+    else commands.at(-1)?.push(word);
+  const lines = commands.slice(0, MAX_DISPLAYED_COMMANDS).map(shellQuote);
+  const omitted = commands.length - lines.length;
+  if (omitted > 0) lines.push(`... and ${formatCountedNoun(omitted, "more command")} (see --json)`);
+  return lines.join(" \\\n    -- ") + formatComment(fix, PLAIN_PALETTE);
+}
+
+function formatComment({ zone, host, condition }: Fix, palette: TerminalPalette): string {
+  const parts = [
+    ...(host === undefined ? [] : [`on ${quoteInComment(host)}`]),
+    ...(zone === null ? [] : [`in ${quoteInComment(zone)}`]),
+    ...(condition === undefined ? [] : [`if ${toPrintable(condition)}`]),
+  ];
+  return parts.length === 0 ? "" : palette.dim(`  # ${parts.join(", ")}`);
+}
+
+/** Interactive zsh evaluates comments unless INTERACTIVE_COMMENTS is set, so names need quotes there too. */
+function quoteInComment(name: string): string {
+  return /^[\w .:-]+$/.test(name) ? name : shellQuote([toPrintable(name)]);
+}

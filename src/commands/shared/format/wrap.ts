@@ -1,0 +1,19 @@
+import wrapAnsi from "wrap-ansi";
+
+/** A code span, or a command that ends the line, as in "hint: ovn-nbctl show". */
+const COMMAND = /`[^`]+`|(?<=^|: |\b(?:run|see) )(?:ov[ns]-[a-z-]*ctl|ovsdb-client) .*/gm;
+
+/** Replaces the spaces of commands during wrapping. Printable text never contains this character. */
+const PROTECTED_SPACE = "\u2028";
+
+/**
+ * Wraps printable text at word boundaries. Words and commands are never split, even if they do not fit.
+ *
+ * @param indent the column at which the caller prints the first line. Further lines are indented to it.
+ */
+export function wrapText(text: string, columns: number, indent = 0): string {
+  const guarded = text.replace(COMMAND, (command) => command.replaceAll(" ", PROTECTED_SPACE));
+  return wrapAnsi(guarded, Math.max(columns - indent, 1))
+    .replaceAll("\n", `\n${" ".repeat(indent)}`)
+    .replaceAll(PROTECTED_SPACE, " ");
+}

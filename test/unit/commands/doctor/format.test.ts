@@ -1,0 +1,50 @@
+import { expect, test } from "vitest";
+import { formatDiagnosis } from "#commands/doctor/format";
+import { PLAIN_PALETTE, selectPalette } from "#commands/shared/colours";
+import type { DoctorProblem } from "#core/doctor/index";
+
+const PROBLEM: DoctorProblem = {
+  id: "1",
+  code: "IC0403",
+  name: "example",
+  group: "ports",
+  severity: "error",
+  zone: "az1",
+  text: "port ts1-az1 has no gateway",
+  rows: [],
+  fix: [],
+};
+
+const format = (problems: DoctorProblem[], palette = PLAIN_PALETTE) =>
+  formatDiagnosis({ problems, checks: ["IC0403"], skipped: [] }, [], palette, false);
+
+test("a healthy deployment gets a single line", () => {
+  expect(format([])).toBe("No problems found.\n");
+});
+
+test("notes get no next step", () => {
+  expect(format([{ ...PROBLEM, severity: "info" }])).toBe(
+    "No problems found (1 note).\n\nnote IC0403 example\n  az1: port ts1-az1 has no gateway\n",
+  );
+});
+
+test("the zone is not repeated if the text names it", () => {
+  expect(format([{ ...PROBLEM, text: "zone az1 has no gateway" }])).toContain(
+    "\n  zone az1 has no gateway\n",
+  );
+});
+
+test("a narrow terminal wraps the text but not the commands", async () => {
+  const palette = await selectPalette({ isTTY: true, columns: 24 }, { NO_COLOR: "1" });
+  const fix = [{ zone: "az1", argv: ["ovn-nbctl", "lrp-set-gateway-chassis", "lr1-ts1", "gw1"] }];
+  expect(format([{ ...PROBLEM, fix }], palette)).toBe(`\
+1 error.
+
+error IC0403 example
+  az1: port ts1-az1 has
+  no gateway
+    ovn-nbctl lrp-set-gateway-chassis lr1-ts1 gw1  # in az1
+
+Next: ovn-icctl doctor --explain IC0403
+`);
+});
