@@ -83,7 +83,7 @@ test("what is exported is what there is; a mistake in a file is told with its pl
   });
   writeFileSync(wrong, "what is this?\n");
   expect((await runOvnIc(sandbox, "apply", wrong)).stderr).toBe(
-    `ovn-ic apply: ${wrong}:1:1: must have names with what belongs to them, as \`ovn-ic export\` prints it\n`,
+    `ovn-ic apply: ${wrong}:1:1: must be a mapping (see \`ovn-icctl export\` for an example)\n`,
   );
 });
 

@@ -17,7 +17,7 @@ import {
   writeDatabase,
 } from "#test/harness/zones/zones";
 
-const NO_CHANGES = { stdout: "Nothing is left to be done.\n", stderr: "", status: 0 };
+const NO_CHANGES = { stdout: "No changes.\n", stderr: "", status: 0 };
 
 /** What a plan says to type. */
 const getPlanCommands = (plan: string): string => plan.split("\n").slice(1).join("\n");
@@ -41,13 +41,13 @@ test("two routers are attached: each learns the other's routes; again there is n
   expect(planned.stdout).toContain("--id=@new1 create Logical_Router_Port name=lrp-lr1-ts2");
   expect(await runOvnIc(sandbox, "attach", ...args)).toMatchObject({
     status: 1,
-    stderr: expect.stringContaining("see --yes"),
+    stderr: expect.stringContaining("use --yes"),
   });
   expect(await runOvnIc(sandbox, "attach", ...args, "--yes")).toMatchObject({ stderr: "", status: 0 });
   expect(await runOvnIc(sandbox, "attach", ...args, "--yes")).toEqual(NO_CHANGES);
   const alone = await runOvnIc(sandbox, "attach", ...args, "--yes", "--wait");
   expect(alone.stdout).toMatch(
-    /\n10\.0\.1\.0\/24 is advertised by az1\/lr1, and there is no other router that could learn it\.\n$/,
+    /\n10\.0\.1\.0\/24 is advertised by az1\/lr1, but there is no other router to learn it\.\n$/,
   );
   expect(alone.status).toBe(0);
   const second = await runOvnIc(sandbox, "attach", "az2/lr1", "ts2", "--yes", "--wait");
@@ -157,11 +157,11 @@ test("what can't be done is said in one line, and nothing is written", async () 
       /^ovn-ic attach: there is no transit switch ts1: .*\n$/,
     );
   expect(await output("attach", "lr9", "ts1")).toBe(
-    "ovn-ic attach: no zone has a router lr9: there are az1, az2\n",
+    "ovn-ic attach: router lr9 not found in any zone (searched az1, az2)\n",
   );
   await sandbox.run("ovn-nbctl", ["lr-add", "lr1"], "az2");
   expect(await output("attach", "lr1", "ts1")).toBe(
-    "ovn-ic attach: in which zone? lr1 is in az1, az2: write ZONE/ROUTER\n",
+    "ovn-ic attach: lr1 exists in several zones (az1, az2); use ZONE/ROUTER\n",
   );
   expect(await output("attach", "az1/lr9", "ts1", "--yes")).toMatch(/^ovn-ic attach: there is no .*\n$/);
   expect(await output("attach", "az9/lr1", "ts1", "--yes")).toMatch(
@@ -236,9 +236,9 @@ test("what a router can't have is refused before anything is written", async () 
   expect(await output("--gateway=gw1:99999")).toContain("up to 32767");
   expect(await output("--gateway=gw9")).toContain("zone az1 has no chassis gw9");
   expect(await output("--advertise=all,10.0.0.0/8")).toContain("it is no list of prefixes");
-  expect(await output("--address=169.254.100.2/24")).toContain("169.254.100.2/24 is taken by ts1-az2");
+  expect(await output("--address=169.254.100.2/24")).toContain("169.254.100.2/24 is already allocated to ts1-az2");
   expect(await output("--address=10.0.1.7/24")).toContain("lr1 has the network of 10.0.1.7/24 at lr1-ls1");
-  expect(await output("--router-port=other")).toContain("its port is called lr1-ts1 already");
+  expect(await output("--router-port=other")).toContain("already attached with port lr1-ts1");
 });
 
 test("switches are attached to a transit router: each zone has the ports of all, and the way to them", async () => {
@@ -293,8 +293,8 @@ test("routers are attached to a transit router: their ports are peers, and contr
   });
   const run = (command: string, zone: string, ...options: string[]) =>
     runOvnIc(sandbox, command, `${zone}/lr1`, "tr1", "--yes", ...options);
-  expect((await run("attach", "az1", "--wait")).stderr).toContain("nobody advertises or learns routes over");
-  expect((await run("attach", "az1", "--address=10.9.9.9/32")).stderr).toContain("has no second address");
+  expect((await run("attach", "az1", "--wait")).stderr).toContain("transit routers do not exchange routes");
+  expect((await run("attach", "az1", "--address=10.9.9.9/32")).stderr).toContain("has no free address for the transit router");
   const both = await Promise.all(["az1", "az2"].map((zone) => run("attach", zone)));
   expect(both.map(({ status }) => status)).toEqual([0, 0]);
   await settled();

@@ -66,10 +66,10 @@ test("two empty zones join by the steps that are printed", async () => {
     expect([stdout.split("\n")[0], status]).toEqual([expect.stringContaining("more steps"), 2]);
     await runSuggestedCommands(sandbox, stdout);
     const joined = await doctor(sandbox, "--join", zone);
-    expect([joined.stdout.split("\n")[0], joined.status]).toEqual([`Zone ${zone} has all that it takes.`, 0]);
+    expect([joined.stdout.split("\n")[0], joined.status]).toEqual([`Zone ${zone} is fully configured.`, 0]);
   }
   parseJsonOutput((await doctor(sandbox, "--join=az1", "--json")).stdout);
-  expect(await applyFixes(sandbox)).toMatch(/^Nothing found, but not everything could be told\.\n/);
+  expect(await applyFixes(sandbox)).toMatch(/^No problems found \(1 check skipped\)\.\n/);
 });
 
 test("a zone that has no name yet joins under the one that it is to have", async () => {
@@ -87,7 +87,7 @@ test("a zone that has no name yet joins under the one that it is to have", async
     return /ovn-nbctl set NB_Global \. .*name=.*/.exec(stdout)?.[0];
   };
   expect(await named("az1")).toBe("ovn-nbctl set NB_Global . name=az1  # in az1");
-  expect(await named("(no name)")).toBe("ovn-nbctl set NB_Global . name=NAME  # in (no name)");
+  expect(await named("(no name)")).toBe("ovn-nbctl set NB_Global . name=NAME  # in '(no name)'");
 });
 
 /** What is broken, and the check that sees it. */
@@ -138,7 +138,7 @@ test("a sandbox that is broken in eight ways: each is found, and the printed com
   for (const [i, zone] of ["az1", "az2"].entries())
     await sandbox.run("ovn-nbctl", ["lrp-set-gateway-chassis", "lr1-ts1", `gw${i + 1}`], zone);
   await syncAndClaimPorts(sandbox);
-  expect(await applyFixes(sandbox)).toMatch(/^Nothing found, but not everything could be told\.\n/);
+  expect(await applyFixes(sandbox)).toMatch(/^No problems found \(1 check skipped\)\.\n/);
 
   await misconfigure(sandbox, MISCONFIGURATIONS);
   await syncAndClaimPorts(sandbox);
@@ -153,14 +153,14 @@ test("a sandbox that is broken in eight ways: each is found, and the printed com
       await doctor(sandbox, ...args),
     );
 
-  expect(await applyFixes(sandbox)).toMatch(/^Nothing found|^Nothing wrong/);
+  expect(await applyFixes(sandbox)).toMatch(/^No problems found/);
 });
 
 test("a zone whose databases don't answer is the first that is said, and never that nothing is wrong", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   const { stdout, status } = await doctor(sandbox, "--az=az9,nb=unix:/none/nb,sb=unix:/none/sb");
   expect(status).not.toBe(0);
-  expect(stdout).toMatch(/^Not everything could be read\. In the rest: /);
+  expect(stdout).toMatch(/^Results are incomplete: the checks that ran found /);
   expect(stdout).toContain(" in az9: NB: unix:/none/nb: No such file or directory\n");
 });
 
@@ -226,12 +226,12 @@ test("--fix, after asking; what is muted or in a baseline is not told again", as
   expect(await problems()).toEqual(["IC0204", "IC0505", "IC0303"]);
 
   const unasked = await doctor(sandbox, "--fix", "--check=IC0505");
-  expect(unasked).toMatchObject({ status: 1, stderr: expect.stringContaining("see --yes") });
+  expect(unasked).toMatchObject({ status: 1, stderr: expect.stringContaining("use --yes") });
   expect(await problems()).toContain("IC0505");
   const fixed = await doctor(sandbox, "--fix", "--yes", "--check=IC0505");
   expect([fixed.stderr, fixed.status]).toEqual(["", 0]);
   expect(fixed.stdout).toContain("$ ovn-nbctl remove NB_Global . options ic-route-blacklist\n");
-  expect(fixed.stdout).toContain("Nothing found.");
+  expect(fixed.stdout).toContain("No problems found.");
 
   const baseline = join(createTempDirectory(), "before.json");
   writeFileSync(baseline, (await doctor(sandbox, "--json")).stdout);
@@ -255,7 +255,7 @@ test("a check's page needs no database; a check that there isn't is an error", a
     runProgram([...OVN_IC_COMMAND, "doctor", ...args], { PATH: process.env["PATH"] });
   const page = await run("--explain", "gateway-missing");
   expect(page).toMatchObject({ status: 0, stderr: "" });
-  expect(page.stdout).toMatch(/^# IC0101 gateway-missing\n\nA zone has no interconnection gateway/);
+  expect(page.stdout).toMatch(/^IC0101 gateway-missing\n\n {2}A zone has no interconnection gateway/);
   const none = await run("--check", "IC9999");
   expect(none).toMatchObject({ status: 1, stdout: "" });
   expect(none.stderr).toMatch(/there is no check IC9999: name a code \(IC0101\), a name/);

@@ -11,6 +11,10 @@ test("a route that is kept back is followed to where it stops, and what is said 
   expect(learned).toMatchObject({ status: 0, stderr: "" });
   expect(learned.stdout).toMatch(/^10\.0\.1\.7 \(10\.0\.1\.0\/24\) is learned by az2\/lr1\.\n/);
 
+  expect((await runOvnIc(sandbox, "route", "list", "--prefix=10.0.1.0/24")).stdout).toMatch(
+    /^1 route, 2 instances: .*\n\nPREFIX .*\n(10\.0\.1\.0\/24 +169\.254\.100\.1 .*\n){2}$/,
+  );
+
   await nbctl("az2", "set", "NB_Global", ".", "options:ic-route-denylist=10.0.1.0/24,192.0.2.0/24");
   await nbctl("az2", "set", "Logical_Router", "lr1", "options:ic-route-filter-learn=10.0.1.0/25");
   await settled();
@@ -18,9 +22,9 @@ test("a route that is kept back is followed to where it stops, and what is said 
   const kept = await runOvnIc(sandbox, ...asked);
   expect(kept.status).toBe(2);
   expect(kept.stdout).toMatch(
-    /^10\.0\.1\.0\/24 of az1\/lr1 is not learned by az2\/lr1: deny-list \(NB_Global /,
+    /^10\.0\.1\.0\/24 from az1\/lr1 is not learned by az2\/lr1: deny-list \(NB_Global /,
   );
-  expect(kept.stdout).toMatch(/next stop +allow-list \(.*\): it allows only 10\.0\.1\.0\/25 of it$/m);
+  expect(kept.stdout).toMatch(/after fix +rejected by allow-list \(.*\): only 10\.0\.1\.0\/25 is allowed$/m);
 
   const file = join(createTempDirectory(), "a.snap");
   expect(await runOvnIc(sandbox, "snapshot", "save", file)).toMatchObject({ status: 0 });
@@ -62,7 +66,7 @@ test("what no option mends leads to doctor; what the servers have no place for i
   const loadBalancer = await runOvnIc(sandbox, "route", "explain", "192.0.2.10");
   expect(loadBalancer.stdout).toMatch(/^192\.0\.2\.10 .* is not advertised by az1\/lr1: schema-too-old/);
   const { stdout } = await runOvnIc(sandbox, "route", "explain", "10.0.1.0/24", "--to=az2");
-  expect(stdout).toMatch(/^10\.0\.1\.0\/24 .*: nexthop-not-on-network .*^Next: ovn-ic doctor$/ms);
+  expect(stdout).toMatch(/^10\.0\.1\.0\/24 .*: nexthop-not-on-network .*^Next: ovn-icctl doctor$/ms);
 });
 
 test("nobody has it, or nobody can tell: these are verdicts of their own", async () => {
@@ -70,13 +74,13 @@ test("nobody has it, or nobody can tell: these are verdicts of their own", async
   const none = await runOvnIc(sandbox, "route", "explain", "10.0.0.0/16");
   expect(none.status).toBe(2);
   expect(none.stdout).toMatch(
-    /^10\.0\.0\.0\/16: no router of any zone has it, and no zone advertises it\.\n/,
+    /^10\.0\.0\.0\/16 was not found on any router or in IC-SB\.\n/,
   );
   expect(none.stdout).toMatch(/^10\.0\.1\.0\/24 +more specific$/m);
   await sandbox.processes.get("az2/nb")?.stop();
   const unclear = await runOvnIc(sandbox, "route", "explain", "10.9.0.0/16", "--source=az2");
   expect(unclear.status).toBe(1);
-  expect(unclear.stdout).toMatch(/^10\.9\.0\.0\/16: it can't be told, /);
+  expect(unclear.stdout).toMatch(/^10\.9\.0\.0\/16: status unknown, /);
   expect(await runOvnIc(sandbox, "route", "explain", "10.9.0.0/16", "--to=az9")).toMatchObject({
     status: 1,
     stderr: "ovn-ic route explain: there is no zone az9: there are az1, az2\n",

@@ -34,7 +34,7 @@ test("a snapshot is restored: the same rows with the same uuids and keys, and a 
   expect(await asked()).toEqual([[8]]);
   await ask(9);
   expect(await runOvnIc(sandbox, "snapshot", "restore", file, "--yes")).toMatchObject({
-    stdout: "Nothing is left to be done.\n",
+    stdout: "No changes.\n",
   });
   expect(await asked()).toEqual([[9]]);
 });
@@ -70,11 +70,11 @@ test("a zone that was decommissioned since the snapshot is named before it comes
   expect(await restore("--except=az2", "--yes")).toMatchObject({ stderr: "", status: 0 });
   expect(await listAdvertisedRoutes(sandbox, "az2")).toEqual([]);
   expect((await restore("--except=az9", "--yes")).stderr).toContain(
-    "--except az9: the snapshot has az1, az2",
+    "--except az9: no such zone in the snapshot (zones: az1, az2)",
   );
   const planned = await restore("--dry-run");
   expect(planned.stderr).toBe(
-    "ovn-ic snapshot restore: zone az2 is gone, and comes back, with 1 route that others will learn: --except az2 leaves it out\n",
+    "ovn-ic snapshot restore: deleted zone az2 will be recreated with 1 route, which other zones will learn; use --except az2 to skip it\n",
   );
   expect(planned.status).toBe(2);
   expect(await restore("--yes")).toMatchObject({ status: 0 });

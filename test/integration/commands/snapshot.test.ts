@@ -44,7 +44,7 @@ test("diff tells what has changed since: status 2; nothing: 0", async () => {
   const file = join(createTempDirectory(), "a.snap");
   await runOvnIc(sandbox, "snapshot", "save", file);
   expect(await runOvnIc(sandbox, "snapshot", "diff", file)).toEqual({
-    stdout: "Nothing is different.\n",
+    stdout: "No differences.\n",
     stderr: "",
     status: 0,
   });

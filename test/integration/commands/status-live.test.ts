@@ -38,12 +38,12 @@ test("whether a controller runs can't be told without sequence numbers, and that
   };
   const before = await run("status", "-v");
   expect(before).toContain(
-    "Whether controllers run can't be told: databases of OVN before 24.03 don't show it.",
+    "Controller liveness was not checked (requires OVN 24.03 or later).",
   );
   await controller.stop();
   expect(await run("status", "-v")).toBe(before);
   const found = await run("doctor", "--check=IC0205");
-  expect(found).toMatch(/^Nothing found, but not everything could be told\.\n/);
+  expect(found).toMatch(/^No problems found \(1 check skipped\)\.\n/);
   expect(found).toContain("IC0205: whether controllers run can't be told");
 });
 

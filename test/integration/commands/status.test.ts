@@ -10,7 +10,7 @@ test("a new sandbox: nobody has registered, and what to do next is said", async 
   const sandbox = await startTestSandbox();
   const { stdout, stderr, status } = await runOvnIc(sandbox, "status");
   expect([stderr, status]).toEqual(["", 2]);
-  expect(stdout).toContain("2 of 2 zones are not in order.\n");
+  expect(stdout).toContain("2 of 2 zones are unhealthy.\n");
   expect(stdout).toContain(
     "az1   FAILED  registered: no Availability_Zone of that name: no controller has run there\n",
   );
@@ -28,10 +28,10 @@ test("what can't be read is said, and never a verdict on a zone", async () => {
   expect(global.status).toBe(1);
   expect(global.stderr).toMatch(/^ovn-ic status: .*ovn_ic_sb_db\.sock.*\n$/);
   expect(global.stdout).not.toContain("gateways");
-  expect(global.stdout).toContain("Next: see whether the servers run ");
+  expect(global.stdout).toContain("Next: check that the database servers are running");
   await sandbox.processes.get("ic-nb")?.stop();
   const { stdout } = await runOvnIc(sandbox, "status", "--fail-on=never");
-  expect(stdout).toContain("Next: say where they are (OVN_IC_NB_DB and OVN_IC_SB_DB, or ");
+  expect(stdout).toContain("Next: set OVN_IC_NB_DB and OVN_IC_SB_DB (or ");
   const file = join(createTempDirectory(), "away.snap");
   await runOvnIc(sandbox, "snapshot", "save", file);
   expect((await runOvnIc(sandbox, "status", "--from", file)).stdout).not.toContain("Next:");
@@ -50,7 +50,7 @@ test("a zone that asks for no port is broken for neither status nor doctor", asy
     script,
   ]);
   expect(stdout).toMatch(
-    /^az2 +off +ports: no port on a transit switch or router, and none is asked for$[\s\S]*^Nothing wrong/m,
+    /^az2 +off +ports: no port on a transit switch or router, and none is asked for$[\s\S]*^No problems found/m,
   );
   expect(status).toBe(0);
 });
@@ -60,8 +60,8 @@ test("without a global database no zone is said to be in order", async () => {
   await sandbox.processes.get("ic-sb")?.stop();
   const { stdout, status } = await runOvnIc(sandbox, "status");
   expect(status).toBe(1);
-  expect(stdout).toMatch(/^It can't be told: a global database could not be read\.\n/);
-  expect(stdout).toMatch(/^Next: see whether the servers run /m);
+  expect(stdout).toMatch(/^Status unknown: cannot read one of the IC databases\.\n/);
+  expect(stdout).toMatch(/^Next: check that the database servers are running/m);
 });
 
 test.each<[what: string, args: string[], said: RegExp]>([

@@ -44,7 +44,7 @@ describe("six zones on five transit switches", () => {
     expect(stdout).toMatch(/^6 zones, 5 transit switches, 16 ports, 64 advertised routes\.$/m);
     expect(stdout).toMatch(/^├─ mad1 {2}edge {2}169\.254\.103\.4\/24 .* NO GATEWAY .* IC0403$/m);
     expect(stdout.match(/^[├└]─ /gm)).toHaveLength(16);
-    expect(stdout).toContain("Next: ovn-ic doctor\n");
+    expect(stdout).toContain("Next: ovn-icctl doctor\n");
   });
 
   it("a part of it: by zone, by transit switch; what there isn't is a mistake", async () => {
@@ -116,6 +116,6 @@ it("without the global databases it tells so, and ends with 1", async () => {
     },
   );
   expect(ended.status).toBe(1);
-  expect(ended.stdout).toMatch(/^Not all of the global databases could be read\.$/m);
+  expect(ended.stdout).toMatch(/^Topology incomplete: cannot read the IC databases\.$/m);
   expect(ended.stderr).toMatch(/^ovn-ic topology: global databases: .*nonexistent\.sock/m);
 });

@@ -11,7 +11,7 @@ test("what it says to do makes the way free, and a file answers as the databases
   const stopped = await runOvnIc(sandbox, ...asked);
   expect(stopped).toMatchObject({ status: 2, stderr: "" });
   expect(stopped.stdout).toMatch(
-    /^az1\/lr1 \(10\.0\.1\.1\) doesn't reach az2\/lr1 \(10\.0\.2\.1\): in az1, port lr1-ts1 of a router: /,
+    /^az1\/lr1 \(10\.0\.1\.1\) cannot reach az2\/lr1 \(10\.0\.2\.1\): in az1, port lr1-ts1 of a router: /,
   );
   const steps = [...stopped.stdout.matchAll(/^Next, in (\w+): ovn-nbctl (.*)$/gm)];
   expect(steps.map(([, zone]) => zone)).toEqual(["az1", "az2"]);

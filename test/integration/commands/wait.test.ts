@@ -15,7 +15,7 @@ test("what is there already: at once; what is not: named, status 4", async () =>
     ...["wait", "--all", "az1", "--route", "10.0.2.0/24@az1/lr1", "--port", "ts1-az1", "--gone=az9"],
   );
   expect(there).toMatchObject({ status: 0, stderr: "" });
-  expect(there.stdout).toMatch(/^Reached after \d\.\d s:\n {2}zone az1 is registered, .*\n {2}zone az2 /);
+  expect(there.stdout).toMatch(/^Ready after \d\.\d s:\n {2}zone az1 is registered, .*\n {2}zone az2 /);
   const [json, late] = await Promise.all([
     runOvnIc(sandbox, "wait", "az1", "--gone=az2", "--timeout=0.5", "--json"),
     runOvnIc(sandbox, "wait", "az9", "--gone=az2", "--route=10.9.9.0/24@az2", "--timeout=0.5"),
@@ -25,7 +25,7 @@ test("what is there already: at once; what is not: named, status 4", async () =>
     goals: [{ state: "reached" }, { name: "az2 gone", state: "missing" }],
   });
   expect(late.status).toBe(4);
-  expect(late.stdout).toMatch(/^Not reached after \d\.\d s\.\n$/);
+  expect(late.stdout).toMatch(/^Not ready after \d\.\d s\.\n$/);
   // Once each.
   expect(late.stderr.trimEnd().split("\n").sort()).toEqual([
     "ovn-ic wait: no route to 10.9.9.0/24 in zone az2",
@@ -52,7 +52,7 @@ test("it ends as soon as the route comes, which is said to be missing until then
   await sandbox.run("ovn-nbctl", ["lr-route-add", "lr1", "172.16.0.0/16", "10.0.2.9"], "az2");
   expect(await waiting).toMatchObject({
     status: 0,
-    stdout: expect.stringMatching(/^Reached after .*\n {2}router lr1 of zone az2 has 172\.16\.0\.0\/16\n$/),
+    stdout: expect.stringMatching(/^Ready after .*\n {2}router lr1 of zone az2 has 172\.16\.0\.0\/16\n$/),
   });
 });
 

@@ -37,9 +37,9 @@ async function startWatch(sandbox: Sandbox, ...args: string[]) {
 }
 
 const WITHDRAWN = [
-  "az2: option lr1 ic-route-deny-adv (10.0.0.0/8) is set",
-  "az2: route 10.0.2.1/24 via 169.254.100.2 on ts1 is withdrawn: deny-list (Logical_Router lr1 ic-route-deny-adv=10.0.0.0/8)",
-  "az1: route 10.0.2.1/24 via 169.254.100.2 in lr1 is learned no more: withdrawn",
+  "az2: option lr1 ic-route-deny-adv (10.0.0.0/8) set",
+  "az2: route 10.0.2.1/24 via 169.254.100.2 on ts1 withdrawn: deny-list (Logical_Router lr1 ic-route-deny-adv=10.0.0.0/8)",
+  "az1: learned route 10.0.2.1/24 via 169.254.100.2 in lr1 removed: withdrawn",
 ];
 
 test("a filter is set: what follows is told with its cause, and again from the recording", async () => {
@@ -66,7 +66,7 @@ test("a filter is set: what follows is told with its cause, and again from the r
   const at = JSON.parse(events).at;
   const before = new Date(Date.parse(at) - 1).toISOString();
   const diff = await runOvnIc(sandbox, "snapshot", "diff", `${file}@${before}`, `${file}@${at}`);
-  expect(diff.stdout).toContain("az2: route 10.0.2.1/24 via 169.254.100.2 on ts1 is withdrawn\n");
+  expect(diff.stdout).toContain("az2: route 10.0.2.1/24 via 169.254.100.2 on ts1 withdrawn\n");
 });
 
 test("a recording that was cut off tells what was written whole; at any place", async () => {
@@ -76,7 +76,7 @@ test("a recording that was cut off tells what was written whole; at any place", 
   const sizes = [statSync(file).size];
   for (const name of ["ts1", "ts2"]) {
     await sandbox.run("ovn-ic-nbctl", ["ts-add", name]);
-    await says(`transit switch ${name} was added`);
+    await says(`transit switch ${name} added`);
     await waitUntil(() => statSync(file).size > (sizes.at(-1) ?? 0), "it is written");
     sizes.push(statSync(file).size);
   }
@@ -102,7 +102,7 @@ test("a database goes away and comes back: that is told, and only what has chang
   const server = sandbox.processes.get("ic-nb");
   if (server === undefined) throw new Error("no such server");
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
-  await says("transit switch ts2 was added");
+  await says("transit switch ts2 added");
   await server.stop();
   await waitUntil(
     () => lines.some((line) => line.startsWith("database OVN_IC_Northbound can't be read: ")),
@@ -110,7 +110,7 @@ test("a database goes away and comes back: that is told, and only what has chang
   );
   await server.start();
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts3"]);
-  await says("database OVN_IC_Northbound can be read again", "transit switch ts3 was added");
+  await says("database OVN_IC_Northbound available again", "transit switch ts3 added");
   expect(lines).toHaveLength(4);
   await end();
 });
@@ -141,7 +141,7 @@ test("watch and snapshot diff report added, changed and removed service monitors
     `--id=${monitorUuid} create Service_Monitor ip=10.0.1.5 port=80 protocol=tcp logical_port=vm1 ` +
       "source_availability_zone=az2 target_availability_zone=az1 -- " +
       `create Address_Set name=web addresses=10.0.2.1 availability_zone=${zone}`,
-    [`${monitor} (unknown) was added`, "az2: address set web (10.0.2.1) was added"],
+    [`${monitor} (unknown) added`, "az2: address set web (10.0.2.1) added"],
   );
   const setUuid = (await sbctl("--bare --columns=_uuid list Address_Set")).trim();
   await expectReported(
@@ -149,8 +149,8 @@ test("watch and snapshot diff report added, changed and removed service monitors
     [`${monitor}: unknown -> online`, "az2: address set web: 10.0.2.1 -> 10.0.2.1, 10.0.2.2"],
   );
   await expectReported(`destroy Service_Monitor ${monitorUuid} -- destroy Address_Set ${setUuid}`, [
-    `${monitor} (online) was removed`,
-    "az2: address set web (10.0.2.1, 10.0.2.2) was removed",
+    `${monitor} (online) removed`,
+    "az2: address set web (10.0.2.1, 10.0.2.2) removed",
   ]);
   await end();
 });

@@ -11,11 +11,11 @@ test("a zone is drained, comes back, is drained and decommissioned; others have 
     stdout: expect.stringContaining("it advertises 1 route"),
   });
   expect((await az("decommission", "az2", "--yes")).stderr).toContain(
-    "az2: it is needed: it advertises 1 route",
+    "az2: still in use: it advertises 1 route",
   );
   expect(await az("drain", "az2", "--yes")).toMatchObject({
     status: 0,
-    stdout: expect.stringContaining("All others have let go.\n"),
+    stdout: expect.stringContaining("Routes withdrawn from all zones.\n"),
   });
   expect(await listLearnedRoutes(sandbox, "az1")).toEqual([]);
   expect((await runOvnIc(sandbox, "route", "explain", "10.0.2.0/24")).stdout).toContain(
@@ -30,16 +30,16 @@ test("a zone is drained, comes back, is drained and decommissioned; others have 
   expect(await az("drain", "az2", "--yes")).toMatchObject({ status: 0 });
   expect(await az("decommission", "az2", "--yes")).toMatchObject({
     status: 1,
-    stderr: expect.stringContaining("az2: its controller runs: stop it first"),
+    stderr: expect.stringContaining("az2: its controller is running; stop it first"),
   });
   await az2.close();
   expect(await az("decommission", "az2", "--yes", "--timeout=3")).toMatchObject({ status: 0 });
   expect((await az("list")).stdout).toMatch(/^ZONE.*\naz1 .*\naz2 +0 +0 +0 +not registered\n$/);
-  const again = { status: 0, stdout: expect.stringMatching(/^Nothing is left to be done\.\nAll others/) };
+  const again = { status: 0, stdout: expect.stringMatching(/^No changes\.\nRoutes withdrawn/) };
   expect(await az("decommission", "az2", "--yes")).toMatchObject({ ...again, stderr: "" });
   expect(await az("decommission", "az22", "--yes")).toMatchObject({
     ...again,
-    stderr: "ovn-ic az decommission: nobody knows a zone az22: ovn-ic az list has those that there are\n",
+    stderr: 'ovn-ic az decommission: unknown zone "az22"\nhint: ovn-icctl az list\n',
   });
 });
 
@@ -58,7 +58,7 @@ test("a zone is renamed, and what it had under its old name is its own again", a
   const { sandbox, az2, nbctl } = await startTwoZones({}, { schemas: writeNewestSchemas() });
   const az = (...args: string[]) => runOvnIc(sandbox, "az", ...args);
   expect((await az("rename", "az2", "az1", "--yes")).stderr).toContain("az1 is another zone's name");
-  expect((await az("rename", "az2", "", "--yes")).stderr).toContain("a zone without a name takes no part");
+  expect((await az("rename", "az2", "", "--yes")).stderr).toContain("the new zone name must not be empty");
   expect((await az("adopt", "az1", "az2", "--yes")).stderr).toContain("az1: its controller runs");
   expect(await az("rename", "az2", "rome", "--yes")).toMatchObject({ status: 0 });
   expect(await listAdvertisedRoutes(sandbox, "rome")).toHaveLength(1);
@@ -79,7 +79,7 @@ test("old databases can't tell whether a controller runs: then nothing is taken 
     ["adopt", "az2", "az3"],
   ]) {
     const { status, stderr } = await runOvnIc(sandbox, "az", ...args, "--yes");
-    expect(stderr).toContain("az2: these databases are too old to tell whether its controller runs");
+    expect(stderr).toContain("az2: cannot check whether its controller is running: the IC database schemas are too old");
     expect(status).toBe(1);
   }
   await settled();

@@ -60,13 +60,13 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     const after = countTransactions(sandbox);
     expect(await runSyncCommand(sandbox, "--once")).toEqual({
       status: 0,
-      stdout: "az1: in sync, nothing to do\n",
+      stdout: "az1: in sync, no changes\n",
       stderr: "",
     });
     expect(await runSyncCommand(sandbox, "--quiet")).toEqual({ status: 0, stdout: "", stderr: "" });
     expect(await runSyncCommand(sandbox, "--dry-run")).toEqual({
       status: 0,
-      stdout: "az1: in sync, nothing to do\n",
+      stdout: "az1: in sync, no changes\n",
       stderr: "",
     });
     const report = parseJsonOutput((await runSyncCommand(sandbox, "--json")).stdout);
@@ -122,7 +122,7 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     );
     const result = await runSyncCommand(sandbox, "--timeout=60");
     expect(result.status).toBe(1);
-    expect(result.stderr).toMatch(/can't be brought in order: gateways: gw1: icSb: .*constraint violation/s);
+    expect(result.stderr).toMatch(/cannot reconcile: gateways: gw1: icSb: .*constraint violation/s);
     expect(result.stdout).toContain("OVN_IC_Southbound Datapath_Binding: 1 inserted");
     expect((await selectRows(sandbox, "az1.nb", "Logical_Switch", "name")).flat()).toContain("ts1");
     const json = await runSyncCommand(sandbox, "--json");

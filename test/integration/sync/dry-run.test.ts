@@ -62,7 +62,7 @@ describe("a plan in a file", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     const before = countTransactions(sandbox);
     const moved = await runSyncCommand(sandbox, "--plan", file);
     expect(moved).toMatchObject({ status: 2, stdout: "" });
-    expect(moved.stderr).toMatch(/rows have moved since .*; not in the plan: .*\+ Logical_Switch ts2/);
+    expect(moved.stderr).toMatch(/the databases have changed since .*; not in the plan: .*\+ Logical_Switch ts2/);
     expect(countTransactions(sandbox)).toEqual(before);
 
     await sandbox.run("ovn-ic-nbctl", ["ts-del", "ts2"]);
@@ -73,7 +73,7 @@ describe("a plan in a file", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     });
     expect((await selectRows(sandbox, "az1.nb", "Logical_Switch", "name")).flat()).toEqual(["ts1"]);
     expect((await runSyncCommand(sandbox, "--plan", file)).stderr).toContain(
-      "no more to be written: + Availability_Zone az1",
+      "no longer needed: + Availability_Zone az1",
     );
   });
 });

@@ -53,7 +53,7 @@ test("a change arrives in the browser, with what the controller wrote and why; w
   await titled("2 zones on 1 transit switch");
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
   await titled("2 zones on 2 transit switches");
-  await waitForEvent("changed", "transit switch ts2 was added");
+  await waitForEvent("changed", "transit switch ts2 added");
   await waitForEvent("committed", "az1: added Logical_Switch ts2 in OVN_Northbound");
 
   // A view that the change has nothing to do with is not drawn again.
@@ -68,7 +68,7 @@ test("a change arrives in the browser, with what the controller wrote and why; w
   }, "the page knows of it");
   expect(await page.locator("h1").getAttribute("data-seen")).toBe("");
   await page.goto(`${address}#/`);
-  await waitForEvent("changed", "transit switch ts3 was added");
+  await waitForEvent("changed", "transit switch ts3 added");
 
   await page.addScriptTag({ path: createRequire(import.meta.url).resolve("axe-core") });
   const violations = await page.evaluate(async () => {
