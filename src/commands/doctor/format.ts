@@ -89,7 +89,9 @@ function formatCheckSummary(
   verbose: boolean,
 ): string {
   // Checks that the OVN release does not support are skipped on every run. The headline counts them.
-  const shown = skipped.filter(({ failed, zone }) => verbose || failed || zone !== null);
+  const shown = skipped.filter(
+    (group) => verbose || group.failed || group.zone !== null || group.checks.length === checks.length,
+  );
   if (shown.length === 0) return verbose ? `Ran ${formatCountedNoun(checks.length, "check")}.` : "";
   const lines = shown.map((group) => `  ${palette.wrap(formatSkippedChecks(group, checks.length), 2)}`);
   return ["Skipped checks:", ...lines].join("\n");

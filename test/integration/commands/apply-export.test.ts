@@ -78,7 +78,7 @@ test("what is exported is what there is; a mistake in a file is told with its pl
   writeFileSync(wrong, "version: 1\ntransit_switches:\n  ts1: { subnet: 1 }\n");
   expect(await runOvnIc(sandbox, "apply", wrong)).toEqual({
     stdout: "",
-    stderr: `ovn-ic apply: ${wrong}:3:10: transit_switches.ts1: there is no subnet here\n`,
+    stderr: `ovn-ic apply: ${wrong}:3:10: transit_switches.ts1: unknown key "subnet"\n`,
     status: 1,
   });
   writeFileSync(wrong, "what is this?\n");

@@ -165,7 +165,7 @@ test("what can't be done is said in one line, and nothing is written", async () 
   );
   expect(await output("attach", "az1/lr9", "ts1", "--yes")).toMatch(/^ovn-ic attach: there is no .*\n$/);
   expect(await output("attach", "az9/lr1", "ts1", "--yes")).toMatch(
-    /^ovn-ic attach: nobody said where the databases of zone az9 are: .*\n$/,
+    /^ovn-ic attach: no NB is configured for zone "az9"\nhint: .* --az az9,nb=REMOTES\n$/,
   );
   expect(await output("attach", "az1/lr1", "ts1", "--address=10.0.0.1")).toContain(
     "10.0.0.1 is no address with a length",
@@ -236,7 +236,9 @@ test("what a router can't have is refused before anything is written", async () 
   expect(await output("--gateway=gw1:99999")).toContain("up to 32767");
   expect(await output("--gateway=gw9")).toContain("zone az1 has no chassis gw9");
   expect(await output("--advertise=all,10.0.0.0/8")).toContain("it is no list of prefixes");
-  expect(await output("--address=169.254.100.2/24")).toContain("169.254.100.2/24 is already allocated to ts1-az2");
+  expect(await output("--address=169.254.100.2/24")).toContain(
+    "169.254.100.2/24 is already allocated to ts1-az2",
+  );
   expect(await output("--address=10.0.1.7/24")).toContain("lr1 has the network of 10.0.1.7/24 at lr1-ls1");
   expect(await output("--router-port=other")).toContain("already attached with port lr1-ts1");
 });
@@ -294,7 +296,9 @@ test("routers are attached to a transit router: their ports are peers, and contr
   const run = (command: string, zone: string, ...options: string[]) =>
     runOvnIc(sandbox, command, `${zone}/lr1`, "tr1", "--yes", ...options);
   expect((await run("attach", "az1", "--wait")).stderr).toContain("transit routers do not exchange routes");
-  expect((await run("attach", "az1", "--address=10.9.9.9/32")).stderr).toContain("has no free address for the transit router");
+  expect((await run("attach", "az1", "--address=10.9.9.9/32")).stderr).toContain(
+    "has no free address for the transit router",
+  );
   const both = await Promise.all(["az1", "az2"].map((zone) => run("attach", zone)));
   expect(both.map(({ status }) => status)).toEqual([0, 0]);
   await settled();

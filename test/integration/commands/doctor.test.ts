@@ -11,9 +11,8 @@ import { createTempDirectory, OVN_IC_COMMAND, runProgram } from "#test/harness/p
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { startTestSandbox, startTwoSyncedZones, syncOnce } from "#test/harness/zones/zones";
 
-/** Without the notes on what these servers are too old for. */
 const doctor = (sandbox: Sandbox, ...args: string[]): Promise<ProgramResult> =>
-  runProgram([...OVN_IC_COMMAND, "doctor", "--skip=IC0901", ...args], { ...process.env, ...sandbox.env });
+  runProgram([...OVN_IC_COMMAND, "doctor", ...args], { ...process.env, ...sandbox.env });
 
 /** Runs commands as they are printed, each where the comment behind it says. Returns how many. */
 async function runSuggestedCommands(sandbox: Sandbox, text: string): Promise<number> {

@@ -73,9 +73,7 @@ test("nobody has it, or nobody can tell: these are verdicts of their own", async
   const { sandbox } = await startTwoZones();
   const none = await runOvnIc(sandbox, "route", "explain", "10.0.0.0/16");
   expect(none.status).toBe(2);
-  expect(none.stdout).toMatch(
-    /^10\.0\.0\.0\/16 was not found on any router or in IC-SB\.\n/,
-  );
+  expect(none.stdout).toMatch(/^10\.0\.0\.0\/16 was not found on any router or in IC-SB\.\n/);
   expect(none.stdout).toMatch(/^10\.0\.1\.0\/24 +more specific$/m);
   await sandbox.processes.get("az2/nb")?.stop();
   const unclear = await runOvnIc(sandbox, "route", "explain", "10.9.0.0/16", "--source=az2");

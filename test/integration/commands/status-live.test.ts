@@ -37,9 +37,7 @@ test("whether a controller runs can't be told without sequence numbers, and that
     return stdout;
   };
   const before = await run("status", "-v");
-  expect(before).toContain(
-    "Controller liveness was not checked (requires OVN 24.03 or later).",
-  );
+  expect(before).toContain("Controller liveness was not checked (requires OVN 24.03 or later).");
   await controller.stop();
   expect(await run("status", "-v")).toBe(before);
   const found = await run("doctor", "--check=IC0205");

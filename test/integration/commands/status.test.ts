@@ -37,6 +37,24 @@ test("what can't be read is said, and never a verdict on a zone", async () => {
   expect((await runOvnIc(sandbox, "status", "--from", file)).stdout).not.toContain("Next:");
 });
 
+test("a fresh deployment gets no note and no next step", async () => {
+  const ovnIc = programShellCommand("ovn-ic");
+  const script = `${ovnIc} status && ${ovnIc} route list && ${ovnIc} doctor`;
+  const { stdout, status } = await runProgram([
+    ...OVN_IC_COMMAND,
+    "sandbox",
+    "--example",
+    "--",
+    "sh",
+    "-c",
+    script,
+  ]);
+  expect(stdout).toMatch(/^All 2 zones are healthy\.$/m);
+  expect(stdout).toMatch(/\nNo problems found( \(1 check skipped\))?\.\n$/);
+  expect(stdout).not.toContain("Next");
+  expect(status).toBe(0);
+});
+
 test("a zone that asks for no port is broken for neither status nor doctor", async () => {
   const ovnIc = programShellCommand("ovn-ic");
   const script = `${ovnIc} detach --yes az2/lr2 ts1 && ${ovnIc} status && ${ovnIc} doctor`;

@@ -105,7 +105,7 @@ test("a database goes away and comes back: that is told, and only what has chang
   await says("transit switch ts2 added");
   await server.stop();
   await waitUntil(
-    () => lines.some((line) => line.startsWith("database OVN_IC_Northbound can't be read: ")),
+    () => lines.some((line) => line.startsWith("database OVN_IC_Northbound unavailable: ")),
     "away",
   );
   await server.start();

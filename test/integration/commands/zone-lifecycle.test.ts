@@ -50,7 +50,7 @@ test("a command that fails while it is connecting ends", async () => {
   const args = ["az", "rename", "az2", "rome", "--dry-run", `--az=az1,nb=${nb},sb=${sb}`];
   expect(await runProgram([...OVN_IC_COMMAND, ...args], environment)).toMatchObject({
     status: 1,
-    stderr: expect.stringContaining("nobody said where the databases of zone az2 are"),
+    stderr: expect.stringContaining('no NB is configured for zone "az2"'),
   });
 });
 
@@ -79,7 +79,9 @@ test("old databases can't tell whether a controller runs: then nothing is taken 
     ["adopt", "az2", "az3"],
   ]) {
     const { status, stderr } = await runOvnIc(sandbox, "az", ...args, "--yes");
-    expect(stderr).toContain("az2: cannot check whether its controller is running: the IC database schemas are too old");
+    expect(stderr).toContain(
+      "az2: cannot check whether its controller is running: the IC database schemas are too old",
+    );
     expect(status).toBe(1);
   }
   await settled();

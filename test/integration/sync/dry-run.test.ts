@@ -62,7 +62,9 @@ describe("a plan in a file", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     const before = countTransactions(sandbox);
     const moved = await runSyncCommand(sandbox, "--plan", file);
     expect(moved).toMatchObject({ status: 2, stdout: "" });
-    expect(moved.stderr).toMatch(/the databases have changed since .*; not in the plan: .*\+ Logical_Switch ts2/);
+    expect(moved.stderr).toMatch(
+      /the databases have changed since .*; not in the plan: .*\+ Logical_Switch ts2/,
+    );
     expect(countTransactions(sandbox)).toEqual(before);
 
     await sandbox.run("ovn-ic-nbctl", ["ts-del", "ts2"]);
