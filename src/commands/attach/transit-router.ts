@@ -133,7 +133,7 @@ const DEFAULT_GATEWAY_PRIORITY = 20;
 /**
  * Returns the lowest other address in the network, for the peer port.
  *
- * @throws PreconditionError if there is none
+ * @throws PreconditionError if the network is too small
  */
 function choosePeerAddress(text: string): string {
   const address = parsePrefix(text);

@@ -43,15 +43,15 @@ export function formatRouteList(instances: readonly ListedRoute[], palette: Term
     const network = parseNetwork(prefix);
     const name = network === null ? prefix : formatPrefix(network);
     routes.add(`${name} ${from}`);
-    const details = reason === undefined ? (zone === from ? "" : `from ${from}`) : formatCause(instance);
-    return [name, nexthop || "-", zone, router ?? "?", state, origin ?? "", transitSwitch, details];
+    const details = reason === undefined ? "" : formatCause(instance);
+    return [name, nexthop || "-", zone, router ?? "?", state, origin ?? "", transitSwitch, from, details];
   });
   const states = ROUTE_STATES.flatMap((state) => {
     const count = instances.filter((instance) => instance.state === state).length;
     return count === 0 ? [] : [`${count} ${state}`];
   });
   const summary = `${formatCountedNoun(routes.size, "route")}, ${formatCountedNoun(instances.length, "instance")}: ${states.join(", ")}.`;
-  const head = ["PREFIX", "NEXT HOP", "ZONE", "ROUTER", "STATE", "ORIGIN", "SWITCH", ""];
+  const head = ["PREFIX", "NEXT HOP", "ZONE", "ROUTER", "STATE", "ORIGIN", "SWITCH", "FROM", ""];
   const styles = new Map([
     ["advertised", palette.healthy],
     ["learned", palette.healthy],

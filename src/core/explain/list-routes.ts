@@ -21,7 +21,7 @@ export interface ListedRoute {
   readonly router: string | null;
   readonly state: RouteState;
   readonly prefix: string;
-  /** The next hop in IC-SB, or the one that the route would have there. null if there is none. */
+  /** The next hop in IC-SB, or the one that the route would have there. null if unknown. */
   readonly nexthop: string | null;
   readonly origin: string | null;
   readonly transitSwitch: string;

@@ -21,7 +21,7 @@ export interface ConfirmAndApplyOptions {
   readonly dryRun?: boolean;
   readonly yes?: boolean;
   readonly json?: boolean;
-  /** Only report drift, and print nothing if there is none. */
+  /** Only report drift. Prints nothing if the databases match. */
   readonly quiet?: boolean;
   /** The server response timeout in seconds. */
   readonly timeout: number;

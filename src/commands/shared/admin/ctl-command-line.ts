@@ -21,7 +21,7 @@ const CTL_PROGRAMS: Readonly<Record<DatabaseName, string>> = {
   icSb: "ovn-ic-sbctl",
 };
 
-/** Builds the ctl command line that makes the simulated changes. Returns [] if there are none. */
+/** Builds the ctl command line that makes the simulated changes. Returns [] if nothing changes. */
 export function buildCtlCommandLine(database: DatabaseName, { changes, rows }: SimulatedEdit): string[] {
   const commands = new CtlCommandBuilder(parseConstantSchema(SCHEMAS[database]), changes, rows).commands();
   const [first] = commands;

@@ -4,7 +4,7 @@ import { PLAIN_PALETTE } from "../colours.ts";
 
 const COLUMN_GAP = 2;
 
-/** If less room remains for the last column, its text moves below the row. */
+/** If less space remains for the last column, its text moves below the row. */
 const MIN_WRAPPED_COLUMNS = 20;
 const CONTINUATION_INDENT = 4;
 
@@ -22,7 +22,7 @@ export function formatTextTable(
   const cells = [head, ...rows].map((row) => row.map((cell) => toPrintable(cell)));
   const widths = measureColumns(cells, palette).slice(0, -1);
   const offset = widths.reduce((sum, width) => sum + width + COLUMN_GAP, 0);
-  const room = palette.columns - offset;
+  const available = palette.columns - offset;
   const lines = cells.map((row) => {
     const padded = widths.map((width, i) => {
       const cell = row[i] ?? "";
@@ -30,8 +30,8 @@ export function formatTextTable(
       return (style?.(cell) ?? cell) + " ".repeat(width - palette.measure(cell) + COLUMN_GAP);
     });
     const [start, last] = [padded.join(""), row[widths.length] ?? ""];
-    if (last === "" || palette.measure(last) <= room) return (start + last).trimEnd();
-    if (room >= MIN_WRAPPED_COLUMNS) return start + palette.wrap(last, offset);
+    if (last === "" || palette.measure(last) <= available) return (start + last).trimEnd();
+    if (available >= MIN_WRAPPED_COLUMNS) return start + palette.wrap(last, offset);
     return `${start.trimEnd()}\n${" ".repeat(CONTINUATION_INDENT)}${palette.wrap(last, CONTINUATION_INDENT)}`;
   });
   return `${lines.join("\n")}\n`;

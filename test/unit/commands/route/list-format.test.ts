@@ -37,8 +37,8 @@ test("an advertised and learned route counts once and is shown without host bits
   expect(formatRouteList([route, { ...route, zone: "az2", state: "learned" }], PLAIN_PALETTE)).toBe(`\
 1 route, 2 instances: 1 advertised, 1 learned.
 
-PREFIX       NEXT HOP       ZONE  ROUTER  STATE       ORIGIN     SWITCH
-10.0.1.0/24  169.254.100.1  az1   lr1     advertised  connected  ts1
-10.0.1.0/24  169.254.100.1  az2   lr1     learned     connected  ts1     from az1
+PREFIX       NEXT HOP       ZONE  ROUTER  STATE       ORIGIN     SWITCH  FROM
+10.0.1.0/24  169.254.100.1  az1   lr1     advertised  connected  ts1     az1
+10.0.1.0/24  169.254.100.1  az2   lr1     learned     connected  ts1     az1
 `);
 });
