@@ -154,7 +154,7 @@ test("what can't be done is said in one line, and nothing is written", async () 
   // Which zone is meant follows from the router, if only one has it.
   for (const router of ["lr1", "az1/lr1"])
     expect(await output("attach", router, "ts1", "--yes")).toMatch(
-      /^ovn-ic attach: there is no transit switch ts1: .*\n$/,
+      /^ovn-ic attach: transit switch ts1 not found\nhint: ovn-ic-nbctl ts-add ts1\n$/,
     );
   expect(await output("attach", "lr9", "ts1")).toBe(
     "ovn-ic attach: router lr9 not found in any zone (searched az1, az2)\n",
@@ -234,12 +234,14 @@ test("what a router can't have is refused before anything is written", async () 
     (await runOvnIc(sandbox, "attach", "az1/lr1", "ts1", option, "--dry-run")).stderr;
   expect(await output("--mac=nonsense")).toContain("it is no Ethernet address");
   expect(await output("--gateway=gw1:99999")).toContain("up to 32767");
-  expect(await output("--gateway=gw9")).toContain("zone az1 has no chassis gw9");
+  expect(await output("--gateway=gw9")).toContain("chassis gw9 not found in zone az1");
   expect(await output("--advertise=all,10.0.0.0/8")).toContain("it is no list of prefixes");
   expect(await output("--address=169.254.100.2/24")).toContain(
     "169.254.100.2/24 is already allocated to ts1-az2",
   );
-  expect(await output("--address=10.0.1.7/24")).toContain("lr1 has the network of 10.0.1.7/24 at lr1-ls1");
+  expect(await output("--address=10.0.1.7/24")).toContain(
+    "10.0.1.7/24 overlaps the network of port lr1-ls1 on lr1",
+  );
   expect(await output("--router-port=other")).toContain("already attached with port lr1-ts1");
 });
 
@@ -284,7 +286,7 @@ test("what others don't take is said, with what keeps it away", async () => {
   const { sandbox, nbctl } = await startTwoZones();
   await nbctl("az1", "set", "Logical_Router_Port", "lr1-ts1", "options:ic-route-filter-learn=192.0.2.0/24");
   const { stdout, status } = await runOvnIc(sandbox, "attach", "az2/lr1", "ts1", "--yes", "--wait");
-  expect(stdout).toContain("\n10.0.2.0/24 of az2/lr1 is not learned by az1/lr1: allow-list (");
+  expect(stdout).toContain("\n10.0.2.0/24 from az2/lr1 is not learned by az1/lr1: allow-list (");
   expect(status).toBe(5);
 });
 

@@ -55,7 +55,7 @@ test("diff tells what has changed since: status 2; nothing: 0", async () => {
   expect([stdout, status]).toEqual([
     [
       "az2: option ic-route-adv: true -> false",
-      "2 transit switches were added",
+      "2 transit switches added",
       "  ts2",
       "  ts3",
       "az1: port ts1-az1 on ts1: no gateway -> gw1",

@@ -59,7 +59,7 @@ test("a zone is renamed, and what it had under its old name is its own again", a
   const az = (...args: string[]) => runOvnIc(sandbox, "az", ...args);
   expect((await az("rename", "az2", "az1", "--yes")).stderr).toContain("az1 is another zone's name");
   expect((await az("rename", "az2", "", "--yes")).stderr).toContain("the new zone name must not be empty");
-  expect((await az("adopt", "az1", "az2", "--yes")).stderr).toContain("az1: its controller runs");
+  expect((await az("adopt", "az1", "az2", "--yes")).stderr).toContain("az1: its controller is running");
   expect(await az("rename", "az2", "rome", "--yes")).toMatchObject({ status: 0 });
   expect(await listAdvertisedRoutes(sandbox, "rome")).toHaveLength(1);
   await az2.close();
