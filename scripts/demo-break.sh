@@ -33,7 +33,7 @@ title "Broken, two: somebody filters more than was meant. Where does the route o
 run in_az1 ovn-nbctl set Logical_Router lr1 options:ic-route-deny-learn=10.0.0.0/8
 settle
 found ovn-ic route explain 10.0.2.0/24
-expect "ovn-ic route explain" "$output" "10.0.2.0/24 of az2/lr2 is not learned by az1/lr1" \
+expect "ovn-ic route explain" "$output" "10.0.2.0/24 from az2/lr2 is not learned by az1/lr1" \
   "Next, in az1: ovn-nbctl remove Logical_Router lr1 options ic-route-deny-learn"
 run in_az1 ovn-nbctl remove Logical_Router lr1 options ic-route-deny-learn
 settle
