@@ -163,7 +163,9 @@ test("what can't be done is said in one line, and nothing is written", async () 
   expect(await output("attach", "lr1", "ts1")).toBe(
     "ovn-ic attach: lr1 exists in several zones (az1, az2); use ZONE/ROUTER\n",
   );
-  expect(await output("attach", "az1/lr9", "ts1", "--yes")).toMatch(/^ovn-ic attach: there is no .*\n$/);
+  expect(await output("attach", "az1/lr9", "ts1", "--yes")).toMatch(
+    /^ovn-ic attach: transit switch ts1 not found\nhint: .*\n$/,
+  );
   expect(await output("attach", "az9/lr1", "ts1", "--yes")).toMatch(
     /^ovn-ic attach: no NB is configured for zone "az9"\nhint: .* --az az9,nb=REMOTES\n$/,
   );
