@@ -19,7 +19,7 @@ export const DOCTOR_CHECKS: readonly DoctorCheck[] = Object.values(registry).sor
 );
 
 /** A finding, with the check that found it. */
-export interface DoctorProblem extends Omit<Finding, "key"> {
+export interface DoctorProblem extends Omit<Finding, "key" | "verboseOnly"> {
   /** Identifier that is stable across runs and independent of the message text. */
   readonly id: string;
   readonly code: CheckCode;
@@ -56,7 +56,7 @@ function findUnreachableIcDatabase(
 }
 
 /** Runs `checks` on a fleet. A check that lacks the data it needs is reported as skipped. */
-export function runChecks(rawFleet: FleetState, checks: readonly DoctorCheck[]): DoctorReport {
+export function runChecks(rawFleet: FleetState, checks: readonly DoctorCheck[], { verbose = false } = {}): DoctorReport {
   const inconsistent = findInconsistentZones(rawFleet);
   const names = new Set(inconsistent.keys());
   const fleet = names.size === 0 ? rawFleet : new FleetState(rawFleet.dumps, rawFleet.rows, names);
@@ -82,7 +82,7 @@ export function runChecks(rawFleet: FleetState, checks: readonly DoctorCheck[]):
     if (away !== undefined) skip(check, null, describeUnreachable(away), true);
     else if (isFleetCheck(check)) {
       const reason = check.skipReason?.(fleet) ?? null;
-      if (reason === null) collectFindings(problems, check, check.find(fleet, rawFleet));
+      if (reason === null) collectFindings(problems, check, check.find(fleet, rawFleet), verbose);
       else skip(check, null, reason, false);
     } else
       for (const zone of fleet.zones.values()) {
@@ -90,7 +90,7 @@ export function runChecks(rawFleet: FleetState, checks: readonly DoctorCheck[]):
         if (inconsistency !== undefined) skip(check, zone.name, inconsistency, true);
         else if (shared.has(zone.name)) skip(check, zone.name, DUPLICATE_NAME_REASON, true);
         else if (isLoaded(zone))
-          collectFindings(problems, check, check.findIn(zone, getZonePlan(zone), fleet));
+          collectFindings(problems, check, check.findIn(zone, getZonePlan(zone), fleet), verbose);
         else skip(check, zone.name, ...describeNotLoaded(zone));
       }
   }
@@ -118,10 +118,12 @@ function collectFindings(
   problems: Map<string, DoctorProblem>,
   check: DoctorCheck,
   found: Iterable<Finding>,
+  verbose: boolean,
 ): void {
   const { code, name, severity } = check;
   const group = getCheckGroup(code);
-  for (const { key, ...finding } of found) {
+  for (const { key, verboseOnly = false, ...finding } of found) {
+    if (verboseOnly && !verbose) continue;
     const { zone, rows } = finding;
     const id = `${code} ${key ?? [zone ?? "", ...rows.map(({ uuid }) => uuid)].join(" ")}`;
     if (!problems.has(id)) problems.set(id, { id, code, name, group, severity, ...finding });

@@ -3,6 +3,7 @@ import type { FleetState } from "../state/fleet-state.ts";
 import { withMemoization } from "../state/fleet-state.ts";
 import type { AdvertiseResult } from "./advertise-results.ts";
 import type { LearnResult } from "./learn-results.ts";
+import type { RoutePropagation } from "./propagation.ts";
 import { listRoutePropagations } from "./propagation.ts";
 import { listFailedRules } from "./rule-results.ts";
 
@@ -18,6 +19,8 @@ export interface ListedRoute {
   readonly router: string | null;
   readonly state: RouteState;
   readonly prefix: string;
+  /** The next hop in IC-SB, or the one that the route would have there. null if unknown. */
+  readonly nexthop: string | null;
   readonly origin: string | null;
   readonly transitSwitch: string;
   /** The zone that advertises it. */
@@ -34,9 +37,9 @@ export interface ListedRoute {
 export function listRoutes(fleet: FleetState): ListedRoute[] {
   return withMemoization(fleet, () => {
     const routes: ListedRoute[] = [];
-    for (const { advertisement, transitSwitch, learnResults } of listRoutePropagations(fleet))
-      for (const step of [advertisement, ...learnResults])
-        routes.push(toListedRoute(advertisement, transitSwitch, step));
+    for (const propagation of listRoutePropagations(fleet))
+      for (const step of [propagation.advertisement, ...propagation.learnResults])
+        routes.push(toListedRoute(propagation, step));
     return routes;
   });
 }
@@ -51,8 +54,7 @@ export function getRouteState(step: AdvertiseResult | LearnResult): RouteState {
 }
 
 function toListedRoute(
-  { zone: from, prefix, origin }: AdvertiseResult,
-  transitSwitch: string,
+  { advertisement: { zone: from, prefix, origin }, transitSwitch, route }: RoutePropagation,
   step: AdvertiseResult | LearnResult,
 ): ListedRoute {
   const { zone, router, checks } = step;
@@ -62,6 +64,7 @@ function toListedRoute(
     router,
     state: getRouteState(step),
     prefix,
+    nexthop: route?.nexthop || null,
     origin,
     transitSwitch,
     from,

@@ -51,7 +51,7 @@ test("shows changes and commits in the browser without re-rendering unaffected v
   await titled("2 zones on 1 transit switch");
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
   await titled("2 zones on 2 transit switches");
-  await waitForEvent("changed", "transit switch ts2 was added");
+  await waitForEvent("changed", "transit switch ts2 added");
   await waitForEvent("committed", "az1: added Logical_Switch ts2 in OVN_Northbound");
 
   // An unaffected view is not re-rendered.
@@ -66,7 +66,7 @@ test("shows changes and commits in the browser without re-rendering unaffected v
   }, "the search finds ts3");
   expect(await page.locator("h1").getAttribute("data-seen")).toBe("");
   await page.goto(`${address}#/`);
-  await waitForEvent("changed", "transit switch ts3 was added");
+  await waitForEvent("changed", "transit switch ts3 added");
 
   await page.addScriptTag({ path: createRequire(import.meta.url).resolve("axe-core") });
   const violations = await page.evaluate(async () => {

@@ -35,8 +35,6 @@ export interface CheckMetadata {
   readonly title: string;
   /** The first check that can report an effect of this problem. This check is listed before it. */
   readonly leadsTo?: CheckCode;
-  /** Summary that replaces the individual findings in non-verbose output. */
-  readonly brief?: string;
 }
 
 /** A check that runs once, on the IC databases and all loaded zones. */

@@ -16,7 +16,7 @@ import { FleetFixture } from "./fleet-fixture.ts";
 const CASES = [...ZONE_CASES, ...PORT_CASES, ...ROUTE_CASES, ...ROUTE_CONFLICT_CASES, ...STALE_ROW_CASES];
 
 const findProblems = (fixture: FleetFixture): readonly DoctorProblem[] =>
-  runChecks(new FleetState(fixture.dumps), DOCTOR_CHECKS).problems;
+  runChecks(new FleetState(fixture.dumps), DOCTOR_CHECKS, { verbose: true }).problems;
 
 /** Formats a fix as `az1: ovn-nbctl ...`, with a trailing `?` if it has a placeholder or condition. */
 function formatFix({ zone, argv, placeholders, condition }: Fix): string {
