@@ -76,7 +76,7 @@ export default {
       "src/(core|daemon|platform|sandbox)/",
       "json-schema/",
       CLIENT_API,
-      packages("ajv", "chalk", "commander", "@hpcc-js", "prom-client", "smol-toml", "yaml"),
+      packages("ajv", "chalk", "cli-table3", "commander", "@hpcc-js", "prom-client", "smol-toml", "yaml"),
       packages("marked", "string-width", "wrap-ansi"),
     ),
 

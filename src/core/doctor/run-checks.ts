@@ -56,7 +56,11 @@ function findUnreachableIcDatabase(
 }
 
 /** Runs `checks` on a fleet. A check that lacks the data it needs is reported as skipped. */
-export function runChecks(rawFleet: FleetState, checks: readonly DoctorCheck[], { verbose = false } = {}): DoctorReport {
+export function runChecks(
+  rawFleet: FleetState,
+  checks: readonly DoctorCheck[],
+  { verbose = false } = {},
+): DoctorReport {
   const inconsistent = findInconsistentZones(rawFleet);
   const names = new Set(inconsistent.keys());
   const fleet = names.size === 0 ? rawFleet : new FleetState(rawFleet.dumps, rawFleet.rows, names);

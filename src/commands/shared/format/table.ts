@@ -1,8 +1,16 @@
+import Table from "cli-table3";
 import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette, TextStyle } from "../colours.ts";
 import { PLAIN_PALETTE } from "../colours.ts";
 
 const COLUMN_GAP = 2;
+
+const BORDERS =
+  "top top-mid top-left top-right bottom bottom-mid bottom-left bottom-right left left-mid mid mid-mid right right-mid middle";
+const NO_BORDERS = Object.fromEntries(BORDERS.split(" ").map((name) => [name, ""]));
+
+/** cli-table3 takes quadratic time in the number of rows, so long tables are laid out in chunks. */
+const ROWS_PER_CHUNK = 50;
 
 /** If less space remains for the last column, its text moves below the row. */
 const MIN_WRAPPED_COLUMNS = 20;
@@ -23,18 +31,36 @@ export function formatTextTable(
   const widths = measureColumns(cells, palette).slice(0, -1);
   const offset = widths.reduce((sum, width) => sum + width + COLUMN_GAP, 0);
   const available = palette.columns - offset;
-  const lines = cells.map((row) => {
-    const padded = widths.map((width, i) => {
+  const leading = cells.map((row) =>
+    widths.map((_, i) => {
       const cell = row[i] ?? "";
-      const style = i === 0 ? undefined : styles.get(cell);
-      return (style?.(cell) ?? cell) + " ".repeat(width - palette.measure(cell) + COLUMN_GAP);
-    });
-    const [start, last] = [padded.join(""), row[widths.length] ?? ""];
+      return i === 0 ? cell : (styles.get(cell)?.(cell) ?? cell);
+    }),
+  );
+  // The last column is added here, because cli-table3 truncates words that are too long to wrap.
+  const lines = alignColumns(leading, widths).map((start, i) => {
+    const last = cells[i]?.[widths.length] ?? "";
     if (last === "" || palette.measure(last) <= available) return (start + last).trimEnd();
     if (available >= MIN_WRAPPED_COLUMNS) return start + palette.wrap(last, offset);
     return `${start.trimEnd()}\n${" ".repeat(CONTINUATION_INDENT)}${palette.wrap(last, CONTINUATION_INDENT)}`;
   });
   return `${lines.join("\n")}\n`;
+}
+
+/** Returns one line per row, with each cell padded to its column's width plus the gap. */
+function alignColumns(rows: readonly string[][], widths: readonly number[]): string[] {
+  if (widths.length === 0) return rows.map(() => "");
+  const lines: string[] = [];
+  for (let start = 0; start < rows.length; start += ROWS_PER_CHUNK) {
+    const table = new Table({
+      chars: NO_BORDERS,
+      style: { "padding-left": 0, "padding-right": 0, head: [], border: [], compact: true },
+      colWidths: widths.map((width) => width + COLUMN_GAP),
+    });
+    for (const row of rows.slice(start, start + ROWS_PER_CHUNK)) table.push(row);
+    for (const line of table.toString().split("\n")) lines.push(line);
+  }
+  return lines;
 }
 
 /** Returns the width of the widest cell of each column. */
