@@ -1,4 +1,4 @@
-/** Files that somebody names, and that aren't there: one line says so, and names the file once. */
+/** A missing file must cause a one-line error that names the file once. */
 import { expect, test } from "vitest";
 import type { BuiltProgram } from "../harness/programs/built-programs.ts";
 import { programCommand } from "../harness/programs/built-programs.ts";
@@ -17,7 +17,7 @@ test.each<[program: BuiltProgram, begin: string, ...args: string[]]>([
   ["ovn-ic", "ovn-ic apply", "apply", FILE],
   ["ovn-ic", "ovn-ic sync", "sync", `--plan=${FILE}`],
   ["ovn-ic-nbctl", "ovn-ic-nbctl", `--batch=${FILE}`],
-])("%s: %s says it", async (program, begin, ...args) => {
+])("%s: %s reports the missing file", async (program, begin, ...args) => {
   const { stdout, stderr, status } = await runProgram([...programCommand(program), ...args]);
   expect({ stdout, stderr, status }).toEqual({
     stdout: "",

@@ -1,4 +1,4 @@
-// The tarballs that `npm pack` makes of a fresh checkout, installed elsewhere without a registry.
+// Packs a fresh checkout and installs the tarballs without a registry.
 import { execFile } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -34,7 +34,7 @@ interface PackedTarball {
 
 const packages = new Map<string, Promise<PackedTarball>>();
 
-/** Packs one package of the checkout as its author would: the path of the tarball, and the files in it. */
+/** Packs a package and returns the tarball's path and file list. */
 function pack(path: string): Promise<PackedTarball> {
   const before = packages.get(path) ?? packUncached(path);
   packages.set(path, before);
@@ -45,7 +45,7 @@ async function packUncached(path: string): Promise<PackedTarball> {
   const { stdout } = await run("npm", ["pack", "--json", "--pack-destination", directory], {
     cwd: join(checkout, path),
   });
-  // npm prints what the prepack script prints, too, before its JSON.
+  // The output of the prepack script precedes npm's JSON.
   const [packed]: { filename: string; size: number; files: { path: string }[] }[] = JSON.parse(
     stdout.slice(stdout.search(/^\[$/m)),
   );
@@ -54,7 +54,7 @@ async function packUncached(path: string): Promise<PackedTarball> {
   return { tarball: join(directory, filename), size, files: files.map((file) => file.path) };
 }
 
-/** As a strict project would, with the declarations of what is installed checked, too. */
+/** Type-checks in strict mode, including the installed declarations. */
 async function compile(project: string): Promise<void> {
   const compilerOptions = {
     strict: true,
@@ -74,7 +74,7 @@ describe("ovn-ic-tools", () => {
     "installs globally, offline, and every program says its version",
     async () => {
       const { tarball, size, files } = await pack(".");
-      // What is larger than this was put in by mistake, or is worth a thought.
+      // The size limit catches files included by mistake.
       expect(size).toBeLessThan(3_200_000);
       const prefix = join(directory, "prefix");
       await run("npm", ["install", "--global", "--offline", "--prefix", prefix, tarball], { cwd: directory });
@@ -113,7 +113,7 @@ describe("ovn-ic-tools", () => {
   );
 });
 
-/** A program of somebody who has the package only: with generated types, on a server for tests. */
+/** A consumer program that uses generated types and a test server. */
 const CONSUMER_SOURCE = `
 import { OvsdbClient } from "ovsdb-client-ts";
 import { startStandalone } from "ovsdb-client-ts/testing";

@@ -1,4 +1,3 @@
-// What is to be published, and how: the release script, and what others' CI runs.
 import { execFile } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -10,7 +9,7 @@ import { copyCheckout } from "../harness/programs/checkout.ts";
 const run = promisify(execFile);
 const repository = join(import.meta.dirname, "../..");
 
-/** A repository of its own with all that is in this one. */
+/** Copies the working tree into a new repository. */
 async function createCheckout(): Promise<string> {
   const directory = mkdtempSync(join(tmpdir(), "release-"));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));

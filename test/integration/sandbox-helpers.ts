@@ -1,10 +1,9 @@
-// What the sandbox tests look at from outside: which processes there are, by the system's own account.
 
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { onTestFinished } from "vitest";
 import { identifyProcess } from "#sandbox/index";
 
-/** All living processes whose command line names something below `dir`. */
+/** Lists running processes whose command line contains a path under `dir`. */
 export function findProcessesUnder(dir: string): { pid: number; command: string }[] {
   return readdirSync("/proc")
     .filter((name) => /^\d+$/.test(name))
@@ -14,12 +13,12 @@ export function findProcessesUnder(dir: string): { pid: number; command: string 
         const pid = Number(name);
         return command.includes(`${dir}/`) && identifyProcess(pid) !== undefined ? [{ pid, command }] : [];
       } catch {
-        return []; // it has just ended
+        return []; // The process has just exited.
       }
     });
 }
 
-/** A new directory that goes when the test ends. */
+/** Creates a directory that is removed after the test. */
 export function createTestDirectory(): string {
   const dir = mkdtempSync("/tmp/ovn-ic-test-");
   onTestFinished(() => rmSync(dir, { recursive: true, force: true }));

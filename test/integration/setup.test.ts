@@ -1,4 +1,3 @@
-// Which npm scripts install dependencies, and which packages the demo asks for.
 import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";

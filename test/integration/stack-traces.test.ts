@@ -8,24 +8,21 @@ import { expect, onTestFinished, test } from "vitest";
 import { buildDaemonEnv, createTempDirectory, ROOT, runProgram } from "../harness/programs/ic-daemon.ts";
 import { waitUntil } from "../harness/wait.ts";
 
-/** A module that spoils a function of `node:fs`: at once, or when a signal comes. */
+/** Returns a module that breaks a `node:fs` function, immediately or on a signal. */
 function injectFsFault(directory: string, code: string): NodeJS.ProcessEnv {
   const file = join(directory, "spoil.cjs");
   writeFileSync(file, `const fs = require("node:fs");\n${code}\n`);
   return { NODE_OPTIONS: `--enable-source-maps --require=${file}` };
 }
 
-/**
- * The first function of a program that was called with the spoilt one, and what its source has in the line
- * that the stack names.
- */
+/** Returns the program's topmost stack frame and the source line that it refers to. */
 function parseTopFrame(stack: string): { name: string; line: string } {
   const [, name = "", path = "", line = ""] = / at (\S+) \((\/[^:)]+\.ts):(\d+):\d+\)/.exec(stack) ?? [];
   const lines = readFileSync(path, "utf8").split("\n");
   return { name, line: lines[Number(line) - 1] ?? "" };
 }
 
-/** What a program can't catch ends it, and its stack is printed. */
+/** An uncaught exception terminates the program and prints its stack. */
 const END = `
   const exit = process.exit;
   process.exit = () => undefined;
@@ -59,7 +56,7 @@ test.each([
   expect(stderr).not.toMatch(/\.mjs:/);
 });
 
-test("the stack in the daemon's last words names the sources", async () => {
+test("the stack in the daemon's crash log names the sources", async () => {
   const directory = createTempDirectory();
   const env = injectFsFault(
     directory,

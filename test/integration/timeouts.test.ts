@@ -1,9 +1,9 @@
-// Each `--timeout` that may be typed is one that timers take.
+// Every accepted `--timeout` value must be valid for Node.js timers.
 import { expect, test } from "vitest";
 import { OVN_IC_COMMAND, runProgram } from "../harness/programs/ic-daemon.ts";
 import { startTwoSyncedZones } from "../harness/zones/zones.ts";
 
-test("none, one that is no whole number of milliseconds as a float, and one of months", async () => {
+test("--timeout accepts no limit, fractional milliseconds and several months", async () => {
   const { env } = await startTwoSyncedZones();
   const inZone = { ...process.env, ...env, OVN_NB_DB: env.OVN_NB_DB_az1, OVN_SB_DB: env.OVN_SB_DB_az1 };
   for (const line of [

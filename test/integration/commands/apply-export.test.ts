@@ -1,4 +1,3 @@
-// `ovn-ic apply` and `ovn-ic export` against real servers.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -23,7 +22,7 @@ zones:
           ts2: { networks: [169.254.2.2/24], switch_port: lsp-ts2-az2, gateway_chassis: { gw2: 5 } }
 `;
 
-test("a file is applied, drift is noticed, and what is in it no more goes", async () => {
+test("apply creates a manifest's resources, detects drift and prunes removed entries", async () => {
   const { sandbox, nbctl } = await startTwoZones();
   const file = join(createTempDirectory(), "ic.yaml");
   writeFileSync(file, MANIFEST);
@@ -40,7 +39,7 @@ test("a file is applied, drift is noticed, and what is in it no more goes", asyn
   expect(await sandbox.run("ovn-ic-nbctl", ["ts-list"])).toMatch(/^\S+ \(ts1\)\n$/);
 });
 
-test("what no file has made stays, and so does the switch that it is on", async () => {
+test("apply keeps unmanaged resources and their transit switch", async () => {
   const { sandbox, nbctl } = await startTwoZones();
   const file = join(createTempDirectory(), "ic.yaml");
   const apply = (text: string, ...args: string[]) => {
@@ -67,7 +66,7 @@ zones: { az1: { ha_chassis_groups: { edge: { gw1: 5 } }, routers: { lr1: { trans
   expect(await selectRows(sandbox, "az1.nb", "HA_Chassis_Group", "name")).toEqual([]);
 });
 
-test("what is exported is what there is; a mistake in a file is told with its place", async () => {
+test("export prints the current state, and manifest errors include their location", async () => {
   const { sandbox } = await startTwoZones();
   const directory = createTempDirectory();
   const exported = await runOvnIc(sandbox, "export");
@@ -87,7 +86,7 @@ test("what is exported is what there is; a mistake in a file is told with its pl
   );
 });
 
-test("of two who apply a file at once one does it, and the other has nothing left to do", async () => {
+test("of two concurrent applies, only one makes changes", async () => {
   const { sandbox } = await startTwoZones();
   const file = join(createTempDirectory(), "ic.yaml");
   writeFileSync(

@@ -1,4 +1,3 @@
-// `ovn-ic attach`, `detach` and `ipam`, as somebody types them, on real servers.
 import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { SCHEMAS } from "#core/model/index";
@@ -19,10 +18,10 @@ import {
 
 const NO_CHANGES = { stdout: "Nothing is left to be done.\n", stderr: "", status: 0 };
 
-/** What a plan says to type. */
+/** Extracts the commands from a printed plan. */
 const getPlanCommands = (plan: string): string => plan.split("\n").slice(1).join("\n");
 
-test("a database that isn't there is said at once", { timeout: 20_000 }, async () => {
+test("attach fails immediately if a database is missing", { timeout: 20_000 }, async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   const nowhere = ["--ic-nb-db=unix:/nowhere.sock", "--timeout=60"];
   expect(await runOvnIc(sandbox, "attach", "az1/lr1", "ts1", ...nowhere)).toEqual({
@@ -32,7 +31,7 @@ test("a database that isn't there is said at once", { timeout: 20_000 }, async (
   });
 });
 
-test("two routers are attached: each learns the other's routes; again there is nothing to be done", async () => {
+test("two attached routers learn each other's routes, and attach is idempotent", async () => {
   const { sandbox } = await startTwoZones();
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
   const args = ["az1/lr1", "ts2"];
@@ -71,7 +70,7 @@ test("two routers are attached: each learns the other's routes; again there is n
   expect(await runOvnIc(sandbox, "detach", ...args, "--yes")).toEqual(NO_CHANGES);
 });
 
-test("what goes without saying can be said; another address takes the place of the one that was reserved", async () => {
+test("attach accepts explicit defaults, and a new address replaces the reserved one", async () => {
   const { sandbox } = await startTwoZones();
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
   const attach = (...options: string[]) => runOvnIc(sandbox, "attach", "az1/lr1", "ts2", "--yes", ...options);
@@ -94,7 +93,7 @@ test("what goes without saying can be said; another address takes the place of t
   expect(ids?.[0]).toEqual({ "ovn-ic-address:169.254.101.9/24": "az1/lr1" });
 });
 
-test("what is shown can be typed, and does the same", async () => {
+test("the printed commands have the same effect as attach", async () => {
   const { sandbox } = await startTwoZones();
   await sandbox.run("ovn-ic-nbctl", [
     "ts-add",
@@ -117,7 +116,7 @@ test("what is shown can be typed, and does the same", async () => {
   expect(await runOvnIc(sandbox, "detach", "az1/lr1", "ts2", "--yes")).toEqual(NO_CHANGES);
 });
 
-test("20 callers at once get 20 addresses, and each its own again", async () => {
+test("20 concurrent callers get distinct addresses and keep them on a second call", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   await sandbox.run("ovn-ic-nbctl", [
     "ts-add",
@@ -144,14 +143,14 @@ test("20 callers at once get 20 addresses, and each its own again", async () => 
   });
 });
 
-test("what can't be done is said in one line, and nothing is written", async () => {
+test("an invalid request prints a one-line error and writes nothing", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1", "az2"] });
   const az1 = createTestController(sandbox, "az1");
   az1.start();
   await addRouter(sandbox, "az1", 1);
   await settle(sandbox, az1);
   const output = async (...args: string[]) => (await runOvnIc(sandbox, ...args)).stderr;
-  // Which zone is meant follows from the router, if only one has it.
+  // The zone is inferred if only one zone has the router.
   for (const router of ["lr1", "az1/lr1"])
     expect(await output("attach", router, "ts1", "--yes")).toMatch(
       /^ovn-ic attach: there is no transit switch ts1: .*\n$/,
@@ -172,7 +171,7 @@ test("what can't be done is said in one line, and nothing is written", async () 
   );
 });
 
-test("it makes the same rows as the commands of OVN's tutorial", async () => {
+test("attach creates the same rows as OVN's tutorial", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], routes: false });
   await addRouter(sandbox, "az1", 1);
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
@@ -214,7 +213,7 @@ test("it makes the same rows as the commands of OVN's tutorial", async () => {
   expect(await all()).toEqual(byHand);
 });
 
-test("routers that are attached at once get an address each; other switches have other networks", async () => {
+test("concurrently attached routers get distinct addresses, and switches get distinct subnets", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   const routers = ["r1", "r2", "r3", "r 4"];
   for (const router of routers) await sandbox.run("ovn-nbctl", ["lr-add", router], "az1");
@@ -228,7 +227,7 @@ test("routers that are attached at once get an address each; other switches have
   expect(networks).toEqual(expected);
 });
 
-test("what a router can't have is refused before anything is written", async () => {
+test("attach rejects settings that are invalid for the router before writing", async () => {
   const { sandbox } = await startTwoZones();
   const output = async (option: string) =>
     (await runOvnIc(sandbox, "attach", "az1/lr1", "ts1", option, "--dry-run")).stderr;
@@ -241,7 +240,7 @@ test("what a router can't have is refused before anything is written", async () 
   expect(await output("--router-port=other")).toContain("its port is called lr1-ts1 already");
 });
 
-test("switches are attached to a transit router: each zone has the ports of all, and the way to them", async () => {
+test("switches attached to a transit router get ports and routes in every zone", async () => {
   const { sandbox, settled } = await startTwoZones({}, { schemas: writeNewestSchemas() });
   await writeDatabase(SCHEMAS.icNb, sandbox.icNb, (txn) => {
     txn.insert("Transit_Router", { name: "tr1" });
@@ -278,7 +277,7 @@ test("switches are attached to a transit router: each zone has the ports of all,
   expect(left.flat().filter((name) => String(name).startsWith("trp-"))).toEqual(["trp-tr1-az2-ls1"]);
 });
 
-test("what others don't take is said, with what keeps it away", async () => {
+test("attach reports routes that other zones do not learn, with the reason", async () => {
   const { sandbox, nbctl } = await startTwoZones();
   await nbctl("az1", "set", "Logical_Router_Port", "lr1-ts1", "options:ic-route-filter-learn=192.0.2.0/24");
   const { stdout, status } = await runOvnIc(sandbox, "attach", "az2/lr1", "ts1", "--yes", "--wait");
@@ -286,7 +285,7 @@ test("what others don't take is said, with what keeps it away", async () => {
   expect(status).toBe(5);
 });
 
-test("routers are attached to a transit router: their ports are peers, and controllers leave them so", async () => {
+test("routers attached to a transit router get peer ports that controllers preserve", async () => {
   const { sandbox, settled } = await startTwoZones({}, { schemas: writeNewestSchemas() });
   await writeDatabase(SCHEMAS.icNb, sandbox.icNb, (txn) => {
     txn.insert("Transit_Router", { name: "tr1" });

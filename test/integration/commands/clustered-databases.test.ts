@@ -1,4 +1,3 @@
-// The shared databases are clusters: what writes to them finds the leader, also one that has just come.
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { NO_ELECTIONS, startCluster } from "#client/test/fixtures/index";
@@ -6,12 +5,12 @@ import { icNb } from "#core/schema/ic-nb";
 import { icSb } from "#core/schema/ic-sb";
 import { createTempDirectory, OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
 
-test("snapshot restore writes to the leader, with followers named first and after it has changed", async () => {
+test("snapshot restore finds the leader when followers are listed first and after a failover", async () => {
   const [north, south] = await Promise.all([
     startCluster({
       schema: icNb,
       seed: (txn) => {
-        // More than one message of RAFT would like to have.
+        // Larger than a typical Raft message.
         for (let i = 0; i < 2000; i++)
           txn.insert("Transit_Switch", {
             name: `ts${i}`,

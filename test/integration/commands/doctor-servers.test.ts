@@ -1,4 +1,3 @@
-// What `ovn-ic doctor` says of servers: each that is named is asked by itself, its certificate too.
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -18,7 +17,7 @@ import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
 import { waitUntil } from "#test/harness/wait";
 
-/** Codes and texts of what is found about servers. */
+/** Returns the codes and messages of the server findings. */
 async function listServerFindings(...args: string[]): Promise<string[]> {
   const command = [...OVN_IC_COMMAND, "doctor", "--check=servers", "--skip=IC0901", "--json", ...args];
   const { stdout, stderr } = await runProgram(command, { PATH: process.env["PATH"], HOME: "/nonexistent" });
@@ -30,7 +29,7 @@ async function listServerFindings(...args: string[]): Promise<string[]> {
   return problems.map(({ code, text }: { code: string; text: string }) => `${code} ${text}`);
 }
 
-test("a cluster that loses one server after the other, and certificates that end", async () => {
+test("doctor reports lost cluster members and expiring certificates", async () => {
   const directory = mkdtempSync(join(tmpdir(), "pki-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const tls = await makeCertificates(directory);
@@ -45,7 +44,7 @@ test("a cluster that loses one server after the other, and certificates that end
     listServerFindings("--ic-nb-db", north.remote, "--ic-sb-db", cluster.ssl, "--ca-cert", ca, ...own);
   const remotes = cluster.members.map(({ remotes: { ssl = "" } }) => ssl);
 
-  // They are made for 30 days.
+  // The certificates are valid for 30 days.
   expect(await ask("none")).toEqual([
     expect.stringMatching(/^IC0905 \S+: our own certificate CN=client expires on /),
     expect.stringMatching(/^IC0905 \S+: the authority's certificate CN=ca expires on /),
@@ -65,13 +64,13 @@ test("a cluster that loses one server after the other, and certificates that end
 
   await tls.expire();
   await leader.restart();
-  // Nobody can read the database any more, and this is why.
+  // The database is now unreadable, and the findings give the cause.
   expect(await ask(tls.ca)).toContainEqual(
     expect.stringMatching(/^IC0904 \S+: the server's certificate CN=server has expired on /),
   );
 });
 
-test("a server that hangs holds up nobody who can ask another one", async () => {
+test("a hung server does not block doctor if another server responds", async () => {
   const cluster = await startCluster({ schema: icSb, electionTimer: NO_ELECTIONS });
   onTestFinished(() => cluster.stop());
   const leader = await cluster.leader();
@@ -84,7 +83,7 @@ test("a server that hangs holds up nobody who can ask another one", async () => 
   await follower?.kill("SIGCONT");
 }, 30_000);
 
-test("a server that takes longer than a second to answer is there all the same", async () => {
+test("a server that takes over a second to respond counts as reachable", async () => {
   const tls = await makeCertificates(createTempDirectory());
   const server = await startStandalone({ schema: icNb, tls });
   onTestFinished(() => server.stop());
@@ -96,7 +95,7 @@ test("a server that takes longer than a second to answer is there all the same",
   });
 });
 
-test("a server that was converted while it ran tells C programs so only when it is started again", async () => {
+test("doctor reports a server that needs a restart after an online schema conversion", async () => {
   const server = await startStandalone({ schema: { ...icNb, version: "1.3.0" } });
   onTestFinished(() => server.stop());
   const ask = () => listServerFindings("--ic-nb-db", server.remote, "--ic-sb-db", server.remote);

@@ -1,4 +1,4 @@
-// `ovn-ic doctor` on real servers: what it proposes is run as it is printed, and then it has nothing to say.
+// Runs the fixes that doctor suggests exactly as printed, then checks that the findings are gone.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -11,17 +11,17 @@ import { createTempDirectory, OVN_IC_COMMAND, runProgram } from "#test/harness/p
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { startTestSandbox, startTwoSyncedZones, syncOnce } from "#test/harness/zones/zones";
 
-/** Without the notes on what these servers are too old for. */
+/** Omits notes about features that these servers lack. */
 const doctor = (sandbox: Sandbox, ...args: string[]): Promise<ProgramResult> =>
   runProgram([...OVN_IC_COMMAND, "doctor", "--skip=IC0901", ...args], { ...process.env, ...sandbox.env });
 
-/** Runs commands as they are printed, each where the comment behind it says. Returns how many. */
+/** Runs each printed command in the zone named by its trailing comment. Returns the number of commands. */
 async function runSuggestedCommands(sandbox: Sandbox, text: string): Promise<number> {
   const lines = text.split("\n").filter((line) => /^ {4,}ov[ns]/.test(line));
   const zoneOf = (line: string) => / {2}# .*in (\w+)/.exec(line)?.[1] ?? "";
   for (let done = 0; done < lines.length; ) {
     const zone = zoneOf(lines[done] ?? "");
-    // What stands together for one zone is pasted together.
+    // Consecutive commands for a zone run in the same shell.
     const next = lines.findIndex((line, i) => i > done && zoneOf(line) !== zone);
     const pasted = lines.slice(done, next < 0 ? undefined : next);
     const place = sandbox.azs.get(zone);
@@ -38,7 +38,7 @@ async function runSuggestedCommands(sandbox: Sandbox, text: string): Promise<num
   return lines.length;
 }
 
-/** Has northd answer, and each gateway's ovn-controller take its port: there is none in a sandbox. */
+/** Waits for northd and claims each gateway port, because a sandbox has no ovn-controller. */
 async function syncAndClaimPorts(sandbox: Sandbox): Promise<void> {
   for (const [i, zone] of [...sandbox.azs.keys()].entries()) {
     await sandbox.run("ovn-nbctl", ["--wait=sb", "sync"], zone);
@@ -48,7 +48,7 @@ async function syncAndClaimPorts(sandbox: Sandbox): Promise<void> {
   }
 }
 
-/** Follows the advice until there is none, as one thing may be hidden behind another. */
+/** Applies fixes until none remain, because one problem can hide another. */
 async function applyFixes(sandbox: Sandbox): Promise<string> {
   for (let round = 1; ; round++) {
     const { stdout } = await doctor(sandbox);
@@ -56,7 +56,7 @@ async function applyFixes(sandbox: Sandbox): Promise<string> {
   }
 }
 
-test("two empty zones join by the steps that are printed", async () => {
+test("the suggested fixes connect two empty zones", async () => {
   const sandbox = await startTestSandbox({ routes: false });
   for (const [i, zone] of ["az1", "az2"].entries()) {
     const gateway = ["chassis-add", `gw${i + 1}`, "geneve", `10.255.0.${i + 1}`];
@@ -72,13 +72,13 @@ test("two empty zones join by the steps that are printed", async () => {
   expect(await applyFixes(sandbox)).toMatch(/^Nothing found, but not everything could be told\.\n/);
 });
 
-test("a zone that has no name yet joins under the one that it is to have", async () => {
+test("the suggested fixes give an unnamed zone its configured name", async () => {
   const sandbox = await startTestSandbox({ routes: false });
   const place = sandbox.azs.get("az1");
   if (place === undefined) throw new Error("there is no az1");
   await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", 'name=""'], "az1");
   const named = async (zone: string) => {
-    // Without the sandbox's configuration nobody knows how the zone is called.
+    // Without the sandbox's config file, the zone's name is unknown.
     const env = { ...process.env, ...sandbox.env, ...getZoneEnv(place), HOME: createTempDirectory() };
     const { stdout } = await runProgram([...OVN_IC_COMMAND, "doctor", "--join", zone], {
       ...env,
@@ -90,7 +90,7 @@ test("a zone that has no name yet joins under the one that it is to have", async
   expect(await named("(no name)")).toBe("ovn-nbctl set NB_Global . name=NAME  # in (no name)");
 });
 
-/** What is broken, and the check that sees it. */
+/** Faults and the checks that detect them. */
 type Misconfiguration = readonly [
   code: string,
   zone: string,
@@ -133,7 +133,7 @@ const MISCONFIGURATIONS: readonly Misconfiguration[] = [
   ["IC0706", "az2", "ovn-nbctl", "-- --id=@s create Logical_Switch name=ts9 other_config:interconn-ts=ts9"],
 ];
 
-test("a sandbox that is broken in eight ways: each is found, and the printed commands mend all", async () => {
+test("doctor finds eight injected faults, and its fixes repair all of them", async () => {
   const sandbox = await startTwoSyncedZones();
   for (const [i, zone] of ["az1", "az2"].entries())
     await sandbox.run("ovn-nbctl", ["lrp-set-gateway-chassis", "lr1-ts1", `gw${i + 1}`], zone);
@@ -156,7 +156,7 @@ test("a sandbox that is broken in eight ways: each is found, and the printed com
   expect(await applyFixes(sandbox)).toMatch(/^Nothing found|^Nothing wrong/);
 });
 
-test("a zone whose databases don't answer is the first that is said, and never that nothing is wrong", async () => {
+test("doctor reports an unreachable zone first and does not report success", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   const { stdout, status } = await doctor(sandbox, "--az=az9,nb=unix:/none/nb,sb=unix:/none/sb");
   expect(status).not.toBe(0);
@@ -164,7 +164,7 @@ test("a zone whose databases don't answer is the first that is said, and never t
   expect(stdout).toContain(" in az9: NB: unix:/none/nb: No such file or directory\n");
 });
 
-/** Those that controllers pass on. */
+/** Adds faults that controllers propagate. */
 const ROUTING_MISCONFIGURATIONS: readonly Misconfiguration[] = [
   [
     "IC0411",
@@ -180,18 +180,18 @@ const ROUTING_MISCONFIGURATIONS: readonly Misconfiguration[] = [
   ["IC0619", "az1", "ovn-nbctl", "lr-route-add lr1 10.9.0.0/16 169.254.100.2"],
 ];
 
-/** Those that they would take away. */
+/** Adds faults that running controllers would remove. */
 const LEFTOVER_MISCONFIGURATIONS: readonly Misconfiguration[] = [
   ["IC0707", "az2", "ovn-nbctl", "create Logical_Router name=tr9 options:interconn-tr=tr9"],
   ["IC0708", "az2", "ovn-ic-sbctl", "create Datapath_Binding transit_switch=ts9 tunnel_key=16711999"],
 ];
 
-/** Nothing gets into the southbound database any more. */
+/** Stops updates to the southbound database. */
 const BLOCKING_MISCONFIGURATIONS: readonly Misconfiguration[] = [
   ["IC0806", "az1", "ovn-nbctl", "set Logical_Switch ls1 other_config:requested-tnl-key=99999999"],
 ];
 
-test("routes that go astray, and leftovers: the printed commands mend these, too", async () => {
+test("the suggested fixes repair misdirected routes and stale rows", async () => {
   const sandbox = await startTwoSyncedZones({ schemas: writeNewestSchemas() });
   for (const [i, zone] of ["az1", "az2"].entries())
     await sandbox.run("ovn-nbctl", ["lrp-set-gateway-chassis", "lr1-ts1", `gw${i + 1}`], zone);
@@ -250,7 +250,7 @@ test("--fix, after asking; what is muted or in a baseline is not told again", as
   });
 });
 
-test("a check's page needs no database; a check that there isn't is an error", async () => {
+test("a check's help page needs no database, and an unknown check is an error", async () => {
   const run = (...args: string[]) =>
     runProgram([...OVN_IC_COMMAND, "doctor", ...args], { PATH: process.env["PATH"] });
   const page = await run("--explain", "gateway-missing");

@@ -1,4 +1,3 @@
-// `ovn-ic gather`: one file for who is to help.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
@@ -12,7 +11,7 @@ import {
 } from "#test/harness/programs/ic-daemon";
 import { startTwoSyncedZones } from "#test/harness/zones/zones";
 
-test("gather writes a snapshot with a diagnosis, versions and what controllers say", async () => {
+test("gather writes a snapshot with findings, versions and controller status", async () => {
   const sandbox = await startTwoSyncedZones();
   await sandbox.run("ovn-ic-nbctl", ["set-ssl", "/keys/private.pem", "/keys/cert.pem", "/keys/ca.pem"]);
   const daemon = await DetachedDaemon.start(OVN_IC_COMMAND, { args: ["-vconsole:off"] });

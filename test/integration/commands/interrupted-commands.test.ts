@@ -1,6 +1,6 @@
-// Commands that are killed at any time, and then run again: all ends as if nobody had killed them.
+// A command that is killed at any point and rerun must reach the same state as an uninterrupted run.
 //
-// OVSDB_TEST_KILLS says how often each is killed; with more than a few, a table at the end tells how it went.
+// OVSDB_TEST_KILLS sets the number of kills per command. Larger values also print a summary table.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
@@ -24,11 +24,11 @@ const random = createRandom(SEED);
 
 const table: {
   readonly command: string;
-  /** Times that it was killed before it ended by itself. */
+  /** Runs killed before they exited. */
   killed: number;
-  /** Times that it had written something by then, and was run again. */
+  /** Runs killed after a write, and then repeated. */
   halfway: number;
-  /** Times that the end was another one than if nobody had killed it. */
+  /** Runs whose final state differed from an uninterrupted run. */
   lost: number;
 }[] = [];
 afterAll(() => {
@@ -38,13 +38,13 @@ afterAll(() => {
 interface InterruptionCase {
   readonly sandbox: Sandbox;
   readonly args: readonly string[];
-  /** Makes all as it was before. */
+  /** Restores the initial state. */
   readonly undo: () => Promise<unknown>;
-  /** Waits until controllers have done what there was for them. */
+  /** Waits until the controllers are idle. */
   readonly settled?: () => Promise<void>;
 }
 
-/** Kills a command at some time of its run, again and again, and compares the ends. */
+/** Kills a command repeatedly at different points and compares the final states. */
 async function killAndRerun({
   sandbox,
   args,
@@ -77,13 +77,13 @@ async function killAndRerun({
     const [program = "", ...words] = [...OVN_IC_COMMAND, ...args];
     const child = spawn(program, words, { env, stdio: "ignore" });
     const ended = once(child, "exit");
-    // Not a wait for something: this is when the fault strikes.
+    // This delay selects the moment of the kill.
     await delay(random() * duration);
     child.kill("SIGKILL");
     const [, signal] = await ended;
     if (signal === "SIGKILL") row.killed++;
     await settled();
-    // Where nothing was written, all is as before.
+    // A run that wrote nothing needs no reset.
     if (isDeepStrictEqual(await rows(), before)) continue;
     row.halfway++;
     await finishAgain();
@@ -140,7 +140,7 @@ test(
     await az2.close();
     await nbctl("az2", "set", "NB_Global", ".", "name=rome");
     const sbctl = (...lines: string[]) => sandbox.run("ovn-ic-sbctl", joinCtlCommands(...lines));
-    // It has registered anew already, beside what it had before.
+    // The zone has already registered again, next to its old row.
     const register = "create Availability_Zone name=rome";
     await sbctl(register);
     const settled = () => settle(sandbox, az1);

@@ -1,11 +1,10 @@
-// `ovn-ic route`, as somebody types it, on real servers: live, from a file, and what it tells to type next.
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
 import { startTwoZones } from "#test/harness/zones/zones";
 
-test("a route that is kept back is followed to where it stops, and what is said to do lets it through", async () => {
+test("route shows where a route is filtered, and its fix lets the route through", async () => {
   const { sandbox, nbctl, settled } = await startTwoZones();
   const learned = await runOvnIc(sandbox, "route", "explain", "10.0.1.7");
   expect(learned).toMatchObject({ status: 0, stderr: "" });
@@ -39,7 +38,7 @@ test("a route that is kept back is followed to where it stops, and what is said 
     if (args.includes("--json")) parseJsonOutput(live.stdout);
   }
 
-  // Each answer says the next command, until it is learned.
+  // Follow each suggested command until the route is learned.
   for (const option of [
     "ic-route-denylist=192.0.2.0/24",
     'ic-route-filter-learn="10.0.1.0/25,10.0.1.0/24"',
@@ -53,7 +52,7 @@ test("a route that is kept back is followed to where it stops, and what is said 
   expect(await runOvnIc(sandbox, ...asked)).toMatchObject({ status: 0 });
 });
 
-test("what no option mends leads to doctor; what the servers have no place for is said", async () => {
+test("route refers to doctor if no option helps, and reports features the schema lacks", async () => {
   const { sandbox, nbctl, settled } = await startTwoZones();
   await nbctl("az1", "lb-add", "web", "192.0.2.10:80", "10.0.1.9:80", "--", "lr-lb-add", "lr1", "web");
   await nbctl("az1", "set", "NB_Global", ".", "options:ic-route-adv-lb=true");
@@ -65,7 +64,7 @@ test("what no option mends leads to doctor; what the servers have no place for i
   expect(stdout).toMatch(/^10\.0\.1\.0\/24 .*: nexthop-not-on-network .*^Next: ovn-ic doctor$/ms);
 });
 
-test("nobody has it, or nobody can tell: these are verdicts of their own", async () => {
+test("route distinguishes a missing route from an unknown result", async () => {
   const { sandbox } = await startTwoZones();
   const none = await runOvnIc(sandbox, "route", "explain", "10.0.0.0/16");
   expect(none.status).toBe(2);

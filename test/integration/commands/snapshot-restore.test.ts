@@ -11,7 +11,7 @@ import {
   writeDatabase,
 } from "#test/harness/zones/zones";
 
-test("a snapshot is restored: the same rows with the same uuids and keys, and a sequence number that never goes back", async () => {
+test("restore preserves UUIDs and tunnel keys and never lowers the sequence number", async () => {
   const { sandbox } = await startTwoZones({}, { schemas: writeNewestSchemas() });
   const file = join(createTempDirectory(), "a.snap");
   const asked = () => selectRows(sandbox, "ic.nb", "IC_NB_Global", "nb_ic_cfg");
@@ -39,7 +39,7 @@ test("a snapshot is restored: the same rows with the same uuids and keys, and a 
   expect(await asked()).toEqual([[9]]);
 });
 
-test("a transit switch that came after the snapshot stays while a zone has ports on it", async () => {
+test("restore keeps a newer transit switch while a zone has ports on it", async () => {
   const { sandbox, settled } = await startTwoZones();
   const file = join(createTempDirectory(), "a.snap");
   await runOvnIc(sandbox, "snapshot", "save", file);
@@ -58,7 +58,7 @@ test("a transit switch that came after the snapshot stays while a zone has ports
   expect(await sandbox.run("ovn-ic-nbctl", ["ts-list"])).toMatch(/^\S+ \(ts1\)\n$/);
 });
 
-test("a zone that was decommissioned since the snapshot is named before it comes back, and can be left out", async () => {
+test("restore warns about a decommissioned zone and can exclude it", async () => {
   const { sandbox, az2 } = await startTwoZones({}, { schemas: writeNewestSchemas() });
   const file = join(createTempDirectory(), "a.snap");
   await runOvnIc(sandbox, "snapshot", "save", file);

@@ -1,4 +1,3 @@
-// `ovn-ic snapshot` against real servers.
 import { readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -7,7 +6,7 @@ import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
 import { startTestSandbox, startTwoSyncedZones } from "#test/harness/zones/zones";
 
-test("live and from a file it says the same; nobody else may read the file", async () => {
+test("a snapshot gives the same output as live databases and is readable only by its owner", async () => {
   const sandbox = await startTwoSyncedZones();
   const file = join(createTempDirectory(), "a.snap");
   const saved = await runOvnIc(sandbox, "snapshot", "save", file);
@@ -39,7 +38,7 @@ test("live and from a file it says the same; nobody else may read the file", asy
   });
 });
 
-test("diff tells what has changed since: status 2; nothing: 0", async () => {
+test("snapshot diff exits 2 with changes and 0 without", async () => {
   const sandbox = await startTwoSyncedZones();
   const file = join(createTempDirectory(), "a.snap");
   await runOvnIc(sandbox, "snapshot", "save", file);
@@ -66,7 +65,7 @@ test("diff tells what has changed since: status 2; nothing: 0", async () => {
   parseJsonOutput((await runOvnIc(sandbox, "snapshot", "diff", file, "--json")).stdout);
 });
 
-test("a file that is there stays; one that is none is an error; tables of one can be read", async () => {
+test("snapshot never overwrites a file, rejects invalid files and prints stored tables", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"] });
   const directory = createTempDirectory();
   const file = join(directory, "a.snap");

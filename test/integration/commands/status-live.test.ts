@@ -1,4 +1,3 @@
-// What `ovn-ic status` asks and shows while things go on: --probe, --watch, a terminal.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { openSync, readFileSync } from "node:fs";
@@ -12,7 +11,7 @@ import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { waitUntil } from "#test/harness/wait";
 import { startTestSandbox, startTwoZones } from "#test/harness/zones/zones";
 
-test("--probe asks each controller: one that runs answers, one that doesn't is named", async () => {
+test("--probe reports which controllers respond", async () => {
   const { sandbox, az2 } = await startTwoZones({}, { schemas: writeNewestSchemas() });
   await az2.close();
   const args = ["status", "--probe", "--timeout=1", "-v"];
@@ -25,7 +24,7 @@ test("--probe asks each controller: one that runs answers, one that doesn't is n
   expect(stdout).toMatch(/^az2 .*\n.*\n {6}controller +FAILED +its controller did not answer in time/m);
 });
 
-test("whether a controller runs can't be told without sequence numbers, and that is what is said", async () => {
+test("controller liveness is reported as unknown without sequence numbers", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   const controller = await sandbox.startController("az1", "c");
   const run = async (...args: string[]) => {
@@ -47,7 +46,7 @@ test("whether a controller runs can't be told without sequence numbers, and that
   expect(found).toContain("IC0205: whether controllers run can't be told");
 });
 
-test("--watch prints again what has changed, until it is told to end", async () => {
+test("--watch prints changes until it is interrupted", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   const env = { ...process.env, ...sandbox.env };
   const [file = "", ...args] = [...OVN_IC_COMMAND, "status", "--watch"];
@@ -64,7 +63,7 @@ test("--watch prints again what has changed, until it is told to end", async () 
   expect(await ended).toEqual([0, null]);
 });
 
-test("--watch goes on into a file, and ends at once though a server doesn't answer", async () => {
+test("--watch can write to a file and exits promptly while a server hangs", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   const env = { ...process.env, ...sandbox.env };
   const file = join(sandbox.dir, "watched");
@@ -79,13 +78,13 @@ test("--watch goes on into a file, and ends at once though a server doesn't answ
   const server = sandbox.processes.get("ic-sb");
   server?.kill("SIGSTOP");
   onTestFinished(() => void server?.kill("SIGCONT"));
-  // Now it looks again, and waits for an answer.
+  // The command is now polling again and waiting for a reply.
   await delay(2500);
   watching.kill("SIGINT");
   expect(await ended).toEqual([0, null]);
 }, 20_000);
 
-test("a terminal gets colours, and nothing of what somebody has put into a name", async () => {
+test("terminal output is coloured, and control characters in names are escaped", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   await sandbox.run("ovn-ic-sbctl", ["create", "Availability_Zone", 'name="a\\u001b[2Jz"']);
   const { stdout } = await runProgram(

@@ -1,4 +1,3 @@
-// `ovn-ic status` against real servers.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -6,7 +5,7 @@ import { programShellCommand } from "#test/harness/programs/built-programs";
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
 import { startTestSandbox, startTwoSyncedZones } from "#test/harness/zones/zones";
 
-test("a new sandbox: nobody has registered, and what to do next is said", async () => {
+test("status of a new sandbox shows no registered zones and the next step", async () => {
   const sandbox = await startTestSandbox();
   const { stdout, stderr, status } = await runOvnIc(sandbox, "status");
   expect([stderr, status]).toEqual(["", 2]);
@@ -17,7 +16,7 @@ test("a new sandbox: nobody has registered, and what to do next is said", async 
   expect(stdout).toContain("Next, in az1: ovn-ic doctor --join az1\n");
 });
 
-test("what can't be read is said, and never a verdict on a zone", async () => {
+test("status reports an unreadable database and gives no verdict on its zone", async () => {
   const sandbox = await startTwoSyncedZones();
   await sandbox.processes.get("az2/sb")?.stop();
   const zone = await runOvnIc(sandbox, "status");
@@ -37,7 +36,7 @@ test("what can't be read is said, and never a verdict on a zone", async () => {
   expect((await runOvnIc(sandbox, "status", "--from", file)).stdout).not.toContain("Next:");
 });
 
-test("a zone that asks for no port is broken for neither status nor doctor", async () => {
+test("status and doctor accept a zone without transit ports", async () => {
   const ovnIc = programShellCommand("ovn-ic");
   const script = `${ovnIc} detach --yes az2/lr2 ts1 && ${ovnIc} status && ${ovnIc} doctor`;
   const { stdout, status } = await runProgram([
@@ -55,7 +54,7 @@ test("a zone that asks for no port is broken for neither status nor doctor", asy
   expect(status).toBe(0);
 });
 
-test("without a global database no zone is said to be in order", async () => {
+test("no zone is reported healthy while an IC database is unreachable", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   await sandbox.processes.get("ic-sb")?.stop();
   const { stdout, status } = await runOvnIc(sandbox, "status");
@@ -79,7 +78,7 @@ test.each<[what: string, args: string[], said: RegExp]>([
     ["status", "--fail-on=nix"],
     /Allowed choices are info, warning, error, never/,
   ],
-])("%s: an error, status 1", async (_, args, output) => {
+])("%s: exits 1 with an error", async (_, args, output) => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   const result = await runOvnIc(sandbox, ...args);
   expect(result).toMatchObject({ status: 1, stdout: "" });
@@ -95,7 +94,7 @@ test.each<[what: string, text: string, said: string]>([
   ],
   ["a number for a text", "[zones.az1]\nnb = 3\n", "zones.az1.nb must be a text"],
   ["a text for a table", 'zones = "az1"\n', "zones must be a table"],
-])("a config with %s: the file and what is wrong", async (_, text, output) => {
+])("a config with %s: reports the file and the problem", async (_, text, output) => {
   const file = join(createTempDirectory(), "config.toml");
   writeFileSync(file, text);
   const result = await runProgram([...OVN_IC_COMMAND, "status", "--config", file], {

@@ -1,4 +1,3 @@
-// `ovn-ic topology` on real servers, in all formats: live and from a file.
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { parseJsonOutput } from "#test/harness/json-output";
@@ -22,7 +21,7 @@ describe("six zones on five transit switches", () => {
     async (format) => {
       const live = await runTopology("--format", format);
       expect(live).toMatchObject({ status: 0, stderr: "" });
-      // The page says when it was read.
+      // The HTML output includes the time of the read.
       const withoutData = (text: string) => text.replace(/(octet-stream">)[^<]*/, "$1");
       expect(withoutData((await runTopologyFromSnapshot("--format", format)).stdout)).toBe(
         withoutData(live.stdout),
@@ -30,7 +29,7 @@ describe("six zones on five transit switches", () => {
     },
   );
 
-  it("json is what its schema says, compared with an earlier snapshot as well", async () => {
+  it("JSON output matches its schema, also when compared with an earlier snapshot", async () => {
     const { stdout } = await runTopologyFromSnapshot("--format=json");
     expect(parseJsonOutput(stdout)).toMatchObject({ command: "topology", unavailable: [] });
     const compared = parseJsonOutput(
@@ -39,7 +38,7 @@ describe("six zones on five transit switches", () => {
     expect(compared).toMatchObject({ changes: { differences: [], unknown: [] } });
   });
 
-  it("the tree names each port once, and what is wrong with it", async () => {
+  it("the tree lists each port once with its problems", async () => {
     const { stdout } = await runTopologyFromSnapshot();
     expect(stdout).toMatch(/^6 zones, 5 transit switches, 16 ports, 64 advertised routes\.$/m);
     expect(stdout).toMatch(/^├─ mad1 {2}edge {2}169\.254\.103\.4\/24 .* NO GATEWAY .* IC0403$/m);
@@ -47,7 +46,7 @@ describe("six zones on five transit switches", () => {
     expect(stdout).toContain("Next: ovn-ic doctor\n");
   });
 
-  it("a part of it: by zone, by transit switch; what there isn't is a mistake", async () => {
+  it("filters by zone or transit switch and rejects unknown names", async () => {
     const { stdout } = await runTopologyFromSnapshot("--zone", "fra1", "--switch", "payments", "voice");
     expect(stdout.match(/^\w+ {2}key \d+$/gm)).toEqual([expect.stringMatching(/^payments /)]);
     expect(await runTopologyFromSnapshot("--zone", "rom1")).toMatchObject({
@@ -60,7 +59,7 @@ describe("six zones on five transit switches", () => {
     );
   });
 
-  it("the picture has all zones and transit switches as texts", async () => {
+  it("the image has a label for every zone and transit switch", async () => {
     const { stdout } = await runTopologyFromSnapshot("--format=svg");
     const texts = [...stdout.matchAll(/<text [^>]*>([^<]*)</g)].map(([, text]) => text);
     expect(texts).toEqual(
@@ -69,7 +68,7 @@ describe("six zones on five transit switches", () => {
   });
 });
 
-describe("names that were made to do harm", () => {
+describe("malicious names", () => {
   const name = `"];x[label="<script>alert(1)</script>\\`;
   const file = () => join(demoFleet.directory, "hostile.snap");
 
@@ -83,7 +82,7 @@ describe("names that were made to do harm", () => {
     await demoFleet.sandbox.run("ovn-ic-nbctl", ["ts-del", name]);
   });
 
-  it("stay names in each format", async () => {
+  it("are escaped in every format", async () => {
     const show = async (format: string) => {
       const { stdout, status } = await runProgram([
         ...OVN_IC_COMMAND,
@@ -96,7 +95,7 @@ describe("names that were made to do harm", () => {
       expect(status).toBe(0);
       return stdout;
     };
-    // Graphviz reads the graph, and has one node more, not two.
+    // Graphviz must parse the name as a single node.
     const nodes = (svg: string) => svg.match(/class="node"/g)?.length;
     expect(nodes(await show("svg"))).toBe(
       (nodes((await runTopologyFromSnapshot("--format=svg")).stdout) ?? 0) + 1,
@@ -107,7 +106,7 @@ describe("names that were made to do harm", () => {
   });
 });
 
-it("without the global databases it tells so, and ends with 1", async () => {
+it("exits 1 with an error if the IC databases are unreachable", async () => {
   const nowhere = "unix:/nonexistent.sock";
   const ended = await runProgram(
     [...OVN_IC_COMMAND, "topology", "--ic-nb-db", nowhere, "--ic-sb-db", nowhere],

@@ -1,11 +1,10 @@
-// `ovn-ic trace`, as somebody types it, on real servers: live, from a file, and what it tells to type next.
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
 import { startTwoZones } from "#test/harness/zones/zones";
 
-test("what it says to do makes the way free, and a file answers as the databases do", async () => {
+test("the suggested fix unblocks the path, and a snapshot gives the same result", async () => {
   const { sandbox, nbctl, settled } = await startTwoZones();
   const asked = ["trace", "az1/lr1", "az2/lr1"];
   const stopped = await runOvnIc(sandbox, ...asked);
@@ -17,7 +16,7 @@ test("what it says to do makes the way free, and a file answers as the databases
   expect(steps.map(([, zone]) => zone)).toEqual(["az1", "az2"]);
   for (const [, zone = "", command = ""] of steps) await nbctl(zone, ...command.split(" "));
   await settled();
-  // What ovn-controller does on a gateway.
+  // Claim the ports as ovn-controller does on a gateway.
   for (const n of [1, 2]) await sandbox.run("ovn-sbctl", ["lsp-bind", "cr-lr1-ts1", `gw${n}`], `az${n}`);
   await settled();
   const file = join(createTempDirectory(), "a.snap");
@@ -30,7 +29,7 @@ test("what it says to do makes the way free, and a file answers as the databases
     expect(await runProgram(saved, { PATH: process.env["PATH"] })).toEqual(live);
   }
 
-  // A route that is missing is explained.
+  // The output explains a missing route.
   await nbctl("az1", "set", "NB_Global", ".", "options:ic-route-denylist=10.0.2.0/24");
   await settled();
   const { stdout, status } = await runOvnIc(sandbox, ...asked);
@@ -41,7 +40,7 @@ test("what it says to do makes the way free, and a file answers as the databases
   expect(stdout).toMatch(/^Next, in az1: ovn-nbctl remove NB_Global \. options ic-route-denylist$/m);
 });
 
-test("what can't be told, or was not said clearly, is no verdict", async () => {
+test("trace gives no verdict for missing data or ambiguous arguments", async () => {
   const { sandbox } = await startTwoZones();
   const refused = async (...args: string[]) => {
     const { status, stderr, stdout } = await runOvnIc(sandbox, "trace", ...args);

@@ -1,4 +1,3 @@
-// `ovn-ic wait`: it ends when what is waited for is there, and says what is missing until then.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { expect, onTestFinished, test } from "vitest";
@@ -7,7 +6,7 @@ import { OVN_IC_COMMAND, runOvnIc } from "#test/harness/programs/ic-daemon";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { startTestSandbox, startTwoSyncedZones } from "#test/harness/zones/zones";
 
-test("what is there already: at once; what is not: named, status 4", async () => {
+test("wait returns immediately for a met condition and exits 4 naming an unmet one", async () => {
   const sandbox = await startTwoSyncedZones();
   await sandbox.run("ovn-ic-sbctl", ["set", "Port_Binding", "ts1-az1", "gateway=gw1"]);
   const there = await runOvnIc(
@@ -26,7 +25,7 @@ test("what is there already: at once; what is not: named, status 4", async () =>
   });
   expect(late.status).toBe(4);
   expect(late.stdout).toMatch(/^Not reached after \d\.\d s\.\n$/);
-  // Once each.
+  // Each condition is reported once.
   expect(late.stderr.trimEnd().split("\n").sort()).toEqual([
     "ovn-ic wait: no route to 10.9.9.0/24 in zone az2",
     "ovn-ic wait: zone az2 is still there",
@@ -35,7 +34,7 @@ test("what is there already: at once; what is not: named, status 4", async () =>
   expect(await runOvnIc(sandbox, "wait", "--any", "az9", "az1")).toMatchObject({ status: 0 });
 });
 
-test("a port of a transit router never has a gateway in the interconnection database: its zone has made it", async () => {
+test("a transit router port is ready once its zone creates it, without a gateway in IC-SB", async () => {
   const sandbox = await startTwoSyncedZones({ schemas: writeNewestSchemas() });
   const wait = () => runOvnIc(sandbox, "wait", "--port=ts1-az1", "--timeout=1");
   expect(await wait()).toMatchObject({ status: 4 });
@@ -46,7 +45,7 @@ test("a port of a transit router never has a gateway in the interconnection data
   });
 });
 
-test("it ends as soon as the route comes, which is said to be missing until then", async () => {
+test("wait reports a missing route and exits when it is learned", async () => {
   const sandbox = await startTwoSyncedZones();
   const waiting = runOvnIc(sandbox, "wait", "--route=172.16.0.0/16@az2/lr1", "--timeout=60");
   await sandbox.run("ovn-nbctl", ["lr-route-add", "lr1", "172.16.0.0/16", "10.0.2.9"], "az2");
@@ -56,7 +55,7 @@ test("it ends as soon as the route comes, which is said to be missing until then
   });
 });
 
-test("a route that a filter keeps back is not waited for: status 5, and the option is named", async () => {
+test("wait exits 5 for a filtered route and names the option", async () => {
   const sandbox = await startTwoSyncedZones();
   await sandbox.run(
     "ovn-nbctl",
@@ -71,7 +70,7 @@ test("a route that a filter keeps back is not waited for: status 5, and the opti
   );
 });
 
-test("nor one that is kept back only after a while", async () => {
+test("wait stops if the route becomes filtered later", async () => {
   const sandbox = await startTwoSyncedZones();
   await sandbox.run("ovn-nbctl", ["lr-route-del", "lr1"], "az1");
   const wait = (seconds: number) =>
@@ -82,7 +81,7 @@ test("nor one that is kept back only after a while", async () => {
   expect(await waiting).toMatchObject({ status: 5, stderr: expect.stringContaining("ic-route-denylist") });
 });
 
-test("a database that can't be read is named, and no verdict", async () => {
+test("wait reports an unreadable database without a verdict", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   await sandbox.processes.get("ic-sb")?.stop();
   const result = await runOvnIc(sandbox, "wait", "az1", "--timeout=1.5");
@@ -108,14 +107,14 @@ test.each<[what: string, args: string[], said: RegExp]>([
   ["a route to what is no network", ["--route=ten@az1"], /--route ten@az1: ten is no address or prefix/],
   ["--except a zone that there isn't", ["--all", "--except=az9"], /--except az9: there is no such zone/],
   ["--except without --all", ["--except=az1"], /--except leaves a zone out of --all/],
-])("%s: an error, status 1", async (_, args, output) => {
+])("%s: exits 1 with an error", async (_, args, output) => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   const result = await runOvnIc(sandbox, "wait", ...args);
   expect(result).toMatchObject({ status: 1, stdout: "" });
   expect(result.stderr).toMatch(output);
 });
 
-test("reached is the end, also while it still asks a server that doesn't answer why a route didn't come", async () => {
+test("wait exits on success while its diagnosis is blocked on a hung server", async () => {
   const sandbox = await startTwoSyncedZones();
   const [nb, sb] = [sandbox.processes.get("az2/nb"), sandbox.processes.get("az2/sb")];
   for (const server of [nb, sb]) server?.kill("SIGSTOP");
@@ -127,7 +126,7 @@ test("reached is the end, also while it still asks a server that doesn't answer 
     sb?.kill("SIGCONT");
   });
   const ended = once(waiting, "exit");
-  // It is said when that question has begun.
+  // This message appears once the diagnosis has started.
   await once(waiting.stderr, "data");
   nb?.kill("SIGCONT");
   expect(await ended).toEqual([0, null]);

@@ -1,4 +1,3 @@
-// `ovn-ic watch`, and what it has recorded, on real servers: what changes is told with its cause.
 import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
@@ -14,7 +13,7 @@ import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { waitUntil } from "#test/harness/wait";
 import { startTestSandbox, startTwoZones } from "#test/harness/zones/zones";
 
-/** `ovn-ic watch` in the background, and its lines without the time. */
+/** Starts watch in the background and collects its lines without timestamps. */
 async function startWatch(sandbox: Sandbox, ...args: string[]) {
   const [program = "", ...words] = [...OVN_IC_COMMAND, "watch", ...args];
   const env = { ...process.env, ...sandbox.env };
@@ -43,7 +42,7 @@ const WITHDRAWN = [
   "az1: route 10.0.2.1/24 via 169.254.100.2 in lr1 is learned no more: withdrawn",
 ];
 
-test("a filter is set: what follows is told with its cause, and again from the recording", async () => {
+test("watch reports the effects of a new filter with their cause, live and from a recording", async () => {
   const { sandbox, nbctl, settled } = await startTwoZones();
   const file = join(createTempDirectory(), "rec");
   writeFileSync(file, "what was there before");
@@ -58,7 +57,7 @@ test("a filter is set: what follows is told with its cause, and again from the r
   const replayed = await runOvnIc(sandbox, "replay", file);
   expect(replayed).toMatchObject({ stderr: "", status: 0 });
   expect(replayed.stdout.replaceAll(/^\d\d:\d\d:\d\d /gm, "").split("\n")).toEqual([...lines, ""]);
-  // What was recorded is what there is.
+  // The recording matches the current state.
   expect(await runOvnIc(sandbox, "route", "list", "--json", "--from", file)).toEqual(live);
   const events = (await runOvnIc(sandbox, "replay", file, "--json", "--kind=advertised-route")).stdout;
   expect(events.trimEnd().split("\n").map(parseJsonOutput)).toMatchObject([
@@ -70,7 +69,7 @@ test("a filter is set: what follows is told with its cause, and again from the r
   expect(diff.stdout).toContain("az2: route 10.0.2.1/24 via 169.254.100.2 on ts1 is withdrawn\n");
 });
 
-test("a recording that was cut off tells what was written whole; at any place", async () => {
+test("a recording truncated at any offset replays its complete records", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   const file = join(createTempDirectory(), "rec");
   const { says, end } = await startWatch(sandbox, "--record", file);
@@ -96,7 +95,7 @@ test("a recording that was cut off tells what was written whole; at any place", 
   }
 });
 
-test("a database goes away and comes back: that is told, and only what has changed meanwhile", async () => {
+test("watch reports a database outage and only the changes made during it", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
   const { lines, says, end } = await startWatch(sandbox, "--zone=!az7");

@@ -3,7 +3,7 @@ import { OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { listAdvertisedRoutes, listLearnedRoutes, startTwoZones } from "#test/harness/zones/zones";
 
-test("a zone is drained, comes back, is drained and decommissioned; others have nothing left of it", async () => {
+test("draining, restoring and decommissioning a zone leaves no trace in other zones", async () => {
   const { sandbox, az2 } = await startTwoZones({}, { schemas: writeNewestSchemas() });
   const az = (...args: string[]) => runOvnIc(sandbox, "az", ...args);
   expect(await az("safe-to-remove", "az2")).toMatchObject({
@@ -43,7 +43,7 @@ test("a zone is drained, comes back, is drained and decommissioned; others have 
   });
 });
 
-test("a command that fails while it is connecting ends", async () => {
+test("a command exits if it fails while connecting", async () => {
   const { sandbox } = await startTwoZones();
   const environment = { ...process.env, ...sandbox.env, OVN_IC_CONFIG: undefined };
   const { nb, sb } = sandbox.azs.get("az1") ?? {};
@@ -54,7 +54,7 @@ test("a command that fails while it is connecting ends", async () => {
   });
 });
 
-test("a zone is renamed, and what it had under its old name is its own again", async () => {
+test("a renamed zone keeps the rows registered under its old name", async () => {
   const { sandbox, az2, nbctl } = await startTwoZones({}, { schemas: writeNewestSchemas() });
   const az = (...args: string[]) => runOvnIc(sandbox, "az", ...args);
   expect((await az("rename", "az2", "az1", "--yes")).stderr).toContain("az1 is another zone's name");
@@ -71,7 +71,7 @@ test("a zone is renamed, and what it had under its old name is its own again", a
   );
 });
 
-test("old databases can't tell whether a controller runs: then nothing is taken from a zone, unless forced", async () => {
+test("removing a zone's rows requires force if the schema cannot show controller liveness", async () => {
   const { sandbox, settled } = await startTwoZones();
   expect(await runOvnIc(sandbox, "az", "drain", "az2", "--yes")).toMatchObject({ status: 0 });
   for (const args of [
@@ -86,7 +86,7 @@ test("old databases can't tell whether a controller runs: then nothing is taken 
   expect((await runOvnIc(sandbox, "az", "list")).stdout).toMatch(/\naz2 +1 +1 +0 +drained\n$/);
 });
 
-test("databases that are away are named, and nothing is said of what they would have", async () => {
+test("zone commands report unreachable databases without guessing their contents", async () => {
   const { sandbox } = await startTwoZones();
   const away = "--ic-sb-db=unix:/nonexistent";
   for (const args of [

@@ -1,4 +1,3 @@
-// `--batch`: many lines on one connection, each as if it had been typed for itself.
 
 import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -56,7 +55,7 @@ function batchFromStdin(
   });
 }
 
-test("the lines of a batch run in order, each sees what those before it did, and prints when it is committed", async () => {
+test("batch lines run in order, see earlier changes and print on commit", async () => {
   const { remote } = await startServer();
   const path = writeTempFile(
     [
@@ -80,7 +79,7 @@ test("the lines of a batch run in order, each sees what those before it did, and
   expect(await listSwitchNames(remote)).toEqual(["ts 2", "ts1"]);
 });
 
-test("the options of the batch's own line hold for all lines", async () => {
+test("global options apply to every batch line", async () => {
   const { remote } = await startServer();
   const path = writeTempFile("ts-add ts1\nts-add ts2 -- ts-add ts3\n");
   expect(await nbctl(remote, "--batch", path, "--dry-run")).toMatchObject({ status: 0, stderr: "" });
@@ -91,7 +90,7 @@ test("the options of the batch's own line hold for all lines", async () => {
   expect(stdout).toMatch(/^ts1\n[-0-9a-f]{36},.*ts2.*\n$/);
 });
 
-test("the first error ends a batch; what was committed before stays", async () => {
+test("a batch stops at the first error and keeps earlier commits", async () => {
   const { remote } = await startServer();
   const path = writeTempFile("ts-add ts1\nts-add ts1\nts-add ts2\n");
   expect(await nbctl(remote, "--batch", path)).toEqual({
@@ -137,7 +136,7 @@ test("--batch --keep-going reports each line that fails, with its number, and ru
   expect(await listSwitchNames(remote)).toEqual(["ts1", "ts5"]);
 });
 
-test("--batch --single-transaction: all lines or none, and the line that is to blame is named", async () => {
+test("--batch --single-transaction is atomic and reports the failing line", async () => {
   const { remote } = await startServer();
   const failing = writeTempFile(
     "ts-add ts1\n\nts-add ts2 -- ts-add ts3\nts-add ts4 -- ts-add ts1\nts-add ts5\n",
@@ -163,7 +162,7 @@ test("--batch --single-transaction: all lines or none, and the line that is to b
   });
 });
 
-test("whoever writes the lines of a batch to stdin can wait for the output of each", async () => {
+test("a batch on stdin prints each result before reading the next line", async () => {
   const { remote } = await startServer();
   const { stdout, stderr, status } = await batchFromStdin(remote, async (write, output) => {
     write("ts-add ts1\nget Transit_Switch ts1 name\n");
@@ -178,7 +177,7 @@ test("whoever writes the lines of a batch to stdin can wait for the output of ea
   expect(status).toBe(1);
 });
 
-test("2,000 lines of a batch end in the same state, with the same output, as each for itself", async () => {
+test("a 2,000-line batch gives the same state and output as unbatched commands", async () => {
   const [one, other] = [await startServer(), await startServer()];
   const commands = (i: number) => [
     `ts-add t${i}`,
@@ -190,7 +189,7 @@ test("2,000 lines of a batch end in the same state, with the same output, as eac
   expect(all).toHaveLength(2000);
   const batch = await nbctl(one.remote, "--batch", writeTempFile(all.join("\n")));
   expect(batch).toMatchObject({ stderr: "", status: 0 });
-  // Each for itself: as the commands of long lines, since 2,000 processes would take minutes.
+  // Join the commands into long command lines, because 2,000 processes would take minutes.
   let stdout = "";
   for (let at = 0; at < all.length; at += 200) {
     const words = all
@@ -206,7 +205,7 @@ test("2,000 lines of a batch end in the same state, with the same output, as eac
   expect(await sorted(one.remote)).toEqual(await sorted(other.remote));
 }, 120_000);
 
-test("a batch with a line of a megabyte, and one of 5,000 commands", async () => {
+test("a batch accepts a 1 MB line and a line with 5,000 commands", async () => {
   const { remote } = await startServer();
   const value = "x".repeat(1_000_000);
   const many = Array.from({ length: 5000 }, (_, i) => `ts-add t${i}`).join(" -- ");
@@ -219,7 +218,7 @@ test("a batch with a line of a megabyte, and one of 5,000 commands", async () =>
   expect(await listSwitchNames(remote)).toHaveLength(5001);
 });
 
-test("a batch without commands does nothing, and one that can't be read is an error", async () => {
+test("an empty batch does nothing, and an unreadable batch is an error", async () => {
   const remote = "unix:/nonexistent/socket";
   const empty = writeTempFile("\n  \n# nothing\n");
   const done = { stdout: "", stderr: "", status: 0, signal: null };
@@ -249,7 +248,7 @@ test.each([
   expect(stderr).toContain(message);
 });
 
-test("abbreviations of the C programs' options stay what they are", async () => {
+test("OVN's option abbreviations stay unambiguous", async () => {
   const { remote } = await startServer();
   // --ba would be ambiguous if --batch could be abbreviated.
   const words = ["--ba", "--columns=name", "list", "Transit_Switch"];
@@ -259,7 +258,7 @@ test("abbreviations of the C programs' options stay what they are", async () => 
   expect((await nbctl(remote, "--batc", "-")).stderr).toBe("ovn-ic-nbctl: unrecognized option '--batc'\n");
 });
 
-test("when the server goes away in the middle of a batch, the line says so", async () => {
+test("a batch reports the line at which the connection was lost", async () => {
   const server = await startServer();
   const { stdout, stderr, status } = await batchFromStdin(server.remote, async (write, output) => {
     write("ts-add ts1 -- get Transit_Switch ts1 name\n");

@@ -1,5 +1,4 @@
-// Remotes that swallow a connection: nothing is refused and nothing answered. They must not use up what a
-// caller gives with -t.
+// Remotes that silently drop connection attempts must not consume the whole -t timeout.
 
 import { expect, onTestFinished, test } from "vitest";
 import {
@@ -29,7 +28,7 @@ test.each([
     const { clientKey, clientCert, ca } = await makeCertificates(makeTempDirectory());
     const tls = ["-p", clientKey, "-c", clientCert, "-C", ca];
     const good = { stdout: "", stderr: "", status: 0, signal: null };
-    // Few at a time: it is the remotes that are to be slow, not the machine.
+    // Limit concurrency so that machine load does not cause the timeout.
     for (let done = 0; done < CALLS; done += 2) {
       const call = () => nbctl(remotes.join(","), "-t", "5", ...tls, "ts-list");
       expect(await Promise.all([call(), call()])).toEqual([good, good]);

@@ -1,10 +1,8 @@
-// A cluster of three whose leader is killed and restarted over and over, while shells run one program after
-// the other and run a line again that failed, as a script would.
+// Repeatedly kills the leader of a three-member cluster while clients run commands and retry failures.
 //
-// The index of transit switches' names is taken out of the schema, so that what is applied twice is there
-// twice.
+// The schema has no index on transit switch names, so a command applied twice leaves a duplicate row.
 //
-// OVSDB_TEST_FULL=1: 20 leaders are killed instead of 5.
+// OVSDB_TEST_FULL=1 kills 20 leaders instead of 5.
 
 import { execFile } from "node:child_process";
 import { setTimeout as delay } from "node:timers/promises";
@@ -30,7 +28,7 @@ const LINES_PER_BATCH = 100;
 const { Transit_Switch } = icNb.tables;
 const schema = { ...icNb, tables: { ...icNb.tables, Transit_Switch: { ...Transit_Switch, indexes: [] } } };
 
-/** What a shell was told in the end of its line that makes (or names) `id`. */
+/** Final result of the command line that creates or refers to `id`. */
 interface ReportedOutcome {
   readonly id: string;
   readonly kind: CommandKind;
@@ -55,7 +53,7 @@ interface Progress {
 const CONNECT_FAILED_PATTERN = /^ovn-ic-nbctl: \S+: database connection failed \([^)]*\)\n$/;
 const CONNECTION_LOST_MESSAGE = "ovn-ic-nbctl: the connection was lost while the transaction was under way: ";
 
-/** Runs a line until it is told what came of it. */
+/** Retries a command line until its outcome is known. */
 async function retryUntilDone(
   cluster: Cluster,
   id: string,
@@ -94,7 +92,7 @@ async function runCommandLoop(cluster: Cluster, number: number, progress: Progre
   }
 }
 
-/** Runs a batch to its end, whatever becomes of its lines. */
+/** Runs a batch to completion, even if lines fail. */
 function nbctlBatch(remotes: string, input: string): Promise<{ stdout: string; stderr: string }> {
   const [file, ...words] = programCommand("ovn-ic-nbctl");
   const args = [...words, `--db=${remotes}`, "--batch=-", "--keep-going"];
@@ -108,9 +106,7 @@ function nbctlBatch(remotes: string, input: string): Promise<{ stdout: string; s
   });
 }
 
-/**
- * Runs batches, so that hardly a moment passes without a transaction under way; lines that failed come again.
- */
+/** Runs batches to keep a transaction in flight almost constantly. Retries failed lines. */
 async function runBatchLoop(cluster: Cluster, number: number, progress: Progress): Promise<void> {
   let next = 0;
   let ids: string[] = [];
@@ -201,10 +197,7 @@ test(
   full ? 900_000 : 120_000,
 );
 
-/**
- * A server behind a proxy that cuts the connection when the first transaction has passed, or just before
- * that.
- */
+/** Starts a server behind a proxy that disconnects just before or after the first transaction. */
 async function cutAtCommit(how: "cutWhen" | "cutBefore" = "cutWhen") {
   const server = await startStandalone({ schema });
   onTestFinished(() => server.stop());
@@ -226,7 +219,7 @@ test.each([
   [["add", "Transit_Switch", "common", "external_ids", "a=b"], ""],
   [["set", "Transit_Switch", "common", "other_config:a=b"], ""],
   [["create", "Transit_Switch", "name=ts1"], `${lost}the new rows are there\n`],
-])("%j is done once when its answer is lost", async (line, stderr) => {
+])("%j is applied once if its reply is lost", async (line, stderr) => {
   const { server, proxy, cut } = await cutAtCommit();
   const ended = await nbctl(proxy.remote, ...line);
   await cut;
@@ -251,7 +244,7 @@ test.each([
   expect(rows(stdout)).toEqual(rows(expected.stdout));
 });
 
-test("a line that the server never saw is done on the next connection", async () => {
+test("a transaction that never reached the server is sent on the next connection", async () => {
   const { server, proxy, cut } = await cutAtCommit("cutBefore");
   const ended = nbctl(proxy.remote, "create", "Transit_Switch", "name=ts1");
   await cut;
@@ -271,7 +264,7 @@ test("a line that the server never saw is done on the next connection", async ()
   expect(stdout).toBe("ts1\n");
 });
 
-test("a line whose outcome can't be found out says so, within a while", async () => {
+test("an undeterminable outcome is reported instead of hanging", async () => {
   const { server, proxy, cut } = await cutAtCommit();
   const ended = nbctl(proxy.remote, "ts-add", "ts1");
   await cut;

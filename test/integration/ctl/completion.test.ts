@@ -1,4 +1,3 @@
-// Completion: made from the tables, and what real shells offer with it.
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,7 +8,7 @@ import { runProgram } from "#test/harness/programs/ic-daemon";
 import { getCompletions } from "#test/harness/programs/shell-completion";
 import { startTestSandbox } from "#test/harness/zones/zones";
 
-test("the files for completion are as `npm run completion` writes them", async () => {
+test("completion files match the output of npm run completion", async () => {
   for (const [file, text] of await formatCompletions())
     expect(readFileSync(join(import.meta.dirname, "../../..", file), "utf8"), file).toBe(text);
 });
@@ -56,7 +55,7 @@ const cases: readonly (readonly [line: string, offered: readonly string[]])[] = 
   ["ovn-ic --detach s", []],
 ];
 
-test.each(["bash", "zsh", "fish"] as const)("what %s offers at the end of a line", async (shell) => {
+test.each(["bash", "zsh", "fish"] as const)("%s completes partial command lines", async (shell) => {
   const offered = await getCompletions(
     shell,
     cases.map(([line]) => line),
@@ -66,7 +65,7 @@ test.each(["bash", "zsh", "fish"] as const)("what %s offers at the end of a line
   );
 });
 
-test("completion misses no option of the daemon", async () => {
+test("completion covers every daemon option", async () => {
   const { stdout } = await runProgram([...programCommand("ovn-ic"), "--options"]);
   const names = [...stdout.matchAll(/^(--[a-z-]+)/gm)].map(([, name]) => name);
   const [all = []] = await getCompletions("bash", ["ovn-ic --detach --"]);
@@ -74,13 +73,13 @@ test("completion misses no option of the daemon", async () => {
   expect(offered.sort()).toEqual([...new Set(names)].sort());
 });
 
-test("completion misses no command", async () => {
+test("completion covers every command", async () => {
   const { stdout } = await runProgram([...programCommand("ovn-ic-sbctl"), "--commands"]);
   const names = [...stdout.matchAll(/^[^,]*,([^,]+),/gm)].map(([, name]) => name);
   expect(await getCompletions("bash", ["ovn-ic-sbctl "])).toEqual([names.sort()]);
 });
 
-test("names come from the databases; those that a shell would take for more than a word don't", async () => {
+test("completion offers names from the databases, except those with shell metacharacters", async () => {
   const sandbox = await startTestSandbox({ northd: false });
   await sandbox.run("ovn-ic-nbctl", [
     "ts-add",
@@ -139,7 +138,7 @@ test("names come from the databases; those that a shell would take for more than
     ).toEqual(expected);
   }
 
-  // One that is away, or doesn't answer, holds nobody up.
+  // An unreachable or hung server must not block completion.
   const server = sandbox.processes.get("ic-nb");
   server?.kill("SIGSTOP");
   const began = performance.now();

@@ -1,12 +1,10 @@
-// Twenty shells at once, each running one program after the other on the same few rows.
+// Checks serializability with twenty clients that modify the same few rows.
 //
-// Every line carries a name of its own as a comment, and the server's file holds the comments of all
-// transactions in their order. So it is known what was done and in which order, and a model of the commands,
-// run in this order, tells what each line should have been told and what must be left at the end. That is
-// serializability: a lost update, a line applied twice, a success that isn't there, or a failure without
-// cause all contradict the model.
+// Each command line has a unique comment, so the database log gives the commit order. Replaying that order on
+// a model predicts each result and the final state. Lost updates, duplicate commits, false successes and
+// spurious failures all contradict the model.
 //
-// OVSDB_TEST_FULL=1: 50 lines per shell instead of 10.
+// OVSDB_TEST_FULL=1 runs 50 lines per client instead of 10.
 
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -31,7 +29,7 @@ type Model = Map<string, Switch>;
 interface Line {
   readonly id: string;
   readonly words: readonly string[];
-  /** What the line does to the model: whether it changes anything. Throws Refusal. */
+  /** Applies the line to the model and returns whether it changed. Throws if the model rejects the line. */
   run(model: Model): boolean;
 }
 
@@ -137,7 +135,7 @@ async function runCommandLoop(number: number, remote: string, outcomes: Reported
   }
 }
 
-/** The state of the model from `since` on until the next one's. */
+/** Model state from `since` until the next entry. */
 interface ModelSnapshot {
   readonly since: number;
   readonly model: Model;
@@ -152,7 +150,7 @@ function copy(model: Model): Model {
   );
 }
 
-/** What the model says of a line: "changes", "nothing to do", or the message on stderr. */
+/** Predicts a line's result: "changes", "nothing to do", or the error message. */
 function predictOutcome(line: Line, model: Model): string {
   try {
     return line.run(model) ? "changes" : "nothing to do";
@@ -162,7 +160,7 @@ function predictOutcome(line: Line, model: Model): string {
   }
 }
 
-/** Runs what was committed, in this order, on the model. */
+/** Replays the committed lines on the model in order. */
 function replay(committed: readonly (readonly [date: number, line: Line])[], begin: Model): ModelSnapshot[] {
   const snapshots: ModelSnapshot[] = [{ since: 0, model: begin }];
   let model = begin;
@@ -174,7 +172,7 @@ function replay(committed: readonly (readonly [date: number, line: Line])[], beg
   return snapshots;
 }
 
-/** What the model says of a line at the moments while it ran. */
+/** Predicts a line's result for each state that existed while it ran. */
 function listPossibleOutcomes(
   { line, started, ended }: ReportedOutcome,
   snapshots: readonly ModelSnapshot[],
@@ -196,7 +194,7 @@ async function readContents(remote: string): Promise<unknown> {
   return result;
 }
 
-/** The model as the server answers for it. */
+/** Reads the server's state in the model's format. */
 function toRows(model: Model): unknown {
   const map = (pairs: Iterable<readonly [string, string]>) => ["map", [...pairs].sort()];
   const rows = [...model].map(([name, { external_ids, other_config }]) => ({

@@ -1,4 +1,3 @@
-// `--detach`, and lines that run through the daemon that it leaves behind.
 
 import type { ChildProcess } from "node:child_process";
 import { execFile, spawn } from "node:child_process";
@@ -23,7 +22,7 @@ async function startServer(): Promise<Server> {
   return server;
 }
 
-/** A run directory of its own, as environment. */
+/** Returns an environment with a private run directory. */
 function makeEnvironment(): { readonly directory: string; readonly env: NodeJS.ProcessEnv } {
   const directory = mkdtempSync(join(tmpdir(), "ctl-daemon-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
@@ -43,7 +42,7 @@ function run(env: NodeJS.ProcessEnv, file: string, ...args: string[]): Promise<C
 
 const runNbctl = (env: NodeJS.ProcessEnv, ...args: string[]) => run(env, ...program, ...args);
 
-/** The process that a pidfile names, or a control socket does. */
+/** Returns the pid from a pidfile or control socket name. */
 function parsePid(text: string): number {
   const digits = /(\d+)(\.ctl)?\s*$/.exec(text)?.[1];
   if (digits === undefined) throw new Error(`there is no process id in ${text}`);
@@ -55,9 +54,9 @@ interface Daemon {
   readonly pid: number;
   readonly directory: string;
   readonly env: NodeJS.ProcessEnv;
-  /** Runs a line through it. */
+  /** Runs a command line through the daemon. */
   run(...args: string[]): Promise<CtlProcessResult>;
-  /** Has `ovs-appctl` speak to it. */
+  /** Sends a command with `ovs-appctl`. */
   appctl(...args: string[]): Promise<CtlProcessResult>;
 }
 
@@ -96,7 +95,7 @@ const failureResult = (message: string): CtlProcessResult => ({
   signal: null,
 });
 
-test("--detach prints the control socket, and `run` does what the program itself does", async () => {
+test("--detach prints the control socket, and run behaves like a direct invocation", async () => {
   const { remote } = await startServer();
   const daemon = await startDaemon(remote);
   expect(daemon.socket).toBe(join(daemon.directory, `ovn-ic-nbctl.${daemon.pid}.ctl`));
@@ -114,7 +113,7 @@ test("--detach prints the control socket, and `run` does what the program itself
   expect((await appctl("run")).stderr).toContain("missing command name (use --help for help)");
 });
 
-test("lines through the daemon are like direct ones, to the byte", async () => {
+test("output through the daemon is identical to direct output", async () => {
   const { remote } = await startServer();
   const daemon = await startDaemon(remote);
   await nbctl(remote, "ts-add", "ts1", "--", "set", "Transit_Switch", "ts1", "external_ids:a=b c");
@@ -163,7 +162,7 @@ test("a ctl daemon's -u SOCKET is absolute or relative to the run directory", as
   expect(await runNbctl(daemon.env, `--unixctl=${daemon.socket}`, ...line)).toEqual(successResult("ts1\n"));
 });
 
-test("without a daemon at the socket the line fails; --db goes past the daemon", async () => {
+test("a command fails if no daemon listens, and --db bypasses the daemon", async () => {
   const { remote } = await startServer();
   const { env } = makeEnvironment();
   const nowhere = { ...env, OVN_IC_NB_DAEMON: "/nonexistent/x.ctl" };
@@ -189,7 +188,7 @@ test.each(["exit", "SIGTERM", "SIGINT"] as const)("%s ends a ctl daemon, and its
   expect([existsSync(socket), existsSync(join(directory, "ovn-ic-nbctl.pid"))]).toEqual([false, false]);
 });
 
-test("a ctl daemon lets go of stdin, stdout and stderr, and of the directory", async () => {
+test("a ctl daemon releases its standard streams and working directory", async () => {
   const { remote } = await startServer();
   const { directory, env } = makeEnvironment();
   // Command substitution waits for the end of the pipe, which the daemon must not hold.
@@ -205,7 +204,7 @@ test("a ctl daemon lets go of stdin, stdout and stderr, and of the directory", a
   process.kill(pid, "SIGTERM");
 });
 
-test("what keeps a ctl daemon from starting is reported by the process that the user started", async () => {
+test("the parent process reports a ctl daemon's startup error", async () => {
   const { env } = makeEnvironment();
   const start = (...options: string[]) => runNbctl(env, "--db=unix:/nonexistent/db", "--detach", ...options);
   expect(await start("-u", "/nonexistent/x.ctl")).toEqual(
@@ -248,7 +247,7 @@ test("after SIGKILL a ctl daemon's socket and pidfile are stale, and the next on
         "unset OVN_IC_NB_DAEMON to avoid using daemon",
     ),
   );
-  // A process that has nothing to do with it may have got the same process id.
+  // An unrelated process may have reused the pid.
   writeFileSync(join(first.directory, "ovn-ic-nbctl.pid"), `${process.pid}\n`);
   const { stdout, stderr } = await runNbctl(
     first.env,
@@ -265,7 +264,7 @@ test("after SIGKILL a ctl daemon's socket and pidfile are stale, and the next on
   expect(await first.appctl("exit")).toEqual(successResult(""));
 });
 
-test("20 callers of a ctl daemon at once: each line is done once, and what others write is seen", async () => {
+test("20 concurrent clients each commit once and see each other's writes", async () => {
   const { remote } = await startServer();
   const { run } = await startDaemon(remote);
   const callers = Array.from({ length: 20 }, async (_, i) => {
@@ -286,7 +285,7 @@ test("20 callers of a ctl daemon at once: each line is done once, and what other
   expect(stdout.split("\n")).toHaveLength(20 * 3 + 2 + 1);
 }, 120_000);
 
-test("a line that waits in a ctl daemon doesn't keep others from what it waits for", async () => {
+test("a waiting command does not block other clients of a ctl daemon", async () => {
   const { remote } = await startServer();
   const { run, appctl } = await startDaemon(remote);
   const waiting = run("wait-until", "Transit_Switch", "ts1", "--", "get", "Transit_Switch", "ts1", "name");
@@ -303,7 +302,7 @@ test("a line that waits in a ctl daemon doesn't keep others from what it waits f
   expect(await run("ts-list")).toMatchObject({ status: 0 });
 });
 
-test("a ctl daemon's copy grows with what lines need, and stays current", async () => {
+test("a ctl daemon's replica grows on demand and stays current", async () => {
   const { remote } = await startServer();
   const { run } = await startDaemon(remote);
   expect(await run("ts-list")).toEqual(successResult(""));
@@ -317,7 +316,7 @@ test("a ctl daemon's copy grows with what lines need, and stays current", async 
   expect((await run(...name)).stderr).toContain('no row "ts1"');
 });
 
-test("while the server is away lines of a ctl daemon wait, and go on when it is back", async () => {
+test("a ctl daemon holds commands during an outage and resumes afterwards", async () => {
   const server = await startServer();
   const { run, appctl } = await startDaemon(server.remote);
   expect(await run("ts-add", "ts1")).toEqual(successResult(""));
@@ -329,14 +328,14 @@ test("while the server is away lines of a ctl daemon wait, and go on when it is 
   expect(await waiting).toEqual(successResult("ts1\n"));
 }, 120_000);
 
-test("a ctl daemon reports a server that never was there", async () => {
+test("a ctl daemon reports a server that it has never reached", async () => {
   const { run } = await startDaemon("unix:/nonexistent/db");
   expect(await run("ts-list")).toEqual(
     failureResult("unix:/nonexistent/db: database connection failed (No such file or directory)"),
   );
 });
 
-test("`exit` ends a ctl daemon at once, also while lines wait and the server is gone", async () => {
+test("exit stops a ctl daemon while commands are waiting for an unreachable server", async () => {
   const server = await startServer();
   const { pid, run, appctl } = await startDaemon(server.remote);
   await run("ts-list");
@@ -350,7 +349,7 @@ test("`exit` ends a ctl daemon at once, also while lines wait and the server is 
   await server.restart();
 });
 
-test("what is no request does a ctl daemon no harm", async () => {
+test("a ctl daemon survives malformed requests", async () => {
   const { remote } = await startServer();
   const { socket, run } = await startDaemon(remote);
   for (const text of ["nonsense", '{"id":0', '{"id":0,"method":"run","params":"x"}', "}{", "\0\0\0"]) {
@@ -364,7 +363,7 @@ test("what is no request does a ctl daemon no harm", async () => {
   expect((await run("ts-list")).stdout).toMatch(/\(ts1\)\n$/);
 });
 
-test("a caller of a ctl daemon that is killed takes no other with it", async () => {
+test("killing a client does not affect other clients of a ctl daemon", async () => {
   const { remote } = await startServer();
   const { socket, env, run } = await startDaemon(remote);
   const [file, ...words] = program;
@@ -377,7 +376,7 @@ test("a caller of a ctl daemon that is killed takes no other with it", async () 
   expect(await run("ts-add", "ts1")).toEqual(successResult(""));
 });
 
-test("the --log-file of a ctl daemon says what it ran", async () => {
+test("a ctl daemon logs its commands to --log-file", async () => {
   const { remote } = await startServer();
   const { directory } = makeEnvironment();
   const log = join(directory, "x.log");
@@ -392,7 +391,7 @@ test("the --log-file of a ctl daemon says what it ran", async () => {
   expect(text).toMatch(/WARN\|target type "frob:1" is possibly erroneous\n/);
 });
 
-test("--monitor starts a ctl daemon again when it dies of a mistake, and ends with it otherwise", async () => {
+test("--monitor restarts a ctl daemon after a crash and exits with it otherwise", async () => {
   const { remote } = await startServer();
   const { pid, directory, run, appctl } = await startDaemon(remote, "--monitor", "-u", "x.ctl");
   const monitor = Number(/^PPid:\s*(\d+)$/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]);
@@ -412,9 +411,9 @@ test("--monitor starts a ctl daemon again when it dies of a mistake, and ends wi
   expect(existsSync(pidfile)).toBe(false);
 }, 120_000);
 
-test("a line sees what somebody else has committed before it", async () => {
+test("a command sees earlier commits from other clients", async () => {
   const { remote } = await startServer();
-  // News are slow: they come with the next answer only.
+  // Delay updates until the next reply.
   const held: string[] = [];
   const toClient = (text: string) => {
     held.push(text);

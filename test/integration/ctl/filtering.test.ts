@@ -1,4 +1,4 @@
-// What a line asks the server for: only what it needs. Seen from between the two.
+// Uses a proxy to check that commands request only the rows they need.
 
 import { expect, onTestFinished, test } from "vitest";
 import type { ForwardedMessage } from "#client/test/fixtures/index";
@@ -9,7 +9,7 @@ import { startCtl } from "./programs.ts";
 
 const SWITCHES = 400;
 
-/** A server with many rows, and what passes between it and the program. */
+/** Starts a server with many rows and records its traffic. */
 async function startObservedServer(program: "ovn-ic-nbctl" | "ovn-ic-sbctl") {
   const nb = program === "ovn-ic-nbctl";
   const server = await startStandalone({ schema: nb ? icNb : icSb });
@@ -71,14 +71,14 @@ test.each([
     "wait-until",
     ["wait-until", "Transit_Switch", "ts-number-7", "--", "get", "Transit_Switch", "ts-number-7", "name"],
   ],
-])("%s: the server sends the rows that fit only", async (_, words) => {
+])("%s: the server sends only matching rows", async (_, words) => {
   const run = await startObservedServer("ovn-ic-nbctl");
   const { stdout, received } = await run(...words);
   expect(stdout).toContain("ts-number-7");
   expect(received.match(/ts-number-\d+/g)?.filter((name) => name !== "ts-number-7")).toEqual([]);
 });
 
-test("a uuid asks for one row; a part of one, `.` and several conditions get what they need", async () => {
+test("a UUID fetches one row; UUID prefixes, . and multiple conditions fetch the rows they need", async () => {
   const run = await startObservedServer("ovn-ic-nbctl");
   const uuid = (await run("get", "Transit_Switch", "ts-number-9", "_uuid")).stdout.trim();
   const { stdout, received } = await run("get", "Transit_Switch", uuid, "name");

@@ -1,4 +1,3 @@
-// The manual pages: made from the programs' tables, correct mdoc, and saying what the programs accept.
 
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
@@ -21,19 +20,19 @@ describe.each(["ovn-ic-nbctl", "ovn-ic-sbctl"] as const)("%s(8)", (program) => {
   const page = join(root, "man", `${program}.8`);
   const says = (option: string) => output(...programCommand(program), option);
 
-  test("is as `npm run man` writes it", () => {
+  test("matches the output of npm run man", () => {
     expect(readFileSync(page, "utf8")).toBe(pages.get(`${program}.8`));
   });
 
-  test("is correct", () => {
+  test("is valid mdoc", () => {
     const { stdout } = spawnSync("mandoc", ["-Tlint", page], { encoding: "utf8" });
-    // Whether the pages that it refers to are installed here is another matter.
+    // Referenced pages need not be installed.
     expect(stdout.split("\n").filter((line) => line !== "" && !line.includes("referenced manual"))).toEqual(
       [],
     );
   });
 
-  /** What the page looks like, in lines that don't break. */
+  /** Renders the page without line wrapping. */
   function rendered(): string[] {
     return (
       output("mandoc", "-Tutf8", "-Owidth=900", page)
@@ -51,7 +50,7 @@ describe.each(["ovn-ic-nbctl", "ovn-ic-sbctl"] as const)("%s(8)", (program) => {
     for (const line of says("--commands").trimEnd().split("\n")) {
       const [, options = "", name = "", usage = ""] = /^(.*?),([^,]+),(.*)$/.exec(line) ?? [];
       const entries = lines.filter((one) => new RegExp(`^(\\[--\\S+\\] )*${name}(?= |$)`).test(one));
-      // The notation of the table can't say what trp-add takes.
+      // The command table's notation cannot express the arguments of trp-add.
       const args = name === "trp-add" ? "ROUTER PORT MAC [NETWORK]..." : formatArguments(usage);
       const words = options.match(/--[a-z-]+/g) ?? [];
       const complete = entries.filter(
@@ -78,11 +77,11 @@ describe.each(["ovn-ic-nbctl", "ovn-ic-sbctl"] as const)("%s(8)", (program) => {
     expect([...documented].sort()).toEqual([...listed].sort());
     const help = says("--help");
     const missing = listed.filter((option) => !new RegExp(`${option}(?![a-z-])`).test(help));
-    // The C programs don't list these there either.
+    // OVN's programs also omit these from --help.
     expect(missing.sort()).toEqual(["--commands", "--leader-only", "--max-column-width", "--options"]);
   });
 
-  test("names the environment that the program looks at", () => {
+  test("documents the environment variables that the program reads", () => {
     const text = rendered().join("\n");
     const database = program === "ovn-ic-nbctl" ? "NB" : "SB";
     for (const name of [`OVN_IC_${database}_DB`, "OVN_RUNDIR", "OVS_CTL_TIMEOUT"])
@@ -98,6 +97,6 @@ test.each([
   ["!TABLE *COLUMN?:KEY=VALUE", "TABLE [COLUMN[:KEY]=VALUE]..."],
   ["!TABLE !RECORD !COLUMN +?KEY=VALUE", "TABLE RECORD COLUMN [KEY=]VALUE..."],
   ["!A ?B !?C !?D", "A [B [C [D]]]"],
-])("the usage %j is written %j", (usage, text) => {
+])("renders the usage %j as %j", (usage, text) => {
   expect(formatArguments(usage)).toBe(text);
 });

@@ -1,5 +1,4 @@
-// Peers that speak no OVSDB, or speak it wrongly: one line that names the remote, exit status 1, never a
-// stack.
+// A peer that violates the OVSDB protocol must cause a one-line error naming the remote and exit status 1.
 
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import type { Socket } from "node:net";
@@ -29,14 +28,14 @@ const replyWith =
     });
   };
 
-/** Says something when it is spoken to, and nothing else. */
+/** Replies to any input with fixed data. */
 const sendText =
   (text: string | Buffer): SocketHandler =>
   (socket) => {
     socket.once("data", () => socket.write(text));
   };
 
-/** Has a schema with a column of some type, as a JSON text. */
+/** Serves a schema with a column of the given JSON type. */
 const replyWithSchema =
   (type: string): SocketHandler =>
   (socket) => {
@@ -76,7 +75,7 @@ const BAD_SERVERS: Readonly<Record<string, SocketHandler>> = {
           error: null,
         },
   ),
-  // What says that a type is none must be able to say any type, and in one line.
+  // The error must fit any invalid type on one line.
   ...Object.fromEntries(
     Object.entries({
       "an integer": "12345678901234567890",
@@ -108,13 +107,13 @@ async function listen(peer: SocketHandler): Promise<{ directory: string; remote:
   return { directory, remote: `unix:${join(directory, "s")}` };
 }
 
-/** One line: that the connection failed, and why. */
+/** Matches a one-line connection error with its cause. */
 function failurePattern(name: string, remote: string, where = ""): RegExp {
   return new RegExp(`^${name}: ${where}${remote}: database connection failed \\([ -~…]+\\)\n$`);
 }
 
 describe.each(Object.entries(BAD_SERVERS))("a peer: %s", (_, peer) => {
-  test("is told in one line, for either program, in a batch and through a daemon", async () => {
+  test("causes a one-line error in both programs, in a batch and through a daemon", async () => {
     const { directory, remote } = await listen(peer);
     const environment = {
       PATH: process.env.PATH ?? "",
@@ -143,7 +142,7 @@ describe.each(Object.entries(BAD_SERVERS))("a peer: %s", (_, peer) => {
   });
 });
 
-// Only Node can be told to make the mistake.
+// The fault can be injected only under Node.js.
 test.skipIf(IS_NATIVE)(
   "a mistake in the program itself is an internal error, with where to report it",
   async () => {

@@ -1,5 +1,5 @@
-// The commands that need a newer schema than Debian's. What is expected of transit routers was printed by
-// 26.03.1; of transit switch ports there is no C program yet.
+// Commands that need a newer schema than Debian's. Expected transit router output comes from OVN 26.03.1,
+// which has no commands for transit switch ports.
 
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import type { Server } from "#client/test/fixtures/index";
@@ -18,7 +18,7 @@ afterAll(() => server?.stop());
 
 const mac = "00:00:00:00:00:01";
 
-/** Lines in order, each with what it prints; an error stands without the program's name. */
+/** Runs lines in order and checks their output. Errors omit the program name. */
 async function expectLines(lines: readonly (readonly [string, string])[]): Promise<void> {
   for (const [line, output] of lines) {
     const { stdout, stderr, status } = await nbctl(server.remote, ...splitCommandLine(line));
@@ -28,7 +28,7 @@ async function expectLines(lines: readonly (readonly [string, string])[]): Promi
   }
 }
 
-test("transit routers and their ports are made, shown and deleted", async () => {
+test("creates, shows and deletes transit routers and their ports", async () => {
   await expectLines([
     ["tr-add tr1", ""],
     ["tr-add tr0", ""],
@@ -83,7 +83,7 @@ test("transit routers and their ports are made, shown and deleted", async () => 
   ]);
 });
 
-test("transit switch ports are made, shown and deleted", async () => {
+test("creates, shows and deletes transit switch ports", async () => {
   const hint =
     "Invalid address format. See ovn-ic-nb(5). " +
     "Hint: An Ethernet address must be listed before an IP address, together as a single argument.";
@@ -124,7 +124,7 @@ test("transit switch ports are made, shown and deleted", async () => {
   ]);
 });
 
-test("on a server without these tables such commands say so and write nothing", async () => {
+test("commands fail without writing if the schema lacks their tables", async () => {
   const old = await startStandalone({ schema: "/usr/share/ovn/ovn-ic-nb.ovsschema" });
   onTestFinished(() => old.stop());
   const { status, stderr } = await nbctl(old.remote, "ts-add", "x", "--", "tr-add", "tr0");

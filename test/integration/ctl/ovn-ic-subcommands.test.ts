@@ -1,4 +1,4 @@
-// `ovn-ic nbctl` and `ovn-ic sbctl` are `ovn-ic-nbctl` and `ovn-ic-sbctl`, to the byte.
+// The nbctl and sbctl subcommands must behave exactly like ovn-ic-nbctl and ovn-ic-sbctl.
 import { spawn } from "node:child_process";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { Server } from "#client/test/fixtures/index";
@@ -17,7 +17,7 @@ beforeAll(async () => {
 
 afterAll(() => Promise.all([nb?.stop(), sb?.stop()]));
 
-/** What a program did, with uuids and times left out. */
+/** Returns a program's result with UUIDs and timestamps masked. */
 function run(program: BuiltProgram, args: readonly string[]): Promise<object> {
   const [file, ...words] = programCommand(program);
   return new Promise((resolve, reject) => {
@@ -93,7 +93,7 @@ describe("ovn-ic itself", () => {
     [["snapshot", "save"], "missing required argument 'FILE'"],
     [["route", "explain"], "missing required argument 'PREFIX|IP'"],
     [["ipam", "list", "--jsn"], "unknown option '--jsn'\n(Did you mean --json?)"],
-  ])("says which command of a group is wrong, and how to get help: %j", async (words, problem) => {
+  ])("reports an invalid subcommand with a help hint: %j", async (words, problem) => {
     const name = `ovn-ic ${words.slice(0, 2).join(" ")}`;
     expect(await run("ovn-ic", words)).toEqual({
       stdout: "",
@@ -132,6 +132,6 @@ test.each([
   ],
   [["help", "nix"], ["nix"]],
   [["help", "--nix"], ["--nix"]],
-])("ovn-ic %j says what ovn-ic %j says", async (words, others) => {
+])("ovn-ic %j prints the same as ovn-ic %j", async (words, others) => {
   expect(await run("ovn-ic", words)).toEqual(await run("ovn-ic", others));
 });

@@ -1,4 +1,3 @@
-// How the programs behave as processes: start, output, end; and on servers of another age.
 
 import { spawnSync } from "node:child_process";
 import { once } from "node:events";
@@ -20,7 +19,7 @@ async function startServer(schema: string | object = "/usr/share/ovn/ovn-ic-nb.o
   return server;
 }
 
-/** Node's own modules that a command line loads, beyond those that every process has. */
+/** Lists the built-in modules that a command loads beyond the Node.js baseline. */
 function listLoadedModules(...words: string[]): string {
   const script = `
     process.argv = ${JSON.stringify([process.execPath, "ovn-ic-nbctl", ...words])};
@@ -50,13 +49,13 @@ test.each([["ts-list"], ["ts-add"]])(
   },
 );
 
-test("--version names the program, its version and the schema's", async () => {
+test("--version prints the program name, version and schema version", async () => {
   const { stdout: text } = await runProgram([...programCommand("ovn-ic-nbctl"), "--version"]);
   expect(text).toMatch(/^ovn-ic-nbctl \d+\.\d+\.\d+ \(ovn-ic-tools\)\nDB Schema 1\.4\.0\n$/);
 });
 
-// The runtime of the executable would set variables and run code that lie where somebody happens to stand.
-test("files in the working directory say nothing to a program", () => {
+// By default, the executable's runtime loads variables and code from the working directory.
+test("programs ignore configuration files in the working directory", () => {
   const directory = mkdtempSync(join(tmpdir(), "cwd-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   writeFileSync(join(directory, ".env"), "OVN_IC_NB_DB=unix:/of-a-file\n");
@@ -72,8 +71,8 @@ test("files in the working directory say nothing to a program", () => {
   expect(stderr).toMatch(/^ovn-ic-nbctl: unix:\S+\/ovn_ic_nb_db\.sock: [^\n]+\n$/);
 });
 
-// What runs for long starts itself once more in its own place, if it is the executable.
-test("a file may be one that a shell makes of a command's output", () => {
+// The executable re-executes itself for long-running commands.
+test("a file argument can be a process substitution", () => {
   const line = `${programShellCommand("ovn-ic")} status --watch --config <(echo "no-such-key = 1")`;
   const { stderr } = spawnSync("bash", ["-c", line], { encoding: "utf8" });
   expect(stderr).toMatch(/^ovn-ic status: \/dev\/fd\/\d+: "no-such-key" is nothing that is known there/);
@@ -102,7 +101,7 @@ test.each([">&-", "2>&-", "<&- >&- 2>&-"])(
   },
 );
 
-test("-t ends the process by SIGALRM, after a line in the log", async () => {
+test("-t logs a message and terminates with SIGALRM", async () => {
   const { remote } = await startServer();
   const { signal, stderr, stdout } = await nbctl(remote, "-t", "1", "wait-until", "Transit_Switch", "x");
   expect({ signal, stdout }).toEqual({ signal: "SIGALRM", stdout: "" });
@@ -125,7 +124,7 @@ test.each([
   expect(stderr.endsWith(`|00002|fatal_signal|WARN|terminating with signal ${description}\n`)).toBe(true);
 });
 
-test("output of a program is whole for a reader that is slow, and one that leaves is no error", async () => {
+test("a slow reader gets complete output, and a closed pipe is not an error", async () => {
   const { remote } = await startServer();
   const names = Array.from({ length: 3000 }, (_, i) => `transit-switch-with-a-long-name-${i}`);
   const operations = names.map((name) => ({ op: "insert", table: "Transit_Switch", row: { name } }));
@@ -143,7 +142,7 @@ test("output of a program is whole for a reader that is slow, and one that leave
   expect(await leaving.ended).toMatchObject({ status: 0, stderr: "" });
 });
 
-test("on the newest schema its tables are there, and names are abbreviated against them", async () => {
+test("tables of the newest schema are available and can be abbreviated", async () => {
   const { remote } = await startServer(icNb);
   const words = [
     "--id=@p",
@@ -166,14 +165,14 @@ test("on the newest schema its tables are there, and names are abbreviated again
   );
 });
 
-test("a program refuses a server of another database", async () => {
+test("a program rejects a server with the wrong database", async () => {
   const { remote } = await startServer("/usr/share/ovn/ovn-ic-sb.ovsschema");
   const { status, stderr } = await nbctl(remote, "ts-list");
   expect(status).toBe(1);
   expect(stderr).toMatch(/^ovn-ic-nbctl: unix:\S+: database connection failed \(.*\)\n$/);
 });
 
-test("a word that is nearly a command is followed by a suggestion", async () => {
+test("a misspelled command gets a suggestion", async () => {
   const { status, stderr } = await runProgram([...programCommand("ovn-ic-nbctl"), "ts-ad", "x"]);
   expect(status).toBe(1);
   expect(stderr).toBe("ovn-ic-nbctl: unknown command 'ts-ad'; use --help for help\nDid you mean 'ts-add'?\n");

@@ -1,4 +1,3 @@
-// Starts the built programs as users do.
 
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
@@ -43,7 +42,7 @@ export function startCtl(
   return { process: child, ended };
 }
 
-/** Runs `ovn-ic-nbctl` to its end. */
+/** Runs `ovn-ic-nbctl` and waits for it to exit. */
 export function nbctl(remote: string, ...args: string[]): Promise<CtlProcessResult> {
   return startCtl("ovn-ic-nbctl", remote, ...args).ended;
 }

@@ -1,4 +1,3 @@
-// Lines that run at the same time: each one either happens whole or says why not.
 
 import { execFileSync } from "node:child_process";
 import { expect, onTestFinished, test } from "vitest";
@@ -14,7 +13,7 @@ async function startServer() {
   return server;
 }
 
-test("of several ts-add of one name at once, one succeeds and the others say that it exists", async () => {
+test("exactly one concurrent ts-add of the same name succeeds", async () => {
   const { remote } = await startServer();
   const all = await Promise.all(Array.from({ length: 8 }, () => nbctl(remote, "ts-add", "ts1")));
   expect(all.filter(({ status }) => status === 0)).toHaveLength(1);
@@ -26,7 +25,7 @@ test("of several ts-add of one name at once, one succeeds and the others say tha
 test.each([
   { options: ["--may-exist"], stderr: "", switches: 120 },
   { options: [], stderr: "ovn-ic-nbctl: ts7: a transit switch with this name already exists\n", switches: 1 },
-])("a long line that somebody comes before reads again: $options", async ({ options, stderr, switches }) => {
+])("a long command line rereads after a conflicting commit: $options", async ({ options, stderr, switches }) => {
   const { remote } = await startServer();
   const toServer = (text: string) => {
     if (text.includes('"transact"'))
@@ -40,7 +39,7 @@ test.each([
   expect((await nbctl(remote, "ts-list")).stdout.match(/\n/g)).toHaveLength(switches);
 });
 
-test("keys of one map that are set at once don't lose each other", async () => {
+test("concurrent updates to different keys of a map are all kept", async () => {
   const { remote } = await startServer();
   await nbctl(remote, "ts-add", "ts1");
   const keys = Array.from({ length: 8 }, (_, i) => `k${i}`);
@@ -54,7 +53,7 @@ test("keys of one map that are set at once don't lose each other", async () => {
   expect(stdout).toBe(`{${keys.map((key) => `${key}=x`).join(", ")}}\n`);
 });
 
-test("the row of IC_NB_Global is created once by lines that run at once", async () => {
+test("concurrent commands create a single IC_NB_Global row", async () => {
   const { remote } = await startServer();
   const all = await Promise.all(Array.from({ length: 6 }, () => nbctl(remote, "show")));
   expect(all.map(({ status }) => status)).toEqual(all.map(() => 0));
@@ -63,7 +62,7 @@ test("the row of IC_NB_Global is created once by lines that run at once", async 
   );
 });
 
-test("wait-until goes on when the record comes, and the commands after it see it", async () => {
+test("wait-until resumes when the record appears, and later commands see it", async () => {
   const { remote } = await startServer();
   const words = [
     "wait-until",
@@ -99,7 +98,7 @@ test("a line of several commands is one transaction, with the line as its commen
   expect(JSON.stringify(result)).toContain('"b c"');
 });
 
-test("the leader of a cluster is found among its members, also after it is gone", async () => {
+test("commands find the cluster leader before and after a failover", async () => {
   const cluster = await startCluster({ schema });
   onTestFinished(() => cluster.stop());
   expect(await nbctl(cluster.remotes, "ts-add", "ts1")).toMatchObject({ status: 0, stderr: "" });

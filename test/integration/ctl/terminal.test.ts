@@ -1,4 +1,4 @@
-// What a terminal gets to see, and what a pipe: names of rows are whatever somebody has written.
+// Row names are untrusted, so control characters must be escaped on a terminal.
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,8 +9,7 @@ import { programCommand } from "#test/harness/programs/built-programs";
 import { createTempDirectory, runProgram } from "#test/harness/programs/ic-daemon";
 
 /**
- * A colour, a C1 control that erases the screen, and all that turns the direction of text; a tab and what
- * other scripts are written in.
+ * A colour sequence, a C1 control that clears the screen, bidirectional controls, a tab and non-Latin text.
  */
 const NAME = "ts\u001b[31m\u009b2J\u200e\u200f\u061c\u202e\u2067\r\tä\u05d0\u{1f600}";
 const ESCAPED_NAME = "ts\\x1b[31m\\x9b2J\\u200e\\u200f\\u061c\\u202e\\u2067\\x0d\tä\u05d0\u{1f600}";
@@ -27,10 +26,7 @@ async function startServer(): Promise<Server> {
   return server;
 }
 
-/**
- * What a program shows on a real terminal, standard error included, with its line ends as the program wrote
- * them.
- */
+/** Runs a program on a real terminal. Returns stdout and stderr with their original line endings. */
 async function runOnTerminal(
   command: readonly string[],
   env: NodeJS.ProcessEnv = process.env,
@@ -46,12 +42,12 @@ const commands: readonly (readonly string[])[] = [
   ["list", "Transit_Switch"],
   ["--format=csv", "list", "Transit_Switch"],
   ["--bare", "--columns=name", "list", "Transit_Switch"],
-  // Errors, which repeat what they are about.
+  // Errors that quote their input.
   ["ts-add", NAME],
   ["ts-del", `${NAME}2`],
 ];
 
-test("a terminal gets nothing that it would obey, from whatever command", async () => {
+test("no command writes control sequences to a terminal", async () => {
   const { remote } = await startServer();
   for (const words of commands) {
     const text = await runOnTerminal([...NBCTL_COMMAND, `--db=${remote}`, ...words]);
@@ -69,7 +65,7 @@ test("a terminal gets nothing that it would obey, from whatever command", async 
       "Transit_Switch",
     ]),
   ).toBe(`${ESCAPED_NAME}\n`);
-  // It is a terminal: C's gets it all.
+  // Confirm that this is a terminal where OVN's program prints the sequences unescaped.
   expect(
     await runOnTerminal([
       ...UPSTREAM_NBCTL_COMMAND,
@@ -82,7 +78,7 @@ test("a terminal gets nothing that it would obey, from whatever command", async 
   ).toBe(`${NAME}\n`);
 });
 
-test("a pipe gets byte for byte what C prints", async () => {
+test("output to a pipe is identical to OVN's", async () => {
   const { remote } = await startServer();
   for (const words of commands) {
     const [ours, c] = await Promise.all(
@@ -94,7 +90,7 @@ test("a pipe gets byte for byte what C prints", async () => {
   }
 });
 
-test("a terminal gets nothing that it would obey through a daemon either, nor of a batch's errors", async () => {
+test("daemon output and batch errors are also escaped on a terminal", async () => {
   const { remote } = await startServer();
   const directory = createTempDirectory();
   const env = { ...process.env, OVN_RUNDIR: directory };

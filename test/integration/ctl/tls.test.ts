@@ -1,5 +1,4 @@
-// What the options for TLS mean in the programs: whom they trust, and whom not. The cases are those of
-// packages/ovsdb-client-ts/test/transport.
+// Tests the TLS options with the cases from packages/ovsdb-client-ts/test/transport.
 
 import { existsSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -32,7 +31,7 @@ afterAll(async () => {
   rmSync(dir, { recursive: true });
 });
 
-/** What lines of ours say, with the CAs of the web as the environment has them. */
+/** Runs commands with the public CAs set in the environment. */
 function runCtl(which: "nb" | "sb", ...args: string[]) {
   const environment = { PATH: process.env.PATH ?? "", NODE_EXTRA_CA_CERTS: pki.ca };
   return builtProgramRunner(which, [`--db=${remote}`, ...clientTlsOptions, ...args, "show"], environment);
@@ -57,7 +56,7 @@ test.each(["nb", "sb"] as const)(
   },
 );
 
-test("--bootstrap-ca-cert: a link that leads nowhere is no file to bootstrap", async () => {
+test("--bootstrap-ca-cert rejects a dangling symlink", async () => {
   const link = join(dir, "dangling.pem");
   symlinkSync(join(dir, "nowhere.pem"), link);
   expect(await runCtl("nb", `--bootstrap-ca-cert=${link}`)).toEqual(

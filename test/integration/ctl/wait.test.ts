@@ -1,4 +1,3 @@
-// --wait=sb and sync: what is counted, what is waited for, and when the output comes.
 
 import { expect, onTestFinished, test } from "vitest";
 import { startStandalone, transact } from "#client/test/fixtures/index";
@@ -11,13 +10,13 @@ async function startServer(schema: string | object = icNb) {
   return server;
 }
 
-/** Says, as the controllers do, that the southbound database is as far as `value`. */
+/** Acknowledges sequence number `value`, as the controllers do. */
 function setSbIcCfg(remote: string, value: number) {
   const row = { sb_ic_cfg: value };
   return transact(remote, "OVN_IC_Northbound", { op: "update", table: "IC_NB_Global", where: [], row });
 }
 
-test("--wait: the output comes when the line is committed, the end when the southbound database has caught up", async () => {
+test("--wait prints on commit and exits when IC-SB has caught up", async () => {
   const { remote } = await startServer();
   const { process: child, ended } = startCtl(
     "ovn-ic-nbctl",
@@ -37,7 +36,7 @@ test("--wait: the output comes when the line is committed, the end when the sout
   expect(await ended).toMatchObject({ status: 0, stderr: "" });
 });
 
-test("--wait: a line that changes nothing counts nothing and waits for nothing; sync does both", async () => {
+test("--wait skips the increment and the wait for a no-op, but sync does not", async () => {
   const { remote } = await startServer();
   await nbctl(remote, "ts-add", "ts1");
   expect(await nbctl(remote, "--wait=sb", "--may-exist", "ts-add", "ts1")).toMatchObject({
@@ -58,7 +57,7 @@ test("--wait: a line that changes nothing counts nothing and waits for nothing; 
   expect((await nbctl(remote, "get", "IC_NB_Global", ".", "nb_ic_cfg")).stdout).toBe("2\n");
 });
 
-test("on a server that can't count, --wait=sb says so and nothing is written", async () => {
+test("--wait=sb fails without writing if the schema has no sequence numbers", async () => {
   const { remote } = await startServer("/usr/share/ovn/ovn-ic-nb.ovsschema");
   expect(await nbctl(remote, "--wait=sb", "ts-add", "x")).toMatchObject({
     status: 1,

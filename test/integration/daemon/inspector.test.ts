@@ -1,5 +1,4 @@
-// SIGUSR1 opens a port for debuggers in no form that runs for long, whenever it comes, and each goes on
-// working.
+// SIGUSR1 must neither open the Node.js inspector port nor stop a long-running program.
 
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
@@ -18,7 +17,7 @@ beforeAll(async () => {
 });
 afterAll(() => sandbox?.stop());
 
-/** Sends the signal right after a handler for it is there, in every process of the program. */
+/** Sends the signal in each process as soon as its handler is installed. */
 const SIGNAL_AFTER_HANDLER_SCRIPT = `
   const { on } = process;
   process.on = function (name, listener) {
@@ -35,12 +34,12 @@ const SIGNAL_BEFORE_HANDLER_SCRIPT = `
   while (url() === undefined);
 `;
 
-/** One form, in a directory of its own. */
+/** A way to launch a long-running program in a private directory. */
 interface LaunchMode {
   readonly name: string;
   readonly program: string;
   readonly args: readonly string[];
-  /** Whether it does its work. */
+  /** Checks that the program still works. */
   works(running: RunningProgram): Promise<boolean>;
 }
 
@@ -90,7 +89,7 @@ const LAUNCH_MODES: readonly LaunchMode[] = [
   },
 ];
 
-/** Starts a form; `first` runs in each of its Node.js processes before the program does. */
+/** Starts a program. `first` is preloaded in each of its Node.js processes. */
 async function start(mode: LaunchMode, first: string): Promise<RunningProgram> {
   const directory = createTempDirectory();
   const hook = join(directory, "first.cjs");
@@ -106,7 +105,7 @@ async function start(mode: LaunchMode, first: string): Promise<RunningProgram> {
   onTestFinished(() => stopProcesses(child, directory));
   const running = { directory, env, stdout: () => output.stdout, stderr: () => output.stderr };
   await waitUntil(() => mode.works(running), `${mode.name} works: ${output.stderr}`);
-  // What started one in the background has nothing more to do, but may be a while about it.
+  // The parent of a detached daemon may take a moment to exit.
   if (mode.args.includes("--detach")) await waitUntil(() => child.exitCode !== null, "the starter has ended");
   return running;
 }
@@ -122,7 +121,7 @@ function tryKill(pid: number): void {
   try {
     process.kill(pid, "SIGTERM");
   } catch {
-    // It has ended already.
+    // The process has already exited.
   }
 }
 
@@ -160,8 +159,8 @@ function listListeningPorts(pid: number): string[] {
   });
 }
 
-describe.each(LAUNCH_MODES)("SIGUSR1 opens no port for debuggers of $name", (mode) => {
-  test("a signal that comes at once, and one that comes late", async () => {
+describe.each(LAUNCH_MODES)("SIGUSR1 does not open the inspector of $name", (mode) => {
+  test("when sent at startup or later", async () => {
     const running = await start(mode, SIGNAL_AFTER_HANDLER_SCRIPT);
     const pids = findProcesses(running.directory);
     expect(pids.length).toBeGreaterThan(0);
@@ -172,7 +171,7 @@ describe.each(LAUNCH_MODES)("SIGUSR1 opens no port for debuggers of $name", (mod
     expect(running.stderr()).not.toContain("Debugger");
   });
 
-  test("one that came before the program's first line", async () => {
+  test("when sent before the program's first line", async () => {
     const running = await start(mode, SIGNAL_BEFORE_HANDLER_SCRIPT);
     const pids = findProcesses(running.directory);
     await waitUntil(() => pids.flatMap(listListeningPorts).length === 0, "the ports are closed");

@@ -1,4 +1,3 @@
-// ovn-ic(8): made from the program's tables, correct mdoc, and saying what the program accepts.
 
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -12,7 +11,7 @@ import { formatManPages } from "#scripts/man/man-pages";
 import { DetachedDaemon, OVN_IC_COMMAND, ROOT, runProgram } from "#test/harness/programs/ic-daemon";
 
 const page = join(ROOT, "man/ovn-ic.8");
-/** Of files, and written by hand. */
+/** Handwritten pages for file formats. */
 const FORMATS = ["ovn-ic-config.5", "ovn-ic-snapshot.5"];
 let text = "";
 
@@ -25,7 +24,7 @@ beforeAll(async () => {
     .join("");
 });
 
-test("the pages of ovn-ic are as `npm run man` writes them, correct, and in the package", async () => {
+test("the ovn-ic pages match npm run man, are valid mdoc and are packaged", async () => {
   const written = FORMATS.map((name) => [name, readFileSync(join(ROOT, "man", name), "utf8")] as const);
   const pages = [...(await formatManPages(ROOT)), ...written];
   const { man } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
@@ -34,7 +33,7 @@ test("the pages of ovn-ic are as `npm run man` writes them, correct, and in the 
     const file = join(ROOT, "man", name);
     expect(readFileSync(file, "utf8"), name).toBe(expected);
     const { stdout } = spawnSync("mandoc", ["-Tlint", file], { encoding: "utf8" });
-    // Whether the pages that it refers to are installed here is another matter.
+    // Referenced pages need not be installed.
     const problems = stdout
       .split("\n")
       .filter((line) => line !== "" && !/referenced manual|mandoc\.db/.test(line));
@@ -42,7 +41,7 @@ test("the pages of ovn-ic are as `npm run man` writes them, correct, and in the 
   }
 });
 
-test("ovn-ic-config(5): its example can be read, and it names all that there is for TLS", () => {
+test("ovn-ic-config(5) has a valid example and lists every TLS setting", () => {
   const source = readFileSync(join(ROOT, "man/ovn-ic-config.5"), "utf8");
   const [, example = ""] = /^\.Bd -literal[^\n]*\n(.*?)^\.Ed$/ms.exec(source) ?? [];
   const file = join(mkdtempSync(join(tmpdir(), "config-")), "config.toml");

@@ -1,5 +1,4 @@
-// What whoever reaches the address of `--metrics-listen` can't do: have it work for them alone, hold it up,
-// or read it by way of a browser.
+// Clients of `--metrics-listen` must not be able to monopolize or block the daemon, or use DNS rebinding.
 
 import type { Socket } from "node:net";
 import { connect } from "node:net";
@@ -11,7 +10,7 @@ import { DetachedDaemon, OVN_IC_COMMAND, runProgram } from "#test/harness/progra
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { waitUntil } from "#test/harness/wait";
 
-/** Without databases: it can be asked all the same. */
+/** Starts a daemon without databases, which still serves metrics. */
 async function start(...args: string[]): Promise<{ daemon: DetachedDaemon; port: number }> {
   return await startWith({}, ...args);
 }
@@ -23,7 +22,7 @@ async function startWith(databases: NodeJS.ProcessEnv, ...args: string[]) {
   return { daemon, port: Number(/:(\d+)\/metrics$/.exec(output)?.[1]) };
 }
 
-/** One connection, and all that comes over it. */
+/** Opens a connection and collects the received data. */
 class RawHttpClient {
   readonly socket: Socket;
   readonly connected: Promise<void>;
@@ -37,7 +36,7 @@ class RawHttpClient {
     this.socket.on("data", (chunk: Buffer) => {
       this.received += chunk.toString();
     });
-    // To be turned out is what is expected.
+    // The server is expected to reset the connection.
     this.socket.on("error", () => this.socket.destroy());
     onTestFinished(() => void this.socket.destroy());
   }
@@ -47,7 +46,7 @@ class RawHttpClient {
   }
 }
 
-/** What is answered to a text, until the connection is closed. */
+/** Sends text and returns everything received until the connection closes. */
 async function sendRequest(port: number, text: string): Promise<RawHttpClient> {
   const peer = new RawHttpClient(port);
   peer.socket.write(text);
@@ -59,7 +58,7 @@ const request = (path: string, host = "127.0.0.1") => `GET ${path} HTTP/1.1\r\nH
 const isAlive = async (port: number) =>
   (await sendRequest(port, request("/healthz"))).received.endsWith("\r\n\r\nok\n");
 
-test("the metrics' port takes one request a connection: the second is not answered, be it in one piece or later", async () => {
+test("the metrics server answers only the first request on a connection", async () => {
   const { port } = await start();
   const inOne = await sendRequest(port, request("/healthz").repeat(3));
   expect(inOne.statuses).toEqual([200]);
@@ -73,7 +72,7 @@ test("the metrics' port takes one request a connection: the second is not answer
   expect(later.statuses).toEqual([200]);
 });
 
-test("at the metrics' port who asks and asks and reads nothing is closed, and a probe beside it is answered", async () => {
+test("the metrics server drops a client that never reads and still answers probes", async () => {
   const { port } = await start();
   const deaf = new RawHttpClient(port);
   deaf.socket.pause();
@@ -85,14 +84,14 @@ test("at the metrics' port who asks and asks and reads nothing is closed, and a 
   await deaf.connected;
   askOn();
   expect(await isAlive(port)).toBe(true);
-  // What was received is not read before the end, so that the end can be seen.
+  // Drain the received data so that the close event fires.
   const ended = new Promise((resolve) => deaf.socket.once("error", resolve));
   await Promise.race([ended, deaf.closed]);
   deaf.socket.destroy();
   expect(await isAlive(port)).toBe(true);
 });
 
-test("at the metrics' port who says nothing, or half of a head, is closed", async () => {
+test("the metrics server closes idle connections and incomplete requests", async () => {
   const { port } = await start();
   const silent = new RawHttpClient(port);
   const half = new RawHttpClient(port);
@@ -101,7 +100,7 @@ test("at the metrics' port who says nothing, or half of a head, is closed", asyn
   expect([silent.received, half.received]).toEqual(["", ""]);
 });
 
-test("when the metrics' port has too many connections, the oldest goes, and the newest is answered", async () => {
+test("the metrics server drops the oldest connection at its connection limit", async () => {
   const { port } = await start();
   const first = new RawHttpClient(port);
   await first.connected;
@@ -111,7 +110,7 @@ test("when the metrics' port has too many connections, the oldest goes, and the 
   for (const { socket } of others) socket.destroy();
 });
 
-test("at the metrics' port what is no request, or too long, is refused", async () => {
+test("the metrics server rejects malformed and oversized requests", async () => {
   const { port } = await start();
   const statuses = async (text: string) => (await sendRequest(port, text)).statuses;
   expect(await statuses("x\r\n\r\n")).toEqual([400]);
@@ -128,7 +127,7 @@ test("at the metrics' port what is no request, or too long, is refused", async (
   expect(head.received).toMatch(/^HTTP\/1\.1 200 OK\r\n.*content-length: 3\r\n.*\r\n\r\n$/is);
 });
 
-test("a web page that has a name of its own lead to the metrics' port is not answered; names that are ours are", async () => {
+test("the metrics server rejects foreign Host headers and accepts its own names", async () => {
   const { port } = await start("--metrics-host=zone1.example");
   const statusFor = async (host: string) => (await sendRequest(port, request("/metrics", host))).statuses;
   for (const host of [
@@ -150,7 +149,7 @@ test("a web page that has a name of its own lead to the metrics' port is not ans
   expect(await statusFor("a b")).toEqual([400]);
 });
 
-test("one text of metrics serves many", async () => {
+test("scrapes share a cached response", async () => {
   const { port } = await start();
   const bodies = await Promise.all(
     Array.from(
@@ -158,12 +157,12 @@ test("one text of metrics serves many", async () => {
       async () => (await sendRequest(port, request("/metrics"))).received.split("\r\n\r\n")[1],
     ),
   );
-  // Each text that is made has another CPU time.
+  // Each newly rendered response has a different CPU time.
   expect(new Set(bodies).size).toBeLessThan(bodies.length);
   expect(bodies[0]).toContain("process_cpu_seconds_total");
 });
 
-test("however many zones there are, and whatever they are called: a metric has 1000 series, and the rest is counted", async () => {
+test("a metric is limited to 1000 series, and omitted series are counted", async () => {
   const sandbox = await startSandbox({ azs: ["az1"], northd: false, schemas: writeNewestSchemas() });
   onTestFinished(() => sandbox.stop());
   const az1 = sandbox.azs.get("az1");
@@ -177,7 +176,7 @@ test("however many zones there are, and whatever they are called: a metric has 1
     `name=${name}`,
   ]);
   await sandbox.run("ovn-ic-sbctl", words.slice(1));
-  // The system's program doesn't know the column.
+  // The installed program does not support this column.
   const nbctl = [...programCommand("ovn-ic-nbctl"), `--db=${sandbox.icNb}`];
   expect(await runProgram([...nbctl, "set", "IC_NB_Global", ".", "nb_ic_cfg=7"])).toMatchObject({
     status: 0,
@@ -185,7 +184,7 @@ test("however many zones there are, and whatever they are called: a metric has 1
   const text = async () => (await sendRequest(port, request("/metrics"))).received;
   const leftOut = /^ovn_ic_series_left_out\{metric="ovn_ic_az_config_lag"\} 6$/m;
   await waitUntil(async () => leftOut.test(await text()), "six are left out");
-  // Those that lag are shown.
+  // Lagging zones are included.
   await waitUntil(
     async () => ((await text()).match(/^ovn_ic_az_config_lag\{.*\} 7$/gm) ?? []).length === 1000,
     "lags",

@@ -1,4 +1,3 @@
-// What `--metrics-listen` serves, a real Prometheus that reads it, and the files in contrib that go with it.
 
 import { spawn } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -26,7 +25,7 @@ beforeAll(async () => {
 });
 afterAll(() => sandbox?.stop());
 
-/** Starts a daemon; gives the address of its metrics. */
+/** Starts a daemon and returns its metrics address. */
 async function start(databases: NodeJS.ProcessEnv): Promise<{ daemon: DetachedDaemon; address: string }> {
   const daemon = await DetachedDaemon.start(OVN_IC_COMMAND, {
     args: ["-vconsole:off", "--metrics-listen=0"],
@@ -53,7 +52,7 @@ async function readMetric(address: string, series: string): Promise<number> {
   return line === undefined ? Number.NaN : Number(line.slice(series.length));
 }
 
-test("the metrics of an active controller", async () => {
+test("an active controller exports its metrics", async () => {
   const { daemon, address } = await start(getZoneEnv());
   await waitUntil(async () => (await get(address, "/readyz"))[0] === 200, "it is ready");
   await waitUntil(async () => (await readMetric(address, "ovn_ic_status")) === 1, "it is active");
@@ -84,7 +83,7 @@ test("the metrics of an active controller", async () => {
   expect(await get(address, "/readyz")).toEqual([200, "ok\n"]);
 });
 
-test("metrics of routes, and of why some aren't there", async () => {
+test("metrics count routes and the reasons for dropped routes", async () => {
   const { address } = await start(getZoneEnv());
   const nbctl = (...words: string[]) => sandbox.run("ovn-nbctl", words, "az1");
   await sandbox.run("ovn-ic-nbctl", ["--may-exist", "ts-add", "ts1"]);
@@ -119,7 +118,7 @@ test("without databases the daemon is alive, and not ready", async () => {
   expect((await fetch(`http://${address}/metrics`, { method: "POST" })).status).toBe(405);
 });
 
-test("an address for metrics that can't be had, or is none, keeps the daemon from starting", async () => {
+test("the daemon fails to start with an invalid or unavailable metrics address", async () => {
   const { daemon, address } = await start({});
   const env = buildDaemonEnv(createTempDirectory());
   for (const [where, reason] of [
@@ -135,7 +134,7 @@ test("an address for metrics that can't be had, or is none, keeps the daemon fro
   await daemon.stop();
 });
 
-test("Prometheus's rules in contrib say what they should", async () => {
+test("the Prometheus rules in contrib pass their tests", async () => {
   const directory = join(contrib, "prometheus");
   const promtool = (...words: string[]) => runProgram(["promtool", ...words]);
   expect(await promtool("test", "rules", join(directory, "ovn-ic.rules.test.yml"))).toMatchObject({
@@ -152,7 +151,7 @@ function findReferencedMetrics(): Set<string> {
   return new Set(text.join("\n").match(/\b(ovn_ic|process)_[a-z_]+\b/g));
 }
 
-test("Prometheus's rules and the dashboard use metrics that there are", () => {
+test("the rules and the dashboard use only existing metrics", () => {
   const known = Object.keys(METRICS);
   const unknown = [...findReferencedMetrics()].filter(
     (name) => !known.includes(name.replace(/_bucket$/, "")),
@@ -160,7 +159,7 @@ test("Prometheus's rules and the dashboard use metrics that there are", () => {
   expect(unknown).toEqual([]);
 });
 
-test("a Prometheus reads a running controller, and can evaluate every expression of the dashboard", async () => {
+test("Prometheus scrapes a controller and evaluates every dashboard expression", async () => {
   const { address } = await start(getZoneEnv());
   const directory = createTempDirectory();
   const config = {
@@ -204,13 +203,13 @@ test("a Prometheus reads a running controller, and can evaluate every expression
   }
 });
 
-/** Of Prometheus' HTTP API. */
+/** Response from the Prometheus HTTP API. */
 interface PrometheusResponse {
   readonly status: string;
   readonly data: { readonly result: readonly unknown[] };
 }
 
-/** A port that nobody listens at now. */
+/** Returns a free port. */
 async function findFreePort(): Promise<number> {
   const { createServer } = await import("node:net");
   const server = createServer();

@@ -1,4 +1,3 @@
-// Databases that can't be used: away, behind TLS files that are wrong, or something else that listens there.
 
 import { symlinkSync, writeFileSync } from "node:fs";
 import type { Server } from "node:http";
@@ -32,7 +31,7 @@ function getDatabaseEnv(): NodeJS.ProcessEnv {
 const warnings = (daemon: DetachedDaemon) =>
   daemon.log.filter((line) => /^[a-z_]+\|(WARN|ERR|EMER)\|/.test(line));
 
-test("a database that is away is one warning, which says what is stopped by it; `status` says it too", async () => {
+test("an unreachable database is logged once with its impact and appears in status", async () => {
   const directory = createTempDirectory();
   const socket = join(directory, "ic-sb.sock");
   const args = ["-vconsole:off", `--ic-sb-db=unix:${socket}`];
@@ -58,7 +57,7 @@ test("a database that is away is one warning, which says what is stopped by it; 
   expect(warnings(daemon)).toHaveLength(1);
 });
 
-test("`status` and a metric say that nothing is written, since the interconnection is another one", async () => {
+test("status and a metric show that writes are suspended after an IC database is replaced", async () => {
   const nbctl = (...args: readonly string[]) => sandbox.run("ovn-nbctl", [...args], "az1");
   const mark = ["--", "set", "Logical_Switch", "ts1", "other_config:interconn-ts=ts1"];
   const diagnostic = ["--", "set", "NB_Global", ".", "external_ids:interconn-nb=another"];
@@ -89,7 +88,7 @@ async function runDaemonAndSync(args: readonly string[], detach: boolean) {
   );
 }
 
-test("TLS files that can't be used are errors at the start", async () => {
+test("invalid TLS files cause an error at startup", async () => {
   const { ca, clientKey, clientCert, otherClientKey } = await makeCertificates(createTempDirectory());
   const garbage = join(createTempDirectory(), "garbage.pem");
   writeFileSync(garbage, "no PEM\n");
@@ -131,12 +130,12 @@ test("TLS files that can't be used are errors at the start", async () => {
     ))
       expect(ended).toEqual({ stdout: "", stderr: `${name}: ${remote}: ${message}\n`, status: 1 });
   }
-  // Who uses no TLS needs no files.
+  // The files are not required unless a remote uses TLS.
   const daemon = await DetachedDaemon.start(OVN_IC_COMMAND, { args: ["-vconsole:off", "-p", "/nix/key"] });
   expect(daemon.startResult).toMatchObject({ status: 0 });
 });
 
-/** Something that is no OVSDB server. */
+/** Starts a server that does not implement OVSDB. */
 async function startHttpPeer(): Promise<string> {
   const server: Server = createServer((_, response) => response.end("hello\n"));
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
@@ -145,7 +144,7 @@ async function startHttpPeer(): Promise<string> {
   return `tcp:127.0.0.1:${typeof address === "object" ? address?.port : 0}`;
 }
 
-test("a peer that speaks no OVSDB is named, in one line", async () => {
+test("a non-OVSDB peer is reported in one line", async () => {
   const remote = await startHttpPeer();
   const output = `${remote}: the peer does not speak OVSDB: `;
   const env = buildDaemonEnv(createTempDirectory(), { ...getDatabaseEnv(), OVN_IC_SB_DB: remote });

@@ -1,4 +1,3 @@
-// The daemon as a service: what it tells systemd, and the files in contrib.
 
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
@@ -21,7 +20,7 @@ import { waitUntil } from "#test/harness/wait";
 
 const contrib = join(ROOT, "contrib");
 
-/** What systemd does. */
+/** Receives notifications as systemd does. */
 async function listenForNotifications(
   directory: string,
 ): Promise<{ socket: string; messages: () => string[] }> {
@@ -44,7 +43,7 @@ function start(command: readonly string[], directory: string, env: NodeJS.Proces
   return child;
 }
 
-test("the daemon tells systemd when it is ready, that it is alive, and when it ends", async () => {
+test("the daemon sends ready, watchdog and stopping notifications to systemd", async () => {
   const directory = createTempDirectory();
   const { socket, messages } = await listenForNotifications(directory);
   const child = start(OVN_IC_COMMAND, directory, { NOTIFY_SOCKET: socket, WATCHDOG_USEC: "100000" });
@@ -56,14 +55,14 @@ test("the daemon tells systemd when it is ready, that it is alive, and when it e
   await waitUntil(() => messages().includes("STOPPING=1"), "it says that it ends");
 });
 
-test("without koffi the daemon has systemd-notify tell", async () => {
+test("the daemon falls back to systemd-notify without koffi", async () => {
   const directory = createTempDirectory();
   const { socket, messages } = await listenForNotifications(directory);
   start(installProgram("ovn-ic", directory), directory, { NOTIFY_SOCKET: socket });
   await waitUntil(() => messages().some((one) => one.includes("READY=1 STATUS=standby")), "it is ready");
 });
 
-test("the unit for systemd is correct, and lets the service do little", async () => {
+test("the systemd unit is valid and restricts the service", async () => {
   const directory = createTempDirectory();
   const unit = readFileSync(join(contrib, "systemd/ovn-ic.service"), "utf8");
   const file = join(directory, "ovn-ic.service");
@@ -92,7 +91,7 @@ function checkOptions(words: readonly string[]): void {
   ).toEqual([]);
 }
 
-test("the recipe of the image is correct, and doesn't run as root", () => {
+test("the container build file is valid and uses a non-root user", () => {
   const recipe = readFileSync(join(contrib, "Containerfile"), "utf8");
   expect(validate(recipe).map(({ message }) => message)).toEqual([]);
   expect(
@@ -106,7 +105,7 @@ test("the recipe of the image is correct, and doesn't run as root", () => {
   );
 });
 
-test("the base of the image has a digest, and its packages are those of the lock file, whose scripts don't run", () => {
+test("the image pins its base by digest and installs locked packages without scripts", () => {
   const recipe = readFileSync(join(contrib, "Containerfile"), "utf8");
   const commands = recipe.replaceAll(/^#.*$/gm, "").replaceAll("\\\n", " ");
   expect(commands).toMatch(/^ARG NODE_IMAGE=\S+@sha256:[0-9a-f]{64}$/m);
@@ -119,7 +118,7 @@ test("the base of the image has a digest, and its packages are those of the lock
   }
 });
 
-test("the image is built from what .dockerignore lets through, and from nothing else", async () => {
+test("the image builds from only the files that .dockerignore allows", async () => {
   const lines = readFileSync(join(ROOT, ".dockerignore"), "utf8")
     .split("\n")
     .filter((line) => line !== "" && !line.startsWith("#"));
@@ -141,7 +140,7 @@ test("the image is built from what .dockerignore lets through, and from nothing 
   expect(version.stdout).toMatch(/^ovn-ic \d/);
 });
 
-test("the forge looks at the signatures of packages, with actions that can't change", () => {
+test("GitHub workflows verify package signatures and pin their actions", () => {
   const workflow: Workflow = parse(readFileSync(join(ROOT, ".github/workflows/supply-chain.yml"), "utf8"));
   const steps = Object.values(workflow.jobs).flatMap((job) => job.steps);
   expect(steps.map(({ run }) => run)).toContain("npm audit signatures");
@@ -188,7 +187,7 @@ interface Container {
   readonly livenessProbe: { readonly httpGet: object };
 }
 
-test("the Kubernetes example runs two, with options and paths that there are", () => {
+test("the Kubernetes example runs two replicas with valid options and paths", () => {
   const [{ spec }] = readKubernetesManifests();
   expect(spec.replicas).toBe(2);
   const [container] = spec.template.spec.containers;
@@ -202,7 +201,7 @@ test("the Kubernetes example runs two, with options and paths that there are", (
   expect(container.livenessProbe.httpGet).toEqual({ path: "/healthz", port: "metrics" });
 });
 
-test("in the Kubernetes example only Prometheus reaches the pods, and only the metrics", () => {
+test("the Kubernetes example admits only Prometheus, on the metrics port", () => {
   const [deployment, { kind, metadata, spec }] = readKubernetesManifests();
   expect([kind, metadata.namespace]).toEqual(["NetworkPolicy", deployment.metadata.namespace]);
   expect(spec.podSelector).toEqual(deployment.spec.selector);

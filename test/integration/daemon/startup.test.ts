@@ -1,5 +1,3 @@
-// How the daemon starts: files, modes, refusals, the background, another user, and a monitor. No databases
-// are needed for that.
 
 import { spawn } from "node:child_process";
 import { chmodSync, existsSync, readFileSync, readlinkSync, statSync, writeFileSync } from "node:fs";
@@ -19,7 +17,7 @@ import { waitUntil } from "#test/harness/wait";
 const start = (options: Parameters<typeof DetachedDaemon.start>[1] = {}) =>
   DetachedDaemon.start(OVN_IC_COMMAND, options);
 
-test("--detach returns when the pidfile is locked and the socket listens; modes are those of C", async () => {
+test("--detach returns once the pidfile is locked and the socket listens, with OVN's file modes", async () => {
   const daemon = await start({ args: ["-vconsole:off"] });
   expect(daemon.startResult).toEqual({ stdout: "", stderr: "", status: 0 });
   expect(await daemon.appctl("status")).toEqual({ stdout: "Status: standby\n", stderr: "", status: 0 });
@@ -57,7 +55,7 @@ test("the daemon logs its reconnect backoff until it reaches the limit of 1 s", 
   expect(pauses().map((seconds) => Math.ceil(seconds * 4) / 4)).toEqual([0.25, 0.5]);
 });
 
-test("a locked pidfile keeps other daemons from starting; what a dead one left is replaced", async () => {
+test("a locked pidfile blocks a second daemon, and a stale pidfile is replaced", async () => {
   const daemon = await start({ args: ["-vconsole:off"] });
   const again = [...OVN_IC_COMMAND, "--pidfile", "--detach", "-vconsole:off"];
   expect(await runProgram(again, daemon.env)).toEqual({
@@ -69,7 +67,7 @@ test("a locked pidfile keeps other daemons from starting; what a dead one left i
   process.kill(pid, "SIGKILL");
   await waitForProcessExit(pid);
   expect([existsSync(daemon.pidfile), existsSync(socket)]).toEqual([true, true]);
-  // The number of a living process that has no lock on the file means nothing.
+  // A live pid is ignored unless that process holds the lock.
   writeFileSync(daemon.pidfile, `${process.pid}\n`);
   const next = await start({ args: ["-vconsole:off"], directory: daemon.directory });
   expect(next.startResult).toEqual({ stdout: "", stderr: "", status: 0 });
@@ -113,7 +111,7 @@ test.each([
   },
 );
 
-test("of ten daemons that start at once with one pidfile, one runs", async () => {
+test("only one of ten concurrent daemons with the same pidfile starts", async () => {
   const directory = createTempDirectory();
   const env = buildDaemonEnv(directory);
   writeFileSync(join(directory, "ovn-ic.pid"), "999999\n");
@@ -150,7 +148,7 @@ test.each([
   }
 });
 
-test("--user: files belong to that user, and the process has no more rights than that one", async () => {
+test("--user sets file ownership and drops privileges", async () => {
   const directory = createTempDirectory();
   const { status } = await runProgram(["chmod", "777", directory]);
   expect(status).toBe(0);
@@ -177,7 +175,7 @@ test("--user with --metrics-listen starts from an install directory that the use
   expect(daemon.log).toContainEqual(expect.stringContaining("metrics at http://127.0.0.1:"));
 });
 
-test("--monitor starts the daemon again when it dies of a mistake, with the same pidfile, and ends with it", async () => {
+test("--monitor restarts a crashed daemon with the same pidfile and exits with it", async () => {
   const daemon = await start({ args: ["-vconsole:off", "--monitor"] });
   const { pid } = daemon;
   const parent = Number(/^PPid:\t(\d+)$/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]);
@@ -192,7 +190,7 @@ test("--monitor starts the daemon again when it dies of a mistake, with the same
   await waitUntil(() => !isAlive(parent), "the monitor has ended too");
 });
 
-test("in the foreground the daemon runs until a signal; what it says goes to stderr", async () => {
+test("a foreground daemon logs to stderr and runs until signalled", async () => {
   const env = buildDaemonEnv(createTempDirectory());
   const child = spawn(OVN_IC_COMMAND[0] ?? "", [...OVN_IC_COMMAND.slice(1), "--unixctl=none"], {
     env,
@@ -212,7 +210,7 @@ test("in the foreground the daemon runs until a signal; what it says goes to std
   );
 });
 
-test("--dump-inc-proc-graph: what feeds which planner", async () => {
+test("--dump-inc-proc-graph prints the inputs of each reconciler", async () => {
   const { stdout } = await runProgram([...OVN_IC_COMMAND, "--dump-inc-proc-graph=gateways"]);
   expect(stdout).toMatch(/^digraph "Incremental-Processing-Engine" \{\n\trankdir=LR;\n/);
   expect(stdout).toContain('\t"SB_chassis" -> "gateways" [label=""];\n');

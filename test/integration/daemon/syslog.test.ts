@@ -1,5 +1,4 @@
-// Each line of the log reaches a real receiver, whatever the way; and looks there as those of the C program
-// do.
+// Every syslog method must deliver each line to a real receiver in the same format as OVN's ovn-ic.
 
 import { createSocket } from "node:dgram";
 import { readFileSync } from "node:fs";
@@ -15,14 +14,14 @@ import {
 } from "#test/harness/programs/ic-daemon";
 import { waitUntil } from "#test/harness/wait";
 
-/** Gives a command a /dev of its own, whose log is a socket elsewhere. */
+/** Runs a command with a private /dev whose log socket is redirected. */
 const PRIVATE_DEV_SCRIPT = `
   mount -t tmpfs tmpfs /dev && mknod -m 666 /dev/null c 1 3 && mknod -m 666 /dev/urandom c 1 9 && ln -s "$0" /dev/log && exec "$@"`;
 
-/** Where datagrams arrive, and how a daemon is led there. */
+/** A syslog destination and the options that select it. */
 interface Receiver {
   readonly args: readonly string[];
-  /** What stands before the command. */
+  /** Wrapper command. */
   readonly launcher?: readonly string[];
   readonly received: () => readonly string[];
 }
@@ -59,7 +58,7 @@ async function startLibcReceiver(): Promise<Receiver> {
 }
 
 const TIME = "(time)";
-/** That of C's first lines is another one: it forks after them. */
+/** OVN's ovn-ic forks after its first lines, so their pid differs. */
 const PID = "(pid)";
 const SYSLOG_METHODS: Readonly<Record<string, readonly [() => Promise<Receiver>, (line: Line) => string]>> = {
   "the C library's way, by default": [
@@ -107,7 +106,7 @@ describe.each([
   });
 });
 
-test("nothing is sent to syslog where that is asked for, and a place that is none is said", async () => {
+test("syslog can be disabled, and an invalid destination is reported", async () => {
   const { args, received } = await startUnixReceiver();
   const words = [...args, "-vsyslog:off", "-vconsole:off", "--syslog-target=nonsense:x"];
   const daemon = await DetachedDaemon.start(OVN_IC_COMMAND, { args: words });

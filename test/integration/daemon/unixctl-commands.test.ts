@@ -1,4 +1,3 @@
-// The daemon on real databases: what its control socket says, what its log says, and what its signals do.
 
 import { existsSync, readFileSync, renameSync } from "node:fs";
 import { join } from "node:path";
@@ -54,7 +53,7 @@ test("the daemon registers the zone; a healthy run logs no warning", async () =>
   expect(output).toContain("ovn_ic|INFO|OVN ISB lock acquired. This ovn-ic instance is now active.");
 });
 
-test("on request it logs each transaction, and each message", async () => {
+test("debug logging shows each transaction and message", async () => {
   const daemon = await start();
   await waitForLogLine(daemon, ACTIVE_LOG_LINE);
   expect(await runAppctl(daemon, "vlog/set", "file:txn:dbg", "file:jsonrpc:dbg")).toBe("");
@@ -70,7 +69,7 @@ test("on request it logs each transaction, and each message", async () => {
   await daemon.appctl("exit");
 });
 
-test("paused, the daemon gives up both locks and writes nothing until it is resumed", async () => {
+test("a paused daemon releases both locks and writes nothing until resumed", async () => {
   const first = await start();
   await waitForLogLine(first, ACTIVE_LOG_LINE);
   const second = await start();
@@ -89,7 +88,7 @@ test("paused, the daemon gives up both locks and writes nothing until it is resu
   await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", "name=az2"], "az1");
   expect(first.log).toContain("ovn_ic|INFO|This ovn-ic instance is now paused.");
 
-  // Both are connected, and nobody may act.
+  // Both are connected, but neither is active.
   await waitUntil(
     async () => (await runAppctl(second, "nb-connection-status")) === "connected\n",
     "it reads",
@@ -104,8 +103,8 @@ test("paused, the daemon gives up both locks and writes nothing until it is resu
   expect(first.log.filter((line) => /lock lost|WARN|ERR|EMER/.test(line))).toEqual([]);
 });
 
-test("the control socket tells the engine's counts: full passes, incremental runs, times", async () => {
-  // Routes come late, and with them a part of the first pass.
+test("the control socket reports full passes, incremental runs and timings", async () => {
+  // Routes load later, which delays part of the first pass.
   const ahead = await OvsdbClient.connect({ remotes: sandbox.icSb, database: "OVN_IC_Southbound" });
   onTestFinished(() => ahead.close());
   await ahead.lock("ovn_ic_dump").acquire();
@@ -132,7 +131,7 @@ test("the control socket tells the engine's counts: full passes, incremental run
   expect(await stat("recompute")).toBe(0);
 });
 
-test("SIGHUP opens the log anew; USR1, USR2 and PIPE do nothing; TERM ends the daemon like `exit`", async () => {
+test("SIGHUP reopens the log, SIGUSR1, SIGUSR2 and SIGPIPE are ignored, and SIGTERM exits cleanly", async () => {
   const daemon = await start();
   await waitForLogLine(daemon, ACTIVE_LOG_LINE);
   const { pid } = daemon;
@@ -146,7 +145,7 @@ test("SIGHUP opens the log anew; USR1, USR2 and PIPE do nothing; TERM ends the d
   expect(daemon.log.join()).not.toContain("lock lost");
 });
 
-test("rows with long names, of whatever zone, make short lines in the log, and few of them", async () => {
+test("log lines about rows with long names are truncated and rate limited", async () => {
   const long = (n: number) => `gw-${"x".repeat(20_000)}${n}${"x".repeat(20_000)}`;
   for (let n = 0; n < 3; n++) {
     await sandbox.run("ovn-sbctl", ["chassis-add", long(n), "geneve", `192.0.2.${n + 1}`], "az1");
@@ -162,7 +161,7 @@ test("rows with long names, of whatever zone, make short lines in the log, and f
   const daemon = await start();
   await waitForLogLine(daemon, ACTIVE_LOG_LINE);
   await waitUntil(() => daemon.log.some((line) => line.includes("|WARN|")), "it warns");
-  // All three are looked at in one pass, and after that one.
+  // All three rows are processed in the same pass.
   const passes = async () => Number(await runAppctl(daemon, "coverage/read-counter", "scheduler_full_pass"));
   const before = await passes();
   expect(await runAppctl(daemon, "inc-engine/recompute")).toBe("");
@@ -178,7 +177,7 @@ test("rows with long names, of whatever zone, make short lines in the log, and f
   }
 });
 
-test("--log-format=json: an object a line", async () => {
+test("--log-format=json writes one object per line", async () => {
   const daemon = await start("--log-format=json");
   const lines = () => readFileSync(join(daemon.directory, "ovn-ic.log"), "utf8").trimEnd().split("\n");
   await waitUntil(() => lines().some((line) => line.includes("is now active")), "it is active");

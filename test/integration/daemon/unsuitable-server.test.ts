@@ -1,4 +1,4 @@
-// A server that never will do: a relay in the place of the IC-SB, as a follower's local socket would be.
+// A relay as IC-SB is permanently unsuitable, like the local socket of a cluster follower.
 
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { startProxy, startRelay } from "#client/test/fixtures/index";
@@ -14,7 +14,7 @@ beforeAll(async () => {
 });
 afterAll(() => sandbox?.stop());
 
-test("at a relay the daemon does nothing, says why in C's words, tries ever more rarely, and then is silent", async () => {
+test("on a relay, the daemon stays idle, logs OVN's message, backs off and stops logging", async () => {
   const zone = sandbox.azs.get("az1");
   const source = { remote: sandbox.env.OVN_IC_SB_DB ?? "", database: "OVN_IC_Southbound" };
   const relay = await startRelay({ of: source });

@@ -1,5 +1,4 @@
-// `--user`, and files in directories of that user, who may put there whatever leads elsewhere: root follows
-// nothing and gives nothing away.
+// With `--user`, root must not follow links or change ownership through directories that the user controls.
 
 import { execFileSync } from "node:child_process";
 import {
@@ -28,7 +27,7 @@ import { waitUntil } from "#test/harness/wait";
 
 const NOBODY_UID = 65_534;
 
-/** A directory of another user, and beside it a file and a directory of root's. */
+/** Creates a directory owned by another user, next to a file and a directory owned by root. */
 function makeDirectories() {
   const whole = createTempDirectory();
   chmodSync(whole, 0o755);
@@ -87,7 +86,7 @@ test.each(UNSAFE_FILE_CASES)(
   },
 );
 
-test("--log-file below a link to a directory: only one that root made is followed", async () => {
+test("--log-file follows a directory symlink only if root owns it", async () => {
   const { theirs, roots } = makeDirectories();
   const link = join(theirs, "logs");
   symlinkSync(roots, link);
@@ -102,14 +101,14 @@ test("--log-file below a link to a directory: only one that root made is followe
   });
   expect(lstatSync(join(roots, "x.log"), { throwIfNoEntry: false })).toBeUndefined();
 
-  // As /var/log may be one.
+  // /var/log can be such a symlink.
   lchownSync(link, 0, 0);
   const under = [...OVN_IC_COMMAND, "--user=nobody", `--log-file=${log}`, "--unixctl=/nix/x.ctl"];
   expect(await runProgram(under, buildDaemonEnv(theirs))).toMatchObject({ status: 1 });
   expect(statSync(join(roots, "x.log"))).toMatchObject({ uid: NOBODY_UID, nlink: 1 });
 });
 
-test("a monitor, which stays root, doesn't follow a link either that comes in the log's place", async () => {
+test("the root monitor process does not follow a symlink that replaces the log file", async () => {
   const { theirs, file } = makeDirectories();
   const args = ["-vconsole:off", "--user=nobody", "--monitor"];
   const daemon = await DetachedDaemon.start(OVN_IC_COMMAND, { args, directory: theirs });
@@ -119,7 +118,7 @@ test("a monitor, which stays root, doesn't follow a link either that comes in th
   execFileSync("ln", ["-sfn", file, log]);
   lchownSync(log, NOBODY_UID, NOBODY_UID);
   process.kill(pid, "SIGSEGV");
-  // The default log file is a convenience, without which it runs.
+  // The daemon also runs without its default log file.
   await waitUntil(() => daemon.pid !== pid && isAlive(daemon.pid), "there is another");
   await waitUntil(async () => (await daemon.appctl("status")).status === 0, "it answers");
   expect(readFileSync(file, "utf8")).toBe("root's\n");
@@ -128,7 +127,7 @@ test("a monitor, which stays root, doesn't follow a link either that comes in th
   await waitUntil(() => !isAlive(monitor), "the monitor has ended too");
 });
 
-test("a pidfile's place that holds a link or a FIFO is left as it is", async () => {
+test("a link or FIFO at the pidfile path is left untouched", async () => {
   const { theirs, file } = makeDirectories();
   const pidfile = join(theirs, "x.pid");
   for (const make of [() => symlinkSync(file, pidfile), () => execFileSync("mkfifo", [pidfile])]) {
@@ -146,7 +145,7 @@ test("a pidfile's place that holds a link or a FIFO is left as it is", async () 
   expect(readFileSync(file, "utf8")).toBe("root's\n");
 });
 
-test("a control socket's place that holds something else is left as it is", async () => {
+test("a non-socket at the control socket path is left untouched", async () => {
   const { theirs, file } = makeDirectories();
   const socket = join(theirs, "x.ctl");
   for (const target of [file, join(theirs, "nothing")]) {

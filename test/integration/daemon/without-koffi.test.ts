@@ -1,13 +1,12 @@
-// Where the optional package is not installed: what is published, copied elsewhere.
 
 import { expect, test } from "vitest";
 import { installProgram } from "#test/harness/programs/built-programs";
 import { createTempDirectory, DetachedDaemon, runProgram } from "#test/harness/programs/ic-daemon";
 
-test("without koffi the daemon runs, says what is missing, and its pidfile still keeps others of its kind from starting", async () => {
+test("without koffi, the daemon runs with a warning and its pidfile still blocks a second instance", async () => {
   const ours = installProgram("ovn-ic", createTempDirectory());
   const daemon = await DetachedDaemon.start(ours, { args: ["-vconsole:off"] });
-  // On a slow machine it warns of the databases, too, which are not there.
+  // On a slow machine, the daemon also warns about the missing databases.
   expect(daemon.log.filter((line) => line.startsWith("daemon_unix|WARN|"))).toEqual([
     `daemon_unix|WARN|${daemon.pidfile} will not be locked, so ovn-appctl by name takes it for stale: ` +
       "install the package koffi beside ovn-ic-tools (npm install koffi)",

@@ -1,4 +1,5 @@
-// What pages say that commands print. `npx vitest run test/integration/docs -u` writes what they print now.
+// Checks the command output shown in the documentation. Update it with `npx vitest run test/integration/docs
+// -u`.
 
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -14,6 +15,6 @@ test.each(PAGES)("%s", { timeout: 600_000 }, async (page) => {
   await expect(await runPageExamples(await readFile(path, "utf8"))).toMatchFileSnapshot(path);
 });
 
-test("a block that a shell can't read is named", async () => {
+test("reports a block with a shell syntax error", async () => {
   await expect(runPageExamples("```sh\necho it's\n```\n")).rejects.toThrow("echo it's");
 });

@@ -1,6 +1,6 @@
 /**
- * Pages whose examples are run. All blocks of `sh` of a page are one shell's, in their order; a block of
- * `text` right after one is what it prints. A page starts from nothing, and has its sandbox stopped for it.
+ * Runs documentation examples. A page's `sh` blocks run in order in one shell, and a `text` block directly
+ * after one is its output. Each page starts from scratch, and its sandbox is stopped afterwards.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -11,27 +11,24 @@ import { quoteForShell } from "#sandbox/index";
 import { BIN_DIRECTORY } from "#test/harness/programs/built-programs";
 import { waitForControllers } from "./wait-for-controllers.ts";
 
-/** Commands, and what they are said to print. */
+/** A command block and its documented output. */
 const EXAMPLE_PATTERN = /^```sh\n(?<commands>.*?)^```\n(?:\n```text\n(?<output>.*?)^```\n)?/gms;
 
-/**
- * Addresses that pages give to servers with fixed ports. Each run has its own in their place, so that two
- * on one machine don't meet.
- */
+/** Fixed server addresses in the pages. Each run substitutes its own to avoid port conflicts. */
 const NETWORK = "127.0.1.";
 const OWN_NETWORK = `127.${1 + (process.pid % 254)}.${(process.pid >> 8) & 255}.`;
 
-/** After each block the shell tells how it went, between characters that no program prints. */
+/** Delimits each block's exit status with characters that no program prints. */
 const SEPARATOR = "\u001e";
 const REPORT_COMMAND = `printf '${SEPARATOR}%s${SEPARATOR}%s${SEPARATOR}%s${SEPARATOR}' "$?" "$OVN_IC_SANDBOX" "$OVN_IC_CONFIG"`;
 
-/** What is another one each time. */
+/** Masks output that varies between runs. */
 const VOLATILE_PATTERNS: readonly [RegExp, string][] = [
   [/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g, "UUID"],
   [/\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?Z?/g, "TIME"],
   [/\d+(\.\d+)? (ms|s|KiB|kB)\b/g, "SIZE"],
   [/\/tmp\/[\w./-]+/g, "PATH"],
-  // What was missing after a second, if it took as long.
+  // Progress lines appear only if the wait exceeds a second.
   [/^(ovn-ic wait: .*\n)+(?=Reached after|ovn-ic wait: .* will not come)/gm, ""],
   [/^ovn-ic az \w+: waiting: .*\n/gm, ""],
 ];
@@ -40,10 +37,10 @@ const maskVolatileOutput = (output: string): string =>
   VOLATILE_PATTERNS.reduce((kept, [pattern, name]) => kept.replace(pattern, name), output);
 
 /**
- * The page with what its commands print now.
+ * Returns the page with its current command output.
  *
- * @returns the same text, if nothing but times, uuids and the like has changed
- * @throws Error when a block fails whose output the page doesn't show: a reader would be left with it.
+ * @returns the original text if only timestamps, UUIDs and similar values changed
+ * @throws Error if a block without documented output fails
  */
 export async function runPageExamples(page: string): Promise<string> {
   const outcomes = await runBlocks(
@@ -62,7 +59,7 @@ interface Outcome {
   readonly status: string;
 }
 
-/** Types each block when all has come to rest that the one before has set going. */
+/** Runs each block after the effects of the previous block have settled. */
 async function runBlocks(blocks: readonly string[]): Promise<Outcome[]> {
   const home = await mkdtemp(join(tmpdir(), "page-"));
   const shell = spawn("bash", ["--noprofile", "--norc"], {

@@ -1,4 +1,4 @@
-/** A reader takes longer from one block of a page to the next than controllers do. A test has to wait. */
+/** Unlike a human reader, a test can reach the next block before the controllers finish. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { DatabaseEndpoint } from "#commands/shared/databases/config-file";
@@ -11,16 +11,16 @@ import { readSandboxLayout } from "#sandbox/directory";
 import { DatabaseClients } from "#test/harness/databases/database-clients";
 import { expectEventually } from "#test/harness/wait";
 
-/** What `doctor` says of a controller that is yet to write or to delete something. */
+/** Doctor findings that indicate a pending write or deletion. */
 const PENDING_WORK_CHECKS = DOCTOR_CHECKS.filter(({ name }) =>
   /-(out-of-date|not-registered|stale)$/.test(name),
 );
 
 /**
- * Waits until each northd of a sandbox, and each controller that runs, has nothing left to do.
+ * Waits until every northd and running controller in a sandbox is idle.
  *
- * @param config says where the shared databases are: a page may have moved them.
- * @throws AssertionError with what stays undone
+ * @param config locates the IC databases, which a page may have moved
+ * @throws AssertionError listing the pending work
  */
 export async function waitForControllers(sandbox: string, config: string): Promise<void> {
   const { azs } = readSandboxLayout(sandbox);
@@ -45,7 +45,7 @@ export async function waitForControllers(sandbox: string, config: string): Promi
   };
   const databases = new DatabaseClients(new Map(azs.map(({ name, nb }) => [`${name}.nb`, nb])));
   try {
-    // What is typed goes through the northd of its own zone, and then through those of the others.
+    // A change passes through its own zone's northd first, then through those of the other zones.
     for (let round = 0; round < 2; round++) {
       await databases.waitForNorthd(azs.map(({ name }) => name));
       await expectEventually(undone, []);

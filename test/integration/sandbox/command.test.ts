@@ -15,12 +15,12 @@ interface CommandResult {
   readonly stderr: string;
 }
 
-/** Runs `ovn-ic sandbox …` to its end. */
+/** Runs the sandbox command and waits for it to exit. */
 function runSandbox(...args: string[]): Promise<CommandResult> {
   return runSandboxWithEnv(process.env, ...args);
 }
 
-/** The same, with another environment. */
+/** Runs the sandbox command with a custom environment. */
 function runSandboxWithEnv(env: NodeJS.ProcessEnv, ...args: string[]): Promise<CommandResult> {
   return new Promise((resolve) => {
     execFile(program, [...words, ...args], { env }, (error, stdout, stderr) => {
@@ -29,7 +29,7 @@ function runSandboxWithEnv(env: NodeJS.ProcessEnv, ...args: string[]): Promise<C
   });
 }
 
-/** A directory with programs of ours, and what PATH is with it in front. */
+/** Creates a directory with this project's programs and a PATH that starts with it. */
 function createStubPath(dir: string, programs: Readonly<Record<string, string>>): string {
   mkdirSync(dir, { recursive: true });
   for (const [name, script] of Object.entries(programs))
@@ -43,7 +43,7 @@ interface Foreground {
   readonly ended: Promise<CommandResult>;
 }
 
-/** Starts `ovn-ic sandbox …` in the foreground, and waits until it says that it is up. */
+/** Starts a sandbox in the foreground and waits until it is ready. */
 async function startForeground(...args: string[]): Promise<Foreground> {
   const child = spawn(program, [...words, ...args], { stdio: ["ignore", "pipe", "pipe"] });
   onTestFinished(() => void child.kill("SIGKILL"));
@@ -73,7 +73,7 @@ async function startForeground(...args: string[]): Promise<Foreground> {
   return { child, lines: stdout, ended };
 }
 
-/** What a POSIX shell prints that has read the sandbox's lines. */
+/** Returns the output of a POSIX shell after it evaluates the sandbox's environment. */
 function runInShell(lines: string, command: string): Promise<string> {
   return new Promise((resolve, reject) => {
     execFile("sh", ["-euc", `${lines}\n${command}`], (error, stdout) => {
@@ -104,7 +104,7 @@ test.each(["SIGTERM", "SIGINT", "SIGHUP"] as const)(
   },
 );
 
-test("a sandbox killed by SIGKILL takes its servers with it; --stop removes the rest", async () => {
+test("SIGKILL of a sandbox stops its servers, and --stop removes its files", async () => {
   const dir = createTestDirectory();
   const { child, ended } = await startForeground("--dir", dir);
   child.kill("SIGKILL");
@@ -119,7 +119,7 @@ test("a sandbox killed by SIGKILL takes its servers with it; --stop removes the 
   expect(readdirSync(dir)).toEqual([]);
 });
 
-test("sandbox --keep returns, --env tells how to reach it, --stop ends it", async () => {
+test("sandbox --keep detaches, --env prints the environment and --stop stops it", async () => {
   const kept = await runSandbox(
     "--keep",
     "--az",
@@ -160,7 +160,7 @@ test("sandbox --keep returns, --env tells how to reach it, --stop ends it", asyn
   });
 });
 
-test("sandbox --stop ends daemons, too, that were started in a zone, and nothing else that runs there", async () => {
+test("sandbox --stop stops daemons started in a zone but no other processes", async () => {
   const dir = createTestDirectory();
   const kept = await runSandbox("--keep", "--dir", dir, "--az", "az1", "--no-northd");
   const ovnIc = programShellCommand("ovn-ic");
@@ -181,7 +181,7 @@ test("sandbox --stop ends daemons, too, that were started in a zone, and nothing
   expect(identifyProcess(command.pid ?? 0)?.pid).toBe(command.pid);
 });
 
-test("sandbox --stop ends one that is in the foreground elsewhere, and one whose processes are stopped", async () => {
+test("sandbox --stop stops foreground and suspended sandboxes", async () => {
   const one = createTestDirectory();
   const { ended } = await startForeground("--dir", one, "--az", "az1");
   expect((await runSandbox("--stop", one)).status).toBe(0);
@@ -195,7 +195,7 @@ test("sandbox --stop ends one that is in the foreground elsewhere, and one whose
   expect(findProcessesUnder(two)).toEqual([]);
 });
 
-test("sandbox --stop leaves alone a process that has got an old one's id", async () => {
+test("sandbox --stop spares a process that reused a pid", async () => {
   const dir = createTestDirectory();
   const bystander = spawn("sleep", ["600"], { stdio: "ignore" });
   onTestFinished(() => void bystander.kill());
@@ -228,7 +228,7 @@ test("a command runs in the sandbox, which lasts as long as the command", async 
   expect(readdirSync(dir)).toEqual([]);
 });
 
-test("in_AZ is a program in every form: for a command, its children, a shell, and with --env", async () => {
+test("in_AZ is available to a command, its children, a shell and with --env", async () => {
   const name = "get NB_Global . name";
   const command = `in_eu_west_1 ovn-nbctl ${name}; env in_b ovn-nbctl ${name}; in_b sh -c 'echo "$OVN_RUNDIR"'`;
   const dir = createTestDirectory();
@@ -257,7 +257,7 @@ test("in_AZ is a program in every form: for a command, its children, a shell, an
   expect(readdirSync(dir)).toEqual([]);
 });
 
-test("a sandbox that is started from the environment of another one does not take that one's programs", async () => {
+test("a nested sandbox does not use the outer sandbox's programs", async () => {
   const other = createTestDirectory();
   writeFileSync(join(other, "sandbox.json"), "{}");
   const PATH = createStubPath(join(other, "bin"), { "ovn-nbctl": "exit 1", "ovsdb-server": "exit 1" });
@@ -270,7 +270,7 @@ test("a sandbox that is started from the environment of another one does not tak
   });
 });
 
-test("commands in a sandbox ask no daemon of somebody else's databases", async () => {
+test("sandbox commands ignore ctl daemons of other databases", async () => {
   const nowhere = Object.fromEntries(
     ["OVN_IC_NB_DAEMON", "OVN_IC_SB_DAEMON", "OVN_NB_DAEMON", "OVN_SB_DAEMON"].map((name) => [
       name,
@@ -292,7 +292,7 @@ test("commands in a sandbox ask no daemon of somebody else's databases", async (
   ).toMatchObject({ status: 0, stdout: "ts1\na\n" });
 });
 
-test("a controller in a sandbox asks which zone, and never takes the one that the shell came with", async () => {
+test("a controller in a sandbox requires a zone and ignores an inherited one", async () => {
   const env = { ...process.env, OVN_NB_DB: "unix:/nix", OVN_SB_DB: "unix:/nix", OVN_RUNDIR: "/nix" };
   const program = programShellCommand("ovn-ic");
   const inside = [
@@ -314,13 +314,13 @@ test("a controller in a sandbox asks which zone, and never takes the one that th
   const question = /^ovn-ic.*: in which zone of the sandbox \S+\? Write in_ZONE before the command/gm;
   expect(stderr.match(question)).toHaveLength(inside.length);
   expect(stdout).toBe("synced\n");
-  // There is only one here.
+  // This sandbox has a single zone.
   expect(await runSandboxWithEnv(env, ...zones, "--", "sh", "-c", `${program} sync --quiet`)).toMatchObject({
     status: 0,
   });
 });
 
-test("what a program of a sandbox that fails has said is shown, and the log of what it waited for", async () => {
+test("a sandbox startup failure shows the program's output and the relevant log", async () => {
   const run = (script: string) => {
     const PATH = createStubPath(createTestDirectory(), { "ovn-nbctl": script });
     return runSandboxWithEnv({ ...process.env, PATH }, "--az", "a", "--", "true");
@@ -346,13 +346,13 @@ test("a signal during the start of a sandbox stops what has been started", async
     .poll(() => existsSync(join(dir, "processes.jsonl")), { interval: 1, timeout: 20_000 })
     .toBe(true);
   child.kill("SIGTERM");
-  // 143: in the middle of the start; 0: the start was over already.
+  // 143 if the signal arrived during startup, 0 if it arrived afterwards.
   expect([143, 0]).toContain(await ended);
   expect(findProcessesUnder(dir)).toEqual([]);
   expect(readdirSync(dir)).toEqual([]);
 });
 
-test("wrong options of a sandbox are errors with a status of 1, without a stack trace", async () => {
+test("invalid sandbox options exit 1 without a stack trace", async () => {
   const file = join(createTestDirectory(), "sandbox.json");
   writeFileSync(file, "[]");
   const wrong: [string[], string][] = [

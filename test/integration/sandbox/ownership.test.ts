@@ -1,5 +1,4 @@
-// A sandbox's files say which processes are to be ended, what is to be removed, and what a shell evaluates:
-// another user's are not believed.
+// A sandbox's files name processes to kill, paths to remove and shell code, so another user's are untrusted.
 
 import { execFileSync, spawn } from "node:child_process";
 import {
@@ -21,7 +20,7 @@ import { OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
 const NOBODY_UID = 65_534;
 const runSandbox = (...args: string[]) => runProgram([...OVN_IC_COMMAND, "sandbox", ...args]);
 
-/** Files like those of a sandbox, which name a living process of ours. */
+/** Writes sandbox files that refer to a running test process. */
 function makeFiles() {
   const dir = mkdtempSync(join(tmpdir(), "ovn-ic-owner-"));
   const child = spawn("sleep", ["1000"], { stdio: "ignore" });
@@ -38,7 +37,7 @@ function makeFiles() {
   return { dir, child };
 }
 
-test("the files of these tests are as a sandbox writes them: of the same user they are believed", async () => {
+test("the fixture files are accepted when the current user owns them", async () => {
   const { dir, child } = makeFiles();
   expect(readRunningSandbox(dir).azs.map(({ name }) => name)).toEqual(["az1"]);
   const ended = new Promise((resolve) => child.once("exit", (_, signal) => resolve(signal)));
@@ -60,7 +59,7 @@ test.each(FOREIGN_FILE_CASES)("--stop, --env and --dir refuse another user's %s"
   change(path);
   const refused = `${path}: belongs to the user with the number ${NOBODY_UID}, and this is 0: only who has started a sandbox can use it`;
   const all = [["--stop"], ["--env"], ["--no-northd", "--dir"]];
-  // A new sandbox doesn't read what an old one is.
+  // A new sandbox does not read the old sandbox's description.
   for (const words of name === "sandbox.json" ? all.slice(0, 2) : all) {
     const { stdout, stderr, status } = await runSandbox(...words, dir);
     expect({ stdout, status }, words.join()).toEqual({ stdout: "", status: 1 });
@@ -71,7 +70,7 @@ test.each(FOREIGN_FILE_CASES)("--stop, --env and --dir refuse another user's %s"
   expect(existsSync(join(dir, "az1"))).toBe(true);
 });
 
-test("an empty directory of another user is not used for a sandbox either", async () => {
+test("a sandbox rejects an empty directory owned by another user", async () => {
   const { dir } = makeFiles();
   const theirs = join(dir, "theirs");
   mkdirSync(theirs);
@@ -92,7 +91,7 @@ test.each([
     },
   ],
   ["a FIFO", (path: string) => void execFileSync("mkfifo", [path])],
-])("what is %s instead of a sandbox's file is neither followed nor waited for", async (_, make) => {
+])("a sandbox file replaced by %s is rejected without following it or blocking", async (_, make) => {
   const { dir, child } = makeFiles();
   const other = makeFiles();
   rmSync(join(dir, "processes.jsonl"));

@@ -12,7 +12,7 @@ async function start(options: SandboxOptions = {}): Promise<Sandbox> {
   return sandbox;
 }
 
-test("two AZs with northd and the C controllers: up, and nothing stays after stop", async () => {
+test("starts two zones with northd and OVN's ovn-ic, and stop leaves nothing behind", async () => {
   const sandbox = await start({
     routes: true,
     controllers: new Map([["az1", "c"] as const, ["az2", "c"] as const]),
@@ -48,7 +48,7 @@ test("two AZs with northd and the C controllers: up, and nothing stays after sto
   expect(() => readdirSync(sandbox.dir)).toThrow("ENOENT");
 });
 
-test("a sandbox has by default no route options, no controllers; AZs as named; without northd the SB is still initialised", async () => {
+test("defaults to no route options or controllers, uses the given zone names and initialises SB without northd", async () => {
   const sandbox = await start({ azs: ["eu-west.1"], northd: false });
   expect([...sandbox.processes.keys()].sort()).toEqual(["eu-west.1/nb", "eu-west.1/sb", "ic-nb", "ic-sb"]);
   expect(await sandbox.run("ovn-nbctl", ["get", "NB_Global", ".", "options"], "eu-west.1")).toBe("{}\n");
@@ -61,7 +61,7 @@ test("a sandbox has by default no route options, no controllers; AZs as named; w
   );
 });
 
-test("two sandboxes at the same time know nothing of each other", async () => {
+test("concurrent sandboxes are isolated", async () => {
   const [one, two] = await Promise.all([start(), start()]);
   await one.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
   expect(await two.run("ovn-ic-nbctl", ["ts-list"])).toBe("");
@@ -69,7 +69,7 @@ test("two sandboxes at the same time know nothing of each other", async () => {
   expect(await two.run("ovn-nbctl", ["get", "NB_Global", ".", "name"], "az2")).toBe("az2\n");
 });
 
-test("the directory of a sandbox is used again after stop; what a user put there stays", async () => {
+test("a stopped sandbox's directory can be reused and keeps user files", async () => {
   const dir = createTestDirectory();
   await (await start({ dir, azs: ["az1"], northd: false })).stop();
   expect(readdirSync(dir)).toEqual([]);
@@ -80,7 +80,7 @@ test("the directory of a sandbox is used again after stop; what a user put there
   await expect(startSandbox({ dir })).rejects.toThrow(`--dir ${dir}: the directory isn't empty`);
 });
 
-test("the directory of a sandbox in use is refused, and its sandbox goes on", async () => {
+test("rejects a directory in use without disturbing its sandbox", async () => {
   const sandbox = await start({ azs: ["az1"], northd: false });
   await expect(startSandbox({ dir: sandbox.dir })).rejects.toThrow(
     `--dir ${sandbox.dir}: a sandbox is running there: use another directory, or: ovn-ic sandbox --stop ${sandbox.dir}`,
@@ -113,7 +113,7 @@ test.each([
   },
 );
 
-test("programs and schemas that a sandbox lacks are all named, with the Debian packages that bring them", async () => {
+test("lists all missing programs and schemas with their Debian packages", async () => {
   const ovnRoot = createTestDirectory();
   await expect(startSandbox({ ovnRoot, controllers: new Map([["az1", "c"]]) })).rejects.toThrow(
     new RegExp(
@@ -125,7 +125,7 @@ test("programs and schemas that a sandbox lacks are all named, with the Debian p
   );
 });
 
-test("a start of a sandbox that fails halfway stops what it had started and says why", async () => {
+test("a failed start stops its processes and reports the cause", async () => {
   const [dir, schemas] = [createTestDirectory(), createTestDirectory()];
   for (const name of ["ovn-nb", "ovn-ic-nb", "ovn-ic-sb"]) {
     symlinkSync(join(installedSchemas, `${name}.ovsschema`), join(schemas, `${name}.ovsschema`));
@@ -136,7 +136,7 @@ test("a start of a sandbox that fails halfway stops what it had started and says
   expect(readdirSync(dir)).toEqual([]);
 });
 
-test("a start of a sandbox can be abandoned at any moment", async () => {
+test("startup can be aborted at any point", async () => {
   for (const milliseconds of [0, 20, 50, 80, 120]) {
     const dir = createTestDirectory();
     const started = startSandbox({ dir, signal: AbortSignal.timeout(milliseconds) });
@@ -149,7 +149,7 @@ test("a start of a sandbox can be abandoned at any moment", async () => {
   }
 });
 
-test("many zones of a sandbox at once are started without a warning of leaks", async () => {
+test("starting many zones emits no listener leak warning", async () => {
   const warnings: Error[] = [];
   const onWarning = (warning: Error) => void warnings.push(warning);
   process.on("warning", onWarning);
@@ -162,7 +162,7 @@ test("many zones of a sandbox at once are started without a warning of leaks", a
   expect(warnings).toEqual([]);
 });
 
-test("a server of a sandbox that ends by itself is reported; started again it has its data", async () => {
+test("a server that exits is reported and keeps its data on restart", async () => {
   const ended: string[] = [];
   const sandbox = await start({ azs: ["az1"], onUnexpectedExit: (process) => ended.push(process.name) });
   await sandbox.run("ovn-nbctl", ["ls-add", "ls1"], "az1");
@@ -178,7 +178,7 @@ test("a server of a sandbox that ends by itself is reported; started again it ha
   ).toMatch(/^\S+\n\n\S+\n$/);
 });
 
-test("controllers are started and stopped one by one; a second one of an AZ stands by", async () => {
+test("controllers start and stop individually, and a zone's second controller is standby", async () => {
   const sandbox = await start({ azs: ["az1"] });
   const first = await sandbox.startController("az1", "c");
   const second = await sandbox.startController("az1", "c");
@@ -187,7 +187,7 @@ test("controllers are started and stopped one by one; a second one of an AZ stan
   expect([first.up, second.up]).toEqual([false, true]);
 });
 
-test("a controller that ends at once fails with its own words", async () => {
+test("a controller that exits immediately fails with its own error message", async () => {
   const script = join(createTestDirectory(), "ovn-ic.cjs");
   writeFileSync(script, 'console.error("called with", process.argv.slice(2).join(" ")); process.exit(1);');
   const sandbox = await start({ azs: ["az1"], northd: false, ovnIc: [process.execPath, script] });
@@ -199,7 +199,7 @@ test("a controller that ends at once fails with its own words", async () => {
 
 const installedSchemas = process.env.OVN_PKGDATADIR ?? "/usr/share/ovn";
 
-test("a sandbox of another installation: a prefix, its programs first on the PATH, but not those that have namesakes here", async () => {
+test("an installation prefix comes first on PATH, except for programs that this project provides", async () => {
   const ovnRoot = createTestDirectory();
   for (const dir of ["bin", "sbin", "share"]) mkdirSync(join(ovnRoot, dir));
   symlinkSync(installedSchemas, join(ovnRoot, "share/ovn"));
@@ -215,7 +215,7 @@ test("a sandbox of another installation: a prefix, its programs first on the PAT
   await expect(sandbox.run("ovn-trace", [])).rejects.toThrow("not found in this OVN installation: ovn-trace");
 });
 
-test("C's ovn-ic is found where the name is ours, as a script or with Bun, and never taken for what it isn't", () => {
+test("finds OVN's ovn-ic when this project's script or executable shadows it", () => {
   const ovnRoot = createTestDirectory();
   const theirs = join(ovnRoot, "bin/ovn-ic.distrib");
   const ours = join(ovnRoot, "bin/ovn-ic");
@@ -230,7 +230,7 @@ test("C's ovn-ic is found where the name is ours, as a script or with Bun, and n
   }
 });
 
-test("a sandbox of another installation: a system's root directory, programs run by its own loader under their own names", async () => {
+test("runs programs from another system root with its loader and their original names", async () => {
   const ovnRoot = createTestDirectory();
   mkdirSync(join(ovnRoot, "etc"));
   symlinkSync("/usr", join(ovnRoot, "usr"));
