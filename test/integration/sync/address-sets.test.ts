@@ -17,11 +17,11 @@ import {
   writeDatabase,
 } from "#test/harness/zones/zones";
 
-/** @param second of the controller of az2 */
+/** @param second options for az2's controller */
 async function startWithAddressSets(second: Partial<ControllerOptions> = {}) {
   const deployment = await startTwoZones({}, { schemas: writeNewestSchemas() }, second);
   const { sandbox, settled, nbctl, az1 } = deployment;
-  /** Marks sets as those that are to be known elsewhere: what a newer northd does. */
+  /** Marks address sets for advertisement, as a newer northd does. */
   const mark = (zone: string, ...names: string[]) =>
     writeDatabase(sb, sandbox.azs.get(zone)?.sb ?? "", (transaction, replica) => {
       for (const row of replica.table("Address_Set"))
@@ -56,7 +56,7 @@ async function startWithAddressSets(second: Partial<ControllerOptions> = {}) {
 }
 
 describe("address sets", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
-  it("are made known and learnt, and follow their source", async () => {
+  it("are advertised, learned and kept in sync with their source", async () => {
     const { sandbox, az1, az2, settled, nbctl, add, learnt, known } = await startWithAddressSets();
     await nbctl("az1", "create", "Address_Set", "name=private", "addresses=10.9.9.9");
     await add("az1", "as1", "10.0.1.5", "10.0.1.6");
@@ -75,7 +75,7 @@ describe("address sets", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect([...(await syncOnce(sandbox, "az1")), ...(await syncOnce(sandbox, "az2"))]).toEqual([]);
   });
 
-  it("of several zones are merged, and go with the last of them", async () => {
+  it("from several zones are merged, and deleted with the last source", async () => {
     const { settled, nbctl, add, learnt, az1 } = await startWithAddressSets();
     await add("az1", "both", "10.0.1.5");
     await settled();
@@ -93,7 +93,7 @@ describe("address sets", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(await learnt("az2")).toEqual([]);
   });
 
-  it("never overwrite a set that the zone has itself", async () => {
+  it("never overwrite a local address set", async () => {
     const { sandbox, settled, nbctl, add, learnt } = await startWithAddressSets();
     await nbctl("az2", "create", "Address_Set", "name=as1", "addresses=1.1.1.1");
     await add("az1", "as1", "10.0.1.5");
@@ -111,7 +111,7 @@ describe("address sets", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
 });
 
 describe("address sets of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
-  it("don't take the names of those that northd makes itself", async () => {
+  it("cannot use the names of sets that northd generates", async () => {
     const warned: Diagnostic[] = [];
     const dropped = new RejectionCounter();
     const { sandbox, az1, az2, settled, nbctl, sbctl, learnt, offer } = await startWithRemoteAddressSets(
@@ -136,7 +136,7 @@ describe("address sets of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => 
     );
     expect(dropped.counts.get("address-set-name-taken")).toBe(names.length);
 
-    // A port group comes, and takes its name back; and goes.
+    // A new port group reclaims the name until it is deleted.
     const addresses = async (name: string) =>
       (await selectRows(sandbox, "az2.sb", "Address_Set", "name,addresses")).find(
         ([one]) => one === name,
@@ -153,7 +153,7 @@ describe("address sets of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => 
     expect(await syncOnce(sandbox, "az2")).toEqual([]);
   });
 
-  it("don't take the place of an SB set that comes from no set of NB, whoever made it", async () => {
+  it("do not replace an SB set that has no NB counterpart", async () => {
     const found: Diagnostic[] = [];
     const sandbox = await startTestSandbox({ azs: ["az2"], northd: false, schemas: writeNewestSchemas() });
     const az2 = createTestController(sandbox, "az2", { finding: (diagnostic) => found.push(diagnostic) });
@@ -176,7 +176,7 @@ describe("address sets of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => 
     });
     await settle(sandbox, az2);
     expect([...az2.view.nb.Address_Set].map(({ name }) => name)).toEqual(["own"]);
-    // What northd makes of it then is no reason to take it back.
+    // northd's copy in SB must not cause a withdrawal.
     await southbound((transaction) =>
       transaction.insert("Address_Set", { name: "own", addresses: ["10.9.9.9"] }),
     );
@@ -208,10 +208,7 @@ describe("address sets of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => 
   });
 });
 
-/**
- * The same, with a zone az2 that tells what it leaves out, and rows of az1 that were not made by its
- * controller.
- */
+/** Sets up az2 to report dropped rows, with az1's rows written directly by the test. */
 async function startWithRemoteAddressSets(warned: Diagnostic[], dropped: RejectionCounter) {
   const deployment = await startWithAddressSets({
     warn: (diagnostic) => warned.push(diagnostic),

@@ -14,7 +14,7 @@ import {
   startTwoZones,
 } from "#test/harness/zones/zones";
 
-/** What all zones have in the global database. */
+/** Returns the IC-SB rows of all zones. */
 async function readIcRows(sandbox: Sandbox) {
   const list = (table: string, columns: string) => selectRows(sandbox, "ic.sb", table, columns);
   return {
@@ -26,7 +26,7 @@ async function readIcRows(sandbox: Sandbox) {
 }
 
 describe("the availability zone", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
-  it("keeps its row, and all that hangs on it, when it is renamed", async () => {
+  it("keeps its row and dependent rows when renamed", async () => {
     const { sandbox, settled, nbctl, az1 } = await startTwoZones();
     const [before] = await selectRows(sandbox, "ic.sb", "Availability_Zone", "name,_uuid");
     const ports = await selectRows(sandbox, "ic.sb", "Port_Binding", "_uuid,logical_port,availability_zone");
@@ -41,7 +41,7 @@ describe("the availability zone", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(az1.written.length - written).toBe(1);
   });
 
-  it("goes away with all that is its own when its name becomes empty, and comes back", async () => {
+  it("is deleted with its rows when its name is cleared, and registers again when it is set", async () => {
     const { sandbox, settled, nbctl } = await startTwoZones();
     await nbctl("az1", "set", "NB_Global", ".", 'name=""');
     await settled();
@@ -56,7 +56,7 @@ describe("the availability zone", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(await listLearnedRoutes(sandbox, "az1")).toEqual(["10.0.2.1/24 169.254.100.2"]);
   });
 
-  it("never takes another zone's row: it goes on under its own until the new name is free", async () => {
+  it("keeps its old name until another zone releases the new one", async () => {
     const warned: string[] = [];
     const warn = ({ reason, text }: Diagnostic) => warned.push(`${reason}: ${text}`);
     const { sandbox, settled, nbctl } = await startTwoZones({ warn });
@@ -64,7 +64,7 @@ describe("the availability zone", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     const learned = await Promise.all(["az1", "az2"].map((zone) => listLearnedRoutes(sandbox, zone)));
     await nbctl("az1", "set", "NB_Global", ".", "name=az2");
     await settled();
-    // Something else to write, after the refusal.
+    // Trigger another write after the rejected rename.
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
     await settled();
     await sandbox.run("ovn-ic-nbctl", ["ts-del", "ts2"]);
@@ -80,7 +80,7 @@ describe("the availability zone", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
       ),
     );
 
-    // The other one gives the name up.
+    // The other zone releases the name.
     await nbctl("az2", "set", "NB_Global", ".", "name=oslo");
     await settled();
     const renamed = [
@@ -89,7 +89,7 @@ describe("the availability zone", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     ];
     expect(await readIcRows(sandbox)).toEqual({ ...before, zones: renamed });
 
-    // And back again, through a name that is taken meanwhile.
+    // Rename it back through a name that is now in use.
     await nbctl("az1", "set", "NB_Global", ".", "name=oslo");
     await settled();
     await nbctl("az1", "set", "NB_Global", ".", "name=az1");
@@ -101,7 +101,7 @@ describe("the availability zone", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     );
   });
 
-  it("given another zone's name while no controller ran, keeps off its row, whatever that one has left", async () => {
+  it("does not adopt another zone's row after an offline rename to that name", async () => {
     const { sandbox, az1, az2, nbctl, sbctl } = await startTwoZones();
     await az1.close();
     await nbctl("az1", "set", "NB_Global", ".", "name=az2");
@@ -122,7 +122,7 @@ describe("the availability zone", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(again.view.zoneName).toBe("az1");
   });
 
-  it("renamed while no controller ran, is itself again when the name is put back", async () => {
+  it("recovers when an offline rename is reverted", async () => {
     const { sandbox, az1, az2, nbctl } = await startTwoZones();
     const before = await readIcRows(sandbox);
     await az1.close();
@@ -138,7 +138,7 @@ describe("the availability zone", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(await listLearnedRoutes(sandbox, "az1")).toEqual(["10.0.2.1/24 169.254.100.2"]);
   });
 
-  it("renamed while no controller ran, follows what others withdraw", async () => {
+  it("still processes withdrawals after an offline rename", async () => {
     const { sandbox, az1, az2, nbctl } = await startTwoZones();
     await nbctl("az2", "lr-route-add", "lr1", "172.16.0.0/16", "10.0.2.9");
     await settle(sandbox, az1, az2);
@@ -157,7 +157,7 @@ describe("the availability zone", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     ]);
   });
 
-  it("without a name does nothing", async () => {
+  it("does nothing without a name", async () => {
     const sandbox = await startTestSandbox({ azs: ["az1"] });
     await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", 'name=""'], "az1");
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
@@ -169,7 +169,7 @@ describe("the availability zone", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
 });
 
 describe("servers of different releases", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
-  it("are asked only for what they have, and what is off for that is said once", async () => {
+  it("are queried only for supported columns, and disabled features are logged once", async () => {
     const output: string[] = [];
     const { sandbox, az1, settled } = await startTwoZones({
       onFeaturesDisabled: (features) => output.push(...features),
@@ -193,7 +193,7 @@ describe("servers of different releases", { timeout: 2 * WAIT_TIMEOUT_MS }, () =
   });
 });
 
-/** A controller that does nothing for others gets the global lock first, and another zone's gets it then. */
+/** Lets an idle controller request the IC-SB lock first, then checks that another zone acquires it. */
 async function expectLockReleased(sandbox: Sandbox, first: TestController): Promise<void> {
   first.start();
   const lock = first.connections.icSb.client.lock("ovn_ic_sb");
@@ -209,7 +209,7 @@ async function expectLockReleased(sandbox: Sandbox, first: TestController): Prom
 }
 
 describe("two instances for one zone", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
-  it("one writes, the other takes over when it is gone", async () => {
+  it("the standby takes over when the active instance stops", async () => {
     const sandbox = await startTestSandbox({ azs: ["az1"] });
     const first = createTestController(sandbox, "az1");
     first.start();
@@ -245,14 +245,14 @@ describe("two instances for one zone", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     },
   );
 
-  it("who has no name leaves the global lock to other zones", async () => {
+  it("an unnamed zone does not hold the IC-SB lock", async () => {
     const sandbox = await startTestSandbox();
     await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", 'name=""'], "az1");
     const nameless = createTestController(sandbox, "az1");
     await expectLockReleased(sandbox, nameless);
   });
 
-  it("a standby leaves the global lock to others", async () => {
+  it("a standby does not hold the IC-SB lock", async () => {
     const sandbox = await startTestSandbox();
     const first = createTestController(sandbox, "az1");
     first.start();
@@ -263,8 +263,7 @@ describe("two instances for one zone", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await standby.waitUntil(() => standby.state === "standby", AbortSignal.timeout(WAIT_TIMEOUT_MS));
     az2.start();
     await settle(sandbox, first, az2);
-    // The first leader goes; were the standby before az2 in the line, it would keep the lock and write
-    // nothing.
+    // Stop the leader. A standby queued ahead of az2 would hold the lock without writing.
     await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", 'name=""'], "az1");
     await settle(sandbox, first, az2);
     await first.close();

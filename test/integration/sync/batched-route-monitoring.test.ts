@@ -1,7 +1,4 @@
-/**
- * A zone attached to hundreds of transit switches reads their routes a few switches at a time, and begins
- * with what has come.
- */
+/** A zone with hundreds of transit switches monitors their routes in batches and starts on partial data. */
 import { describe, expect, it, onTestFinished } from "vitest";
 import { icNb } from "#core/schema/ic-nb";
 import { icSb } from "#core/schema/ic-sb";
@@ -19,7 +16,7 @@ import {
 
 const SWITCHES = Array.from({ length: 450 }, (_, n) => ({ n, name: `net${n}` }));
 
-/** A zone that has learned one route on each of the switches. Its controller has ended. */
+/** Creates a zone with one learned route per switch and no running controller. */
 async function startAttachedToAllSwitches() {
   const deployment = await startTwoZones();
   const { sandbox, az1, settled } = deployment;
@@ -67,14 +64,14 @@ async function startAttachedToAllSwitches() {
 }
 
 describe("a controller of a zone on hundreds of transit switches", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
-  it("takes back none of the routes while it reads them", async () => {
+  it("withdraws no routes while loading them", async () => {
     const sandbox = await startAttachedToAllSwitches();
     const before = countTransactions(sandbox);
     expect(await syncOnce(sandbox, "az1")).toEqual([]);
     expect(countTransactions(sandbox)).toEqual(before);
   });
 
-  it("learns what is new as it comes, and leaves alone what is there until it knows all", async () => {
+  it("learns new routes as they arrive and keeps existing ones until loading completes", async () => {
     const sandbox = await startAttachedToAllSwitches();
     await writeDatabase(icSb, sandbox.icSb, (transaction, replica) => {
       for (const row of [...replica.table("Route")].filter(({ ip_prefix }) =>
@@ -99,7 +96,7 @@ describe("a controller of a zone on hundreds of transit switches", { timeout: 3 
     const startWithPart = async (zone: TestController) => {
       zone.start();
       await zone.waitUntil(() => {
-        // What else this server was asked for has come. It may be on its way with one more portion, of five.
+        // All other requests to this server have completed. One more batch of five may be in flight.
         const missing = [...zone.view.incompleteTables].filter((table) => table.startsWith("icSb."));
         const begun = freshOf(zone).length > 0 && missing.join() === "icSb.Route";
         if (begun) server?.kill("SIGSTOP");
@@ -130,7 +127,7 @@ describe("a controller of a zone on hundreds of transit switches", { timeout: 3 
     await again.close();
     expect(written().filter((row) => row === null)).toHaveLength(1);
     expect(written().filter((row) => row !== null && "ip_prefix" in row)).toHaveLength(450);
-    // The one that was made anew.
+    // The recreated route.
     const others = written().filter((row) => row !== null && !("ip_prefix" in row));
     expect(others).toEqual([{ external_ids: expect.anything() }]);
   });

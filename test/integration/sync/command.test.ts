@@ -1,4 +1,3 @@
-/** The program `ovn-ic sync` itself: output and exit status. */
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
 import { describe, expect, it, onTestFinished } from "vitest";
@@ -18,7 +17,7 @@ import {
   startTestSandbox,
 } from "#test/harness/zones/zones";
 
-/** A watching instance that is active. */
+/** Starts `sync --watch` and waits until it is active. */
 async function startSyncWatch(sandbox: Sandbox): Promise<ChildProcess> {
   const child = startSyncCommand(sandbox, ["--watch"]);
   await new Promise<void>((resolve) =>
@@ -28,7 +27,7 @@ async function startSyncWatch(sandbox: Sandbox): Promise<ChildProcess> {
 }
 
 describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
-  it("shows what it would do, does it, and has nothing left to do", async () => {
+  it("prints planned changes, applies them and then reports no changes", async () => {
     const sandbox = await startTestSandbox({ azs: ["az1"] });
     await addRouter(sandbox, "az1", 1);
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
@@ -74,7 +73,7 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(countTransactions(sandbox)).toEqual(after);
   });
 
-  it("leaves the zone to the instance that is active, and follows when that ends", async () => {
+  it("defers to the active instance and takes over when it exits", async () => {
     const sandbox = await startTestSandbox({ azs: ["az1"] });
     const active = await startSyncWatch(sandbox);
     const refused = await runSyncCommand(sandbox);
@@ -90,7 +89,7 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect((await runSyncCommand(sandbox)).status).toBe(0);
   });
 
-  it("leaves no lock behind when it is killed", async () => {
+  it("releases its locks when killed", async () => {
     const sandbox = await startTestSandbox({ azs: ["az1"] });
     const active = await startSyncWatch(sandbox);
     const ended = collectOutput(active);
@@ -99,7 +98,7 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect((await runSyncCommand(sandbox)).status).toBe(0);
   });
 
-  it("says which database it can't reach", async () => {
+  it("reports which database is unreachable", async () => {
     const sandbox = await startTestSandbox({ azs: ["az1"] });
     const result = await runSyncCommand(sandbox, "--timeout=1", "--ic-sb-db=unix:/nonexistent");
     expect(result.status).toBe(4);
@@ -108,7 +107,7 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     );
   });
 
-  it("ends when only what servers refuse is left, names that, and has done everything else", async () => {
+  it("applies all other changes and exits when only rejected changes remain", async () => {
     const sandbox = await startTestSandbox({ azs: ["az1"] });
     await addRouter(sandbox, "az1", 1);
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
@@ -133,7 +132,7 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     });
   });
 
-  it("ends when northd has bound new ports of other zones, and these have their gateways", async () => {
+  it("waits until northd has bound new remote ports and their gateways are set", async () => {
     const sandbox = await startTestSandbox();
     const az2 = createTestController(sandbox, "az2");
     az2.start();
@@ -145,7 +144,7 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await sandbox.run("ovn-sbctl", ["lsp-bind", "cr-lr1-ts1", "gw2"], "az2");
     await settle(sandbox, az2);
     const northd = sandbox.processes.get("az1/northd");
-    // First it has made the zone's own rows, which tell that there is one.
+    // The zone's own rows are written first, which shows that the pass has started.
     await sandbox.run("ovn-nbctl", ["--wait=sb", "sync"], "az1");
     northd?.kill("SIGSTOP");
     const syncing = collectOutput(startSyncCommand(sandbox, []));
@@ -157,7 +156,7 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(bound).toContainEqual(["remote", expect.stringMatching(/^[0-9a-f-]{36}$/)]);
   });
 
-  it("paints on a terminal, unless it is told not to", async () => {
+  it("uses colour on a terminal unless disabled", async () => {
     const sandbox = await startTestSandbox({ azs: ["az1"] });
     const onTerminal = async (env: NodeJS.ProcessEnv) => {
       const zone = sandbox.azs.get("az1");

@@ -18,7 +18,7 @@ import {
   writeDatabase,
 } from "#test/harness/zones/zones";
 
-/** What happens to a server whose disk is lost: it is back, and its database is empty. */
+/** Restarts a server with an empty database, as after a disk failure. */
 async function resetDatabase(sandbox: Sandbox, which: "nb" | "sb"): Promise<void> {
   const server = sandbox.processes.get(`ic-${which}`);
   const remote = which === "nb" ? sandbox.icNb : sandbox.icSb;
@@ -32,7 +32,7 @@ async function resetDatabase(sandbox: Sandbox, which: "nb" | "sb"): Promise<void
   await sandbox.run(`ovn-ic-${which}ctl`, ["init"]);
 }
 
-/** What a zone has of its interconnection, and what others can't make again. */
+/** Returns a zone's interconnection state, including rows that controllers cannot recreate. */
 async function readZoneState(sandbox: Sandbox, zone: string) {
   return {
     switches: (await selectRows(sandbox, `${zone}.nb`, "Logical_Switch", "name")).flat(),
@@ -41,7 +41,7 @@ async function readZoneState(sandbox: Sandbox, zone: string) {
   };
 }
 
-/** What is deleted in a zone from now on. */
+/** Records subsequent deletions in a zone. */
 function recordDeletions(one: Controller): string[] {
   const lost: string[] = [];
   for (const name of ["nb", "sb"] as const)
@@ -51,11 +51,11 @@ function recordDeletions(one: Controller): string[] {
   return lost;
 }
 
-describe("a northbound interconnection database that was made anew", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
+describe("an IC-NB reset", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
   const held = (one: Controller) =>
     one.waitUntil(() => one.scheduler.isBlocked && one.stuck, AbortSignal.timeout(WAIT_TIMEOUT_MS));
 
-  it("is no reason to delete transit switches; once they are there again, all goes on as before", async () => {
+  it("does not delete transit switches, and sync resumes once they are recreated", async () => {
     const warned: string[] = [];
     const warn = ({ reason, text }: Diagnostic) => reason === IC_NB_RESET_REASON && warned.push(text);
     const { sandbox, az1, az2 } = await startTwoZones({ warn });
@@ -66,7 +66,7 @@ describe("a northbound interconnection database that was made anew", { timeout: 
     expect([await readZoneState(sandbox, "az1"), await readZoneState(sandbox, "az2")]).toEqual(before);
     expect(warned[0]).toMatch(/lacks its transit switch ts1: nothing is deleted.*ovn-ic-nbctl ts-add ts1\./);
 
-    // Whoever starts now is as careful.
+    // A newly started controller applies the same guard.
     await az1.close();
     const restarted = createTestController(sandbox, "az1");
     restarted.start();
@@ -78,13 +78,13 @@ describe("a northbound interconnection database that was made anew", { timeout: 
     expect([await readZoneState(sandbox, "az1"), await readZoneState(sandbox, "az2")]).toEqual(before);
     expect(lost).toEqual([]);
 
-    // It is the one that they belong to now.
+    // The switches now belong to the new database.
     await sandbox.run("ovn-ic-nbctl", ["ts-del", "ts1"]);
     await settle(sandbox, restarted, az2);
     expect((await readZoneState(sandbox, "az1")).switches).toEqual(["ls1"]);
   });
 
-  it("is no reason to delete ports of transit routers either, while these are made again", async () => {
+  it("does not delete transit router ports while they are being recreated", async () => {
     const { sandbox, az1, az2, settled } = await startTwoZones({}, { schemas: writeNewestSchemas() });
     const addRouter = () =>
       writeDatabase(icNb, sandbox.icNb, (transaction) =>
@@ -122,7 +122,7 @@ describe("a northbound interconnection database that was made anew", { timeout: 
     expect(await ports()).toEqual(before);
   });
 
-  it("lets go of them when it is told to", async () => {
+  it("deletes transit switches after explicit confirmation", async () => {
     const { sandbox, az1, az2, nbctl } = await startTwoZones();
     await resetDatabase(sandbox, "nb");
     await Promise.all([held(az1), held(az2)]);
@@ -133,8 +133,8 @@ describe("a northbound interconnection database that was made anew", { timeout: 
   });
 });
 
-describe("a southbound interconnection database that was made anew", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
-  it("takes no packet from its way: what zones know of each other stays while they register again", async () => {
+describe("an IC-SB reset", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
+  it("preserves remote state while zones register again", async () => {
     const { sandbox, az1, settled } = await startTwoZones();
     const before = await readZoneState(sandbox, "az1");
     const lost = recordDeletions(az1);

@@ -1,4 +1,4 @@
-// What `ovn-ic sync --dry-run` names is what `ovn-ic sync --once` then writes: no more, no less.
+// `sync --dry-run` must list exactly the changes that `sync --once` then writes.
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -19,7 +19,7 @@ import {
   syncOnce,
 } from "#test/harness/zones/zones";
 
-/** Each row as often as it is written, in an order that is always the same. */
+/** Lists one entry per row write, in a stable order. */
 function toSortedRowKeys(written: readonly RowDescription[]): string[] {
   return written.map(({ database, table, action, name }) => `${database} ${table} ${action} ${name}`).sort();
 }
@@ -28,7 +28,7 @@ async function runDryRun(sandbox: Sandbox): Promise<readonly RowDescription[]> {
   return JSON.parse((await runSyncCommand(sandbox, "--dry-run", "--json")).stdout).rows;
 }
 
-/** Has az1 do what is to be done, northd's answers included: just what was planned, which is returned. */
+/** Syncs az1, including northd's follow-up changes, checks the writes against the plan and returns it. */
 async function applyAndCompareWithPlan(sandbox: Sandbox): Promise<readonly RowDescription[]> {
   const plan = await runDryRun(sandbox);
   const done: RowDescription[] = [];
@@ -43,8 +43,8 @@ async function applyAndCompareWithPlan(sandbox: Sandbox): Promise<readonly RowDe
   return plan;
 }
 
-describe("a plan in a file", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
-  it("is carried out if it still is what there is to be done, and else nothing is", async () => {
+describe("a saved plan", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
+  it("is applied only if it is still current", async () => {
     const sandbox = await startTestSandbox({ azs: ["az1"] });
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
     const file = join(sandbox.dir, "az1.plan");
@@ -79,7 +79,7 @@ describe("a plan in a file", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
 });
 
 describe("a permit", { timeout: WAIT_TIMEOUT_MS }, () => {
-  it("lets a controller write what was planned, and nothing that came later", async () => {
+  it("allows planned writes and blocks later ones", async () => {
     const sandbox = await startTestSandbox({ azs: ["az1"] });
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
     const permit = new PlanAllowlist(await runDryRun(sandbox));
@@ -96,8 +96,8 @@ describe("a permit", { timeout: WAIT_TIMEOUT_MS }, () => {
   });
 });
 
-describe("a dry run names all that is written", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
-  it("in a new zone, among others, with a switch less, and under another name", async () => {
+describe("a dry run lists every write", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
+  it("for a new zone, added peers, a removed switch and a rename", async () => {
     const sandbox = await startTestSandbox();
     await Promise.all([addRouter(sandbox, "az1", 1), addRouter(sandbox, "az2", 2)]);
     const switches = Array.from({ length: 8 }, (_, i) => `ts${i + 1}`);

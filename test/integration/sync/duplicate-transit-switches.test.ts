@@ -1,7 +1,4 @@
-/**
- * Several switches or routers of a zone that claim to stand for one transit switch or router: what the CMS
- * made and marked is never lost.
- */
+/** When several local switches or routers map to one transit switch or router, CMS data must not be lost. */
 import { describe, expect, it } from "vitest";
 import type { Diagnostic } from "#core/model/diagnostic";
 import { planFullPass } from "#core/reconcile/full-pass";
@@ -20,8 +17,8 @@ import {
   writeDatabase,
 } from "#test/harness/zones/zones";
 
-describe("switches with the mark of one transit switch", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
-  it("the one with ports of the CMS is kept, whichever came first", async () => {
+describe("multiple switches for one transit switch", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
+  it("keeps the switch with CMS ports regardless of creation order", async () => {
     const { sandbox, settled, nbctl } = await startTwoZones();
     const names = Array.from({ length: 6 }, (_, i) => `vpc${i}`);
     for (const [i, name] of names.entries()) {
@@ -55,7 +52,7 @@ describe("switches with the mark of one transit switch", { timeout: 3 * WAIT_TIM
     expect(ports.flat()).toEqual(expect.arrayContaining(names.map((name) => `${name}-lr1`)));
   });
 
-  it("a second one with ports of the CMS is left alone, with a warning", async () => {
+  it("keeps a second switch with CMS ports and warns", async () => {
     const warned: Diagnostic[] = [];
     const {
       sandbox,
@@ -80,7 +77,7 @@ describe("switches with the mark of one transit switch", { timeout: 3 * WAIT_TIM
     expect(notes.map(({ subject }) => subject.name)).toContain("other");
     expect(notes[0]?.text).toContain(`Logical_Switch other (${uuids["other"]}) has interconn-ts=ts1`);
     expect(notes[0]?.text).toContain(`ts1 (${uuids["ts1"]})`);
-    // A spare one goes only if nobody puts a port on it meanwhile.
+    // A duplicate is deleted only if no port is added concurrently.
     await az1.close();
     await nbctl(
       "az1",
@@ -104,7 +101,7 @@ describe("switches with the mark of one transit switch", { timeout: 3 * WAIT_TIM
     again.start();
     const settled = () => settle(sandbox, again, az2);
     await settled();
-    // More ports make it the one that stands for the transit switch.
+    // The switch with more ports becomes the primary.
     await nbctl("az1", "lsp-add", "other", "vm2");
     await settled();
     expect(warned.filter(({ reason }) => reason === "duplicate-transit-marker").at(-1)?.subject.name).toBe(
@@ -122,8 +119,8 @@ describe("switches with the mark of one transit switch", { timeout: 3 * WAIT_TIM
   });
 });
 
-describe("routers with the mark of one transit router", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
-  it("the one with ports of the CMS is kept", async () => {
+describe("multiple routers for one transit router", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
+  it("keeps the router with CMS ports", async () => {
     const sandbox = await startTestSandbox({ azs: ["az1"], schemas: writeNewestSchemas() });
     const az1 = createTestController(sandbox, "az1");
     az1.start();

@@ -1,7 +1,4 @@
-/**
- * Two deployments with the name of one availability zone: nothing tells whose the row is, so that each takes
- * what the other writes for its own.
- */
+/** Two deployments with the same zone name share one row, so each treats the other's writes as its own. */
 import { describe, expect, it } from "vitest";
 import { CONTROLLER_RULES, RECONCILERS } from "#core/reconcilers/registry";
 import type { Sandbox } from "#sandbox/index";
@@ -24,7 +21,7 @@ const CONFLICT =
 
 interface ObservedController extends TestController {
   readonly messages: string[];
-  /** When it wrote to the global southbound database. */
+  /** Timestamps of its IC-SB writes. */
   readonly times: number[];
 }
 
@@ -35,7 +32,7 @@ function createObservedController(sandbox: Sandbox, zone: string): ObservedContr
     if (database === "icSb") times.push(performance.now());
   };
   const onProblem = ({ text }: { readonly text: string }) => messages.push(text);
-  // The daemon's planners are copies that count.
+  // The daemon wraps its reconcilers to count their runs.
   const planners = RECONCILERS.map((planner) => ({ ...planner }));
   return Object.assign(
     createTestController(sandbox, zone, {
@@ -52,7 +49,7 @@ function createObservedController(sandbox: Sandbox, zone: string): ObservedContr
 
 const timeoutSignal = () => AbortSignal.timeout(WAIT_TIMEOUT_MS);
 
-/** Three zones on ts1, of which the second one has the name of the first. No controller runs. */
+/** Creates three zones on ts1 without controllers. The first two have the same name. */
 async function startWithClonedZone(): Promise<Sandbox> {
   const sandbox = await startTestSandbox({ azs: [...ZONES] });
   await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", "name=az1"], "az2");
@@ -70,13 +67,13 @@ async function attachZone(
   await attachToSwitch(sandbox, zone, ZONES.indexOf(zone) + 1);
 }
 
-/** Waits until the pauses between its writes have grown to so many milliseconds. */
+/** Waits until the interval between the controller's writes reaches `milliseconds`. */
 async function waitForPause(one: ObservedController, milliseconds: number): Promise<void> {
   const longest = () => Math.max(...one.times.slice(1).map((time, i) => time - (one.times[i] ?? 0)));
   await one.waitUntil(() => longest() >= milliseconds, timeoutSignal());
 }
 
-/** Zones with their rows, and gateways and ports with the names of their zones. */
+/** Returns the zone rows and the owning zone of each gateway and port. */
 async function readRegistrations(sandbox: Sandbox) {
   const list = await selectRows(sandbox, "ic.sb", "Availability_Zone", "name,_uuid");
   const names = new Map(list.map(([name, uuid]) => [uuid, name]));
@@ -93,7 +90,7 @@ async function readRegistrations(sandbox: Sandbox) {
 }
 
 describe("two deployments with one name", { timeout: 4 * WAIT_TIMEOUT_MS }, () => {
-  it("are told so, write ever less, don't hold up others, and are two zones again when one is renamed", async () => {
+  it("warn, back off without blocking other zones, and separate after a rename", async () => {
     const sandbox = await startWithClonedZone();
     const [az1, az2, az3] = ZONES.map((zone) => createObservedController(sandbox, zone)) as [
       ObservedController,
@@ -114,7 +111,7 @@ describe("two deployments with one name", { timeout: 4 * WAIT_TIMEOUT_MS }, () =
 
     await waitForPause(az1, 3000);
 
-    // Zone 3 goes on, and so does what is not contested in the zones that are.
+    // Zone 3 and the uncontested rows of the conflicting zones keep syncing.
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
     for (const one of [az1, az2, az3])
       await one.waitUntil(
@@ -124,11 +121,11 @@ describe("two deployments with one name", { timeout: 4 * WAIT_TIMEOUT_MS }, () =
           ),
         timeoutSignal(),
       );
-    // It may have lost a race for a tunnel key meanwhile.
+    // The controller may have lost a race for a tunnel key.
     expect(az3.messages.filter((text) => !/^icSb: transaction refused at commit/.test(text))).toEqual([]);
     expect((await selectRows(sandbox, "ic.sb", "Availability_Zone", "name")).flat()).toEqual(["az1", "az3"]);
 
-    // What the warning says helps.
+    // Apply the fix that the warning suggests.
     await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", "name=az2"], "az2");
     const three = () => [...az3.view.icSb.Gateway].length === 3;
     await az3.waitUntil(three, AbortSignal.timeout(2 * WAIT_TIMEOUT_MS));
@@ -144,7 +141,7 @@ describe("two deployments with one name", { timeout: 4 * WAIT_TIMEOUT_MS }, () =
     ]);
   });
 
-  it("are two zones for whoever takes over afterwards, and for whoever is renamed later", async () => {
+  it("stay separate after a failover and a later rename", async () => {
     const sandbox = await startWithClonedZone();
     const [az1, az2, standby] = (["az1", "az2", "az2"] as const).map((zone) =>
       createObservedController(sandbox, zone),
@@ -173,7 +170,7 @@ describe("two deployments with one name", { timeout: 4 * WAIT_TIMEOUT_MS }, () =
     expect(await readRegistrations(sandbox)).toEqual(before);
     expect(standby.written).toEqual([]);
 
-    // That something else is contested doesn't bring the quarrel back.
+    // An unrelated conflict does not revive the name conflict.
     const isContested = () =>
       az1.messages.some((text) => text.startsWith("somebody else keeps changing back"));
     while (!isContested()) {
@@ -181,7 +178,7 @@ describe("two deployments with one name", { timeout: 4 * WAIT_TIMEOUT_MS }, () =
       await sandbox.run("ovn-ic-sbctl", ["--if-exists", "destroy", "Gateway", "gw1"]);
       await az1.waitUntil(() => az1.written.length > writes || isContested(), timeoutSignal());
     }
-    // It is over: a rename keeps the row.
+    // With the conflict resolved, a rename keeps the row.
     await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", "name=az9"], "az1");
     await settle(sandbox, az1, standby);
     const after = await readRegistrations(sandbox);
@@ -192,7 +189,7 @@ describe("two deployments with one name", { timeout: 4 * WAIT_TIMEOUT_MS }, () =
     expect(after.ports.map(([name]) => name)).toEqual(before.ports.map(([name]) => name));
   });
 
-  it("are told so, too, when even their gateways have one name", async () => {
+  it("warn even if their gateways also share a name", async () => {
     const sandbox = await startTestSandbox({ azs: ["az1", "az2"] });
     await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", "name=az1"], "az2");
     for (const [zone, ip] of [
@@ -217,7 +214,7 @@ describe("two deployments with one name", { timeout: 4 * WAIT_TIMEOUT_MS }, () =
     az2.start();
     const told = /this one has gateway gw1 \(10\.255\.0\.1\), the other one gateway gw1 \(10\.255\.0\.2\)/;
     await az1.waitUntil(() => az1.messages.some((text) => told.test(text)), timeoutSignal());
-    // Renamed, the second one gets a row of its own, and only the name of the gateway is left to be mended.
+    // After the rename, the second zone has its own row and only the gateway name conflicts.
     await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", "name=az2"], "az2");
     await az2.waitUntil(
       () => az2.view.zoneName === "az2" && az2.view.zone !== az1.view.zone,
@@ -248,7 +245,7 @@ describe("two deployments with one name", { timeout: 4 * WAIT_TIMEOUT_MS }, () =
     ]);
   });
 
-  it("are told so, too, when the other one is run by the C controller", async () => {
+  it("warn if the other deployment runs OVN's ovn-ic", async () => {
     const sandbox = await startWithClonedZone();
     const az1 = createObservedController(sandbox, "az1");
     az1.start();
@@ -265,7 +262,7 @@ describe("two deployments with one name", { timeout: 4 * WAIT_TIMEOUT_MS }, () =
     await az1.waitUntil(() => az1.messages.some((text) => CONFLICT.test(text)), timeoutSignal());
     await waitForPause(az1, 3000);
     await c.stop();
-    // The other one is gone, and so is what it left.
+    // The other deployment and its rows are gone.
     await az1.waitUntil(() => az1.settled && az1.view.icSbIndexes.gatewayByName.has("gw1"), timeoutSignal());
     await settle(sandbox, az1);
     expect((await selectRows(sandbox, "ic.sb", "Gateway", "name")).flat()).toEqual(["gw1"]);

@@ -1,4 +1,4 @@
-/** What `ovn-ic sync` says, and ends with, where it does all it can and yet nothing works. */
+/** Output and exit status of sync when it cannot bring the zone in sync. */
 import { describe, expect, it } from "vitest";
 import type { Sandbox } from "#sandbox/index";
 import { countTransactions } from "#test/harness/databases/transaction-log";
@@ -17,7 +17,7 @@ function renameZone(sandbox: Sandbox, name: string): Promise<string> {
 }
 
 describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
-  it("without a name of the zone it writes nothing and is not in sync", async () => {
+  it("writes nothing and reports not in sync if the zone has no name", async () => {
     const sandbox = await startTestSandbox({ azs: ["az1"] });
     await renameZone(sandbox, "");
     const before = countTransactions(sandbox);
@@ -31,7 +31,7 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(countTransactions(sandbox)).toEqual(before);
   });
 
-  it("with a server that is a backup it names one unit for all, and ends", async () => {
+  it("reports one representative work item and exits if a server is a backup", async () => {
     const sandbox = await startTwoSyncedZones();
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2", "--", "ts-add", "ts3"]);
     const control = sandbox.azs.get("az1")?.nb.replace(/^unix:(.*)\.sock$/, "$1.ctl") ?? "";
@@ -40,13 +40,13 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await tell("ovsdb-server/connect-active-ovsdb-server");
     const { status, stderr } = await runSyncCommand(sandbox);
     expect(status).toBe(1);
-    // When it happens, and in its last words.
+    // Reported when it occurs and in the final summary.
     expect(stderr.match(/read only mode/g)).toHaveLength(2);
     await tell("ovsdb-server/disconnect-active-ovsdb-server");
     expect(await runSyncCommand(sandbox)).toMatchObject({ status: 0 });
   });
 
-  it("renamed while no controller ran, says which row holds its gateways and ports, and keeps what it learned", async () => {
+  it("after an offline rename, names the row that owns its gateways and ports and keeps learned routes", async () => {
     const sandbox = await startTwoSyncedZones();
     expect(await listLearnedRoutes(sandbox, "az1")).toEqual(["10.0.2.1/24 169.254.100.2"]);
     await renameZone(sandbox, "north");
@@ -83,7 +83,7 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(await listLearnedRoutes(sandbox, "az1")).toEqual(["10.0.2.1/24 169.254.100.2"]);
   });
 
-  it("given another zone's name while no controller ran, touches nothing of that zone's", async () => {
+  it("after an offline rename to another zone's name, leaves that zone's rows unchanged", async () => {
     const sandbox = await startTwoSyncedZones();
     const before = countTransactions(sandbox);
     await renameZone(sandbox, "az2");
@@ -95,7 +95,7 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
       );
       expect(done.stderr).toMatch(/az2 is another zone's name \(Availability_Zone [0-9a-f-]{36}\)/);
     }
-    // Nothing but the new name itself was written, by us or anybody.
+    // The new name is the only write.
     const after = countTransactions(sandbox);
     const changed = Object.keys(after).filter(
       (file) => after[file] !== before[file] && !/^az1.*(nb|sb)/.test(file),
@@ -108,7 +108,7 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(mended.stderr).not.toContain("still holds");
   });
 
-  it("--timeout with a database away is not an error but not in sync", async () => {
+  it("--timeout with an unreachable database reports not in sync instead of an error", async () => {
     const sandbox = await startTestSandbox({ azs: ["az1"] });
     const away = await runSyncCommand(sandbox, "--timeout=1", "--json", "--ic-nb-db=unix:/nonexistent");
     expect(away.status).toBe(4);
@@ -117,14 +117,14 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(plan).toMatchObject({ status: 4, stdout: "" });
   });
 
-  it("--timeout has no meaning with --watch", async () => {
+  it("rejects --timeout with --watch", async () => {
     const sandbox = await startTestSandbox({ azs: ["az1"] });
     const refused = await runSyncCommand(sandbox, "--watch", "--timeout=5");
     expect(refused).toMatchObject({ status: 1, stdout: "" });
     expect(refused.stderr).toContain("'--timeout <SECONDS>' cannot be used with option '--watch'");
   });
 
-  it("--quiet --dry-run tells by its exit status alone", async () => {
+  it("--quiet --dry-run reports only through its exit status", async () => {
     const sandbox = await startTestSandbox({ azs: ["az1"] });
     expect(await runSyncCommand(sandbox, "--quiet", "--dry-run")).toEqual({
       status: 2,

@@ -1,7 +1,4 @@
-/**
- * The commonest mistakes leave a trace: in `ovn-ic sync`, in the daemon's log and in its metrics. What is in
- * order leaves none.
- */
+/** Common misconfigurations must appear in sync's output, the daemon's log and its metrics. */
 import { describe, expect, it } from "vitest";
 import type { Sandbox } from "#sandbox/index";
 import { DetachedDaemon, OVN_IC_COMMAND } from "#test/harness/programs/ic-daemon";
@@ -9,7 +6,7 @@ import { runSyncCommand } from "#test/harness/programs/sync-command";
 import { WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
 import { listLearnedRoutes, startTwoSyncedZones, syncOnce } from "#test/harness/zones/zones";
 
-/** Two zones with a router each on ts1, in order: their gateways have taken the ports. */
+/** Creates two healthy zones, each with a router on ts1 and a claimed gateway port. */
 async function startHealthyZones(): Promise<Sandbox> {
   const sandbox = await startTwoSyncedZones();
   for (const [zone, gateway] of [
@@ -21,13 +18,13 @@ async function startHealthyZones(): Promise<Sandbox> {
   return sandbox;
 }
 
-/** Gives a zone's port on ts1 a gateway chassis, which takes it. */
+/** Assigns a gateway chassis to a zone's port on ts1 and claims the port. */
 async function setGateway(sandbox: Sandbox, zone: string, chassis: string): Promise<void> {
   await sandbox.run("ovn-nbctl", ["--wait=sb", "lrp-set-gateway-chassis", "lr1-ts1", chassis], zone);
   await sandbox.run("ovn-sbctl", ["lsp-bind", "cr-lr1-ts1", chassis], zone);
 }
 
-/** Mistakes, one after the other: what is done wrong, what is said of it, and what mends it. */
+/** Misconfigurations, each with its expected message and its fix. */
 const MISCONFIGURATIONS: readonly {
   readonly reason: string;
   readonly make: (sandbox: Sandbox) => Promise<unknown>;
@@ -78,7 +75,7 @@ function nbctl(sandbox: Sandbox, ...args: string[]): Promise<string> {
   return sandbox.run("ovn-nbctl", ["--wait=sb", ...args], "az1");
 }
 
-/** What `ovn-ic sync` finds: on standard error, and in its JSON. */
+/** Returns sync's findings from stderr and from its JSON output. */
 async function collectFindings(
   sandbox: Sandbox,
 ): Promise<[said: string[], notes: [reason: string, text: string][]]> {
@@ -94,7 +91,7 @@ async function collectFindings(
 }
 
 describe("findings", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
-  it("are said by sync, until the mistake is mended", async () => {
+  it("are reported by sync until fixed", async () => {
     const sandbox = await startHealthyZones();
     expect(await collectFindings(sandbox)).toEqual([[], []]);
     for (const { reason, make, text, mend } of MISCONFIGURATIONS) {
@@ -112,7 +109,7 @@ describe("findings", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
     expect(await listLearnedRoutes(sandbox, "az1")).toEqual(["10.0.2.1/24 169.254.100.2"]);
   });
 
-  it("are in the daemon's log once and in its metrics, and what is mended soon is in neither", async () => {
+  it("appear once in the daemon's log and in its metrics, unless fixed quickly", async () => {
     const sandbox = await startHealthyZones();
     const az1 = sandbox.azs.get("az1");
     const daemon = await DetachedDaemon.start(OVN_IC_COMMAND, {

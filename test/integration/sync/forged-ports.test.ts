@@ -1,4 +1,4 @@
-/** Rows of the global database that name ports of this zone which are on no transit switch. */
+/** IC-SB rows that falsely place a local port on a transit switch. */
 import { expect, it } from "vitest";
 import type { Diagnostic } from "#core/model/diagnostic";
 import { joinCtlCommands } from "#test/harness/command-line";
@@ -9,7 +9,7 @@ import { listLearnedRoutes, selectRows, startTwoZones } from "#test/harness/zone
 
 const TEST_TIMEOUT_MS = 2 * WAIT_TIMEOUT_MS;
 
-it("a port that others say is on a transit switch, and isn't, is nothing to routes", {
+it("a forged transit port binding does not affect routes", {
   timeout: TEST_TIMEOUT_MS,
 }, async () => {
   const warned: Diagnostic[] = [];
@@ -18,7 +18,7 @@ it("a port that others say is on a transit switch, and isn't, is nothing to rout
   });
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
   await settled();
-  // Another router of az1 is on ts2, so that what is advertised there is known to its controller.
+  // Another az1 router is on ts2, so the controller monitors the routes of ts2.
   await nbctl(
     "az1",
     ...joinCtlCommands(
@@ -47,7 +47,7 @@ it("a port that others say is on a transit switch, and isn't, is nothing to rout
     );
   };
 
-  // By such a port the router would learn to send packets to a machine of its own zone.
+  // Trusting this port would route packets to a VM in the local zone.
   await forge("az8");
   await other.sbctl(
     ...joinCtlCommands(`create Route availability_zone=${other.zone} transit_switch=ts2 origin=static`),
@@ -59,7 +59,7 @@ it("a port that others say is on a transit switch, and isn't, is nothing to rout
   expect(warned.map(({ reason }) => reason)).not.toContain("former-zone-owns-rows");
   await other.deleteRow("Port_Binding", "logical_port", "ls1-lr1");
 
-  // One that is said to be the zone's own is deleted, and the network behind it stays advertised.
+  // A forged binding owned by this zone is deleted, and its network stays advertised.
   const log = followTransactionLog(sandbox.icSb);
   await forge("az1");
   await settled();

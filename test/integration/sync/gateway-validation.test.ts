@@ -8,7 +8,7 @@ import {
 } from "#test/harness/zones/fake-remote-zone";
 import { createTestController, selectRows, settle, startTwoZones } from "#test/harness/zones/zones";
 
-/** Chassis of a zone, with their tunnel addresses. */
+/** Returns a zone's chassis and their encap IPs. */
 async function listChassis(
   { sandbox }: Pick<Awaited<ReturnType<typeof startTwoZones>>, "sandbox">,
   zone: string,
@@ -55,13 +55,13 @@ describe("gateways of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
       ["gw9.example", "encap-ip-invalid"],
       ["10.255.0.1", "encap-ip-taken"],
       ["010.255.000.001", "encap-ip-taken"],
-      // IPv4 in other words.
+      // Alternative notations for IPv4 addresses.
       ["::ffff:10.255.0.1", "encap-ip-taken"],
       ["0:0:0:0:0:FFFF:0AFF:0001", "encap-ip-taken"],
       ["::ffff:127.0.0.1", "encap-ip-invalid"],
       ["::127.0.0.1", "encap-ip-invalid"],
     ] as const) {
-      // One good address is enough.
+      // One valid address is enough.
       await az9.gateway("gw8", ["stt", ip], ["geneve", "10.255.0.8"]);
       await az9.gateway("gw9", ["vxlan", ip]);
       await zones.settled();
@@ -75,7 +75,7 @@ describe("gateways of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     }
   });
 
-  it("can't take another one's tunnel address by writing it in another way, in strict mode", async () => {
+  it("cannot claim another gateway's encap IP with a different notation in strict mode", async () => {
     const zones = await startTwoZones();
     await zones.nbctl("az1", "set", "NB_Global", ".", "options:ic-strict=true");
     const az9 = await createFakeRemoteZone(zones.sandbox);
@@ -104,7 +104,7 @@ describe("gateways of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(await listChassis(zones, "az1")).toEqual({ ...BASELINE_CHASSIS, gw9: ["10.255.0.9"] });
   });
 
-  it("keep one tunnel address from a gateway of this zone, not the others, and give it back", async () => {
+  it("lose only the encap that conflicts with a local gateway, and regain it afterwards", async () => {
     const zones = await startTwoZones();
     const az9 = await createFakeRemoteZone(zones.sandbox);
     // Without a tunnel to it here, the address is free in SB.
@@ -128,7 +128,7 @@ describe("gateways of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(gw3?.sort()).toEqual(["10.255.0.19", "10.255.0.3"]);
   });
 
-  it("have tunnels only to prefixes that are allowed, if any are named", async () => {
+  it("get tunnels only within the allowed prefixes, if configured", async () => {
     const zones = await startTwoZones();
     const az9 = await createFakeRemoteZone(zones.sandbox);
     await az9.gateway("gw9", ["geneve", "192.0.2.9"]);
@@ -141,7 +141,7 @@ describe("gateways of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(await listChassis(zones, "az1")).toEqual({ ...BASELINE_CHASSIS, gw9: ["192.0.2.9"] });
   });
 
-  it("are no more than a zone may have: those that came first", async () => {
+  it("are limited per zone, oldest first", async () => {
     const zones = await startTwoZones();
     const az9 = await createFakeRemoteZone(zones.sandbox);
     const names = async () =>
@@ -162,13 +162,13 @@ describe("gateways of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await settle(zones.sandbox, again, zones.az2);
     expect(await names()).toHaveLength(2);
     expect(await names()).toContain("gw7");
-    // One that somebody deletes by hand comes back, or the next one in its place.
+    // A manually deleted chassis is recreated or replaced by the next candidate.
     await zones.sbctl("az1", "chassis-del", "gw7");
     await settle(zones.sandbox, again, zones.az2);
     expect(await names()).toHaveLength(2);
   });
 
-  it("count for ports of their own zone only", async () => {
+  it("can bind only ports of their own zone", async () => {
     const zones = await startTwoZones();
     const az9 = await createFakeRemoteZone(zones.sandbox);
     const bound = async () =>

@@ -4,7 +4,7 @@ import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import { selectRows, startTwoZones } from "#test/harness/zones/zones";
 
 describe("gateways", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
-  it("are made known to the other zone, and follow their chassis", async () => {
+  it("are advertised to the other zone and track their chassis", async () => {
     const { sandbox, settled, sbctl } = await startTwoZones();
     const remote = async () => {
       const chassis = await selectRows(sandbox, "az2.sb", "Chassis", "name,hostname,other_config,encaps");
@@ -64,14 +64,14 @@ describe("gateways", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect((await selectRows(sandbox, "ic.sb", "Gateway", "name")).flat()).toEqual(["gw2"]);
   });
 
-  it("of other zones that are deleted here behind our back come back", async () => {
+  it("of other zones are recreated after a local deletion", async () => {
     const { sandbox, settled, sbctl } = await startTwoZones();
     await sbctl("az2", "chassis-del", "gw1");
     await settled();
     expect((await selectRows(sandbox, "az2.sb", "Chassis", "name")).flat()).toContain("gw1");
   });
 
-  it("that the server refuses don't hold up anything else", async () => {
+  it("rejected by the server do not block other changes", async () => {
     const problems: string[] = [];
     const {
       sandbox,
@@ -80,8 +80,8 @@ describe("gateways", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
       nbctl,
       az1,
     } = await startTwoZones({ onProblem: ({ item: unit, text }) => problems.push(`${unit.key}: ${text}`) });
-    // The address is taken by a gateway of a third zone already, which gets no tunnel here since it is that
-    // of a chassis of ours.
+    // A third zone's gateway already uses the address. It has no local tunnel because a local chassis has the
+    // same address.
     await sbctl("az1", "chassis-add", "bad", "geneve", "10.255.0.99");
     await sandbox.run(
       "ovn-ic-sbctl",
@@ -93,7 +93,7 @@ describe("gateways", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     );
     await sbctl("az1", "set", "Chassis", "bad", "other_config:is-interconn=true");
     await az1.waitUntil(() => az1.scheduler.problems.length === 1, AbortSignal.timeout(WAIT_TIMEOUT_MS));
-    // However often they are tried again, they are reported once.
+    // Retries do not repeat the report.
     const { refused } = az1.scheduler.counters;
     await az1.waitUntil(
       () => az1.scheduler.counters.refused >= refused + 2,

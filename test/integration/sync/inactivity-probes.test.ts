@@ -12,11 +12,11 @@ describe("a controller's probes", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     ["0", 0],
     ["1", 1000],
     ["20000", 20_000],
-  ])("asked for as %j are sent every %j ms", (text, interval) => {
+  ])("configured as %j are sent every %j ms", (text, interval) => {
     expect(parseProbeInterval(text)).toBe(interval);
   });
 
-  it("find out that a server is silent", async () => {
+  it("detect an unresponsive server", async () => {
     const { sandbox, az1, nbctl } = await startTwoZones();
     await nbctl("az1", "set", "NB_Global", ".", "options:ic_probe_interval=1000");
     const known = () => az1.view.options.get("ic_probe_interval") === "1000";
@@ -29,7 +29,8 @@ describe("a controller's probes", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     } finally {
       process.kill(server.pid, "SIGCONT");
     }
-    // On a slow machine probes so frequent may be missed again and again, but there is always a time between.
+    // On a slow machine, such frequent probes may time out repeatedly, but the connection recovers in
+    // between.
     await az1.waitUntil(() => az1.settled, AbortSignal.timeout(WAIT_TIMEOUT_MS));
   });
 });

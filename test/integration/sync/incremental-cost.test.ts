@@ -1,9 +1,8 @@
 /**
- * What a change costs is counted in units planned and rows read, feeds included: it must not grow with the
- * databases.
+ * The cost of a change, in work items planned and rows read (including by watches), must not grow with the
+ * database size.
  *
- * `OVSDB_TEST_ROUTES` says how many routes there are, as numbers with commas between; the figures are printed
- * then.
+ * `OVSDB_TEST_ROUTES` takes comma-separated route counts and enables printing of the measurements.
  */
 import { describe, expect, it } from "vitest";
 import { icNb } from "#core/schema/ic-nb";
@@ -15,7 +14,7 @@ import type { TestController } from "#test/harness/zones/zones";
 import { startTwoZones, writeDatabase } from "#test/harness/zones/zones";
 
 const ROUTE_COUNTS = (process.env.OVSDB_TEST_ROUTES ?? "100,2000").split(",").map(Number);
-/** For what hangs only; the largest sizes are for whoever asks for them. */
+/** Only guards against hangs, and allows for large custom sizes. */
 const TEST_TIMEOUT_MS = Math.max(4 * WAIT_TIMEOUT_MS, Math.max(...ROUTE_COUNTS) * 50);
 
 interface Cost {
@@ -28,19 +27,16 @@ type TwoZones = Awaited<ReturnType<typeof startTwoZones>>;
 interface ChangeKind {
   readonly name: string;
   readonly change: (deployment: TwoZones, round: number) => Promise<unknown>;
-  /** What becomes of all routes: they are planned, or their prefixes are read. */
+  /** Operations that touch every route, either to plan it or to read its prefix. */
   readonly all?: "planned" | "read";
 }
 
-/** Writes for whoever it is that changes something. */
+/** Writes changes as an external client. */
 function remote(deployment: TwoZones, zone: string, database: "nb" | "sb"): string {
   return deployment.sandbox.azs.get(zone)?.[database] ?? "";
 }
 
-/**
- * Routes of a third zone on ts1: adds those from one number up to another, or deletes them; some thousands at
- * a time.
- */
+/** Adds or deletes a numbered range of a third zone's routes on ts1, a few thousand at a time. */
 async function writeRemoteRoutes({ az1 }: TwoZones, from: number, to: number, add = true): Promise<void> {
   const { replica } = az1.connections.icSb;
   const routes = replica.table("Route").index(["ip_prefix"]);
@@ -61,8 +57,8 @@ async function writeRemoteRoutes({ az1 }: TwoZones, from: number, to: number, ad
 }
 
 /**
- * What northd makes of a router port and its peer on ts2: it is stopped, since so many routes take it
- * minutes.
+ * Writes northd's rows for a router port and its peer on ts2. northd is stopped because it would take minutes
+ * with this many routes.
  */
 function bindPort(deployment: TwoZones, round: number): Promise<void> {
   const { router } = names(round);
@@ -211,7 +207,7 @@ async function settleWithoutFullPass(zones: readonly TestController[]): Promise<
 }
 
 describe("the cost of a change", () => {
-  it("in a controller is that of the change, whatever there is already", {
+  it("does not depend on the database size", {
     timeout: TEST_TIMEOUT_MS,
   }, async () => {
     const deployment = await startTwoZones();
@@ -232,7 +228,7 @@ describe("the cost of a change", () => {
       const [small = []] = costs.get(name) ?? [];
       for (const [round, list] of (costs.get(name) ?? []).entries()) {
         for (const [i, cost] of list.entries()) {
-          // A filter is about all routes of its port, but about these once.
+          // A filter change processes each route of its port once.
           const routes = all !== undefined && i === 1 ? (ROUTE_COUNTS[round] ?? 0) : 0;
           const text = `${name}, az${i + 1}, ${ROUTE_COUNTS[round]} routes\n${table}`;
           expect(cost.planned, text).toBeLessThanOrEqual(12 + (all === "planned" ? routes : 0));

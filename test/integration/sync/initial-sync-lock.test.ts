@@ -1,4 +1,4 @@
-/** Controllers that read all their routes together do it in turn, and none can keep another from it. */
+/** Controllers take turns to load all routes, and none can block another indefinitely. */
 import { OvsdbClient } from "ovsdb-client-ts";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { startProxy, startRelay, startStandalone } from "#client/test/fixtures/index";
@@ -15,7 +15,7 @@ async function connect(remotes: string) {
   return client;
 }
 
-/** One who has the turn, and one who stands in line while the clock stands still. */
+/** Sets up a lock holder and a waiter, with the clock stopped. */
 async function createLockQueue() {
   const server = await startStandalone({ schema: icSb });
   onTestFinished(() => server.stop());
@@ -46,7 +46,7 @@ it.each(["the first is done", "its patience has ended", "its connection has ende
   },
 );
 
-it("patience lasts while the server answers nobody", async () => {
+it("keeps waiting for the lock while the server is unresponsive", async () => {
   const { server, work } = await createLockQueue();
   await server.kill("SIGSTOP");
   onTestFinished(() => server.kill("SIGCONT"));
@@ -54,7 +54,7 @@ it("patience lasts while the server answers nobody", async () => {
   expect(work).not.toHaveBeenCalled();
 });
 
-it("a turn lasts until all is done that has shared it", async () => {
+it("holds the lock until all tasks that share it finish", async () => {
   await using server = await startStandalone({ schema: icSb });
   const [client, next] = [await connect(server.remote), await connect(server.remote)];
   const turns = new InitialSyncLock(client.session);
@@ -68,7 +68,7 @@ it("a turn lasts until all is done that has shared it", async () => {
   await next.lock(INITIAL_SYNC_LOCK).acquire({ timeout: WAIT_TIMEOUT_MS });
 });
 
-it("a turn ends though its work doesn't", async () => {
+it("releases the lock if a task never finishes", async () => {
   const { first, second, done } = await createLockQueue();
   await first.lock(INITIAL_SYNC_LOCK).release();
   await done;
@@ -79,7 +79,7 @@ it("a turn ends though its work doesn't", async () => {
   expect(turns.busy).toBe(true);
 });
 
-it("a backup, which has no locks, is read without, on the same connection", async () => {
+it("reads a backup server without a lock, on the same connection", async () => {
   await using server = await startStandalone({ schema: icSb, extraArgs: ["--sync-from=unix:nobody"] });
   const client = await connect(server.remote);
   const { connection } = client.session;
@@ -91,7 +91,7 @@ it("a backup, which has no locks, is read without, on the same connection", asyn
 });
 
 describe.each(["the server", "a relay"])("a controller that reads from %s", (source) => {
-  /** Whose turn never comes. `asked` has what it has said there about turns and routes. */
+  /** Sets up a controller that never gets the lock. `asked` records its lock and route requests. */
   async function behindOthers(sandbox: Sandbox) {
     const relay = await startRelay({ of: { database: icSb.name, remote: sandbox.icSb } });
     onTestFinished(() => relay.stop());
@@ -121,14 +121,14 @@ describe.each(["the server", "a relay"])("a controller that reads from %s", (sou
     return { az1, settled };
   }
 
-  it("stands in line when it starts, deletes nothing meanwhile, and goes on without its turn", async () => {
+  it("requests the lock at startup, deletes nothing while waiting and eventually proceeds without it", async () => {
     const { az1, settled } = await behindOthers(await startTwoSyncedZones());
     expect(await settled()).toEqual(["lock", "monitor_cond_change", "unlock"]);
     expect(az1.view.icSb.Route.size).toBeGreaterThan(0);
     expect(az1.written).toEqual([]);
   });
 
-  it("stands in line when it connects again, if it has many routes to read", async () => {
+  it("requests the lock on reconnect if it has many routes to load", async () => {
     const sandbox = await startTwoSyncedZones();
     const { az1, settled } = await behindOthers(sandbox);
     await settled();

@@ -1,17 +1,16 @@
-// What a server may send at once, as `ovn-ic sync` and the daemon have it.
 
 import { expect, onTestFinished, test } from "vitest";
 import { startStandalone, transact } from "#client/test/fixtures/index";
 import { OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
 
-test("a database that is larger than --max-message-size says is given up, and that is said", async () => {
+test("reports and abandons a database larger than --max-message-size", async () => {
   const schemas = ["ovn-ic-nb", "ovn-ic-sb", "ovn-nb", "ovn-sb"].map(
     (name) => `/usr/share/ovn/${name}.ovsschema`,
   );
   const [schema = "", ...extraSchemas] = schemas;
   const server = await startStandalone({ schema, extraSchemas });
   onTestFinished(() => server.stop());
-  // A word of a command line may have 128 KiB.
+  // A command-line argument is limited to 128 KiB.
   for (let i = 0; i < 20; i++) {
     const row = { name: `ts${i}`, other_config: ["map", [["k", "x".repeat(100_000)]]] };
     await transact(server.remote, "OVN_IC_Northbound", { op: "insert", table: "Transit_Switch", row });

@@ -1,4 +1,4 @@
-/** Controllers read what they need, however much more there is. */
+/** Controllers monitor only the rows they need, regardless of database size. */
 import { describe, expect, it } from "vitest";
 import { icSb } from "#core/schema/ic-sb";
 import { nb } from "#core/schema/nb";
@@ -27,7 +27,7 @@ function listPortNames(zone: TestController, database: "nb" | "sb"): string[] {
 
 const UNRELATED_PORT_COUNT = 20_000;
 
-/** Ports of virtual machines, as they are once northd is done with them. */
+/** Creates VM ports as northd would. */
 async function addUnrelatedPorts({ sandbox }: TwoZones): Promise<void> {
   await sandbox.processes.get("az1/northd")?.stop();
   const az1 = sandbox.azs.get("az1");
@@ -65,11 +65,11 @@ function addRoutes({ sandbox }: TwoZones, transitSwitch: string, count: number):
 }
 
 const TS1_PORTS = ["ts1-az1", "ts1-az2"];
-/** Ports to routers are read wherever they are. */
+/** Router-type ports are monitored on every switch. */
 const MONITORED_PORTS = ["ls1-lr1", ...TS1_PORTS];
 
 describe("a controller", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
-  it("reads the ports of transit switches and their peers, not those of thousands of machines", async () => {
+  it("monitors transit switch ports and their peers, but not thousands of VM ports", async () => {
     const deployment = await startTwoZones();
     const { sandbox, az1, settled } = deployment;
     const bindings = [...TS1_PORTS, "cr-lr1-ts1", "lr1-ts1"].filter((name) =>
@@ -90,7 +90,7 @@ describe("a controller", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
     expect(countTransactions(sandbox)).toEqual(before);
   });
 
-  it("reads all load balancers where its routers have hundreds", async () => {
+  it("monitors all load balancers if its routers use hundreds", async () => {
     const { sandbox, az1, settled } = await startTwoZones();
     await writeDatabase(nb, sandbox.azs.get("az1")?.nb ?? "", (transaction) => {
       const [, ...load_balancer] = Array.from({ length: 600 }, () => transaction.insert("Load_Balancer", {}));
@@ -101,7 +101,7 @@ describe("a controller", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
     expect(az1.view.nb.Load_Balancer.size).toBe(600);
   });
 
-  it("asks for what hundreds of names lead to, and writes nothing before it knows all", async () => {
+  it("writes nothing until the rows for hundreds of names have loaded", async () => {
     const deployment = await startTwoZones();
     const { sandbox, az1, settled } = deployment;
     const ports = Array.from({ length: 450 }, (_, n) => `ts1-az3-${n}`);
@@ -124,7 +124,7 @@ describe("a controller", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
     expect(countTransactions(sandbox)).toEqual(before);
   });
 
-  it("reads the routes of those transit switches on which it has a router, and what it advertises itself", async () => {
+  it("monitors its own routes and those of attached transit switches", async () => {
     const deployment = await startTwoZones();
     const { sandbox, az1, az2, settled, nbctl } = deployment;
     const routes = (zone: TestController) =>
@@ -136,8 +136,7 @@ describe("a controller", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
     expect(new Set(routes(az1))).toEqual(new Set(["ts1"]));
     expect(await listLearnedRoutes(sandbox, "az1")).toHaveLength(51);
 
-    // The first port on the other switch brings its routes: none is missed, and nothing is taken back for a
-    // moment.
+    // The first port on the other switch loads all its routes without any transient withdrawal.
     const [nbLog, icSbLog] = [sandbox.azs.get("az1")?.nb ?? "", sandbox.icSb].map(followTransactionLog);
     const rowsOf = (log: typeof nbLog, table: string) =>
       (log?.() ?? []).flatMap((one) => Object.values(one[table] ?? {}));
@@ -158,12 +157,12 @@ describe("a controller", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
     expect(deleted(nbLog, "Logical_Router_Static_Route")).toHaveLength(1000);
   });
 
-  it("lets a port wait until a server has said who has its name, and no other port", async () => {
+  it("delays only the port whose name lookup is pending", async () => {
     const { sandbox, az1, az2 } = await startTwoZones();
     const server = sandbox.processes.get("az1/nb");
     await sandbox.processes.get("az1/northd")?.stop();
     server?.kill("SIGSTOP");
-    // Whether this zone has a port of that name is what the silent server is asked.
+    // The stalled server is queried for a local port with that name.
     await writeDatabase(icSb, sandbox.icSb, (transaction) => {
       const availability_zone = transaction.insert("Availability_Zone", { name: "az3" });
       const port = { logical_port: "second", transit_switch: "ts1", tunnel_key: 1000 };
@@ -183,7 +182,7 @@ describe("a controller", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
     expect(az1.view.nbIndexes.switchPortByName.get("second")?.type).toBe("remote");
   });
 
-  it("holds nothing up for a router's new port on a transit switch", async () => {
+  it("does not delay a router's new transit port", async () => {
     const { sandbox, az1, settled } = await startTwoZones();
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
     await settled();
@@ -197,13 +196,12 @@ describe("a controller", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
     expect([...lacking].filter((table) => table !== "icSb.Route")).toEqual([]);
   });
 
-  it("sees that a port has taken the name of one that was a remote port", async () => {
+  it("detects a local port that takes a former remote port's name", async () => {
     const { sandbox, az1, settled, nbctl } = await startTwoZones();
-    // The port was asked for by its name before it was there. Whatever is asked for next, that is not any
-    // more.
+    // The port was monitored by name before it existed. The next condition change drops that name.
     await nbctl("az1", "lsp-add", "ts1", "extra");
     await settled();
-    // While the world was made, the zones may have wanted the same tunnel key.
+    // The zones may have raced for a tunnel key during setup.
     const { refused } = az1.scheduler.counters;
     await writeDatabase(nb, sandbox.azs.get("az1")?.nb ?? "", (transaction, replica) => {
       const row = [...replica.table("Logical_Switch_Port")].find(({ name }) => name === "ts1-az2");

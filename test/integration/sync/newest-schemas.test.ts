@@ -1,4 +1,3 @@
-/** What needs the newest schemas of the interconnection databases. */
 import type { Uuid } from "ovsdb-client-ts";
 import { describe, expect, it } from "vitest";
 import { sb } from "#core/schema/sb";
@@ -13,7 +12,7 @@ import {
 } from "#test/harness/zones/zones";
 
 describe("with the newest schemas", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
-  it("rows carry type and identity of what they are for", async () => {
+  it("rows record the type and UUID of their source", async () => {
     const { sandbox } = await startTwoZones({}, { schemas: writeNewestSchemas() });
     const [transitSwitch] = (await selectRows(sandbox, "ic.nb", "Transit_Switch", "_uuid")).flat();
     const client = sandbox.run("ovsdb-client", [
@@ -36,7 +35,7 @@ describe("with the newest schemas", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(ports.match(/transit-switch-port/g)).toHaveLength(2);
   });
 
-  it("addresses of load balancers are advertised and learned where that is wanted", async () => {
+  it("load balancer VIPs are advertised and learned when enabled", async () => {
     const { sandbox, settled, nbctl, az1 } = await startTwoZones({}, { schemas: writeNewestSchemas() });
     // The installed ovn-ic-sbctl does not know this origin.
     const origins = () =>
@@ -111,9 +110,9 @@ describe("with the newest schemas", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(await listLearnedRoutes(sandbox, "az2")).toEqual(["10.0.1.1/24 169.254.100.1"]);
   });
 
-  it("virtual addresses are advertised if northd takes them for addresses", async () => {
+  it("VIPs are advertised only if northd accepts them", async () => {
     const { settled, nbctl, sbctl, az1 } = await startTwoZones({}, { schemas: writeNewestSchemas() });
-    // With backends of the same family, with a port where the address has one: else northd refuses these.
+    // northd requires backends of the same family, with a port if the VIP has one.
     const v4 = [
       "172.30.0.1:80",
       "172.30.0.02:80",
@@ -178,7 +177,7 @@ describe("with the newest schemas", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(advertised.sort()).toEqual(expected.sort());
   });
 
-  it("tunnels of VXLAN get small keys", async () => {
+  it("VXLAN mode allocates small tunnel keys", async () => {
     const { sandbox, settled, nbctl, sbctl } = await startTwoZones({}, { schemas: writeNewestSchemas() });
     const keys = async () => {
       const southbound = await sandbox.run("ovsdb-client", [
@@ -224,7 +223,7 @@ describe("with the newest schemas", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await nbctl("az1", "--wait=sb", "sync");
   });
 
-  it("a route table of the port gets connected networks once more, to go before connected ones", async () => {
+  it("connected networks are also learned into the port's route table, to take precedence", async () => {
     const { sandbox, settled, nbctl } = await startTwoZones({}, { schemas: writeNewestSchemas() });
     await nbctl("az1", "set", "Logical_Router_Port", "lr1-ts1", "options:route_table=blue");
     await nbctl("az2", "set", "Logical_Router_Port", "lr1-ts1", "options:route_table=blue");

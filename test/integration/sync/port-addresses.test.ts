@@ -1,4 +1,3 @@
-/** What other zones say of the addresses of their ports. */
 import { describe, expect, it } from "vitest";
 import { RejectionCounter } from "#commands/daemon/rejection-counter";
 import type { Diagnostic } from "#core/model/diagnostic";
@@ -15,7 +14,7 @@ import {
 
 const ADDRESS = "aa:aa:aa:aa:aa:02 169.254.100.2/24";
 
-/** Zone az1 runs a controller; az2 has router port ts1-az2 on ts1, and none. */
+/** Only az1 runs a controller. az2 has the router port ts1-az2 on ts1. */
 async function startSingleController() {
   const sandbox = await startTwoSyncedZones();
   const warned: Diagnostic[] = [];
@@ -25,13 +24,13 @@ async function startSingleController() {
   az1.start();
   const settled = () => settle(sandbox, az1);
   await settled();
-  /** The port of az2 has another address. */
+  /** Changes the address of az2's port. */
   const say = (address: string) =>
     writeDatabase(icSb, sandbox.icSb, (transaction, replica) => {
       for (const row of replica.table("Port_Binding"))
         if (row.logical_port === "ts1-az2") transaction.update("Port_Binding", row._uuid, { address });
     });
-  /** What its port in az1 has; null if there is none. */
+  /** Returns the addresses of the remote port in az1, or null if it does not exist. */
   const remote = async () => {
     const ports = await selectRows(sandbox, "az1.nb", "Logical_Switch_Port", "name,addresses");
     return ports.find(([name]) => name === "ts1-az2")?.[1] ?? null;
@@ -94,7 +93,7 @@ describe("addresses of ports of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, 
     expect(Math.max(...warnings("port-address-invalid").map((text) => text.length))).toBeLessThan(300);
   });
 
-  it("that a port of the switch here has are warned about, and refused if the zone wants that", async () => {
+  it("that duplicate a local port's address cause a warning and can be rejected", async () => {
     const { sandbox, az1, settled, say, remote, nbctl, warnings, dropped } = await startSingleController();
     const taken = () => dropped.counts.get("port-address-taken") ?? 0;
     const both = "aa:aa:aa:aa:aa:09 169.254.100.2/24 169.254.100.1/24";
@@ -109,7 +108,7 @@ describe("addresses of ports of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, 
     await settled();
     expect(await remote()).toBeNull();
     expect(taken()).toBe(1);
-    // The router's port gets another address, and the one that the other port has.
+    // Give the router port a second address and the remote port's address.
     const network = (prefix: string) => nbctl("set", "Logical_Router_Port", "lr1-ts1", `networks=${prefix}`);
     await network("169.254.100.7/24");
     await settled();
@@ -121,7 +120,7 @@ describe("addresses of ports of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, 
     await nbctl("set", "Logical_Router_Port", "lr1-ts1", 'mac="aa:aa:aa:aa:aa:01"');
     await settled();
     expect(await remote()).toBe(both);
-    // So does a machine on the transit switch; on another switch it may have any.
+    // A VM conflicts only if it is on the transit switch.
     await nbctl("lsp-add", "ts1", "vm1");
     const addresses = 'addresses="aa:aa:aa:00:00:01 169.254.100.2"';
     // ovn-nbctl lsp-set-addresses would refuse to do that.

@@ -15,7 +15,7 @@ import {
   writeDatabase,
 } from "#test/harness/zones/zones";
 
-/** The ports of az1 that stand for others. */
+/** Returns the remote ports in az1. */
 async function listRemotePorts({
   sandbox,
 }: Pick<Awaited<ReturnType<typeof startTwoZones>>, "sandbox">): Promise<string[]> {
@@ -24,11 +24,11 @@ async function listRemotePorts({
 }
 
 describe("ports of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
-  it("never have the name of a router's port, of a gateway port, or of another port in SB", async () => {
+  it("cannot use the name of a router port, gateway port or other SB port", async () => {
     const zones = await startTwoZones();
     const az9 = await createFakeRemoteZone(zones.sandbox);
     await zones.nbctl("az1", "lrp-add", "lr1", "lr1-taken", "aa:aa:aa:aa:01:55", "10.55.0.1/24");
-    // What northd would make when a gateway chassis is set, and what it has made.
+    // Names that northd reserves for gateway ports, and existing SB ports.
     for (const [n, name] of ["lr1-taken", "cr-lr1-ts1", "cr-lr1-taken", "cr-new", "fine"].entries())
       await az9.port(name, 20 + n);
     await zones.settled();
@@ -45,13 +45,13 @@ describe("ports of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await zones.nbctl("az1", "lrp-del", "lr1-taken");
     await zones.settled();
     expect(await listRemotePorts(zones)).toEqual(["cr-lr1-taken", "cr-new", "fine", "lr1-taken", "ts1-az2"]);
-    // The name is taken afterwards: the router's port is the one that counts.
+    // A router port created later takes precedence.
     await zones.nbctl("az1", "lrp-add", "lr1", "fine", "aa:aa:aa:aa:01:56", "10.56.0.1/24");
     await zones.settled();
     expect(await listRemotePorts(zones)).toEqual(["cr-lr1-taken", "cr-new", "lr1-taken", "ts1-az2"]);
   });
 
-  it("that SB has another port for wait until that is gone", async () => {
+  it("wait until a conflicting SB port is deleted", async () => {
     const zones = await startTwoZones();
     const az9 = await createFakeRemoteZone(zones.sandbox);
     await zones.sandbox.processes.get("az1/northd")?.stop();
@@ -81,7 +81,7 @@ describe("ports of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(await listRemotePorts(zones)).toEqual(["moves", "ts1-az2"]);
   });
 
-  it("are no more than a zone may have: those that came first", async () => {
+  it("are limited per zone, oldest first", async () => {
     const zones = await startTwoZones();
     const az9 = await createFakeRemoteZone(zones.sandbox);
     const theirs = async () => (await listRemotePorts(zones)).filter((name) => name !== "ts1-az2");
@@ -101,15 +101,15 @@ describe("ports of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await settle(zones.sandbox, again, zones.az2);
     expect(await theirs()).toHaveLength(2);
     expect(await theirs()).toContain("q");
-    // One that somebody deletes by hand comes back, or the next one in its place.
+    // A manually deleted port is recreated or replaced by the next candidate.
     await zones.nbctl("az1", "lsp-del", "q");
     await settle(zones.sandbox, again, zones.az2);
     expect(await theirs()).toHaveLength(2);
   });
 });
 
-describe("the place of a port that IC-NB begins to ask for", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
-  it("is another one's of its zone", async () => {
+describe("the quota slot of a port that becomes defined in IC-NB", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
+  it("passes to another port of its zone", async () => {
     const zones = await startTwoZones({}, { schemas: writeNewestSchemas() });
     const az9 = await createFakeRemoteZone(zones.sandbox);
     await zones.nbctl("az1", "set", "NB_Global", ".", "options:ic-max-ports=1");
@@ -128,8 +128,8 @@ describe("the place of a port that IC-NB begins to ask for", { timeout: 2 * WAIT
   });
 });
 
-describe("ports that IC-NB asks for", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
-  it("never have the name of a port of the other sort, nor of a gateway port", async () => {
+describe("ports defined in IC-NB", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
+  it("cannot use the name of a port of the other kind or of a gateway port", async () => {
     const zones = await startTwoZones({}, { schemas: writeNewestSchemas() });
     // The installed ovn-ic-nbctl does not know these tables.
     await writeDatabase(icNb, zones.sandbox.icNb, (transaction, replica) => {

@@ -5,7 +5,7 @@ import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import { selectRows, startTwoZones } from "#test/harness/zones/zones";
 
 describe("ports on transit switches", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
-  it("are made known with address, router and gateway, and become remote ports elsewhere", async () => {
+  it("are advertised with address, router and gateway, and become remote ports in other zones", async () => {
     const { sandbox, settled, sbctl } = await startTwoZones();
     const [router] = await selectRows(sandbox, "az1.nb", "Logical_Router", "_uuid");
     const binding = async () => {
@@ -44,7 +44,7 @@ describe("ports on transit switches", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(await remote()).toBeUndefined();
   });
 
-  it("are reached by the encapsulation that their zone chose, unless the CMS says another", async () => {
+  it("use their zone's encapsulation unless the CMS overrides it", async () => {
     const { sandbox, settled, sbctl, nbctl, az1 } = await startTwoZones(
       {},
       { schemas: writeNewestSchemas() },
@@ -92,7 +92,7 @@ describe("ports on transit switches", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(await remote()).toEqual([null, {}]);
   });
 
-  it("come back when somebody deletes or changes them", async () => {
+  it("are restored after external deletion or modification", async () => {
     const { sandbox, settled, nbctl } = await startTwoZones();
     const remote = async () => {
       const ports = await selectRows(sandbox, "az2.nb", "Logical_Switch_Port", "name,type,addresses");
@@ -110,7 +110,7 @@ describe("ports on transit switches", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(await remote()).toEqual(before);
   });
 
-  it("that are not of interest stay as they are", async () => {
+  it("are left unchanged if the controller does not manage them", async () => {
     const { sandbox, settled, nbctl } = await startTwoZones();
     await nbctl("az1", "lsp-add", "ts1", "other", "--", "lsp-set-type", "other", "localnet");
     await nbctl(
@@ -137,7 +137,7 @@ describe("ports on transit switches", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(await selectRows(sandbox, "ic.sb", "Datapath_Binding", "transit_switch")).toEqual([]);
   });
 
-  it("get keys that are free on their switch, the lowest first", async () => {
+  it("get the lowest free tunnel key on their switch", async () => {
     const { sandbox, settled, nbctl } = await startTwoZones();
     for (const name of ["b", "c"]) {
       await nbctl("az1", "lrp-add", "lr1", `lr1-${name}`, "aa:aa:aa:aa:bb:01", "169.254.100.77/24");

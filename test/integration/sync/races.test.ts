@@ -1,7 +1,4 @@
-/**
- * Several controllers at once on one global database: every key has one owner, always, and nobody has to be
- * asked twice.
- */
+/** Concurrent controllers must never assign the same tunnel key twice, and must converge in a single run. */
 import { execFileSync } from "node:child_process";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { startRelay } from "#client/test/fixtures/index";
@@ -71,7 +68,7 @@ describe.each(schemas)("controllers that start at once, with %s", (_, options) =
     );
     await settle(sandbox, ...controllers);
 
-    // Everything at once, from nothing, while the leader goes away.
+    // Start all controllers on empty databases while the leader stops.
     await writeDatabase(icSb, sandbox.icSb, (transaction, replica) => {
       for (const row of replica.table("Datapath_Binding")) transaction.delete("Datapath_Binding", row._uuid);
       for (const row of replica.table("Port_Binding")) transaction.delete("Port_Binding", row._uuid);
@@ -106,8 +103,8 @@ it.each(["the server", "a relay"])(
     onTestFinished(() => relay.stop());
     let taken = 0;
     /**
-     * Takes the lowest key of ts1 while the transaction is about to be sent, so that this process hears
-     * nothing of it: ten times, and until the port on ts2 is there.
+     * Claims the lowest key on ts1 just before the controller sends its transaction, so that its replica is
+     * stale. Repeats ten times and until the port on ts2 exists.
      */
     const beFaster = ({ database, parts }: PlannedTransaction) => {
       const isRace = database === "icSb" && parts.some(({ item: unit }) => unit.key === "ts1-az1");
@@ -133,7 +130,7 @@ it.each(["the server", "a relay"])(
   },
 );
 
-it("what an older controller wrote without asking is put in order", {
+it("repairs duplicates written by an older controller", {
   timeout: 2 * WAIT_TIMEOUT_MS,
 }, async () => {
   const sandbox = await startTestSandbox({ azs: ["az1", "az2"], schemas: writeNewestSchemas() });
@@ -141,9 +138,8 @@ it("what an older controller wrote without asking is put in order", {
   az1.start();
   az2.start();
   for (const [round, name] of SWITCHES.entries()) {
-    // Two rows for a switch, or one key for two switches: these schemas allow both. The rows that are written
-    // here have keys of their own: while they name no switch of the global database, no two of them may have
-    // the same.
+    // These schemas allow two rows per switch and one key for two switches. The rows start with distinct
+    // keys, which is required until they refer to an IC-NB switch.
     const key = 16711682 + round;
     await Promise.all([
       addSwitches(sandbox, [name]),

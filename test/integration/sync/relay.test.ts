@@ -1,7 +1,6 @@
 /**
- * Servers behind a relay. It grants locks of its own, of which its source knows nothing, and forwards what
- * asserts them: so two instances of a zone could be active at once, or one be active that is refused every
- * write.
+ * A relay grants its own locks but forwards lock assertions to its source. Two instances could therefore be
+ * active at once, or an active instance could have every write rejected.
  */
 import type { Lock } from "ovsdb-client-ts";
 import { describe, expect, it, onTestFinished } from "vitest";
@@ -16,7 +15,7 @@ import { createTestController, selectRows, settle, startTestSandbox } from "#tes
 
 const timeoutSignal = () => AbortSignal.timeout(WAIT_TIMEOUT_MS);
 
-/** The remotes of zone az1, one of them a relay of the server. */
+/** Returns the remotes of az1, with one replaced by a relay. */
 async function startDatabaseRelay(sandbox: Sandbox, name: DatabaseName) {
   const zone = sandbox.azs.get("az1");
   if (zone === undefined) throw new Error("no zone az1");
@@ -50,13 +49,13 @@ describe("a relay", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
       expect(az1.state).toBe("connecting");
       expect(locks.map(({ held }) => held)).toEqual([false]);
       expect(az1.written).toEqual([]);
-      // As C's programs log it.
+      // Same message as OVN's programs.
       expect(lines.join("\n")).toMatch(/relay database server cannot be a leader/);
       expect(await selectRows(sandbox, "ic.sb", "Availability_Zone", "name")).toEqual([]);
     },
   );
 
-  it.each(["--ic-sb-db", "--ovnsb-db"])("as %s of one pass is an error at once", async (option) => {
+  it.each(["--ic-sb-db", "--ovnsb-db"])("as %s fails a single pass immediately", async (option) => {
     const sandbox = await startTestSandbox({ azs: ["az1"] });
     const { relay } = await startDatabaseRelay(sandbox, option === "--ic-sb-db" ? "icSb" : "sb");
     const { status, stdout, stderr } = await runSyncCommand(sandbox, `${option}=${relay.remote}`);
@@ -64,7 +63,7 @@ describe("a relay", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(stderr).toContain(`${relay.remote}: relay database server cannot be a leader`);
   });
 
-  it("beside the server itself is passed over", async () => {
+  it("is skipped if its source is also listed", async () => {
     const sandbox = await startTestSandbox({ azs: ["az1"] });
     const { remotes, direct } = await startDatabaseRelay(sandbox, "icSb");
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
@@ -76,7 +75,7 @@ describe("a relay", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(await selectRows(sandbox, "ic.sb", "Datapath_Binding", "transit_switch")).toEqual([["ts1"]]);
   });
 
-  it("of NB or INB, where no locks are, is refused likewise", async () => {
+  it("is also rejected for NB and IC-NB, which need no locks", async () => {
     const sandbox = await startTestSandbox({ azs: ["az1"] });
     const { remotes } = await startDatabaseRelay(sandbox, "icNb");
     const az1 = createTestController(sandbox, "az1", { remotes });
@@ -89,8 +88,8 @@ describe("a relay", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
   });
 });
 
-describe("a relay to read from", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
-  it("feeds one pass, and the server itself takes what is written", async () => {
+describe("a read relay", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
+  it("serves reads while writes go to the source", async () => {
     const sandbox = await startTestSandbox({ azs: ["az1"] });
     const { relay } = await startDatabaseRelay(sandbox, "icSb");
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
@@ -103,7 +102,7 @@ describe("a relay to read from", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(JSON.parse(again.stdout)).toMatchObject({ status: "in-sync", transactions: 0 });
   });
 
-  it("is named by the daemon's status; so is that it is away", async () => {
+  it("appears in the daemon's status, also when unreachable", async () => {
     const sandbox = await startTestSandbox({ azs: ["az1"] });
     const { direct, relay } = await startDatabaseRelay(sandbox, "icSb");
     const databases = {

@@ -1,4 +1,4 @@
-/** How many transactions remote ports cost: before 26.09, northd computes everything anew for each. */
+/** Remote ports are batched because, before 26.09, northd recomputes fully for each transaction. */
 import { describe, expect, it } from "vitest";
 import { icSb } from "#core/schema/ic-sb";
 import { followTransactionLog } from "#test/harness/databases/transaction-log";
@@ -38,7 +38,7 @@ describe("remote ports", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
           });
       });
     const log = followTransactionLog(sandbox.azs.get("az2")?.nb ?? "");
-    /** So many ports each transaction of the zone's NB has made. */
+    /** Number of ports created by each NB transaction. */
     const made = () =>
       log()
         .map(({ Logical_Switch_Port: ports = {} }) =>
@@ -47,7 +47,7 @@ describe("remote ports", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
         .map((ports) => ports.length)
         .filter((count) => count > 0);
 
-    // At the start, and when they come while it runs.
+    // Ports that exist at startup, then ports added later.
     await add(0);
     az2.start();
     await settle(sandbox, az2);
@@ -55,7 +55,7 @@ describe("remote ports", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await add(PORTS);
     await settle(sandbox, az2);
     expect(made()).toEqual([PORTS, PORTS]);
-    // Where they are bound is one transaction of SB, too.
+    // Their SB bindings are also updated in one transaction.
     const bound = az2.written.filter(({ database, parts }) => database === "sb" && parts.length > 1);
     expect(bound.map(({ parts }) => parts.length)).toEqual([PORTS, PORTS]);
   });

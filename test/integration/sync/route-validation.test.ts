@@ -16,16 +16,13 @@ import {
   writeDatabase,
 } from "#test/harness/zones/zones";
 
-/** What az1 has learned of az2, in all of these tests. */
+/** Routes that az1 learns from az2 in every test. */
 const ROUTE_FROM_AZ2 = "10.0.2.1/24 169.254.100.2";
 
 const STRICT_ON = ["set", "NB_Global", ".", "options:ic-strict=true"];
 const STRICT_OFF = ["remove", "NB_Global", ".", "options", "ic-strict"];
 
-/**
- * A route of another zone; what the administrator of az1 has done to it, in which options; and why it is not
- * learned.
- */
+/** Cases with a remote route, the options set in az1 and the reason that the route is rejected. */
 const REJECTED_ROUTE_CASES: [
   string,
   { route: string[]; steps: string[][]; reason: string; undo?: string[][] },
@@ -144,8 +141,8 @@ const REJECTED_ROUTE_CASES: [
   ],
 ];
 
-describe("what is not learned", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
-  it("is said with its reason, and learned as soon as nothing forbids it", async () => {
+describe("route validation", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
+  it("reports why a route is rejected and learns it once it is allowed", async () => {
     const { sandbox, az1, settled, nbctl } = await startTwoZones();
     const az9 = await createFakeRemoteZone(sandbox);
     const perform = async (steps: readonly string[][]) => {
@@ -161,7 +158,7 @@ describe("what is not learned", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
       if (undo.length > 0) {
         await perform(undo);
         expect(await listLearnedRoutes(sandbox, "az1"), name).toHaveLength(2);
-        // And taken back, when the guard comes after the route.
+        // Enabling the guard later removes the learned route.
         await perform(steps);
         expect(await listLearnedRoutes(sandbox, "az1"), name).toEqual([ROUTE_FROM_AZ2]);
       }
@@ -170,7 +167,7 @@ describe("what is not learned", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     }
   });
 
-  it("a next hop, until the zone has a port of that address", async () => {
+  it("rejects a next hop until the zone has a port with that address", async () => {
     const { sandbox, settled, nbctl } = await startTwoZones();
     await nbctl("az1", "set", "NB_Global", ".", "options:ic-route-learn-check-nexthop=true");
     const az9 = await createFakeRemoteZone(sandbox);
@@ -185,7 +182,7 @@ describe("what is not learned", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(await listLearnedRoutes(sandbox, "az1")).toEqual([ROUTE_FROM_AZ2]);
   });
 
-  it("but not its options alone: override-connected is ignored if that is asked for", async () => {
+  it("learns a route without override-connected if configured to ignore it", async () => {
     const { sandbox, settled, nbctl } = await startTwoZones({}, { schemas: writeNewestSchemas() });
     const az9 = await createFakeRemoteZone(sandbox);
     const options = async () =>
@@ -210,7 +207,7 @@ describe("what is not learned", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(await options()).toEqual({ origin: "static" });
   });
 
-  it("what a number forbids that is none", async () => {
+  it("rejects routes if a numeric limit is invalid", async () => {
     const { sandbox, az1, settled, nbctl } = await startTwoZones();
     await (await createFakeRemoteZone(sandbox)).route("11.0.0.0/8");
     await nbctl(
@@ -232,8 +229,8 @@ describe("what is not learned", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
   });
 });
 
-describe("the most routes of a zone", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
-  it("are those that came first, and when one goes, the next gets its place", async () => {
+describe("the per-zone route limit", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
+  it("keeps the oldest routes and fills freed slots", async () => {
     const { sandbox, az1, az2, settled, nbctl } = await startTwoZones();
     const az9 = await createFakeRemoteZone(sandbox);
     const learned = async () =>
@@ -251,7 +248,7 @@ describe("the most routes of a zone", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(listWarnings(az1)).toEqual([
       "zone az9 has more routes than NB_Global.options:ic-max-routes=2 allows: those that came first stay, the others are left out",
     ]);
-    // A controller that starts keeps what is there, whatever comes first then.
+    // A restarted controller keeps the existing routes regardless of arrival order.
     await az1.close();
     const again = createTestController(sandbox, "az1");
     again.start();
@@ -261,7 +258,7 @@ describe("the most routes of a zone", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await settle(sandbox, again, az2);
     expect(await learned()).toContain("10.3");
     expect(await learned()).toHaveLength(2);
-    // One that is not learned any more, for another reason, leaves its place to the next, too.
+    // A route rejected for another reason also frees its slot.
     const other = (await learned()).find((one) => one !== "10.3") ?? "";
     await nbctl("az1", "lr-route-add", "lr1", `${other}.0.0/16`, "10.0.1.9");
     await settle(sandbox, again, az2);

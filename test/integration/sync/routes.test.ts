@@ -12,7 +12,7 @@ import {
 
 type TwoZones = Awaited<ReturnType<typeof startTwoZones>>;
 
-/** Why a zone's planners drop routes: reason and the option that decided. */
+/** Returns the reason and deciding option for each route that a zone drops. */
 function listRejectionReasons(zone: TwoZones["az1"]): string[] {
   const notes: Diagnostic[] = [];
   planFullPass(zone.view, RECONCILERS, { explain: (diagnostic) => notes.push(diagnostic) });
@@ -24,7 +24,7 @@ function listRejectionReasons(zone: TwoZones["az1"]): string[] {
 
 const CONNECTED = "10.0.1.1/24 169.254.100.1 connected";
 
-/** What is done in az1, what az1 advertises then, and why what is missing is missing. */
+/** Cases with az1's configuration, its advertised routes and the reasons for dropped routes. */
 const ADVERTISE_CASES: [string, string[][], string[], string[]][] = [
   ["nothing more", [], [CONNECTED], []],
   [
@@ -162,7 +162,7 @@ describe("advertised routes", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(listRejectionReasons(zones.az1).filter((reason) => reason !== "own-route")).toEqual(dropped);
   });
 
-  it("say where they come from, and carry the port's tag", async () => {
+  it("record their origin and carry the port's tag", async () => {
     const { sandbox, settled, nbctl } = await startTwoZones();
     await nbctl("az1", "set", "Logical_Router_Port", "lr1-ts1", "options:ic-route-tag=blue");
     await settled();
@@ -181,12 +181,11 @@ describe("advertised routes", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     ).not.toHaveProperty("ic-route-tag");
   });
 
-  it("that are unparsable, or of nobody, are deleted; those of others are not", async () => {
+  it("are deleted if unparsable or orphaned, unless another zone owns them", async () => {
     const { sandbox, settled } = await startTwoZones();
     const zones = await selectRows(sandbox, "ic.sb", "Availability_Zone", "name,_uuid");
     const uuid = String(zones.find(([name]) => name === "az1")?.[1]);
-    // The last two: a route that is advertised by another address than its port has, and one on a switch that
-    // is gone.
+    // The last two routes have a next hop that differs from the port's address, and a deleted switch.
     for (const [prefix, nexthop, transitSwitch] of [
       ["nonsense", "1.2.3.4", "ts1"],
       ["10.77.0.0/16", "1.2.3.4", "ts1"],
@@ -244,10 +243,7 @@ describe("advertised routes", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
   });
 });
 
-/**
- * What is done (in az2 unless said otherwise), and what az2 has learned then of 10.0.1.1/24 and
- * 172.16.0.0/16.
- */
+/** Cases with a configuration (az2's by default) and which of 10.0.1.1/24 and 172.16.0.0/16 az2 learns. */
 const BOTH_ROUTES = ["10.0.1.1/24 169.254.100.1", "172.16.0.0/16 169.254.100.1"];
 const LEARN_CASES: [string, string[][], string[], string[]][] = [
   ["everything", [], BOTH_ROUTES, []],
@@ -255,7 +251,7 @@ const LEARN_CASES: [string, string[][], string[], string[]][] = [
     "nothing when off",
     [["remove", "NB_Global", ".", "options", "ic-route-learn"]],
     [],
-    // Its own route among them: what is not asked for is not looked at closer.
+    // This includes the zone's own route: filtered routes are not evaluated further.
     ["learning-off ic-route-learn", "learning-off ic-route-learn", "learning-off ic-route-learn"],
   ],
   [
@@ -314,7 +310,7 @@ describe("learned routes", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(await listLearnedRoutes(zones.sandbox, "az2")).toEqual(BOTH_ROUTES);
   });
 
-  it("point back to the route that they come from, in place when that is made anew", async () => {
+  it("reference their source route and are updated in place when it is recreated", async () => {
     const { sandbox, settled, az1, az2 } = await startTwoZones();
     const learned = async () => {
       const all = await selectRows(
@@ -350,7 +346,7 @@ describe("learned routes", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(az2.scheduler.problems).toEqual([]);
   });
 
-  it("that somebody changes or deletes come back; foreign keys in them stay", async () => {
+  it("are restored after external changes and keep unrelated keys", async () => {
     const { sandbox, settled, nbctl } = await startTwoZones();
     await nbctl("az2", "lr-route-del", "lr1", "10.0.1.1/24");
     await settled();

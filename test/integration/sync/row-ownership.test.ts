@@ -1,4 +1,4 @@
-/** What somebody else changes in the rows by which other zones know this one. */
+/** External changes to a zone's IC-SB rows. */
 import { describe, expect, it } from "vitest";
 import { RejectionCounter } from "#commands/daemon/rejection-counter";
 import type { Diagnostic } from "#core/model/diagnostic";
@@ -45,7 +45,7 @@ async function startObservedZones() {
 }
 
 describe("a zone's rows", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
-  it("get the zone's name back when somebody else has renamed it", async () => {
+  it("get the zone's name back after an external rename", async () => {
     const { sandbox, az1, az2, settled, nbctl, global, list, warned, warnings, problems, dropped } =
       await startObservedZones();
     const before = await list();
@@ -64,7 +64,7 @@ describe("a zone's rows", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(dropped.counts.get("zone-renamed")).toBe(0);
     expect(problems).toEqual([]);
 
-    // A rename of our own is none, nor is the one back; and the new name is held as the first one was.
+    // Local renames are not conflicts, and the new name is protected like the old one.
     warned.length = 0;
     await nbctl("az1", "set", "NB_Global", ".", "name=paris");
     await settled();
@@ -72,7 +72,7 @@ describe("a zone's rows", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await settled();
     expect(warned).toEqual([]);
 
-    // Renamed, and the name given to another row: that is a name that another zone has.
+    // If another row takes the name after the rename, the name belongs to another zone.
     await global((transaction, replica) => {
       for (const row of replica.table("Availability_Zone"))
         if (row.name === "az1") transaction.update("Availability_Zone", row._uuid, { name: "az9" });
@@ -93,7 +93,7 @@ describe("a zone's rows", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(await syncOnce(sandbox, "az1")).toEqual([]);
   });
 
-  it("are the zone's again when somebody else has given them to another one", async () => {
+  it("are reclaimed after reassignment to another zone", async () => {
     const { sandbox, az1, az2, settled, global, list, problems, dropped } = await startObservedZones();
     const before = await list();
     await global((transaction, replica) => {
@@ -108,7 +108,7 @@ describe("a zone's rows", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
           transaction.update("Port_Binding", row._uuid, { availability_zone: theirs });
     });
     await settled();
-    // Who was first, az2 that deletes what it has no chassis for, or az1?
+    // az1 reclaims the rows in a race with az2, which deletes gateways that have no chassis.
     const after = await list();
     const named = ({ gateways, ports }: typeof after) => [
       gateways.map(([name, , zone]) => [name, zone]),
@@ -123,7 +123,7 @@ describe("a zone's rows", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(await syncOnce(sandbox, "az1")).toEqual([]);
   });
 
-  it("stay the zone's when its name and its gateways are given to a new row at once", async () => {
+  it("stay with the zone when its name and gateways move to a new row together", async () => {
     const { az1, settled, nbctl, global, list, problems } = await startObservedZones();
     const before = await list();
     await global((transaction, replica) => {
@@ -140,7 +140,7 @@ describe("a zone's rows", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(zones.map(([name]) => name).sort()).toEqual(["az1", "az2", "az9"]);
     const { zones: zonesBefore, ...restBefore } = before;
     expect(rest).toEqual(restBefore);
-    // What comes later is made known as before.
+    // Later changes are still advertised.
     await nbctl("az1", "lr-route-add", "lr1", "172.16.0.0/16", "10.0.1.9");
     await settled();
     expect((await list()).learned[1]).toContain("172.16.0.0/16 169.254.100.1");
@@ -155,7 +155,7 @@ describe("a zone's rows", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(problems).toEqual([]);
   });
 
-  it("given to a zone that runs no controller are taken back in place, with growing pauses if that goes on", async () => {
+  it("are reclaimed in place from a zone without a controller, with backoff on repeats", async () => {
     const { sandbox, az1, az2, global, list, warnings, problems, dropped } = await startObservedZones();
     await az2.close();
     const before = await list();

@@ -1,13 +1,10 @@
-/**
- * What one server holds and another one's schema forbids: as rows of a server that is broken, or of a schema
- * that is another one.
- */
+/** Values that one database holds but another's schema forbids, due to corruption or a schema mismatch. */
 import { describe, expect, it } from "vitest";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import { startServiceMonitorZone, writePermissiveSchemas } from "#test/harness/zones/service-monitor-zone";
 
 describe("values that a server would refuse", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
-  it("are not sent to it, but warned about, and all else is written", async () => {
+  it("are skipped with a warning while all other changes are written", async () => {
     const { az2, ask, global, monitored, settled, warnings, dropped } = await startServiceMonitorZone(
       writePermissiveSchemas(),
     );

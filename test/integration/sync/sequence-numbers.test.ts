@@ -1,4 +1,4 @@
-/** The numbers behind `ovn-ic-nbctl --wait=sb`. */
+/** Sequence numbers used by `ovn-ic-nbctl --wait=sb`. */
 import { describe, expect, it } from "vitest";
 import { icNb } from "#core/schema/ic-nb";
 import { icSb } from "#core/schema/ic-sb";
@@ -15,7 +15,7 @@ async function startZonesWithSequenceNumbers() {
   const south = () => az1.view.icSb.IC_SB_Global.first();
   const zones = () =>
     Object.fromEntries([...az1.view.icSb.Availability_Zone].map((zone) => [zone.name, zone.nb_ic_cfg]));
-  /** Asks for a number, together with a new transit switch if it has a name. */
+  /** Requests a sequence number, and creates a transit switch if a name is given. */
   const ask = (number: number | bigint, name?: string) =>
     writeDatabase(icNb, sandbox.icNb, (transaction, replica) => {
       for (const row of replica.table("IC_NB_Global"))
@@ -24,14 +24,14 @@ async function startZonesWithSequenceNumbers() {
     });
   const answered = async (number: number | bigint) => {
     await az1.waitUntil(() => north()?.sb_ic_cfg === number, AbortSignal.timeout(WAIT_TIMEOUT_MS));
-    // What the other global database has said before may come after it.
+    // Earlier updates from the other IC database may arrive later.
     await waitForReplicas(az1);
   };
   return { ...deployment, north, south, zones, ask, answered };
 }
 
 describe("sequence numbers", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
-  it("say when all zones have followed a change", async () => {
+  it("advance once all zones have applied a change", async () => {
     const { sandbox, south, zones, ask, answered, settled } = await startZonesWithSequenceNumbers();
     for (const [number, name] of [
       [1, "ts2"],
@@ -51,7 +51,7 @@ describe("sequence numbers", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await settled();
   });
 
-  it("wait for a zone that is not there, but not for what is refused again and again", async () => {
+  it("wait for an absent zone but not for repeatedly rejected changes", async () => {
     const { sandbox, az1, az2, zones, ask, answered, north, settled } = await startZonesWithSequenceNumbers();
     await writeDatabase(icSb, sandbox.icSb, (transaction) => {
       transaction.insert("Availability_Zone", { name: "az3" });
@@ -66,8 +66,7 @@ describe("sequence numbers", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     });
     await answered(7);
 
-    // The address is one of az1's gateway when a chassis of az2 that has it, too, is to be a gateway: az2
-    // can't make that known.
+    // az2 cannot advertise its new gateway because az1's gateway has the same address.
     await sandbox.run("ovn-sbctl", ["chassis-add", "taken", "geneve", "10.255.0.99"], "az2");
     await sandbox.run(
       "ovn-sbctl",
@@ -87,7 +86,7 @@ describe("sequence numbers", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(az2.scheduler.problems).toHaveLength(1);
     expect(az2.settled).toBe(false);
 
-    // As soon as what is in the way goes, a zone speaks again only when it has done what it could not do.
+    // Once the conflict is gone, the zone acknowledges only after applying the blocked change.
     await sandbox.run("ovn-sbctl", ["chassis-del", "taken"], "az2");
     await ask(9);
     await answered(9);
@@ -95,7 +94,7 @@ describe("sequence numbers", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await settled();
   });
 
-  it("of a zone that is ahead are brought back, and rows that are missing are made", async () => {
+  it("are reset for a zone that is ahead, and missing rows are created", async () => {
     const { sandbox, zones, ask, answered, settled } = await startZonesWithSequenceNumbers();
     await ask(3);
     await answered(3);

@@ -1,10 +1,9 @@
-/** What other zones may ask to be monitored here. */
 import { describe, expect, it } from "vitest";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import { startServiceMonitorZone } from "#test/harness/zones/service-monitor-zone";
 import { syncOnce } from "#test/harness/zones/zones";
 
-describe("service monitors that other zones ask for", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
+describe("service monitors requested by other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
   it("must probe an address of the port from a remote address in strict mode", async () => {
     const { sandbox, az2, southbound, ask, monitored, settled, nbctl, warnings, dropped } =
       await startServiceMonitorZone();
@@ -16,7 +15,7 @@ describe("service monitors that other zones ask for", { timeout: 2 * WAIT_TIMEOU
       { port: 84, src_ip: "[fd00:1::1]" },
       { port: 85, src_ip: "x" },
     );
-    // What the rows don't tell is not held against it.
+    // Missing data does not cause a rejection.
     await ask("az1", { logical_port: "vm4", port: 86, ip: "10.0.2.77" });
     await settled();
     expect(monitored()).toEqual(["vm2:80", "vm2:82", "vm2:84", "vm4:86"]);
@@ -31,8 +30,7 @@ describe("service monitors that other zones ask for", { timeout: 2 * WAIT_TIMEOU
       ["monitor-source-not-remote", 2],
     ]);
 
-    // A router gets the address that they come from, and gives it back; the port gets one more, and loses
-    // that.
+    // Add and remove the source address on a router, then an extra address on the port.
     await nbctl("lr-add", "lr1");
     await nbctl("lrp-add", "lr1", "lr1-ls1", "0a:00:00:00:02:01", "10.0.1.1/24");
     await settled();
@@ -73,7 +71,7 @@ describe("service monitors that other zones ask for", { timeout: 2 * WAIT_TIMEOU
     expect(warnings("monitor-option-unknown")[0]).toMatch(/its options run are not known/);
   });
 
-  it("are off where the administrator says so, for all zones or for some", async () => {
+  it("can be disabled for all zones or for specific zones", async () => {
     const { az2, southbound, ask, monitored, settled, nbctl, warnings, dropped } =
       await startServiceMonitorZone();
     await ask("az1", {});
@@ -83,7 +81,7 @@ describe("service monitors that other zones ask for", { timeout: 2 * WAIT_TIMEOU
     await nbctl("set", "NB_Global", ".", 'options:ic-svc-monitor-deny="az9, az3"');
     await settled();
     expect(monitored()).toEqual(["vm2:80"]);
-    // Who is refused isn't told of the health either.
+    // A rejected zone receives no health status.
     await southbound((transaction, replica) => {
       for (const row of replica.table("Service_Monitor"))
         transaction.update("Service_Monitor", row._uuid, { status: "online" });
@@ -105,14 +103,14 @@ describe("service monitors that other zones ask for", { timeout: 2 * WAIT_TIMEOU
     expect([...warnings("monitor-zone-denied"), ...warnings("monitor-learning-off")]).toEqual([]);
   });
 
-  it("are no more of each zone than is allowed, and those that are run stay", async () => {
+  it("are limited per zone, and running monitors are kept", async () => {
     const { sandbox, az2, global, southbound, ask, monitored, settled, nbctl, warnings, dropped } =
       await startServiceMonitorZone();
     // Strict mode rejects a monitor below, which must not count towards the limit.
     await nbctl("set", "NB_Global", ".", "options:ic-strict=true");
     await nbctl("set", "NB_Global", ".", "options:ic-max-svc-monitors=2");
     await ask("az1", { port: 90 }, { port: 91 });
-    // What can't be run takes nobody's place.
+    // A monitor that cannot run does not use a slot.
     await ask("az3", { port: 10, logical_port: "vm9" }, { port: 11, ip: "10.0.2.9" }, { port: 95 });
     await settled();
     expect(monitored()).toEqual(["vm2:90", "vm2:91", "vm2:95"]);
@@ -125,14 +123,14 @@ describe("service monitors that other zones ask for", { timeout: 2 * WAIT_TIMEOU
     ]);
     expect(dropped.counts.get("too-many-monitors")).toBe(2);
 
-    // One goes, and there is room for one.
+    // Deleting a monitor frees a slot.
     await global((transaction, replica) => {
       for (const row of replica.table("Service_Monitor"))
         if (row.port === 90) transaction.delete("Service_Monitor", row._uuid);
     });
     await settled();
     expect(monitored()).toEqual(["vm2:80", "vm2:91", "vm2:95"]);
-    // A port comes that others wait for.
+    // Add the port that pending monitors need.
     await ask("az3", { port: 96 });
     await settled();
     expect(monitored()).toEqual(["vm2:80", "vm2:91", "vm2:95", "vm2:96"]);
@@ -155,7 +153,7 @@ describe("service monitors that other zones ask for", { timeout: 2 * WAIT_TIMEOU
     expect(monitored()).toEqual(["vm2:80", "vm2:81", "vm2:91", "vm2:95", "vm2:96", "vm9:10"]);
     expect(dropped.counts.get("too-many-monitors")).toBe(0);
 
-    // Whoever takes over leaves those that are run.
+    // A failover keeps the running monitors.
     const before = monitored();
     await nbctl("set", "NB_Global", ".", "options:ic-max-svc-monitors=3");
     await settled();
@@ -165,7 +163,7 @@ describe("service monitors that other zones ask for", { timeout: 2 * WAIT_TIMEOU
     expect(await syncOnce(sandbox, "az2")).toEqual([]);
   });
 
-  it("of one backend are one here, which serves all who ask, whoever was first and whoever goes", async () => {
+  it("for the same backend share one local monitor, in any order of creation and deletion", async () => {
     const { az2, global, ask, settled, southbound } = await startServiceMonitorZone();
     await ask("az1", { src_ip: "10.66.6.6" });
     await settled();

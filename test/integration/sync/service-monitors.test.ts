@@ -23,8 +23,8 @@ const MONITOR = {
 } as const;
 
 /**
- * Zone az1 asks for a backend that is a port of az2. There is no northd: the installed one deletes what it
- * did not make.
+ * az1 requests a monitor for a backend in az2. northd is not running because the installed version deletes
+ * monitors that it did not create.
  */
 async function startWithServiceMonitor() {
   const sandbox = await startTestSandbox({ northd: false, schemas: writeNewestSchemas() });
@@ -90,7 +90,7 @@ function listLocalMonitors(zone: TestController) {
 const OPTIONS = { "az-name": "az2", interval: "5" };
 
 describe("service monitors", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
-  it("go to the zone of the backend, and its health comes back", async () => {
+  it("propagate to the backend's zone and return its health status", async () => {
     const { sandbox, az1, az2, settled, southbound, bind } = await startWithServiceMonitor();
     expect(listIcMonitors(az1)).toEqual([["az1 → az2", "vm2", OPTIONS, null]]);
     expect([...az1.view.icSb.Service_Monitor][0]).toMatchObject({ ...MONITOR, src_mac: "0a:00:00:00:00:01" });
@@ -136,7 +136,7 @@ describe("service monitors", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await status("az2", "online");
     await settled();
     expect(listLocalMonitors(az1)[0]?.[4]).toBe("online");
-    // The other zone's northd has begun anew: what was found out last counts.
+    // The other zone's northd has restarted, so the last known status applies.
     await status("az2", null);
     await settled();
     expect(listLocalMonitors(az2)[0]?.[4]).toBeNull();
@@ -146,7 +146,7 @@ describe("service monitors", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(listLocalMonitors(az1)[0]?.[4]).toBeNull();
   });
 
-  it("go away with the port, and with who asked", async () => {
+  it("are deleted with their port or their request", async () => {
     const { az1, az2, settled, southbound, bind } = await startWithServiceMonitor();
     await southbound("az2", (transaction, replica) => {
       for (const row of replica.table("Port_Binding")) transaction.delete("Port_Binding", row._uuid);
@@ -165,7 +165,7 @@ describe("service monitors", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(listLocalMonitors(az2)).toEqual([]);
   });
 
-  it("that northd made here are only read, and come back when they are deleted behind our back", async () => {
+  it("created by the local northd are not modified, and deleted copies are restored", async () => {
     const { sandbox, az1, az2, settled, southbound } = await startWithServiceMonitor();
     await southbound("az2", (transaction, replica) => {
       for (const row of replica.table("Service_Monitor"))
@@ -179,7 +179,7 @@ describe("service monitors", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     });
     await settled();
     expect(listIcMonitors(az1)).toEqual([["az1 → az2", "vm2", OPTIONS, "online"]]);
-    // A name that the CMS gives to no zone: nobody will ever pull it.
+    // No zone has this name, so the monitor is never learned.
     await southbound("az1", (transaction, replica) => {
       for (const row of replica.table("Service_Monitor"))
         transaction.setKey("Service_Monitor", row._uuid, "options", "az-name", "az1");

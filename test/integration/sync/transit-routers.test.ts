@@ -55,7 +55,7 @@ function listDatapaths(zone: TestController) {
 }
 
 describe("transit routers", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
-  it("are routers in every zone, with the key of their datapath", async () => {
+  it("create a router in every zone with the datapath's tunnel key", async () => {
     const { sandbox, az1, az2, inb, routers, port } = await startWithTransitRouter();
     const [uuid] = [...az1.view.icNb.Transit_Router].map((row) => row._uuid);
     expect(listDatapaths(az1)).toEqual([["", uuid, 16711683]]);
@@ -74,7 +74,7 @@ describe("transit routers", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await Promise.all([az1.close(), az2.close()]);
     expect([...(await syncOnce(sandbox, "az1")), ...(await syncOnce(sandbox, "az2"))]).toEqual([]);
 
-    // What went away while nobody ran is put in order afterwards.
+    // Deletions made while no controller runs are applied later.
     await inb((transaction, replica) => {
       for (const row of replica.table("Transit_Router")) transaction.delete("Transit_Router", row._uuid);
     });
@@ -84,7 +84,7 @@ describe("transit routers", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(await routers("az2")).toEqual([]);
   });
 
-  it("follow what is changed in INB, and come back when somebody deletes them", async () => {
+  it("track IC-NB changes and are restored after deletion", async () => {
     const { sandbox, az1, inb, routers, port, settled, nbctl } = await startWithTransitRouter();
     await inb((transaction, replica) => {
       for (const row of replica.table("Transit_Router_Port"))
@@ -131,7 +131,7 @@ describe("transit routers", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(listDatapaths(az1)).toEqual([]);
   });
 
-  it("keep their key when they are made anew", async () => {
+  it("keep their tunnel key when recreated", async () => {
     const { inb, routers, settled } = await startWithTransitRouter();
     const before = await routers("az2");
     await inb((transaction, replica) => {
@@ -154,7 +154,7 @@ describe("transit routers", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(listPortBindings(az1)).toEqual([["trp1", "tr1", MAC, "az2"]]);
     expect((await port("az1"))?.[3]).toMatchObject({ "requested-chassis": "gw2" });
 
-    // A name that the CMS of a zone has given to a port of its own stays that port's.
+    // A port created by the CMS keeps its name.
     await nbctl("az1", "lrp-add", "lr1", "taken", "aa:aa:aa:00:00:07", "10.97.0.1/24");
     await inb((transaction, replica) => {
       const [router] = [...replica.table("Transit_Router")];
@@ -183,7 +183,7 @@ describe("transit routers", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
 describe("datapaths that were converted to an older schema and back", {
   timeout: 2 * WAIT_TIMEOUT_MS,
 }, () => {
-  it("and so are of nothing, are deleted by the leader", async () => {
+  it("are deleted by the leader as orphans", async () => {
     const { sandbox, settled } = await startTwoZones({}, { schemas: writeNewestSchemas() });
     await writeDatabase(icSb, sandbox.icSb, (transaction) => {
       transaction.insert("Datapath_Binding", { transit_switch: "", tunnel_key: 16711900 });

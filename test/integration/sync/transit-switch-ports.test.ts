@@ -1,4 +1,4 @@
-/** Ports of transit switches that INB asks for, which need the newest schemas. */
+/** Transit switch ports defined in IC-NB, which need the newest schemas. */
 import { describe, expect, it } from "vitest";
 import { icNb } from "#core/schema/ic-nb";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
@@ -28,15 +28,14 @@ async function startWithPorts(...requested: RequestedPort[]) {
     });
   await add(...requested);
   await settled();
-  /** A port of the global database. */
+  /** Reads a port from IC-SB. */
   const binding = (name: string) => {
     const row = az1.view.icSbIndexes.portByName.get(name);
     const zone = row && az1.view.icSb.Availability_Zone.get(row.availability_zone)?.name;
     return row && [row.transit_switch, row.address, row.gateway, zone, row.type];
   };
   /**
-   * A switch port of a zone: type, addresses, peer, options. The installed ovn-nbctl does not know the column
-   * `peer`.
+   * Reads a switch port's type, addresses, peer and options. The installed ovn-nbctl lacks the `peer` column.
    */
   const port = (zone: "az1" | "az2", name: string) => {
     const row = deployment[zone].view.nbIndexes.switchPortByName.get(name);
@@ -47,7 +46,7 @@ async function startWithPorts(...requested: RequestedPort[]) {
 
 const ADDRESS = "aa:aa:aa:00:00:09 169.254.100.9";
 
-describe("ports of transit switches in INB", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
+describe("transit switch ports in IC-NB", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
   it("without a chassis are local to every zone", async () => {
     const { sandbox, az1, az2, binding, port } = await startWithPorts({ name: "p1", addresses: [ADDRESS] });
     expect(binding("p1")?.slice(0, 3)).toEqual(["ts1", ADDRESS, ""]);
@@ -63,7 +62,7 @@ describe("ports of transit switches in INB", { timeout: 2 * WAIT_TIMEOUT_MS }, (
     expect([...(await syncOnce(sandbox, "az1")), ...(await syncOnce(sandbox, "az2"))]).toEqual([]);
   });
 
-  it("are of the zone that has their chassis, and remote to all others", async () => {
+  it("are local to the zone with their chassis and remote elsewhere", async () => {
     const { binding, port, set, settled } = await startWithPorts({
       name: "p1",
       chassis: "gw2",
@@ -98,7 +97,7 @@ describe("ports of transit switches in INB", { timeout: 2 * WAIT_TIMEOUT_MS }, (
     expect(port("az1", "p1")?.[0]).toBe("remote");
   });
 
-  it("of type router name their router port, others their peer", async () => {
+  it("reference their router port if of type router, and their peer otherwise", async () => {
     const { port, set, settled, binding, inb } = await startWithPorts({
       name: "p1",
       type: "router",
@@ -128,7 +127,7 @@ describe("ports of transit switches in INB", { timeout: 2 * WAIT_TIMEOUT_MS }, (
     expect(port("az2", "p1")).toBeUndefined();
   });
 
-  it("leave other ports of the switch alone, and come back when somebody deletes or changes them", async () => {
+  it("do not affect other ports and are restored after external changes", async () => {
     const { sandbox, port, settled, nbctl, add, binding } = await startWithPorts({ name: "p1" });
     const before = port("az2", "p1");
     await nbctl("az2", "lsp-del", "p1");
@@ -139,7 +138,7 @@ describe("ports of transit switches in INB", { timeout: 2 * WAIT_TIMEOUT_MS }, (
     await sandbox.run("ovn-ic-sbctl", ["--all", "destroy", "Port_Binding"]);
     await settled();
     expect(binding("p1")).toBeDefined();
-    // The name of a port that the CMS of one zone made stays that port's.
+    // A port created by the CMS keeps its name.
     await nbctl("az1", "lsp-add", "ls1", "mine");
     await add({ name: "mine" });
     await settled();

@@ -1,4 +1,4 @@
-/** Tunnel keys when there are no more of them. */
+/** Tunnel key exhaustion. */
 import { randomUUID } from "node:crypto";
 import { describe, expect, it } from "vitest";
 import { icNb } from "#core/schema/ic-nb";
@@ -16,7 +16,7 @@ async function startZoneWithoutNorthd() {
 }
 
 describe("tunnel keys", { timeout: 4 * WAIT_TIMEOUT_MS }, () => {
-  it("of VXLAN are given to the last one; who gets none is named, and gets the first that is free again", async () => {
+  it("exhausted in VXLAN mode: the waiting switch is reported and gets the next freed key", async () => {
     const { sandbox, az1, warnings } = await startZoneWithoutNorthd();
     const gateway = ["chassis-add", "gw1", "vxlan", "10.255.0.1"];
     const interconn = ["set", "Chassis", "gw1", "other_config:is-interconn=true"];
@@ -47,7 +47,7 @@ describe("tunnel keys", { timeout: 4 * WAIT_TIMEOUT_MS }, () => {
     expect(az1.view.icSbIndexes.datapathBySwitch.get("late")?.tunnel_key).toBe(freed);
   });
 
-  it("of ports, likewise", async () => {
+  it("exhausted on a switch: the waiting port is reported and gets the next freed key", async () => {
     const { sandbox, az1, warnings } = await startZoneWithoutNorthd();
     await sandbox.run("ovn-sbctl", ["chassis-add", "gw1", "geneve", "10.255.0.1"], "az1");
     az1.start();
@@ -85,7 +85,7 @@ describe("tunnel keys", { timeout: 4 * WAIT_TIMEOUT_MS }, () => {
     expect(binding()?.tunnel_key).toBe(4711);
   });
 
-  it("that are in use stay, whatever datapaths somebody adds", async () => {
+  it("in use are kept when duplicate datapaths are added", async () => {
     const { sandbox, az1, warnings } = await startZoneWithoutNorthd();
     await writeDatabase(icNb, sandbox.icNb, (transaction) => {
       for (const name of ["ts1", "ts2"]) transaction.insert("Transit_Switch", { name });
@@ -108,7 +108,7 @@ describe("tunnel keys", { timeout: 4 * WAIT_TIMEOUT_MS }, () => {
           type: "transit-switch",
           nb_ic_uuid: randomUUID(),
         });
-      // Of several datapaths with one key the one with the lowest uuid keeps it: among these there is one.
+      // The datapath with the lowest UUID keeps a shared key, and at least one of these has a lower UUID.
       for (let i = 0; i < 16; i++) for (const key of keys) for (const name of ["gone", "ts2"]) add(name, key);
       for (const name of ["ts1", "ts2"]) add(name, 16711681);
     });

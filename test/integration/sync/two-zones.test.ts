@@ -12,7 +12,7 @@ import {
 } from "#test/harness/zones/zones";
 
 describe("two availability zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
-  it("learn each other's routes over a transit switch, one pass after the other", async () => {
+  it("learn each other's routes over a transit switch in successive passes", async () => {
     const sandbox = await startTestSandbox();
     await Promise.all([addRouter(sandbox, "az1", 1), addRouter(sandbox, "az2", 2)]);
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);

@@ -1,4 +1,4 @@
-/** Somebody who undoes whatever a zone's controller writes, and takes turns with what. */
+/** Conflicts with another writer that keeps reverting the controller's changes. */
 import type { Replica } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
 import { describe, expect, it, onTestFinished } from "vitest";
@@ -14,7 +14,7 @@ const PORT = "ts1-az1";
 
 type PortMutation = (transaction: ReturnType<Replica<typeof icSb>["transaction"]>, port: PortBinding) => void;
 
-/** Spoils a port in one way after the other, each time when it is as it was at first. */
+/** Corrupts a port in a different way each time that the controller restores it. */
 async function keepOverwritingPort(remotes: string, mutations: readonly PortMutation[]): Promise<void> {
   const client = await OvsdbClient.connect({ remotes, schema: icSb });
   onTestFinished(() => client.close());
@@ -39,7 +39,7 @@ const changeGateway: PortMutation = (transaction, port) =>
   transaction.update("Port_Binding", port._uuid, { gateway: "nobody" });
 const deleteBinding: PortMutation = (transaction, port) => transaction.delete("Port_Binding", port._uuid);
 
-describe("a controller whose port somebody keeps spoiling", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
+describe("a controller whose port another writer keeps changing", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
   it.each([
     ["in one column", [changeAddress], 3000],
     ["in two columns by turns", [changeAddress, changeGateway], 500],
@@ -64,8 +64,8 @@ describe("a controller whose port somebody keeps spoiling", { timeout: 3 * WAIT_
   });
 });
 
-describe("what an operator changes to and fro", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
-  it("is written at once each time, and nobody is blamed", async () => {
+describe("a setting that an operator toggles", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
+  it("is applied immediately each time without a conflict warning", async () => {
     const output: string[] = [];
     const options = { onProblem: ({ text }: { text: string }) => output.push(text) };
     const { sandbox, az2, sbctl } = await startTwoZones(options, { schemas: writeNewestSchemas() }, options);
