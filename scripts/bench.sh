@@ -4,13 +4,13 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 export PATH="$PWD/node_modules/.bin:$PATH:/usr/sbin:/sbin"
-# Costs every start of Node 38 ms, and would be charged to us only.
+# Adds 38 ms to each Node.js start, which would skew comparisons with OVN.
 unset NODE_EXTRA_CA_CERTS
 
 scripts/setup.sh --check
 node scripts/build.mjs --programs >&2
 names=() options=()
-# A word that names a benchmark is one; all others are options and their values.
+# Separate benchmark names from options and their values.
 for word in "$@"; do
   if [[ -f bench/$word.ts ]]; then
     names+=("$word")

@@ -1,9 +1,8 @@
-// vitest's global set-up of the kinds of test that start the built programs: these are never older than the
-// sources.
+// vitest global setup that rebuilds stale programs for the projects that run them.
 import { isBuilt } from "./build/freshness.mjs";
 import { buildPrograms } from "./build/programs.mjs";
 
-/** Each kind loads this module anew, and one build is enough for all. */
+/** Each project reloads this module, but one build is enough. */
 const BUILT = Symbol.for("ovn-ic-tools: programs built for tests");
 
 export default async function setup() {

@@ -1,6 +1,6 @@
-// Builds what is published.
+// Builds the published files.
 //
-//   node scripts/build.mjs              all of it
+//   node scripts/build.mjs              libraries and programs
 //   node scripts/build.mjs --programs   only the programs
 //
 // - The libraries, by the TypeScript compiler: packages/ovsdb-client-ts/dist and dist/core.
@@ -13,7 +13,7 @@ import { buildPrograms } from "./build/programs.mjs";
 const root = join(import.meta.dirname, "..");
 
 /**
- * `npm test` checks the types; to do so once more takes ten times as long as what is to be done here.
+  * Compiles without type checking, which takes ten times as long and is done by `npm test`.
  *
  * @param {string} project @param {string} output
  */
@@ -24,7 +24,7 @@ function buildLibrary(project, output) {
 }
 
 if (!process.argv.includes("--programs")) {
-  // The core's declarations name those of the client.
+  // The core's declarations import the client's.
   buildLibrary("packages/ovsdb-client-ts", "packages/ovsdb-client-ts/dist");
   buildLibrary("src/core", "dist/core");
 }

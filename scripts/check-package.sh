@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# `npm run check:package`: both packages as others get them. What npm would publish is looked through by publint and by
-# "Are the types wrong?", and the examples of the client's README are run by Bun and Deno.
+# `npm run check:package`: checks both published packages with publint and "Are the types wrong?", and runs
+# the examples in the client's README with Bun and Deno.
 #
 # These tools are large, so `npm run setup -- --tools` installs them separately, in tools/package.
 set -euo pipefail
@@ -16,7 +16,7 @@ npm pack --silent --workspace ovsdb-client-ts --pack-destination "$directory" >&
 npm pack --silent --pack-destination "$directory" >&2
 for package in "$directory"/*.tgz; do
   "$programs/publint" run --strict "$package"
-  # They are for ES modules only, and say so.
+  # Both packages are declared as ESM only.
   "$programs/attw" "$package" --profile esm-only
 done
 

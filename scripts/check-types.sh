@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The types of everything. Several checkers would each find out most of it, for twice the work.
+# Type-checks the repository. Multiple checkers would duplicate most of the work.
 set -uo pipefail
 cd "$(dirname "$0")/.."
 status=0

@@ -1,9 +1,9 @@
-// Prints what failed, and as the last line `N passed, N failed`, from what outcome-reporter.mjs wrote.
+// Prints the failures and a final `N passed, N failed` line from the report of outcome-reporter.mjs.
 //
 //   node scripts/count-tests.mjs REPORT EXIT-STATUS [FAILED-CHECK...]
 //
-// A file that fails outside of its tests counts as one failure. So does a run that fails without naming
-// anything or that left no report, and each check that failed. The exit status is 1 if there is any.
+// Each failed check, file-level error, unexplained failure and missing report counts as one failure. Exits 1
+// on any failure.
 import { existsSync, readFileSync } from "node:fs";
 
 const [path = "", status = "0", ...checks] = process.argv.slice(2);

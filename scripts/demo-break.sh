@@ -1,8 +1,8 @@
 # shellcheck shell=bash
-# `npm run demo -- --break`: three faults in the interconnection that scripts/demo.sh has set up, each found and mended by
-# what the programs print. Sourced by it.
+# `npm run demo -- --break`: injects three faults, then diagnoses and fixes each with the suggested commands.
+# Sourced by scripts/demo.sh.
 
-# Both zones have a controller run by cron, as it were: one pass after the other until nothing is left.
+# Runs single sync passes in both zones, as cron would, until no changes remain.
 settle() {
   local zone
   for _ in 1 2; do
@@ -13,7 +13,7 @@ settle() {
   done
 }
 
-# found COMMAND...: prints it, runs it, and expects that it finds something (status 2). Its output is left in $output.
+# found COMMAND...: prints and runs a command, expects exit status 2 and stores the output in $output.
 found() {
   local status=0
   output=$(run "$@") || status=$?

@@ -1,13 +1,12 @@
 #!/usr/bin/env bash
 # `npm run demo`: two availability zones learn each other's routes over a transit switch, on real servers.
 #
-#   npm run demo              show it, and stop everything
-#   npm run demo -- --break   then break it in three ways, and let the programs find and mend that
-#   npm run demo -- --page    make the page of `ovn-ic topology`, too, and say where it lies
-#   npm run demo -- --keep    leave it running, and say how to go on
+#   npm run demo              run the demo and stop the servers
+#   npm run demo -- --break   also inject, diagnose and fix three faults
+#   npm run demo -- --page    also write the topology as HTML and print its path
+#   npm run demo -- --keep    leave the servers running and print the next steps
 #
-# Every step is printed as the command that a user would type, with its output. Ends non-zero if anything that is to be
-# seen is missing.
+# Prints each command with its output. Exits non-zero if expected output is missing.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -18,7 +17,7 @@ for argument in "$@"; do
     --break) break=true ;;
     --page) page=true ;;
     *)
-      echo "demo: unknown option '$argument'; there are --break, --page and --keep" >&2
+      echo "demo: unknown option '$argument'; expected --break, --page or --keep" >&2
       exit 1
       ;;
   esac
@@ -30,7 +29,7 @@ node scripts/build.mjs --programs >&2
 
 title() { printf '\n# %s\n' "$*"; }
 
-# Prints a command as it would be typed, and runs it.
+# Prints and runs a command.
 run() {
   local word line=
   for word in "$@"; do
@@ -46,7 +45,7 @@ fail() {
   exit 1
 }
 
-# expect WHAT TEXT PATTERN...: TEXT holds each of the fixed texts.
+# expect WHAT TEXT PATTERN...: fails unless TEXT contains every fixed string.
 expect() {
   local what=$1 text=$2 pattern
   shift 2
@@ -128,7 +127,7 @@ printf '\n# Done: both zones have learned the routes of the other.\n'
 if $keep; then
   cat <<END
 
-# It stays up. To go on in this shell, and to stop it:
+# The sandbox is still running. To use it in this shell, and to stop it:
   export PATH="$PWD/bin:\$PATH"
   eval "\$(ovn-ic sandbox --env $OVN_IC_SANDBOX)"
   ovn-ic status; ovn-ic trace vm1 vm2; in_az1 ovn-nbctl show
@@ -137,7 +136,7 @@ END
 else
   cat <<END
 
-# What to try next:
+# Next steps:
   npm run demo -- --break   break it in three ways: status, doctor and route explain find what is wrong
   npm run demo -- --page    see it in a browser
   npm run demo -- --keep    keep it running, and play with it

@@ -1,8 +1,7 @@
 #!/usr/bin/env bash
-# `npm run docs`: API documentation of ovsdb-client-ts, from its doc comments, as HTML in docs/api.
+# `npm run docs`: generates the HTML API documentation of ovsdb-client-ts in docs/api.
 #
-# typedoc reads TypeScript through the compiler's JavaScript interface, which TypeScript 7 no longer has; so it has a
-# compiler of its own in tools/docs.
+# typedoc needs the compiler's JavaScript API, which TypeScript 7 lacks, so tools/docs has its own compiler.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 

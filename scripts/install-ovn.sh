@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
-# Unpacks OVN of a release of Debian, and all that it needs, below a directory: for `ovn-ic sandbox --ovn-root DIR`.
-# Nothing is installed in the system, and it needs no root, but apt, as on Debian and Ubuntu; some 10 seconds.
+# Unpacks a Debian release's OVN and its dependencies into a directory, for `ovn-icctl sandbox --ovn-root
+# DIR`. Requires apt but not root, installs nothing on the system, and takes about 10 seconds.
 #
 #   scripts/install-ovn.sh [--bootable] SUITE [DIR]
 #
-# SUITE is sid, bookworm, ...; DIR is .cache/ovn-SUITE in the repository if nothing is said. With --bootable it is a
-# whole machine, to try packages in, which needs root, debootstrap and a minute or two (.cache/debian-SUITE).
+# SUITE is a release such as sid or bookworm. DIR defaults to .cache/ovn-SUITE. --bootable creates a complete
+# system for package tests (default: .cache/debian-SUITE), which requires root and debootstrap.
 #
-# Prints the version of ovn-ic that is in DIR then. If there is one already, that's all it does; to get a newer one,
-# remove DIR. DEBIAN_MIRROR names another mirror than http://deb.debian.org/debian.
+# Prints the version of ovn-ic in DIR. An existing DIR is reused; remove it to upgrade. DEBIAN_MIRROR
+# overrides http://deb.debian.org/debian.
 set -euo pipefail
 
 kind=ovn
@@ -35,7 +35,7 @@ fail() {
   exit 1
 }
 
-# Sets `missing` to what isn't in the root directory $1. Debian may move a program between bin and sbin.
+# Sets `missing` to the files absent from root directory $1. Debian may move a program between bin and sbin.
 find_missing() {
   local path
   missing=()
@@ -49,7 +49,7 @@ print_version() {
   local loader version
   loader=$(echo "$dir"/usr/lib/*-linux-gnu*/ld-linux*.so.*)
   version=$("$loader" --library-path "${loader%/*}" "$dir/usr/bin/ovn-ic" --version) ||
-    fail "$dir: ovn-ic doesn't run"
+    fail "$dir: cannot run ovn-ic"
   printf '%s\n' "${version%%$'\n'*}"
 }
 
@@ -60,7 +60,7 @@ if [[ -e $dir ]]; then
   exit
 fi
 
-# Everything is done beside the final place, so that DIR is complete whenever it exists.
+# Build in a sibling directory so that DIR is never incomplete.
 mkdir -p "$(dirname "$dir")"
 root=$(mktemp -d "$dir.XXXXXX")
 chmod 755 "$root"
@@ -76,8 +76,7 @@ run() {
   fail "failed: $*"
 }
 
-# apt, for a system in which nothing is installed yet, and that knows that release only. Of the machine's own
-# configuration it keeps how to reach a mirror.
+# Runs apt with an empty package database and only this release. Keeps the host's mirror access settings.
 apt_get() {
   apt-get -q -y -o "Dir::Etc::SourceList=$apt/sources.list" -o Dir::Etc::SourceParts=/dev/null \
     -o Dir::Etc::Preferences=/dev/null -o Dir::Etc::PreferencesParts=/dev/null \
@@ -87,7 +86,7 @@ apt_get() {
 
 unpack_all() {
   local package
-  # In older releases some packages have their files in there.
+  # Some packages in older releases install files here.
   ln -s usr/bin usr/sbin usr/lib usr/lib64 "$root"
   mkdir -p "$root"/usr/{bin,sbin,lib,lib64}
   for package in "$apt"/archives/*.deb; do
@@ -96,7 +95,7 @@ unpack_all() {
 }
 
 unpack() {
-  type -P apt-get dpkg-deb >/dev/null || fail "needs apt-get and dpkg-deb, as Debian and Ubuntu have them"
+  type -P apt-get dpkg-deb >/dev/null || fail "requires apt-get and dpkg-deb (Debian or Ubuntu)"
   mkdir -p "$apt"/{lists,archives}/partial
   : >"$apt/status"
   echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror $suite main" >"$apt/sources.list"
@@ -109,7 +108,7 @@ make_bootable() {
   ((EUID == 0)) || fail "needs root: sudo $0 --bootable $suite $dir"
   type -P debootstrap >/dev/null || fail "needs debootstrap: apt-get install debootstrap"
   run "base system of Debian $suite" debootstrap --variant=minbase "$suite" "$root" "$mirror"
-  # policy-rc.d is how Debian is told not to start services.
+  # policy-rc.d prevents Debian from starting services.
   printf '#!/bin/sh\nexit 101\n' >"$root/usr/sbin/policy-rc.d"
   chmod 755 "$root/usr/sbin/policy-rc.d"
   run "packages: ${packages[*]}" chroot "$root" env DEBIAN_FRONTEND=noninteractive LC_ALL=C \
@@ -120,6 +119,6 @@ make_bootable() {
 
 if [[ $kind == ovn ]]; then unpack; else make_bootable; fi
 find_missing "$root"
-((${#missing[@]} == 0)) || fail "the packages of $suite don't bring ${missing[*]}"
+((${#missing[@]} == 0)) || fail "the packages of $suite do not provide ${missing[*]}"
 mv -T "$root" "$dir"
 print_version

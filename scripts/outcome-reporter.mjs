@@ -1,9 +1,9 @@
-// A reporter of vitest's that writes what scripts/count-tests.mjs reads to `--outputFile`. Its own `json`
-// one leaves out how a text differs from the expected one, and errors that belong to no test.
+// vitest reporter that writes the input of scripts/count-tests.mjs to `--outputFile`. The built-in `json`
+// reporter omits diffs and errors outside tests.
 import { writeFileSync } from "node:fs";
 import { stripVTControlCharacters } from "node:util";
 
-/** Lines of an error that are kept: vitest has shown all of it where it happened. */
+/** Maximum lines kept per error. vitest has already printed the full text. */
 const LINES = 30;
 
 function describe(title, errors = []) {

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# `npm run release -- VERSION`: a commit and a tag of both packages under one number, with the date in the
-# changelog, and in dist/release what is to be published. Pushes and publishes nothing: it says how.
+# `npm run release -- VERSION`: sets the version of both packages, dates the changelog, commits, tags and
+# writes the artifacts to dist/release. Prints the commands to push and publish without running them.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -38,7 +38,7 @@ git tag --annotate --message "ovn-ic-tools $version" "v$version"
 cat <<END
 v$version is committed and tagged here; in dist/release:
 $(ls dist/release)
-Next: git push --follow-tags                       # a workflow publishes the packages; by hand it is
+Next: git push --follow-tags                       # a workflow publishes the packages; to publish manually:
       npm publish dist/release/ovsdb-client-ts-$version.tgz && npm publish dist/release/ovn-ic-tools-$version.tgz
-      npm run package:bin && npm run package:deb    # for those without Node.js; they are in dist/packages then
+      npm run package:bin && npm run package:deb    # builds standalone packages in dist/packages
 END

@@ -22,11 +22,11 @@ await build({
   format: "esm",
   conditions: ["source"],
   define: builtIn(),
-  // These find files of their own beside their modules.
+  // These packages load files relative to their own modules.
   external: ["playwright-core", "koffi"],
   sourcemap: "inline",
   logLevel: "warning",
-  // What is bundled may contain CommonJS that requires built-in modules.
+  // Bundled CommonJS code may require built-in modules.
   banner: {
     js: 'import { createRequire } from "node:module"; const require = createRequire(import.meta.url);',
   },

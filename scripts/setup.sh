@@ -87,7 +87,7 @@ find_missing() {
   done
 }
 
-# policy-rc.d is how Debian is told not to start services; one that the administrator put there stays as it is.
+# policy-rc.d prevents Debian from starting services. An existing file is left unchanged.
 forbid_service_start() {
   policy=/usr/sbin/policy-rc.d
   [[ -e $policy || -L $policy ]] && return
@@ -122,7 +122,7 @@ install_debian_packages() {
   local log
   log=$(mktemp)
   forbid_service_start
-  # The package lists of a new machine are empty or old: only when the packages can't be had are they fetched.
+  # Package lists may be empty or stale. Update them only if the packages are unavailable.
   if ! apt_install "${missing_packages[@]}" >"$log" 2>&1; then
     if ! { apt-get -q update </dev/null && apt_install "${missing_packages[@]}"; } >"$log" 2>&1; then
       cat "$log" >&2

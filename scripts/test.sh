@@ -1,16 +1,15 @@
 #!/usr/bin/env bash
-# `npm test`: set-up if needed, build, tests, lint, types, import rules, dead code.
-# Arguments go to vitest, and limit the tests only: `npm test -- packages/ovsdb-client-ts`.
+# `npm test`: runs setup, the build, tests, lint, type checks, import rules and dead code detection. Arguments
+# are passed to vitest only: `npm test -- packages/ovsdb-client-ts`.
 #
-# A check that fails keeps no test from running: one run tells all that is wrong. At the end stands what failed, and
-# the last line counts, `N passed, N failed`, with one failure for each such check. The exit status is 0 only if
-# nothing failed.
+# A failed check does not stop the tests. The output ends with the failures and `N passed, N failed`, where
+# each failed check counts once. Exits 0 only if nothing failed.
 set -uo pipefail
 cd "$(dirname "$0")/.."
 export PATH="$PWD/node_modules/.bin:$PATH:/usr/sbin:/sbin"
 
-# Tests and the servers that they start talk to each other all the time. If who is spoken to doesn't take the
-# processor at once from who speaks, that saves a tenth of all work.
+# Tests and their servers exchange many small messages. Disabling wakeup preemption saves about 10% of CPU
+# time.
 chrt --batch --pid 0 $$ >/dev/null 2>&1 || true
 
 outputs=$(mktemp -d)
@@ -19,20 +18,20 @@ trap 'rm -rf "$outputs"' EXIT
 
 failed=()
 declare -A checks=()
-# Begins a check: its name, and the command. It runs beside the tests, while these wait for something.
+# Starts a named check in parallel with the tests.
 begin() {
   nice -n 19 "${@:2}" >"$outputs/$1" 2>&1 &
   checks[$1]=$!
 }
 
-# Says how it went.
+# Reports the result of a check.
 end() {
   printf '== %s\n' "$1"
   wait "${checks[$1]}" || failed+=("$1")
   cat "$outputs/$1"
 }
 
-# Without these two there is nothing to run.
+# The tests cannot run if either step fails.
 need() {
   printf '== %s\n' "$1"
   "${@:2}" && return
@@ -41,7 +40,7 @@ need() {
 }
 
 need set-up scripts/setup.sh
-# What many tests compare with comes while the first ones run.
+# Fetch the reference OVN while the first tests run.
 if (($# == 0)) && [[ -z ${OVN_SID_ROOT-} && ! -e .cache/ovn-sid ]]; then
   mkdir -p .cache
   flock .cache/ovn-sid.lock scripts/install-ovn.sh sid >/dev/null 2>&1 &

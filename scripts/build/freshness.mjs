@@ -1,12 +1,11 @@
-// Whether the programs in dist are those that the sources would give: what they were built of is kept in
-// dist/built-of.json, so that tests don't build what is there.
+// Records the build inputs in dist/built-of.json, so that tests can skip the build when dist is up to date.
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 const root = join(import.meta.dirname, "../..");
 const list = join(root, "dist/built-of.json");
 
-/** What the build reads itself, and what has an influence though no module imports it. */
+/** Build inputs that no module imports. */
 function others() {
   const directories = ["scripts/build", "src/core/doctor/checks"];
   const files = directories.flatMap((one) =>
@@ -16,8 +15,8 @@ function others() {
 }
 
 /**
- * @param {number} since milliseconds since 1970, when the build began
- * @param {string[]} inputs modules, by their paths in the repository
+  * @param {number} since start of the build, in milliseconds since the epoch
+  * @param {string[]} inputs module paths relative to the repository
  * @param {string[]} outputs files in dist
  */
 export function rememberBuild(since, inputs, outputs) {

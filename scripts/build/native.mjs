@@ -1,7 +1,7 @@
 // `npm run build:native`: builds all programs as one executable, dist/native/ovn-ic, which needs neither
 // Node.js nor koffi. ovn-ic-nbctl and ovn-ic-sbctl are symbolic links to it.
 //
-// ARCH=arm64, or x64, makes it for that kind of machine. Default: for this one.
+// ARCH=arm64 or ARCH=x64 selects the target architecture (default: the host's).
 //
 // `scripts/setup.sh --native` installs Bun into node_modules/.native.
 import { execFileSync } from "node:child_process";
@@ -31,11 +31,11 @@ const foreign =
 
 const page = await buildPage(builtIn());
 const define = { ...builtIn(), __OVN_IC_PAGE__: JSON.stringify(JSON.stringify(page.parts)) };
-// By default it sets variables and runs code that lie in the working directory.
+// By default, Bun loads variables and code from the working directory.
 const alone = { autoloadDotenv: false, autoloadBunfig: false };
 const compile = { outfile: join(out, "ovn-ic"), ...alone, ...foreign };
-// Chunks as for Node.js: what a command doesn't need is not loaded. Each program has its own: what all share
-// would be cut into many small ones, and each takes a while to load.
+// Split into chunks so that a command loads only the code it needs. Programs are bundled separately, because
+// shared code would become many small chunks that are slow to load.
 const chunks = join(tools, "chunks");
 rmSync(chunks, { recursive: true, force: true });
 const PROGRAM = /^\.\/([\w-]+)\/main\.ts$/;
@@ -54,7 +54,7 @@ const programsApart = {
 const plugins = [programsApart, ...BUNDLED.plugins];
 await build({ ...BUNDLED, entryPoints: ["src/commands/native.ts"], outdir: chunks, plugins, define });
 
-// Its own process: the compiler is an API of bun's runtime.
+// The compiler API is available only in a Bun process.
 const script = `
 const built = await Bun.build({
   entrypoints: [${JSON.stringify(join(chunks, "native.js"))}],

@@ -1,19 +1,15 @@
-// Builds the page of `ovn-ic topology --format html`, src/web, for browsers: one script and one style, which
-// the program puts into each page that it writes.
+// Bundles src/web into the script and stylesheet that `topology --format html` embeds.
 import { join } from "node:path";
 import { build } from "esbuild";
 
 const root = join(import.meta.dirname, "../..");
 
-/**
- * The oldest browsers that can unpack the page's data (DecompressionStream), and what the script may take for
- * granted.
- */
+/** The oldest browsers with DecompressionStream, which the web UI needs to unpack its data. */
 const BROWSERS = ["chrome111", "firefox113", "safari16.4"];
 
 /**
- * @param define what constants in the sources are replaced with
- * @returns the parts of the page, and the files that they are made of
+ * @param define compile-time constants
+ * @returns the script and stylesheet, and their input files
  */
 export async function buildPage(define) {
   const { outputFiles, metafile } = await build({

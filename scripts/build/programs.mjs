@@ -17,8 +17,7 @@ const programs = {
 };
 
 /**
- * What constants in the sources are replaced with (src/commands/built-in.d.ts); vitest.config.ts does so with
- * the version, for the tests.
+ * Compile-time constants (src/commands/built-in.d.ts). vitest.config.ts defines the version for the tests.
  */
 export function builtIn() {
   const { version } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
@@ -30,14 +29,13 @@ export function builtIn() {
     .map((text) => [text.split(" ")[1], text]);
   return {
     __OVN_IC_TOOLS_VERSION__: JSON.stringify(version),
-    // As one text: an object would be loaded with every program.
+    // Use a string, because an object would be loaded by every program.
     __OVN_IC_DOCTOR_PAGES__: JSON.stringify(JSON.stringify(Object.fromEntries(texts))),
   };
 }
 
 /**
- * Writes a file whole, so that a program that starts meanwhile sees the old or the new one; leaves an equal
- * one alone.
+  * Writes a file atomically, so that a starting program never reads a partial file. Skips unchanged files.
  */
 function replaceFile(path, text) {
   if (existsSync(path) && readFileSync(path, "utf8") === text) return;
@@ -46,7 +44,7 @@ function replaceFile(path, text) {
   renameSync(next, path);
 }
 
-/** What is within a package and has a license of its own. */
+/** Components of a package that have their own license. */
 const WITHIN = {
   "node_modules/@hpcc-js/wasm-graphviz": [
     { name: "Graphviz", license: "EPL-1.0", file: "graphviz.txt" },
@@ -54,7 +52,7 @@ const WITHIN = {
   ],
 };
 
-/** The licenses of the packages whose modules are in the bundles: these travel with copies of the code. */
+/** Collects the licenses of the bundled packages, which must be distributed with the code. */
 function licensesOf(inputs) {
   const packages = new Set(inputs.map((path) => /^node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path)?.[0]));
   packages.delete(undefined);
