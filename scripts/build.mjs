@@ -13,7 +13,7 @@ import { buildPrograms } from "./build/programs.mjs";
 const root = join(import.meta.dirname, "..");
 
 /**
-  * Compiles without type checking, which takes ten times as long and is done by `npm test`.
+ * Compiles without type checking, which takes ten times as long and is done by `npm test`.
  *
  * @param {string} project @param {string} output
  */

@@ -21,7 +21,7 @@ found() {
   ((status == 2)) || fail "$*: exit status $status, not 2"
 }
 
-title "Broken, one: az2 no longer tells its routes. Which zone is it, and what is to be done?"
+title "Fault 1: az2 stops advertising routes. Find the zone and the fix"
 run in_az2 ovn-nbctl remove NB_Global . options ic-route-adv
 settle
 found ovn-ic status
@@ -29,7 +29,7 @@ expect "ovn-ic status" "$output" "az2   off" "Next, in az2: ovn-nbctl set NB_Glo
 run in_az2 ovn-nbctl set NB_Global . options:ic-route-adv=true
 settle
 
-title "Broken, two: somebody filters more than was meant. Where does the route of az2 stop?"
+title "Fault 2: a filter is too broad. Find where az2's route is dropped"
 run in_az1 ovn-nbctl set Logical_Router lr1 options:ic-route-deny-learn=10.0.0.0/8
 settle
 found ovn-ic route explain 10.0.2.0/24
@@ -38,7 +38,7 @@ expect "ovn-ic route explain" "$output" "10.0.2.0/24 of az2/lr2 is not learned b
 run in_az1 ovn-nbctl remove Logical_Router lr1 options ic-route-deny-learn
 settle
 
-title "Broken, three: a typing error in the name of a router's port"
+title "Fault 3: a router port name has a typo"
 run in_az1 ovn-nbctl lsp-set-options ts1-lr1 router-port=lr1-ts
 settle
 found ovn-ic doctor
@@ -47,6 +47,6 @@ run ovn-ic doctor --fix --yes
 run in_az1 ovn-ic sync
 settle
 
-title "All is well again"
+title "All faults are fixed"
 run ovn-ic status
 run ovn-ic route explain 10.0.2.0/24

@@ -54,13 +54,13 @@ expect() {
   done
 }
 
-title "Interconnection databases, and two availability zones with NB, SB and ovn-northd each"
+title "Start the IC databases and two availability zones, each with NB, SB and ovn-northd"
 printf '%s\n' '$ eval "$(ovn-ic sandbox --routes --keep)"'
 environment=$(ovn-ic sandbox --routes --keep 2>/dev/null)
 eval "$environment"
 $keep || trap 'ovn-ic sandbox --stop "$OVN_IC_SANDBOX" >/dev/null' EXIT
 
-title "In each zone a gateway, a router and a switch with a VM"
+title "Create a gateway, a router and a switch with a VM in each zone"
 for n in 1 2; do
   zone=in_az$n
   run $zone ovn-sbctl chassis-add gw$n geneve 192.0.2.$n -- set Chassis gw$n other_config:is-interconn=true
@@ -71,13 +71,13 @@ for n in 1 2; do
 done
 run in_az2 ovn-nbctl lr-route-add lr2 10.99.0.0/16 10.0.2.254
 
-title "A transit switch between the zones; each zone gets its logical switch"
+title "Create a transit switch, which appears as a logical switch in each zone"
 run ovn-ic-nbctl ts-add ts1
 run ovn-ic-nbctl ts-list
 run in_az1 ovn-ic sync
 run in_az2 ovn-ic sync
 
-title "Each router gets a port on it; the zone's gateway has that port, and the VM"
+title "Attach each router to the transit switch, and bind the ports to the gateways"
 for n in 1 2; do
   zone=in_az$n
   run $zone ovn-nbctl lrp-add lr$n lr$n-ts1 aa:aa:aa:aa:aa:0$n 169.254.100.$n/24 -- lrp-set-gateway-chassis lr$n-ts1 gw$n
@@ -87,12 +87,12 @@ for n in 1 2; do
   run $zone ovn-sbctl lsp-bind cr-lr$n-ts1 gw$n -- lsp-bind vm$n gw$n
 done
 
-title "Each zone tells its ports and routes, and learns those of the other"
+title "Each zone advertises its ports and routes and learns those of the other"
 run in_az1 ovn-ic sync
 run in_az2 ovn-ic sync
 run in_az1 ovn-ic sync
 
-title "What the zones know of each other"
+title "Show the registered zones and the learned routes"
 show=$(run ovn-ic-sbctl show)
 printf '%s\n' "$show"
 expect "ovn-ic-sbctl show" "$show" "availability-zone az1" "gateway gw1" "port ts1-lr1" \
@@ -105,7 +105,7 @@ routes2=$(run in_az2 ovn-nbctl lr-route-list lr2)
 printf '%s\n' "$routes2"
 expect "routes of lr2" "$routes2" "10.0.1.0/24" "169.254.100.1" "(learned)"
 
-title "A packet from VM 1 to VM 2 leaves zone 1 for the other zone's port on the transit switch"
+title "Trace a packet from VM 1 to VM 2 as far as az2's port on the transit switch"
 trace=$(run in_az1 ovn-trace --minimal sw1 \
   'inport == "vm1" && eth.src == 0a:00:00:00:01:02 && eth.dst == 0a:00:00:00:01:01 && ip4.src == 10.0.1.2 && ip4.dst == 10.0.2.2 && ip.ttl == 64 && icmp4.type == 8')
 printf '%s\n' "$trace"
@@ -117,7 +117,7 @@ if $break; then
 fi
 
 if $page; then
-  title "A page of it, for any browser: one file that loads nothing"
+  title "Export the topology as a self-contained HTML file"
   file=$(mktemp --tmpdir ovn-ic-topology.XXXXXX.html)
   printf '$ ovn-ic topology --format=html >%s\n' "$file"
   ovn-ic topology --format=html >"$file"

@@ -110,12 +110,12 @@ install_debian_packages() {
   if ! type -P apt-get >/dev/null; then
     say "missing: ${missing_things[*]}"
     say "apt-get not found: install the equivalents of these Debian packages: ${missing_packages[*]}"
-    say "Schemas are looked for in ${schema_dirs[*]}; OVN_PKGDATADIR names another directory."
+    say "hint: set OVN_PKGDATADIR if the schemas are not in ${schema_dirs[*]}"
     exit 1
   fi
   if [[ $EUID -ne 0 ]]; then
     say "missing: ${missing_things[*]}"
-    say "To install them needs root. Please run: sudo apt-get update && sudo $command"
+    say "installation requires root; run: sudo apt-get update && sudo $command"
     exit 1
   fi
   say "installing Debian packages: ${missing_packages[*]}"
@@ -134,7 +134,7 @@ install_debian_packages() {
   rm -f "$log"
   find_missing
   if [[ ${#missing_things[@]} -ne 0 ]]; then
-    say "the packages are installed, and yet these are not found: ${missing_things[*]}"
+    say "still missing after installation: ${missing_things[*]}"
     exit 1
   fi
 }
@@ -144,7 +144,7 @@ require_node() {
   version=$(node -p process.versions.node 2>/dev/null) || version=0.0
   IFS=. read -r major minor _ <<<"$version"
   if ((major < 20 || (major == 20 && minor < 19))); then
-    say "Node.js 20.19 or newer is needed, and npm with it; found: ${version/#0.0/none}"
+    say "Node.js 20.19 or newer and npm are required; found: ${version/#0.0/none}"
     exit 1
   fi
 }

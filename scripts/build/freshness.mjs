@@ -15,8 +15,8 @@ function others() {
 }
 
 /**
-  * @param {number} since start of the build, in milliseconds since the epoch
-  * @param {string[]} inputs module paths relative to the repository
+ * @param {number} since start of the build, in milliseconds since the epoch
+ * @param {string[]} inputs module paths relative to the repository
  * @param {string[]} outputs files in dist
  */
 export function rememberBuild(since, inputs, outputs) {

@@ -35,7 +35,7 @@ export function builtIn() {
 }
 
 /**
-  * Writes a file atomically, so that a starting program never reads a partial file. Skips unchanged files.
+ * Writes a file atomically, so that a starting program never reads a partial file. Skips unchanged files.
  */
 function replaceFile(path, text) {
   if (existsSync(path) && readFileSync(path, "utf8") === text) return;

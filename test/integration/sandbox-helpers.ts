@@ -1,4 +1,3 @@
-
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { onTestFinished } from "vitest";
 import { identifyProcess } from "#sandbox/index";

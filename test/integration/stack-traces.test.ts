@@ -73,7 +73,10 @@ test("the stack in the daemon's crash log names the sources", async () => {
   });
   onTestFinished(() => void child.kill("SIGKILL"));
   const ended = once(child, "exit");
-  await waitUntil(() => readdirSync(directory).some((name) => name.endsWith(".ctl")), "it has started");
+  await waitUntil(
+    () => readdirSync(directory).some((name) => name.endsWith(".ctl")),
+    "the daemon has started",
+  );
   child.kill("SIGHUP");
   await ended;
   const log = readFileSync(join(directory, "ovn-ic.log"), "utf8");

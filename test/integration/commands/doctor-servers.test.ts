@@ -60,7 +60,7 @@ test("doctor reports lost cluster members and expiring certificates", async () =
   );
   await second?.kill("SIGKILL");
   const lost = `IC0903 OVN_IC_Southbound: ${leader.remotes.ssl} has lost its cluster, or its source: no change is taken`;
-  await waitUntil(async () => (await ask(tls.ca)).includes(lost), "it has lost the others");
+  await waitUntil(async () => (await ask(tls.ca)).includes(lost), "the server has lost its peers");
 
   await tls.expire();
   await leader.restart();

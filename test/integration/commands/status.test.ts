@@ -64,20 +64,16 @@ test("no zone is reported healthy while an IC database is unreachable", async ()
 });
 
 test.each<[what: string, args: string[], said: RegExp]>([
-  ["a zone that there isn't", ["status", "az9"], /there is no zone az9: there are az1/],
+  ["an unknown zone", ["status", "az9"], /there is no zone az9: there are az1/],
   ["a zone without databases", ["status", "--az", "az1"], /--az az1: it names no database: it is NAME,nb=/],
-  ["a remote that is none", ["status", "--az", "az1,nb=nix"], /nix/],
+  ["an invalid remote", ["status", "--az", "az1,nb=nix"], /nix/],
   [
-    "a config that there isn't",
+    "a missing config file",
     ["status", "--config", "/nonexistent.toml"],
     /nonexistent\.toml: could not be read/,
   ],
-  ["an option that there isn't", ["status", "--nix"], /unknown option '--nix'/],
-  [
-    "a severity that there isn't",
-    ["status", "--fail-on=nix"],
-    /Allowed choices are info, warning, error, never/,
-  ],
+  ["an unknown option", ["status", "--nix"], /unknown option '--nix'/],
+  ["an unknown severity", ["status", "--fail-on=nix"], /Allowed choices are info, warning, error, never/],
 ])("%s: exits 1 with an error", async (_, args, output) => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   const result = await runOvnIc(sandbox, ...args);
@@ -86,14 +82,14 @@ test.each<[what: string, args: string[], said: RegExp]>([
 });
 
 test.each<[what: string, text: string, said: string]>([
-  ["TOML that is none", "[ic\n", ":1: "],
+  ["invalid TOML", "[ic\n", ":1: "],
   [
-    "a word that stands for nothing",
+    "an unknown key",
     '[ic]\nnorth = "tcp:1"\n',
     'in [ic] "north" is nothing that is known there: nb, sb, tls',
   ],
-  ["a number for a text", "[zones.az1]\nnb = 3\n", "zones.az1.nb must be a text"],
-  ["a text for a table", 'zones = "az1"\n', "zones must be a table"],
+  ["a number instead of a string", "[zones.az1]\nnb = 3\n", "zones.az1.nb must be a text"],
+  ["a string instead of a table", 'zones = "az1"\n', "zones must be a table"],
 ])("a config with %s: reports the file and the problem", async (_, text, output) => {
   const file = join(createTempDirectory(), "config.toml");
   writeFileSync(file, text);

@@ -17,7 +17,7 @@ const runTopologyFromSnapshot = (...args: string[]): Promise<ProgramResult> =>
 
 describe("six zones on five transit switches", () => {
   it.each(["tree", "dot", "mermaid", "svg", "html"])(
-    "%s: live and from a file it is the same",
+    "%s: output is the same for live databases and a snapshot",
     async (format) => {
       const live = await runTopology("--format", format);
       expect(live).toMatchObject({ status: 0, stderr: "" });

@@ -98,13 +98,13 @@ test("wait reports an unreadable database without a verdict", async () => {
 
 test.each<[what: string, args: string[], said: RegExp]>([
   ["nothing", [], /nothing to wait for: name a zone, or use --all/],
-  ["a route of no zone", ["--route=10.0.0.0/8"], /--route 10\.0\.0\.0\/8: it is PREFIX@ZONE/],
+  ["a route without a zone", ["--route=10.0.0.0/8"], /--route 10\.0\.0\.0\/8: it is PREFIX@ZONE/],
   [
-    "a route of a zone that nobody knows",
+    "a route in an unknown zone",
     ["--route=10.0.0.0/8@az9"],
     /nobody said where .* zone az9 are: --az az9,nb=/,
   ],
-  ["a route to what is no network", ["--route=ten@az1"], /--route ten@az1: ten is no address or prefix/],
+  ["a route with an invalid prefix", ["--route=ten@az1"], /--route ten@az1: ten is no address or prefix/],
   ["--except a zone that there isn't", ["--all", "--except=az9"], /--except az9: there is no such zone/],
   ["--except without --all", ["--except=az1"], /--except leaves a zone out of --all/],
 ])("%s: exits 1 with an error", async (_, args, output) => {

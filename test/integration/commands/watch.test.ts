@@ -77,7 +77,7 @@ test("a recording truncated at any offset replays its complete records", async (
   for (const name of ["ts1", "ts2"]) {
     await sandbox.run("ovn-ic-nbctl", ["ts-add", name]);
     await says(`transit switch ${name} was added`);
-    await waitUntil(() => statSync(file).size > (sizes.at(-1) ?? 0), "it is written");
+    await waitUntil(() => statSync(file).size > (sizes.at(-1) ?? 0), "the recording has grown");
     sizes.push(statSync(file).size);
   }
   await end();

@@ -147,7 +147,7 @@ async function replaceLeader(cluster: Cluster, progress: Progress): Promise<void
   await leader.kill("SIGKILL");
   await waitUntil(
     () => progress.done >= before + SHELLS + 2,
-    "lines succeed again, since the leader was killed",
+    "commands succeed after the leader is killed",
     30_000,
   );
   await leader.restart();
@@ -166,7 +166,7 @@ async function readContents(cluster: Cluster): Promise<{ names: string[]; keys: 
 }
 
 test(
-  `lines on a cluster are done once each while ${KILLS} leaders are killed`,
+  `each line commits exactly once while ${KILLS} leaders are killed`,
   async () => {
     const cluster = await startCluster({ schema, electionTimer: 200 });
     onTestFinished(() => cluster.stop());

@@ -214,7 +214,7 @@ function hasSameRows(got: unknown, rows: readonly object[]): boolean {
 }
 
 test(
-  `${SHELLS} shells with ${LINES} lines each: what each was told is what happened`,
+  `${SHELLS} clients with ${LINES} lines each are serializable`,
   async () => {
     const server = await startStandalone({ schema: "/usr/share/ovn/ovn-ic-nb.ovsschema" });
     onTestFinished(() => server.stop());

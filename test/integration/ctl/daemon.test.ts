@@ -1,4 +1,3 @@
-
 import type { ChildProcess } from "node:child_process";
 import { execFile, spawn } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, readlinkSync, rmSync, writeFileSync } from "node:fs";
@@ -400,9 +399,9 @@ test("--monitor restarts a ctl daemon after a crash and exits with it otherwise"
   expect(await run("ts-add", "ts1")).toEqual(successResult(""));
   process.kill(pid, "SIGSEGV");
   const pidfile = join(directory, "ovn-ic-nbctl.pid");
-  await waitUntil(() => parsePid(readFileSync(pidfile, "utf8")) !== pid, "there is another");
+  await waitUntil(() => parsePid(readFileSync(pidfile, "utf8")) !== pid, "the daemon has restarted");
   // The pidfile comes before the socket.
-  await waitUntil(async () => (await appctl("version")).status === 0, "it answers");
+  await waitUntil(async () => (await appctl("version")).status === 0, "the daemon responds");
   expect(await run("get", "Transit_Switch", "ts1", "name")).toEqual(successResult("ts1\n"));
   const second = parsePid(readFileSync(pidfile, "utf8"));
   process.kill(second, "SIGTERM");

@@ -59,15 +59,15 @@ const BAD_SERVERS: Readonly<Record<string, SocketHandler>> = {
   "an HTTP server": sendText("HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n"),
   "an SSH server": (socket) => socket.write("SSH-2.0-OpenSSH_9.2\r\n"),
   "a TLS server": sendText(Buffer.from([21, 3, 3, 0, 2, 2, 22])),
-  "JSON that is no JSON-RPC": sendText('{"a":1}'),
+  "JSON that is not JSON-RPC": sendText('{"a":1}'),
   "a list": sendText("[1,2]"),
-  "escapes for a terminal": sendText("\u001b[31mred\nline"),
-  "a reply to nothing": replyWith(() => ({ id: "x", result: null, error: null })),
-  "an end at once": (socket) => socket.end(),
-  "a server that knows no method": replyWith(() => ({ result: null, error: "unknown method" })),
+  "terminal escape sequences": sendText("\u001b[31mred\nline"),
+  "an unsolicited reply": replyWith(() => ({ id: "x", result: null, error: null })),
+  "an immediate disconnect": (socket) => socket.end(),
+  "a server that rejects every method": replyWith(() => ({ result: null, error: "unknown method" })),
   "a server that answers with a number": replyWith(() => ({ result: 42, error: null })),
   "a server that answers with an empty object": replyWith(() => ({ result: {}, error: null })),
-  "a server whose schema is none": replyWith((method) =>
+  "a server with an invalid schema": replyWith((method) =>
     method === "list_dbs"
       ? { result: ["OVN_IC_Northbound", "OVN_IC_Southbound"], error: null }
       : {
@@ -144,7 +144,7 @@ describe.each(Object.entries(BAD_SERVERS))("a peer: %s", (_, peer) => {
 
 // The fault can be injected only under Node.js.
 test.skipIf(IS_NATIVE)(
-  "a mistake in the program itself is an internal error, with where to report it",
+  "a bug is reported as an internal error with a hint on where to report it",
   async () => {
     const directory = mkdtempSync(join(tmpdir(), "peer-"));
     onTestFinished(() => rmSync(directory, { recursive: true }));

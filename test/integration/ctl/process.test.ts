@@ -1,4 +1,3 @@
-
 import { spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -40,7 +39,7 @@ test.each([["--version"], ["--help"], ["--commands"], ["--options"], ["no-such-c
 );
 
 test.each([["ts-list"], ["ts-add"]])(
-  "%s on a unix socket loads neither TLS nor names nor what measures performance",
+  "%s on a unix socket does not load the TLS, DNS or performance modules",
   async (command) => {
     const { remote } = await startServer();
     const loaded = listLoadedModules(`--db=${remote}`, command, ...(command === "ts-add" ? ["ts1"] : []));

@@ -1,4 +1,3 @@
-
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
 import { programCommand } from "#test/harness/programs/built-programs";

@@ -45,7 +45,7 @@ const connectionFailure = (which: "nb" | "sb", reason: string) => ({
 });
 
 test.each(["nb", "sb"] as const)(
-  "ovn-ic-%sctl: an empty CA file means nobody, not the CAs of the web",
+  "ovn-ic-%sctl: an empty CA file trusts no CA, including the public ones",
   async (which) => {
     const empty = join(dir, "empty.pem");
     writeFileSync(empty, "");

@@ -61,7 +61,7 @@ const LAUNCH_MODES: readonly LaunchMode[] = [
     works: async (running) => /^Status: (active|standby)\n/.test(await appctl(running, "status")),
   },
   {
-    name: "the daemon, its monitor, and both in the background",
+    name: "a detached daemon and its monitor",
     program: "ovn-ic",
     args: ["--pidfile", "-vconsole:off", "--monitor", "--detach"],
     works: async (running) => /^Status: (active|standby)\n/.test(await appctl(running, "status")),
@@ -106,7 +106,7 @@ async function start(mode: LaunchMode, first: string): Promise<RunningProgram> {
   const running = { directory, env, stdout: () => output.stdout, stderr: () => output.stderr };
   await waitUntil(() => mode.works(running), `${mode.name} works: ${output.stderr}`);
   // The parent of a detached daemon may take a moment to exit.
-  if (mode.args.includes("--detach")) await waitUntil(() => child.exitCode !== null, "the starter has ended");
+  if (mode.args.includes("--detach")) await waitUntil(() => child.exitCode !== null, "the parent has exited");
   return running;
 }
 
@@ -114,7 +114,7 @@ async function stopProcesses(child: ChildProcess, directory: string): Promise<vo
   child.kill("SIGTERM");
   const pids = () => findProcesses(directory);
   for (const pid of pids()) if (pid !== child.pid) tryKill(pid);
-  await waitUntil(() => pids().length === 0, "all of them have ended");
+  await waitUntil(() => pids().length === 0, "all processes have exited");
 }
 
 function tryKill(pid: number): void {

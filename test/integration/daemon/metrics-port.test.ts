@@ -66,7 +66,7 @@ test("the metrics server answers only the first request on a connection", async 
 
   const later = new RawHttpClient(port);
   later.socket.write(request("/healthz"));
-  await waitUntil(() => later.received.endsWith("ok\n"), "it is answered");
+  await waitUntil(() => later.received.endsWith("ok\n"), "the response has arrived");
   later.socket.write(request("/healthz"));
   await later.closed;
   expect(later.statuses).toEqual([200]);
@@ -183,7 +183,7 @@ test("a metric is limited to 1000 series, and omitted series are counted", async
   });
   const text = async () => (await sendRequest(port, request("/metrics"))).received;
   const leftOut = /^ovn_ic_series_left_out\{metric="ovn_ic_az_config_lag"\} 6$/m;
-  await waitUntil(async () => leftOut.test(await text()), "six are left out");
+  await waitUntil(async () => leftOut.test(await text()), "six series are omitted");
   // Lagging zones are included.
   await waitUntil(
     async () => ((await text()).match(/^ovn_ic_az_config_lag\{.*\} 7$/gm) ?? []).length === 1000,

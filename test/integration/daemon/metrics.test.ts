@@ -1,4 +1,3 @@
-
 import { spawn } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -54,8 +53,8 @@ async function readMetric(address: string, series: string): Promise<number> {
 
 test("an active controller exports its metrics", async () => {
   const { daemon, address } = await start(getZoneEnv());
-  await waitUntil(async () => (await get(address, "/readyz"))[0] === 200, "it is ready");
-  await waitUntil(async () => (await readMetric(address, "ovn_ic_status")) === 1, "it is active");
+  await waitUntil(async () => (await get(address, "/readyz"))[0] === 200, "the daemon is ready");
+  await waitUntil(async () => (await readMetric(address, "ovn_ic_status")) === 1, "the daemon is active");
   for (const database of ["nb", "sb", "ic_nb", "ic_sb"])
     expect(await readMetric(address, `ovn_ic_${database}_connection_status`)).toBe(1);
   await waitUntil(
@@ -66,7 +65,10 @@ test("an active controller exports its metrics", async () => {
   for (const name of Object.keys(METRICS)) expect(body).toContain(`# HELP ${name} `);
   const { version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
   expect(await readMetric(address, `ovn_ic_build_info{version="${version}"}`)).toBe(1);
-  await waitUntil(async () => (await readMetric(address, "ovn_ic_txn_success_total")) > 0, "it has written");
+  await waitUntil(
+    async () => (await readMetric(address, "ovn_ic_txn_success_total")) > 0,
+    "a transaction has committed",
+  );
   expect(
     await readMetric(address, 'ovn_ic_units_planned_total{planner="availability-zone"}'),
   ).toBeGreaterThan(0);
@@ -79,7 +81,7 @@ test("an active controller exports its metrics", async () => {
   );
   expect(answers).toBeGreaterThan(0);
   expect(await daemon.appctl("pause")).toMatchObject({ status: 0 });
-  await waitUntil(async () => (await readMetric(address, "ovn_ic_status")) === 2, "it is paused");
+  await waitUntil(async () => (await readMetric(address, "ovn_ic_status")) === 2, "the daemon is paused");
   expect(await get(address, "/readyz")).toEqual([200, "ok\n"]);
 });
 
@@ -103,7 +105,7 @@ test("metrics count routes and the reasons for dropped routes", async () => {
   const advertised = 'ovn_ic_routes{az="az1",transit_switch="ts1",direction="advertised",origin="connected"}';
   await waitUntil(async () => (await readMetric(address, advertised)) === 1, "one route is advertised");
   const dropped = /^ovn_ic_dropped_candidates\{reason="[a-z-]*default[a-z-]*"\} 1$/m;
-  await waitUntil(async () => dropped.test((await get(address, "/metrics"))[1]), "one is left out");
+  await waitUntil(async () => dropped.test((await get(address, "/metrics"))[1]), "one route is dropped");
 });
 
 test("without databases the daemon is alive, and not ready", async () => {
@@ -194,7 +196,7 @@ test("Prometheus scrapes a controller and evaluates every dashboard expression",
       ({ data }) => data.result.length === 1,
       () => false,
     );
-  await waitUntil(up, "Prometheus knows that it is active");
+  await waitUntil(up, "Prometheus reports the daemon as active");
   const dashboard: { panels: { targets: { expr: string }[] }[] } = JSON.parse(
     readFileSync(join(contrib, "grafana/ovn-ic.json"), "utf8"),
   );

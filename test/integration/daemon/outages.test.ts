@@ -1,4 +1,3 @@
-
 import { symlinkSync, writeFileSync } from "node:fs";
 import type { Server } from "node:http";
 import { createServer } from "node:http";
@@ -50,7 +49,7 @@ test("an unreachable database is logged once with its impact and appears in stat
   symlinkSync(sandbox.icSb.replace("unix:", ""), socket);
   await waitUntil(
     () => daemon.log.some((line) => /^ovn_ic\|INFO\|OVN_IC_Southbound is connected again/.test(line)),
-    "it is back",
+    "the database is reconnected",
   );
   expect(attempts()).toBeGreaterThan(2);
   expect(await daemon.appctl("status")).toMatchObject({ stdout: "Status: active\n" });
@@ -67,13 +66,13 @@ test("status and a metric show that writes are suspended after an IC database is
   const status = async () => (await daemon.appctl("status")).stdout;
   await waitUntil(
     async () => /^Status: active\n.* lacks its transit switch ts1: /.test(await status()),
-    "it is said",
+    "the status reports the problem",
   );
   const address = /metrics at (\S+)$/m.exec(daemon.log.join("\n"))?.[1] ?? "";
   const metrics = await (await fetch(address)).text();
   expect(metrics).toContain('ovn_ic_findings{reason="ic-nb-recreated"} 1');
   await nbctl("remove", "NB_Global", ".", "external_ids", "interconn-nb");
-  await waitUntil(async () => (await status()) === "Status: active\n", "it is over");
+  await waitUntil(async () => (await status()) === "Status: active\n", "the daemon is active again");
 });
 
 /** Runs the daemon in the foreground, or in the background, and `sync`. */

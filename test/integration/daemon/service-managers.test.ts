@@ -1,4 +1,3 @@
-
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
 import { cpSync, existsSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
@@ -47,19 +46,25 @@ test("the daemon sends ready, watchdog and stopping notifications to systemd", a
   const directory = createTempDirectory();
   const { socket, messages } = await listenForNotifications(directory);
   const child = start(OVN_IC_COMMAND, directory, { NOTIFY_SOCKET: socket, WATCHDOG_USEC: "100000" });
-  await waitUntil(() => messages().filter((one) => one === "WATCHDOG=1").length > 2, "it is alive");
+  await waitUntil(
+    () => messages().filter((one) => one === "WATCHDOG=1").length > 2,
+    "watchdog notifications arrive",
+  );
   expect(messages()).toContain("READY=1 STATUS=standby");
   expect(existsSync(join(directory, "ovn-ic.pid"))).toBe(true);
 
   child.kill("SIGTERM");
-  await waitUntil(() => messages().includes("STOPPING=1"), "it says that it ends");
+  await waitUntil(() => messages().includes("STOPPING=1"), "STOPPING=1 has arrived");
 });
 
 test("the daemon falls back to systemd-notify without koffi", async () => {
   const directory = createTempDirectory();
   const { socket, messages } = await listenForNotifications(directory);
   start(installProgram("ovn-ic", directory), directory, { NOTIFY_SOCKET: socket });
-  await waitUntil(() => messages().some((one) => one.includes("READY=1 STATUS=standby")), "it is ready");
+  await waitUntil(
+    () => messages().some((one) => one.includes("READY=1 STATUS=standby")),
+    "the daemon is ready",
+  );
 });
 
 test("the systemd unit is valid and restricts the service", async () => {

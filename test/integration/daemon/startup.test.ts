@@ -1,4 +1,3 @@
-
 import { spawn } from "node:child_process";
 import { chmodSync, existsSync, readFileSync, readlinkSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -50,7 +49,7 @@ test("the daemon logs its reconnect backoff until it reaches the limit of 1 s", 
       return seconds === undefined ? [] : [Number(seconds)];
     });
   const last = "ovnsb_db.sock: continuing to reconnect in the background but suppressing further logging";
-  await waitUntil(() => daemon.log.some((line) => line.endsWith(last)), "it has tried several times");
+  await waitUntil(() => daemon.log.some((line) => line.endsWith(last)), "the backoff has reached its limit");
   // Jitter shortens each pause by up to a quarter.
   expect(pauses().map((seconds) => Math.ceil(seconds * 4) / 4)).toEqual([0.25, 0.5]);
 });
@@ -80,7 +79,7 @@ test("--overwrite-pidfile takes the file of a running daemon, which then leaves 
   const second = await start({ args: ["-vconsole:off", "--overwrite-pidfile"], directory: first.directory });
   expect(second.pid).not.toBe(pid);
   process.kill(pid, "SIGTERM");
-  await waitUntil(() => !isAlive(pid), "the first has ended");
+  await waitUntil(() => !isAlive(pid), "the first daemon has exited");
   expect(await second.appctl("is-paused")).toMatchObject({ stdout: "false\n" });
 });
 
@@ -180,14 +179,17 @@ test("--monitor restarts a crashed daemon with the same pidfile and exits with i
   const { pid } = daemon;
   const parent = Number(/^PPid:\t(\d+)$/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]);
   process.kill(pid, "SIGSEGV");
-  await waitUntil(() => daemon.log.some((line) => line.includes("restarting")), "the monitor has seen it");
+  await waitUntil(
+    () => daemon.log.some((line) => line.includes("restarting")),
+    "the monitor has logged the crash",
+  );
   expect(daemon.log).toContain(
     `daemon_unix|ERR|1 crashes: pid ${pid} died, killed (Segmentation fault), restarting`,
   );
-  await waitUntil(() => existsSync(daemon.pidfile) && daemon.pid !== pid, "there is another");
-  await waitUntil(async () => (await daemon.appctl("status")).status === 0, "it answers");
+  await waitUntil(() => existsSync(daemon.pidfile) && daemon.pid !== pid, "the daemon has restarted");
+  await waitUntil(async () => (await daemon.appctl("status")).status === 0, "the daemon responds");
   expect(await daemon.appctl("exit")).toMatchObject({ status: 0 });
-  await waitUntil(() => !isAlive(parent), "the monitor has ended too");
+  await waitUntil(() => !isAlive(parent), "the monitor has exited");
 });
 
 test("a foreground daemon logs to stderr and runs until signalled", async () => {
@@ -201,7 +203,7 @@ test("a foreground daemon logs to stderr and runs until signalled", async () => 
   child.stderr.on("data", (chunk: Buffer) => {
     output += chunk.toString();
   });
-  await waitUntil(() => output.includes("ovn_ic_sb_db.sock: connecting"), "it connects");
+  await waitUntil(() => output.includes("ovn_ic_sb_db.sock: connecting"), "the daemon is connecting");
   const status = new Promise((resolve) => child.once("exit", resolve));
   child.kill("SIGINT");
   expect(await status).toBe(0);

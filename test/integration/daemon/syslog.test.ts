@@ -61,7 +61,7 @@ const TIME = "(time)";
 /** OVN's ovn-ic forks after its first lines, so their pid differs. */
 const PID = "(pid)";
 const SYSLOG_METHODS: Readonly<Record<string, readonly [() => Promise<Receiver>, (line: Line) => string]>> = {
-  "the C library's way, by default": [
+  "the default libc method": [
     startLibcReceiver,
     (line) => `${priority(3, line)}${TIME} ovn-ic: ${formatLine(line)}`,
   ],
@@ -70,7 +70,7 @@ const SYSLOG_METHODS: Readonly<Record<string, readonly [() => Promise<Receiver>,
     () => startUdpReceiver((address) => [`--syslog-method=udp:${address}`]),
     (line) => `${priority(3, line)}${formatLine(line)}`,
   ],
-  "UDP besides, in the form of RFC 5424": [
+  "an additional UDP target in RFC 5424 format": [
     () => startUdpReceiver((address) => ["--syslog-method=null", `--syslog-target=${address}`]),
     (line) =>
       `${priority(16, line)}1 ${TIME} ${hostname()} ovn-ic ${PID} ${line.module} - \ufeff${line.text}`,
@@ -99,7 +99,7 @@ describe.each([
       return { number, module, level, text: text.join("|") };
     });
     expect(lines.map(({ module }) => module)).toContain("vlog");
-    await waitUntil(() => received().length >= lines.length, "all has arrived");
+    await waitUntil(() => received().length >= lines.length, "all lines have arrived");
     const times = /(?<=^<\d+>(1 )?)([A-Z][a-z]{2} [ \d]\d \d\d:\d\d:\d\d|2\d{3}-\S+Z)/;
     const plain = received().map((message) => message.replace(times, TIME).replace(/(?<= ovn-ic )\d+/, PID));
     expect(plain).toEqual(lines.map((line) => format(line)));

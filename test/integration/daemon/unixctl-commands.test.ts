@@ -1,4 +1,3 @@
-
 import { existsSync, readFileSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { OvsdbClient } from "ovsdb-client-ts";
@@ -91,7 +90,7 @@ test("a paused daemon releases both locks and writes nothing until resumed", asy
   // Both are connected, but neither is active.
   await waitUntil(
     async () => (await runAppctl(second, "nb-connection-status")) === "connected\n",
-    "it reads",
+    "the daemon is reading the databases",
   );
   expect(await sandbox.run("ovn-ic-sbctl", ["--bare", "--columns=name", "list", "Availability_Zone"])).toBe(
     "az1\n",
@@ -160,7 +159,7 @@ test("log lines about rows with long names are truncated and rate limited", asyn
   }
   const daemon = await start();
   await waitForLogLine(daemon, ACTIVE_LOG_LINE);
-  await waitUntil(() => daemon.log.some((line) => line.includes("|WARN|")), "it warns");
+  await waitUntil(() => daemon.log.some((line) => line.includes("|WARN|")), "a warning is logged");
   // All three rows are processed in the same pass.
   const passes = async () => Number(await runAppctl(daemon, "coverage/read-counter", "scheduler_full_pass"));
   const before = await passes();
@@ -180,7 +179,7 @@ test("log lines about rows with long names are truncated and rate limited", asyn
 test("--log-format=json writes one object per line", async () => {
   const daemon = await start("--log-format=json");
   const lines = () => readFileSync(join(daemon.directory, "ovn-ic.log"), "utf8").trimEnd().split("\n");
-  await waitUntil(() => lines().some((line) => line.includes("is now active")), "it is active");
+  await waitUntil(() => lines().some((line) => line.includes("is now active")), "the daemon is active");
   for (const line of lines())
     expect(Object.keys(JSON.parse(line))).toEqual(["time", "number", "module", "level", "text"]);
 });

@@ -36,8 +36,8 @@ test("on a relay, the daemon stays idle, logs OVN's message, backs off and stops
   );
   expect(output.length).toBeLessThan(30);
   const { connections } = proxy;
-  await waitUntil(() => proxy.connections > connections, "it tries again");
-  await waitUntil(() => proxy.connections > connections + 1, "and again");
+  await waitUntil(() => proxy.connections > connections, "the daemon reconnects");
+  await waitUntil(() => proxy.connections > connections + 1, "the daemon reconnects again");
   expect(daemon.log.filter((line) => line.includes(proxy.remote))).toEqual(output);
   const { stdout } = await daemon.appctl("ic-sb-connection-status");
   expect(stdout).toBe("not connected\n");

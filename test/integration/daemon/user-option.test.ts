@@ -69,22 +69,19 @@ const UNSAFE_FILE_CASES: readonly [
   ],
 ];
 
-test.each(UNSAFE_FILE_CASES)(
-  "--log-file that is %s: neither written nor given away",
-  async (_, make, why) => {
-    const of = makeDirectories();
-    const log = join(of.theirs, "x.log");
-    make(log, of);
-    for (const form of [[], ["--detach"]]) {
-      const words = [...OVN_IC_COMMAND, ...form, "--user=nobody", `--log-file=${log}`];
-      const { stderr, status } = await runProgram(words, buildDaemonEnv(of.theirs));
-      expect(status).toBe(1);
-      expect(stderr).toContain(`vlog|WARN|failed to open ${log} for logging: ${why}\n`);
-    }
-    expect(readFileSync(of.file, "utf8")).toBe("root's\n");
-    expect(statSync(of.file).uid).toBe(0);
-  },
-);
+test.each(UNSAFE_FILE_CASES)("a --log-file that is %s keeps its contents and owner", async (_, make, why) => {
+  const of = makeDirectories();
+  const log = join(of.theirs, "x.log");
+  make(log, of);
+  for (const form of [[], ["--detach"]]) {
+    const words = [...OVN_IC_COMMAND, ...form, "--user=nobody", `--log-file=${log}`];
+    const { stderr, status } = await runProgram(words, buildDaemonEnv(of.theirs));
+    expect(status).toBe(1);
+    expect(stderr).toContain(`vlog|WARN|failed to open ${log} for logging: ${why}\n`);
+  }
+  expect(readFileSync(of.file, "utf8")).toBe("root's\n");
+  expect(statSync(of.file).uid).toBe(0);
+});
 
 test("--log-file follows a directory symlink only if root owns it", async () => {
   const { theirs, roots } = makeDirectories();
@@ -119,12 +116,12 @@ test("the root monitor process does not follow a symlink that replaces the log f
   lchownSync(log, NOBODY_UID, NOBODY_UID);
   process.kill(pid, "SIGSEGV");
   // The daemon also runs without its default log file.
-  await waitUntil(() => daemon.pid !== pid && isAlive(daemon.pid), "there is another");
-  await waitUntil(async () => (await daemon.appctl("status")).status === 0, "it answers");
+  await waitUntil(() => daemon.pid !== pid && isAlive(daemon.pid), "the daemon has restarted");
+  await waitUntil(async () => (await daemon.appctl("status")).status === 0, "the daemon responds");
   expect(readFileSync(file, "utf8")).toBe("root's\n");
   expect(statSync(file).uid).toBe(0);
   await daemon.stop();
-  await waitUntil(() => !isAlive(monitor), "the monitor has ended too");
+  await waitUntil(() => !isAlive(monitor), "the monitor has exited");
 });
 
 test("a link or FIFO at the pidfile path is left untouched", async () => {

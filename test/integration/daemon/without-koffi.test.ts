@@ -1,4 +1,3 @@
-
 import { expect, test } from "vitest";
 import { installProgram } from "#test/harness/programs/built-programs";
 import { createTempDirectory, DetachedDaemon, runProgram } from "#test/harness/programs/ic-daemon";

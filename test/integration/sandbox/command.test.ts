@@ -84,7 +84,7 @@ function runInShell(lines: string, command: string): Promise<string> {
 }
 
 test.each(["SIGTERM", "SIGINT", "SIGHUP"] as const)(
-  "a sandbox in the foreground lasts until %s; then nothing is left",
+  "a foreground sandbox runs until %s and cleans up",
   async (signal) => {
     const dir = join(createTestDirectory(), "lab");
     const { child, lines, ended } = await startForeground("--dir", dir, "--controller", "c");

@@ -232,7 +232,7 @@ describe("two instances for one zone", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
   });
 
   it.each(["nb", "sb", "icNb"] as const)(
-    "who has no %s leaves the global lock to other zones",
+    "a controller without %s does not hold the IC-SB lock",
     async (name) => {
       const sandbox = await startTestSandbox();
       const place = sandbox.azs.get("az1");

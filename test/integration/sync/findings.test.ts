@@ -123,23 +123,29 @@ describe("findings", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
       return lines.map((line) => line.replace(/^ovn_ic_findings\{reason="(.*)"\} /, "$1 ")).sort();
     };
     const active = "ovn_ic|INFO|ovn-ic lock acquired. This ovn-ic instance is now active.";
-    await waitUntil(() => daemon.log.includes(active), "it is active");
+    await waitUntil(() => daemon.log.includes(active), "the daemon is active");
     const [first, second] = [MISCONFIGURATIONS[2], MISCONFIGURATIONS[5]];
     if (first === undefined || second === undefined) throw new Error("there are fewer mistakes");
     await first.make(sandbox);
-    await waitUntil(async () => (await metric()).join() === `${first.reason} 1`, "the first is counted");
+    await waitUntil(
+      async () => (await metric()).join() === `${first.reason} 1`,
+      "the first finding is counted",
+    );
     await first.mend(sandbox);
-    await waitUntil(async () => (await metric()).length === 0, "the first is gone");
+    await waitUntil(async () => (await metric()).length === 0, "the first finding is cleared");
     await second.make(sandbox);
-    await waitUntil(async () => (await metric()).join() === `${second.reason} 1`, "the second is counted");
+    await waitUntil(
+      async () => (await metric()).join() === `${second.reason} 1`,
+      "the second finding is counted",
+    );
     const output = () => daemon.log.filter((line) => line.startsWith("ovn_ic|INFO|zone az1: "));
-    await waitUntil(() => output().length > 0, "the second is said");
+    await waitUntil(() => output().length > 0, "the second finding is logged");
     expect(output().map((line) => line.replace("ovn_ic|INFO|", ""))).toEqual([
       expect.stringMatching(second.text),
     ]);
     await daemon.appctl("inc-engine/recompute");
     await second.mend(sandbox);
-    await waitUntil(async () => (await metric()).length === 0, "the second is gone");
+    await waitUntil(async () => (await metric()).length === 0, "the second finding is cleared");
     expect(output()).toHaveLength(1);
     expect(daemon.log.filter((line) => /\|(WARN|ERR|EMER)\|/.test(line))).toEqual([]);
   });

@@ -29,8 +29,8 @@ async function createLockQueue() {
   return { server, first, second, work, done };
 }
 
-it.each(["the first is done", "its patience has ended", "its connection has ended"])(
-  "the second begins when %s",
+it.each(["the first is done", "its wait times out", "its connection closes"])(
+  "the second controller starts loading when %s",
   async (when) => {
     const { first, second, work, done } = await createLockQueue();
     expect(work).not.toHaveBeenCalled();

@@ -1,4 +1,3 @@
-
 import { expect, onTestFinished, test } from "vitest";
 import { startStandalone, transact } from "#client/test/fixtures/index";
 import { OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";

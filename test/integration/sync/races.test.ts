@@ -92,7 +92,7 @@ describe.each(schemas)("controllers that start at once, with %s", (_, options) =
 });
 
 it.each(["the server", "a relay"])(
-  "a zone that reads from %s loses one key after the other: it doesn't give up, and all else goes on",
+  "a zone that reads from %s keeps retrying lost tunnel key races without blocking other work",
   async (feed) => {
     const sandbox = await startTestSandbox({ azs: ["az1"] });
     await Promise.all([addSwitches(sandbox, ["ts1", "ts2"]), addRouter(sandbox, "az1", 1)]);

@@ -27,7 +27,7 @@ async function startDatabaseRelay(sandbox: Sandbox, name: DatabaseName) {
 
 describe("a relay", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
   it.each(["sb", "icSb"] as const)(
-    "of %s is no server to work with: nothing is written, and it is said",
+    "of %s is rejected with a message and receives no writes",
     async (name) => {
       const sandbox = await startTestSandbox({ azs: ["az1"] });
       const { remotes, relay } = await startDatabaseRelay(sandbox, name);

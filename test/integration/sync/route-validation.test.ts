@@ -47,7 +47,7 @@ const REJECTED_ROUTE_CASES: [
     },
   ],
   [
-    "an own route, written otherwise",
+    "a local route in another notation",
     {
       route: ["10.050.0.0/16"],
       steps: [["--may-exist", "lr-route-add", "lr1", "10.50.0.0/16", "10.0.1.9"], STRICT_ON],
@@ -56,7 +56,7 @@ const REJECTED_ROUTE_CASES: [
     },
   ],
   [
-    "an own route, with bits of a host",
+    "a local route with host bits",
     {
       route: ["10.50.3.1/16"],
       steps: [["--may-exist", "lr-route-add", "lr1", "10.50.0.0/16", "10.0.1.9"], STRICT_ON],
@@ -65,7 +65,7 @@ const REJECTED_ROUTE_CASES: [
     },
   ],
   [
-    "an own route, with a dotted mask",
+    "a local route with a dotted mask",
     {
       route: ["10.50.0.0/255.255.0.0"],
       steps: [["--may-exist", "lr-route-add", "lr1", "10.50.0.0/16", "10.0.1.9"], STRICT_ON],
@@ -83,7 +83,7 @@ const REJECTED_ROUTE_CASES: [
     },
   ],
   [
-    "what the zone denies for learning only",
+    "a prefix on the learn-only deny list",
     {
       route: ["10.9.0.0/16"],
       steps: [["set", "NB_Global", ".", "options:ic-route-deny-learn=10.9.0.0/16"]],
@@ -92,7 +92,7 @@ const REJECTED_ROUTE_CASES: [
     },
   ],
   [
-    "a part of a network that the router is connected to",
+    "a subnet of a connected network",
     {
       route: ["10.0.1.64/26"],
       steps: [["set", "NB_Global", ".", "options:ic-route-learn-protect-connected=true"]],
@@ -110,7 +110,7 @@ const REJECTED_ROUTE_CASES: [
     },
   ],
   [
-    "what is inside of a network that the router gets only then",
+    "a subnet of a network that is connected later",
     {
       route: ["10.9.1.0/24"],
       steps: [
@@ -122,7 +122,7 @@ const REJECTED_ROUTE_CASES: [
     },
   ],
   [
-    "a next hop that is no port of that zone",
+    "a next hop that is not a port of the advertising zone",
     {
       route: ["10.9.0.0/16", "169.254.100.2"],
       steps: [["set", "Logical_Router_Port", "lr1-ts1", "options:ic-route-learn-check-nexthop=true"]],

@@ -120,13 +120,13 @@ const ADVERTISE_CASES: [string, string[][], string[], string[]][] = [
     ["allow-list ic-route-filter-adv"],
   ],
   [
-    "an allow list of nothing but nonsense",
+    "an allow list with only invalid entries",
     [["set", "Logical_Router", "lr1", "options:ic-route-filter-adv=x"]],
     [],
     ["allow-list ic-route-filter-adv"],
   ],
   [
-    "no route with a prefix that is none",
+    "a route with an invalid prefix",
     [
       [
         "--id=@bad",

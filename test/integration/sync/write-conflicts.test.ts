@@ -42,9 +42,9 @@ const deleteBinding: PortMutation = (transaction, port) => transaction.delete("P
 describe("a controller whose port another writer keeps changing", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
   it.each([
     ["in one column", [changeAddress], 3000],
-    ["in two columns by turns", [changeAddress, changeGateway], 500],
-    ["in its columns, and whole", [changeAddress, changeGateway, deleteBinding], 500],
-  ] as const)("%s writes less soon, and what is new all the same", async (_name, mutations, longest) => {
+    ["in two alternating columns", [changeAddress, changeGateway], 500],
+    ["in its columns and by deletion", [changeAddress, changeGateway, deleteBinding], 500],
+  ] as const)("%s backs off but still writes new changes", async (_name, mutations, longest) => {
     const times: number[] = [];
     const { sandbox, az1, sbctl } = await startTwoZones({
       onOutcome: ({ database }) => database === "icSb" && times.push(performance.now()),
