@@ -35,7 +35,7 @@ it.each(["the first is done", "its wait times out", "its connection closes"])(
     const { first, second, work, done } = await createLockQueue();
     expect(work).not.toHaveBeenCalled();
     if (when === "the first is done") await first.lock(INITIAL_SYNC_LOCK).release();
-    else if (when === "its connection has ended") second.session.forceReconnect("test");
+    else if (when === "its connection closes") second.session.forceReconnect("test");
     else
       for (let waited = 0; waited < 5000; waited += 100) {
         await vi.advanceTimersByTimeAsync(100);
