@@ -69,19 +69,22 @@ const UNSAFE_FILE_CASES: readonly [
   ],
 ];
 
-test.each(UNSAFE_FILE_CASES)("a --log-file that is %s keeps its contents and owner", async (_, make, why) => {
-  const of = makeDirectories();
-  const log = join(of.theirs, "x.log");
-  make(log, of);
-  for (const form of [[], ["--detach"]]) {
-    const words = [...OVN_IC_COMMAND, ...form, "--user=nobody", `--log-file=${log}`];
-    const { stderr, status } = await runProgram(words, buildDaemonEnv(of.theirs));
-    expect(status).toBe(1);
-    expect(stderr).toContain(`vlog|WARN|failed to open ${log} for logging: ${why}\n`);
-  }
-  expect(readFileSync(of.file, "utf8")).toBe("root's\n");
-  expect(statSync(of.file).uid).toBe(0);
-});
+test.each(UNSAFE_FILE_CASES)(
+  "a --log-file that is %s keeps its original contents and owner",
+  async (_, make, why) => {
+    const of = makeDirectories();
+    const log = join(of.theirs, "x.log");
+    make(log, of);
+    for (const form of [[], ["--detach"]]) {
+      const words = [...OVN_IC_COMMAND, ...form, "--user=nobody", `--log-file=${log}`];
+      const { stderr, status } = await runProgram(words, buildDaemonEnv(of.theirs));
+      expect(status).toBe(1);
+      expect(stderr).toContain(`vlog|WARN|failed to open ${log} for logging: ${why}\n`);
+    }
+    expect(readFileSync(of.file, "utf8")).toBe("root's\n");
+    expect(statSync(of.file).uid).toBe(0);
+  },
+);
 
 test("--log-file follows a directory symlink only if root owns it", async () => {
   const { theirs, roots } = makeDirectories();
