@@ -24,22 +24,19 @@ test("exactly one concurrent ts-add of the same name succeeds", async () => {
 test.each([
   { options: ["--may-exist"], stderr: "", switches: 120 },
   { options: [], stderr: "ovn-ic-nbctl: ts7: a transit switch with this name already exists\n", switches: 1 },
-])(
-  "a long command line rereads after a conflicting commit: $options",
-  async ({ options, stderr, switches }) => {
-    const { remote } = await startServer();
-    const toServer = (text: string) => {
-      if (text.includes('"transact"'))
-        execFileSync("/usr/bin/ovn-ic-nbctl", [`--db=${remote}`, "--may-exist", "ts-add", "ts7"]);
-      return text;
-    };
-    const filter = await startRewritingProxy({ target: remote, toServer });
-    onTestFinished(() => filter.stop());
-    const words = Array.from({ length: 120 }, (_, n) => ["--", ...options, "ts-add", `ts${n}`]).flat();
-    expect(await nbctl(filter.remote, ...words)).toMatchObject({ stderr });
-    expect((await nbctl(remote, "ts-list")).stdout.match(/\n/g)).toHaveLength(switches);
-  },
-);
+])("a long command line rereads after a conflict: $options", async ({ options, stderr, switches }) => {
+  const { remote } = await startServer();
+  const toServer = (text: string) => {
+    if (text.includes('"transact"'))
+      execFileSync("/usr/bin/ovn-ic-nbctl", [`--db=${remote}`, "--may-exist", "ts-add", "ts7"]);
+    return text;
+  };
+  const filter = await startRewritingProxy({ target: remote, toServer });
+  onTestFinished(() => filter.stop());
+  const words = Array.from({ length: 120 }, (_, n) => ["--", ...options, "ts-add", `ts${n}`]).flat();
+  expect(await nbctl(filter.remote, ...words)).toMatchObject({ stderr });
+  expect((await nbctl(remote, "ts-list")).stdout.match(/\n/g)).toHaveLength(switches);
+});
 
 test("concurrent updates to different keys of a map are all kept", async () => {
   const { remote } = await startServer();
