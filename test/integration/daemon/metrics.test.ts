@@ -1,5 +1,3 @@
-// What `--metrics-listen` serves, a real Prometheus that reads it, and the files in contrib that go with it.
-
 import { spawn } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -26,7 +24,7 @@ beforeAll(async () => {
 });
 afterAll(() => sandbox?.stop());
 
-/** Starts a daemon; gives the address of its metrics. */
+/** Starts a daemon and returns its metrics address. */
 async function start(databases: NodeJS.ProcessEnv): Promise<{ daemon: DetachedDaemon; address: string }> {
   const daemon = await DetachedDaemon.start(OVN_IC_COMMAND, {
     args: ["-vconsole:off", "--metrics-listen=0"],
@@ -53,10 +51,10 @@ async function readMetric(address: string, series: string): Promise<number> {
   return line === undefined ? Number.NaN : Number(line.slice(series.length));
 }
 
-test("the metrics of an active controller", async () => {
+test("an active controller exports its metrics", async () => {
   const { daemon, address } = await start(getZoneEnv());
-  await waitUntil(async () => (await get(address, "/readyz"))[0] === 200, "it is ready");
-  await waitUntil(async () => (await readMetric(address, "ovn_ic_status")) === 1, "it is active");
+  await waitUntil(async () => (await get(address, "/readyz"))[0] === 200, "the daemon is ready");
+  await waitUntil(async () => (await readMetric(address, "ovn_ic_status")) === 1, "the daemon is active");
   for (const database of ["nb", "sb", "ic_nb", "ic_sb"])
     expect(await readMetric(address, `ovn_ic_${database}_connection_status`)).toBe(1);
   await waitUntil(
@@ -67,7 +65,10 @@ test("the metrics of an active controller", async () => {
   for (const name of Object.keys(METRICS)) expect(body).toContain(`# HELP ${name} `);
   const { version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
   expect(await readMetric(address, `ovn_ic_build_info{version="${version}"}`)).toBe(1);
-  await waitUntil(async () => (await readMetric(address, "ovn_ic_txn_success_total")) > 0, "it has written");
+  await waitUntil(
+    async () => (await readMetric(address, "ovn_ic_txn_success_total")) > 0,
+    "a transaction has committed",
+  );
   expect(
     await readMetric(address, 'ovn_ic_units_planned_total{planner="availability-zone"}'),
   ).toBeGreaterThan(0);
@@ -80,11 +81,11 @@ test("the metrics of an active controller", async () => {
   );
   expect(answers).toBeGreaterThan(0);
   expect(await daemon.appctl("pause")).toMatchObject({ status: 0 });
-  await waitUntil(async () => (await readMetric(address, "ovn_ic_status")) === 2, "it is paused");
+  await waitUntil(async () => (await readMetric(address, "ovn_ic_status")) === 2, "the daemon is paused");
   expect(await get(address, "/readyz")).toEqual([200, "ok\n"]);
 });
 
-test("metrics of routes, and of why some aren't there", async () => {
+test("metrics count routes and the reasons for dropped routes", async () => {
   const { address } = await start(getZoneEnv());
   const nbctl = (...words: string[]) => sandbox.run("ovn-nbctl", words, "az1");
   await sandbox.run("ovn-ic-nbctl", ["--may-exist", "ts-add", "ts1"]);
@@ -104,7 +105,7 @@ test("metrics of routes, and of why some aren't there", async () => {
   const advertised = 'ovn_ic_routes{az="az1",transit_switch="ts1",direction="advertised",origin="connected"}';
   await waitUntil(async () => (await readMetric(address, advertised)) === 1, "one route is advertised");
   const dropped = /^ovn_ic_dropped_candidates\{reason="[a-z-]*default[a-z-]*"\} 1$/m;
-  await waitUntil(async () => dropped.test((await get(address, "/metrics"))[1]), "one is left out");
+  await waitUntil(async () => dropped.test((await get(address, "/metrics"))[1]), "one route is dropped");
 });
 
 test("without databases the daemon is alive, and not ready", async () => {
@@ -119,7 +120,7 @@ test("without databases the daemon is alive, and not ready", async () => {
   expect((await fetch(`http://${address}/metrics`, { method: "POST" })).status).toBe(405);
 });
 
-test("an address for metrics that can't be had, or is none, keeps the daemon from starting", async () => {
+test("the daemon fails to start with an invalid or unavailable metrics address", async () => {
   const { daemon, address } = await start({});
   const env = buildDaemonEnv(createTempDirectory());
   for (const [where, reason] of [
@@ -135,7 +136,7 @@ test("an address for metrics that can't be had, or is none, keeps the daemon fro
   await daemon.stop();
 });
 
-test("Prometheus's rules in contrib say what they should", async () => {
+test("the Prometheus rules in contrib pass their tests", async () => {
   const directory = join(contrib, "prometheus");
   const promtool = (...words: string[]) => runProgram(["promtool", ...words]);
   expect(await promtool("test", "rules", join(directory, "ovn-ic.rules.test.yml"))).toMatchObject({
@@ -152,7 +153,7 @@ function findReferencedMetrics(): Set<string> {
   return new Set(text.join("\n").match(/\b(ovn_ic|process)_[a-z_]+\b/g));
 }
 
-test("Prometheus's rules and the dashboard use metrics that there are", () => {
+test("the rules and the dashboard use only existing metrics", () => {
   const known = Object.keys(METRICS);
   const unknown = [...findReferencedMetrics()].filter(
     (name) => !known.includes(name.replace(/_bucket$/, "")),
@@ -160,7 +161,7 @@ test("Prometheus's rules and the dashboard use metrics that there are", () => {
   expect(unknown).toEqual([]);
 });
 
-test("a Prometheus reads a running controller, and can evaluate every expression of the dashboard", async () => {
+test("Prometheus scrapes a controller and evaluates every dashboard expression", async () => {
   const { address } = await start(getZoneEnv());
   const directory = createTempDirectory();
   const config = {
@@ -195,7 +196,7 @@ test("a Prometheus reads a running controller, and can evaluate every expression
       ({ data }) => data.result.length === 1,
       () => false,
     );
-  await waitUntil(up, "Prometheus knows that it is active");
+  await waitUntil(up, "Prometheus reports the daemon as active");
   const dashboard: { panels: { targets: { expr: string }[] }[] } = JSON.parse(
     readFileSync(join(contrib, "grafana/ovn-ic.json"), "utf8"),
   );
@@ -204,13 +205,13 @@ test("a Prometheus reads a running controller, and can evaluate every expression
   }
 });
 
-/** Of Prometheus' HTTP API. */
+/** Response from the Prometheus HTTP API. */
 interface PrometheusResponse {
   readonly status: string;
   readonly data: { readonly result: readonly unknown[] };
 }
 
-/** A port that nobody listens at now. */
+/** Returns a free port. */
 async function findFreePort(): Promise<number> {
   const { createServer } = await import("node:net");
   const server = createServer();
