@@ -1,5 +1,5 @@
 // `npm run build:native`: builds all programs as one executable, dist/native/ovn-ic, which needs neither
-// Node.js nor koffi. ovn-ic-nbctl and ovn-ic-sbctl are symbolic links to it.
+// Node.js nor koffi. ovn-icctl, ovn-ic-nbctl and ovn-ic-sbctl are symbolic links to it.
 //
 // ARCH=arm64, or x64, makes it for that kind of machine. Default: for this one.
 //
@@ -74,5 +74,5 @@ const file = join(tools, "build.mjs");
 writeFileSync(file, script);
 execFileSync(bun, ["run", file], { cwd: root, stdio: "inherit" });
 
-for (const name of ["ovn-ic-nbctl", "ovn-ic-sbctl"]) symlinkSync("ovn-ic", join(out, name));
+for (const name of ["ovn-icctl", "ovn-ic-nbctl", "ovn-ic-sbctl"]) symlinkSync("ovn-ic", join(out, name));
 console.log(`dist/native/ovn-ic ${Math.ceil(statSync(join(out, "ovn-ic")).size / 2 ** 20)} MiB`);

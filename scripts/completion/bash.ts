@@ -1,5 +1,5 @@
 /**
- * Completion of the three programs for bash, from their tables of commands and options.
+ * Completion of all programs for bash, from their tables of commands and options.
  *
  * What the generated functions do is the same for `ovn-ic-nbctl` and `ovn-ic-sbctl`; they differ in their
  * lists. Names are asked of the databases, where these answer at once; completing a word never writes.
@@ -33,7 +33,7 @@ export async function formatBash(): Promise<string> {
   ].join("\n");
 }
 
-const SCRIPT_HEADER = `# Completion of ovn-ic-nbctl, ovn-ic-sbctl and ovn-ic for bash: source it, or put it into a directory of bash-completion.
+const SCRIPT_HEADER = `# Completion of ovn-icctl, ovn-ic-nbctl, ovn-ic-sbctl and ovn-ic for bash: source it, or put it into a directory of bash-completion.
 # Made by \`npm run completion\` from the tables of commands and options.
 `;
 
@@ -290,14 +290,13 @@ function formatDaemonOptions(): string {
 }
 
 /**
- * `ovn-ic`: the daemon's options, or its subcommands: the two programs, and what commander knows of the
- * others.
+ * Generates the completion function of `ovn-icctl` and `ovn-ic`.
  */
 function formatOvnIcFunction(commands: readonly CommanderCommand[]): string {
   const cases = commands.map(
     (command) => `    ${command.name()}) _ovn_ic_value || { ${formatCandidates(command)}; } ;;`,
   );
-  const names = Object.keys(SUBCOMMANDS);
+  const names = Object.keys(SUBCOMMANDS).sort();
   return `_ovn_ic_daemon_options="${formatDaemonOptions()}"
 
 _ovn_ic() {
@@ -306,9 +305,10 @@ _ovn_ic() {
   if [[ \${#words[@]} -eq 2 && $cur != -?* ]]; then _ovn_ic_offer "${[...names, "help", "--help", "--version"].join(" ")}"; return; fi
   case \${words[1]} in
     nbctl | sbctl) _ovn_ic_ctl "\${words[1]}" 2 ;;
-    help) _ovn_ic_offer "${names.join(" ")}" ;;
+    help) _ovn_ic_offer "${names.join(" ")} connection" ;;
 ${cases.join("\n")}
-    -*) [[ $prefix || \${#words[@]} -gt 2 ]] && _ovn_ic_value || _ovn_ic_offer "$_ovn_ic_daemon_options" ;;
+    -*) if [[ \${words[0]##*/} == ovn-icctl ]]; then _ovn_ic_offer "--help --version"; return; fi
+      [[ $prefix || \${#words[@]} -gt 2 ]] && _ovn_ic_value || _ovn_ic_offer "$_ovn_ic_daemon_options" ;;
   esac
 }
 `;
@@ -350,4 +350,5 @@ function listOptionFlags(command: CommanderCommand): string[] {
 const SCRIPT_FOOTER = `complete -F _ovn_ic_nbctl ovn-ic-nbctl
 complete -F _ovn_ic_sbctl ovn-ic-sbctl
 complete -F _ovn_ic ovn-ic
+complete -F _ovn_ic ovn-icctl
 `;

@@ -7,7 +7,7 @@ const GENERATED_HEADER = "# Made by `npm run completion`: what bash offers, for"
 
 /** @param bash the script for bash */
 export function formatZsh(bash: string): string {
-  return `#compdef ovn-ic ovn-ic-nbctl ovn-ic-sbctl
+  return `#compdef ovn-ic ovn-icctl ovn-ic-nbctl ovn-ic-sbctl
 ${GENERATED_HEADER} zsh. Put it into a directory of $fpath.
 
 local -a offered
@@ -30,7 +30,7 @@ export function formatFish(bash: string): string {
 set -g __ovn_ic_tools '${quoted}
 _ovn_ic_print "$@"'
 
-for program in ovn-ic ovn-ic-nbctl ovn-ic-sbctl
+for program in ovn-ic ovn-icctl ovn-ic-nbctl ovn-ic-sbctl
     complete -c $program -f -a '(bash -c "$__ovn_ic_tools" bash (commandline -opc) (commandline -ct))'
 end
 `;

@@ -1,28 +1,34 @@
 /** Options and arguments as commander has them, in mdoc. */
-import type { Command } from "commander";
+import type { Command, Option } from "commander";
+import { EXIT_STATUS_HELP } from "#commands/shared/output";
 import { formatFlag } from "./blocks.ts";
 
 export function formatTagList(items: readonly string[]): string[] {
   return [".Bl -tag -width Ds", ...items, ".El"];
 }
 
-/** A list of a command's options: `-p, --private-key <FILE>`, and what it is for. */
-export function formatOptionList(command: Command): string[] {
-  const items = command.options.flatMap(({ flags, description, defaultValue }) => {
+/** Formats the exit status table of `ovn-icctl`. */
+export function formatExitStatuses(): string[] {
+  return formatTagList(EXIT_STATUS_HELP.flatMap(([status, text]) => [`.It ${status}`, `${text}.`]));
+}
+
+/** Formats options with their descriptions and defaults. */
+export function formatOptionList(options: readonly Option[]): string[] {
+  const items = options.flatMap(({ flags, description, defaultValue }) => {
     const [, short, long = "", value] = /^(?:-(\w), )?(--[a-z-]+)(?: <(.*)>)?$/.exec(flags) ?? [];
     const flag = formatFlag(value === undefined ? long : `${long}=${value}`);
     const letter = short === undefined ? "" : `Fl ${short}${value === undefined ? "" : ` Ar ${value}`} , `;
-    const usual = ["string", "number"].includes(typeof defaultValue) ? [`By default ${defaultValue}.`] : [];
-    return [`.It ${letter}${flag}`, `${capitalize(escapeText(description))}.`, ...usual];
+    const usual = ["string", "number"].includes(typeof defaultValue) ? [`Default: ${defaultValue}.`] : [];
+    return [`.It ${letter}${flag}`, `${escapeText(description)}.`, ...usual];
   });
   return formatTagList(items);
 }
 
-/** A command as it is typed, with the commands that it is below: `.Nm ovn-ic snapshot save ...`. */
+/** Formats the usage lines of a command and its subcommands: `.Nm ovn-icctl snapshot save ...`. */
 export function formatSynopsis(command: Command, parentCommand: string): string[] {
   const name = `${parentCommand} ${command.name()}`;
   const below = command.commands.flatMap((subcommand) => formatSynopsis(subcommand, name));
-  // What has options of its own can be run by itself, too.
+  // A parent command with options, such as doctor, also runs without a subcommand.
   if (below.length > 0 && command.options.length === 0) return below;
   const args = command.registeredArguments.map((argument) => {
     const text = `Ar ${argument.name()}${argument.variadic ? " ..." : ""}`;
@@ -31,11 +37,7 @@ export function formatSynopsis(command: Command, parentCommand: string): string[
   return [`.Nm ${name}`, ".Op Ar OPTION ...", ...args, ...below];
 }
 
-function capitalize(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
-}
-
-/** Text that mandoc takes as it is. */
+/** Escapes text for mandoc. */
 export function escapeText(text: string): string {
   return text.replaceAll("\\", "\\e").replace(/^([.'])/, "\\&$1");
 }

@@ -7,7 +7,6 @@
  * - `@records` for the names of records.
  * A block `command:NAME` may begin with a line `@args`, for arguments that the table's notation can't say.
  */
-import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { Command, Program } from "#commands/ctl/command/index";
 import { EXTENSION_OPTIONS, getGlobalOptions } from "#commands/ctl/command-line/index";
@@ -17,6 +16,7 @@ import { sbctl } from "#commands/sbctl/program";
 import type { MdocBlock } from "./blocks.ts";
 import { assertAllUsed, formatFlag, MdocTemplate, readBlocks } from "./blocks.ts";
 import { formatOvnIcPage } from "./ovn-ic-page.ts";
+import { formatOvnIcctlPage } from "./ovn-icctl-page.ts";
 import { formatSubcommandPage } from "./subcommand-page.ts";
 import { formatArguments, formatOptions } from "./synopsis.ts";
 
@@ -33,15 +33,11 @@ const PROGRAM_VARIABLES = {
  * @example (await formatManPages(".")).get("ovn-ic-nbctl.8");
  */
 export async function formatManPages(root: string): Promise<ReadonlyMap<string, string>> {
-  const path = (name: string) => {
-    const command = name === "ovn-ic" ? "daemon" : name.replace("ovn-ic-", "");
-    return join(root, "src/commands", command, "manual.mdoc");
-  };
-  const read = (name: string) => readBlocks(path(name));
+  const read = (directory: string) => readBlocks(join(root, "src/commands", directory, "manual.mdoc"));
   const shared = readBlocks(join(root, "scripts/man/shared.mdoc"));
   const used = new Set<string>();
-  const make = (name: string, format: (blocks: MdocTemplate) => string): readonly [string, string] => {
-    const own = read(name);
+  const make = (name: string, directory: string, format: (blocks: MdocTemplate) => string): readonly [string, string] => {
+    const own = read(directory);
     const blocks = new MdocTemplate(name, new Map<string, MdocBlock>([...shared, ...own]));
     const text = format(blocks);
     assertAllUsed(name, own.keys(), blocks.used);
@@ -49,14 +45,11 @@ export async function formatManPages(root: string): Promise<ReadonlyMap<string, 
     return [`${name}.8`, text];
   };
   const pages = [nbctl, sbctl].map((program) =>
-    make(program.name, (blocks) => new CtlManPage(program, blocks).format()),
+    make(program.name, program.name.replace("ovn-ic-", ""), (blocks) => new CtlManPage(program, blocks).format()),
   );
-  const subcommands = await loadCommanderSubcommands();
-  const paged = subcommands.filter((command) => existsSync(path(`ovn-ic-${command.name()}`)));
-  const names = new Set(paged.map((command) => command.name()));
-  pages.push(make("ovn-ic", (blocks) => formatOvnIcPage(subcommands, names, blocks)));
-  for (const command of paged)
-    pages.push(make(`ovn-ic-${command.name()}`, (blocks) => formatSubcommandPage(command, blocks)));
+  pages.push(make("ovn-ic", "daemon", formatOvnIcPage), make("ovn-icctl", "ovn-ic", formatOvnIcctlPage));
+  for (const command of await loadCommanderSubcommands())
+    pages.push(make(`ovn-icctl-${command.name()}`, command.name(), (blocks) => formatSubcommandPage(command, blocks)));
   assertAllUsed("shared", shared.keys(), used);
   return new Map(pages);
 }

@@ -3,37 +3,25 @@
  * tables. Its directives:
  * - `@daemon-options`: the options of the daemon form, each with its block `option:NAME VALUE`,
  * - `@control-commands`: what the control socket knows, each with its block `control:NAME`,
- * - `@subcommands`: what there is besides the daemon,
- * - `@options-of SUBCOMMAND`: options as `--help` of the subcommand describes them,
  * - `@metrics`: metrics as `/metrics` describes them,
  * - `@reasons`: why something is left out.
  */
-import type { Command } from "commander";
 import { ControllerStats } from "#commands/daemon/controller-stats";
 import { METRICS } from "#commands/daemon/metrics";
 import { createDefaultLogLevels, DAEMON_OPTIONS } from "#commands/daemon/options";
 import { createUnixctlCommands } from "#commands/daemon/serve";
-import { SUBCOMMANDS } from "#commands/ovn-ic/subcommands";
 import { Controller } from "#core/controller/index";
 import { REASON_CODES } from "#core/model/index";
 import { CONTROLLER_RULES, RECONCILERS } from "#core/reconcilers/index";
 import { Logger } from "#daemon/logger";
 import { BUILT_IN_COMMANDS } from "#daemon/unixctl-server";
 import type { MdocTemplate } from "./blocks.ts";
-import { escapeText, formatOptionList, formatTagList } from "./commander-options.ts";
+import { escapeText, formatTagList } from "./commander-options.ts";
 
-/** @param paged the subcommands that have a page of their own */
-export function formatOvnIcPage(
-  subcommands: readonly Command[],
-  paged: ReadonlySet<string>,
-  blocks: MdocTemplate,
-): string {
+export function formatOvnIcPage(blocks: MdocTemplate): string {
   const directives = {
     "@daemon-options": () => formatTagList(DAEMON_OPTIONS.flatMap((option) => blocks.option(option))),
     "@control-commands": () => formatTagList(formatCommands(blocks)),
-    "@options-of": (name: string) =>
-      subcommands.filter((command) => command.name() === name).flatMap(formatOptionList),
-    "@subcommands": () => formatTagList(formatSubcommands(paged)),
     "@metrics": () => formatDescriptionList("Cm", METRICS),
     "@reasons": () => formatDescriptionList("Li", REASON_CODES),
   };
@@ -66,13 +54,4 @@ function formatCommands(blocks: MdocTemplate): string[] {
     const { label, lines } = blocks.get(`control:${name}`);
     return [`.It Ic ${name}${label === "" ? "" : ` Ar ${label}`}`, ...lines];
   });
-}
-
-/** All subcommands; those that have a page of their own refer to it. */
-function formatSubcommands(paged: ReadonlySet<string>): string[] {
-  return Object.entries(SUBCOMMANDS).flatMap(([name, { description }]) => [
-    `.It Cm ${name}`,
-    `${escapeText(description)}${paged.has(name) ? "; see" : "."}`,
-    ...(paged.has(name) ? [`.Xr ovn-ic-${name} 8 .`] : []),
-  ]);
 }

@@ -1,17 +1,17 @@
 /**
- * The manual page of a subcommand of `ovn-ic` that has one of its own: prose from its manual.mdoc, all else
- * from the command itself. Its directives:
- * - `@head`: everything up to the description,
- * - `@options`: its options, or those of each of its subcommands,
- * - `@checks`: the checks of `ovn-ic doctor`.
+ * Generates the manual page of an `ovn-icctl` subcommand from its manual.mdoc. Directives:
+ * - `@head`: the header, NAME and SYNOPSIS,
+ * - `@options`: the options of the command and its subcommands,
+ * - `@exit-statuses`: the exit status table,
+ * - `@checks`: the checks of `ovn-icctl doctor`.
  */
 import type { Command } from "commander";
 import { DOCTOR_CHECKS } from "#core/doctor/index";
 import type { MdocTemplate } from "./blocks.ts";
-import { escapeText, formatOptionList, formatSynopsis, formatTagList } from "./commander-options.ts";
+import { escapeText, formatExitStatuses, formatOptionList, formatSynopsis, formatTagList } from "./commander-options.ts";
 
 export function formatSubcommandPage(command: Command, blocks: MdocTemplate): string {
-  const name = `ovn-ic-${command.name()}`;
+  const name = `ovn-icctl-${command.name()}`;
   const directives = {
     "@head": () => [
       `.Dd ${blocks.get("date").label}`,
@@ -21,23 +21,27 @@ export function formatSubcommandPage(command: Command, blocks: MdocTemplate): st
       `.Nm ${name}`,
       `.Nd ${escapeText(command.description())}`,
       ".Sh SYNOPSIS",
-      ...formatSynopsis(command, "ovn-ic"),
+      ...formatSynopsis(command, "ovn-icctl"),
     ],
     "@options": () => [".Sh OPTIONS", ...formatCommandOptions(command)],
+    "@exit-statuses": formatExitStatuses,
     "@checks": () =>
       formatTagList(
         DOCTOR_CHECKS.flatMap(({ code, name, title }) => [`.It Cm ${code} ${name}`, escapeText(`${title}.`)]),
       ),
   };
-  return blocks.format(directives, { PROGRAM: "ovn-ic" });
+  return blocks.format(directives, { PROGRAM: "ovn-icctl" });
 }
 
 function formatCommandOptions(command: Command): string[] {
-  const own = command.options.length === 0 ? [] : formatOptionList(command);
+  const visible = command.options.filter(({ hidden }) => !hidden);
+  const connects = command.options.some(({ long }) => long === "--ic-nb-db");
   return [
-    ...own,
+    ...(visible.length === 0 ? [] : formatOptionList(visible)),
+    ...(connects ? [".Pp", "For connection and TLS options, see", ".Xr ovn-icctl 8 ."] : []),
     ...command.commands.flatMap((subcommand) => [
       `.Ss ${subcommand.name()}`,
+      `${escapeText(subcommand.description())}.`,
       ...formatCommandOptions(subcommand),
     ]),
   ];

@@ -11,8 +11,9 @@ process.on("SIGUSR1", () => undefined);
 const name = basename(process.argv0);
 const isCtl = name === "ovn-ic-nbctl" || name === "ovn-ic-sbctl";
 const [first = "-", ...others] = process.argv.slice(2);
+const isDaemon = first === "daemon" || (name !== "ovn-icctl" && first.startsWith("-"));
 // Re-executing takes 10 ms, which pays off only for the daemon and for --watch.
-if (!isCtl && (first.startsWith("-") || others.includes("--watch"))) await reexecWithRuntimeOptions();
+if (!isCtl && (isDaemon || others.includes("--watch"))) await reexecWithRuntimeOptions();
 else delayJit();
 
 if (name === "ovn-ic-nbctl") void import("./nbctl/main.ts");

@@ -153,7 +153,7 @@ function isSameFile(descriptor: number, path: string): boolean {
   return there?.ino === open.ino && there.dev === open.dev;
 }
 
-const OWN_PROGRAM_NAMES = new Set(["ovn-ic", "ovn-ic-nbctl", "ovn-ic-sbctl"]);
+const OWN_PROGRAM_NAMES = new Set(["ovn-ic", "ovn-icctl", "ovn-ic-nbctl", "ovn-ic-sbctl"]);
 
 /**
  * The process that holds a file without a lock: the one that it names, if it lives and was started with a

@@ -15,18 +15,16 @@ import { createDefaultLogLevels, parseDaemonOptions } from "./options.ts";
 /**
  * Runs the daemon, or starts it in the background.
  *
- * @param subcommands lines for `--help`.
  * @returns the exit status.
  */
 export async function runDaemonCommand(
   args: readonly string[],
   environment: Environment,
-  subcommands: string,
 ): Promise<number> {
   try {
     const settings = parseDaemonOptions(args, environment);
     if (settings.action !== "run") {
-      writeStdio(1, await formatDaemonInfo(settings, environment, subcommands));
+      writeStdio(1, await formatDaemonInfo(settings, environment));
       return 0;
     }
     return await startDaemon(settings, environment);
@@ -40,9 +38,8 @@ export async function runDaemonCommand(
 async function formatDaemonInfo(
   { action, graph }: DaemonSettings,
   environment: Environment,
-  subcommands: string,
 ): Promise<string> {
-  if (action === "help") return formatDaemonHelp(environment, subcommands);
+  if (action === "help") return formatDaemonHelp(environment);
   if (action === "options") return formatDaemonOptionList();
   if (action === "version") return formatOvnIcVersion();
   const { RECONCILERS } = await import("#core/reconcilers/index");

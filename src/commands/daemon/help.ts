@@ -14,20 +14,20 @@ export function formatDaemonOptionList(): string {
   }).join("");
 }
 
-export function formatDaemonHelp(environment: Environment, subcommands: string): string {
+export function formatDaemonHelp(environment: Environment): string {
   const remote = (option: string, database: DatabaseName, title: string) =>
     `  ${`${option}=DATABASE`.padEnd(23)}   connect to ${title} database at DATABASE\n` +
     `${" ".repeat(28)}(default: ${getDefaultRemote(database, environment)})\n`;
   return [
     `${PROGRAM_NAME}: OVN interconnection management daemon\n`,
-    `usage: ${PROGRAM_NAME} [OPTIONS]\n       ${PROGRAM_NAME} SUBCOMMAND ...\n\nOptions:\n`,
+    `usage: ${PROGRAM_NAME} [OPTIONS]\n\nOptions:\n`,
     remote("-D, --ovnnb-db", "nb", "ovn-nb"),
     remote("-d, --ovnsb-db", "sb", "ovn-sb"),
     remote("-I, --ic-nb-db", "icNb", "ovn-ic-nb"),
     remote("-i, --ic-sb-db", "icSb", "ovn-ic-sb"),
     OPTIONS_HELP,
     CONNECTION_METHODS_HELP,
-    `\nSubcommands, each with a --help of its own:\n${subcommands}`,
+    "\nFor status, troubleshooting and configuration commands, see `ovn-icctl --help`.\n",
   ].join("");
 }
 

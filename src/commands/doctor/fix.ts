@@ -40,7 +40,7 @@ export function runFixCommands({ fix }: DoctorProblem, endpoints: FleetEndpoints
     const { tls, environment } = buildConnectionSettings(endpoints, zone, program);
     // Our own subcommands are run by this very program.
     const { file, args, options } =
-      program === "ovn-ic"
+      program === "ovn-ic" || program === "ovn-icctl"
         ? selfExecCommand([...words, ...tls])
         : { file: program, args: [...tls, ...words], options: {} };
     const { status, error, stderr } = spawnSync(file, args, {

@@ -1,4 +1,3 @@
-// The options of subcommands that are about TLS and the size of messages, as commander takes them.
 
 import type { Command } from "commander";
 import { InvalidArgumentError, Option } from "commander";
@@ -7,30 +6,31 @@ import type { TlsOptionName } from "./index.ts";
 import { setTlsOption, TLS_OPTIONS } from "./index.ts";
 import { parseMebibytesToBytes } from "./mebibytes.ts";
 
-/** Of each TLS option what it takes, if anything, and what it is for; in the order of `--help`. */
+/** The placeholder and the description of each TLS option, in the order of the help. */
 const TLS_HELP: Readonly<Record<TlsOptionName, readonly [argument: string, text: string]>> = {
-  "private-key": ["FILE", "private key for ssl: remotes"],
-  certificate: ["FILE", "certificate for ssl: remotes"],
-  "ca-cert": ["FILE", "CA certificate that the servers' must be signed by"],
-  "bootstrap-ca-cert": ["FILE", "as --ca-cert; made from the first CA seen if the file isn't there"],
-  "ssl-protocols": ["PROTOCOLS", "TLS versions to use"],
-  "ssl-ciphers": ["CIPHERS", "TLS 1.2 ciphers to use"],
-  "ssl-ciphersuites": ["SUITES", "TLS 1.3 ciphersuites to use"],
-  "ssl-server-name": ["NAME", "server name to ask for (SNI)"],
-  "ssl-check-name": ["", "servers' certificates must be for that name, or for the remotes' hosts"],
+"private-key": ["FILE", "Private key for ssl: remotes"],
+certificate: ["FILE", "Client certificate for ssl: remotes"],
+"ca-cert": ["FILE", "CA certificate for verifying servers"],
+"bootstrap-ca-cert": ["FILE", "Like --ca-cert, but if FILE is missing, save the first server's CA to it"],
+"ssl-protocols": ["PROTOCOLS", "Allowed TLS versions"],
+"ssl-ciphers": ["CIPHERS", "Allowed TLS 1.2 ciphers"],
+"ssl-ciphersuites": ["SUITES", "Allowed TLS 1.3 cipher suites"],
+"ssl-server-name": ["NAME", "Server name to send (SNI)"],
+"ssl-check-name": ["", "Verify that the server's certificate matches the server name or the remote's host"],
 };
 
-/** Adds them to a subcommand. */
-export function addConnectionOptions(command: Command): Command {
-  const order = Object.keys(TLS_HELP);
-  const sorted = [...TLS_OPTIONS].sort((a, b) => order.indexOf(a.name) - order.indexOf(b.name));
-  for (const spec of sorted) command.addOption(tlsOption(spec));
-  return command.addOption(
-    new Option(
-      "--max-message-size <MIB>",
-      "give up a server that sends more at once (default: 128)",
-    ).argParser(parseMaxMessageSize),
-  );
+/** Creates the connection and TLS options that the subcommands share. */
+export function createEndpointOptions(): Option[] {
+const order = Object.keys(TLS_HELP);
+const sorted = [...TLS_OPTIONS].sort((a, b) => order.indexOf(a.name) - order.indexOf(b.name));
+return [
+new Option("--config <FILE>", "Config file (default: $OVN_IC_CONFIG, ~/.config/ovn-ic/config.toml or /etc/ovn/ovn-ic.toml)"),
+new Option("--az <NAME,nb=REMOTES,sb=REMOTES>", "Define a zone's databases; repeatable").argParser((value: string, previous: readonly string[] = []) => [...previous, value]),
+new Option("--ic-nb-db <REMOTES>", "IC-NB (default: the config file, $OVN_IC_NB_DB or the local socket)"),
+new Option("--ic-sb-db <REMOTES>", "IC-SB (default: the config file, $OVN_IC_SB_DB or the local socket)"),
+...sorted.map(tlsOption),
+new Option("--max-message-size <MIB>", "Largest message to accept from a server (default: 128)").argParser(parseMaxMessageSize),
+];
 }
 
 function tlsOption(spec: (typeof TLS_OPTIONS)[number]): Option {
@@ -39,7 +39,7 @@ function tlsOption(spec: (typeof TLS_OPTIONS)[number]): Option {
   return new Option(`${short}--${spec.name}${argument === "" ? "" : ` <${argument}>`}`, text);
 }
 
-/** What the options about TLS say, by the names that commander makes of them. */
+/** Returns the TLS settings among the options that commander parsed. */
 export function extractTlsOptions(options: object): TlsOptions {
   const tls: TlsOptions = {};
   const values: Readonly<Record<string, unknown>> = { ...options };
@@ -52,6 +52,6 @@ export function extractTlsOptions(options: object): TlsOptions {
 
 function parseMaxMessageSize(value: string): number {
   const size = parseMebibytesToBytes(value);
-  if (size === null) throw new InvalidArgumentError("It must be a number of MiB from 1 to 1024.");
+  if (size === null) throw new InvalidArgumentError("Expected a number of MiB from 1 to 1024.");
   return size;
 }

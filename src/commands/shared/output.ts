@@ -7,25 +7,36 @@ import { writeStdio } from "#daemon/stdio";
 import { CommandError, writeEscaped } from "./index.ts";
 import { formatJsonOutput } from "./json-output.ts";
 
-/** The exit statuses of all of them (ovn-ic(8), EXIT STATUS). */
-export const EXIT_STATUS = { ok: 0, unknown: 1, findings: 2, timeout: 4, unsatisfiable: 5 } as const;
+/** The exit statuses of all subcommands. `EXIT_STATUS_HELP` describes them. */
+export const EXIT_STATUS = { ok: 0, unknown: 1, findings: 2, standby: 3, timeout: 4, unsatisfiable: 5 } as const;
+
+/** The exit status table of `--help` and the manual pages. */
+export const EXIT_STATUS_HELP: readonly (readonly [status: string, meaning: string])[] = [
+["0", "Success"],
+["1", "Error, or an incomplete result because a database could not be read"],
+["2", "Problems, differences or unapplied changes were found"],
+["3", "Another controller is active for the zone (sync)"],
+["4", "Timed out waiting for the result"],
+["5", "The awaited condition cannot be met (wait)"],
+["128+N", "Terminated by signal N"],
+];
 
 export type FailOnSeverity = Severity | "never";
 
 export function failOnOption(): Option {
-  return new Option("--fail-on <SEVERITY>", "end with status 2 for what is found from there on")
+  return new Option("--fail-on <SEVERITY>", "Exit 2 on findings of this severity or higher")
     .choices([...SEVERITIES, "never"])
     .default("error");
 }
 
-/** Whether something of that severity is to be told by the exit status. */
+/** Reports whether a finding of this severity causes exit status 2. */
 export function meetsFailThreshold(severity: Severity, failOn: FailOnSeverity): boolean {
   return failOn !== "never" && SEVERITIES.indexOf(severity) >= SEVERITIES.indexOf(failOn);
 }
 
 /**
- * Prints for people. Unlike `writeEscaped` it lets a terminal obey, for colours: whatever comes from a
- * database has to be `toPrintable` before it gets here.
+ * Writes to standard output without escaping, so that colours work. The caller must pass text from a database
+ * through `toPrintable`.
  */
 export function print(text: string): boolean {
   return writeStdio(1, text);
@@ -35,9 +46,9 @@ export function printJson(command: string, body: object): void {
   writeEscaped(1, formatJsonOutput(command, body));
 }
 
-/** Runs what a subcommand does; says on stderr what keeps it from being done, and sets the exit status. */
+/** Runs a subcommand and sets the exit status. Prints a `CommandError` on standard error. */
 export async function runSubcommand(name: string, work: () => Promise<number>): Promise<void> {
-  // A reader that has seen enough (`| head -1`) is no reason for an error.
+  // Ignore EPIPE, e.g. from `| head -1`.
   process.stdout.on("error", () => {});
   try {
     process.exitCode = await work();

@@ -1,12 +1,13 @@
-/** What `ovn-ic --version` prints: scripts ask for it, so it takes none of what a controller does. */
+/** The name of the daemon. */
 export const PROGRAM_NAME = "ovn-ic";
 
 /**
- * The release whose daemon this one stands in for: scripts take the last word of the first line for the
- * version of OVS or OVN.
+ * The OVN release that the daemon is compatible with. OVN's scripts parse the last word of the first line of
+ * `--version`.
  */
-const COMPATIBLE_OVN_VERSION = "26.03.1";
+export const COMPATIBLE_OVN_VERSION = "26.03.1";
 
-export function formatOvnIcVersion(): string {
-  return `${PROGRAM_NAME} ${__OVN_IC_TOOLS_VERSION__} (ovn-ic-tools), compatible with OVN ${COMPATIBLE_OVN_VERSION}\n`;
+/** Formats the output of `--version`. */
+export function formatOvnIcVersion(program = PROGRAM_NAME): string {
+  return `${program} ${__OVN_IC_TOOLS_VERSION__} (ovn-ic-tools), compatible with OVN ${COMPATIBLE_OVN_VERSION}\n`;
 }

@@ -1,5 +1,6 @@
 // A run of `ovn-ic sync` that ends by itself: what is told meanwhile, and in the end.
 
+import { EXIT_STATUS } from "../shared/output.ts";
 import type { Controller } from "#core/controller/index";
 import type { Diagnostic } from "#core/model/index";
 import { IC_NB_RESET_REASON } from "#core/model/index";
@@ -27,12 +28,12 @@ import {
 } from "./outcomes.ts";
 
 const SYNC_EXIT_STATUS: Readonly<Record<SyncStatus, number>> = {
-  "in-sync": 0,
-  changes: 2,
-  conflict: 2,
-  standby: 3,
-  "not-converged": 4,
-  error: 1,
+  "in-sync": EXIT_STATUS.ok,
+  changes: EXIT_STATUS.findings,
+  conflict: EXIT_STATUS.findings,
+  standby: EXIT_STATUS.standby,
+  "not-converged": EXIT_STATUS.timeout,
+  error: EXIT_STATUS.unknown,
 };
 
 /** What a controller tells while it runs. */

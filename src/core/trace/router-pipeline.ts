@@ -81,7 +81,7 @@ export function routePacket(
     return endTrace(
       addObstacle(trail, { cause: "hop-limit", text: `it passes more than ${MAX_ROUTER_HOPS} routers`, row }),
     );
-  const now = { ...trail, passed: [...trail.visited, visitKey] };
+  const now = { ...trail, visited: [...trail.visited, visitKey] };
   const table = port?.options.get("route_table") ?? "";
   const choices = lookupRoutes(view, router, packet, table);
   if (choices.length === 0) {

@@ -5,7 +5,7 @@
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 
-export type BuiltProgram = "ovn-ic" | "ovn-ic-nbctl" | "ovn-ic-sbctl";
+export type BuiltProgram = "ovn-ic" | "ovn-icctl" | "ovn-ic-nbctl" | "ovn-ic-sbctl";
 
 /** The repository: this file lies in it, or the bundle of a benchmark in dist/run. */
 export const ROOT = join(
@@ -37,7 +37,7 @@ export function programShellCommand(program: BuiltProgram): string {
 
 /** Installs the Node.js build of a program in `directory`, without koffi. Returns the command that starts it. */
 export function installProgram(program: BuiltProgram, directory: string): [file: string, script: string] {
-  for (const path of ["bin", `dist/${program}`])
+  for (const path of ["bin", `dist/${program === "ovn-icctl" ? "ovn-ic" : program}`])
     cpSync(join(ROOT, path), join(directory, path), { recursive: true });
   return [process.execPath, join(directory, "bin", program)];
 }

@@ -8,7 +8,7 @@ import { programCommand } from "./built-programs.ts";
 export function startSyncCommand(sandbox: Sandbox, args: readonly string[]): ChildProcess {
   const zone = sandbox.azs.get("az1");
   const env = { ...process.env, ...sandbox.env, OVN_NB_DB: zone?.nb, OVN_SB_DB: zone?.sb };
-  const [file, ...words] = programCommand("ovn-ic");
+  const [file, ...words] = programCommand("ovn-icctl");
   const child = spawn(file, [...words, "sync", ...args], {
     env,
     stdio: ["ignore", "pipe", "pipe"],

@@ -78,9 +78,9 @@ test.each(lines.map((line) => [line.join(" "), line] as const))("ovn-ic %s", asy
   expect(text(umbrella)).toBe(same === args ? text(program) : text(program).replaceAll("az2", "az1"));
 });
 
-describe("ovn-ic itself", () => {
+describe("ovn-icctl itself", () => {
   test("--help lists nbctl and sbctl", async () => {
-    const { stdout } = { stdout: "", ...(await run("ovn-ic", ["--help"])) };
+    const { stdout } = { stdout: "", ...(await run("ovn-icctl", ["--help"])) };
     expect(stdout).toMatch(/^ {2}nbctl {2,}\S/m);
     expect(stdout).toMatch(/^ {2}sbctl {2,}\S/m);
   });
@@ -94,10 +94,10 @@ describe("ovn-ic itself", () => {
     [["route", "explain"], "missing required argument 'PREFIX|IP'"],
     [["ipam", "list", "--jsn"], "unknown option '--jsn'\n(Did you mean --json?)"],
   ])("says which command of a group is wrong, and how to get help: %j", async (words, problem) => {
-    const name = `ovn-ic ${words.slice(0, 2).join(" ")}`;
+    const name = `ovn-icctl ${words.slice(0, 2).join(" ")}`;
     expect(await run("ovn-ic", words)).toEqual({
       stdout: "",
-      stderr: `${name}: ${problem}\n\`${name} --help\` lists the options.\n`,
+      stderr: `${name}: ${problem}\nhint: run \`${name} --help\` for usage\n`,
       status: 1,
       signal: null,
     });
@@ -106,7 +106,7 @@ describe("ovn-ic itself", () => {
   test("refuses an unknown subcommand, or an unknown option of the daemon", async () => {
     expect(await run("ovn-ic", ["nbct", "ts-list"])).toEqual({
       stdout: "",
-      stderr: "ovn-ic: unknown command 'nbct'\n(Did you mean nbctl?)\n`ovn-ic --help` lists the commands.\n",
+      stderr: "ovn-icctl: unknown command 'nbct'\n(Did you mean nbctl?)\nhint: run `ovn-icctl --help` for usage\n",
       status: 1,
       signal: null,
     });

@@ -56,12 +56,10 @@ test("ovn-ic-config(5): its example can be read, and it names all that there is 
   for (const { name } of TLS_OPTIONS) expect(source).toContain(name);
 });
 
-test("ovn-ic(8) lists the options of the daemon and of the subcommands", async () => {
+test("ovn-ic(8) lists the options of the daemon", async () => {
   for (const [words, pattern] of [
     [["--options"], /^--?[A-Za-z-]+/gm],
     [["--help"], /^ +(?:-\w, )?--?[A-Za-z][a-z-]*/gm],
-    [["sync", "--help"], /^ +(?:-\w, )?--[a-z-]+/gm],
-    [["sandbox", "--help"], /^ +(?:-\w, )?--[a-z-]+/gm],
   ] as const) {
     const { stdout } = await runProgram([...OVN_IC_COMMAND, ...words]);
     const options = [...stdout.matchAll(pattern)].flatMap(
@@ -77,7 +75,7 @@ test("ovn-ic(8) lists the options of the daemon and of the subcommands", async (
   }
 });
 
-test("ovn-ic(8) lists the commands of the control socket, the metrics and the exit statuses of sync", async () => {
+test("ovn-ic(8) lists the commands of the control socket and the metrics", async () => {
   const daemon = await DetachedDaemon.start(OVN_IC_COMMAND, { args: ["-vconsole:off"] });
   const { stdout } = await daemon.appctl("list-commands");
   const lines = text.split("\n").map((line) => line.trim());
@@ -92,10 +90,5 @@ test("ovn-ic(8) lists the commands of the control socket, the metrics and the ex
     expect(
       lines.some((one) => one.startsWith(name)),
       name,
-    ).toBe(true);
-  for (const status of ["0", "1", "2", "3", "4", "128 and more"])
-    expect(
-      lines.some((one) => one === status || one.startsWith(`${status} `)),
-      status,
     ).toBe(true);
 });

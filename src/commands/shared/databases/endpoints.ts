@@ -1,4 +1,4 @@
-// Where the databases are that a command looks at: by its options, a config, or the environment.
+// Resolves database endpoints from the options, the config file and the environment.
 
 import { existsSync } from "node:fs";
 import type { Command } from "commander";
@@ -6,7 +6,7 @@ import { ConnectionError, parseRemotes } from "ovsdb-client-ts";
 import type { DatabaseName } from "#core/model/index";
 import type { Environment } from "#core/util/default-remotes";
 import { getDefaultRemote, getRunDirectory } from "#core/util/default-remotes";
-import { addConnectionOptions, extractTlsOptions } from "../connection-options.ts";
+import { createEndpointOptions, extractTlsOptions } from "../connection-options.ts";
 import { CommandError } from "../index.ts";
 import type { DatabaseEndpoint, FleetConfig } from "./config-file.ts";
 import { ConfigError, getDefaultConfigPath, readConfig } from "./config-file.ts";
@@ -19,27 +19,10 @@ export interface EndpointOptions {
   readonly maxMessageSize?: number;
 }
 
-/** Adds what says where zones are. */
+/** Adds the connection and TLS options. They are listed by `help connection`, not in the command's help. */
 export function addEndpointOptions(command: Command): Command {
-  command
-    .option(
-      "--az <NAME,nb=REMOTES,sb=REMOTES>",
-      "a zone's own databases; may be repeated",
-      (value: string, before: readonly string[] = []) => [...before, value],
-    )
-    .option(
-      "--config <FILE>",
-      "zones and their databases (default: $OVN_IC_CONFIG or ~/.config/ovn-ic/config.toml)",
-    )
-    .option(
-      "--ic-nb-db <REMOTES>",
-      "OVN_IC_Northbound (default: the config's, $OVN_IC_NB_DB or the local socket)",
-    )
-    .option(
-      "--ic-sb-db <REMOTES>",
-      "OVN_IC_Southbound (default: the config's, $OVN_IC_SB_DB or the local socket)",
-    );
-  return addConnectionOptions(command);
+for (const option of createEndpointOptions()) command.addOption(option.hideHelp());
+return command;
 }
 
 function loadConfig({ config }: EndpointOptions, environment: Environment): FleetConfig {
@@ -63,9 +46,10 @@ export interface FleetEndpoints {
 }
 
 /**
- * What is typed counts most, then the config, then the environment, which knows one zone.
+ * Resolves all endpoints. Options override the config file, which overrides the environment. The environment
+ * describes at most one zone, whose name is null.
  *
- * @throws CommandError for what somebody typed or wrote into a config
+ * @throws CommandError if an option or the config file is invalid
  */
 export function resolveFleetEndpoints(options: EndpointOptions, environment: Environment): FleetEndpoints {
   const config = loadConfig(options, environment);
@@ -96,21 +80,21 @@ export function resolveFleetEndpoints(options: EndpointOptions, environment: Env
 
 /** @throws CommandError */
 function parseAzOption(text: string): ZoneEndpoints & { readonly name: string } {
-  const wrong = (what: string) => new CommandError(`--az ${text}: ${what}: it is NAME,nb=REMOTES,sb=REMOTES`);
-  // Remotes may have commas themselves: the next database begins at `,nb=` or `,sb=`.
+  const wrong = (reason: string) => new CommandError(`invalid --az ${text}: ${reason}; expected NAME,nb=REMOTES,sb=REMOTES`);
+  // Remotes contain commas too, so split only before `nb=` and `sb=`.
   const [name = "", ...parts] = text.split(/,(?=(?:nb|sb)=)/);
-  if (name === "" || name.includes("=")) throw wrong("it has no name");
+  if (name === "" || name.includes("=")) throw wrong("missing zone name");
   const endpoints = new Map<string, DatabaseEndpoint>();
   for (const part of parts) {
     const remotes = part.slice(3);
-    if (remotes === "") throw wrong(`${part} names no server`);
+    if (remotes === "") throw wrong(`missing remotes after ${part}`);
     endpoints.set(part.slice(0, 2), { remotes: validateRemoteSyntax(remotes), tls: {} });
   }
-  if (endpoints.size === 0) throw wrong("it names no database");
+  if (endpoints.size === 0) throw wrong("missing databases");
   return { name, nb: endpoints.get("nb") ?? null, sb: endpoints.get("sb") ?? null };
 }
 
-/** @throws CommandError for what is no list of remotes */
+/** @throws CommandError if `remotes` is not a valid list of remotes */
 function validateRemoteSyntax(remotes: string): string {
   try {
     parseRemotes(remotes);
@@ -120,7 +104,7 @@ function validateRemoteSyntax(remotes: string): string {
   }
 }
 
-/** Whether this machine has, or knows of, a zone of its own. */
+/** Reports whether the environment or a local socket identifies a zone. */
 function hasLocalZone(environment: Environment): boolean {
   const isNamed = (environment["OVN_NB_DB"] ?? "") !== "" || (environment["OVN_SB_DB"] ?? "") !== "";
   return isNamed || existsSync(`${getRunDirectory(environment)}/ovnnb_db.sock`);

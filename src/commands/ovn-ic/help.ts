@@ -1,0 +1,49 @@
+import type { Command } from "commander";
+import { Help } from "commander";
+import { createEndpointOptions } from "../shared/connection-options.ts";
+import { EXIT_STATUS_HELP } from "../shared/output.ts";
+import { EXAMPLES } from "./examples.ts";
+import { SUBCOMMAND_GROUPS } from "./subcommands.ts";
+
+/** Formats two columns, wrapped to 80 characters. */
+function formatColumns(rows: readonly (readonly [term: string, text: string])[], width: number): string {
+  const help = new Help();
+  help.prepareContext({ helpWidth: 80 });
+  return rows.map(([term, text]) => `${help.formatItem(term, width, text, help)}\n`).join("");
+}
+
+/** Formats `ovn-icctl --help`. */
+export function formatMainHelp(): string {
+  const groups = Object.entries(SUBCOMMAND_GROUPS).map(([group, subcommands]) => {
+    const rows = Object.entries(subcommands).map(([name, { description }]) => [name, description] as const);
+    return `${group}:\n${formatColumns(rows, 8)}`;
+  });
+  return [
+    "Usage: ovn-icctl COMMAND [options]\n",
+    "Inspect, troubleshoot and configure OVN Interconnection.\n",
+    ...groups,
+    `Exit status:\n${formatColumns(EXIT_STATUS_HELP, 5)}`,
+    "Options and examples of a command: ovn-icctl help COMMAND\n" +
+      "Connection and TLS options:        ovn-icctl help connection\n",
+  ].join("\n");
+}
+
+/** Formats `ovn-icctl help connection`. */
+export function formatConnectionHelp(): string {
+  const rows = createEndpointOptions().map(({ flags, description }) => [flags, description] as const);
+  return `Connection and TLS options:
+${formatColumns(rows, Math.max(...rows.map(([flags]) => flags.length)))}
+REMOTES is a comma-separated list of unix:PATH, tcp:HOST:PORT and ssl:HOST:PORT.
+Options override the config file, which overrides the environment.
+See ovn-ic-config(5) for the file format.
+`;
+}
+
+/** Appends the examples and the references to a subcommand's help. `path` is e.g. `az drain`. */
+export function addHelpFooter(command: Command, path: string): void {
+  const examples = (EXAMPLES[path] ?? []).map((example) => `  ovn-icctl ${example}\n`).join("");
+  const connects = command.options.some(({ long }) => long === "--ic-nb-db");
+  const connection = connects ? "Connection and TLS options: ovn-icctl help connection\n" : "";
+  const [name] = path.split(" ");
+  command.addHelpText("after", `\nExamples:\n${examples}\n${connection}Manual: man ovn-icctl-${name}`);
+}

@@ -1,0 +1,29 @@
+import { Command } from "commander";
+import { addHelpFooter, formatMainHelp } from "./help.ts";
+import type { Subcommand } from "./subcommands.ts";
+import { loadCommand, SUBCOMMANDS } from "./subcommands.ts";
+
+/** Builds the `ovn-icctl` parser for one subcommand. Without one, it only prints help and usage errors. */
+export async function createProgram(subcommand: Subcommand | undefined): Promise<Command> {
+  const program = new Command("ovn-icctl").configureHelp({ formatHelp: formatMainHelp });
+  configureErrors(program, "ovn-icctl");
+  const command = subcommand && (await loadCommand(subcommand));
+  if (command !== undefined) return program.addCommand(configureSubcommand(command, command.name()));
+  // Commander needs the names for its "Did you mean" suggestions.
+  for (const name of Object.keys(SUBCOMMANDS)) program.command(name);
+  return program;
+}
+
+/** Configures a command and its descendants, which inherit no settings. `path` is e.g. `az drain`. */
+function configureSubcommand(command: Command, path: string): Command {
+  for (const child of command.commands) configureSubcommand(child, `${path} ${child.name()}`);
+  configureErrors(command, `ovn-icctl ${path}`);
+  addHelpFooter(command, path);
+  return command.helpOption("-h, --help", "Show this help").helpCommand(false);
+}
+
+function configureErrors(command: Command, name: string): void {
+  command
+    .configureOutput({ outputError: (text, write) => write(text.replace(/^error: /, `${name}: `)) })
+    .showHelpAfterError(`hint: run \`${name} --help\` for usage`);
+}
