@@ -69,8 +69,7 @@ export default {
     { from: { path: "^src/commands/([^/]+)/" }, to: { path: "^src/commands/($1|shared)/" } },
     allow("src/commands/(ovn-ic/|[^/]+$)", "src/commands/"),
     allow("src/commands/(nbctl|sbctl)/", "src/commands/ctl/"),
-    allow("src/commands/doctor/simulate-command", "src/commands/(ctl|nbctl)/"),
-    allow("src/commands/(daemon|sync)/", "src/commands/web-server/"),
+    allow("src/commands/daemon/", "src/commands/web-server/"),
     allow(
       "src/commands/",
       "src/(core|daemon|platform|sandbox)/",

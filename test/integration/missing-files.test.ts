@@ -9,7 +9,7 @@ const FILE = "/nonexistent/file";
 test.each<[program: BuiltProgram, begin: string, ...args: string[]]>([
   ["ovn-ic", "ovn-ic status", "status", `--from=${FILE}`],
   ["ovn-ic", "ovn-ic status", "status", `--config=${FILE}`],
-  ["ovn-ic", "ovn-ic doctor", "doctor", `--baseline=${FILE}`],
+  ["ovn-ic", "ovn-ic doctor", "doctor", `--from=${FILE}`],
   ["ovn-ic", "ovn-ic snapshot show", "snapshot", "show", FILE],
   ["ovn-ic", "ovn-ic snapshot diff", "snapshot", "diff", FILE],
   ["ovn-ic", "ovn-ic snapshot restore", "snapshot", "restore", FILE],

@@ -29,7 +29,7 @@ export function readMutes(path: string): Mute[] {
 }
 
 /** Reads JSON that somebody may have written. */
-export function parseJsonFile(path: string, text: string): unknown {
+function parseJsonFile(path: string, text: string): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {

@@ -1,7 +1,3 @@
-// `ovn-ic sync`: the controller's reconciliation, once, continuously, or as a plan.
-//
-// Exit status: 0 in sync; 1 error; 2 a dry run found changes, or a plan is out of date; 3 another instance is
-// active for this zone; 4 not in sync in time; 128 and more: ended by a signal (--watch ends with 0 then).
 
 import type { Command } from "commander";
 import { ConnectionError } from "ovsdb-client-ts";
@@ -24,7 +20,6 @@ import { applySavedPlan, savePlanFile } from "./saved-plan.ts";
 import { waitForPortBindings } from "./wait-for-northd.ts";
 import { runSyncWatch } from "./watch.ts";
 
-/** The subcommand `sync` of `ovn-ic`. */
 export function syncCommand(): Command {
   return defineSyncCommand().action((options: SyncCommandOptions) => runSync(options));
 }
@@ -32,13 +27,11 @@ export function syncCommand(): Command {
 async function runSync(options: SyncCommandOptions): Promise<void> {
   setUpV8();
   const signals = new TerminationSignals();
-  // A reader that has seen enough (`| head -1`) is no reason to stop half-way.
+  // Ignore EPIPE, e.g. from `| head -1`, so that the run completes.
   process.stdout.on("error", () => {});
   try {
     const { remotes, readFrom, tls } = buildConnectOptions(options);
     validateRemotes([...Object.values(remotes), ...Object.values(readFrom ?? {})], tls);
-    if (options.http !== undefined && options.watch !== true)
-      throw new CommandError("--http serves a page while the controller runs: say --watch, too");
     if (options.watch) await runSyncWatch(options, signals);
     else await printSyncResult(options, signals, await runToCompletion(options, signals));
   } catch (error) {
@@ -49,7 +42,7 @@ async function runSync(options: SyncCommandOptions): Promise<void> {
   }
 }
 
-/** Of a run that could not begin. */
+/** The report of a run that failed before it started. */
 const EMPTY_ERROR_REPORT: SyncReport = {
   zone: "",
   status: "error",
@@ -64,8 +57,8 @@ async function runToCompletion(
   options: SyncCommandOptions,
   signals: TerminationSignals,
 ): Promise<SyncReport> {
-  const { dryRun, out, plan, force = false } = options;
-  if (out !== undefined && !dryRun) throw new CommandError("--out keeps what --dry-run finds: say both");
+  const { dryRun, out, plan, overwrite = false } = options;
+  if (out !== undefined && !dryRun) throw new CommandError("--out requires --dry-run");
   if (plan !== undefined) {
     return applySavedPlan(plan, {
       simulate: () => runDryRun(options, signals, new SyncRunLog(true)),
@@ -73,7 +66,7 @@ async function runToCompletion(
     });
   }
   if (!dryRun) return syncOnce(options, signals);
-  if (out !== undefined) checkOverwrite(out, force);
+  if (out !== undefined) checkOverwrite(out, overwrite);
   const report = await runDryRun(options, signals);
   if (out !== undefined) savePlanFile(out, report);
   return report;
@@ -118,13 +111,13 @@ async function syncOnce(
   );
 }
 
-/** Plans everything to its end, and writes nothing. */
+/** Simulates reconciliation until no changes remain. Writes nothing. */
 async function runDryRun(
   options: SyncCommandOptions,
   signals: TerminationSignals,
   record = new SyncRunLog(),
 ): Promise<SyncReport> {
-  // What is needed later follows from what is written before: all is read at once.
+  // Monitor conditions would depend on rows that are never written, so read all rows.
   const rules = { ...CONTROLLER_RULES, conditions: [] };
   const controller = new Controller({ ...buildConnectOptions(options), rules, readOnly: true });
   return runControllerUntil(

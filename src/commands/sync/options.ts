@@ -1,94 +1,102 @@
-// The options of `ovn-ic sync`.
-
+import { isDeepStrictEqual } from "node:util";
 import { Command, Option } from "commander";
 import type { ControllerConnectOptions } from "#core/controller/index";
-import type { DatabaseName } from "#core/model/index";
 import { getDefaultRemote } from "#core/util/default-remotes";
-import { addConnectionOptions, extractTlsOptions } from "../shared/connection-options.ts";
+import { extractTlsOptions } from "../shared/connection-options.ts";
+import type { DatabaseEndpoint } from "../shared/databases/config-file.ts";
+import type { EndpointOptions } from "../shared/databases/endpoints.ts";
+import { addEndpointOptions, resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
+import { CommandError } from "../shared/index.ts";
+import { collectNames, requireKnownNames } from "../shared/names.ts";
 import { requireSandboxZone } from "../shared/sandbox-zone.ts";
 import { parseSeconds } from "../shared/seconds.ts";
 
-/** Those about TLS are there too, by the names that commander makes: `buildConnectOptions` reads them. */
-export interface SyncCommandOptions {
-  once?: boolean;
-  watch?: boolean;
-  dryRun?: boolean;
-  out?: string;
-  force?: boolean;
-  plan?: string;
-  quiet?: boolean;
-  json?: boolean;
-  timeout: number;
-  /** [ADDRESS:]PORT. */
-  http?: string;
-  httpTokenFile?: string;
-  httpHost?: readonly string[];
-  ovnnbDb?: string;
-  ovnsbDb?: string;
-  icNbDb?: string;
-  icSbDb?: string;
-  icNbRead?: string;
-  icSbRead?: string;
-  maxMessageSize?: number;
+/** The parsed options. The object also holds the TLS options, which `extractTlsOptions` reads. */
+export interface SyncCommandOptions extends EndpointOptions {
+once?: boolean;
+watch?: boolean;
+dryRun?: boolean;
+out?: string;
+overwrite?: boolean;
+plan?: string;
+quiet?: boolean;
+json?: boolean;
+timeout: number;
+zone?: readonly string[];
+ovnnbDb?: string;
+ovnsbDb?: string;
+icNbRead?: string;
+icSbRead?: string;
 }
 
-/** The subcommand, still without what it does. */
+/** Defines the options of `sync`, without its action. */
 export function defineSyncCommand(): Command {
-  const command = new Command("sync")
-    .addOption(
-      new Option("--once", "until nothing is left to be written (default)").conflicts(["watch", "dryRun"]),
-    )
-    .addOption(new Option("--watch", "continuously, in the foreground").conflicts("dryRun"))
-    .option("--dry-run", "print what would be written, and write nothing")
-    .option("--out <FILE>", "with --dry-run: keep the plan in a file")
-    .option("--force", "with --out: write over a file that is there")
-    .addOption(
-      new Option("--plan <FILE>", "carry out a plan that was kept, or nothing if rows have moved").conflicts([
-        "watch",
-        "dryRun",
-        "out",
-      ]),
-    )
-    .option("--quiet", "print errors and warnings only")
-    .option("--json", "print one line of JSON; with --watch one for each transaction")
-    .addOption(
-      new Option("--timeout <SECONDS>", "give up after so long; 0: never; not with --watch")
-        .argParser(parseSeconds)
-        .default(60)
-        .conflicts("watch"),
-    )
-    .option("--http <[ADDRESS:]PORT>", "with --watch: serve a page there that shows all as it changes")
-    .option("--http-token-file <FILE>", "who asks for the page has to know the token in this file")
-    .option("--http-host <NAME...>", "the page may be asked for under this name too")
-    .option("--ovnnb-db <REMOTES>", "OVN_Northbound of this zone (default: $OVN_NB_DB or the local socket)")
-    .option("--ovnsb-db <REMOTES>", "OVN_Southbound of this zone (default: $OVN_SB_DB or the local socket)")
-    .option("--ic-nb-db <REMOTES>", "OVN_IC_Northbound (default: $OVN_IC_NB_DB or the local socket)")
-    .option("--ic-sb-db <REMOTES>", "OVN_IC_Southbound (default: $OVN_IC_SB_DB or the local socket)")
-    .option("--ic-nb-read <REMOTES>", "relays of OVN_IC_Northbound to read from")
-    .option("--ic-sb-read <REMOTES>", "relays of OVN_IC_Southbound to read from");
-  return addConnectionOptions(command);
+const command = new Command("sync")
+.option("--zone <ZONES>", "The configured zone to reconcile; one per run", collectNames)
+.addOption(new Option("--once", "Exit when no changes remain (default)").conflicts(["watch", "dryRun"]))
+.addOption(new Option("--watch", "Keep reconciling until interrupted").conflicts("dryRun"))
+.option("--dry-run", "Print the planned changes without writing; exit 2 if there are any")
+.option("--out <FILE>", "With --dry-run, save the plan to FILE")
+.option("--overwrite", "With --out, replace an existing file")
+.addOption(new Option("--plan <FILE>", "Apply a saved plan, unless it is out of date").conflicts(["watch", "dryRun", "out"]))
+.option("--quiet", "Print only errors and warnings")
+.option("--json", "Print JSON; with --watch, one line per transaction")
+.addOption(new Option("--timeout <SECONDS>", "Time limit for the run; 0 disables it").argParser(parseSeconds).default(60).conflicts("watch"))
+.option("--ovnnb-db <REMOTES>", "The zone's NB (default: $OVN_NB_DB or the local socket)")
+.option("--ovnsb-db <REMOTES>", "The zone's SB (default: $OVN_SB_DB or the local socket)")
+.option("--ic-nb-read <REMOTES>", "IC-NB relays to read from")
+.option("--ic-sb-read <REMOTES>", "IC-SB relays to read from");
+return addEndpointOptions(command);
 }
+
+type SyncEndpoints = Pick<ControllerConnectOptions, "remotes" | "tls">;
 
 /**
- * Where the databases are, by the options and the environment.
+ * Returns the controller's connection settings. The config file is read only with `--config`, `--zone` or
+ * `--az`, so that a plain `sync` uses the same databases as the daemon.
  *
- * @throws CommandError in a sandbox, if nobody says which zone is meant.
+ * @throws CommandError if the options do not identify exactly one zone
  */
-export function buildConnectOptions(
-  options: SyncCommandOptions,
-): Pick<ControllerConnectOptions, "remotes" | "readFrom" | "tls" | "maxMessageSize"> {
-  requireSandboxZone(process.env, options.ovnnbDb, options.ovnsbDb);
-  const remote = (database: DatabaseName, explicit: string | undefined) =>
-    explicit ?? getDefaultRemote(database, process.env);
-  return {
-    remotes: {
-      nb: remote("nb", options.ovnnbDb),
-      sb: remote("sb", options.ovnsbDb),
-      icNb: remote("icNb", options.icNbDb),
-      icSb: remote("icSb", options.icSbDb),
-    },
-    readFrom: { icNb: options.icNbRead, icSb: options.icSbRead },
-    tls: extractTlsOptions(options),
-    maxMessageSize: options.maxMessageSize,
-  };
+export function buildConnectOptions(options: SyncCommandOptions): SyncEndpoints & Pick<ControllerConnectOptions, "readFrom" | "maxMessageSize"> {
+const usesConfig = (options.config ?? options.zone ?? options.az) !== undefined;
+return {
+...(usesConfig ? resolveConfiguredZone(options) : resolveLocalZone(options)),
+readFrom: { icNb: options.icNbRead, icSb: options.icSbRead },
+maxMessageSize: options.maxMessageSize,
+};
+}
+
+function resolveLocalZone(options: SyncCommandOptions): SyncEndpoints {
+requireSandboxZone(process.env, options.ovnnbDb, options.ovnsbDb);
+return {
+remotes: {
+nb: options.ovnnbDb ?? getDefaultRemote("nb", process.env),
+sb: options.ovnsbDb ?? getDefaultRemote("sb", process.env),
+icNb: options.icNbDb ?? getDefaultRemote("icNb", process.env),
+icSb: options.icSbDb ?? getDefaultRemote("icSb", process.env),
+},
+tls: extractTlsOptions(options),
+};
+}
+
+function resolveConfiguredZone(options: SyncCommandOptions): SyncEndpoints {
+const { icNb, icSb, zones } = resolveFleetEndpoints(options, process.env);
+requireKnownNames("zone", options.zone, zones.flatMap(({ name }) => name ?? []));
+const selected = zones.filter(({ name }) => options.zone?.includes(name ?? "") ?? true);
+if (selected.length > 1)
+throw new CommandError(`cannot reconcile several zones in one run: ${selected.map(({ name }) => name).join(", ")}\nhint: select one with --zone`);
+const [zone] = selected;
+const resolve = (database: "nb" | "sb", remotes: string | undefined): DatabaseEndpoint => {
+const configured = zone?.[database] ?? null;
+if (remotes !== undefined) return { remotes, tls: (configured ?? icSb).tls };
+if (configured !== null) return configured;
+throw new CommandError(`the zone's ${database.toUpperCase()} is not configured\nhint: add it to the config file or pass --ovn${database}-db`);
+};
+const [nb, sb] = [resolve("nb", options.ovnnbDb), resolve("sb", options.ovnsbDb)];
+// The controller has one set of TLS settings for all its connections.
+const secured = [nb, sb, icNb, icSb].filter(({ remotes }) => /(^|,)\s*p?ssl:/.test(remotes));
+const { tls } = secured[0] ?? icSb;
+if (secured.some((endpoint) => !isDeepStrictEqual(endpoint.tls, tls)))
+throw new CommandError("the zone's databases and the IC databases must use the same TLS settings");
+return { remotes: { nb: nb.remotes, sb: sb.remotes, icNb: icNb.remotes, icSb: icSb.remotes }, tls };
 }

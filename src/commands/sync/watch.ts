@@ -1,4 +1,3 @@
-// `ovn-ic sync --watch`: the controller in the foreground.
 
 import type { ControllerState } from "#core/controller/index";
 import { Controller } from "#core/controller/index";
@@ -10,35 +9,30 @@ import { LogRateLimiter } from "#daemon/log-rate-limiter";
 import { closeInspector } from "#platform/inspector";
 import { FindingTracker } from "../shared/finding-tracker.ts";
 import type { TerminationSignals } from "../shared/termination-signals.ts";
-import type { WebUiListener } from "../web-server/listen.ts";
 import type { SyncReport } from "./format.ts";
 import { formatSyncJson, formatSyncSummary, printSyncWarning } from "./format.ts";
 import type { SyncCommandOptions } from "./options.ts";
 import { buildConnectOptions } from "./options.ts";
 import { CONNECT_WARNING_DELAY_MS, reportUnavailableDatabases } from "./outcomes.ts";
 
-/** Runs until a signal comes. */
+/** Runs the controller in the foreground until a termination signal arrives. */
 export async function runSyncWatch(options: SyncCommandOptions, signals: TerminationSignals): Promise<void> {
   closeInspector();
   const limit = new LogRateLimiter(60, 20);
   const warnRateLimited = (text: string): void => {
-    // What is remembered, to be said once a minute, is what is shown: rows may have names of megabytes.
+    // Use the truncated text as the rate limiter's key: row names can be megabytes long.
     const verdict = limit.check(toPrintable(text));
     if (!verdict.shown) return;
     if (verdict.droppedSummary !== null) printSyncWarning(verdict.droppedSummary);
     printSyncWarning(text);
   };
-  const webUi = await startWebUi(options, () => controller.status.zone);
   const findings = new FindingTracker(({ text }) => printSyncWarning(text));
   const controller: Controller = new Controller({
     ...buildConnectOptions(options),
     rules: CONTROLLER_RULES,
     observers: [findings],
     finding: findings.finding,
-    onCommitted: (transaction) => {
-      webUi?.recordCommit(transaction);
-      printCommit(options, controller, transaction);
-    },
+    onCommitted: (transaction) => printCommit(options, controller, transaction),
     warn: (note) => warnRateLimited(note.text),
     onProblem: (problem) => warnRateLimited(describeProblem(problem)),
     onStateChange: (state) => {
@@ -53,24 +47,9 @@ export async function runSyncWatch(options: SyncCommandOptions, signals: Termina
   );
   controller.start();
   await signals.received;
-  webUi?.close();
   findings.clear();
   await controller.close();
   clearTimeout(connectWarningTimer);
-}
-
-/** @throws CommandError if it can't be served there */
-async function startWebUi(options: SyncCommandOptions, zone: () => string): Promise<WebUiListener | null> {
-  if (options.http === undefined) return null;
-  const { listenWebUi } = await import("../web-server/listen.ts");
-  const webUi = await listenWebUi(options.http, {
-    ...buildConnectOptions(options),
-    tokenFile: options.httpTokenFile ?? null,
-    names: options.httpHost ?? [],
-    zone,
-  });
-  if (!options.quiet) printSyncWarning(`the page is at http://${webUi.address}/`);
-  return webUi;
 }
 
 function printCommit(

@@ -3,6 +3,6 @@ export type { DoctorCheck } from "./framework/check.ts";
 export { CHECK_GROUPS, getCheckGroup } from "./framework/check.ts";
 export { buildJoinChecklist } from "./join-checklist.ts";
 export type { Mute, MuteState } from "./mutes.ts";
-export { applyMutes, excludeBaseline, matchesMute } from "./mutes.ts";
+export { applyMutes, matchesMute } from "./mutes.ts";
 export type { DoctorProblem, DoctorReport, SkippedChecks } from "./run-checks.ts";
 export { DOCTOR_CHECKS, runChecks } from "./run-checks.ts";

@@ -45,8 +45,3 @@ export function applyMutes(
   const problems = diagnosis.problems.filter((problem) => !hidden.has(problem));
   return { diagnosis: { ...diagnosis, problems }, mutes: states };
 }
-
-/** Leaves out what was there before. */
-export function excludeBaseline(report: DoctorReport, ids: ReadonlySet<string>): DoctorReport {
-  return { ...report, problems: report.problems.filter(({ id }) => !ids.has(id)) };
-}

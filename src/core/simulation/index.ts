@@ -3,5 +3,4 @@
 export type { SavedPlan } from "./saved-plan.ts";
 export { comparePlans, PlanAllowlist, PlanFileError, parsePlan, serializePlan } from "./saved-plan.ts";
 export type { Simulation } from "./simulate.ts";
-export { simulate, simulateInPlace } from "./simulate.ts";
-export { copyDatabase, SimulatedZone } from "./simulated-zone.ts";
+export { simulate } from "./simulate.ts";

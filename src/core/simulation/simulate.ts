@@ -45,7 +45,7 @@ export function simulate(
 }
 
 /** Does it on copies that somebody has made, and goes on to use. */
-export async function simulateInPlace(
+async function simulateInPlace(
   zone: SimulatedZone,
   reconcilers: readonly Reconciler[],
   options: SimulationOptions = {},

@@ -61,7 +61,7 @@ export function copyDatabases(sources: ZoneSources): MemoryDatabases {
   };
 }
 
-export function copyDatabase<D extends DatabaseName>(
+function copyDatabase<D extends DatabaseName>(
   name: D,
   source: ZoneSources[D],
 ): MemoryDatabase<Schemas[D]> {

@@ -212,7 +212,7 @@ test("routes that go astray, and leftovers: the printed commands mend these, too
   await see(BLOCKING_MISCONFIGURATIONS);
 });
 
-test("--fix, after asking; what is muted or in a baseline is not told again", async () => {
+test("--fix requires confirmation, and muted findings are hidden", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
   const options = ["options:ic-route-denylist=10.0.0.0/8", "options:ic-route-blacklist=11.0.0.0/8"];
@@ -233,15 +233,12 @@ test("--fix, after asking; what is muted or in a baseline is not told again", as
   expect(fixed.stdout).toContain("$ ovn-nbctl remove NB_Global . options ic-route-blacklist\n");
   expect(fixed.stdout).toContain("Nothing found.");
 
-  const baseline = join(createTempDirectory(), "before.json");
-  writeFileSync(baseline, (await doctor(sandbox, "--json")).stdout);
   const mute = (...args: string[]) =>
     runProgram([...OVN_IC_COMMAND, "doctor", ...args], { ...process.env, ...sandbox.env });
   expect(await mute("mute", "switch-unused=ts1", "--for=2h")).toMatchObject({ status: 0, stderr: "" });
   expect(await problems()).toEqual(["IC0204"]);
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
   expect(await problems()).toEqual(["IC0204", "IC0303"]);
-  expect(await problems("--baseline", baseline)).toEqual(["IC0303"]);
   expect(await mute("unmute", "IC0303=ts1")).toMatchObject({ status: 0, stderr: "" });
   expect(await problems()).toEqual(["IC0204", "IC0303", "IC0303"]);
   expect(await mute("mute", "IC0801")).toMatchObject({
@@ -259,20 +256,4 @@ test("a check's page needs no database; a check that there isn't is an error", a
   const none = await run("--check", "IC9999");
   expect(none).toMatchObject({ status: 1, stdout: "" });
   expect(none.stderr).toMatch(/there is no check IC9999: name a code \(IC0101\), a name/);
-});
-
-test("--if tells what a command would cause, and runs nothing", async () => {
-  const sandbox = await startTwoSyncedZones();
-  await sandbox.run("ovn-nbctl", ["ls-add", "vpc1"], "az1");
-  const judge = (...args: string[]) =>
-    runProgram([...OVN_IC_COMMAND, "doctor", "--fail-on=warning", ...args], {
-      ...process.env,
-      ...sandbox.env,
-    });
-  const clash = await judge("--check=switch-name-conflict", "--if", "ts-add ts2 -- ts-add vpc1");
-  expect(clash).toMatchObject({ status: 2, stderr: "" });
-  expect(clash.stdout).toContain("two logical switches are called vpc1");
-  expect(await judge("--check=switch-name-conflict", "--if", "ts-add ts2")).toMatchObject({ status: 0 });
-  expect(await judge("--if", "ts-add")).toMatchObject({ status: 1, stdout: "" });
-  expect(await sandbox.run("ovn-ic-nbctl", ["ts-list"])).toMatch(/^\S+ \(ts1\)\n$/);
 });

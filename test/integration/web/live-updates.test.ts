@@ -1,10 +1,8 @@
 // The page of a running controller: what changes is shown in a browser, with what the controller writes; and
 // what nobody who looks can do.
-import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
-import { createInterface } from "node:readline";
 import { expect, onTestFinished, test } from "vitest";
 import type { Sandbox } from "#sandbox/index";
 import { parseJsonOutput } from "#test/harness/json-output";
@@ -16,17 +14,21 @@ import {
   runProgram,
 } from "#test/harness/programs/ic-daemon";
 import { waitForProcessExit } from "#test/harness/programs/process";
-import { runSyncCommand, startSyncCommand } from "#test/harness/programs/sync-command";
 import { waitUntil } from "#test/harness/wait";
 import { startTestSandbox, startTwoSyncedZones } from "#test/harness/zones/zones";
 
-/** The controller of zone az1, and the address of its page. */
+/** Starts the daemon of zone az1, with the web UI on a free loopback port unless `args` override it. */
+function startDaemon(sandbox: Sandbox, ...args: string[]): Promise<DetachedDaemon> {
+  const zone = sandbox.azs.get("az1");
+  const databases = { ...sandbox.env, OVN_NB_DB: zone?.nb, OVN_SB_DB: zone?.sb };
+  return DetachedDaemon.start(OVN_IC_COMMAND, { args: ["-vconsole:off", "--metrics-listen=0", ...args], databases });
+}
+
+/** Starts the daemon of zone az1 and returns the URL of its web UI. */
 async function startWebServer(sandbox: Sandbox, ...args: string[]) {
-  const program = startSyncCommand(sandbox, ["--watch", "--http=0", ...args]);
-  if (program.stderr === null) throw new Error("it has no stderr");
-  const [printed] = await once(createInterface(program.stderr), "line");
-  const address = /http:\S+$/.exec(String(printed))?.[0] ?? String(printed);
-  return { program, address };
+  const program = await startDaemon(sandbox, ...args);
+  const line = program.log.find((text) => text.includes("metrics at")) ?? "";
+  return { program, address: /http:\S+(?=metrics$)/.exec(line)?.[0] ?? program.startResult.stderr };
 }
 
 /** The processes that a process has started. */
@@ -78,7 +80,7 @@ test("a change arrives in the browser, with what the controller wrote and why; w
   expect(violations).toEqual([]);
 
   // The server of the page is gone: another one takes its place, and the page goes on.
-  const [server = 0] = listChildPids(program.pid ?? 0);
+  const [server = 0] = listChildPids(program.pid);
   process.kill(server, "SIGKILL");
   await waitForProcessExit(server);
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts4"]);
@@ -134,30 +136,22 @@ test("with a token only who knows it is answered; without one nobody else can re
   expect(await ask("Bearer wrong-horse-battery")).toBe(401);
   expect(await ask(`Bearer ${token}x`)).toBe(401);
   // Who may not ask has nobody work for them.
-  expect(listChildPids(program.pid ?? 0)).toEqual([]);
+  expect(listChildPids(program.pid)).toEqual([]);
   expect(await ask(`Bearer ${token}`)).toBe(200);
   expect(await ask(`Basic ${Buffer.from(`anybody:${token}`).toString("base64")}`)).toBe(200);
 
-  const refused = await runSyncCommand(sandbox, "--watch", "--http=0.0.0.0:0");
-  expect(refused).toMatchObject({ status: 1, stdout: "" });
-  expect(refused.stderr).toContain("other machines can reach this address: say --http-token-file, too");
+  const exposed = await startWebServer(sandbox, "--metrics-listen=0.0.0.0:0");
+  const refused = await fetch(`${exposed.address.replace("0.0.0.0", "127.0.0.1")}api/v1/status`);
+  expect(refused.status).toBe(403);
+  expect(await refused.text()).toContain("--http-token-file");
   writeFileSync(file, "short\n");
-  const short = await runSyncCommand(sandbox, "--watch", "--http=0", `--http-token-file=${file}`);
-  expect(short.stderr).toContain("a token has 16 characters or more");
-  expect((await runSyncCommand(sandbox, "--http=0")).stderr).toContain("say --watch, too");
+  const short = await startDaemon(sandbox, `--http-token-file=${file}`);
+  expect(short.startResult.stderr).toContain("a token has 16 characters or more");
 });
 
 test("the daemon has the page at its metrics' port, and ends it", async () => {
   const sandbox = await startTestSandbox({ northd: false });
-  const zone = sandbox.azs.get("az1");
-  const databases = { ...sandbox.env, OVN_NB_DB: zone?.nb, OVN_SB_DB: zone?.sb };
-  const daemon = await DetachedDaemon.start(OVN_IC_COMMAND, {
-    args: ["-vconsole:off", "--metrics-listen=0"],
-    databases,
-  });
-  const address = /http:\S+(?=metrics$)/.exec(
-    daemon.log.find((line) => line.includes("metrics at")) ?? "",
-  )?.[0];
+  const { program: daemon, address } = await startWebServer(sandbox);
   expect(await (await fetch(`${address}`)).text()).toContain("data-live=");
   expect((await fetch(`${address}healthz`)).status).toBe(200);
   const [server = 0] = listChildPids(daemon.pid);

@@ -5,7 +5,6 @@ import {
   applyMutes,
   buildJoinChecklist,
   DOCTOR_CHECKS,
-  excludeBaseline,
   runChecks,
 } from "#core/doctor/index";
 import type { FleetDumps } from "#core/state/fleet-state";
@@ -157,11 +156,6 @@ describe("what is known already is not told", () => {
     ["its time is not over", { until: "2026-12-18T00:00:01Z" }, ["active", 0]],
   ])("muted: %s", (_, change, expected) => {
     expect(state(change)).toEqual(expected);
-  });
-
-  test("in an earlier diagnosis", () => {
-    const [first, ...others] = report.problems;
-    expect(excludeBaseline(report, new Set([first?.id ?? ""])).problems).toEqual(others);
   });
 });
 

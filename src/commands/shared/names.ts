@@ -1,0 +1,42 @@
+import { InvalidArgumentError } from "commander";
+import { findClosestMatch } from "#core/util/nearest";
+import { toPrintable } from "#core/util/printable";
+import { CommandError } from "./index.ts";
+
+/** Parses an option that is repeatable and accepts comma-separated names. */
+export function collectNames(text: string, previous: readonly string[] = []): string[] {
+  const names = text.split(",");
+  if (names.includes("")) throw new InvalidArgumentError("Expected comma-separated names.");
+  return [...previous, ...names];
+}
+
+/**
+ * Validates names from the command line.
+ *
+ * @param kind a noun for the message, e.g. "zone"
+ * @throws CommandError for the first requested name that is not known, with a suggestion
+ */
+export function requireKnownNames(
+  kind: string,
+  requested: readonly string[] | undefined,
+  known: Iterable<string>,
+): void {
+  const names = [...known];
+  const unknown = requested?.find((name) => !names.includes(name));
+  if (unknown !== undefined) throw createUnknownNameError(kind, unknown, names);
+}
+
+const MAX_LISTED_NAMES = 10;
+
+/** Creates the error for an unknown name, with the closest match or the known names as a hint. */
+export function createUnknownNameError(kind: string, name: string, known: readonly string[]): CommandError {
+  const closest = findClosestMatch(name, known);
+  const listed = known.length > MAX_LISTED_NAMES ? [...known.slice(0, MAX_LISTED_NAMES), "..."] : known;
+  const hint =
+    closest !== undefined
+      ? `did you mean "${closest}"?`
+      : known.length > 0
+        ? `expected one of ${listed.join(", ")}`
+        : `no ${kind} was found`;
+  return new CommandError(`unknown ${kind} "${toPrintable(name)}"\nhint: ${toPrintable(hint)}`);
+}
