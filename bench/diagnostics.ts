@@ -56,7 +56,7 @@ try {
     });
   run("sync", "--once", "--timeout=300");
   const file = join(directory, "a.snap");
-  const save = { name: "snapshot save", command: [...ovnIc, "snapshot", "save", "--force", file] };
+  const save = { name: "snapshot save", command: [...ovnIc, "snapshot", "save", "--overwrite", file] };
   run("snapshot", "save", file);
   const variants = [
     { name: "OVN: ovn-ic-sbctl show", command: [...findUpstreamProgram("ovn-ic-sbctl").words, "show"] },

@@ -16,10 +16,10 @@ export function checkShellNames(azs: readonly string[]): void {
   for (const az of azs) {
     const name = toShellName(az);
     const other = seen.get(name);
-    if (other === az) throw new SandboxError(`--az ${az}: given twice`);
+    if (other === az) throw new SandboxError(`--zone ${az}: given twice`);
     if (other !== undefined) {
       throw new SandboxError(
-        `--az ${az}: shell variables end in _${name} for this AZ and for ${other}: rename one`,
+        `--zone ${az}: shell variables end in _${name} for this AZ and for ${other}: rename one`,
       );
     }
     seen.set(name, az);

@@ -41,7 +41,7 @@ export function validateSandboxOptions(options: SandboxOptions, azs: readonly st
   for (const az of azs) {
     if (!isValidZoneName(az)) {
       throw new SandboxError(
-        `--az ${az}: the name is also that of a directory: use letters, digits, "_", "." and "-"`,
+        `--zone ${az}: the name is also that of a directory: use letters, digits, "_", "." and "-"`,
       );
     }
   }

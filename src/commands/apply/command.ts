@@ -1,4 +1,3 @@
-// `ovn-ic apply`: changes the databases to match a manifest.
 
 import { Command } from "commander";
 import type { Manifest, ZoneManifest } from "#core/admin/manifest/index";
@@ -29,14 +28,14 @@ import { runSubcommand } from "../shared/output.ts";
 
 interface ApplyOptions extends EndpointOptions, ConfirmAndApplyOptions {
   readonly prune?: boolean;
-  readonly check?: boolean;
+  readonly detectDrift?: boolean;
 }
 
 export function applyCommand(): Command {
   const command = new Command("apply")
-    .argument("<FILE>", "YAML or JSON; -: standard input")
-    .option("--prune", "remove what an earlier file had made, and this one doesn't name")
-    .option("--check", "for cron: tell what is not as in the file, with status 2, and nothing if all is");
+    .argument("<FILE>", "Manifest in YAML or JSON, or - for standard input")
+    .option("--prune", "Delete objects that an earlier manifest created and this one omits")
+    .option("--detect-drift", "Like --dry-run, but print nothing if the databases match the manifest");
   return addEndpointOptions(addWriteOptions(command)).action((file: string, options: ApplyOptions) =>
     runSubcommand("apply", async () => {
       const { readManifest } = await import("./read-manifest.ts");
@@ -46,7 +45,7 @@ export function applyCommand(): Command {
 }
 
 async function runApply(file: Manifest, options: ApplyOptions): Promise<number> {
-  const { prune = false, check = false, timeout } = options;
+  const { prune = false, detectDrift = false, timeout } = options;
   return withClients(options, async (clients, endpoints) => {
     const icNb = await openDatabase(clients, "icNb", endpoints.icNb, selectAllTables("icNb"), timeout);
     const zones = Object.entries(file.zones ?? {});
@@ -60,7 +59,7 @@ async function runApply(file: Manifest, options: ApplyOptions): Promise<number> 
       const edit = planZoneApply(name, zone, switches, prune);
       return { name, zone, rows, edit, joins: addsPorts(zone, rows) };
     });
-    // What only filters is in force before anything new can bring routes.
+    // Apply filter-only changes first, so that they are in effect before new ports bring in routes.
     const ordered = (await Promise.all(edits)).sort((a, b) => Number(a.joins) - Number(b.joins));
     for (const { edit, rows } of ordered) steps.push(createEditStep(edit, rows));
     if (prune) {
@@ -70,10 +69,10 @@ async function runApply(file: Manifest, options: ApplyOptions): Promise<number> 
       const described = new Set(zones.map(([name]) => name));
       const describeUsage = (transit: string): string | null => {
         const other = findAttachedZone(icSb, transit, described);
-        if (other !== null) return `zone ${other} has ports on it, which isn't either`;
+        if (other !== null) return `zone ${other} has ports on it and is not in the manifest`;
         for (const { name, zone, rows } of ordered) {
           const router = findRemainingRouter(rows.replica.transaction(), zone, transit);
-          if (router !== null) return `router ${router} of ${name} stays on it: see ovn-ic detach`;
+          if (router !== null) return `router ${router} of zone ${name} is still attached; run ovn-icctl detach first`;
         }
         return null;
       };
@@ -81,13 +80,13 @@ async function runApply(file: Manifest, options: ApplyOptions): Promise<number> 
     }
     return await confirmAndApply("apply", () => steps, {
       ...options,
-      dryRun: check || options.dryRun === true,
-      quiet: check,
+      dryRun: detectDrift || options.dryRun === true,
+      quiet: detectDrift,
     });
   });
 }
 
-/** Whether a router gets a place on a switch on which it has none. */
+/** Reports whether the manifest adds a router port to the zone. */
 function addsPorts(zone: ZoneManifest | null, rows: OpenDatabase<"nb">): boolean {
   const ports = rows.table("Logical_Router_Port");
   const names = new Set([...ports].map(({ name }) => name));

@@ -1,4 +1,3 @@
-// `ovn-ic attach`: attaches a router to a transit switch or transit router.
 
 import { Command } from "commander";
 import { withRouter } from "../shared/admin/attachment.ts";
@@ -16,34 +15,18 @@ import { planSwitchAttach } from "./transit-switch.ts";
 
 export function attachCommand(): Command {
   const command = new Command("attach")
-    .argument("<[ZONE/]ROUTER>", "or, on a transit router, a switch")
-    .argument("<TS>", "the transit switch, or a transit router (OVN 26.03)")
-    .option(
-      "--address <CIDRS>",
-      "the port's addresses (default: the next free ones, or those that it has)",
-      parseAddresses,
-    )
-    .option("--mac <MAC>", "its Ethernet address (default: one that follows from the address)", parseMac)
-    .option(
-      "--gateway <CHASSIS[:PRIORITY]>",
-      "where its packets leave the zone; may be repeated (default: all interconnection gateways)",
-      parseGateway,
-    )
-    .option(
-      "--advertise <PREFIXES>",
-      "advertise these routes only over this switch; `all` takes the filter away",
-      parseRouteFilter,
-    )
-    .option(
-      "--learn <PREFIXES>",
-      "learn these routes only over this switch; `all` takes the filter away",
-      parseRouteFilter,
-    )
-    .option("--tag <TAG>", "mark the routes that it advertises (ic-route-tag); `none` takes it away")
-    .option("--router-port <NAME>", "default: lrp-ROUTER-TS")
-    .option("--switch-port <NAME>", "default: lsp-TS-ROUTER")
-    .option("--no-routes", "leave the zone's ic-route-adv and ic-route-learn alone")
-    .option("--wait", "until controllers have done their part; then say what has become of its routes");
+    .argument("<[ZONE/]ROUTER>", "Logical router, or a logical switch if TS is a transit router")
+    .argument("<TS>", "Transit switch, or transit router (OVN 26.03)")
+    .option("--address <CIDRS>", "Port addresses (default: the current or the next free ones)", parseAddresses)
+    .option("--mac <MAC>", "Port MAC address (default: derived from the IP address)", parseMac)
+    .option("--gateway <CHASSIS[:PRIORITY]>", "Gateway chassis; repeatable (default: all of the zone's IC gateways)", parseGateway)
+    .option("--advertise <PREFIXES>", "Advertise only these prefixes on this switch; `all` removes the filter", parseRouteFilter)
+    .option("--learn <PREFIXES>", "Learn only these prefixes from this switch; `all` removes the filter", parseRouteFilter)
+    .option("--tag <TAG>", "Tag for advertised routes (ic-route-tag); `none` removes it")
+    .option("--router-port <NAME>", "Router port name (default: lrp-ROUTER-TS)")
+    .option("--switch-port <NAME>", "Switch port name (default: lsp-TS-ROUTER)")
+    .option("--no-routes", "Do not enable ic-route-adv and ic-route-learn in the zone")
+    .option("--wait", "Wait for the controllers, then report how the routes propagated");
   return addEndpointOptions(addWriteOptions(command)).action(
     (router: string, ts: string, options: AttachOptions) =>
       runSubcommand("attach", () => attachRouter(router, ts, options)),

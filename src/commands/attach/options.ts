@@ -1,4 +1,3 @@
-// The options of `ovn-ic attach`, their parsers and their defaults.
 
 import { InvalidArgumentError } from "commander";
 import type { GatewayPriority } from "#core/admin/index";
@@ -8,12 +7,12 @@ import { parsePrefixList } from "#core/net/prefix-list";
 import type { AttachmentContext, AttachmentOptions } from "../shared/admin/attachment.ts";
 
 export interface AttachOptions extends AttachmentOptions {
-  /** Empty: the next free ones, or those that it has. */
+  /** An empty list selects the current addresses, or the next free ones. */
   readonly address?: readonly string[];
-  /** Empty: the one that it has, or one that follows from the address. */
+  /** An empty string selects the current MAC, or one derived from the IP address. */
   readonly mac?: string;
   readonly gateway?: readonly GatewayPriority[];
-  /** Filters; empty: none. */
+  /** Route filters. An empty string removes the filter. */
   readonly advertise?: string;
   readonly learn?: string;
   readonly tag?: string;
@@ -29,14 +28,14 @@ export function parseAddresses(text: string): string[] {
   const all = text.split(",");
   const invalid = all.find((address) => !address.includes("/") || parsePrefix(address) === null);
   if (invalid !== undefined)
-    throw new InvalidArgumentError(`${invalid} is no address with a length, as 169.254.100.1/24 is.`);
+    throw new InvalidArgumentError(`Expected addresses with a prefix length, e.g. 169.254.100.1/24; got ${invalid}.`);
   return all;
 }
 
 export function parseMac(text: string): string {
   if (text === "auto") return "";
   if (!/^([0-9a-f]{2}:){5}[0-9a-f]{2}$/i.test(text))
-    throw new InvalidArgumentError("it is no Ethernet address, as 0a:00:00:00:00:01 is.");
+    throw new InvalidArgumentError("Expected a MAC address, e.g. 0a:00:00:00:00:01.");
   return text;
 }
 
@@ -44,7 +43,7 @@ export function parseRouteFilter(text: string): string {
   if (text === "all") return "";
   const { invalid, exists } = parsePrefixList(text);
   if (invalid.length > 0 || !exists)
-    throw new InvalidArgumentError("it is no list of prefixes, as 10.0.0.0/8,fd00::/8 is.");
+    throw new InvalidArgumentError("Expected comma-separated CIDRs, e.g. 10.0.0.0/8,fd00::/8.");
   return text;
 }
 
@@ -56,11 +55,11 @@ export function parseGateway(text: string, before: readonly GatewayPriority[] = 
   // By default, earlier gateways get higher priorities.
   const priority = number === undefined ? Math.max(1, 20 - before.length) : Number(number);
   if (chassis === "" || priority > HIGHEST_PRIORITY)
-    throw new InvalidArgumentError(`it is CHASSIS or CHASSIS:PRIORITY, up to ${HIGHEST_PRIORITY}.`);
+    throw new InvalidArgumentError(`Expected CHASSIS or CHASSIS:PRIORITY, with a priority up to ${HIGHEST_PRIORITY}.`);
   return [...before, { chassis, priority }];
 }
 
-/** The zone's interconnection gateways: first those that are the first choice of the fewest ports. */
+/** Returns the zone's IC gateways, starting with those that are the primary gateway of the fewest ports. */
 export function suggestGateways({ nb, sb }: AttachmentContext): GatewayPriority[] {
   const load = new Map<string, number>();
   for (const { gateway_chassis } of nb.table("Logical_Router_Port")) {

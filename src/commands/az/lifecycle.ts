@@ -22,16 +22,16 @@ import { toTimeoutMs } from "../shared/seconds.ts";
 import { describeDependents, findZoneDependents, listBackendRenameCommands } from "./dependents.ts";
 
 export interface AzOptions extends EndpointOptions, ConfirmAndApplyOptions {
-  readonly undo?: boolean;
   readonly force?: boolean;
 }
 
-export function drainZone(name: string, options: AzOptions): Promise<number> {
-  const { undo = false } = options;
+/** Withdraws a zone's routes and waits until no zone uses them. With `undo`, advertises them again. */
+export function drainZone(name: string, options: AzOptions, undo = false): Promise<number> {
   return withClients(options, async (clients, endpoints) => {
     const rows = await openZoneNb(clients, endpoints, name, {}, options.timeout);
     const edit: DatabaseEdit<"nb"> = { database: "nb", zone: name, fill: (txn) => setZoneDrained(txn, undo) };
-    const status = await confirmAndApply("az drain", () => [createEditStep(edit, rows)], options);
+    const command = undo ? "az undrain" : "az drain";
+    const status = await confirmAndApply(command, () => [createEditStep(edit, rows)], options);
     if (status !== EXIT_STATUS.ok || undo || options.dryRun === true) return status;
     return waitForConvergence("az drain", options, (fleet) => {
       const { advertised, learned, hasStaleRoutes } = findZoneDependents(fleet, name);

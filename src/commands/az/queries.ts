@@ -1,5 +1,7 @@
 // What `ovn-ic az` answers without writing anything.
 
+import { requireKnownNames } from "../shared/names.ts";
+import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { isDrained } from "#core/model/index";
 import type { FleetState } from "#core/state/fleet-state";
 import { toPrintable } from "#core/util/printable";
@@ -19,7 +21,7 @@ async function readZones(options: AzOptions): Promise<FleetState> {
 }
 
 export async function listZones(options: AzOptions): Promise<number> {
-  const { ic, zones } = await readZones(options);
+  const { ic, zones, dumps } = await readZones(options);
   const listed = [...zones.values()].map(({ name, row, view }) => {
     const count = (index: { readonly count: (uuid: string) => number }) =>
       row === undefined ? 0 : index.count(row._uuid);
@@ -50,11 +52,12 @@ export async function listZones(options: AzOptions): Promise<number> {
     ]);
     print(formatTextTable(["ZONE", "GATEWAYS", "PORTS", "ROUTES", ""], rows, process.stdout));
   }
-  return EXIT_STATUS.ok;
+  return reportUnreadableZones("az list", dumps, EXIT_STATUS.ok);
 }
 
 export async function checkSafeToRemove(name: string, options: AzOptions): Promise<number> {
   const fleet = await readZones(options);
+  requireKnownNames("zone", [name], fleet.zones.keys());
   const dependents = findZoneDependents(fleet, name);
   const reasons = describeDependents(dependents, name);
   const { unknown } = dependents;
@@ -74,7 +77,7 @@ export async function checkSafeToRemove(name: string, options: AzOptions): Promi
       `${[verdict, ...reasons.map((reason) => `  ${reason}`)].map((line) => toPrintable(line)).join("\n")}\n`,
     );
   }
-  if (reasons.length > 0) return EXIT_STATUS.findings;
-  // A script that goes on at 0 must not take "nobody knows" for it.
-  return unknown.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.unknown;
+  // A script must not remove the zone based on incomplete data.
+  const status = unknown.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.unknown;
+  return reportUnreadableZones("az safe-to-remove", fleet.dumps, reasons.length > 0 ? EXIT_STATUS.findings : status);
 }

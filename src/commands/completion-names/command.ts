@@ -10,7 +10,7 @@ import type { EndpointOptions, FleetEndpoints } from "../shared/databases/endpoi
 import { addEndpointOptions, resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
 import { print, runSubcommand } from "../shared/output.ts";
 
-/** Says names as they become known: whoever asks does not wait for a server that is slow. */
+/** Prints names as soon as they are read, so that a slow server does not delay the others. */
 type EmitNames = (names: Iterable<string>) => void;
 
 const NAME_SOURCES: Readonly<
@@ -29,7 +29,7 @@ const NAME_SOURCES: Readonly<
 export function completionNamesCommand(): Command {
   const command = new Command("completion-names")
     .argument("<KINDS>")
-    // The rest of a line that is not complete: where the databases are is all that matters of it.
+    // The arguments are an incomplete command line, of which only the connection options matter.
     .allowUnknownOption()
     .allowExcessArguments()
     .helpOption(false);
@@ -48,7 +48,7 @@ export function completionNamesCommand(): Command {
   );
 }
 
-/** Names in the zones' own databases, each behind that of its zone. */
+/** Emits the names of rows in each zone's NB as ZONE/NAME. */
 async function emitZoneResourceNames(
   { zones }: FleetEndpoints,
   emit: EmitNames,
@@ -71,7 +71,7 @@ async function emitZoneNames({ icSb, zones }: FleetEndpoints, emit: EmitNames): 
   emit(await readColumnValues("icSb", icSb, "Availability_Zone", "name"));
 }
 
-/** The values of one column; none if they can't be had. */
+/** Returns the values of one column, or an empty list if the database is unreadable. */
 async function readColumnValues(
   database: DatabaseName,
   { remotes, tls }: DatabaseEndpoint,

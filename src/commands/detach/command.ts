@@ -1,4 +1,3 @@
-// `ovn-ic detach`: removes the ports that attach a router to a transit switch or transit router.
 
 import { Command } from "commander";
 import type { DatabaseEdit } from "#core/admin/index";
@@ -24,9 +23,9 @@ import { runSubcommand } from "../shared/output.ts";
 
 export function detachCommand(): Command {
   const command = new Command("detach")
-    .argument("<[ZONE/]ROUTER>", "or a switch, of a transit router")
-    .argument("<TS>", "the transit switch, or a transit router")
-    .option("--router-port <NAME>", "of a transit router, if it is not the one that attach chooses");
+    .argument("<[ZONE/]ROUTER>", "Logical router, or a logical switch if TS is a transit router")
+    .argument("<TS>", "Transit switch or transit router")
+    .option("--router-port <NAME>", "Transit router port name, if it differs from the default of attach");
   return addEndpointOptions(addWriteOptions(command)).action(
     (router: string, ts: string, options: AttachmentOptions) =>
       runSubcommand("detach", () => detachRouter(router, ts, options)),

@@ -1,4 +1,3 @@
-// `ovn-ic doctor mute` and `unmute`: problems that somebody knows of are not told again and again.
 
 import { Command, InvalidArgumentError } from "commander";
 import type { DoctorCheck, Mute } from "#core/doctor/index";
@@ -23,21 +22,18 @@ interface MuteOptions extends FleetOptions {
 
 export function muteCommands(): readonly Command[] {
   const mute = new Command("mute")
-    .description("leave out a check, or what it says of one row, until it gets worse")
-    .argument("<CHECK[=ROW]>", "a code or name, and the uuid or name of a row", parseMuteTarget)
-    .option("--for <TIME>", "for so long: 30m, 2h or 7d", parseDurationMs);
-  const unmute = new Command("unmute")
-    .description("tell it again")
-    .argument("<CHECK[=ROW]>", "as it was muted", parseMuteTarget)
-    .option("--config <FILE>", "the config beside which mutes are kept");
-  return [
-    addFleetOptions(mute).action((target: MuteTarget, options: MuteOptions) =>
-      runSubcommand("doctor mute", () => muteProblem(target, options)),
-    ),
-    unmute.action((target: MuteTarget, options: Pick<FleetOptions, "config">) =>
-      runSubcommand("doctor unmute", async () => unmuteProblem(target, options)),
-    ),
-  ];
+    .description("Hide a check's findings until their number increases")
+    .argument("<CHECK[=ROW]>", "Check code or name, optionally with a row's name or UUID", parseMuteTarget)
+    .option("--for <DURATION>", "Expire the mute after this time, e.g. 30m, 2h or 7d", parseDurationMs);
+    const unmute = new Command("unmute")
+    .description("Show muted findings again")
+    .argument("<CHECK[=ROW]>", "The argument that was given to mute", parseMuteTarget)
+    .option("--config <FILE>", "Config file; mutes are stored in the same directory");
+    // Commander assigns the options that `doctor` also has, such as --config, to the parent command.
+    return [
+    addFleetOptions(mute).action((target: MuteTarget) => runSubcommand("doctor mute", () => muteProblem(target, mute.optsWithGlobals<MuteOptions>()))),
+    unmute.action((target: MuteTarget) => runSubcommand("doctor unmute", async () => unmuteProblem(target, unmute.optsWithGlobals()))),
+    ];
 }
 
 async function muteProblem({ check, row }: MuteTarget, options: MuteOptions): Promise<number> {
@@ -46,13 +42,13 @@ async function muteProblem({ check, row }: MuteTarget, options: MuteOptions): Pr
   const { problems } = runChecks(await readFleet(options, process.env), [check]);
   const about = problems.filter((problem) => matchesMute({ code: check.code, row }, problem)).length;
   if (about === 0) {
-    const what = row === null ? check.code : `${check.code} of ${row}`;
-    throw new CommandError(`there is nothing to mute: ${toPrintable(what)} is not found now`);
+    const finding = row === null ? check.code : `${check.code} for ${row}`;
+    throw new CommandError(`nothing to mute: no current finding matches ${toPrintable(finding)}`);
   }
   const until = options.for === undefined ? null : new Date(Date.now() + options.for).toISOString();
   const mute: Mute = { code: check.code, row, until, problems: about };
   writeMutes(file, [...others, mute]);
-  const end = until === null ? "until there are more" : `until ${until}, or there are more`;
+  const end = until === null ? "until more appear" : `until ${until} or until more appear`;
   writeEscaped(1, `${check.code} ${check.name}: ${formatCountedNoun(about, "problem")} muted ${end}\n`);
   return EXIT_STATUS.ok;
 }
@@ -62,7 +58,7 @@ function unmuteProblem({ check, row }: MuteTarget, { config }: Pick<FleetOptions
   const mutes = readMutes(file);
   const left = mutes.filter((one) => one.code !== check.code || one.row !== row);
   if (left.length === mutes.length)
-    throw new CommandError(`${check.code} is not muted in that way (${file})`);
+    throw new CommandError(`no matching mute for ${check.code} in ${file}`);
   writeMutes(file, left);
   return EXIT_STATUS.ok;
 }
@@ -74,11 +70,10 @@ function parseMuteTarget(text: string): MuteTarget {
 
 const SECONDS_PER_UNIT: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400 };
 
-/** Milliseconds. */
 function parseDurationMs(text: string): number {
   const [, number, unit = ""] = /^([0-9]{1,6})([smhd])$/.exec(text) ?? [];
   const seconds = SECONDS_PER_UNIT[unit];
   if (number === undefined || seconds === undefined)
-    throw new InvalidArgumentError("It must be a number with s, m, h or d behind it.");
+    throw new InvalidArgumentError("Expected a number followed by s, m, h or d.");
   return Number(number) * seconds * 1000;
 }

@@ -1,5 +1,5 @@
-// `ovn-ic export`: prints the current configuration as a manifest for `ovn-ic apply`.
 
+import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { Command } from "commander";
 import { exportManifest } from "#core/admin/manifest/index";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
@@ -12,7 +12,7 @@ interface ExportOptions extends FleetOptions {
 }
 
 export function exportCommand(): Command {
-  const command = new Command("export").option("--json", "JSON instead of YAML");
+  const command = new Command("export").option("--json", "Print JSON instead of YAML");
   return addFleetOptions(command).action((options: ExportOptions) =>
     runSubcommand("export", () => runExport(options)),
   );
@@ -20,9 +20,9 @@ export function exportCommand(): Command {
 
 async function runExport(options: ExportOptions): Promise<number> {
   const fleet = await readFleet(options, process.env);
-  // `apply --prune` would take what is missing for what isn't wanted.
+  // `apply --prune` would delete everything that is missing from the manifest.
   if (!fleet.isAvailable("icNb"))
-    throw new CommandError("OVN_IC_Northbound can't be read: see ovn-ic status");
+    throw new CommandError("cannot read IC-NB\nhint: run `ovn-icctl status` for details");
   const manifest = exportManifest(fleet);
   if (options.json === true) print(`${JSON.stringify(manifest, null, 2)}\n`);
   else {
@@ -31,6 +31,6 @@ async function runExport(options: ExportOptions): Promise<number> {
   }
   const unread = [...fleet.zones.values()].filter(({ view }) => view === null).map(({ name }) => name);
   if (unread.length > 0)
-    writeEscaped(2, `ovn-ic export: without ${unread.join(", ")}, whose databases were not read\n`);
-  return unread.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.unknown;
+    writeEscaped(2, `ovn-icctl export: incomplete manifest: cannot read the databases of ${unread.join(", ")}\n`);
+  return reportUnreadableZones("export", fleet.dumps, unread.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.unknown);
 }

@@ -1,5 +1,5 @@
-// `ovn-ic gather`: what somebody needs who is to help: a snapshot, with what is wrong, which versions there
-// are, and what the controller of this machine says.
+// A support bundle is a snapshot plus doctor's findings, version information and the local controllers'
+// state.
 
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
@@ -17,8 +17,8 @@ import { runSubcommand } from "../shared/output.ts";
 
 export function gatherCommand(): Command {
   const command = new Command("gather")
-    .argument("<FILE>")
-    .option("--force", "write over a file that is there");
+    .argument("<FILE>", "File to write")
+    .option("--overwrite", "Replace an existing file");
   return addFleetOptions(command, true).action((file: string, options: SaveSnapshotOptions) =>
     runSubcommand("gather", () => saveSnapshot("gather", file, options, collectReports)),
   );
@@ -37,7 +37,7 @@ function collectVersions(): object {
   return { tools: __OVN_IC_TOOLS_VERSION__, node: node.node, platform, arch };
 }
 
-/** What both C's controller and ours know. None of it changes anything. */
+/** Read-only commands that both this controller and OVN's ovn-ic support. */
 const APPCTL_COMMANDS = [
   "version",
   "status",
@@ -49,10 +49,9 @@ const APPCTL_COMMANDS = [
   "coverage/show",
 ];
 
-/** Milliseconds for each answer. */
 const APPCTL_TIMEOUT_MS = 2000;
 
-/** Asks each controller that has a control socket in the run directory, as `ovn-appctl` does. */
+/** Queries each controller that has a control socket in the run directory. */
 async function queryControllers(): Promise<string> {
   const directory = getRunDirectory(process.env);
   const parts: string[] = [];
@@ -78,7 +77,7 @@ function findControlSockets(directory: string): string[] {
 async function runAppctlCommand(socket: string, appctlCommand: string): Promise<string> {
   const late = new Promise<never>((_, reject) => {
     setTimeout(
-      () => reject(new Error(`no answer within ${APPCTL_TIMEOUT_MS} ms`)),
+      () => reject(new Error(`timed out after ${APPCTL_TIMEOUT_MS} ms`)),
       APPCTL_TIMEOUT_MS,
     ).unref();
   });

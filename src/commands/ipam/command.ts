@@ -1,4 +1,3 @@
-// `ovn-ic ipam`: which addresses of a transit switch are taken, and which is the next.
 
 import { randomUUID } from "node:crypto";
 import { Command } from "commander";
@@ -21,21 +20,18 @@ import { EXIT_STATUS, print, printJson, runSubcommand } from "../shared/output.t
 import { toTimeoutMs } from "../shared/seconds.ts";
 
 interface IpamOptions extends EndpointOptions, ConfirmAndApplyOptions {
-  readonly for?: string;
+  readonly owner?: string;
 }
 
 export function ipamCommand(): Command {
   const common = (command: Command) => addEndpointOptions(addQueryOptions(command));
   const next = new Command("next")
-    .description("reserve the next free address of each network, and print them with an Ethernet address")
-    .argument("<TS>", "the transit switch")
-    .option("--for <OWNER>", "who gets it: the same owner gets the same again")
-    .option("--dry-run", "print what it would be, reserve nothing, and end with status 2");
-  const list = new Command("list").description("which addresses are taken, and by whom").argument("<TS>");
-  const free = new Command("free")
-    .description("take a reservation back")
-    .argument("<TS>")
-    .argument("<ADDRESS|OWNER>");
+    .description("Reserve the next free address in each subnet and print it with a MAC")
+    .argument("<TS>", "Transit switch")
+    .option("--owner <OWNER>", "Owner of the reservation; the same owner always gets the same addresses")
+    .option("--dry-run", "Print the addresses without reserving them, and exit 2");
+    const list = new Command("list").description("List the addresses in use and their owners").argument("<TS>", "Transit switch");
+    const free = new Command("free").description("Release a reservation").argument("<TS>", "Transit switch").argument("<ADDRESS|OWNER>", "Reserved address, or its owner");
   return new Command("ipam")
     .addCommand(
       common(next).action((name: string, options: IpamOptions) =>
@@ -70,8 +66,8 @@ async function withIcDatabases(
 function reserveAddresses(name: string, options: IpamOptions): Promise<number> {
   return withIcDatabases(options, async (ic) => {
     let addresses: string[] = [];
-    // Whoever gives no name is nobody else, even if both ask at the same time.
-    const owner = options.for ?? `${new Date().toISOString()} ${randomUUID().slice(0, 8)}`;
+    // A unique default owner keeps concurrent callers from sharing a reservation.
+    const owner = options.owner ?? `${new Date().toISOString()} ${randomUUID().slice(0, 8)}`;
     const fill: DatabaseEdit<"icNb">["fill"] = (transaction) => {
       const { ts, pool } = requireAddressPool(ic, name);
       transaction.verify("Transit_Switch", ts._uuid, ["external_ids"]);
@@ -95,7 +91,7 @@ function reserveAddresses(name: string, options: IpamOptions): Promise<number> {
 function requireNextAddresses(name: string, pool: AddressPool): string[] {
   if (pool.networks.length === 0)
     throw new PreconditionError(
-      `${toPrintable(name)} has no network yet: ovn-ic-nbctl set Transit_Switch ${toPrintable(name)} other_config:subnet=169.254.100.0/24`,
+      `${toPrintable(name)} has no subnet\nhint: ovn-ic-nbctl set Transit_Switch ${toPrintable(name)} other_config:subnet=169.254.100.0/24`,
     );
   const next = pool.nextFreeAddresses();
   const full = pool.networks.filter((_, i) => next[i] === null);
@@ -112,7 +108,7 @@ function listAllocations(name: string, options: IpamOptions): Promise<number> {
     const networks = pool.networks.map(formatPrefix);
     const allocations = [...pool.allocations].sort((a, b) => {
       const [left, right] = [parsePrefix(a.address), parsePrefix(b.address)];
-      // What is no address was written by hand.
+      // Invalid addresses, which come from manual edits, sort last.
       return left && right ? compareAddresses(left, right) : Number(left === null) - Number(right === null);
     });
     if (options.json === true) printJson("ipam list", { transitSwitch: name, networks, allocations });

@@ -1,5 +1,5 @@
-// `ovn-ic replay`: what `ovn-ic watch` would have said at the time.
 
+import { requireKnownNames } from "../shared/names.ts";
 import { Command } from "commander";
 import { buildChangeEvents, ChangeTracker, RecordingPlayer } from "#core/events/index";
 import type { Recording, RecordingEntry } from "#core/state/recording";
@@ -16,9 +16,9 @@ interface ReplayOptions extends EventPrinterOptions {
 
 export function replayCommand(): Command {
   const command = new Command("replay")
-    .argument("<FILE>")
-    .option("--since <TIME>", "from then on: 14:05, or 2026-12-18T14:05:30Z")
-    .option("--until <TIME>", "until then");
+    .argument("<FILE>", "Recording made by `watch --record`")
+    .option("--since <TIME>", "Start time, e.g. 14:05 or 2026-12-18T14:05:30Z")
+    .option("--until <TIME>", "End time");
   return addEventPrinterOptions(command).action((file: string, options: ReplayOptions) =>
     runSubcommand("replay", () => runReplay(file, options)),
   );
@@ -33,20 +33,24 @@ async function runReplay(file: string, options: ReplayOptions): Promise<number> 
   const printer = new EventPrinter("replay", options, await selectPalette(process.stdout, process.env));
   const state = new RecordingPlayer(recording);
   let tracker: ChangeTracker | null = null;
+  const zones = new Set<string>();
   for (const [at, entries] of groupEntriesByTime(recording)) {
-    if (Date.parse(at) > until) break;
-    const isNew = entries.map((entry) => state.applyEntry(entry, tracker)).includes(true);
-    const fleet = state.fleet();
-    const events = tracker === null ? [] : buildChangeEvents(tracker.takeDifferences(fleet), fleet, at);
-    if (tracker === null) tracker = new ChangeTracker(fleet);
-    else if (isNew) tracker.resetBaseline(fleet);
-    const isInRange = Date.parse(at) >= since;
-    if (isInRange && !(printer.printStabilized(at) && printer.printEvents(events))) break;
+  if (Date.parse(at) > until) break;
+  const isNew = entries.map((entry) => state.applyEntry(entry, tracker)).includes(true);
+  const fleet = state.fleet();
+  for (const zone of fleet.zones.keys()) zones.add(zone);
+  const events = tracker === null ? [] : buildChangeEvents(tracker.takeDifferences(fleet), fleet, at);
+  if (tracker === null) tracker = new ChangeTracker(fleet);
+  else if (isNew) tracker.resetBaseline(fleet);
+  const isInRange = Date.parse(at) >= since;
+  if (isInRange && !(printer.printStabilized(at) && printer.printEvents(events))) return EXIT_STATUS.ok;
   }
+  // A zone can appear at any point of the recording, so names are validated last.
+  if (tracker !== null) requireKnownNames("zone", options.zone?.include, zones);
   return EXIT_STATUS.ok;
 }
 
-/** What was written at one time happened together. */
+/** Groups consecutive entries with the same timestamp. */
 function* groupEntriesByTime({ entries }: Recording): Generator<[at: string, entries: RecordingEntry[]]> {
   let batch: [string, RecordingEntry[]] | null = null;
   for (const entry of entries) {

@@ -1,5 +1,7 @@
-// `ovn-ic route`: where routes come from, where they get to, and what stops them.
 
+import type { FleetState } from "#core/state/fleet-state";
+import { requireKnownNames } from "../shared/names.ts";
+import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { Command, InvalidArgumentError } from "commander";
 import type { RouteExplanation, RouterSelector } from "#core/explain/index";
 import { explainRoute } from "#core/explain/index";
@@ -32,12 +34,12 @@ interface ExplainOptions extends FleetOptions {
 
 export function routeCommand(): Command {
   const explain = new Command("explain")
-    .description("why a route is, or is not, where it is expected")
-    .argument("<PREFIX|IP>", "of an address, the longest prefix that covers it")
-    .option("--source <ZONE[/ROUTER]>", "only as this zone, or this router of it, has it", parseZoneRouter)
-    .option("--to <ZONE[/ROUTER]>", "only as it gets to this zone, or this router of it", parseZoneRouter)
-    .option("-v, --verbose", "each rule on a line of its own")
-    .option("--json", "print JSON")
+    .description("Explain why a route is or is not advertised and learned")
+    .argument("<PREFIX|IP>", "Prefix, or an address to look up by longest prefix match")
+    .option("--source <ZONE[/ROUTER]>", "Only routes from this zone or router", parseZoneRouter)
+    .option("--to <ZONE[/ROUTER]>", "Only routes to this zone or router", parseZoneRouter)
+    .option("-v, --verbose", "Show every rule evaluation")
+    .option("--json", "Print JSON")
     .addOption(failOnOption());
   return new Command("route")
     .addCommand(
@@ -48,34 +50,38 @@ export function routeCommand(): Command {
     .addCommand(routeListCommand());
 }
 
-/** Names of zones can have slashes, as those of routers can: the first one divides. */
+/** Parses ZONE or ZONE/ROUTER, splitting at the first slash. */
 function parseZoneRouter(text: string): RouterSelector {
   const slash = text.indexOf("/");
   const location =
     slash < 0 ? { zone: text, router: null } : { zone: text.slice(0, slash), router: text.slice(slash + 1) };
   if (location.zone === "" || location.router === "")
-    throw new InvalidArgumentError("It must be ZONE or ZONE/ROUTER.");
+    throw new InvalidArgumentError("Expected ZONE or ZONE/ROUTER.");
   return location;
 }
 
 async function runRouteExplain(text: string, options: ExplainOptions): Promise<number> {
   const { fleet, knownPrefixes } = await readFleetForPrefix(text, options);
   const { source = null, to = null } = options;
-  for (const location of [source, to])
-    if (location !== null && !fleet.zones.has(location.zone) && fleet.isAvailable("icSb"))
-      throw new CommandError(
-        `there is no zone ${toPrintable(location.zone)}: there are ${toPrintable([...fleet.zones.keys()].join(", ") || "none")}`,
-      );
+  for (const location of [source, to]) if (location !== null) requireKnownLocation(fleet, location);
   const found: RouteExplanation = explainRoute(fleet, { text, from: source, to }, knownPrefixes);
-  // Rows may say what is no prefix, and then it is explained why that goes nowhere.
+  // Rows can contain invalid prefixes. Explain those too, and fail only if no row matches.
   if (found.paths.length === 0 && parsePrefix(text) === null)
-    throw new CommandError(`${toPrintable(text)} is neither a prefix nor an address`);
+    throw new CommandError(`${toPrintable(text)} is not a valid prefix or IP address`);
   if (options.json === true) printJson("route explain", found);
   else {
     const palette = await selectPalette(process.stdout, process.env);
     print(formatRouteExplanation(found, options.verbose === true, palette));
   }
-  if (found.verdict === "unknown") return EXIT_STATUS.unknown;
   const isWrong = found.verdict === "rejected" || found.verdict === "not-found";
-  return isWrong && meetsFailThreshold("error", options.failOn) ? EXIT_STATUS.findings : EXIT_STATUS.ok;
-}
+  const status = isWrong && meetsFailThreshold("error", options.failOn) ? EXIT_STATUS.findings : EXIT_STATUS.ok;
+  return reportUnreadableZones("route explain", fleet.dumps, found.verdict === "unknown" ? EXIT_STATUS.unknown : status);
+  }
+  
+  /** @throws CommandError if the databases that could be read show that the zone or router does not exist */
+  function requireKnownLocation(fleet: FleetState, { zone, router }: RouterSelector): void {
+  if (fleet.isAvailable("icSb")) requireKnownNames("zone", [zone], fleet.zones.keys());
+  const view = fleet.zones.get(zone)?.view ?? null;
+  if (router === null || view === null) return;
+  requireKnownNames("router", [router], [...view.nb.Logical_Router].map(({ name }) => name));
+  }

@@ -1,5 +1,7 @@
 // `ovn-ic route list`: all routes of all zones, those that are kept back too.
 
+import { collectNames, requireKnownNames } from "../shared/names.ts";
+import { listUnreadableZoneDatabases } from "../shared/databases/unreadable-zones.ts";
 import { Command, Option } from "commander";
 import type { ListedRoute, RouteState } from "#core/explain/index";
 import { listRoutes, ROUTE_STATES, ROUTE_TABLES } from "#core/explain/index";
@@ -34,11 +36,11 @@ const ORIGINS = ["static", "connected", "loadbalancer", "connected-dynamic"];
 
 export function routeListCommand(): Command {
   const command = new Command("list")
-    .description("all routes of all zones, with the reasons of those that are kept back")
-    .addOption(new Option("--state <STATE...>", "only those in these states").choices(ROUTE_STATES))
-    .option("--zone <ZONE...>", "only as these zones have them")
-    .addOption(new Option("--origin <ORIGIN...>", "only those of these origins").choices(ORIGINS))
-    .option("--json", "print JSON")
+    .description("List the routes of all zones, including filtered routes")
+    .addOption(new Option("--state <STATE...>", "Only routes in these states").choices(ROUTE_STATES))
+    .option("--zone <ZONES>", "Only these zones; repeatable, comma-separated", collectNames)
+    .addOption(new Option("--origin <ORIGIN...>", "Only routes of these origins").choices(ORIGINS))
+    .option("--json", "Print JSON")
     .addOption(failOnOption());
   return addFleetOptions(command).action((options: RouteListOptions) =>
     runSubcommand("route list", () => runRouteList(options)),
@@ -48,6 +50,7 @@ export function routeListCommand(): Command {
 async function runRouteList(options: RouteListOptions): Promise<number> {
   const { state, zone, origin, json } = options;
   const fleet = await readFleet(options, process.env, ROUTE_TABLES);
+  if (fleet.isAvailable("icSb")) requireKnownNames("zone", zone, fleet.zones.keys());
   const is = (wanted: readonly string[] | undefined, value: string | null) =>
     wanted === undefined || (value !== null && wanted.includes(value));
   const routes = listRoutes(fleet).filter(
@@ -75,7 +78,7 @@ async function runRouteList(options: RouteListOptions): Promise<number> {
   // Most of what is kept back is so on purpose.
   return firstFiltered !== undefined && meetsFailThreshold("info", options.failOn)
     ? EXIT_STATUS.findings
-    : EXIT_STATUS.ok;
+    : listUnreadableZoneDatabases(fleet.dumps).length > 0 ? EXIT_STATUS.unknown : EXIT_STATUS.ok;
 }
 
 function formatRouteSummary(routes: readonly ListedRoute[]): string {

@@ -1,9 +1,8 @@
-// `ovn-ic sandbox`: databases and availability zones on this machine, for as long as a person or a command
-// needs them.
-//
-// Standard output carries only what a shell may `eval` (or JSON); all that is meant for people goes to
-// standard error.
+// Standard output carries only shell commands for `eval`, or JSON. Messages go to standard error.
 
+import { symlinkSync } from "node:fs";
+import { join } from "node:path";
+import { collectNames } from "../shared/names.ts";
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
 import { Command, InvalidArgumentError, Option } from "commander";
@@ -25,14 +24,14 @@ import { getSignalNumber, TerminationSignals } from "../shared/termination-signa
 import { createExampleTopology, MAX_EXAMPLE_ZONES } from "./example-topology.ts";
 
 interface ControllerChoice {
-  /** Undefined: every AZ without a choice of its own. */
+  /** Undefined selects every zone that has no choice of its own. */
   readonly az: string | undefined;
   readonly kind: ControllerKind | "none";
 }
 
 interface SandboxCommandOptions {
   dir?: string;
-  az?: string[];
+  zone?: string[];
   controller?: ControllerChoice[];
   routes?: boolean;
   example?: boolean;
@@ -46,54 +45,32 @@ interface SandboxCommandOptions {
 }
 
 const HELP_EPILOG = `
-Without COMMAND it stays in the foreground and stops everything at Ctrl-C or SIGTERM. With COMMAND it runs that in the
-sandbox's environment and stops everything when it ends; the exit status is the command's.
+Without COMMAND, the sandbox runs until interrupted. To use one from this shell:
+  eval "$(ovn-icctl sandbox --keep)"
+  in_az1 ovn-nbctl show
+  ovn-icctl sandbox --stop "$OVN_IC_SANDBOX"
 
-  ovn-ic sandbox -- in_az1 ovn-nbctl show one command in one AZ, and nothing is left
-  eval "$(ovn-ic sandbox --keep)"         start, and make this shell know the sandbox
-  in_az1 ovn-nbctl show                   any command in one AZ: a program, with OVN_NB_DB, OVN_SB_DB, OVN_RUNDIR set
-  ovn-ic-sbctl show                       OVN_IC_NB_DB and OVN_IC_SB_DB are set; with one AZ only, its variables too
-  ovn-ic sandbox --stop "$OVN_IC_SANDBOX"
+Sockets and logs are in DIR/ZONE and DIR/ic. Stopping the sandbox removes them.
+If the sandbox was killed, clean up with --stop DIR.`;
 
-In the directory, AZ/ is the run directory of each availability zone with OVN's usual file names, logs included, and ic/
-that of the interconnection databases. Stopping removes them. If ovn-ic sandbox itself is killed (SIGKILL), its servers
-end with it and only the directory stays; with --keep they live on. --stop DIR cleans up in both cases.
-`;
-
-/** The subcommand `sandbox` of `ovn-ic`. */
 export function sandboxCommand(): Command {
-  return new Command("sandbox")
-    .description(
-      "Run IC databases and availability zones on this machine, each database in a server of its own.",
-    )
-    .usage("[options] [-- COMMAND [ARG...]]")
-    .argument("[COMMAND...]", "run this in the sandbox, and stop when it ends")
-    .option("--dir <DIR>", "use this new or empty directory (default: a temporary one)")
-    .option("--az <NAME>", "an availability zone; may be repeated (default: az1 and az2)", collect)
-    .addOption(
-      new Option(
-        "--controller <[AZ=]none|c|builtin>",
-        "interconnect all AZs, or one, by the C ovn-ic or the built-in controller; may be repeated (default: none)",
-      ).argParser(parseController),
-    )
-    .option("--routes", "advertise and learn routes in every AZ")
-    .option(
-      "--example",
-      "with routers on a transit switch that know each other's routes; --controller and --routes are implied",
-    )
-    .addOption(new Option("--no-northd", "run no ovn-northd").conflicts("example"))
-    .option("--ovn-root <DIR>", "use the OVN below this prefix or root directory of a Debian system")
-    .option("--schemas <DIR>", "take the .ovsschema files from here")
-    .option("--keep", "start, and leave everything running")
-    .option("--json", "print JSON instead of lines for a shell")
-    .addOption(new Option("--env <DIR>", "print the environment of a running sandbox").conflicts("stop"))
-    .option("--stop <DIR>", "stop a sandbox, and remove its files")
-    .addHelpText("after", HELP_EPILOG)
-    .action((command: string[], options: SandboxCommandOptions) => runSandbox(command, options));
-}
-
-function collect(value: string, previous: string[] = []): string[] {
-  return [...previous, value];
+return new Command("sandbox")
+.usage("[options] [-- COMMAND [ARG...]]")
+.argument("[COMMAND...]", "Run this command in the sandbox, then stop the sandbox")
+.option("--dir <DIR>", "New or empty directory to use (default: a temporary one)")
+.option("--zone <ZONES>", "Zones to create; repeatable, comma-separated (default: az1,az2)", collectNames)
+.option("--controller <[AZ=]none|c|builtin>", "Controller for all zones or for one: OVN's ovn-ic (c) or this package's (builtin); repeatable (default: none)", parseController)
+.option("--routes", "Enable route advertisement and learning in every zone")
+.option("--example", "Connect one router per zone to a transit switch; implies --controller builtin and --routes")
+.addOption(new Option("--no-northd", "Do not run ovn-northd").conflicts("example"))
+.option("--ovn-root <DIR>", "Use the OVN installed under this prefix or root directory")
+.option("--schemas <DIR>", "Directory of the .ovsschema files")
+.option("--keep", "Leave the sandbox running in the background")
+.option("--json", "Print JSON instead of shell commands")
+.addOption(new Option("--env <DIR>", "Print the environment of a running sandbox").conflicts("stop"))
+.option("--stop <DIR>", "Stop a sandbox and remove its files")
+.addHelpText("after", HELP_EPILOG)
+.action((command: string[], options: SandboxCommandOptions) => runSandbox(command, options));
 }
 
 function parseController(value: string, previous: ControllerChoice[] = []): ControllerChoice[] {
@@ -105,7 +82,9 @@ function parseController(value: string, previous: ControllerChoice[] = []): Cont
   return [...previous, { az: equals < 0 ? undefined : value.slice(0, equals), kind }];
 }
 
-/** The later choice wins, and one for a single AZ wins over one for all. */
+/**
+ * Resolves each zone's controller. A per-zone choice overrides a general one; otherwise the last one wins.
+ */
 function resolveControllerKinds(
   azs: readonly string[],
   choices: readonly ControllerChoice[],
@@ -121,10 +100,10 @@ async function runSandbox(command: readonly string[], options: SandboxCommandOpt
   if (options.env !== undefined) return printEnvironment(readRunningSandbox(options.env), options);
   if (options.keep && command.length > 0) {
     throw new Error(
-      "--keep and a COMMAND exclude each other: without --keep the sandbox lasts as long as the command",
+      "--keep cannot be used with a COMMAND",
     );
   }
-  // A reader that has seen enough (`| head -1`) ends neither this program nor its servers.
+  // Ignore EPIPE, e.g. from `| head -1`, so that the servers keep running.
   process.stdout.on("error", () => {});
   closeInspector();
   const signals = new TerminationSignals();
@@ -158,9 +137,11 @@ async function runSandbox(command: readonly string[], options: SandboxCommandOpt
 
 async function startWithExample(options: SandboxCommandOptions, signal: AbortSignal): Promise<Sandbox> {
   const sandbox = await startSandbox(buildSandboxOptions(options, signal));
-  if (!options.example) return sandbox;
   try {
-    await createExampleTopology(sandbox, signal);
+  // Put this program on the sandbox's PATH, so that suggested commands work there.
+  const { file, args } = selfExecCommand([]);
+  symlinkSync(args.at(-1) ?? file, join(sandbox.layout.azBin, "ovn-icctl"));
+  if (options.example) await createExampleTopology(sandbox, signal);
     return sandbox;
   } catch (error) {
     await sandbox.stop();
@@ -172,7 +153,7 @@ function buildSandboxOptions(
   options: SandboxCommandOptions,
   signal: AbortSignal,
 ): Parameters<typeof startSandbox>[0] {
-  const azs = options.az ?? ["az1", "az2"];
+  const azs = options.zone ?? ["az1", "az2"];
   const example = options.example ?? false;
   const implied: ControllerChoice[] = example ? [{ az: undefined, kind: "builtin" }] : [];
   const controllers = resolveControllerKinds(azs, [...implied, ...(options.controller ?? [])]);
@@ -185,7 +166,7 @@ function buildSandboxOptions(
     if (!signal.aborted)
       printNotice(`${process.name} (process ${process.pid}) has ended; its log: ${process.log}`);
   };
-  const { file, args } = selfExecCommand([]);
+  const { file, args } = selfExecCommand(["daemon"]);
   const ovnIc = [file, ...args];
   return {
     dir,
@@ -229,7 +210,7 @@ async function waitForSignal(
     `in another shell: eval "$(ovn-ic sandbox --env ${sandbox.dir})", then e.g.: in_${az} ovn-nbctl show`,
   );
   printNotice("Ctrl-C stops it");
-  // Nothing else may keep the process alive: the servers are watched, but don't count.
+  // The child processes are unreferenced and do not keep the event loop alive.
   const alive = setInterval(() => {}, 2 ** 30);
   await signals.received;
   clearInterval(alive);
@@ -242,8 +223,7 @@ async function runCommand(
 ): Promise<void> {
   const [file = "", ...args] = command;
   const child = spawn(file, args, { stdio: "inherit", env: { ...process.env, ...sandbox.env } });
-  // A terminal's Ctrl-C has reached the command already, and it is the command's business what to do about
-  // it.
+  // The terminal sends SIGINT to the child itself, so do not forward it.
   signals.onSignal = (signal) => {
     if (signal !== "SIGINT") child.kill(signal);
   };

@@ -1,13 +1,11 @@
-// Asking somebody at a terminal.
 
 import { createInterface } from "node:readline/promises";
 import { CommandError } from "./index.ts";
 
 /**
- * Asks a question that is answered by yes or no; what is no clear yes is a no.
+ * Asks a yes/no question on the terminal. Any answer other than "y" or "yes" means no.
  *
- * @param noTerminalMessage what is said if there is nobody to answer
- * @throws CommandError then
+ * @throws CommandError with `noTerminalMessage` if standard input is not a terminal
  */
 export async function promptConfirmation(question: string, noTerminalMessage: string): Promise<boolean> {
   if (!process.stdin.isTTY) throw new CommandError(noTerminalMessage);

@@ -15,15 +15,14 @@ export function readInputFile(file: string | 0): Buffer {
   }
 }
 
-/** @throws CommandError if a file is there, and must not be written over. */
-export function checkOverwrite(file: string, force: boolean): void {
-  if (!force && existsSync(file))
-    throw new CommandError(`${file}: it is there already: --force writes over it`);
+/** @throws CommandError if the file exists and `overwrite` is false */
+export function checkOverwrite(file: string, overwrite: boolean): void {
+if (!overwrite && existsSync(file)) throw new CommandError(`${file} already exists; use --overwrite to replace it`);
 }
 
 /**
- * Writes a file, or where a link leads. What is no file, as /dev/null or a pipe, is written to, and never
- * replaced.
+ * Replaces a file atomically, following symbolic links. Special files such as /dev/null and pipes are written
+ * in place.
  *
  * @throws CommandError
  */

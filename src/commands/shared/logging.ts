@@ -1,4 +1,3 @@
-/** What options say about the log, and where its file is by default. */
 import type { Environment } from "#core/util/default-remotes";
 import { LogSpecError } from "#daemon/log-levels";
 import { isSyslogMethod } from "#daemon/syslog";
@@ -14,13 +13,13 @@ export function applyLogLevelSpec(log: { set(spec: string): void }, spec: string
   }
 }
 
-/** What `--syslog-method` says. @throws CommandError for what the C programs refuse. */
+/** Validates `--syslog-method`. @throws CommandError for the values that OVN's programs reject */
 export function checkSyslogMethod(text: string): string {
   if (isSyslogMethod(text)) return text;
   throw new CommandError(`unsupported syslog method '${text}'`);
 }
 
-/** The file of a `--log-file` that names none. */
+/** Returns the path for `--log-file` without an argument. */
 export function getDefaultLogFile(program: string, environment: Environment): string {
   return `${environment.OVS_LOGDIR ?? "/var/log/openvswitch"}/${program}.log`;
 }

@@ -1,12 +1,8 @@
-/**
- * Remotes: how they mean the same from any directory, and what can be known to be wrong with them before
- * anything is tried.
- */
 import { resolve } from "node:path";
 import type { TlsOptions } from "ovsdb-client-ts";
 import { checkCredentials, formatRemote, parseRemotes } from "ovsdb-client-ts";
 
-/** Remotes with absolute paths; relative names of sockets are looked for in `directory`. */
+/** Resolves relative socket paths in `remotes` against `directory`. */
 export function resolveRemotePaths(remotes: string, directory: string): string {
   return remotes.replace(
     /(^|,)(\s*p?unix:)([^,]+)/g,
@@ -15,8 +11,8 @@ export function resolveRemotePaths(remotes: string, directory: string): string {
 }
 
 /**
- * Reads remotes, and if one of them needs TLS, the files for it. Later, when files are replaced, they are no
- * reason to end.
+ * Validates remotes and, if any uses TLS, the key and certificate files. Call it at startup: later failures
+ * to read the files are not fatal.
  *
  * @throws ConnectionError
  */

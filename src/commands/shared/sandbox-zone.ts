@@ -1,14 +1,12 @@
-/** Which zone a controller is for, in a shell that knows a sandbox. */
 import type { Environment } from "#core/util/default-remotes";
 import { CommandError } from "./index.ts";
 
 /**
- * Without a zone's own databases those of this machine would be meant. Often it has none, and one would wait
- * for them. If it has, the sandbox's global databases are not theirs: what that zone has learned would be
- * taken back.
+ * Prevents a controller in a sandbox shell from using this machine's real zone. Combined with the sandbox's IC
+ * databases, it would delete the routes that the real zone has learned.
  *
- * @param nb - remotes of the zone's databases that options name
- * @throws CommandError in a sandbox, if nobody says where both are
+ * @param nb the NB remotes given on the command line
+ * @throws CommandError in a sandbox, unless both NB and SB are specified
  */
 export function requireSandboxZone(
   environment: Environment,
@@ -16,10 +14,10 @@ export function requireSandboxZone(
   sb = environment.OVN_SB_DB,
 ): void {
   const { OVN_IC_SANDBOX: sandbox, OVN_RUNDIR: directory } = environment;
-  // A sandbox with several zones leaves no run directory set: this one was named since.
+  // A multi-zone sandbox unsets OVN_RUNDIR, so a value means that a zone was selected.
   if (sandbox === undefined || directory !== undefined) return;
   if (nb !== undefined && sb !== undefined) return;
   throw new CommandError(
-    `in which zone of the sandbox ${sandbox}? Write in_ZONE before the command, as in: in_az1 ovn-ic sync`,
+    `no zone selected in sandbox ${sandbox}\nhint: prefix the command with in_ZONE, e.g. in_az1 ovn-icctl sync`,
   );
 }

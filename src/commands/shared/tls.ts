@@ -1,18 +1,14 @@
-/**
- * The options of all programs that are about TLS, in one table, and what is said when a connection is not as
- * safe as TLS can make it.
- */
 import { resolve } from "node:path";
 import type { TlsOptions } from "ovsdb-client-ts";
 import type { Logger } from "#daemon/logger";
 import type { OptionSpec } from "./getopt.ts";
 
 interface TlsOption extends OptionSpec {
-  /** What the client calls it. */
+  /** The corresponding property of the OVSDB client's options. */
   readonly member: keyof TlsOptions;
 }
 
-/** In the order of `--options`. */
+/** The TLS options of all programs, in the order of `--options`. */
 export const TLS_OPTIONS = [
   { name: "private-key", short: "p", value: "required", member: "privateKey" },
   { name: "certificate", short: "c", value: "required", member: "certificate" },
@@ -27,16 +23,13 @@ export const TLS_OPTIONS = [
 
 export type TlsOptionName = (typeof TLS_OPTIONS)[number]["name"];
 
-/** Notes what one of the options says. */
+/** Stores the value of a command-line option in `tls`. */
 export function setTlsOption(tls: TlsOptions, { member }: Pick<TlsOption, "member">, value: string): void {
   if (member === "checkName") tls.checkName = true;
   else tls[member] = value;
 }
 
-/**
- * The same with paths that mean the same from any directory. As a CA certificate "none" is no file: it stands
- * for trust in anybody.
- */
+/** Returns a copy with absolute paths. A CA certificate of "none" disables verification and is not a path. */
 export function resolveTlsPaths(tls: Readonly<TlsOptions>): TlsOptions {
   const absolute = { ...tls };
   for (const member of ["privateKey", "certificate", "caCert", "bootstrapCaCert"] as const) {
@@ -46,7 +39,7 @@ export function resolveTlsPaths(tls: Readonly<TlsOptions>): TlsOptions {
   return absolute;
 }
 
-/** `--ca-cert=none` must not go unnoticed, whether or not TLS is used. */
+/** Warns about `--ca-cert=none`, even if no remote uses TLS. */
 export function warnIfPeerValidationDisabled(
   log: Logger,
   ...caCertificates: readonly (string | undefined)[]

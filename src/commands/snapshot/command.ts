@@ -1,5 +1,5 @@
-// `ovn-ic snapshot`: all that can be read, in one file, and what such a file has.
 
+import { createUnknownNameError } from "../shared/names.ts";
 import { createHash } from "node:crypto";
 import { Command } from "commander";
 import type { DumpResult } from "#core/state/database-dump";
@@ -28,15 +28,15 @@ interface ShowOptions {
 
 export function snapshotCommand(): Command {
   const saving = new Command("save")
-    .description("write what the databases hold to a file")
-    .argument("<FILE>")
-    .option("--force", "write over a file that is there");
-  const print = new Command("show")
-    .description("print what a snapshot has")
-    .argument("<FILE>")
-    .option("--table <TABLE>", "print the rows of a table")
-    .option("--report <REPORT>", "print a report that `ovn-ic gather` has put into it")
-    .option("--json", "print JSON");
+    .description("Save all databases to a file")
+    .argument("<FILE>", "File to write")
+    .option("--overwrite", "Replace an existing file");
+    const print = new Command("show")
+    .description("Show the contents of a snapshot")
+    .argument("<FILE>", "Snapshot or support bundle")
+    .option("--table <TABLE>", "Print the rows of a table")
+    .option("--report <REPORT>", "Print a report from a support bundle")
+    .option("--json", "Print JSON");
   return new Command("snapshot")
     .addCommand(
       addFleetOptions(saving, true).action((file: string, options: SaveSnapshotOptions) =>
@@ -69,7 +69,7 @@ async function showSnapshot(file: string, { table, report, json }: ShowOptions):
       database,
       schemaVersion ?? "",
       remote ?? "",
-      // The last column is the one that is wrapped on a narrow terminal.
+      // Only the last column wraps on a narrow terminal.
       reason ??
         (Object.entries(rows ?? {})
           .map(([name, size]) => `${name} ${size}`)
@@ -84,10 +84,7 @@ async function showSnapshot(file: string, { table, report, json }: ShowOptions):
 
 function showReport(reports: SnapshotReports, name: string): number {
   const text = reports.get(name);
-  if (text === undefined)
-    throw new CommandError(
-      `it has no report ${name}: there are ${toPrintable([...reports.keys()].join(", ") || "none")}`,
-    );
+  if (text === undefined) throw createUnknownNameError("report", name, [...reports.keys()]);
   writeEscaped(1, text);
   return EXIT_STATUS.ok;
 }
@@ -96,7 +93,7 @@ function sha256(bytes: Buffer): string {
   return createHash("sha256").update(bytes).digest("hex");
 }
 
-/** The rows of one table, in all databases that have it, a line of JSON each. */
+/** Prints a table's rows from every database that has it, one JSON object per line. */
 function showTable(dumps: FleetDumps, table: string): number {
   let found = false;
   for (const [zone, capture] of iterateDumps(dumps)) {
@@ -105,7 +102,7 @@ function showTable(dumps: FleetDumps, table: string): number {
     found = true;
     for (const row of rows) print(`${toPrintableJson({ zone, database: capture.database, row })}\n`);
   }
-  if (!found) throw new CommandError(`no database of it has a table ${toPrintable(table)}`);
+  if (!found) throw new CommandError(`the snapshot has no table ${toPrintable(table)}`);
   return EXIT_STATUS.ok;
 }
 

@@ -1,5 +1,6 @@
 // `ovn-ic snapshot diff`: what has become of it since, told by what it means.
 
+import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { Command } from "commander";
 import type { FleetComparison } from "#core/events/index";
 import { compareFleets } from "#core/events/index";
@@ -16,11 +17,11 @@ interface DiffOptions extends FleetOptions {
 
 export function snapshotDiffCommand(): Command {
   const command = new Command("diff")
-    .description("print what is different between two snapshots, or one and what is there now")
-    .argument("<FILE>", "what was")
-    .argument("[FILE2]", "what is (default: the live databases)")
-    .option("-v, --verbose", "each row")
-    .option("--json", "print JSON");
+    .description("Compare a snapshot with another one or with the live databases")
+    .argument("<FILE>", "Earlier snapshot")
+    .argument("[FILE2]", "Later snapshot (default: the live databases)")
+    .option("-v, --verbose", "Show every changed row")
+    .option("--json", "Print JSON");
   return addFleetOptions(command, true).action((a: string, b: string | undefined, options: DiffOptions) =>
     runSubcommand("snapshot diff", () => runSnapshotDiff(a, b, options)),
   );
@@ -34,11 +35,9 @@ async function runSnapshotDiff(a: string, b: string | undefined, options: DiffOp
   const comparison = compareFleets(buildFleetState(before), buildFleetState(now));
   if (options.json === true) printJson("snapshot diff", comparison);
   else print(formatSnapshotDiff(comparison, options.verbose === true));
-  return comparison.differences.length > 0
-    ? EXIT_STATUS.findings
-    : comparison.unknown.length > 0
-      ? EXIT_STATUS.unknown
-      : EXIT_STATUS.ok;
+  const unchanged = comparison.unknown.length > 0 ? EXIT_STATUS.unknown : EXIT_STATUS.ok;
+  const status = comparison.differences.length > 0 ? EXIT_STATUS.findings : unchanged;
+  return reportUnreadableZones("snapshot diff", { zones: [...before.zones, ...now.zones] }, status);
 }
 
 function formatSnapshotDiff({ differences, unknown }: FleetComparison, verbose: boolean): string {

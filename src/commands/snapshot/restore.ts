@@ -1,5 +1,6 @@
 // `ovn-ic snapshot restore`: a global database as a snapshot has it.
 
+import { collectNames, requireKnownNames } from "../shared/names.ts";
 import { randomUUID } from "node:crypto";
 import { Command, InvalidArgumentError, Option } from "commander";
 import type { MemoryDatabase, OvsSchema, Transaction } from "ovsdb-client-ts";
@@ -26,7 +27,7 @@ import { runSubcommand } from "../shared/output.ts";
 
 interface RestoreCommandOptions extends EndpointOptions, ConfirmAndApplyOptions {
   readonly only?: readonly string[];
-  readonly except: readonly string[];
+  readonly except?: readonly string[];
   readonly force?: boolean;
 }
 
@@ -38,23 +39,15 @@ const RESTORABLE_TABLES = IC_DATABASES.flatMap((name) => Object.keys(SCHEMAS[nam
 
 export function restoreCommand(): Command {
   const command = new Command("restore")
-    .description("bring the interconnection databases back to what a snapshot has of them")
-    .argument("<FILE>", "a snapshot, or FILE@TIME of a recording")
-    .addOption(
-      new Option("--only <TABLES>", "these tables only, separated by commas").argParser((text: string) => {
-        const unknown = text.split(",").find((name) => !RESTORABLE_TABLES.includes(name));
-        if (unknown !== undefined)
-          throw new InvalidArgumentError(`It is some of ${RESTORABLE_TABLES.join(", ")}.`);
-        return text.split(",");
-      }),
-    )
-    .option(
-      "--except <ZONE>",
-      "don't bring this zone back; may be repeated",
-      (zone: string, before: readonly string[]) => [...before, zone],
-      [],
-    )
-    .option("--force", "remove transit switches, too, that came later and have ports");
+    .description("Restore the IC databases from a snapshot")
+    .argument("<FILE>", "Snapshot, or FILE@TIME for a point in a recording")
+    .addOption(new Option("--only <TABLES>", "Restore only these comma-separated tables").argParser((text: string) => {
+    const unknown = text.split(",").find((name) => !RESTORABLE_TABLES.includes(name));
+    if (unknown !== undefined) throw new InvalidArgumentError(`Valid tables are ${RESTORABLE_TABLES.join(", ")}.`);
+    return text.split(",");
+    }))
+    .option("--except <ZONES>", "Do not restore these zones; repeatable, comma-separated", collectNames)
+    .option("--force", "Delete transit switches that are not in the snapshot even if they have ports");
   return addEndpointOptions(addWriteOptions(command)).action((file: string, options: RestoreCommandOptions) =>
     runSubcommand("snapshot restore", () => runRestore(file, options)),
   );
@@ -62,7 +55,7 @@ export function restoreCommand(): Command {
 
 async function runRestore(file: string, options: RestoreCommandOptions): Promise<number> {
   const dumps = await readDumpFile(file);
-  const { only, except, force = false, timeout } = options;
+  const { only, except = [], force = false, timeout } = options;
   return withClients(options, async (clients, endpoints) => {
     const [icNb, icSb] = await Promise.all([
       openDatabase(clients, "icNb", endpoints.icNb, selectAllTables("icNb"), timeout),
@@ -87,11 +80,7 @@ async function runRestore(file: string, options: RestoreCommandOptions): Promise
       };
       steps.push(toStep(planSharedRestore(stored)));
       const zones = planZoneRestores(stored);
-      const unknown = database === "icSb" ? except.find((name) => !zones.has(name)) : undefined;
-      if (unknown !== undefined)
-        throw new CommandError(
-          `--except ${unknown}: the snapshot has ${[...zones.keys()].join(", ") || "no zones"}`,
-        );
+      if (database === "icSb") requireKnownNames("zone", except, zones.keys());
       for (const [name, edit] of zones) {
         if (except.includes(name)) continue;
         const step = toStep(edit);

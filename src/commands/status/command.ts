@@ -1,5 +1,7 @@
-// `ovn-ic status`: how far each zone has come, and what holds up those that are not there.
 
+import type { FleetDumps } from "#core/state/fleet-state";
+import { requireKnownNames } from "../shared/names.ts";
+import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { setTimeout as delay } from "node:timers/promises";
 import { Command } from "commander";
 import { OvsdbError, SchemaError } from "ovsdb-client-ts";
@@ -41,11 +43,11 @@ interface StatusCommandOptions extends FleetOptions {
 
 export function statusCommand(): Command {
   const command = new Command("status")
-    .argument("[ZONE...]", "these zones only, with all steps")
-    .option("-v, --verbose", "all steps of all zones, and how many routes there are")
-    .option("--probe", "ask each zone's controller for an answer, and time it: this writes a sequence number")
-    .option("--watch", "print it again whenever it has changed, until Ctrl-C")
-    .option("--json", "print JSON")
+    .argument("[ZONE...]", "Show only these zones, with all stages")
+    .option("-v, --verbose", "Show all stages and the route counts of every zone")
+    .option("--probe", "Measure each controller's response time (writes a sequence number)")
+    .option("--watch", "Refresh the output on changes until interrupted")
+    .option("--json", "Print JSON")
     .addOption(failOnOption());
   return addFleetOptions(command).action((zones: readonly string[], options: StatusCommandOptions) =>
     runSubcommand("status", () =>
@@ -62,17 +64,18 @@ const SEVERITY_BY_STATE: Readonly<Record<StageState, Severity | null>> = {
 };
 
 async function runStatus(names: readonly string[], options: StatusCommandOptions): Promise<number> {
-  const { shown, text } = await collectStatus(names, options);
+  const { shown, text, dumps } = await collectStatus(names, options);
   if (options.json === true) printJson("status", shown);
   else print(text);
   for (const database of shown.unreachable)
     writeEscaped(2, `ovn-ic status: ${toPrintable(describeUnreachable(database))}\n`);
-  return computeExitStatus(shown, options.failOn);
+  const zones = dumps.zones.filter(({ name }) => names.length === 0 || name === null || names.includes(name));
+  return reportUnreadableZones("status", { zones }, computeExitStatus(shown, options.failOn));
 }
 
 interface StatusOutput {
   readonly shown: FleetStatus;
-  /** For people. */
+  readonly dumps: FleetDumps;
   readonly text: string;
 }
 
@@ -84,37 +87,34 @@ async function collectStatus(names: readonly string[], options: StatusCommandOpt
   const fleet = requiresPortDetails(first)
     ? await readFleet(options, process.env, withPortDetailTables(tables))
     : first;
-  const unknown = names.find((name) => !fleet.zones.has(name));
-  if (unknown !== undefined && fleet.isAvailable("icSb")) {
-    const known = [...fleet.zones.keys()].join(", ") || "none";
-    throw new CommandError(`there is no zone ${toPrintable(unknown)}: there are ${toPrintable(known)}`);
-  }
+  if (fleet.isAvailable("icSb")) requireKnownNames("zone", names, fleet.zones.keys());
   const all = computeStatus(fleet, { counted: isDetailed, ...(pings === undefined ? {} : { pings }) });
   const zones = names.length === 0 ? all.zones : all.zones.filter(({ zone }) => names.includes(zone));
   const shown: FleetStatus = { ...all, zones };
   const palette = await selectPalette(process.stdout, process.env);
   return {
     shown,
+    dumps: fleet.dumps,
     text: formatStatus(shown, { verbose: isDetailed, live: options.from === undefined }, palette),
   };
 }
 
-/** Seconds between two looks; more, if to look takes long: servers have other things to do. */
+/** The minimum polling interval. It grows if polls are slow, to limit the load on the servers. */
 const WATCH_INTERVAL_SECONDS = 2;
 const MAX_POLL_DUTY_CYCLE = 0.1;
-/** Has a terminal go to its first line, and empty itself. */
+/** Moves the cursor to the top left and clears the screen. */
 const CLEAR_SCREEN = "\u001b[H\u001b[J";
 
 async function watchStatus(names: readonly string[], options: StatusCommandOptions): Promise<number> {
-  if (options.from !== undefined) throw new CommandError("--watch: a file never changes");
-  // Whatever a look waits for then: what was printed is written, and nothing else can be lost.
+  if (options.from !== undefined) throw new CommandError("--watch cannot be used with --from");
+  // Exiting during a poll is safe: output is written synchronously.
   new TerminationSignals().onSignal = () => process.exit(EXIT_STATUS.ok);
   for (let last = ""; ; ) {
     const began = performance.now();
     const { shown, text } = await collectStatus(names, options);
     if (text !== last) {
       const next = process.stdout.isTTY ? `${CLEAR_SCREEN}${text}` : `${last === "" ? "" : "\n"}${text}`;
-      // Nobody reads on (`| head`): as with `tail -f`, that shows when there is more to say.
+      // Like `tail -f`, notice a closed pipe at the next write.
       if (!print(options.json === true ? formatJsonOutput("status", shown) : next)) return EXIT_STATUS.ok;
     }
     last = text;
@@ -123,7 +123,7 @@ async function watchStatus(names: readonly string[], options: StatusCommandOptio
 }
 
 async function probeControllers(options: StatusCommandOptions): Promise<PingResults> {
-  if (options.from !== undefined) throw new CommandError("--probe asks controllers: a file has none");
+  if (options.from !== undefined) throw new CommandError("--probe cannot be used with --from");
   const clients = new ClientPool(options);
   try {
     return await pingControllers(
@@ -132,7 +132,7 @@ async function probeControllers(options: StatusCommandOptions): Promise<PingResu
     );
   } catch (error) {
     if (error instanceof SchemaError)
-      throw new CommandError("--probe: the servers' schemas have no sequence numbers, by which zones answer");
+      throw new CommandError("--probe requires the sequence numbers of OVN 24.03 or later in the IC databases");
     throw error instanceof OvsdbError ? new CommandError(`--probe: ${error.message}`) : error;
   } finally {
     await clients.close();

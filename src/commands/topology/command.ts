@@ -1,5 +1,6 @@
-// `ovn-ic topology`: what zones have built between them, as a tree, a graph or a page.
 
+import { collectNames, requireKnownNames } from "../shared/names.ts";
+import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { Command, Option } from "commander";
 import { DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
 import { compareFleets } from "#core/events/index";
@@ -26,11 +27,11 @@ interface TopologyOptions extends FleetOptions {
 
 export function topologyCommand(): Command {
   const command = new Command("topology")
-    .addOption(new Option("--format <FORMAT>", "what to print").choices(FORMATS).default("tree"))
-    .option("--json", "the same as --format=json")
-    .option("--zone <ZONE...>", "only the transit switches and routers that one of these zones is on")
-    .option("--switch <NAME...>", "only these transit switches and routers")
-    .option("--compare <FILE>", "show, too, what is other than in a snapshot: html and json only");
+    .addOption(new Option("--format <FORMAT>", "Output format").choices(FORMATS).default("tree"))
+    .option("--json", "Print JSON (same as --format=json)")
+    .option("--zone <ZONES>", "Only transit switches and routers attached to these zones; repeatable, comma-separated", collectNames)
+    .option("--switch <SWITCHES>", "Only these transit switches and routers; repeatable, comma-separated", collectNames)
+    .option("--compare <FILE>", "Highlight changes since a snapshot (html and json only)");
   return addFleetOptions(command).action((options: TopologyOptions) =>
     runSubcommand("topology", () => topology(options)),
   );
@@ -41,15 +42,15 @@ async function topology(options: TopologyOptions): Promise<number> {
   const format = options.json === true ? "json" : options.format;
   if (earlier !== undefined && format !== "html" && format !== "json")
     throw new CommandError(
-      "--compare needs --format html or json: `ovn-ic snapshot diff` tells the same in words",
+      "--compare requires --format html or json\nhint: use `ovn-icctl snapshot diff` for text output",
     );
   if (format === "html" && process.stdout.isTTY)
-    throw new CommandError("--format html is for browsers: write it to a file, as with `> topology.html`");
+    throw new CommandError("refusing to print HTML to a terminal\nhint: redirect the output, e.g. `> topology.html`");
   const fleet = await readFleet(options, process.env);
   const all =
     earlier === undefined ? buildCheckedTopology(fleet) : await compareWithSnapshot(earlier, options, fleet);
-  checkNames("zone", zone, all.zones);
-  checkNames("transit switch or router", transits, all.transits);
+  requireKnownNames("zone", zone, all.zones.map(({ name }) => name));
+  requireKnownNames("transit switch or router", transits, all.transits.map(({ name }) => name));
   const wanted = filterTopology(all, {
     ...(zone === undefined ? {} : { zones: zone }),
     ...(transits === undefined ? {} : { transits }),
@@ -57,8 +58,8 @@ async function topology(options: TopologyOptions): Promise<number> {
   await PRINTERS[format](wanted);
   const unreachable = wanted.unavailable.filter((database) => database.zone === null);
   for (const { reason } of unreachable)
-    writeEscaped(2, `ovn-ic topology: global databases: ${toPrintable(reason)}\n`);
-  return unreachable.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.unknown;
+    writeEscaped(2, `ovn-icctl topology: cannot read the IC databases: ${toPrintable(reason)}\n`);
+    return reportUnreadableZones("topology", fleet.dumps, unreachable.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.unknown);
 }
 
 function buildCheckedTopology(fleet: FleetState): Topology {
@@ -78,20 +79,7 @@ async function compareWithSnapshot(
   );
 }
 
-/** @throws CommandError for what there isn't. */
-function checkNames(
-  what: string,
-  requested: readonly string[] | undefined,
-  existing: readonly { readonly name: string }[],
-): void {
-  const names = existing.map(({ name }) => name);
-  const unknown = requested?.find((name) => !names.includes(name));
-  if (unknown === undefined) return;
-  const known = toPrintable(names.join(", ") || "none");
-  throw new CommandError(`there is no ${what} ${toPrintable(unknown)}: there are ${known}`);
-}
-
-/** Each loads only what it takes: a layout engine, or a page. */
+/** Renderers are loaded on demand, because the layout engine and the web UI are large. */
 const PRINTERS: Readonly<Record<Format, (topology: Topology) => Promise<unknown>>> = {
   tree: async (all) => {
     const { renderTree } = await import("./tree.ts");

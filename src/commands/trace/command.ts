@@ -1,5 +1,5 @@
-// `ovn-ic trace`: whether packets get from one place to another, and the answers back.
 
+import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { Command, InvalidArgumentError } from "commander";
 import type { FleetState } from "#core/state/fleet-state";
 import { listUnavailableDatabases } from "#core/state/fleet-state";
@@ -36,13 +36,13 @@ interface TraceCommandOptions extends FleetOptions {
 
 export function traceCommand(): Command {
   const command = new Command("trace")
-    .argument("<SOURCE>", "a port, a router or an address: [ZONE/]NAME")
-    .argument("<TARGET>", "the same")
-    .option("--tcp <PORT>", "packets for this port, instead of echo requests", parsePort)
-    .option("--udp <PORT>", "the same for UDP", parsePort)
-    .option("--ovn-trace", "compare with what ovn-trace(8) says in each zone: it reads all logical flows")
-    .option("-v, --verbose", "every way that packets can take, and what is behind an obstacle")
-    .option("--json", "print JSON")
+    .argument("<SOURCE>", "Source port, router or IP address, optionally prefixed with ZONE/")
+    .argument("<TARGET>", "Destination, in the same form")
+    .option("--tcp <PORT>", "Trace TCP to this port instead of ICMP echo", parsePort)
+    .option("--udp <PORT>", "Trace UDP to this port instead of ICMP echo", parsePort)
+    .option("--ovn-trace", "Cross-check with ovn-trace(8) in each zone (reads all logical flows)")
+    .option("-v, --verbose", "Show all paths, and the hops after a drop")
+    .option("--json", "Print JSON")
     .addOption(failOnOption());
   return addFleetOptions(command).action((from: string, to: string, options: TraceCommandOptions) =>
     runSubcommand("trace", () => runTrace(from, to, options)),
@@ -52,20 +52,20 @@ export function traceCommand(): Command {
 function parsePort(text: string): number {
   const port = Number(text);
   if (!/^[0-9]+$/.test(text) || port < 1 || port > 65535)
-    throw new InvalidArgumentError("It must be a port from 1 to 65535.");
+    throw new InvalidArgumentError("Expected a port from 1 to 65535.");
   return port;
 }
 
 async function runTrace(source: string, target: string, options: TraceCommandOptions): Promise<number> {
   const service = parseServiceOptions(options);
   if (options.ovnTrace === true && options.from !== undefined)
-    throw new CommandError("--ovn-trace needs live databases: a snapshot has no logical flows");
+    throw new CommandError("--ovn-trace cannot be used with --from: snapshots contain no logical flows");
   const fleet = await readFleet(options, process.env, TRACE_TABLES);
   const [from, to] = [requireTraceEndpoint(fleet, source), requireTraceEndpoint(fleet, target)];
   const found = tracePacket(fleet, from, to, service);
   if (found === null)
     throw new CommandError(
-      `${toPrintable(source)} and ${toPrintable(target)} have no addresses of one family`,
+      `${toPrintable(source)} and ${toPrintable(target)} have no address family in common`,
     );
   const compared = options.ovnTrace === true ? await runOvnTraceComparison(fleet, found, options) : null;
   if (options.json === true) printJson("trace", { ...found, ovnTrace: compared });
@@ -74,10 +74,9 @@ async function runTrace(source: string, target: string, options: TraceCommandOpt
     print(formatTrace(found, { source, target }, options.verbose === true, palette));
     if (compared !== null) print(`\n${formatOvnTraceComparison(compared)}`);
   }
-  if (found.verdict === "unknown" || compared?.some(({ agrees }) => !agrees)) return EXIT_STATUS.unknown;
-  return found.verdict !== "reachable" && meetsFailThreshold("error", options.failOn)
-    ? EXIT_STATUS.findings
-    : EXIT_STATUS.ok;
+  const isUnknown = found.verdict === "unknown" || compared?.some(({ agrees }) => !agrees);
+  const status = found.verdict !== "reachable" && meetsFailThreshold("error", options.failOn) ? EXIT_STATUS.findings : EXIT_STATUS.ok;
+  return reportUnreadableZones("trace", fleet.dumps, isUnknown ? EXIT_STATUS.unknown : status);
 }
 
 function runOvnTraceComparison(
@@ -86,7 +85,7 @@ function runOvnTraceComparison(
   options: TraceCommandOptions,
 ): Promise<OvnTraceComparison[]> {
   const { zones } = resolveFleetEndpoints(options, process.env);
-  // What was read is in the order of the places: zones may call themselves otherwise than we do.
+  // Match by position: a zone's name in its NB can differ from its name in the config file.
   const findSbEndpoint = (name: string) => {
     const dumps = fleet.zones.get(name)?.dumps ?? null;
     return (dumps && zones[fleet.dumps.zones.indexOf(dumps)]?.sb) ?? null;
@@ -95,29 +94,29 @@ function runOvnTraceComparison(
 }
 
 function parseServiceOptions({ tcp, udp }: TraceCommandOptions): TraceService | null {
-  if (tcp !== undefined && udp !== undefined) throw new CommandError("--tcp and --udp exclude each other");
+  if (tcp !== undefined && udp !== undefined) throw new CommandError("--tcp and --udp are mutually exclusive");
   if (tcp !== undefined) return { protocol: "tcp", port: tcp };
   return udp === undefined ? null : { protocol: "udp", port: udp };
 }
 
-/** @throws CommandError unless the text means one place */
+/** @throws CommandError unless the text identifies exactly one endpoint */
 function requireTraceEndpoint(fleet: FleetState, text: string): TraceEndpoint {
   const [first, ...others] = findTraceEndpoints(fleet, text);
   if (first === undefined) {
     const unavailable = listUnavailableDatabases(fleet).map(
-      ({ zone, reason }) => `${zone ?? "global databases"} (${reason})`,
+      ({ zone, reason }) => `${zone ?? "IC databases"} (${reason})`,
     );
     throw new CommandError(
       toPrintable(
         unavailable.length === 0
-          ? `no port or router is called ${text}`
-          : `it can't be told where ${text} is, for not all could be read: ${unavailable.join(", ")}`,
+          ? `unknown port or router "${text}"`
+          : `cannot locate ${text}: cannot read ${unavailable.join(", ")}`,
       ),
     );
   }
   if (others.length > 0) {
     const names = [first, ...others].map(({ at }) => `${at?.zone}/${at?.row.name} (${at?.row.table})`);
-    throw new CommandError(toPrintable(`${text} can be one of ${names.join(", ")}: say which`));
+    throw new CommandError(toPrintable(`${text} is ambiguous: it matches ${names.join(", ")}`));
   }
   if (first.addresses.length === 0) throw new CommandError(`${toPrintable(text)} has no IP address`);
   return first;

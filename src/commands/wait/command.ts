@@ -1,6 +1,7 @@
-// `ovn-ic wait`: until what somebody names is there, for scripts.
 
-import { Command } from "commander";
+import { createUnconfiguredZoneError } from "../shared/databases/endpoints.ts";
+import { collectNames, requireKnownNames } from "../shared/names.ts";
+import { Command, Option } from "commander";
 import { OvsdbError } from "ovsdb-client-ts";
 import { explainRoute, findBlockingOption } from "#core/explain/index";
 import { parsePrefix } from "#core/net/prefix";
@@ -35,27 +36,28 @@ interface WaitCommandOptions extends EndpointOptions {
 }
 
 export function waitCommand(): Command {
-  const collect = (value: string, before: readonly string[]) => [...before, value];
+  const collect = (value: string, previous: readonly string[]) => [...previous, value];
+  const repeatable = (flags: string, description: string, parse = collect) => new Option(flags, description).argParser(parse).default([], "none");
   const command = new Command("wait")
-    .argument("[ZONE...]", "their controllers have done what was asked for so far")
-    .option("--all", "all zones that are registered now")
-    .option("--except <ZONE>", "with --all: not this one, which is known to be down", collect, [])
-    .option("--route <PREFIX@ZONE[/ROUTER]>", "the zone, or that router of it, has the route", collect, [])
-    .option("--port <SWITCH-PORT>", "the port on a transit switch is bound to a gateway", collect, [])
-    .option("--gone <ZONE>", "nothing is left of the zone", collect, [])
-    .option("--any", "one of them is enough")
-    .option("--timeout <SECONDS>", "give up after so long; 0: never", parseSeconds, 60)
-    .option("--json", "print JSON at the end");
+  .argument("[ZONE...]", "Wait until these zones' controllers have processed all changes")
+  .option("--all", "Wait for all registered zones")
+  .addOption(repeatable("--except <ZONES>", "With --all, skip these zones", collectNames))
+  .addOption(repeatable("--route <PREFIX@ZONE[/ROUTER]>", "Wait until the zone or router has the route"))
+  .addOption(repeatable("--port <SWITCH-PORT>", "Wait until the transit port is bound to a gateway"))
+  .addOption(repeatable("--gone <ZONES>", "Wait until these zones are removed", collectNames))
+  .option("--any", "Succeed as soon as one condition is met")
+  .option("--timeout <SECONDS>", "Time limit; 0 disables it", parseSeconds, 60)
+  .option("--json", "Print JSON");
   return addEndpointOptions(command).action(async (zones: readonly string[], options: WaitCommandOptions) => {
     await runSubcommand("wait", () => runWait(zones, options));
-    // What `findUnsatisfiableReason` is still reading is of no use any more, and a server may never answer.
+    // Do not wait for pending reads of `findUnsatisfiableReason`: the server may never reply.
     process.exit();
   });
 }
 
 async function runWait(zones: readonly string[], options: WaitCommandOptions): Promise<number> {
   if (options.except.length > 0 && options.all !== true)
-    throw new CommandError("--except leaves a zone out of --all, which was not given");
+    throw new CommandError("--except requires --all");
   const endpoints = resolveFleetEndpoints(options, process.env);
   const clients = new ClientPool(options);
   const signals = new TerminationSignals();
@@ -77,7 +79,7 @@ async function runWait(zones: readonly string[], options: WaitCommandOptions): P
     if (end === "unsatisfiable") return EXIT_STATUS.unsatisfiable;
     return results.every(({ state }) => state === "unknown") ? EXIT_STATUS.unknown : EXIT_STATUS.timeout;
   } catch (error) {
-    // Whoever ends it while it asks which zones there are has no use for an error.
+    // A signal aborts pending requests. Do not report that as an error.
     if (signals.firstSignal !== undefined) return signals.exitStatus;
     throw error;
   } finally {
@@ -95,11 +97,7 @@ async function buildGoals(
 ): Promise<WaitCondition[]> {
   const ic = clients.openIc(endpoints);
   const registered = options.all === true ? await listRegisteredZones(ic, options, signal) : [];
-  const unknown = options.except.find((name) => !registered.includes(name));
-  if (unknown !== undefined)
-    throw new CommandError(
-      `--except ${unknown}: there is no such zone: there are ${registered.join(", ") || "none"}`,
-    );
+  requireKnownNames("zone", options.except, registered);
   const names = new Set([...zones, ...registered.filter((name) => !options.except.includes(name))]);
   return [
     ...[...names].map((zone) => zoneAcknowledgedCondition(ic, zone)),
@@ -120,13 +118,13 @@ async function buildGoals(
 /** @throws CommandError */
 function parseRouteOption(text: string): { prefix: string; zone: string; router: string | null } {
   const [, prefix = "", zone = "", router = null] = /^([^@]+)@([^/]+)(?:\/(.+))?$/.exec(text) ?? [];
-  if (zone === "") throw new CommandError(`--route ${text}: it is PREFIX@ZONE or PREFIX@ZONE/ROUTER`);
+  if (zone === "") throw new CommandError(`invalid --route ${text}: expected PREFIX@ZONE or PREFIX@ZONE/ROUTER`);
   if (parsePrefix(prefix) === null)
-    throw new CommandError(`--route ${text}: ${prefix} is no address or prefix, as 10.0.0.0/16 is`);
+    throw new CommandError(`invalid --route ${text}: ${prefix} is not a valid prefix or IP address`);
   return { prefix, zone, router };
 }
 
-/** Why one of the routes will not come as things are set; null if all may. With --any others may do. */
+/** Returns why the configuration prevents an awaited route, or null. Always null with --any. */
 async function findUnsatisfiableReason(options: WaitCommandOptions): Promise<string | null> {
   if (options.route.length === 0 || options.any === true) return null;
   for (const route of options.route) {
@@ -135,7 +133,7 @@ async function findUnsatisfiableReason(options: WaitCommandOptions): Promise<str
     const stop = findBlockingOption(
       explainRoute(fleet, { text: prefix, from: null, to: { zone, router } }, knownPrefixes),
     );
-    if (stop !== null) return `${route} will not come, as it is set: ${formatCause(stop)}`;
+    if (stop !== null) return `${route} is blocked by the configuration: ${formatCause(stop)}`;
   }
   return null;
 }
@@ -155,23 +153,22 @@ async function listRegisteredZones(
 
 /** @throws CommandError */
 function requireNbEndpoint({ zones }: FleetEndpoints, zone: string): DatabaseEndpoint {
-  // The environment knows one zone, and not its name: the database says whether it is this one.
+  // The local zone has no configured name. The condition checks the name in its NB.
   const found = zones.find(({ name }) => name === zone) ?? zones.find(({ name }) => name === null);
   if (found?.nb != null) return found.nb;
-  throw new CommandError(`nobody said where the databases of zone ${zone} are: --az ${zone},nb=REMOTES does`);
+  throw createUnconfiguredZoneError(zone, zones);
 }
 
-/** Milliseconds that a database has to answer before it is said that it doesn't. */
+/** How long a database may take to respond before it is reported as unreachable. */
 const CONNECT_GRACE_MS = 1000;
 
-/** Milliseconds between two looks for what keeps a route back, at most. */
+/** The longest interval between checks for a blocked route. */
 const MAX_RECHECK_INTERVAL_MS = 60_000;
 
 type WaitOutcome = "met" | "timeout" | "unsatisfiable";
 
 /**
- * Resolves when the goals are reached, can't be, or there is no more time; says what is missing, as it
- * changes.
+ * Resolves when the conditions are met, cannot be met or time out. Logs each unmet condition when it changes.
  */
 function waitForGoals(
   goals: readonly WaitCondition[],
@@ -201,7 +198,7 @@ function waitForGoals(
     };
     const giveUp = () => finish("timeout");
     const timeUp = () => {
-      // A database that doesn't answer may not have been named yet.
+      // Report unresponsive databases even if the grace period has not ended.
       inGracePeriod = false;
       evaluateGoals();
       giveUp();
@@ -210,7 +207,7 @@ function waitForGoals(
       const timer = setTimeout(work, milliseconds);
       cleanups.push(() => clearTimeout(timer));
     };
-    // The route, or what keeps it back, may come at any time. To look costs servers a read: ever more rarely.
+    // The configuration can change at any time. Each check reads the databases, so back off.
     const checkSatisfiable = (pause: number) => {
       findUnsatisfiableReason().then((text) => {
         if (finished) return;
@@ -233,7 +230,7 @@ function waitForGoals(
   });
 }
 
-/** What is missing was said while it waited. */
+/** Prints the result. Unmet conditions were already logged. */
 function printResults(results: readonly WaitResult[], met: boolean, seconds: number): void {
   print(met ? `Reached after ${seconds.toFixed(1)} s:\n` : `Not reached after ${seconds.toFixed(1)} s.\n`);
   if (met) for (const { state, text } of results) if (state === "reached") print(`  ${toPrintable(text)}\n`);

@@ -1,5 +1,5 @@
-// `ovn-ic watch`: what changes, in words and with its cause, until it is told to end.
 
+import { requireKnownNames } from "../shared/names.ts";
 import { Command, InvalidArgumentError } from "commander";
 import type { ChangeEvent } from "#core/events/index";
 import { buildChangeEvents, CHANGE_TABLES, ChangeTracker, compareFleets } from "#core/events/index";
@@ -21,19 +21,19 @@ import { TerminationSignals } from "../shared/termination-signals.ts";
 import { RecordingWriter } from "./recorder.ts";
 
 interface WatchOptions extends EndpointOptions, EventPrinterOptions {
-  readonly since?: string;
+  readonly compare?: string;
   readonly record?: string;
   /** MiB. */
   readonly maxSize: number;
-  readonly keep: number;
+  readonly maxFiles: number;
 }
 
 export function watchCommand(): Command {
   const command = new Command("watch")
-    .option("--since <FILE>", "begin with what has changed since a snapshot, or FILE@TIME of a recording")
-    .option("--record <FILE>", "keep all that changes in a file, for `ovn-ic replay` and every --from")
-    .option("--max-size <MIB>", "begin a new file when it has grown so large", parsePositiveInteger, 100)
-    .option("--keep <N>", "keep so many files before it: FILE.1, FILE.2, ...", parsePositiveInteger, 5);
+    .option("--compare <FILE>", "First show the changes since a snapshot, or since FILE@TIME in a recording")
+    .option("--record <FILE>", "Record all changes, for use with replay and --from")
+    .option("--max-size <MIB>", "Rotate the recording at this size", parsePositiveInteger, 100)
+    .option("--max-files <N>", "Number of rotated recordings to keep", parsePositiveInteger, 5);
   return addEndpointOptions(addEventPrinterOptions(command)).action((options: WatchOptions) =>
     runSubcommand("watch", () => runWatch(options)),
   );
@@ -41,11 +41,11 @@ export function watchCommand(): Command {
 
 function parsePositiveInteger(text: string): number {
   const value = Number(text);
-  if (!Number.isSafeInteger(value) || value < 1) throw new InvalidArgumentError("It is a number from 1 on.");
+  if (!Number.isSafeInteger(value) || value < 1) throw new InvalidArgumentError("Expected a positive integer.");
   return value;
 }
 
-/** Milliseconds after which a recording notes that nothing has changed. */
+/** The interval between heartbeat entries in an idle recording. */
 const IDLE_INTERVAL_MS = 60_000;
 
 async function runWatch(options: WatchOptions): Promise<number> {
@@ -54,7 +54,7 @@ async function runWatch(options: WatchOptions): Promise<number> {
   try {
     const endpoints = resolveFleetEndpoints(options, process.env);
     const printer = new EventPrinter("watch", options, await selectPalette(process.stdout, process.env));
-    // A recording is to answer what nobody has asked yet.
+    // A recording needs all tables, because any command may read it later.
     const watcher = new FleetWatcher(
       clients.openAll(endpoints),
       options.record === undefined ? CHANGE_TABLES : undefined,
@@ -64,6 +64,7 @@ async function runWatch(options: WatchOptions): Promise<number> {
     const outages = new OutageEventSource(databases);
     await watcher.ready(signals.abortSignal);
     const fleet = monitor.fleet();
+    if (fleet.isAvailable("icSb")) requireKnownNames("zone", options.zone?.include, fleet.zones.keys());
     const tracker = new ChangeTracker(fleet);
     const recorder = createRecorder(options, monitor);
     await recorder?.startFile();
@@ -97,14 +98,14 @@ async function runWatch(options: WatchOptions): Promise<number> {
 }
 
 function createRecorder(
-  { record: file, maxSize, keep }: WatchOptions,
+  { record: file, maxSize, maxFiles: keep }: WatchOptions,
   monitor: FleetMonitor,
 ): RecordingWriter | null {
   return file === undefined ? null : new RecordingWriter({ file, keep, maxSize: maxSize * 2 ** 20 }, monitor);
 }
 
 async function listChangesSince(options: WatchOptions, now: FleetState): Promise<ChangeEvent[]> {
-  if (options.since === undefined) return [];
-  const before = await readFleet({ ...options, from: options.since, timeout: 0 }, process.env);
+  if (options.compare === undefined) return [];
+  const before = await readFleet({ ...options, from: options.compare, timeout: 0 }, process.env);
   return buildChangeEvents(compareFleets(before, now).differences, now, new Date().toISOString());
 }

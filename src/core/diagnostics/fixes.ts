@@ -88,7 +88,7 @@ export function syncOnceFix(zone: string): Fix {
 
 /** Lets a zone advertise again that was drained. */
 export function undrainFix(zone: string): Fix {
-  return { zone: null, argv: ["ovn-ic", "az", "drain", zone, "--undo"] };
+  return { zone: null, argv: ["ovn-ic", "az", "undrain", zone] };
 }
 
 /** Sets an option of a row in a zone's northbound database. */

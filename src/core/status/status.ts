@@ -391,7 +391,7 @@ function checkRouteOptionOff(
       state: "off",
       text: "drained: its routes are withdrawn",
       subject: nbGlobalRef(view),
-      fix: ["ovn-ic", "az", "drain", name, "--undo"],
+      fix: ["ovn-ic", "az", "undrain", name],
     };
   return {
     state: "off",

@@ -28,7 +28,7 @@ test("a file is applied, drift is noticed, and what is in it no more goes", asyn
   const file = join(createTempDirectory(), "ic.yaml");
   writeFileSync(file, MANIFEST);
   expect(await runOvnIc(sandbox, "apply", file, "--yes")).toMatchObject({ status: 0, stderr: "" });
-  const check = () => runOvnIc(sandbox, "apply", file, "--check");
+  const check = () => runOvnIc(sandbox, "apply", file, "--detect-drift");
   expect(await check()).toEqual({ stdout: "", stderr: "", status: 0 });
   await nbctl("az2", "lrp-del", "lrp-lr1-ts2");
   expect(await check()).toMatchObject({
@@ -63,7 +63,7 @@ zones: { az1: { ha_chassis_groups: { edge: { gw1: 5 } }, routers: { lr1: { trans
   });
   expect(await runOvnIc(sandbox, "detach", "az1/own", "ts2", "--yes")).toMatchObject({ status: 0 });
   expect(await apply(nothing, "--prune", "--yes")).toMatchObject({ status: 0, stderr: "" });
-  expect(await apply(nothing, "--prune", "--check")).toEqual({ stdout: "", stderr: "", status: 0 });
+  expect(await apply(nothing, "--prune", "--detect-drift")).toEqual({ stdout: "", stderr: "", status: 0 });
   expect(await selectRows(sandbox, "az1.nb", "HA_Chassis_Group", "name")).toEqual([]);
 });
 
@@ -73,7 +73,7 @@ test("what is exported is what there is; a mistake in a file is told with its pl
   const exported = await runOvnIc(sandbox, "export");
   const file = join(directory, "all.yaml");
   writeFileSync(file, exported.stdout);
-  expect(await runOvnIc(sandbox, "apply", file, "--check")).toEqual({ stdout: "", stderr: "", status: 0 });
+  expect(await runOvnIc(sandbox, "apply", file, "--detect-drift")).toEqual({ stdout: "", stderr: "", status: 0 });
   const wrong = join(directory, "wrong.yaml");
   writeFileSync(wrong, "version: 1\ntransit_switches:\n  ts1: { subnet: 1 }\n");
   expect(await runOvnIc(sandbox, "apply", wrong)).toEqual({
@@ -101,5 +101,5 @@ test("of two who apply a file at once one does it, and the other has nothing lef
     "ts5",
     "ts6",
   ]);
-  expect(await runOvnIc(sandbox, "apply", file, "--check")).toEqual({ stdout: "", stderr: "", status: 0 });
+  expect(await runOvnIc(sandbox, "apply", file, "--detect-drift")).toEqual({ stdout: "", stderr: "", status: 0 });
 });

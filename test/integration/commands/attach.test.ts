@@ -130,7 +130,7 @@ test("20 callers at once get 20 addresses, and each its own again", async () => 
   ]);
   const callers = Array.from({ length: 20 }, (_, i) => `caller ${i}`);
   const ask = () =>
-    Promise.all(callers.map((caller) => runOvnIc(sandbox, "ipam", "next", "ts1", "--for", caller)));
+    Promise.all(callers.map((caller) => runOvnIc(sandbox, "ipam", "next", "ts1", "--owner", caller)));
   const answers = await ask();
   expect(new Set(answers.map(({ stdout }) => stdout)).size).toBe(20);
   expect(answers.every(({ status }) => status === 0)).toBe(true);
@@ -157,7 +157,7 @@ test("what can't be done is said in one line, and nothing is written", async () 
       /^ovn-ic attach: there is no transit switch ts1: .*\n$/,
     );
   expect(await output("attach", "lr9", "ts1")).toBe(
-    "ovn-ic attach: no zone has a router lr9: there are az1, az2\n",
+    "ovn-ic attach: unknown router \"lr9\"\nhint: searched zones az1, az2\n",
   );
   await sandbox.run("ovn-nbctl", ["lr-add", "lr1"], "az2");
   expect(await output("attach", "lr1", "ts1")).toBe(
@@ -165,7 +165,7 @@ test("what can't be done is said in one line, and nothing is written", async () 
   );
   expect(await output("attach", "az1/lr9", "ts1", "--yes")).toMatch(/^ovn-ic attach: there is no .*\n$/);
   expect(await output("attach", "az9/lr1", "ts1", "--yes")).toMatch(
-    /^ovn-ic attach: nobody said where the databases of zone az9 are: .*\n$/,
+    /^ovn-ic attach: unknown zone "az9"\nhint: .*--az az9,nb=REMOTES\n$/,
   );
   expect(await output("attach", "az1/lr1", "ts1", "--address=10.0.0.1")).toContain(
     "10.0.0.1 is no address with a length",

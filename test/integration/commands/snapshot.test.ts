@@ -73,12 +73,12 @@ test("a file that is there stays; one that is none is an error; tables of one ca
   writeFileSync(file, "mine\n");
   const again = await runOvnIc(sandbox, "snapshot", "save", file);
   expect(again).toMatchObject({ status: 1, stdout: "" });
-  expect(again.stderr).toBe(`ovn-ic snapshot save: ${file}: it is there already: --force writes over it\n`);
+  expect(again.stderr).toBe(`ovn-ic snapshot save: ${file} already exists; use --overwrite to replace it\n`);
   expect(readFileSync(file, "utf8")).toBe("mine\n");
   const none = await runOvnIc(sandbox, "status", "--from", file);
   expect(none).toMatchObject({ status: 1, stdout: "" });
   expect(none.stderr).toMatch(/^ovn-ic status: .*a\.snap: it is no snapshot, or cut off \(.*\)\n$/);
-  expect(await runOvnIc(sandbox, "snapshot", "save", "--force", file)).toMatchObject({ status: 0 });
+  expect(await runOvnIc(sandbox, "snapshot", "save", "--overwrite", file)).toMatchObject({ status: 0 });
   parseJsonOutput((await runOvnIc(sandbox, "snapshot", "show", file, "--json")).stdout);
   const shown = await runOvnIc(sandbox, "snapshot", "show", file);
   expect(shown.stdout).toMatch(/^Taken 20\S+Z, SHA-256 [0-9a-f]{64}\n\nZONE +DATABASE +SCHEMA +FROM +ROWS\n/);

@@ -65,7 +65,7 @@ test("without a global database no zone is said to be in order", async () => {
 });
 
 test.each<[what: string, args: string[], said: RegExp]>([
-  ["a zone that there isn't", ["status", "az9"], /there is no zone az9: there are az1/],
+  ["a zone that there isn't", ["status", "az9"], /unknown zone "az9"\nhint: did you mean "az1"/],
   ["a zone without databases", ["status", "--az", "az1"], /--az az1: it names no database: it is NAME,nb=/],
   ["a remote that is none", ["status", "--az", "az1,nb=nix"], /nix/],
   [

@@ -53,7 +53,7 @@ describe("six zones on five transit switches", () => {
     expect(await runTopologyFromSnapshot("--zone", "rom1")).toMatchObject({
       status: 1,
       stdout: "",
-      stderr: expect.stringMatching(/^ovn-ic topology: there is no zone rom1: there are ams1, /),
+      stderr: expect.stringMatching(/^ovn-ic topology: unknown zone "rom1"\nhint: expected one of ams1, /),
     });
     expect((await runTopologyFromSnapshot("--compare", demoFleet.snapshot)).stderr).toMatch(
       /--compare needs --format html or json/,

@@ -99,14 +99,14 @@ test("a database that can't be read is named, and no verdict", async () => {
 
 test.each<[what: string, args: string[], said: RegExp]>([
   ["nothing", [], /nothing to wait for: name a zone, or use --all/],
-  ["a route of no zone", ["--route=10.0.0.0/8"], /--route 10\.0\.0\.0\/8: it is PREFIX@ZONE/],
+  ["a route of no zone", ["--route=10.0.0.0/8"], /--route 10\.0\.0\.0\/8: expected PREFIX@ZONE/],
   [
     "a route of a zone that nobody knows",
     ["--route=10.0.0.0/8@az9"],
-    /nobody said where .* zone az9 are: --az az9,nb=/,
+    /unknown zone "az9"\nhint: .*--az az9,nb=/,
   ],
   ["a route to what is no network", ["--route=ten@az1"], /--route ten@az1: ten is no address or prefix/],
-  ["--except a zone that there isn't", ["--all", "--except=az9"], /--except az9: there is no such zone/],
+  ["--except a zone that there isn't", ["--all", "--except=az9"], /unknown zone "az9"/],
   ["--except without --all", ["--except=az1"], /--except leaves a zone out of --all/],
 ])("%s: an error, status 1", async (_, args, output) => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });

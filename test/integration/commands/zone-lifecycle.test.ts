@@ -19,14 +19,14 @@ test("a zone is drained, comes back, is drained and decommissioned; others have 
   });
   expect(await listLearnedRoutes(sandbox, "az1")).toEqual([]);
   expect((await runOvnIc(sandbox, "route", "explain", "10.0.2.0/24")).stdout).toContain(
-    "Next, in az2: ovn-ic az drain az2 --undo\n",
+    "Next, in az2: ovn-ic az undrain az2\n",
   );
   expect(await az("safe-to-remove", "az2")).toEqual({
     status: 0,
     stdout: "Nothing depends on az2.\n",
     stderr: "",
   });
-  expect(await az("drain", "az2", "--undo", "--yes")).toMatchObject({ status: 0 });
+  expect(await az("undrain", "az2", "--yes")).toMatchObject({ status: 0 });
   expect(await az("drain", "az2", "--yes")).toMatchObject({ status: 0 });
   expect(await az("decommission", "az2", "--yes")).toMatchObject({
     status: 1,
@@ -50,7 +50,7 @@ test("a command that fails while it is connecting ends", async () => {
   const args = ["az", "rename", "az2", "rome", "--dry-run", `--az=az1,nb=${nb},sb=${sb}`];
   expect(await runProgram([...OVN_IC_COMMAND, ...args], environment)).toMatchObject({
     status: 1,
-    stderr: expect.stringContaining("nobody said where the databases of zone az2 are"),
+    stderr: expect.stringContaining('unknown zone "az2"'),
   });
 });
 

@@ -122,9 +122,9 @@ test("a sandbox killed by SIGKILL takes its servers with it; --stop removes the 
 test("sandbox --keep returns, --env tells how to reach it, --stop ends it", async () => {
   const kept = await runSandbox(
     "--keep",
-    "--az",
+    "--zone",
     "north",
-    "--az",
+    "--zone",
     "south",
     "--controller",
     "south=c",
@@ -162,7 +162,7 @@ test("sandbox --keep returns, --env tells how to reach it, --stop ends it", asyn
 
 test("sandbox --stop ends daemons, too, that were started in a zone, and nothing else that runs there", async () => {
   const dir = createTestDirectory();
-  const kept = await runSandbox("--keep", "--dir", dir, "--az", "az1", "--no-northd");
+  const kept = await runSandbox("--keep", "--dir", dir, "--zone", "az1", "--no-northd");
   const ovnIc = programShellCommand("ovn-ic");
   const pids = await runInShell(
     kept.stdout,
@@ -183,13 +183,13 @@ test("sandbox --stop ends daemons, too, that were started in a zone, and nothing
 
 test("sandbox --stop ends one that is in the foreground elsewhere, and one whose processes are stopped", async () => {
   const one = createTestDirectory();
-  const { ended } = await startForeground("--dir", one, "--az", "az1");
+  const { ended } = await startForeground("--dir", one, "--zone", "az1");
   expect((await runSandbox("--stop", one)).status).toBe(0);
   expect((await ended).status).toBe(0);
   expect(readdirSync(one)).toEqual([]);
 
   const two = createTestDirectory();
-  await runSandbox("--keep", "--dir", two, "--az", "az1", "--no-northd");
+  await runSandbox("--keep", "--dir", two, "--zone", "az1", "--no-northd");
   for (const { pid } of findProcessesUnder(two)) process.kill(pid, "SIGSTOP");
   expect((await runSandbox("--stop", two)).status).toBe(0);
   expect(findProcessesUnder(two)).toEqual([]);
@@ -216,13 +216,13 @@ test("a command runs in the sandbox, which lasts as long as the command", async 
   const dir = createTestDirectory();
   const command =
     'echo "$OVN_IC_NB_DB"; ovn-ic-nbctl ts-add ts1; OVN_NB_DB=$OVN_NB_DB_b ovn-nbctl get NB_Global . name; exit 5';
-  const outcome = await runSandbox("--dir", dir, "--az", "a", "--az", "b", "--", "sh", "-c", command);
+  const outcome = await runSandbox("--dir", dir, "--zone", "a", "--zone", "b", "--", "sh", "-c", command);
   expect(outcome).toMatchObject({ status: 5, stdout: `unix:${dir}/ic/ovn_ic_nb_db.sock\nb\n` });
   expect(readdirSync(dir)).toEqual([]);
-  expect(await runSandbox("--dir", dir, "--az", "a", "--", "/no/such/program")).toMatchObject({
+  expect(await runSandbox("--dir", dir, "--zone", "a", "--", "/no/such/program")).toMatchObject({
     status: 127,
   });
-  expect(await runSandbox("--dir", dir, "--az", "a", "--", "sh", "-c", "kill -9 $$")).toMatchObject({
+  expect(await runSandbox("--dir", dir, "--zone", "a", "--", "sh", "-c", "kill -9 $$")).toMatchObject({
     status: 137,
   });
   expect(readdirSync(dir)).toEqual([]);
@@ -232,7 +232,7 @@ test("in_AZ is a program in every form: for a command, its children, a shell, an
   const name = "get NB_Global . name";
   const command = `in_eu_west_1 ovn-nbctl ${name}; env in_b ovn-nbctl ${name}; in_b sh -c 'echo "$OVN_RUNDIR"'`;
   const dir = createTestDirectory();
-  const zones = ["--dir", dir, "--az", "eu-west.1", "--az", "b", "--no-northd"];
+  const zones = ["--dir", dir, "--zone", "eu-west.1", "--zone", "b", "--no-northd"];
   const expected = `eu-west.1\nb\n${dir}/b\n`;
   expect(await runSandbox(...zones, "--", "sh", "-c", command)).toMatchObject({
     status: 0,
@@ -264,7 +264,7 @@ test("a sandbox that is started from the environment of another one does not tak
   const env = { ...process.env, PATH, OVN_IC_SANDBOX: other, OVN_NB_DB: "unix:/nix", OVN_RUNDIR: other };
   const inside = 'echo "$PATH" | cut -d: -f1';
   const dir = createTestDirectory();
-  expect(await runSandboxWithEnv(env, "--dir", dir, "--az", "a", "--", "sh", "-c", inside)).toMatchObject({
+  expect(await runSandboxWithEnv(env, "--dir", dir, "--zone", "a", "--", "sh", "-c", inside)).toMatchObject({
     status: 0,
     stdout: `${join(dir, "az-bin")}\n`,
   });
@@ -282,7 +282,7 @@ test("commands in a sandbox ask no daemon of somebody else's databases", async (
   expect(
     await runSandboxWithEnv(
       { ...process.env, ...nowhere },
-      "--az",
+      "--zone",
       "a",
       "--",
       "sh",
@@ -300,11 +300,11 @@ test("a controller in a sandbox asks which zone, and never takes the one that th
     "sync --ovnsb-db=$OVN_SB_DB_a",
   ].map((args) => `${program} ${args}; `);
   const named = `in_a ${program} sync --quiet && OVN_RUNDIR=$OVN_RUNDIR_a ${program} sync --quiet && echo synced`;
-  const zones = ["--no-northd", "--az", "a"];
+  const zones = ["--no-northd", "--zone", "a"];
   const { stderr, stdout } = await runSandboxWithEnv(
     env,
     ...zones,
-    "--az",
+    "--zone",
     "b",
     "--",
     "sh",
@@ -323,7 +323,7 @@ test("a controller in a sandbox asks which zone, and never takes the one that th
 test("what a program of a sandbox that fails has said is shown, and the log of what it waited for", async () => {
   const run = (script: string) => {
     const PATH = createStubPath(createTestDirectory(), { "ovn-nbctl": script });
-    return runSandboxWithEnv({ ...process.env, PATH }, "--az", "a", "--", "true");
+    return runSandboxWithEnv({ ...process.env, PATH }, "--zone", "a", "--", "true");
   };
   const told = (how: string) =>
     new RegExp(`^ovn-ic: \\S+ovn-nbctl .* --wait=sb sync: ${how}\na/northd is up. The end of its log:\n`);
@@ -360,7 +360,7 @@ test("wrong options of a sandbox are errors with a status of 1, without a stack 
     [["--controller", "az9=c"], "ovn-ic: --controller az9=c: there is no AZ az9"],
     [["--stop", join(file, "..")], "not written by this program"],
     [["--stop", "/a", "--env", "/b"], "cannot be used with"],
-    [["--keep", "--", "true"], "--keep and a COMMAND exclude each other"],
+    [["--keep", "--", "true"], "--keep cannot be used with a COMMAND"],
     [["--example", "--controller", "az1=none"], "--example needs a controller in each AZ"],
     [["--example", "--no-northd"], "cannot be used with"],
     [["--no-such-option"], "unknown option '--no-such-option'"],

@@ -93,11 +93,11 @@ test("the directory of a sandbox in use is refused, and its sandbox goes on", as
 });
 
 test.each([
-  [{ azs: ["a/b"] }, '--az a/b: the name is also that of a directory: use letters, digits, "_", "." and "-"'],
-  [{ azs: ["ic"] }, "--az ic: the name is also that of a directory"],
-  [{ azs: [".."] }, "--az ..: the name is also that of a directory"],
-  [{ azs: ["a", "a"] }, "--az a: given twice"],
-  [{ azs: ["a.b", "a-b"] }, "--az a-b: shell variables end in _a_b for this AZ and for a.b: rename one"],
+  [{ azs: ["a/b"] }, '--zone a/b: the name is also that of a directory: use letters, digits, "_", "." and "-"'],
+  [{ azs: ["ic"] }, "--zone ic: the name is also that of a directory"],
+  [{ azs: [".."] }, "--zone ..: the name is also that of a directory"],
+  [{ azs: ["a", "a"] }, "--zone a: given twice"],
+  [{ azs: ["a.b", "a-b"] }, "--zone a-b: shell variables end in _a_b for this AZ and for a.b: rename one"],
   [{ azs: [] }, "a sandbox needs at least one AZ"],
   [{ controllers: new Map([["az3", "c"]]) }, "--controller az3=c: there is no AZ az3"],
   [{ controllers: new Map([["az1", "builtin"]]) }, "ovnIc"],

@@ -1,5 +1,5 @@
-// The zone whose own databases a command writes to.
 
+import { createUnconfiguredZoneError } from "../databases/endpoints.ts";
 import type { DatabaseSelection } from "#core/state/table-selection";
 import type { Environment } from "#core/util/default-remotes";
 import type { ClientPool } from "../databases/client-pool.ts";
@@ -9,11 +9,11 @@ import type { OpenDatabase } from "./open-database.ts";
 import { openDatabase } from "./open-database.ts";
 
 /**
- * Opens a zone's northbound database.
+ * Opens a zone's NB.
  *
- * @param name null: the one that the environment leads to
- * @param alternateName a name that it may have by now
- * @throws CommandError if nobody said where it is, or it is another zone's
+ * @param name the zone, or null for the local zone
+ * @param alternateName another accepted name, for a rename that may already be done
+ * @throws CommandError if the zone is not configured or the database belongs to another zone
  */
 export async function openZoneNb(
   clients: ClientPool,
@@ -23,24 +23,21 @@ export async function openZoneNb(
   timeout: number,
   alternateName: string | null = name,
 ): Promise<OpenDatabase<"nb">> {
-  // The environment knows one zone, and not its name.
+  // The local zone has no configured name.
   const endpoint = zones.find((zone) => zone.name === name) ?? zones.find((zone) => zone.name === null);
-  if (endpoint?.nb == null)
-    throw new CommandError(
-      `nobody said where the databases of zone ${name ?? ""} are: --az ${name ?? "ZONE"},nb=REMOTES does`,
-    );
+  if (endpoint?.nb == null) throw createUnconfiguredZoneError(name ?? "", zones);
   const rows = await openDatabase(clients, "nb", endpoint.nb, { ...tables, NB_Global: true }, timeout);
   const own = [...rows.table("NB_Global")][0]?.name ?? "";
   if (endpoint.name === null && name !== null && own !== name && own !== alternateName)
-    throw new CommandError(`the database at ${endpoint.nb.remotes} is that of zone "${own}", not of ${name}`);
+    throw new CommandError(`the database at ${endpoint.nb.remotes} belongs to zone "${own}", not "${name}"`);
   return rows;
 }
 
 /**
- * The zone that somebody means who names none: the one that the environment leads to, as `in_az1` has it, the
- * only one that is known, or the only one that has a router, or a switch, of that name.
+ * Selects the zone for a router given without one: the zone of `$OVN_NB_DB`, else the only configured zone,
+ * else the only zone with a router or switch of that name.
  *
- * @throws CommandError
+ * @throws CommandError if no zone or several zones match
  */
 export async function inferZone(
   router: string,
@@ -56,7 +53,7 @@ export async function inferZone(
   if (only !== undefined && zones.length === 1) return only;
   if (zones.length === 0)
     throw new CommandError(
-      "nobody said where a zone's databases are: OVN_NB_DB or --az ZONE,nb=REMOTES does",
+      "no zone is configured\nhint: set OVN_NB_DB, create a config file or pass --az ZONE,nb=REMOTES",
     );
   const having = await Promise.all(zones.map((zone) => hasRouterOrSwitch(zone, router, clients, timeout)));
   const found = zones.filter((_, i) => having[i]);
@@ -65,14 +62,14 @@ export async function inferZone(
   const names = (some: readonly ZoneEndpoints[]) => some.map(({ name }) => name ?? "?").join(", ");
   throw new CommandError(
     found.length === 0
-      ? `no zone has a router ${router}: there are ${names(zones)}`
-      : `in which zone? ${router} is in ${names(found)}: write ZONE/ROUTER`,
+      ? `unknown router "${router}"\nhint: searched zones ${names(zones)}`
+      : `router ${router} exists in several zones: ${names(found)}\nhint: use ZONE/ROUTER`,
   );
 }
 
 const NAME_COLUMNS = { Logical_Router: ["name"], Logical_Switch: ["name"] } as const;
 
-/** @throws CommandError if it can't be told: then it may be this one that is meant. */
+/** @throws CommandError if the zone is unreadable, because it could be the intended one */
 async function hasRouterOrSwitch(
   { nb }: ZoneEndpoints,
   name: string,

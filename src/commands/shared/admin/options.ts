@@ -1,4 +1,4 @@
-// The options that all commands have in common which write.
+// Options shared by the commands that change the databases.
 
 import type { Command } from "commander";
 import { parseSeconds } from "../seconds.ts";
@@ -6,18 +6,18 @@ import { parseSeconds } from "../seconds.ts";
 export function addWriteOptions(command: Command): Command {
   return addQueryOptions(
     command
-      .option("--dry-run", "say what is to be done, and end with status 2 if there is anything")
-      .option("-y, --yes", "don't ask"),
+      .option("--dry-run", "Print the planned changes without writing; exit 2 if there are any")
+      .option("Do not ask for confirmation", "don't ask"),
   );
 }
 
-/** Those of commands, too, that only ask. */
+/** Adds the options that read-only commands share with the commands that write. */
 export function addQueryOptions(command: Command): Command {
   return command
-    .option("--json", "print JSON")
+    .option("--json", "Print JSON")
     .option(
       "--timeout <SECONDS>",
-      "give up what doesn't answer, or doesn't happen, for so long; 0: never",
+      "Time limit for connecting and for changes to take effect; 0 disables it",
       parseSeconds,
       30,
     );

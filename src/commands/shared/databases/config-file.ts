@@ -1,6 +1,6 @@
-// Where zones are, as a file says it: a config of ours (config.toml), which a sandbox makes of itself too.
+// The config file: see ovn-ic-config(5).
 
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
 import type { TlsOptions } from "ovsdb-client-ts";
@@ -10,7 +10,7 @@ import { describeErrno } from "#core/util/system-error";
 import { setTlsOption, TLS_OPTIONS } from "../index.ts";
 import { resolveRemotePaths } from "../remotes.ts";
 
-/** A database's server, and how it is to be spoken to. */
+/** The remotes and TLS settings of a database. */
 export interface DatabaseEndpoint {
   readonly remotes: string;
   readonly tls: TlsOptions;
@@ -27,20 +27,26 @@ export interface FleetConfig {
 
 export const EMPTY_CONFIG: FleetConfig = { icNb: null, icSb: null, zones: new Map() };
 
-/** A config that can't be used. */
+/** An unreadable or invalid config file. */
 export class ConfigError extends Error {}
 
-/** The file that is read if nobody names one. */
-export function getDefaultConfigPath(environment: Environment): string {
-  const directory = environment.XDG_CONFIG_HOME || join(homedir(), ".config");
-  return environment.OVN_IC_CONFIG || join(directory, "ovn-ic", "config.toml");
+const SYSTEM_CONFIG_PATH = "/etc/ovn/ovn-ic.toml";
+
+/**
+ * Returns the config file to use without `--config`: `$OVN_IC_CONFIG`, the user's file or the system-wide
+ * file. If neither file exists, returns the user's path.
+ */
+export function getDefaultConfigPath(environment: Environment, systemPath = SYSTEM_CONFIG_PATH): string {
+if (environment.OVN_IC_CONFIG) return environment.OVN_IC_CONFIG;
+const userPath = join(environment.XDG_CONFIG_HOME || join(homedir(), ".config"), "ovn-ic", "config.toml");
+return [userPath, systemPath].find(existsSync) ?? userPath;
 }
 
 /**
- * Reads a config.
+ * Reads a config file.
  *
- * @param required whether it must be there: the default one need not.
- * @throws ConfigError with the file's name, and the line of what is wrong, as far as that is known.
+ * @param required whether a missing file is an error
+ * @throws ConfigError with the path and, for syntax errors, the line number
  */
 export function readConfig(path: string, required: boolean): FleetConfig {
   let text: string;
@@ -65,9 +71,7 @@ function isFileNotFound(error: unknown): boolean {
 
 type TomlTable = Readonly<Record<string, unknown>>;
 
-/**
- * Looks at what the file says; a word that nothing stands for is a mistake that somebody wants to know of.
- */
+/** Validates the parsed TOML. Unknown keys are errors, so that typos do not go unnoticed. */
 class ConfigParser {
   readonly #directory: string;
 
@@ -107,7 +111,7 @@ class ConfigParser {
     return { nb: endpoint("nb"), sb: endpoint("sb") };
   }
 
-  /** By the names of the options. */
+  /** Parses a TLS table, whose keys are the names of the command-line options. */
   #parseTls(where: string, table: TomlTable): TlsOptions {
     this.#checkKeys(
       where,
@@ -127,8 +131,8 @@ class ConfigParser {
   #checkKeys(where: string, table: TomlTable, known: readonly string[]): void {
     const unknown = Object.keys(table).find((name) => !known.includes(name));
     if (unknown === undefined) return;
-    const endpoint = where === "" ? "" : `in [${where}] `;
-    throw new ConfigError(`${endpoint}"${unknown}" is nothing that is known there: ${known.join(", ")}`);
+    const location = where === "" ? "" : ` in [${where}]`;
+    throw new ConfigError(`unknown key "${unknown}"${location}; expected one of ${known.join(", ")}`);
   }
 
   #expectTable(where: string, value: unknown): TomlTable {
@@ -139,6 +143,6 @@ class ConfigParser {
 
   #expectString(where: string, value: unknown): string {
     if (typeof value === "string" && value !== "") return value;
-    throw new ConfigError(`${where} must be a text`);
+    throw new ConfigError(`${where} must be a non-empty string`);
   }
 }

@@ -1,5 +1,7 @@
 // Resolves database endpoints from the options, the config file and the environment.
 
+import { findClosestMatch } from "#core/util/nearest";
+import { toPrintable } from "#core/util/printable";
 import { existsSync } from "node:fs";
 import type { Command } from "commander";
 import { ConnectionError, parseRemotes } from "ovsdb-client-ts";
@@ -76,6 +78,14 @@ export function resolveFleetEndpoints(options: EndpointOptions, environment: Env
     icSb: resolveIcEndpoint("icSb", options.icSbDb),
     zones: all.map(({ name, nb, sb }) => ({ name, nb: nb && complete(nb), sb: sb && complete(sb) })),
   };
+}
+
+/** Creates the error for a zone whose NB has no configured endpoint. */
+export function createUnconfiguredZoneError(name: string, zones: readonly ZoneEndpoints[]): CommandError {
+  const closest = findClosestMatch(name, zones.flatMap((zone) => (zone.nb && zone.name) ?? []));
+  const suggestion = closest === undefined ? "" : `did you mean "${closest}"? Otherwise `;
+  const hint = `${suggestion}add it to the config file or pass --az ${name},nb=REMOTES`;
+  return new CommandError(`unknown zone "${toPrintable(name)}"\nhint: ${toPrintable(hint)}`);
 }
 
 /** @throws CommandError */

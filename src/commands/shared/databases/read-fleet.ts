@@ -1,4 +1,3 @@
-// Reading all that a command looks at: live, or from a file.
 
 import type { Command } from "commander";
 import type { DatabaseName } from "#core/model/index";
@@ -21,16 +20,16 @@ export interface FleetOptions extends EndpointOptions {
   readonly timeout: number;
 }
 
-/** Adds what says where to read. */
+/** Adds the options that select the data source. With `live`, `--from` is omitted. */
 export function addFleetOptions(command: Command, live = false): Command {
   if (!live)
     command.option(
       "--from <FILE>",
-      "a snapshot or a recording, or FILE@TIME of one, instead of live databases",
+      "Read a snapshot, a recording or FILE@TIME instead of the live databases",
     );
   command.option(
     "--timeout <SECONDS>",
-    "give up a server that doesn't answer for so long; 0: never",
+    "Connection timeout; 0 disables it",
     parseSeconds,
     30,
   );
@@ -38,11 +37,11 @@ export function addFleetOptions(command: Command, live = false): Command {
 }
 
 /**
- * Reads all that can be read.
+ * Reads all databases, live or from a file. Unreadable databases are marked as such in the result.
  *
- * @param tables what is needed. Default: all.
- * @param before what was read before: who did not answer then is not waited for again
- * @throws CommandError for what somebody typed or wrote into a config, and for a file that is no snapshot
+ * @param tables the tables to read; default: all
+ * @param before an earlier result; databases that were unreadable in it are not retried
+ * @throws CommandError if an option, the config file or the snapshot is invalid
  */
 export async function readDatabases(
   options: FleetOptions,
@@ -84,9 +83,9 @@ export async function readDatabases(
 }
 
 /**
- * The same, ready for questions. Its rows are there once only: what the servers said is let go.
+ * Like `readDatabases`, but returns an indexed `FleetState` and releases the raw rows.
  *
- * @throws CommandError as `readDatabases`, and for what is no database of OVN
+ * @throws CommandError also if a database does not have an OVN schema
  */
 export async function readFleet(
   options: FleetOptions,
@@ -102,7 +101,7 @@ export function buildFleetState(dumps: FleetDumps): FleetState {
     return new FleetState(dumps);
   } catch (error) {
     throw new CommandError(
-      `what was read is no OVN database: ${error instanceof Error ? error.message : error}`,
+      `not a valid OVN database: ${error instanceof Error ? error.message : error}`,
     );
   }
 }

@@ -1,4 +1,3 @@
-// Writing a snapshot: all that can be read, whole or not at all.
 
 import type { DumpResult } from "#core/state/database-dump";
 import { isDatabaseDump } from "#core/state/database-dump";
@@ -14,15 +13,15 @@ import type { FleetOptions } from "./read-fleet.ts";
 import { readDatabases } from "./read-fleet.ts";
 
 export interface SaveSnapshotOptions extends FleetOptions {
-  readonly force?: boolean;
+  readonly overwrite?: boolean;
 }
 
 /**
- * Reads what can be read, and writes it to a file.
+ * Saves all readable databases to a file, atomically.
  *
- * @param command what somebody has typed for it, for messages.
- * @param report what is to be said besides of what was read.
- * @returns the exit status: not all could be read is something that was found.
+ * @param command the subcommand's name, for messages
+ * @param report produces additional reports to store with the databases
+ * @returns the exit status: 1 if a database is missing from the snapshot
  */
 export async function saveSnapshot(
   command: string,
@@ -30,18 +29,18 @@ export async function saveSnapshot(
   options: SaveSnapshotOptions,
   report?: (dumps: FleetDumps) => Promise<SnapshotReports>,
 ): Promise<number> {
-  checkOverwrite(file, options.force === true);
+  checkOverwrite(file, options.overwrite === true);
   const dumps = await readDatabases(options, process.env);
   const unreachable = flattenDumps(dumps).filter(([, dump]) => !isDatabaseDump(dump));
   for (const [zone, dump] of unreachable) {
     if (!isDatabaseDump(dump))
       writeEscaped(
         2,
-        `ovn-ic ${command}: ${formatDatabaseName(zone, dump)} is left out: ${toPrintable(dump.reason)}\n`,
+        `ovn-icctl ${command}: cannot read ${formatDatabaseName(zone, dump)}: ${toPrintable(dump.reason)}\n`,
       );
   }
   const successfulDumps = [...iterateDumps(dumps)];
-  if (successfulDumps.length === 0) throw new CommandError("no database could be read: nothing is written");
+  if (successfulDumps.length === 0) throw new CommandError("cannot read any database; no file was written");
   const reports = await report?.(dumps);
   const bytes = await writeSnapshot(dumps, new Date().toISOString(), reports);
   writeFileAtomically(file, bytes);
@@ -49,7 +48,7 @@ export async function saveSnapshot(
   print(
     `${toPrintable(file)}: ${successfulDumps.length} databases${also}, ${Math.ceil(bytes.length / 1024)} KiB\n`,
   );
-  return unreachable.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.findings;
+  return unreachable.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.unknown;
 }
 
 export function flattenDumps({ icNb, icSb, zones }: FleetDumps): (readonly [string | null, DumpResult])[] {
@@ -58,5 +57,6 @@ export function flattenDumps({ icNb, icSb, zones }: FleetDumps): (readonly [stri
 }
 
 function formatDatabaseName(zone: string | null, { database }: DumpResult): string {
-  return zone === null ? database : `${database} of ${toPrintable(zone)}`;
+  const name = { icNb: "IC-NB", icSb: "IC-SB", nb: "the NB", sb: "the SB" }[database];
+  return zone === null ? name : `${name} of zone ${toPrintable(zone)}`;
 }

@@ -4,23 +4,30 @@ import { toPrintable } from "#core/util/printable";
 import { writeEscaped } from "../index.ts";
 import { EXIT_STATUS } from "../output.ts";
 
+type ZoneList = Pick<FleetDumps, "zones">;
+
 /**
- * Names on standard error each configured zone database that could not be read. Databases without a
- * configured endpoint are outside the command's scope and are ignored.
+ * Describes each configured zone database that could not be read. Databases without a configured endpoint are
+ * outside a command's scope and are ignored.
+ */
+export function listUnreadableZoneDatabases({ zones }: ZoneList): string[] {
+  return zones.flatMap(({ name, nb, sb }) =>
+    [nb, sb].flatMap((dump) => {
+      if (isDatabaseDump(dump) || dump.remote === null) return [];
+      const zone = name === null ? "the local zone" : `zone ${name}`;
+      return `cannot read the ${dump.database.toUpperCase()} of ${zone}: ${dump.reason}`;
+    }),
+  );
+}
+
+/**
+ * Names the unreadable zone databases on standard error.
  *
  * @param status the exit status that the command's result alone would give
  * @returns `status`, or 1 instead of 0 if the result is incomplete
  */
-export function reportUnreadableZones(command: string, { zones }: Pick<FleetDumps, "zones">, status: number): number {
-  let isComplete = true;
-  for (const { name, nb, sb } of zones) {
-    for (const dump of [nb, sb]) {
-      if (isDatabaseDump(dump) || dump.remote === null) continue;
-      isComplete = false;
-      const zone = name === null ? "the local zone" : `zone ${name}`;
-      const problem = `cannot read the ${dump.database.toUpperCase()} of ${zone}: ${dump.reason}`;
-      writeEscaped(2, `ovn-icctl ${command}: ${toPrintable(problem)}\n`);
-    }
-  }
-  return isComplete || status !== EXIT_STATUS.ok ? status : EXIT_STATUS.unknown;
+export function reportUnreadableZones(command: string, dumps: ZoneList, status: number): number {
+  const problems = new Set(listUnreadableZoneDatabases(dumps));
+  for (const problem of problems) writeEscaped(2, `ovn-icctl ${command}: ${toPrintable(problem)}\n`);
+  return problems.size > 0 && status === EXIT_STATUS.ok ? EXIT_STATUS.unknown : status;
 }

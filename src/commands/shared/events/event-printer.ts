@@ -23,11 +23,11 @@ export interface EventPrinterOptions extends EventFilterOptions {
 /** Adds the filter and output options of `EventPrinterOptions`. */
 export function addEventPrinterOptions(command: Command): Command {
   return addEventFilterOptions(command)
-    .option("-v, --verbose", "each of many changes that happen at once")
-    .option("--json", "print a line of JSON for each change")
+    .option("-v, --verbose", "Show every change instead of summarizing bursts")
+    .option("--json", "Print JSON, one line per change")
     .option(
       "--half-life <SECONDS>",
-      "forget so slowly that something comes and goes; 0: tell it all",
+      "Flap dampening half-life; 0 disables it",
       parseSeconds,
       60,
     );

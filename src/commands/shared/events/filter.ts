@@ -1,4 +1,3 @@
-// Which changes somebody wants to hear of.
 
 import type { Command } from "commander";
 import { InvalidArgumentError } from "commander";
@@ -7,7 +6,7 @@ import { RESOURCE_KIND_NAMES } from "#core/events/index";
 import type { Prefix } from "#core/net/prefix";
 import { parsePrefix, prefixContains } from "#core/net/prefix";
 
-/** One of `include`, if there are any, and none of `exclude`. */
+/** A value matches if it is in `include` (or `include` is empty) and not in `exclude`. */
 interface IncludeExclude<T> {
   readonly include: readonly T[];
   readonly exclude: readonly T[];
@@ -24,33 +23,33 @@ export function addEventFilterOptions(command: Command): Command {
   return command
     .option(
       "--zone <ZONES>",
-      "changes of these zones only; of all but one: !ZONE",
+      "Only these zones; repeatable, comma-separated; !ZONE excludes a zone",
       createFilterParser(String),
     )
-    .option("--switch <SWITCHES>", "on these transit switches only, or !SWITCH", createFilterParser(String))
+    .option("--switch <SWITCHES>", "Only these transit switches; !SWITCH excludes a switch", createFilterParser(String))
     .option(
       "--prefix <PREFIXES>",
-      "of routes within these prefixes only, or !PREFIX",
+      "Only routes within these prefixes; !PREFIX excludes a prefix",
       createFilterParser(parsePrefixArgument),
     )
     .option(
       "--kind <KINDS>",
-      `of these kinds only, or !KIND: ${KINDS.join(", ")}`,
+      `Only these kinds of change; !KIND excludes a kind. Kinds: ${KINDS.join(", ")}`,
       createFilterParser(parseKindArgument),
     );
 }
 
-/** As they are typed. */
+/** The resource kinds as spelled on the command line. */
 const KINDS: readonly string[] = RESOURCE_KIND_NAMES.map((name) => name.replaceAll(" ", "-"));
 
 function parseKindArgument(text: string): string {
-  if (!KINDS.includes(text)) throw new InvalidArgumentError(`${text} is none of ${KINDS.join(", ")}.`);
+  if (!KINDS.includes(text)) throw new InvalidArgumentError(`Unknown kind ${text}. Valid kinds are ${KINDS.join(", ")}.`);
   return text.replaceAll("-", " ");
 }
 
 function parsePrefixArgument(text: string): Prefix {
   const prefix = parsePrefix(text);
-  if (prefix === null) throw new InvalidArgumentError(`${text} is no prefix, as 10.0.0.0/8 is.`);
+  if (prefix === null) throw new InvalidArgumentError(`${text} is not a valid prefix.`);
   return prefix;
 }
 
@@ -69,7 +68,7 @@ function createFilterParser<T>(
   };
 }
 
-/** What is left of events; null if that is nothing. */
+/** Returns the event with only its matching resources, or null if none match. */
 export function filterEvent(
   event: ChangeEvent,
   { zone, kind, ...options }: EventFilterOptions,
