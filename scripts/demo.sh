@@ -3,7 +3,7 @@
 #
 #   npm run demo              show it, and stop everything
 #   npm run demo -- --break   then break it in three ways, and let the programs find and mend that
-#   npm run demo -- --page    make the page of `ovn-ic topology`, too, and say where it lies
+#   npm run demo -- --page    make the page of `ovn-icctl topology`, too, and say where it lies
 #   npm run demo -- --keep    leave it running, and say how to go on
 #
 # Every step is printed as the command that a user would type, with its output. Ends non-zero if anything that is to be
@@ -56,10 +56,10 @@ expect() {
 }
 
 title "Interconnection databases, and two availability zones with NB, SB and ovn-northd each"
-printf '%s\n' '$ eval "$(ovn-ic sandbox --routes --keep)"'
-environment=$(ovn-ic sandbox --routes --keep 2>/dev/null)
+printf '%s\n' '$ eval "$(ovn-icctl sandbox --routes --keep)"'
+environment=$(ovn-icctl sandbox --routes --keep 2>/dev/null)
 eval "$environment"
-$keep || trap 'ovn-ic sandbox --stop "$OVN_IC_SANDBOX" >/dev/null' EXIT
+$keep || trap 'ovn-icctl sandbox --stop "$OVN_IC_SANDBOX" >/dev/null' EXIT
 
 title "In each zone a gateway, a router and a switch with a VM"
 for n in 1 2; do
@@ -75,8 +75,8 @@ run in_az2 ovn-nbctl lr-route-add lr2 10.99.0.0/16 10.0.2.254
 title "A transit switch between the zones; each zone gets its logical switch"
 run ovn-ic-nbctl ts-add ts1
 run ovn-ic-nbctl ts-list
-run in_az1 ovn-ic sync
-run in_az2 ovn-ic sync
+run in_az1 ovn-icctl sync
+run in_az2 ovn-icctl sync
 
 title "Each router gets a port on it; the zone's gateway has that port, and the VM"
 for n in 1 2; do
@@ -89,9 +89,9 @@ for n in 1 2; do
 done
 
 title "Each zone tells its ports and routes, and learns those of the other"
-run in_az1 ovn-ic sync
-run in_az2 ovn-ic sync
-run in_az1 ovn-ic sync
+run in_az1 ovn-icctl sync
+run in_az2 ovn-icctl sync
+run in_az1 ovn-icctl sync
 
 title "What the zones know of each other"
 show=$(run ovn-ic-sbctl show)
@@ -120,8 +120,8 @@ fi
 if $page; then
   title "A page of it, for any browser: one file that loads nothing"
   file=$(mktemp --tmpdir ovn-ic-topology.XXXXXX.html)
-  printf '$ ovn-ic topology --format=html >%s\n' "$file"
-  ovn-ic topology --format=html >"$file"
+  printf '$ ovn-icctl topology --format=html >%s\n' "$file"
+  ovn-icctl topology --format=html >"$file"
 fi
 
 printf '\n# Done: both zones have learned the routes of the other.\n'
@@ -130,9 +130,9 @@ if $keep; then
 
 # It stays up. To go on in this shell, and to stop it:
   export PATH="$PWD/bin:\$PATH"
-  eval "\$(ovn-ic sandbox --env $OVN_IC_SANDBOX)"
-  ovn-ic status; ovn-ic trace vm1 vm2; in_az1 ovn-nbctl show
-  ovn-ic sandbox --stop $OVN_IC_SANDBOX
+  eval "\$(ovn-icctl sandbox --env $OVN_IC_SANDBOX)"
+  ovn-icctl status; ovn-icctl trace vm1 vm2; in_az1 ovn-nbctl show
+  ovn-icctl sandbox --stop $OVN_IC_SANDBOX
 END
 else
   cat <<END

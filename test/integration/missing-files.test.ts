@@ -7,15 +7,15 @@ import { runProgram } from "../harness/programs/ic-daemon.ts";
 const FILE = "/nonexistent/file";
 
 test.each<[program: BuiltProgram, begin: string, ...args: string[]]>([
-  ["ovn-ic", "ovn-ic status", "status", `--from=${FILE}`],
-  ["ovn-ic", "ovn-ic status", "status", `--config=${FILE}`],
-  ["ovn-ic", "ovn-ic doctor", "doctor", `--from=${FILE}`],
-  ["ovn-ic", "ovn-ic snapshot show", "snapshot", "show", FILE],
-  ["ovn-ic", "ovn-ic snapshot diff", "snapshot", "diff", FILE],
-  ["ovn-ic", "ovn-ic snapshot restore", "snapshot", "restore", FILE],
-  ["ovn-ic", "ovn-ic replay", "replay", FILE],
-  ["ovn-ic", "ovn-ic apply", "apply", FILE],
-  ["ovn-ic", "ovn-ic sync", "sync", `--plan=${FILE}`],
+  ["ovn-icctl", "ovn-icctl status", "status", `--from=${FILE}`],
+  ["ovn-icctl", "ovn-icctl status", "status", `--config=${FILE}`],
+  ["ovn-icctl", "ovn-icctl doctor", "doctor", `--from=${FILE}`],
+  ["ovn-icctl", "ovn-icctl snapshot show", "snapshot", "show", FILE],
+  ["ovn-icctl", "ovn-icctl snapshot diff", "snapshot", "diff", FILE],
+  ["ovn-icctl", "ovn-icctl snapshot restore", "snapshot", "restore", FILE],
+  ["ovn-icctl", "ovn-icctl replay", "replay", FILE],
+  ["ovn-icctl", "ovn-icctl apply", "apply", FILE],
+  ["ovn-icctl", "ovn-icctl sync", "sync", `--plan=${FILE}`],
   ["ovn-ic-nbctl", "ovn-ic-nbctl", `--batch=${FILE}`],
 ])("%s: %s says it", async (program, begin, ...args) => {
   const { stdout, stderr, status } = await runProgram([...programCommand(program), ...args]);

@@ -54,7 +54,7 @@ export function decommissionZone(name: string, options: AzOptions): Promise<numb
     if (!isRegistered && !fleet.zones.has(name))
       writeEscaped(
         2,
-        `ovn-ic az decommission: nobody knows a zone ${toPrintable(name)}: ovn-ic az list has those that there are\n`,
+        `ovn-icctl az decommission: nobody knows a zone ${toPrintable(name)}: ovn-ic az list has those that there are\n`,
       );
     if (isRegistered) {
       const reasons = describeDependents(findZoneDependents(fleet, name), name);
@@ -64,7 +64,7 @@ export function decommissionZone(name: string, options: AzOptions): Promise<numb
       const message = `${name}: ${blocker}${force ? "" : `. ${FORCE_HINT}`}`;
       if (blocker !== null && !dryRun && !force) throw new CommandError(message);
       // Part of the plan: nothing else says what others lose.
-      if (blocker !== null) writeEscaped(2, `ovn-ic az decommission: ${toPrintable(message)}\n`);
+      if (blocker !== null) writeEscaped(2, `ovn-icctl az decommission: ${toPrintable(message)}\n`);
     }
     const edit: DatabaseEdit<"icSb"> = {
       database: "icSb",
@@ -133,7 +133,7 @@ export function renameZone(name: string, next: string, options: AzOptions): Prom
     for (const [zone, argv] of listBackendRenameCommands(fleet, name, next))
       writeEscaped(
         2,
-        `ovn-ic az rename: a load balancer of ${toPrintable(zone)} calls it ${toPrintable(name)}: ${shellQuote(argv)}\n`,
+        `ovn-icctl az rename: a load balancer of ${toPrintable(zone)} calls it ${toPrintable(name)}: ${shellQuote(argv)}\n`,
       );
     if (status !== EXIT_STATUS.ok || options.dryRun === true) return status;
     return waitForConvergence("az rename", options, ({ ic: { icSbIndexes } }) =>
@@ -156,7 +156,7 @@ export function adoptZone(former: string, name: string, options: AzOptions): Pro
       isRegistered && !force ? await checkControllerStopped(former, clients, endpoints, timeout) : null;
     if (blocker !== null && !dryRun) throw new CommandError(`${former}: ${blocker}. ${FORCE_HINT}`);
     if (blocker !== null)
-      writeEscaped(2, `ovn-ic az adopt: ${toPrintable(former)}: ${blocker}. ${FORCE_HINT}\n`);
+      writeEscaped(2, `ovn-icctl az adopt: ${toPrintable(former)}: ${blocker}. ${FORCE_HINT}\n`);
     const edit: DatabaseEdit<"icSb"> = {
       database: "icSb",
       zone: null,

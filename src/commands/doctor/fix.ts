@@ -51,7 +51,7 @@ export function runFixCommands({ fix }: DoctorProblem, endpoints: FleetEndpoints
     });
     if (status === 0) continue;
     const reason = error?.message ?? (stderr.trim() || `it ended with status ${status}`);
-    writeEscaped(2, `ovn-ic doctor: ${toPrintable(reason)}\n`);
+    writeEscaped(2, `ovn-icctl doctor: ${toPrintable(reason)}\n`);
     return false;
   }
   return true;

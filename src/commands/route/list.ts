@@ -72,7 +72,7 @@ async function runRouteList(options: RouteListOptions): Promise<number> {
     const zoneNames = unavailable
       .filter((database) => database.reason === reason)
       .map((database) => database.zone ?? "global databases");
-    writeEscaped(2, `ovn-ic route list: ${formatTruncatedNames(zoneNames)}: ${toPrintable(reason)}\n`);
+    writeEscaped(2, `ovn-icctl route list: ${formatTruncatedNames(zoneNames)}: ${toPrintable(reason)}\n`);
   }
   if (!fleet.isAvailable("icSb") || !fleet.isAvailable("icNb")) return EXIT_STATUS.unknown;
   // Most of what is kept back is so on purpose.

@@ -121,12 +121,12 @@ async function runSandbox(command: readonly string[], options: SandboxCommandOpt
   printNotice(`${[...sandbox.azs.keys()].join(", ")} up in ${seconds} s in ${sandbox.dir}`);
   if (options.keep) {
     printEnvironment(sandbox.layout, options);
-    printNotice(`to stop it: ovn-ic sandbox --stop ${quoteForShell(sandbox.dir)}`);
+    printNotice(`to stop it: ovn-icctl sandbox --stop ${quoteForShell(sandbox.dir)}`);
     signals.release();
     return;
   }
   const me = identifyProcess(process.pid);
-  if (me !== undefined) recordProcess(sandbox.dir, { name: "ovn-ic sandbox", role: "owner", ...me });
+  if (me !== undefined) recordProcess(sandbox.dir, { name: "ovn-icctl sandbox", role: "owner", ...me });
   try {
     if (command.length > 0) await runCommand(command, sandbox, signals);
     else await waitForSignal(sandbox, options, signals);
@@ -207,7 +207,7 @@ async function waitForSignal(
   printEnvironment(sandbox.layout, options);
   const az = toShellName([...sandbox.azs.keys()][0] ?? "");
   printNotice(
-    `in another shell: eval "$(ovn-ic sandbox --env ${sandbox.dir})", then e.g.: in_${az} ovn-nbctl show`,
+    `in another shell: eval "$(ovn-icctl sandbox --env ${sandbox.dir})", then e.g.: in_${az} ovn-nbctl show`,
   );
   printNotice("Ctrl-C stops it");
   // The child processes are unreferenced and do not keep the event loop alive.
@@ -241,5 +241,5 @@ function waitForExitStatus(child: ChildProcess, file: string): Promise<number> {
 }
 
 function printNotice(text: string): void {
-  process.stderr.write(`ovn-ic sandbox: ${text}\n`);
+  process.stderr.write(`ovn-icctl sandbox: ${text}\n`);
 }

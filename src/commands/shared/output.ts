@@ -54,7 +54,7 @@ export async function runSubcommand(name: string, work: () => Promise<number>): 
     process.exitCode = await work();
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
-    writeEscaped(2, `ovn-ic ${name}: ${error.message}\n`);
+    writeEscaped(2, `ovn-icctl ${name}: ${error.message}\n`);
     process.exitCode = EXIT_STATUS.unknown;
   }
 }

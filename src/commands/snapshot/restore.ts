@@ -101,7 +101,7 @@ function warnZoneRestored(name: string, rows: MemoryDatabase<OvsSchema>): void {
   const what = routes === 0 ? "" : `, with ${formatCountedNoun(routes, "route")} that others will learn`;
   writeEscaped(
     2,
-    `ovn-ic snapshot restore: zone ${toPrintable(name)} is gone, and comes back${what}: ${shellQuote(["--except", name])} leaves it out\n`,
+    `ovn-icctl snapshot restore: zone ${toPrintable(name)} is gone, and comes back${what}: ${shellQuote(["--except", name])} leaves it out\n`,
   );
 }
 

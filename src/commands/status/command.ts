@@ -68,7 +68,7 @@ async function runStatus(names: readonly string[], options: StatusCommandOptions
   if (options.json === true) printJson("status", shown);
   else print(text);
   for (const database of shown.unreachable)
-    writeEscaped(2, `ovn-ic status: ${toPrintable(describeUnreachable(database))}\n`);
+    writeEscaped(2, `ovn-icctl status: ${toPrintable(describeUnreachable(database))}\n`);
   const zones = dumps.zones.filter(({ name }) => names.length === 0 || name === null || names.includes(name));
   return reportUnreadableZones("status", { zones }, computeExitStatus(shown, options.failOn));
 }

@@ -144,5 +144,5 @@ function plural(n: number, word: string): string {
 
 /** Says something on standard error. */
 export function printSyncWarning(text: string): void {
-  writeSync(2, `ovn-ic sync: ${toPrintable(text)}\n`);
+  writeSync(2, `ovn-icctl sync: ${toPrintable(text)}\n`);
 }

@@ -193,7 +193,7 @@ function waitForGoals(
       for (const [goal, { state, text }] of evaluations) {
         if (lastMessages.get(goal) === text || (state === "unknown" && inGracePeriod)) continue;
         lastMessages.set(goal, text);
-        if (state !== "reached") writeEscaped(2, `ovn-ic wait: ${toPrintable(text)}\n`);
+        if (state !== "reached") writeEscaped(2, `ovn-icctl wait: ${toPrintable(text)}\n`);
       }
     };
     const giveUp = () => finish("timeout");
@@ -213,7 +213,7 @@ function waitForGoals(
         if (finished) return;
         if (text === null)
           return after(pause, () => checkSatisfiable(Math.min(2 * pause, MAX_RECHECK_INTERVAL_MS)));
-        writeEscaped(2, `ovn-ic wait: ${toPrintable(text)}\n`);
+        writeEscaped(2, `ovn-icctl wait: ${toPrintable(text)}\n`);
         finish("unsatisfiable");
       }, reject);
     };

@@ -69,7 +69,7 @@ async function runWatch(options: WatchOptions): Promise<number> {
     const recorder = createRecorder(options, monitor);
     await recorder?.startFile();
     const followed = databases.filter(({ unavailableReason }) => unavailableReason === null);
-    writeEscaped(2, `ovn-ic watch: following ${formatCountedNoun(followed.length, "database")}\n`);
+    writeEscaped(2, `ovn-icctl watch: following ${formatCountedNoun(followed.length, "database")}\n`);
     if (!printer.printEvents(await listChangesSince(options, fleet))) return EXIT_STATUS.ok;
     while (signals.firstSignal === undefined) {
       const at = new Date().toISOString();

@@ -58,7 +58,7 @@ zones: { az1: { ha_chassis_groups: { edge: { gw1: 5 } }, routers: { lr1: { trans
   const nothing = "version: 1\nzones: { az1: }\n";
   expect(await apply(nothing, "--prune", "--yes")).toEqual({
     stdout: "",
-    stderr: "ovn-ic apply: ts2 is not in the file, but router own of az1 stays on it: see ovn-ic detach\n",
+    stderr: "ovn-icctl apply: ts2 is not in the file, but router own of az1 stays on it: see ovn-ic detach\n",
     status: 1,
   });
   expect(await runOvnIc(sandbox, "detach", "az1/own", "ts2", "--yes")).toMatchObject({ status: 0 });
@@ -78,12 +78,12 @@ test("what is exported is what there is; a mistake in a file is told with its pl
   writeFileSync(wrong, "version: 1\ntransit_switches:\n  ts1: { subnet: 1 }\n");
   expect(await runOvnIc(sandbox, "apply", wrong)).toEqual({
     stdout: "",
-    stderr: `ovn-ic apply: ${wrong}:3:10: transit_switches.ts1: there is no subnet here\n`,
+    stderr: `ovn-icctl apply: ${wrong}:3:10: transit_switches.ts1: there is no subnet here\n`,
     status: 1,
   });
   writeFileSync(wrong, "what is this?\n");
   expect((await runOvnIc(sandbox, "apply", wrong)).stderr).toBe(
-    `ovn-ic apply: ${wrong}:1:1: must have names with what belongs to them, as \`ovn-ic export\` prints it\n`,
+    `ovn-icctl apply: ${wrong}:1:1: must have names with what belongs to them, as \`ovn-ic export\` prints it\n`,
   );
 });
 

@@ -27,7 +27,7 @@ test("a database that isn't there is said at once", { timeout: 20_000 }, async (
   const nowhere = ["--ic-nb-db=unix:/nowhere.sock", "--timeout=60"];
   expect(await runOvnIc(sandbox, "attach", "az1/lr1", "ts1", ...nowhere)).toEqual({
     stdout: "",
-    stderr: "ovn-ic attach: unix:/nowhere.sock: No such file or directory\n",
+    stderr: "ovn-icctl attach: unix:/nowhere.sock: No such file or directory\n",
     status: 1,
   });
 });
@@ -139,7 +139,7 @@ test("20 callers at once get 20 addresses, and each its own again", async () => 
   expect(await Promise.all(full)).toHaveLength(10);
   expect(await runOvnIc(sandbox, "ipam", "next", "ts1")).toEqual({
     stdout: "",
-    stderr: "ovn-ic ipam next: 169.254.1.0/27 has no free address\n",
+    stderr: "ovn-icctl ipam next: 169.254.1.0/27 has no free address\n",
     status: 1,
   });
 });
@@ -154,18 +154,18 @@ test("what can't be done is said in one line, and nothing is written", async () 
   // Which zone is meant follows from the router, if only one has it.
   for (const router of ["lr1", "az1/lr1"])
     expect(await output("attach", router, "ts1", "--yes")).toMatch(
-      /^ovn-ic attach: there is no transit switch ts1: .*\n$/,
+      /^ovn-icctl attach: there is no transit switch ts1: .*\n$/,
     );
   expect(await output("attach", "lr9", "ts1")).toBe(
-    "ovn-ic attach: unknown router \"lr9\"\nhint: searched zones az1, az2\n",
+    "ovn-icctl attach: unknown router \"lr9\"\nhint: searched zones az1, az2\n",
   );
   await sandbox.run("ovn-nbctl", ["lr-add", "lr1"], "az2");
   expect(await output("attach", "lr1", "ts1")).toBe(
-    "ovn-ic attach: in which zone? lr1 is in az1, az2: write ZONE/ROUTER\n",
+    "ovn-icctl attach: in which zone? lr1 is in az1, az2: write ZONE/ROUTER\n",
   );
-  expect(await output("attach", "az1/lr9", "ts1", "--yes")).toMatch(/^ovn-ic attach: there is no .*\n$/);
+  expect(await output("attach", "az1/lr9", "ts1", "--yes")).toMatch(/^ovn-icctl attach: there is no .*\n$/);
   expect(await output("attach", "az9/lr1", "ts1", "--yes")).toMatch(
-    /^ovn-ic attach: unknown zone "az9"\nhint: .*--az az9,nb=REMOTES\n$/,
+    /^ovn-icctl attach: unknown zone "az9"\nhint: .*--az az9,nb=REMOTES\n$/,
   );
   expect(await output("attach", "az1/lr1", "ts1", "--address=10.0.0.1")).toContain(
     "10.0.0.1 is no address with a length",

@@ -243,7 +243,7 @@ test("--fix requires confirmation, and muted findings are hidden", async () => {
   expect(await problems()).toEqual(["IC0204", "IC0303", "IC0303"]);
   expect(await mute("mute", "IC0801")).toMatchObject({
     status: 1,
-    stderr: "ovn-ic doctor mute: nothing to mute: no current finding matches IC0801\n",
+    stderr: "ovn-icctl doctor mute: nothing to mute: no current finding matches IC0801\n",
   });
 });
 

@@ -49,7 +49,7 @@ test("a transit switch that came after the snapshot stays while a zone has ports
   await settled();
   expect(await runOvnIc(sandbox, "snapshot", "restore", file, "--yes")).toEqual({
     stdout: "",
-    stderr: "ovn-ic snapshot restore: the snapshot lacks ts2, and az1 has ports on it: --force removes it\n",
+    stderr: "ovn-icctl snapshot restore: the snapshot lacks ts2, and az1 has ports on it: --force removes it\n",
     status: 1,
   });
   expect(await runOvnIc(sandbox, "snapshot", "restore", file, "--yes", "--force")).toMatchObject({
@@ -74,7 +74,7 @@ test("a zone that was decommissioned since the snapshot is named before it comes
   );
   const planned = await restore("--dry-run");
   expect(planned.stderr).toBe(
-    "ovn-ic snapshot restore: zone az2 is gone, and comes back, with 1 route that others will learn: --except az2 leaves it out\n",
+    "ovn-icctl snapshot restore: zone az2 is gone, and comes back, with 1 route that others will learn: --except az2 leaves it out\n",
   );
   expect(planned.status).toBe(2);
   expect(await restore("--yes")).toMatchObject({ status: 0 });

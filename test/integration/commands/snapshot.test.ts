@@ -73,11 +73,11 @@ test("a file that is there stays; one that is none is an error; tables of one ca
   writeFileSync(file, "mine\n");
   const again = await runOvnIc(sandbox, "snapshot", "save", file);
   expect(again).toMatchObject({ status: 1, stdout: "" });
-  expect(again.stderr).toBe(`ovn-ic snapshot save: ${file} already exists; use --overwrite to replace it\n`);
+  expect(again.stderr).toBe(`ovn-icctl snapshot save: ${file} already exists; use --overwrite to replace it\n`);
   expect(readFileSync(file, "utf8")).toBe("mine\n");
   const none = await runOvnIc(sandbox, "status", "--from", file);
   expect(none).toMatchObject({ status: 1, stdout: "" });
-  expect(none.stderr).toMatch(/^ovn-ic status: .*a\.snap: it is no snapshot, or cut off \(.*\)\n$/);
+  expect(none.stderr).toMatch(/^ovn-icctl status: .*a\.snap: it is no snapshot, or cut off \(.*\)\n$/);
   expect(await runOvnIc(sandbox, "snapshot", "save", "--overwrite", file)).toMatchObject({ status: 0 });
   parseJsonOutput((await runOvnIc(sandbox, "snapshot", "show", file, "--json")).stdout);
   const shown = await runOvnIc(sandbox, "snapshot", "show", file);
@@ -86,6 +86,6 @@ test("a file that is there stays; one that is none is an error; tables of one ca
   expect(JSON.parse(table.stdout)).toMatchObject({ zone: "az1", database: "nb", row: { name: "az1" } });
   expect(await runOvnIc(sandbox, "snapshot", "show", file, "--table=Nix")).toMatchObject({
     status: 1,
-    stderr: "ovn-ic snapshot show: no database of it has a table Nix\n",
+    stderr: "ovn-icctl snapshot show: no database of it has a table Nix\n",
   });
 });

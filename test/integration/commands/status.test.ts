@@ -26,7 +26,7 @@ test("what can't be read is said, and never a verdict on a zone", async () => {
   await sandbox.processes.get("ic-sb")?.stop();
   const global = await runOvnIc(sandbox, "status", "--fail-on=never");
   expect(global.status).toBe(1);
-  expect(global.stderr).toMatch(/^ovn-ic status: .*ovn_ic_sb_db\.sock.*\n$/);
+  expect(global.stderr).toMatch(/^ovn-icctl status: .*ovn_ic_sb_db\.sock.*\n$/);
   expect(global.stdout).not.toContain("gateways");
   expect(global.stdout).toContain("Next: see whether the servers run ");
   await sandbox.processes.get("ic-nb")?.stop();
@@ -102,7 +102,7 @@ test.each<[what: string, text: string, said: string]>([
     PATH: process.env["PATH"],
   });
   expect(result).toMatchObject({ status: 1, stdout: "" });
-  expect(result.stderr).toMatch(/^ovn-ic status: /);
+  expect(result.stderr).toMatch(/^ovn-icctl status: /);
   expect(result.stderr).toContain(file);
   expect(result.stderr).toContain(output);
 });

@@ -53,7 +53,7 @@ describe("six zones on five transit switches", () => {
     expect(await runTopologyFromSnapshot("--zone", "rom1")).toMatchObject({
       status: 1,
       stdout: "",
-      stderr: expect.stringMatching(/^ovn-ic topology: unknown zone "rom1"\nhint: expected one of ams1, /),
+      stderr: expect.stringMatching(/^ovn-icctl topology: unknown zone "rom1"\nhint: expected one of ams1, /),
     });
     expect((await runTopologyFromSnapshot("--compare", demoFleet.snapshot)).stderr).toMatch(
       /--compare needs --format html or json/,
@@ -117,5 +117,5 @@ it("without the global databases it tells so, and ends with 1", async () => {
   );
   expect(ended.status).toBe(1);
   expect(ended.stdout).toMatch(/^Not all of the global databases could be read\.$/m);
-  expect(ended.stderr).toMatch(/^ovn-ic topology: global databases: .*nonexistent\.sock/m);
+  expect(ended.stderr).toMatch(/^ovn-icctl topology: global databases: .*nonexistent\.sock/m);
 });

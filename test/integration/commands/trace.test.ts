@@ -49,9 +49,9 @@ test("what can't be told, or was not said clearly, is no verdict", async () => {
     return stderr;
   };
   expect(await refused("lr1", "az2/lr1")).toBe(
-    "ovn-ic trace: lr1 can be one of az1/lr1 (Logical_Router), az2/lr1 (Logical_Router): say which\n",
+    "ovn-icctl trace: lr1 can be one of az1/lr1 (Logical_Router), az2/lr1 (Logical_Router): say which\n",
   );
-  expect(await refused("az1/lr1", "lr9")).toBe("ovn-ic trace: no port or router is called lr9\n");
+  expect(await refused("az1/lr1", "lr9")).toBe("ovn-icctl trace: no port or router is called lr9\n");
   expect(await refused("az1/lr1", "fd00::1")).toMatch(/have no addresses of one family/);
   expect(await refused("az1/lr1", "az2/lr1", "--ovn-trace", "--from=a.snap")).toMatch(/needs live databases/);
   await sandbox.processes.get("az2/nb")?.stop();

@@ -28,9 +28,9 @@ test("what is there already: at once; what is not: named, status 4", async () =>
   expect(late.stdout).toMatch(/^Not reached after \d\.\d s\.\n$/);
   // Once each.
   expect(late.stderr.trimEnd().split("\n").sort()).toEqual([
-    "ovn-ic wait: no route to 10.9.9.0/24 in zone az2",
-    "ovn-ic wait: zone az2 is still there",
-    "ovn-ic wait: zone az9 is not registered",
+    "ovn-icctl wait: no route to 10.9.9.0/24 in zone az2",
+    "ovn-icctl wait: zone az2 is still there",
+    "ovn-icctl wait: zone az9 is not registered",
   ]);
   expect(await runOvnIc(sandbox, "wait", "--any", "az9", "az1")).toMatchObject({ status: 0 });
 });
@@ -87,13 +87,13 @@ test("a database that can't be read is named, and no verdict", async () => {
   await sandbox.processes.get("ic-sb")?.stop();
   const result = await runOvnIc(sandbox, "wait", "az1", "--timeout=1.5");
   expect(result.status).toBe(1);
-  expect(result.stderr).toMatch(/^ovn-ic wait: OVN_IC_Southbound: .*\n/m);
+  expect(result.stderr).toMatch(/^ovn-icctl wait: OVN_IC_Southbound: .*\n/m);
   const soon = await runOvnIc(sandbox, "wait", "az1", "--timeout=0.3");
-  expect(soon.stderr).toMatch(/^ovn-ic wait: OVN_IC_Southbound: .*\n$/);
+  expect(soon.stderr).toMatch(/^ovn-icctl wait: OVN_IC_Southbound: .*\n$/);
   const all = await runOvnIc(sandbox, "wait", "--all", "--timeout=0.5");
   expect(all).toMatchObject({
     status: 1,
-    stderr: expect.stringMatching(/^ovn-ic wait: --all: OVN_IC_South/),
+    stderr: expect.stringMatching(/^ovn-icctl wait: --all: OVN_IC_South/),
   });
 });
 

@@ -23,7 +23,7 @@ async function startWatch(sandbox: Sandbox, ...args: string[]) {
   createInterface(child.stdout).on("line", (line) => lines.push(line.replace(/^\d\d:\d\d:\d\d /, "")));
   const ended = once(child, "exit");
   const [first] = await once(createInterface(child.stderr), "line");
-  expect(first).toMatch(/^ovn-ic watch: following \d databases$/);
+  expect(first).toMatch(/^ovn-icctl watch: following \d databases$/);
   const says = (...texts: string[]) =>
     waitUntil(
       () => texts.every((text) => lines.includes(text)),

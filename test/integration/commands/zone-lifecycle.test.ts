@@ -39,7 +39,7 @@ test("a zone is drained, comes back, is drained and decommissioned; others have 
   expect(await az("decommission", "az2", "--yes")).toMatchObject({ ...again, stderr: "" });
   expect(await az("decommission", "az22", "--yes")).toMatchObject({
     ...again,
-    stderr: "ovn-ic az decommission: nobody knows a zone az22: ovn-ic az list has those that there are\n",
+    stderr: "ovn-icctl az decommission: nobody knows a zone az22: ovn-ic az list has those that there are\n",
   });
 });
 
@@ -97,7 +97,7 @@ test("databases that are away are named, and nothing is said of what they would 
     expect(await runOvnIc(sandbox, ...args, away, "--timeout=1")).toMatchObject({ stdout: "", status: 1 });
   expect(await runOvnIc(sandbox, "export", "--ic-nb-db=unix:/nonexistent")).toEqual({
     stdout: "",
-    stderr: "ovn-ic export: OVN_IC_Northbound can't be read: see ovn-ic status\n",
+    stderr: "ovn-icctl export: OVN_IC_Northbound can't be read: see ovn-ic status\n",
     status: 1,
   });
 });

@@ -153,7 +153,7 @@ test("a peer that speaks no OVSDB is named, in one line", async () => {
     const { stdout, stderr, status } = await runProgram([...OVN_IC_COMMAND, ...form], env);
     expect({ stdout, status }).toEqual({ stdout: "", status: 1 });
     expect(stderr).toMatch(
-      /^ovn-ic sync: not connected: OVN_IC_Southbound \(tcp:.*\); nothing was written\n$/,
+      /^ovn-icctl sync: not connected: OVN_IC_Southbound \(tcp:.*\); nothing was written\n$/,
     );
     expect(stderr).toContain(output);
   }

@@ -150,7 +150,7 @@ test("sandbox --keep returns, --env tells how to reach it, --stop ends it", asyn
     expect.objectContaining({ name: "north", nb: env.OVN_NB_DB_north }),
     expect.objectContaining({ name: "south", sb: env.OVN_SB_DB_south }),
   ]);
-  expect((await runSandbox("--stop", dir)).stderr).toBe("ovn-ic sandbox: stopped 9 processes\n");
+  expect((await runSandbox("--stop", dir)).stderr).toBe("ovn-icctl sandbox: stopped 9 processes\n");
   expect(findProcessesUnder(dir)).toEqual([]);
   expect(existsSync(dir)).toBe(false);
   expect(await runSandbox("--stop", dir)).toEqual({
@@ -175,7 +175,7 @@ test("sandbox --stop ends daemons, too, that were started in a zone, and nothing
   onTestFinished(() => void command.kill());
   expect(daemons.map((pid) => identifyProcess(pid)?.pid)).toEqual(daemons);
   // Four servers, a daemon, and another one with its monitor.
-  expect((await runSandbox("--stop", dir)).stderr).toBe("ovn-ic sandbox: stopped 7 processes\n");
+  expect((await runSandbox("--stop", dir)).stderr).toBe("ovn-icctl sandbox: stopped 7 processes\n");
   expect(daemons.map(identifyProcess)).toEqual([undefined, undefined]);
   expect(command.signalCode).toBeNull();
   expect(identifyProcess(command.pid ?? 0)?.pid).toBe(command.pid);

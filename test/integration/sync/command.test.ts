@@ -82,7 +82,7 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
       status: 3,
       stdout: "",
       stderr:
-        "ovn-ic sync: another instance is active for this availability zone: if it does nothing, restart it\n",
+        "ovn-icctl sync: another instance is active for this availability zone: if it does nothing, restart it\n",
     });
     const ended = collectOutput(active);
     active.kill("SIGTERM");
@@ -104,7 +104,7 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     const result = await runSyncCommand(sandbox, "--timeout=1", "--ic-sb-db=unix:/nonexistent");
     expect(result.status).toBe(4);
     expect(result.stderr).toMatch(
-      /^ovn-ic sync: not connected after 1 seconds: OVN_IC_Southbound \(.*unix:\/nonexistent.*No such file or directory\); nothing was written\n$/,
+      /^ovn-icctl sync: not connected after 1 seconds: OVN_IC_Southbound \(.*unix:\/nonexistent.*No such file or directory\); nothing was written\n$/,
     );
   });
 

@@ -55,7 +55,7 @@ describe("a plan in a file", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(statSync(file).mode & 0o777).toBe(0o600);
     expect(await runSyncCommand(sandbox, "--dry-run", "--out", file)).toMatchObject({
       status: 1,
-      stderr: `ovn-ic sync: ${file} already exists; use --overwrite to replace it\n`,
+      stderr: `ovn-icctl sync: ${file} already exists; use --overwrite to replace it\n`,
     });
 
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);

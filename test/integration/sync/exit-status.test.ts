@@ -22,7 +22,7 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await renameZone(sandbox, "");
     const before = countTransactions(sandbox);
     const stderr =
-      "ovn-ic sync: NB_Global.name is empty: this availability zone takes no part; give it a name: ovn-nbctl set NB_Global . name=NAME\n";
+      "ovn-icctl sync: NB_Global.name is empty: this availability zone takes no part; give it a name: ovn-nbctl set NB_Global . name=NAME\n";
     for (const options of [[], ["--quiet"], ["--dry-run"]])
       expect(await runSyncCommand(sandbox, ...options)).toEqual({ status: 1, stdout: "", stderr });
     const json = await runSyncCommand(sandbox, "--json");

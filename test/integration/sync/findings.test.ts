@@ -88,7 +88,7 @@ async function collectFindings(
   const { notes }: { notes: { reason: string; text: string }[] } = JSON.parse(json.stdout);
   const output = stderr.split("\n").filter((line) => line !== "");
   return [
-    output.map((line) => line.replace(/^ovn-ic sync: /, "")),
+    output.map((line) => line.replace(/^ovn-icctl sync: /, "")),
     notes.map(({ reason, text }) => [reason, text]),
   ];
 }
@@ -104,7 +104,7 @@ describe("findings", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
       expect(notes, reason).toEqual([[reason, output[0]]]);
       expect(await runSyncCommand(sandbox, "--quiet")).toEqual({ status: 0, stdout: "", stderr: "" });
       const plan = await runSyncCommand(sandbox, "--dry-run");
-      expect(plan.stderr, reason).toBe(`ovn-ic sync: ${output[0]}\n`);
+      expect(plan.stderr, reason).toBe(`ovn-icctl sync: ${output[0]}\n`);
       await mend(sandbox);
       await runSyncCommand(sandbox);
     }

@@ -112,7 +112,7 @@ export function confirmAndApply(
         return await confirmAndApplyOnce(name, buildSteps(), options, done);
       } catch (error) {
         if (!(error instanceof ConflictError) || plans === MAX_PLAN_ATTEMPTS) throw error;
-        writeEscaped(2, `ovn-ic ${name}: others have written meanwhile: planned again\n`);
+        writeEscaped(2, `ovn-icctl ${name}: others have written meanwhile: planned again\n`);
       }
     }
   });

@@ -53,10 +53,10 @@ export async function waitForConvergence(
         return result.status;
       }
       if (Date.now() >= end) {
-        writeEscaped(2, `ovn-ic ${name}: after ${timeout} s: ${toPrintable(result)}\n`);
+        writeEscaped(2, `ovn-icctl ${name}: after ${timeout} s: ${toPrintable(result)}\n`);
         return EXIT_STATUS.timeout;
       }
-      if (result !== lastPending) writeEscaped(2, `ovn-ic ${name}: waiting: ${toPrintable(result)}\n`);
+      if (result !== lastPending) writeEscaped(2, `ovn-icctl ${name}: waiting: ${toPrintable(result)}\n`);
       lastPending = result;
       await watcher.next(end, signals.abortSignal);
     }
