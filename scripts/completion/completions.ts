@@ -1,7 +1,7 @@
 import { formatBash } from "./bash.ts";
 import { formatFish, formatZsh } from "./zsh-fish.ts";
 
-/** Each file, and what is to be in it. */
+/** Returns the contents of each completion file by path. */
 export async function formatCompletions(): Promise<ReadonlyMap<string, string>> {
   const bash = await formatBash();
   return new Map([

@@ -1,4 +1,4 @@
-// `npm run completion`: writes what shells complete, made from the programs' tables.
+// `npm run completion`: writes the generated completion scripts.
 import { writeFileSync } from "node:fs";
 import { formatCompletions } from "./completions.ts";
 

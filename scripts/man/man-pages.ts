@@ -1,11 +1,11 @@
 /**
- * The manual pages. Those of `ovn-ic-nbctl` and `ovn-ic-sbctl` are made here: prose from their manual.mdoc
- * (see blocks.ts), lists of commands, options and records from the programs' own tables.
- * Their directives:
- * - `@commands HEADING` stands for the commands of that group, each with its block `command:NAME`,
- * - `@options` for the program's options, each with its block `option:NAME VALUE`,
- * - `@records` for the names of records.
- * A block `command:NAME` may begin with a line `@args`, for arguments that the table's notation can't say.
+ * Generates the manual pages. The pages of `ovn-ic-nbctl` and `ovn-ic-sbctl` combine their manual.mdoc (see
+ * blocks.ts) with the programs' command tables. Directives:
+ * - `@commands HEADING`: the commands of a group, each with its block `command:NAME`
+ * - `@options`: the options, each with its block `option:NAME VALUE`
+ * - `@records`: the ways to identify records
+ *
+ * A `command:NAME` block can start with `@args` to override the arguments from the table.
  */
 import { join } from "node:path";
 import type { Command, Program } from "#commands/ctl/command/index";
@@ -26,17 +26,21 @@ const PROGRAM_VARIABLES = {
 } as const;
 
 /**
- * The pages by file name.
+ * Returns the pages by file name.
  *
  * @param root the repository's root directory
- * @throws RangeError when sources and tables don't fit each other.
+ * @throws RangeError if the sources do not match the programs' tables
  * @example (await formatManPages(".")).get("ovn-ic-nbctl.8");
  */
 export async function formatManPages(root: string): Promise<ReadonlyMap<string, string>> {
   const read = (directory: string) => readBlocks(join(root, "src/commands", directory, "manual.mdoc"));
   const shared = readBlocks(join(root, "scripts/man/shared.mdoc"));
   const used = new Set<string>();
-  const make = (name: string, directory: string, format: (blocks: MdocTemplate) => string): readonly [string, string] => {
+  const make = (
+    name: string,
+    directory: string,
+    format: (blocks: MdocTemplate) => string,
+  ): readonly [string, string] => {
     const own = read(directory);
     const blocks = new MdocTemplate(name, new Map<string, MdocBlock>([...shared, ...own]));
     const text = format(blocks);
@@ -45,11 +49,15 @@ export async function formatManPages(root: string): Promise<ReadonlyMap<string, 
     return [`${name}.8`, text];
   };
   const pages = [nbctl, sbctl].map((program) =>
-    make(program.name, program.name.replace("ovn-ic-", ""), (blocks) => new CtlManPage(program, blocks).format()),
+    make(program.name, program.name.replace("ovn-ic-", ""), (blocks) =>
+      new CtlManPage(program, blocks).format(),
+    ),
   );
   pages.push(make("ovn-ic", "daemon", formatOvnIcPage), make("ovn-icctl", "ovn-ic", formatOvnIcctlPage));
   for (const command of await loadCommanderSubcommands())
-    pages.push(make(`ovn-icctl-${command.name()}`, command.name(), (blocks) => formatSubcommandPage(command, blocks)));
+    pages.push(
+      make(`ovn-icctl-${command.name()}`, command.name(), (blocks) => formatSubcommandPage(command, blocks)),
+    );
   assertAllUsed("shared", shared.keys(), used);
   return new Map(pages);
 }

@@ -1,10 +1,9 @@
 /**
- * The manual page of `ovn-ic`: prose from src/commands/daemon/manual.mdoc, lists from the program's own
- * tables. Its directives:
- * - `@daemon-options`: the options of the daemon form, each with its block `option:NAME VALUE`,
- * - `@control-commands`: what the control socket knows, each with its block `control:NAME`,
- * - `@metrics`: metrics as `/metrics` describes them,
- * - `@reasons`: why something is left out.
+ * Generates ovn-ic(8) from src/commands/daemon/manual.mdoc. Directives:
+ * - `@daemon-options`: the options, each with its block `option:NAME VALUE`
+ * - `@control-commands`: the unixctl commands, each with its block `control:NAME`
+ * - `@metrics`: the metrics with their help texts
+ * - `@reasons`: the reason codes
  */
 import { ControllerStats } from "#commands/daemon/controller-stats";
 import { METRICS } from "#commands/daemon/metrics";
@@ -28,14 +27,14 @@ export function formatOvnIcPage(blocks: MdocTemplate): string {
   return blocks.format(directives, { PROGRAM: "ovn-ic" });
 }
 
-/** A list of names, set by a macro, and what each stands for. */
+/** Formats names and their descriptions as a list. `macro` is the mdoc macro for the names. */
 function formatDescriptionList(macro: string, texts: Readonly<Record<string, string>>): string[] {
   return formatTagList(
     Object.entries(texts).flatMap(([name, text]) => [`.It ${macro} ${name}`, escapeText(text)]),
   );
 }
 
-/** All commands of the control socket, by name. None of them is run, and nothing is connected. */
+/** Lists the unixctl commands, sorted by name, without connecting to any database. */
 function listControlCommands(): { readonly name: string; readonly usage: string }[] {
   const remotes = { nb: "unix:/", sb: "unix:/", icNb: "unix:/", icSb: "unix:/" };
   const stats = new ControllerStats(RECONCILERS);

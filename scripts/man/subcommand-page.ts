@@ -8,7 +8,13 @@
 import type { Command } from "commander";
 import { DOCTOR_CHECKS } from "#core/doctor/index";
 import type { MdocTemplate } from "./blocks.ts";
-import { escapeText, formatExitStatuses, formatOptionList, formatSynopsis, formatTagList } from "./commander-options.ts";
+import {
+  escapeText,
+  formatExitStatuses,
+  formatOptionList,
+  formatSynopsis,
+  formatTagList,
+} from "./commander-options.ts";
 
 export function formatSubcommandPage(command: Command, blocks: MdocTemplate): string {
   const name = `ovn-icctl-${command.name()}`;

@@ -1,10 +1,10 @@
 /**
- * How commands are written, from the notation of the command table: `!REQUIRED ?OPTIONAL *ANY +SOME`, with
- * `?:KEY` or `?KEY=` for a part of an argument that may be left out.
+ * Converts the usage notation of the command tables to manual page syntax. The notation is `!REQUIRED
+ * ?OPTIONAL *ANY +SOME`, with `?:KEY` or `?KEY=` for an optional part of an argument.
  */
 import type { Command } from "#commands/ctl/command/index";
 
-/** What stands for the values of commands' options. */
+/** Placeholders for option values. */
 const OPTION_PLACEHOLDERS: Readonly<Record<string, string>> = {
   columns: "COLUMN[,COLUMN]...",
   filter: "FILTER",
@@ -13,8 +13,7 @@ const OPTION_PLACEHOLDERS: Readonly<Record<string, string>> = {
 };
 
 /**
- * The arguments of a command as a manual writes them.
- *
+ * Formats a command's arguments.
  * @example formatArguments("!TABLE *COLUMN?:KEY=VALUE"); // TABLE [COLUMN[:KEY]=VALUE]...
  */
 export function formatArguments(usage: string): string {
@@ -28,7 +27,7 @@ export function formatArguments(usage: string): string {
       .replace(/\?:KEY/, "[:KEY]")
       .replace(/^\?KEY=/, "[KEY=]");
     if (kind === "?") {
-      // What follows an optional argument can be given only together with it.
+      // Later arguments require this one, so they nest inside its brackets.
       text += ` [${name}`;
       open += 1;
     } else {
@@ -39,14 +38,15 @@ export function formatArguments(usage: string): string {
 }
 
 /**
- * The options of a command, as `--name` or `--name=VALUE`. @throws RangeError for a value that has no name
- * yet.
+ * Formats a command's options as `--name` or `--name=VALUE`.
+ *
+ * @throws RangeError if an option has no entry in `OPTION_PLACEHOLDERS`
  */
 export function formatOptions({ name, options = [] }: Command): string[] {
   return options.map((option) => {
     if (!option.endsWith("=")) return option;
     const value = OPTION_PLACEHOLDERS[option.replace(/^--|=$/g, "")];
-    if (value === undefined) throw new RangeError(`${name}: what stands for the value of ${option}?`);
+    if (value === undefined) throw new RangeError(`${name}: no placeholder for the value of ${option}`);
     return option + value;
   });
 }

@@ -1,5 +1,5 @@
-// `npm run package:bin`: the executable of all programs by itself, and a tarball of it with its links, manual
-// pages, completions and licenses. That is unpacked below a prefix:
+// `npm run package:bin`: builds the standalone executable, and a tarball that adds its links, manual pages,
+// completions and licenses. To install the tarball:
 //
 //   tar -xzf ovn-ic-tools-VERSION-linux-x64.tar.gz --strip-components=1 -C /usr/local
 import { execFileSync } from "node:child_process";

@@ -1,5 +1,5 @@
-// `npm run package:deb`: a Debian package with the executable of all programs, for this kind of machine.
-// Needs debhelper. DEBFULLNAME and DEBEMAIL say who vouches for it, as with Debian's own tools.
+// `npm run package:deb`: builds a Debian package for this architecture. Requires debhelper. DEBFULLNAME and
+// DEBEMAIL set the maintainer.
 import { execFileSync } from "node:child_process";
 import {
   cpSync,
@@ -31,14 +31,17 @@ const maintainer = `${DEBFULLNAME} <${DEBEMAIL}>`;
 const stage = join(root, "dist/stage-deb");
 const debian = join(stage, "debian");
 
-/** That of the package ovn-ic has the same name, so ours goes by another one, and never runs beside it. */
+/**
+ * Adapts the systemd unit. Debian's ovn-ic package owns the name ovn-ic.service, and the two must not run
+ * together.
+ */
 function unit() {
   const text = readFileSync(join(root, "contrib/systemd/ovn-ic.service"), "utf8")
     .replace(/^# The controller .*\n/, "# The controller of this availability zone: ovn-ic-tools(8).\n")
     .replace("/usr/local/bin/ovn-ic ", "/usr/lib/ovn-ic-tools/bin/ovn-ic ")
     .replace(/^After=.*$/m, "$& ovn-ic.service\nConflicts=ovn-ic.service");
   for (const part of ["=/usr/lib/ovn-ic-tools/bin/ovn-ic ", "\nConflicts="])
-    if (!text.includes(part)) throw new Error(`contrib/systemd/ovn-ic.service: no place for ${part.trim()}`);
+    if (!text.includes(part)) throw new Error(`contrib/systemd/ovn-ic.service: cannot insert ${part.trim()}`);
   return text;
 }
 
@@ -48,14 +51,14 @@ cpSync(join(import.meta.dirname, "debian"), debian, { recursive: true });
 const control = readFileSync(join(debian, "control"), "utf8");
 writeFileSync(join(debian, "control"), control.replace("@MAINTAINER@", maintainer));
 writeFileSync(join(debian, "ovn-ic-tools.service"), unit());
-// A version before a release sorts before it.
+// A tilde sorts a pre-release before the release.
 const debianVersion = `${version.replace("-", "~")}-1`;
 const date = new Date(epoch * 1000).toUTCString().replace("GMT", "+0000");
 writeFileSync(
   join(debian, "changelog"),
   `ovn-ic-tools (${debianVersion}) unstable; urgency=medium
 
-  * What has changed is in /usr/share/doc/ovn-ic-tools/changelog.gz.
+  * For the changes, see /usr/share/doc/ovn-ic-tools/changelog.gz.
 
  -- ${maintainer}  ${date}
 `,

@@ -1,4 +1,4 @@
-// What is packaged, whichever way: the version, its time, and the files as they lie below a prefix.
+// The version, timestamp and file layout that all package formats share.
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import {
@@ -16,7 +16,7 @@ import { basename, dirname, extname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
 
 export const root = join(import.meta.dirname, "../..");
-/** Where packages are left. */
+/** The output directory. */
 export const packages = join(root, "dist/packages");
 
 const { version, bin, man } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
@@ -24,18 +24,15 @@ const { version, bin, man } = JSON.parse(readFileSync(join(root, "package.json")
 export { version };
 
 /**
- * Seconds since 1970: the time of all files in a package, so that the same sources make the same bytes. It is
- * SOURCE_DATE_EPOCH or that of the commit.
+ * The modification time of all packaged files, for reproducible builds: SOURCE_DATE_EPOCH or the commit time,
+ * in seconds since the epoch.
  */
 export const epoch = Number(
   process.env.SOURCE_DATE_EPOCH ??
     execFileSync("git", ["log", "-1", "--format=%ct"], { cwd: root, encoding: "utf8" }),
 );
 
-/**
- * Lays out the programs of dist/native, their manual pages, completions and licenses below a new
- * directory, as below /usr/local.
- */
+/** Installs the executable, manual pages, completions and licenses under `prefix`, which is recreated. */
 export function layOut(prefix) {
   rmSync(prefix, { recursive: true, force: true });
   const place = (path) => {
@@ -43,7 +40,7 @@ export function layOut(prefix) {
     return join(prefix, path);
   };
   const copy = (from, path) => copyFileSync(join(root, from), place(path));
-  // One file by the names of all programs.
+  // Installs one file, with a symbolic link for each of the other program names.
   const copyForEach = (put, nameOf) => {
     const [first, ...others] = Object.keys(bin).sort().map(nameOf);
     put(place(first));
@@ -74,7 +71,7 @@ export function layOut(prefix) {
   writeFileSync(place("share/doc/ovn-ic-tools/THIRD-PARTY-LICENSES.txt"), text.join("\n----\n\n"));
 }
 
-/** Writes the checksums of all packages that are there, for `sha256sum --check SHA256SUMS`. */
+/** Writes the checksums of all built packages, for `sha256sum --check SHA256SUMS`. */
 export async function writeChecksums() {
   const lines = [];
   for (const name of readdirSync(packages).sort()) {

@@ -1,4 +1,3 @@
-
 import { Command } from "commander";
 import type { Manifest, ZoneManifest } from "#core/admin/manifest/index";
 import {
@@ -72,7 +71,8 @@ async function runApply(file: Manifest, options: ApplyOptions): Promise<number> 
         if (other !== null) return `zone ${other} has ports on it and is not in the manifest`;
         for (const { name, zone, rows } of ordered) {
           const router = findRemainingRouter(rows.replica.transaction(), zone, transit);
-          if (router !== null) return `router ${router} of zone ${name} is still attached; run ovn-icctl detach first`;
+          if (router !== null)
+            return `router ${router} of zone ${name} is still attached; run ovn-icctl detach first`;
         }
         return null;
       };

@@ -1,4 +1,3 @@
-
 import { Command } from "commander";
 import { withRouter } from "../shared/admin/attachment.ts";
 import { confirmAndApply } from "../shared/admin/confirm-and-apply.ts";
@@ -17,11 +16,27 @@ export function attachCommand(): Command {
   const command = new Command("attach")
     .argument("<[ZONE/]ROUTER>", "Logical router, or a logical switch if TS is a transit router")
     .argument("<TS>", "Transit switch, or transit router (OVN 26.03)")
-    .option("--address <CIDRS>", "Port addresses (default: the current or the next free ones)", parseAddresses)
+    .option(
+      "--address <CIDRS>",
+      "Port addresses (default: the current or the next free ones)",
+      parseAddresses,
+    )
     .option("--mac <MAC>", "Port MAC address (default: derived from the IP address)", parseMac)
-    .option("--gateway <CHASSIS[:PRIORITY]>", "Gateway chassis; repeatable (default: all of the zone's IC gateways)", parseGateway)
-    .option("--advertise <PREFIXES>", "Advertise only these prefixes on this switch; `all` removes the filter", parseRouteFilter)
-    .option("--learn <PREFIXES>", "Learn only these prefixes from this switch; `all` removes the filter", parseRouteFilter)
+    .option(
+      "--gateway <CHASSIS[:PRIORITY]>",
+      "Gateway chassis; repeatable (default: all of the zone's IC gateways)",
+      parseGateway,
+    )
+    .option(
+      "--advertise <PREFIXES>",
+      "Advertise only these prefixes on this switch; `all` removes the filter",
+      parseRouteFilter,
+    )
+    .option(
+      "--learn <PREFIXES>",
+      "Learn only these prefixes from this switch; `all` removes the filter",
+      parseRouteFilter,
+    )
     .option("--tag <TAG>", "Tag for advertised routes (ic-route-tag); `none` removes it")
     .option("--router-port <NAME>", "Router port name (default: lrp-ROUTER-TS)")
     .option("--switch-port <NAME>", "Switch port name (default: lsp-TS-ROUTER)")

@@ -1,4 +1,3 @@
-
 import { InvalidArgumentError } from "commander";
 import type { GatewayPriority } from "#core/admin/index";
 import { isTrue } from "#core/model/index";
@@ -28,7 +27,9 @@ export function parseAddresses(text: string): string[] {
   const all = text.split(",");
   const invalid = all.find((address) => !address.includes("/") || parsePrefix(address) === null);
   if (invalid !== undefined)
-    throw new InvalidArgumentError(`Expected addresses with a prefix length, e.g. 169.254.100.1/24; got ${invalid}.`);
+    throw new InvalidArgumentError(
+      `Expected addresses with a prefix length, e.g. 169.254.100.1/24; got ${invalid}.`,
+    );
   return all;
 }
 
@@ -55,7 +56,9 @@ export function parseGateway(text: string, before: readonly GatewayPriority[] = 
   // By default, earlier gateways get higher priorities.
   const priority = number === undefined ? Math.max(1, 20 - before.length) : Number(number);
   if (chassis === "" || priority > HIGHEST_PRIORITY)
-    throw new InvalidArgumentError(`Expected CHASSIS or CHASSIS:PRIORITY, with a priority up to ${HIGHEST_PRIORITY}.`);
+    throw new InvalidArgumentError(
+      `Expected CHASSIS or CHASSIS:PRIORITY, with a priority up to ${HIGHEST_PRIORITY}.`,
+    );
   return [...before, { chassis, priority }];
 }
 

@@ -1,13 +1,13 @@
 // What `ovn-ic az` answers without writing anything.
 
-import { requireKnownNames } from "../shared/names.ts";
-import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { isDrained } from "#core/model/index";
 import type { FleetState } from "#core/state/fleet-state";
 import { toPrintable } from "#core/util/printable";
 import { readFleet } from "../shared/databases/read-fleet.ts";
+import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { formatTextTable } from "../shared/format/table.ts";
 import { CommandError } from "../shared/index.ts";
+import { requireKnownNames } from "../shared/names.ts";
 import { EXIT_STATUS, print, printJson } from "../shared/output.ts";
 import { describeDependents, findZoneDependents } from "./dependents.ts";
 import type { AzOptions } from "./lifecycle.ts";
@@ -79,5 +79,9 @@ export async function checkSafeToRemove(name: string, options: AzOptions): Promi
   }
   // A script must not remove the zone based on incomplete data.
   const status = unknown.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.unknown;
-  return reportUnreadableZones("az safe-to-remove", fleet.dumps, reasons.length > 0 ? EXIT_STATUS.findings : status);
+  return reportUnreadableZones(
+    "az safe-to-remove",
+    fleet.dumps,
+    reasons.length > 0 ? EXIT_STATUS.findings : status,
+  );
 }

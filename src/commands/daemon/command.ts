@@ -17,10 +17,7 @@ import { createDefaultLogLevels, parseDaemonOptions } from "./options.ts";
  *
  * @returns the exit status.
  */
-export async function runDaemonCommand(
-  args: readonly string[],
-  environment: Environment,
-): Promise<number> {
+export async function runDaemonCommand(args: readonly string[], environment: Environment): Promise<number> {
   try {
     const settings = parseDaemonOptions(args, environment);
     if (settings.action !== "run") {

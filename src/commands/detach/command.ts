@@ -1,4 +1,3 @@
-
 import { Command } from "commander";
 import type { DatabaseEdit } from "#core/admin/index";
 import {

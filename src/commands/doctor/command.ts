@@ -1,5 +1,3 @@
-
-import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { setTimeout as delay } from "node:timers/promises";
 import { Command } from "commander";
 import type { DoctorCheck, DoctorReport, MuteState } from "#core/doctor/index";
@@ -9,6 +7,7 @@ import { selectPalette } from "../shared/colours.ts";
 import { resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
+import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
 import { getMuteFilePath, readMutes } from "../shared/mute-file.ts";
 import type { FailOnSeverity } from "../shared/output.ts";
@@ -88,9 +87,13 @@ async function diagnose(options: Options): Promise<MutedReport> {
   const mutes = readMutes(getMuteFilePath(config, process.env));
   const chosen = check.filter((one) => !skip.includes(one));
   const fleet = await readFleet(options, process.env);
-  const muted = applyMutes(runChecks(fleet, chosen), mutes.filter(({ code }) => chosen.some((one) => one.code === code)), new Date());
+  const muted = applyMutes(
+    runChecks(fleet, chosen),
+    mutes.filter(({ code }) => chosen.some((one) => one.code === code)),
+    new Date(),
+  );
   return { ...muted, dumps: fleet.dumps };
-  }
+}
 
 /** How long to wait for a fixed problem to disappear. ovn-northd and the controllers must react first. */
 const FIX_TIMEOUT_MS = 10_000;

@@ -1,4 +1,3 @@
-
 import { Command, InvalidArgumentError } from "commander";
 import type { DoctorCheck, Mute } from "#core/doctor/index";
 import { matchesMute, runChecks } from "#core/doctor/index";
@@ -25,15 +24,19 @@ export function muteCommands(): readonly Command[] {
     .description("Hide a check's findings until their number increases")
     .argument("<CHECK[=ROW]>", "Check code or name, optionally with a row's name or UUID", parseMuteTarget)
     .option("--for <DURATION>", "Expire the mute after this time, e.g. 30m, 2h or 7d", parseDurationMs);
-    const unmute = new Command("unmute")
+  const unmute = new Command("unmute")
     .description("Show muted findings again")
     .argument("<CHECK[=ROW]>", "The argument that was given to mute", parseMuteTarget)
     .option("--config <FILE>", "Config file; mutes are stored in the same directory");
-    // Commander assigns the options that `doctor` also has, such as --config, to the parent command.
-    return [
-    addFleetOptions(mute).action((target: MuteTarget) => runSubcommand("doctor mute", () => muteProblem(target, mute.optsWithGlobals<MuteOptions>()))),
-    unmute.action((target: MuteTarget) => runSubcommand("doctor unmute", async () => unmuteProblem(target, unmute.optsWithGlobals()))),
-    ];
+  // Commander assigns the options that `doctor` also has, such as --config, to the parent command.
+  return [
+    addFleetOptions(mute).action((target: MuteTarget) =>
+      runSubcommand("doctor mute", () => muteProblem(target, mute.optsWithGlobals<MuteOptions>())),
+    ),
+    unmute.action((target: MuteTarget) =>
+      runSubcommand("doctor unmute", async () => unmuteProblem(target, unmute.optsWithGlobals())),
+    ),
+  ];
 }
 
 async function muteProblem({ check, row }: MuteTarget, options: MuteOptions): Promise<number> {
@@ -57,8 +60,7 @@ function unmuteProblem({ check, row }: MuteTarget, { config }: Pick<FleetOptions
   const file = getMuteFilePath(config, process.env);
   const mutes = readMutes(file);
   const left = mutes.filter((one) => one.code !== check.code || one.row !== row);
-  if (left.length === mutes.length)
-    throw new CommandError(`no matching mute for ${check.code} in ${file}`);
+  if (left.length === mutes.length) throw new CommandError(`no matching mute for ${check.code} in ${file}`);
   writeMutes(file, left);
   return EXIT_STATUS.ok;
 }

@@ -1,9 +1,8 @@
-
-import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { Command } from "commander";
 import { exportManifest } from "#core/admin/manifest/index";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
+import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
 import { EXIT_STATUS, print, runSubcommand } from "../shared/output.ts";
 
@@ -31,6 +30,13 @@ async function runExport(options: ExportOptions): Promise<number> {
   }
   const unread = [...fleet.zones.values()].filter(({ view }) => view === null).map(({ name }) => name);
   if (unread.length > 0)
-    writeEscaped(2, `ovn-icctl export: incomplete manifest: cannot read the databases of ${unread.join(", ")}\n`);
-  return reportUnreadableZones("export", fleet.dumps, unread.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.unknown);
+    writeEscaped(
+      2,
+      `ovn-icctl export: incomplete manifest: cannot read the databases of ${unread.join(", ")}\n`,
+    );
+  return reportUnreadableZones(
+    "export",
+    fleet.dumps,
+    unread.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.unknown,
+  );
 }

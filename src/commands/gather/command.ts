@@ -76,10 +76,7 @@ function findControlSockets(directory: string): string[] {
 
 async function runAppctlCommand(socket: string, appctlCommand: string): Promise<string> {
   const late = new Promise<never>((_, reject) => {
-    setTimeout(
-      () => reject(new Error(`timed out after ${APPCTL_TIMEOUT_MS} ms`)),
-      APPCTL_TIMEOUT_MS,
-    ).unref();
+    setTimeout(() => reject(new Error(`timed out after ${APPCTL_TIMEOUT_MS} ms`)), APPCTL_TIMEOUT_MS).unref();
   });
   try {
     const reply = await Promise.race([callUnixctl(socket, appctlCommand, []), late]);

@@ -1,4 +1,3 @@
-
 import { randomUUID } from "node:crypto";
 import { Command } from "commander";
 import type { AddressPool, DatabaseEdit } from "#core/admin/index";
@@ -30,8 +29,13 @@ export function ipamCommand(): Command {
     .argument("<TS>", "Transit switch")
     .option("--owner <OWNER>", "Owner of the reservation; the same owner always gets the same addresses")
     .option("--dry-run", "Print the addresses without reserving them, and exit 2");
-    const list = new Command("list").description("List the addresses in use and their owners").argument("<TS>", "Transit switch");
-    const free = new Command("free").description("Release a reservation").argument("<TS>", "Transit switch").argument("<ADDRESS|OWNER>", "Reserved address, or its owner");
+  const list = new Command("list")
+    .description("List the addresses in use and their owners")
+    .argument("<TS>", "Transit switch");
+  const free = new Command("free")
+    .description("Release a reservation")
+    .argument("<TS>", "Transit switch")
+    .argument("<ADDRESS|OWNER>", "Reserved address, or its owner");
   return new Command("ipam")
     .addCommand(
       common(next).action((name: string, options: IpamOptions) =>

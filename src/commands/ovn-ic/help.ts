@@ -31,8 +31,9 @@ export function formatMainHelp(): string {
 /** Formats `ovn-icctl help connection`. */
 export function formatConnectionHelp(): string {
   const rows = createEndpointOptions().map(({ flags, description }) => [flags, description] as const);
+  const width = rows.reduce((max, [flags]) => Math.max(max, flags.length), 0);
   return `Connection and TLS options:
-${formatColumns(rows, Math.max(...rows.map(([flags]) => flags.length)))}
+${formatColumns(rows, width)}
 REMOTES is a comma-separated list of unix:PATH, tcp:HOST:PORT and ssl:HOST:PORT.
 Options override the config file, which overrides the environment.
 See ovn-ic-config(5) for the file format.

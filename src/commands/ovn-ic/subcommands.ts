@@ -13,98 +13,98 @@ export interface Subcommand {
 
 /** The public subcommands, grouped and ordered as in `--help`. */
 export const SUBCOMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, Subcommand>>>> = {
-Inspect: {
-status: {
-description: "Show the health of each availability zone",
-load: async () => (await import("../status/command.ts")).statusCommand(),
-},
-topology: {
-description: "Show how zones, routers and transit switches are connected",
-load: async () => (await import("../topology/command.ts")).topologyCommand(),
-},
-route: {
-description: "List routes and explain how they propagate",
-load: async () => (await import("../route/command.ts")).routeCommand(),
-},
-watch: {
-description: "Stream changes in all zones, with their causes",
-load: async () => (await import("../watch/command.ts")).watchCommand(),
-},
-export: {
-description: "Print the current configuration as a manifest",
-load: async () => (await import("../export/command.ts")).exportCommand(),
-},
-snapshot: {
-description: "Save, show, compare and restore database snapshots",
-load: async () => (await import("../snapshot/command.ts")).snapshotCommand(),
-},
-version: {
-description: "Print the version",
-load: async () => (await import("../version/command.ts")).versionCommand(),
-},
-},
-Troubleshoot: {
-doctor: {
-description: "Find configuration problems and suggest fixes",
-load: async () => (await import("../doctor/command.ts")).doctorCommand(),
-},
-trace: {
-description: "Trace a request and its reply across zones",
-load: async () => (await import("../trace/command.ts")).traceCommand(),
-},
-replay: {
-description: "Show the changes in a recording",
-load: async () => (await import("../replay/command.ts")).replayCommand(),
-},
-gather: {
-description: "Collect a support bundle",
-load: async () => (await import("../gather/command.ts")).gatherCommand(),
-},
-},
-Change: {
-attach: {
-description: "Attach a router to a transit switch",
-load: async () => (await import("../attach/command.ts")).attachCommand(),
-},
-detach: {
-description: "Detach a router from a transit switch",
-load: async () => (await import("../detach/command.ts")).detachCommand(),
-},
-apply: {
-description: "Apply a manifest to the databases",
-load: async () => (await import("../apply/command.ts")).applyCommand(),
-},
-az: {
-description: "Manage availability zones",
-load: async () => (await import("../az/command.ts")).azCommand(),
-},
-ipam: {
-description: "Manage the IP addresses of transit switches",
-load: async () => (await import("../ipam/command.ts")).ipamCommand(),
-},
-nbctl: {
-description: "Query and edit IC-NB (same as ovn-ic-nbctl)",
-loadProgram: async () => (await import("../nbctl/program.ts")).nbctl,
-},
-sbctl: {
-description: "Query and edit IC-SB (same as ovn-ic-sbctl)",
-loadProgram: async () => (await import("../sbctl/program.ts")).sbctl,
-},
-},
-Run: {
-sync: {
-description: "Reconcile one zone with the IC databases",
-load: async () => (await import("../sync/command.ts")).syncCommand(),
-},
-wait: {
-description: "Wait for zones, routes or ports to become ready",
-load: async () => (await import("../wait/command.ts")).waitCommand(),
-},
-sandbox: {
-description: "Run a test deployment on this machine",
-load: async () => (await import("../sandbox/command.ts")).sandboxCommand(),
-},
-},
+  Inspect: {
+    status: {
+      description: "Show the health of each availability zone",
+      load: async () => (await import("../status/command.ts")).statusCommand(),
+    },
+    topology: {
+      description: "Show how zones, routers and transit switches are connected",
+      load: async () => (await import("../topology/command.ts")).topologyCommand(),
+    },
+    route: {
+      description: "List routes and explain how they propagate",
+      load: async () => (await import("../route/command.ts")).routeCommand(),
+    },
+    watch: {
+      description: "Stream changes in all zones, with their causes",
+      load: async () => (await import("../watch/command.ts")).watchCommand(),
+    },
+    export: {
+      description: "Print the current configuration as a manifest",
+      load: async () => (await import("../export/command.ts")).exportCommand(),
+    },
+    snapshot: {
+      description: "Save, show, compare and restore database snapshots",
+      load: async () => (await import("../snapshot/command.ts")).snapshotCommand(),
+    },
+    version: {
+      description: "Print the version",
+      load: async () => (await import("../version/command.ts")).versionCommand(),
+    },
+  },
+  Troubleshoot: {
+    doctor: {
+      description: "Find configuration problems and suggest fixes",
+      load: async () => (await import("../doctor/command.ts")).doctorCommand(),
+    },
+    trace: {
+      description: "Trace a request and its reply across zones",
+      load: async () => (await import("../trace/command.ts")).traceCommand(),
+    },
+    replay: {
+      description: "Show the changes in a recording",
+      load: async () => (await import("../replay/command.ts")).replayCommand(),
+    },
+    gather: {
+      description: "Collect a support bundle",
+      load: async () => (await import("../gather/command.ts")).gatherCommand(),
+    },
+  },
+  Change: {
+    attach: {
+      description: "Attach a router to a transit switch",
+      load: async () => (await import("../attach/command.ts")).attachCommand(),
+    },
+    detach: {
+      description: "Detach a router from a transit switch",
+      load: async () => (await import("../detach/command.ts")).detachCommand(),
+    },
+    apply: {
+      description: "Apply a manifest to the databases",
+      load: async () => (await import("../apply/command.ts")).applyCommand(),
+    },
+    az: {
+      description: "Manage availability zones",
+      load: async () => (await import("../az/command.ts")).azCommand(),
+    },
+    ipam: {
+      description: "Manage the IP addresses of transit switches",
+      load: async () => (await import("../ipam/command.ts")).ipamCommand(),
+    },
+    nbctl: {
+      description: "Query and edit IC-NB (same as ovn-ic-nbctl)",
+      loadProgram: async () => (await import("../nbctl/program.ts")).nbctl,
+    },
+    sbctl: {
+      description: "Query and edit IC-SB (same as ovn-ic-sbctl)",
+      loadProgram: async () => (await import("../sbctl/program.ts")).sbctl,
+    },
+  },
+  Run: {
+    sync: {
+      description: "Reconcile one zone with the IC databases",
+      load: async () => (await import("../sync/command.ts")).syncCommand(),
+    },
+    wait: {
+      description: "Wait for zones, routes or ports to become ready",
+      load: async () => (await import("../wait/command.ts")).waitCommand(),
+    },
+    sandbox: {
+      description: "Run a test deployment on this machine",
+      load: async () => (await import("../sandbox/command.ts")).sandboxCommand(),
+    },
+  },
 };
 
 /** The public subcommands by name. */

@@ -1,5 +1,3 @@
-
-import { requireKnownNames } from "../shared/names.ts";
 import { Command } from "commander";
 import { buildChangeEvents, ChangeTracker, RecordingPlayer } from "#core/events/index";
 import type { Recording, RecordingEntry } from "#core/state/recording";
@@ -7,6 +5,7 @@ import { selectPalette } from "../shared/colours.ts";
 import { openRecording, parseRecordingTime } from "../shared/databases/dump-files.ts";
 import type { EventPrinterOptions } from "../shared/events/event-printer.ts";
 import { addEventPrinterOptions, EventPrinter } from "../shared/events/event-printer.ts";
+import { requireKnownNames } from "../shared/names.ts";
 import { EXIT_STATUS, runSubcommand } from "../shared/output.ts";
 
 interface ReplayOptions extends EventPrinterOptions {
@@ -35,15 +34,15 @@ async function runReplay(file: string, options: ReplayOptions): Promise<number> 
   let tracker: ChangeTracker | null = null;
   const zones = new Set<string>();
   for (const [at, entries] of groupEntriesByTime(recording)) {
-  if (Date.parse(at) > until) break;
-  const isNew = entries.map((entry) => state.applyEntry(entry, tracker)).includes(true);
-  const fleet = state.fleet();
-  for (const zone of fleet.zones.keys()) zones.add(zone);
-  const events = tracker === null ? [] : buildChangeEvents(tracker.takeDifferences(fleet), fleet, at);
-  if (tracker === null) tracker = new ChangeTracker(fleet);
-  else if (isNew) tracker.resetBaseline(fleet);
-  const isInRange = Date.parse(at) >= since;
-  if (isInRange && !(printer.printStabilized(at) && printer.printEvents(events))) return EXIT_STATUS.ok;
+    if (Date.parse(at) > until) break;
+    const isNew = entries.map((entry) => state.applyEntry(entry, tracker)).includes(true);
+    const fleet = state.fleet();
+    for (const zone of fleet.zones.keys()) zones.add(zone);
+    const events = tracker === null ? [] : buildChangeEvents(tracker.takeDifferences(fleet), fleet, at);
+    if (tracker === null) tracker = new ChangeTracker(fleet);
+    else if (isNew) tracker.resetBaseline(fleet);
+    const isInRange = Date.parse(at) >= since;
+    if (isInRange && !(printer.printStabilized(at) && printer.printEvents(events))) return EXIT_STATUS.ok;
   }
   // A zone can appear at any point of the recording, so names are validated last.
   if (tracker !== null) requireKnownNames("zone", options.zone?.include, zones);

@@ -1,17 +1,16 @@
-
-import type { FleetState } from "#core/state/fleet-state";
-import { requireKnownNames } from "../shared/names.ts";
-import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { Command, InvalidArgumentError } from "commander";
 import type { RouteExplanation, RouterSelector } from "#core/explain/index";
 import { explainRoute } from "#core/explain/index";
 import { parsePrefix } from "#core/net/prefix";
+import type { FleetState } from "#core/state/fleet-state";
 import { toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions } from "../shared/databases/read-fleet.ts";
 import { readFleetForPrefix } from "../shared/databases/read-prefix.ts";
+import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { CommandError } from "../shared/index.ts";
+import { requireKnownNames } from "../shared/names.ts";
 import type { FailOnSeverity } from "../shared/output.ts";
 import {
   EXIT_STATUS,
@@ -74,14 +73,23 @@ async function runRouteExplain(text: string, options: ExplainOptions): Promise<n
     print(formatRouteExplanation(found, options.verbose === true, palette));
   }
   const isWrong = found.verdict === "rejected" || found.verdict === "not-found";
-  const status = isWrong && meetsFailThreshold("error", options.failOn) ? EXIT_STATUS.findings : EXIT_STATUS.ok;
-  return reportUnreadableZones("route explain", fleet.dumps, found.verdict === "unknown" ? EXIT_STATUS.unknown : status);
-  }
-  
-  /** @throws CommandError if the databases that could be read show that the zone or router does not exist */
-  function requireKnownLocation(fleet: FleetState, { zone, router }: RouterSelector): void {
+  const status =
+    isWrong && meetsFailThreshold("error", options.failOn) ? EXIT_STATUS.findings : EXIT_STATUS.ok;
+  return reportUnreadableZones(
+    "route explain",
+    fleet.dumps,
+    found.verdict === "unknown" ? EXIT_STATUS.unknown : status,
+  );
+}
+
+/** @throws CommandError if the databases that could be read show that the zone or router does not exist */
+function requireKnownLocation(fleet: FleetState, { zone, router }: RouterSelector): void {
   if (fleet.isAvailable("icSb")) requireKnownNames("zone", [zone], fleet.zones.keys());
   const view = fleet.zones.get(zone)?.view ?? null;
   if (router === null || view === null) return;
-  requireKnownNames("router", [router], [...view.nb.Logical_Router].map(({ name }) => name));
-  }
+  requireKnownNames(
+    "router",
+    [router],
+    [...view.nb.Logical_Router].map(({ name }) => name),
+  );
+}

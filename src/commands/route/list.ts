@@ -1,7 +1,5 @@
 // `ovn-ic route list`: all routes of all zones, those that are kept back too.
 
-import { collectNames, requireKnownNames } from "../shared/names.ts";
-import { listUnreadableZoneDatabases } from "../shared/databases/unreadable-zones.ts";
 import { Command, Option } from "commander";
 import type { ListedRoute, RouteState } from "#core/explain/index";
 import { listRoutes, ROUTE_STATES, ROUTE_TABLES } from "#core/explain/index";
@@ -11,9 +9,11 @@ import { shellQuote, toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
+import { listUnreadableZoneDatabases } from "../shared/databases/unreadable-zones.ts";
 import { formatCause, formatTruncatedNames } from "../shared/format/route-explanation.ts";
 import { formatTextTable } from "../shared/format/table.ts";
 import { writeEscaped } from "../shared/index.ts";
+import { collectNames, requireKnownNames } from "../shared/names.ts";
 import type { FailOnSeverity } from "../shared/output.ts";
 import {
   EXIT_STATUS,
@@ -78,7 +78,9 @@ async function runRouteList(options: RouteListOptions): Promise<number> {
   // Most of what is kept back is so on purpose.
   return firstFiltered !== undefined && meetsFailThreshold("info", options.failOn)
     ? EXIT_STATUS.findings
-    : listUnreadableZoneDatabases(fleet.dumps).length > 0 ? EXIT_STATUS.unknown : EXIT_STATUS.ok;
+    : listUnreadableZoneDatabases(fleet.dumps).length > 0
+      ? EXIT_STATUS.unknown
+      : EXIT_STATUS.ok;
 }
 
 function formatRouteSummary(routes: readonly ListedRoute[]): string {

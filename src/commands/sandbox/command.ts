@@ -1,10 +1,9 @@
 // Standard output carries only shell commands for `eval`, or JSON. Messages go to standard error.
 
-import { symlinkSync } from "node:fs";
-import { join } from "node:path";
-import { collectNames } from "../shared/names.ts";
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
+import { symlinkSync } from "node:fs";
+import { join } from "node:path";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { closeInspector } from "#platform/inspector";
 import { selfExecCommand } from "#platform/self-exec";
@@ -20,6 +19,7 @@ import {
   stopSandbox,
   toShellName,
 } from "#sandbox/index";
+import { collectNames } from "../shared/names.ts";
 import { getSignalNumber, TerminationSignals } from "../shared/termination-signals.ts";
 import { createExampleTopology, MAX_EXAMPLE_ZONES } from "./example-topology.ts";
 
@@ -54,23 +54,30 @@ Sockets and logs are in DIR/ZONE and DIR/ic. Stopping the sandbox removes them.
 If the sandbox was killed, clean up with --stop DIR.`;
 
 export function sandboxCommand(): Command {
-return new Command("sandbox")
-.usage("[options] [-- COMMAND [ARG...]]")
-.argument("[COMMAND...]", "Run this command in the sandbox, then stop the sandbox")
-.option("--dir <DIR>", "New or empty directory to use (default: a temporary one)")
-.option("--zone <ZONES>", "Zones to create; repeatable, comma-separated (default: az1,az2)", collectNames)
-.option("--controller <[AZ=]none|c|builtin>", "Controller for all zones or for one: OVN's ovn-ic (c) or this package's (builtin); repeatable (default: none)", parseController)
-.option("--routes", "Enable route advertisement and learning in every zone")
-.option("--example", "Connect one router per zone to a transit switch; implies --controller builtin and --routes")
-.addOption(new Option("--no-northd", "Do not run ovn-northd").conflicts("example"))
-.option("--ovn-root <DIR>", "Use the OVN installed under this prefix or root directory")
-.option("--schemas <DIR>", "Directory of the .ovsschema files")
-.option("--keep", "Leave the sandbox running in the background")
-.option("--json", "Print JSON instead of shell commands")
-.addOption(new Option("--env <DIR>", "Print the environment of a running sandbox").conflicts("stop"))
-.option("--stop <DIR>", "Stop a sandbox and remove its files")
-.addHelpText("after", HELP_EPILOG)
-.action((command: string[], options: SandboxCommandOptions) => runSandbox(command, options));
+  return new Command("sandbox")
+    .usage("[options] [-- COMMAND [ARG...]]")
+    .argument("[COMMAND...]", "Run this command in the sandbox, then stop the sandbox")
+    .option("--dir <DIR>", "New or empty directory to use (default: a temporary one)")
+    .option("--zone <ZONES>", "Zones to create; repeatable, comma-separated (default: az1,az2)", collectNames)
+    .option(
+      "--controller <[AZ=]none|c|builtin>",
+      "Controller for all zones or for one: OVN's ovn-ic (c) or this package's (builtin); repeatable (default: none)",
+      parseController,
+    )
+    .option("--routes", "Enable route advertisement and learning in every zone")
+    .option(
+      "--example",
+      "Connect one router per zone to a transit switch; implies --controller builtin and --routes",
+    )
+    .addOption(new Option("--no-northd", "Do not run ovn-northd").conflicts("example"))
+    .option("--ovn-root <DIR>", "Use the OVN installed under this prefix or root directory")
+    .option("--schemas <DIR>", "Directory of the .ovsschema files")
+    .option("--keep", "Leave the sandbox running in the background")
+    .option("--json", "Print JSON instead of shell commands")
+    .addOption(new Option("--env <DIR>", "Print the environment of a running sandbox").conflicts("stop"))
+    .option("--stop <DIR>", "Stop a sandbox and remove its files")
+    .addHelpText("after", HELP_EPILOG)
+    .action((command: string[], options: SandboxCommandOptions) => runSandbox(command, options));
 }
 
 function parseController(value: string, previous: ControllerChoice[] = []): ControllerChoice[] {
@@ -99,9 +106,7 @@ async function runSandbox(command: readonly string[], options: SandboxCommandOpt
   if (options.stop !== undefined) return runStop(options.stop);
   if (options.env !== undefined) return printEnvironment(readRunningSandbox(options.env), options);
   if (options.keep && command.length > 0) {
-    throw new Error(
-      "--keep cannot be used with a COMMAND",
-    );
+    throw new Error("--keep cannot be used with a COMMAND");
   }
   // Ignore EPIPE, e.g. from `| head -1`, so that the servers keep running.
   process.stdout.on("error", () => {});
@@ -138,10 +143,10 @@ async function runSandbox(command: readonly string[], options: SandboxCommandOpt
 async function startWithExample(options: SandboxCommandOptions, signal: AbortSignal): Promise<Sandbox> {
   const sandbox = await startSandbox(buildSandboxOptions(options, signal));
   try {
-  // Put this program on the sandbox's PATH, so that suggested commands work there.
-  const { file, args } = selfExecCommand([]);
-  symlinkSync(args.at(-1) ?? file, join(sandbox.layout.azBin, "ovn-icctl"));
-  if (options.example) await createExampleTopology(sandbox, signal);
+    // Put this program on the sandbox's PATH, so that suggested commands work there.
+    const { file, args } = selfExecCommand([]);
+    symlinkSync(args.at(-1) ?? file, join(sandbox.layout.azBin, "ovn-icctl"));
+    if (options.example) await createExampleTopology(sandbox, signal);
     return sandbox;
   } catch (error) {
     await sandbox.stop();

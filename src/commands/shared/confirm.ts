@@ -1,4 +1,3 @@
-
 import { createInterface } from "node:readline/promises";
 import { CommandError } from "./index.ts";
 

@@ -1,5 +1,3 @@
-
-import type { Command } from "commander";
 import { InvalidArgumentError, Option } from "commander";
 import type { TlsOptions } from "ovsdb-client-ts";
 import type { TlsOptionName } from "./index.ts";
@@ -8,29 +6,37 @@ import { parseMebibytesToBytes } from "./mebibytes.ts";
 
 /** The placeholder and the description of each TLS option, in the order of the help. */
 const TLS_HELP: Readonly<Record<TlsOptionName, readonly [argument: string, text: string]>> = {
-"private-key": ["FILE", "Private key for ssl: remotes"],
-certificate: ["FILE", "Client certificate for ssl: remotes"],
-"ca-cert": ["FILE", "CA certificate for verifying servers"],
-"bootstrap-ca-cert": ["FILE", "Like --ca-cert, but if FILE is missing, save the first server's CA to it"],
-"ssl-protocols": ["PROTOCOLS", "Allowed TLS versions"],
-"ssl-ciphers": ["CIPHERS", "Allowed TLS 1.2 ciphers"],
-"ssl-ciphersuites": ["SUITES", "Allowed TLS 1.3 cipher suites"],
-"ssl-server-name": ["NAME", "Server name to send (SNI)"],
-"ssl-check-name": ["", "Verify that the server's certificate matches the server name or the remote's host"],
+  "private-key": ["FILE", "Private key for ssl: remotes"],
+  certificate: ["FILE", "Client certificate for ssl: remotes"],
+  "ca-cert": ["FILE", "CA certificate for verifying servers"],
+  "bootstrap-ca-cert": ["FILE", "Like --ca-cert, but if FILE is missing, save the first server's CA to it"],
+  "ssl-protocols": ["PROTOCOLS", "Allowed TLS versions"],
+  "ssl-ciphers": ["CIPHERS", "Allowed TLS 1.2 ciphers"],
+  "ssl-ciphersuites": ["SUITES", "Allowed TLS 1.3 cipher suites"],
+  "ssl-server-name": ["NAME", "Server name to send (SNI)"],
+  "ssl-check-name": ["", "Verify that the server's certificate matches the server name or the remote's host"],
 };
 
 /** Creates the connection and TLS options that the subcommands share. */
 export function createEndpointOptions(): Option[] {
-const order = Object.keys(TLS_HELP);
-const sorted = [...TLS_OPTIONS].sort((a, b) => order.indexOf(a.name) - order.indexOf(b.name));
-return [
-new Option("--config <FILE>", "Config file (default: $OVN_IC_CONFIG, ~/.config/ovn-ic/config.toml or /etc/ovn/ovn-ic.toml)"),
-new Option("--az <NAME,nb=REMOTES,sb=REMOTES>", "Define a zone's databases; repeatable").argParser((value: string, previous: readonly string[] = []) => [...previous, value]),
-new Option("--ic-nb-db <REMOTES>", "IC-NB (default: the config file, $OVN_IC_NB_DB or the local socket)"),
-new Option("--ic-sb-db <REMOTES>", "IC-SB (default: the config file, $OVN_IC_SB_DB or the local socket)"),
-...sorted.map(tlsOption),
-new Option("--max-message-size <MIB>", "Largest message to accept from a server (default: 128)").argParser(parseMaxMessageSize),
-];
+  const order = Object.keys(TLS_HELP);
+  const sorted = [...TLS_OPTIONS].sort((a, b) => order.indexOf(a.name) - order.indexOf(b.name));
+  return [
+    new Option(
+      "--config <FILE>",
+      "Config file (default: $OVN_IC_CONFIG, ~/.config/ovn-ic/config.toml or /etc/ovn/ovn-ic.toml)",
+    ),
+    new Option("--az <NAME,nb=REMOTES,sb=REMOTES>", "Define a zone's databases; repeatable").argParser(
+      (value: string, previous: readonly string[] = []) => [...previous, value],
+    ),
+    new Option("--ic-nb-db <REMOTES>", "IC-NB (default: the config file, $OVN_IC_NB_DB or the local socket)"),
+    new Option("--ic-sb-db <REMOTES>", "IC-SB (default: the config file, $OVN_IC_SB_DB or the local socket)"),
+    ...sorted.map(tlsOption),
+    new Option(
+      "--max-message-size <MIB>",
+      "Largest message to accept from a server (default: 128)",
+    ).argParser(parseMaxMessageSize),
+  ];
 }
 
 function tlsOption(spec: (typeof TLS_OPTIONS)[number]): Option {

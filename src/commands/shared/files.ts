@@ -17,7 +17,8 @@ export function readInputFile(file: string | 0): Buffer {
 
 /** @throws CommandError if the file exists and `overwrite` is false */
 export function checkOverwrite(file: string, overwrite: boolean): void {
-if (!overwrite && existsSync(file)) throw new CommandError(`${file} already exists; use --overwrite to replace it`);
+  if (!overwrite && existsSync(file))
+    throw new CommandError(`${file} already exists; use --overwrite to replace it`);
 }
 
 /**

@@ -1,19 +1,15 @@
 /**
- * What looks like a mistake in the configuration, as it is now: kept by unit, since each time that a unit is
- * planned all that was found of it is found again.
+ * Tracks likely configuration mistakes per work item. Planning an item replaces its findings.
  *
- * What is found for the first time is said after some seconds, if it is still so: while somebody sets
- * something up, one thing comes after the other, and what is in order in the end is not worth a word. What
- * has been said is not said again until it was gone, nor within a minute; and only so much is said in a
- * minute. What that holds back is said later, if it is still so then.
+ * A new finding is reported only if it persists for a few seconds, which hides the intermediate states of a
+ * multi-step change. It is reported again only after it has cleared, and at most once a minute. Findings that
+ * exceed the rate limit are reported later if they persist.
  */
 import type { Diagnostic } from "#core/model/index";
 import type { PlanObserver, Reconciler, WorkItem } from "#core/reconcile/index";
 
-/** Milliseconds. */
 const REPORT_DELAY_MS = 5000;
 const RATE_LIMIT_WINDOW_MS = 60_000;
-/** Findings that are said in a minute. */
 const MAX_REPORTS_PER_WINDOW = 20;
 
 interface TrackedFinding {
@@ -26,20 +22,20 @@ type FindingsByText = Map<string, TrackedFinding>;
 export class FindingTracker implements PlanObserver {
   readonly #report: (diagnostic: Diagnostic) => void;
   readonly #findingsByItem = new Map<Reconciler, Map<string, FindingsByText>>();
-  /** Not said yet. */
+  /** Findings that have not been reported yet. */
   readonly #pending = new Set<TrackedFinding>();
-  /** What was said within the last minute, and when, in the order of time. */
+  /** The report times within the rate limit window, oldest first. */
   readonly #reportedAt = new Map<string, number>();
   #previous: FindingsByText | undefined;
   #current: FindingsByText | null = null;
   #timer: NodeJS.Timeout | null = null;
 
-  /** @param report called for what was found some seconds ago and is still so */
+  /** @param report called for each finding that persists */
   constructor(report: (diagnostic: Diagnostic) => void = () => {}) {
     this.#report = report;
   }
 
-  /** To be handed to whoever plans. */
+  /** Records a finding of the work item that is being planned. */
   readonly finding = (diagnostic: Diagnostic): void => {
     if (this.#current?.has(diagnostic.text) === true) return;
     const known = this.#previous?.get(diagnostic.text);
@@ -58,7 +54,7 @@ export class FindingTracker implements PlanObserver {
     );
   }
 
-  /** To be handed to whoever plans: which unit it is that something is found of. */
+  /** Selects the work item that subsequent findings belong to. */
   readonly beforePlan = ({ reconciler, key }: WorkItem): void => {
     this.#previous = this.#findingsByItem.get(reconciler)?.get(key);
     this.#current = null;
@@ -74,20 +70,20 @@ export class FindingTracker implements PlanObserver {
     for (const [text, finding] of before ?? []) if (now?.has(text) !== true) this.#pending.delete(finding);
   };
 
-  /** All that is so now. */
+  /** All current findings. */
   get diagnostics(): Diagnostic[] {
     const found = [...this.#findingsByItem.values()].flatMap((items) => [...items.values()]);
     return found.flatMap((diagnostics) => [...diagnostics.values()].map(({ diagnostic }) => diagnostic));
   }
 
-  /** How much of it there is, by reason. */
+  /** The number of current findings by reason. */
   get counts(): Map<string, number> {
     const counts = new Map<string, number>();
     for (const { reason } of this.diagnostics) counts.set(reason, (counts.get(reason) ?? 0) + 1);
     return counts;
   }
 
-  /** Forgets everything: who plans nothing finds nothing. */
+  /** Drops all findings, e.g. when the controller becomes a standby. */
   clear(): void {
     for (const items of this.#findingsByItem.values()) items.clear();
     this.#pending.clear();

@@ -1,40 +1,35 @@
 /**
- * Long and short options as getopt_long(3) of the GNU C library parses them, since that is what the C
- * programs' users and scripts rely on: unique prefixes of long options (`--no-head`), `--name=value` and
- * `--name value`, combined short options (`-fcsv`), parsing ends at `--` or at the first word that is no
- * option, and errors in these words.
+ * Parses options like glibc's getopt_long(3), for compatibility with OVN's programs: unique prefixes
+ * (`--no-head`), `--name=value`, `--name value`, combined short options (`-fcsv`) and the same error
+ * messages. Parsing stops at `--` or at the first non-option.
  *
- * Why not commander: it knows no prefixes of option names, words its errors otherwise, has no notion of
- * options that precede a command's name, and costs 5 ms of a start that takes some 25 in all. All that it
- * could still be handed here is a line that this module has parsed already. (`ovn-ic`, whose grammar is the
- * usual one, does use it.)
+ * Commander supports neither prefixes nor options before a command's name, and would add 5 ms to a 25 ms
+ * startup.
  */
 import { CommandError } from "./errors.ts";
 
-/** One option. `value`: whether it takes a value; an optional one only as `--name=value` or `-nVALUE`. */
+/** An option's syntax. An optional value must be attached: `--name=value` or `-nVALUE`. */
 export interface OptionSpec {
   readonly name: string;
   readonly short?: string;
   readonly value: "none" | "required" | "optional";
   /**
-   * The C programs lack it: it can't be abbreviated, so that it never makes an abbreviation ambiguous that
-   * they accept, and their messages don't name it.
+   * True if OVN's programs lack the option. It cannot be abbreviated, so it never makes an abbreviation that
+   * they accept ambiguous.
    */
   readonly isExtension?: boolean;
 }
 
-/** An option found in a line. */
 export interface ParsedOption<S extends OptionSpec = OptionSpec> {
   readonly spec: S;
   readonly value: string | null;
 }
 
 /**
- * The options at the beginning of `args`, in order; the generator returns the position of the first word that
- * is no option. Each is yielded before the next is looked at, so that what ends the program (`--help`) comes
- * before errors further on.
+ * Yields the leading options of `args` and returns the index of the first non-option. Parsing is lazy, so
+ * that `--help` takes effect before later errors.
  *
- * @throws CommandError in the words of getopt_long(3).
+ * @throws CommandError with the messages of getopt_long(3)
  * @example [...readOptions(["--time=5", "ts-list"], [{ name: "timeout", value: "required" }])]; // timeout, "5"
  */
 export function* readOptions<S extends OptionSpec>(
@@ -83,7 +78,7 @@ function parseLongOption<S extends OptionSpec>(
   return { spec, value: next, consumedNext: true };
 }
 
-/** The option that a name stands for, whole or as a prefix that fits no other. */
+/** Finds an option by its full name or a unique prefix. */
 function findLongOption<S extends OptionSpec>(name: string, word: string, specs: readonly S[]): S {
   const exact = specs.find((spec) => spec.name === name);
   if (exact !== undefined) return exact;

@@ -1,4 +1,3 @@
-
 import { toPrintableJson } from "#core/util/printable";
 
 /** The version of the `--json` format. Incompatible changes increment it; new properties do not. */

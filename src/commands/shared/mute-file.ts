@@ -1,4 +1,4 @@
-// What is muted: in a file beside the config, which people write by hand and nobody should write over.
+// Mutes have their own file, so that the hand-written config file is never rewritten.
 
 import { mkdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -9,12 +9,12 @@ import { getDefaultConfigPath } from "./databases/config-file.ts";
 import { writeFileAtomically } from "./files.ts";
 import { CommandError } from "./index.ts";
 
-/** Where it is, given what was said of the config. */
+/** Returns the path of mutes.json, in the directory of the config file. */
 export function getMuteFilePath(config: string | undefined, environment: Environment): string {
   return join(dirname(config ?? getDefaultConfigPath(environment)), "mutes.json");
 }
 
-/** @throws CommandError for a file that is none */
+/** Returns an empty list if the file is missing. @throws CommandError if it is unreadable or invalid */
 export function readMutes(path: string): Mute[] {
   let text: string;
   try {
@@ -24,11 +24,11 @@ export function readMutes(path: string): Mute[] {
     throw new CommandError(`${path}: could not be read (${describeErrno(error)})`);
   }
   const list = parseJsonFile(path, text);
-  if (!Array.isArray(list) || !list.every(isMute)) throw new CommandError(`${path}: it is no list of mutes`);
+  if (!Array.isArray(list) || !list.every(isMute)) throw new CommandError(`${path}: not a valid list of mutes`);
   return list;
 }
 
-/** Reads JSON that somebody may have written. */
+/** @throws CommandError on a syntax error */
 function parseJsonFile(path: string, text: string): unknown {
   try {
     return JSON.parse(text);

@@ -8,17 +8,24 @@ import { CommandError, writeEscaped } from "./index.ts";
 import { formatJsonOutput } from "./json-output.ts";
 
 /** The exit statuses of all subcommands. `EXIT_STATUS_HELP` describes them. */
-export const EXIT_STATUS = { ok: 0, unknown: 1, findings: 2, standby: 3, timeout: 4, unsatisfiable: 5 } as const;
+export const EXIT_STATUS = {
+  ok: 0,
+  unknown: 1,
+  findings: 2,
+  standby: 3,
+  timeout: 4,
+  unsatisfiable: 5,
+} as const;
 
 /** The exit status table of `--help` and the manual pages. */
 export const EXIT_STATUS_HELP: readonly (readonly [status: string, meaning: string])[] = [
-["0", "Success"],
-["1", "Error, or an incomplete result because a database could not be read"],
-["2", "Problems, differences or unapplied changes were found"],
-["3", "Another controller is active for the zone (sync)"],
-["4", "Timed out waiting for the result"],
-["5", "The awaited condition cannot be met (wait)"],
-["128+N", "Terminated by signal N"],
+  ["0", "Success"],
+  ["1", "Error, or an incomplete result because a database could not be read"],
+  ["2", "Problems, differences or unapplied changes were found"],
+  ["3", "Another controller is active for the zone (sync)"],
+  ["4", "Timed out waiting for the result"],
+  ["5", "The awaited condition cannot be met (wait)"],
+  ["128+N", "Terminated by signal N"],
 ];
 
 export type FailOnSeverity = Severity | "never";

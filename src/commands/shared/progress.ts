@@ -1,15 +1,14 @@
-/** How far a run is, on a terminal. */
 import type { WriteStream } from "node:tty";
 
-/** Milliseconds: a run that is over sooner needs no line, and nobody reads faster. */
+/** Runs shorter than this show no progress. */
 const INITIAL_DELAY_MS = 500;
 const REFRESH_INTERVAL_MS = 200;
 
 const ERASE_LINE = "\r\u001b[K";
 
 /**
- * A line on a terminal that says how far a run is, which is written anew until the run is over, and is gone
- * then. All other output there needs `clear` before it.
+ * A progress line that is redrawn in place on a terminal and erased at the end. Call `clear` before writing
+ * other output.
  */
 export class ProgressLine {
   readonly #output: WriteStream;
@@ -20,9 +19,8 @@ export class ProgressLine {
   #shown = false;
 
   /**
-   * @param text what to say now
-   * @param when whether the line is written by a timer, or only at an `update`: who reads what is typed at
-   *   the same terminal must not write there meanwhile.
+   * @param text returns the current text
+   * @param when "manual" redraws only on `update`, for callers that read input from the same terminal
    */
   constructor(output: WriteStream, enabled: boolean, text: () => string, when: "timer" | "manual" = "timer") {
     this.#output = output;
@@ -33,16 +31,16 @@ export class ProgressLine {
     this.#timer.unref();
   }
 
-  /** Writes the line anew, if it is time for that. */
+  /** Redraws the line if an update is due. */
   update(): void {
     if (!this.#enabled || performance.now() < this.#nextUpdateAt) return;
-    // The timer keeps its own time.
+    // Timer-driven updates need no rate limit.
     if (this.#timer === null) this.#nextUpdateAt = performance.now() + REFRESH_INTERVAL_MS;
     this.#shown = true;
     this.#output.write(`${ERASE_LINE}${this.#text().slice(0, Math.max(this.#output.columns - 1, 20))}`);
   }
 
-  /** Takes the line away, so that something else can be written there. */
+  /** Erases the line. */
   clear(): void {
     if (this.#shown) this.#output.write(ERASE_LINE);
     this.#shown = false;

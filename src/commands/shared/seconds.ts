@@ -1,4 +1,3 @@
-
 import { InvalidArgumentError } from "commander";
 
 export function parseSeconds(value: string): number {

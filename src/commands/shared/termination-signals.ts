@@ -1,18 +1,17 @@
-// The signals that ask a foreground program to end, as an AbortSignal, a promise and a callback.
-//
-// States: listening -> (first signal: `abortSignal` fires, `received` resolves) -> asked to end; further
-// signals only reach `onSignal`. `release` gives the signals their default meaning back.
 
 import { constants } from "node:os";
 
 const TERMINATION_SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
-/** The number of a signal on this system: a shell shows a process that it ended as 128 plus this. */
+/** Returns the number of a signal on this system. */
 export function getSignalNumber(signal: NodeJS.Signals): number {
   return constants.signals[signal];
 }
 
-/** From its creation on, SIGINT, SIGTERM and SIGHUP don't end the process but are told here. */
+/**
+ * Catches SIGINT, SIGTERM and SIGHUP until `release` is called. The first signal aborts `abortSignal` and
+ * resolves `received`. Every signal is passed to `onSignal`.
+ */
 export class TerminationSignals {
   readonly #abort = new AbortController();
   readonly #handler = (signal: NodeJS.Signals) => this.#handleSignal(signal);
@@ -33,7 +32,7 @@ export class TerminationSignals {
     return this.#abort.signal;
   }
 
-  /** What a shell would report if the first signal had ended the process. */
+  /** The status that a shell reports for a process killed by the first signal. */
   get exitStatus(): number {
     return 128 + getSignalNumber(this.firstSignal ?? "SIGTERM");
   }

@@ -1,5 +1,3 @@
-
-import { createUnknownNameError } from "../shared/names.ts";
 import { createHash } from "node:crypto";
 import { Command } from "commander";
 import type { DumpResult } from "#core/state/database-dump";
@@ -16,6 +14,7 @@ import { flattenDumps, saveSnapshot } from "../shared/databases/save-snapshot.ts
 import { readInputFile } from "../shared/files.ts";
 import { formatTextTable } from "../shared/format/table.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
+import { createUnknownNameError } from "../shared/names.ts";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "../shared/output.ts";
 import { snapshotDiffCommand } from "./diff.ts";
 import { restoreCommand } from "./restore.ts";
@@ -31,7 +30,7 @@ export function snapshotCommand(): Command {
     .description("Save all databases to a file")
     .argument("<FILE>", "File to write")
     .option("--overwrite", "Replace an existing file");
-    const print = new Command("show")
+  const print = new Command("show")
     .description("Show the contents of a snapshot")
     .argument("<FILE>", "Snapshot or support bundle")
     .option("--table <TABLE>", "Print the rows of a table")

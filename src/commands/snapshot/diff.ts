@@ -1,12 +1,12 @@
 // `ovn-ic snapshot diff`: what has become of it since, told by what it means.
 
-import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { Command } from "commander";
 import type { FleetComparison } from "#core/events/index";
 import { compareFleets } from "#core/events/index";
 import { toPrintable } from "#core/util/printable";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, buildFleetState, readDatabases } from "../shared/databases/read-fleet.ts";
+import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { formatChangedResource, formatDifference } from "../shared/format/differences.ts";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "../shared/output.ts";
 

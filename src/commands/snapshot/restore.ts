@@ -1,6 +1,5 @@
 // `ovn-ic snapshot restore`: a global database as a snapshot has it.
 
-import { collectNames, requireKnownNames } from "../shared/names.ts";
 import { randomUUID } from "node:crypto";
 import { Command, InvalidArgumentError, Option } from "commander";
 import type { MemoryDatabase, OvsSchema, Transaction } from "ovsdb-client-ts";
@@ -23,6 +22,7 @@ import { readDumpFile } from "../shared/databases/dump-files.ts";
 import type { EndpointOptions } from "../shared/databases/endpoints.ts";
 import { addEndpointOptions } from "../shared/databases/endpoints.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
+import { collectNames, requireKnownNames } from "../shared/names.ts";
 import { runSubcommand } from "../shared/output.ts";
 
 interface RestoreCommandOptions extends EndpointOptions, ConfirmAndApplyOptions {
@@ -41,11 +41,14 @@ export function restoreCommand(): Command {
   const command = new Command("restore")
     .description("Restore the IC databases from a snapshot")
     .argument("<FILE>", "Snapshot, or FILE@TIME for a point in a recording")
-    .addOption(new Option("--only <TABLES>", "Restore only these comma-separated tables").argParser((text: string) => {
-    const unknown = text.split(",").find((name) => !RESTORABLE_TABLES.includes(name));
-    if (unknown !== undefined) throw new InvalidArgumentError(`Valid tables are ${RESTORABLE_TABLES.join(", ")}.`);
-    return text.split(",");
-    }))
+    .addOption(
+      new Option("--only <TABLES>", "Restore only these comma-separated tables").argParser((text: string) => {
+        const unknown = text.split(",").find((name) => !RESTORABLE_TABLES.includes(name));
+        if (unknown !== undefined)
+          throw new InvalidArgumentError(`Valid tables are ${RESTORABLE_TABLES.join(", ")}.`);
+        return text.split(",");
+      }),
+    )
     .option("--except <ZONES>", "Do not restore these zones; repeatable, comma-separated", collectNames)
     .option("--force", "Delete transit switches that are not in the snapshot even if they have ports");
   return addEndpointOptions(addWriteOptions(command)).action((file: string, options: RestoreCommandOptions) =>

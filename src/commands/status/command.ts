@@ -1,12 +1,9 @@
-
-import type { FleetDumps } from "#core/state/fleet-state";
-import { requireKnownNames } from "../shared/names.ts";
-import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { setTimeout as delay } from "node:timers/promises";
 import { Command } from "commander";
 import { OvsdbError, SchemaError } from "ovsdb-client-ts";
 import type { Severity } from "#core/diagnostics/severity";
 import { describeUnreachable } from "#core/state/database-dump";
+import type { FleetDumps } from "#core/state/fleet-state";
 import type { PingResults } from "#core/status/ping-controllers";
 import { pingControllers } from "#core/status/ping-controllers";
 import type { FleetStatus, StageState } from "#core/status/status";
@@ -18,8 +15,10 @@ import { ClientPool } from "../shared/databases/client-pool.ts";
 import { resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
+import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
 import { formatJsonOutput } from "../shared/json-output.ts";
+import { requireKnownNames } from "../shared/names.ts";
 import type { FailOnSeverity } from "../shared/output.ts";
 import {
   EXIT_STATUS,
@@ -132,7 +131,9 @@ async function probeControllers(options: StatusCommandOptions): Promise<PingResu
     );
   } catch (error) {
     if (error instanceof SchemaError)
-      throw new CommandError("--probe requires the sequence numbers of OVN 24.03 or later in the IC databases");
+      throw new CommandError(
+        "--probe requires the sequence numbers of OVN 24.03 or later in the IC databases",
+      );
     throw error instanceof OvsdbError ? new CommandError(`--probe: ${error.message}`) : error;
   } finally {
     await clients.close();

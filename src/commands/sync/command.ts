@@ -1,4 +1,3 @@
-
 import type { Command } from "commander";
 import { ConnectionError } from "ovsdb-client-ts";
 import type { ControllerOptions } from "#core/controller/index";

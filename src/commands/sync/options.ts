@@ -13,40 +13,51 @@ import { parseSeconds } from "../shared/seconds.ts";
 
 /** The parsed options. The object also holds the TLS options, which `extractTlsOptions` reads. */
 export interface SyncCommandOptions extends EndpointOptions {
-once?: boolean;
-watch?: boolean;
-dryRun?: boolean;
-out?: string;
-overwrite?: boolean;
-plan?: string;
-quiet?: boolean;
-json?: boolean;
-timeout: number;
-zone?: readonly string[];
-ovnnbDb?: string;
-ovnsbDb?: string;
-icNbRead?: string;
-icSbRead?: string;
+  once?: boolean;
+  watch?: boolean;
+  dryRun?: boolean;
+  out?: string;
+  overwrite?: boolean;
+  plan?: string;
+  quiet?: boolean;
+  json?: boolean;
+  timeout: number;
+  zone?: readonly string[];
+  ovnnbDb?: string;
+  ovnsbDb?: string;
+  icNbRead?: string;
+  icSbRead?: string;
 }
 
 /** Defines the options of `sync`, without its action. */
 export function defineSyncCommand(): Command {
-const command = new Command("sync")
-.option("--zone <ZONES>", "The configured zone to reconcile; one per run", collectNames)
-.addOption(new Option("--once", "Exit when no changes remain (default)").conflicts(["watch", "dryRun"]))
-.addOption(new Option("--watch", "Keep reconciling until interrupted").conflicts("dryRun"))
-.option("--dry-run", "Print the planned changes without writing; exit 2 if there are any")
-.option("--out <FILE>", "With --dry-run, save the plan to FILE")
-.option("--overwrite", "With --out, replace an existing file")
-.addOption(new Option("--plan <FILE>", "Apply a saved plan, unless it is out of date").conflicts(["watch", "dryRun", "out"]))
-.option("--quiet", "Print only errors and warnings")
-.option("--json", "Print JSON; with --watch, one line per transaction")
-.addOption(new Option("--timeout <SECONDS>", "Time limit for the run; 0 disables it").argParser(parseSeconds).default(60).conflicts("watch"))
-.option("--ovnnb-db <REMOTES>", "The zone's NB (default: $OVN_NB_DB or the local socket)")
-.option("--ovnsb-db <REMOTES>", "The zone's SB (default: $OVN_SB_DB or the local socket)")
-.option("--ic-nb-read <REMOTES>", "IC-NB relays to read from")
-.option("--ic-sb-read <REMOTES>", "IC-SB relays to read from");
-return addEndpointOptions(command);
+  const command = new Command("sync")
+    .option("--zone <ZONES>", "The configured zone to reconcile; one per run", collectNames)
+    .addOption(new Option("--once", "Exit when no changes remain (default)").conflicts(["watch", "dryRun"]))
+    .addOption(new Option("--watch", "Keep reconciling until interrupted").conflicts("dryRun"))
+    .option("--dry-run", "Print the planned changes without writing; exit 2 if there are any")
+    .option("--out <FILE>", "With --dry-run, save the plan to FILE")
+    .option("--overwrite", "With --out, replace an existing file")
+    .addOption(
+      new Option("--plan <FILE>", "Apply a saved plan, unless it is out of date").conflicts([
+        "watch",
+        "dryRun",
+        "out",
+      ]),
+    )
+    .option("--quiet", "Print only errors and warnings")
+    .option("--json", "Print JSON; with --watch, one line per transaction")
+    .addOption(
+      new Option("--timeout <SECONDS>", "Time limit for the run; 0 disables it")
+        .argParser(parseSeconds)
+        .default(60)
+        .conflicts("watch"),
+    )
+    .option("--ovnnb-db <REMOTES>", "The zone's NB (default: $OVN_NB_DB or the local socket)")
+    .option("--ovnsb-db <REMOTES>", "The zone's SB (default: $OVN_SB_DB or the local socket)")
+    .option("--ic-nb-read <REMOTES>", "IC-NB relays to read from")
+    .option("--ic-sb-read <REMOTES>", "IC-SB relays to read from");
+  return addEndpointOptions(command);
 }
 
 type SyncEndpoints = Pick<ControllerConnectOptions, "remotes" | "tls">;
@@ -57,46 +68,56 @@ type SyncEndpoints = Pick<ControllerConnectOptions, "remotes" | "tls">;
  *
  * @throws CommandError if the options do not identify exactly one zone
  */
-export function buildConnectOptions(options: SyncCommandOptions): SyncEndpoints & Pick<ControllerConnectOptions, "readFrom" | "maxMessageSize"> {
-const usesConfig = (options.config ?? options.zone ?? options.az) !== undefined;
-return {
-...(usesConfig ? resolveConfiguredZone(options) : resolveLocalZone(options)),
-readFrom: { icNb: options.icNbRead, icSb: options.icSbRead },
-maxMessageSize: options.maxMessageSize,
-};
+export function buildConnectOptions(
+  options: SyncCommandOptions,
+): SyncEndpoints & Pick<ControllerConnectOptions, "readFrom" | "maxMessageSize"> {
+  const usesConfig = (options.config ?? options.zone ?? options.az) !== undefined;
+  return {
+    ...(usesConfig ? resolveConfiguredZone(options) : resolveLocalZone(options)),
+    readFrom: { icNb: options.icNbRead, icSb: options.icSbRead },
+    maxMessageSize: options.maxMessageSize,
+  };
 }
 
 function resolveLocalZone(options: SyncCommandOptions): SyncEndpoints {
-requireSandboxZone(process.env, options.ovnnbDb, options.ovnsbDb);
-return {
-remotes: {
-nb: options.ovnnbDb ?? getDefaultRemote("nb", process.env),
-sb: options.ovnsbDb ?? getDefaultRemote("sb", process.env),
-icNb: options.icNbDb ?? getDefaultRemote("icNb", process.env),
-icSb: options.icSbDb ?? getDefaultRemote("icSb", process.env),
-},
-tls: extractTlsOptions(options),
-};
+  requireSandboxZone(process.env, options.ovnnbDb, options.ovnsbDb);
+  return {
+    remotes: {
+      nb: options.ovnnbDb ?? getDefaultRemote("nb", process.env),
+      sb: options.ovnsbDb ?? getDefaultRemote("sb", process.env),
+      icNb: options.icNbDb ?? getDefaultRemote("icNb", process.env),
+      icSb: options.icSbDb ?? getDefaultRemote("icSb", process.env),
+    },
+    tls: extractTlsOptions(options),
+  };
 }
 
 function resolveConfiguredZone(options: SyncCommandOptions): SyncEndpoints {
-const { icNb, icSb, zones } = resolveFleetEndpoints(options, process.env);
-requireKnownNames("zone", options.zone, zones.flatMap(({ name }) => name ?? []));
-const selected = zones.filter(({ name }) => options.zone?.includes(name ?? "") ?? true);
-if (selected.length > 1)
-throw new CommandError(`cannot reconcile several zones in one run: ${selected.map(({ name }) => name).join(", ")}\nhint: select one with --zone`);
-const [zone] = selected;
-const resolve = (database: "nb" | "sb", remotes: string | undefined): DatabaseEndpoint => {
-const configured = zone?.[database] ?? null;
-if (remotes !== undefined) return { remotes, tls: (configured ?? icSb).tls };
-if (configured !== null) return configured;
-throw new CommandError(`the zone's ${database.toUpperCase()} is not configured\nhint: add it to the config file or pass --ovn${database}-db`);
-};
-const [nb, sb] = [resolve("nb", options.ovnnbDb), resolve("sb", options.ovnsbDb)];
-// The controller has one set of TLS settings for all its connections.
-const secured = [nb, sb, icNb, icSb].filter(({ remotes }) => /(^|,)\s*p?ssl:/.test(remotes));
-const { tls } = secured[0] ?? icSb;
-if (secured.some((endpoint) => !isDeepStrictEqual(endpoint.tls, tls)))
-throw new CommandError("the zone's databases and the IC databases must use the same TLS settings");
-return { remotes: { nb: nb.remotes, sb: sb.remotes, icNb: icNb.remotes, icSb: icSb.remotes }, tls };
+  const { icNb, icSb, zones } = resolveFleetEndpoints(options, process.env);
+  requireKnownNames(
+    "zone",
+    options.zone,
+    zones.flatMap(({ name }) => name ?? []),
+  );
+  const selected = zones.filter(({ name }) => options.zone?.includes(name ?? "") ?? true);
+  if (selected.length > 1)
+    throw new CommandError(
+      `cannot reconcile several zones in one run: ${selected.map(({ name }) => name).join(", ")}\nhint: select one with --zone`,
+    );
+  const [zone] = selected;
+  const resolve = (database: "nb" | "sb", remotes: string | undefined): DatabaseEndpoint => {
+    const configured = zone?.[database] ?? null;
+    if (remotes !== undefined) return { remotes, tls: (configured ?? icSb).tls };
+    if (configured !== null) return configured;
+    throw new CommandError(
+      `the zone's ${database.toUpperCase()} is not configured\nhint: add it to the config file or pass --ovn${database}-db`,
+    );
+  };
+  const [nb, sb] = [resolve("nb", options.ovnnbDb), resolve("sb", options.ovnsbDb)];
+  // The controller has one set of TLS settings for all its connections.
+  const secured = [nb, sb, icNb, icSb].filter(({ remotes }) => /(^|,)\s*p?ssl:/.test(remotes));
+  const { tls } = secured[0] ?? icSb;
+  if (secured.some((endpoint) => !isDeepStrictEqual(endpoint.tls, tls)))
+    throw new CommandError("the zone's databases and the IC databases must use the same TLS settings");
+  return { remotes: { nb: nb.remotes, sb: sb.remotes, icNb: icNb.remotes, icSb: icSb.remotes }, tls };
 }

@@ -1,6 +1,5 @@
 // A run of `ovn-ic sync` that ends by itself: what is told meanwhile, and in the end.
 
-import { EXIT_STATUS } from "../shared/output.ts";
 import type { Controller } from "#core/controller/index";
 import type { Diagnostic } from "#core/model/index";
 import { IC_NB_RESET_REASON } from "#core/model/index";
@@ -11,6 +10,7 @@ import type { Simulation } from "#core/simulation/index";
 import { toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
 import { FindingTracker } from "../shared/finding-tracker.ts";
+import { EXIT_STATUS } from "../shared/output.ts";
 import { ProgressLine } from "../shared/progress.ts";
 import { toTimeoutMs } from "../shared/seconds.ts";
 import type { TerminationSignals } from "../shared/termination-signals.ts";

@@ -1,4 +1,3 @@
-
 import type { ControllerState } from "#core/controller/index";
 import { Controller } from "#core/controller/index";
 import type { PlannedTransaction } from "#core/reconcile/index";

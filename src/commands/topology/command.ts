@@ -1,6 +1,3 @@
-
-import { collectNames, requireKnownNames } from "../shared/names.ts";
-import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { Command, Option } from "commander";
 import { DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
 import { compareFleets } from "#core/events/index";
@@ -11,7 +8,9 @@ import { toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
+import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
+import { collectNames, requireKnownNames } from "../shared/names.ts";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "../shared/output.ts";
 
 const FORMATS = ["tree", "dot", "mermaid", "svg", "json", "html"] as const;
@@ -29,8 +28,16 @@ export function topologyCommand(): Command {
   const command = new Command("topology")
     .addOption(new Option("--format <FORMAT>", "Output format").choices(FORMATS).default("tree"))
     .option("--json", "Print JSON (same as --format=json)")
-    .option("--zone <ZONES>", "Only transit switches and routers attached to these zones; repeatable, comma-separated", collectNames)
-    .option("--switch <SWITCHES>", "Only these transit switches and routers; repeatable, comma-separated", collectNames)
+    .option(
+      "--zone <ZONES>",
+      "Only transit switches and routers attached to these zones; repeatable, comma-separated",
+      collectNames,
+    )
+    .option(
+      "--switch <SWITCHES>",
+      "Only these transit switches and routers; repeatable, comma-separated",
+      collectNames,
+    )
     .option("--compare <FILE>", "Highlight changes since a snapshot (html and json only)");
   return addFleetOptions(command).action((options: TopologyOptions) =>
     runSubcommand("topology", () => topology(options)),
@@ -45,12 +52,22 @@ async function topology(options: TopologyOptions): Promise<number> {
       "--compare requires --format html or json\nhint: use `ovn-icctl snapshot diff` for text output",
     );
   if (format === "html" && process.stdout.isTTY)
-    throw new CommandError("refusing to print HTML to a terminal\nhint: redirect the output, e.g. `> topology.html`");
+    throw new CommandError(
+      "refusing to print HTML to a terminal\nhint: redirect the output, e.g. `> topology.html`",
+    );
   const fleet = await readFleet(options, process.env);
   const all =
     earlier === undefined ? buildCheckedTopology(fleet) : await compareWithSnapshot(earlier, options, fleet);
-  requireKnownNames("zone", zone, all.zones.map(({ name }) => name));
-  requireKnownNames("transit switch or router", transits, all.transits.map(({ name }) => name));
+  requireKnownNames(
+    "zone",
+    zone,
+    all.zones.map(({ name }) => name),
+  );
+  requireKnownNames(
+    "transit switch or router",
+    transits,
+    all.transits.map(({ name }) => name),
+  );
   const wanted = filterTopology(all, {
     ...(zone === undefined ? {} : { zones: zone }),
     ...(transits === undefined ? {} : { transits }),
@@ -59,7 +76,11 @@ async function topology(options: TopologyOptions): Promise<number> {
   const unreachable = wanted.unavailable.filter((database) => database.zone === null);
   for (const { reason } of unreachable)
     writeEscaped(2, `ovn-icctl topology: cannot read the IC databases: ${toPrintable(reason)}\n`);
-    return reportUnreadableZones("topology", fleet.dumps, unreachable.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.unknown);
+  return reportUnreadableZones(
+    "topology",
+    fleet.dumps,
+    unreachable.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.unknown,
+  );
 }
 
 function buildCheckedTopology(fleet: FleetState): Topology {

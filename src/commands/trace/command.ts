@@ -1,5 +1,3 @@
-
-import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { Command, InvalidArgumentError } from "commander";
 import type { FleetState } from "#core/state/fleet-state";
 import { listUnavailableDatabases } from "#core/state/fleet-state";
@@ -10,6 +8,7 @@ import { selectPalette } from "../shared/colours.ts";
 import { resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
+import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { CommandError } from "../shared/index.ts";
 import type { FailOnSeverity } from "../shared/output.ts";
 import {
@@ -75,7 +74,10 @@ async function runTrace(source: string, target: string, options: TraceCommandOpt
     if (compared !== null) print(`\n${formatOvnTraceComparison(compared)}`);
   }
   const isUnknown = found.verdict === "unknown" || compared?.some(({ agrees }) => !agrees);
-  const status = found.verdict !== "reachable" && meetsFailThreshold("error", options.failOn) ? EXIT_STATUS.findings : EXIT_STATUS.ok;
+  const status =
+    found.verdict !== "reachable" && meetsFailThreshold("error", options.failOn)
+      ? EXIT_STATUS.findings
+      : EXIT_STATUS.ok;
   return reportUnreadableZones("trace", fleet.dumps, isUnknown ? EXIT_STATUS.unknown : status);
 }
 
@@ -94,7 +96,8 @@ function runOvnTraceComparison(
 }
 
 function parseServiceOptions({ tcp, udp }: TraceCommandOptions): TraceService | null {
-  if (tcp !== undefined && udp !== undefined) throw new CommandError("--tcp and --udp are mutually exclusive");
+  if (tcp !== undefined && udp !== undefined)
+    throw new CommandError("--tcp and --udp are mutually exclusive");
   if (tcp !== undefined) return { protocol: "tcp", port: tcp };
   return udp === undefined ? null : { protocol: "udp", port: udp };
 }

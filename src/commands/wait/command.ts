@@ -1,6 +1,3 @@
-
-import { createUnconfiguredZoneError } from "../shared/databases/endpoints.ts";
-import { collectNames, requireKnownNames } from "../shared/names.ts";
 import { Command, Option } from "commander";
 import { OvsdbError } from "ovsdb-client-ts";
 import { explainRoute, findBlockingOption } from "#core/explain/index";
@@ -16,10 +13,15 @@ import { toPrintable } from "#core/util/printable";
 import { ClientPool } from "../shared/databases/client-pool.ts";
 import type { DatabaseEndpoint } from "../shared/databases/config-file.ts";
 import type { EndpointOptions, FleetEndpoints } from "../shared/databases/endpoints.ts";
-import { addEndpointOptions, resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
+import {
+  addEndpointOptions,
+  createUnconfiguredZoneError,
+  resolveFleetEndpoints,
+} from "../shared/databases/endpoints.ts";
 import { readFleetForPrefix } from "../shared/databases/read-prefix.ts";
 import { formatCause } from "../shared/format/route-explanation.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
+import { collectNames, requireKnownNames } from "../shared/names.ts";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "../shared/output.ts";
 import { parseSeconds, toTimeoutMs } from "../shared/seconds.ts";
 import { TerminationSignals } from "../shared/termination-signals.ts";
@@ -37,17 +39,18 @@ interface WaitCommandOptions extends EndpointOptions {
 
 export function waitCommand(): Command {
   const collect = (value: string, previous: readonly string[]) => [...previous, value];
-  const repeatable = (flags: string, description: string, parse = collect) => new Option(flags, description).argParser(parse).default([], "none");
+  const repeatable = (flags: string, description: string, parse = collect) =>
+    new Option(flags, description).argParser(parse).default([], "none");
   const command = new Command("wait")
-  .argument("[ZONE...]", "Wait until these zones' controllers have processed all changes")
-  .option("--all", "Wait for all registered zones")
-  .addOption(repeatable("--except <ZONES>", "With --all, skip these zones", collectNames))
-  .addOption(repeatable("--route <PREFIX@ZONE[/ROUTER]>", "Wait until the zone or router has the route"))
-  .addOption(repeatable("--port <SWITCH-PORT>", "Wait until the transit port is bound to a gateway"))
-  .addOption(repeatable("--gone <ZONES>", "Wait until these zones are removed", collectNames))
-  .option("--any", "Succeed as soon as one condition is met")
-  .option("--timeout <SECONDS>", "Time limit; 0 disables it", parseSeconds, 60)
-  .option("--json", "Print JSON");
+    .argument("[ZONE...]", "Wait until these zones' controllers have processed all changes")
+    .option("--all", "Wait for all registered zones")
+    .addOption(repeatable("--except <ZONES>", "With --all, skip these zones", collectNames))
+    .addOption(repeatable("--route <PREFIX@ZONE[/ROUTER]>", "Wait until the zone or router has the route"))
+    .addOption(repeatable("--port <SWITCH-PORT>", "Wait until the transit port is bound to a gateway"))
+    .addOption(repeatable("--gone <ZONES>", "Wait until these zones are removed", collectNames))
+    .option("--any", "Succeed as soon as one condition is met")
+    .option("--timeout <SECONDS>", "Time limit; 0 disables it", parseSeconds, 60)
+    .option("--json", "Print JSON");
   return addEndpointOptions(command).action(async (zones: readonly string[], options: WaitCommandOptions) => {
     await runSubcommand("wait", () => runWait(zones, options));
     // Do not wait for pending reads of `findUnsatisfiableReason`: the server may never reply.
@@ -56,8 +59,7 @@ export function waitCommand(): Command {
 }
 
 async function runWait(zones: readonly string[], options: WaitCommandOptions): Promise<number> {
-  if (options.except.length > 0 && options.all !== true)
-    throw new CommandError("--except requires --all");
+  if (options.except.length > 0 && options.all !== true) throw new CommandError("--except requires --all");
   const endpoints = resolveFleetEndpoints(options, process.env);
   const clients = new ClientPool(options);
   const signals = new TerminationSignals();
@@ -118,7 +120,8 @@ async function buildGoals(
 /** @throws CommandError */
 function parseRouteOption(text: string): { prefix: string; zone: string; router: string | null } {
   const [, prefix = "", zone = "", router = null] = /^([^@]+)@([^/]+)(?:\/(.+))?$/.exec(text) ?? [];
-  if (zone === "") throw new CommandError(`invalid --route ${text}: expected PREFIX@ZONE or PREFIX@ZONE/ROUTER`);
+  if (zone === "")
+    throw new CommandError(`invalid --route ${text}: expected PREFIX@ZONE or PREFIX@ZONE/ROUTER`);
   if (parsePrefix(prefix) === null)
     throw new CommandError(`invalid --route ${text}: ${prefix} is not a valid prefix or IP address`);
   return { prefix, zone, router };

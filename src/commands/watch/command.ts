@@ -1,5 +1,3 @@
-
-import { requireKnownNames } from "../shared/names.ts";
 import { Command, InvalidArgumentError } from "commander";
 import type { ChangeEvent } from "#core/events/index";
 import { buildChangeEvents, CHANGE_TABLES, ChangeTracker, compareFleets } from "#core/events/index";
@@ -16,6 +14,7 @@ import { readFleet } from "../shared/databases/read-fleet.ts";
 import type { EventPrinterOptions } from "../shared/events/event-printer.ts";
 import { addEventPrinterOptions, EventPrinter } from "../shared/events/event-printer.ts";
 import { writeEscaped } from "../shared/index.ts";
+import { requireKnownNames } from "../shared/names.ts";
 import { EXIT_STATUS, runSubcommand } from "../shared/output.ts";
 import { TerminationSignals } from "../shared/termination-signals.ts";
 import { RecordingWriter } from "./recorder.ts";
@@ -41,7 +40,8 @@ export function watchCommand(): Command {
 
 function parsePositiveInteger(text: string): number {
   const value = Number(text);
-  if (!Number.isSafeInteger(value) || value < 1) throw new InvalidArgumentError("Expected a positive integer.");
+  if (!Number.isSafeInteger(value) || value < 1)
+    throw new InvalidArgumentError("Expected a positive integer.");
   return value;
 }
 

@@ -61,9 +61,6 @@ export function copyDatabases(sources: ZoneSources): MemoryDatabases {
   };
 }
 
-function copyDatabase<D extends DatabaseName>(
-  name: D,
-  source: ZoneSources[D],
-): MemoryDatabase<Schemas[D]> {
+function copyDatabase<D extends DatabaseName>(name: D, source: ZoneSources[D]): MemoryDatabase<Schemas[D]> {
   return new MemoryDatabase<Schemas[D]>(SCHEMAS[name], source.serverSchema ?? undefined, source);
 }

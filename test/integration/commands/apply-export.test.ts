@@ -58,7 +58,7 @@ zones: { az1: { ha_chassis_groups: { edge: { gw1: 5 } }, routers: { lr1: { trans
   const nothing = "version: 1\nzones: { az1: }\n";
   expect(await apply(nothing, "--prune", "--yes")).toEqual({
     stdout: "",
-    stderr: "ovn-icctl apply: ts2 is not in the file, but router own of az1 stays on it: see ovn-ic detach\n",
+    stderr: "ovn-icctl apply: ts2 is not in the file, but router own of zone az1 is still attached; run ovn-icctl detach first\n",
     status: 1,
   });
   expect(await runOvnIc(sandbox, "detach", "az1/own", "ts2", "--yes")).toMatchObject({ status: 0 });
@@ -73,7 +73,11 @@ test("what is exported is what there is; a mistake in a file is told with its pl
   const exported = await runOvnIc(sandbox, "export");
   const file = join(directory, "all.yaml");
   writeFileSync(file, exported.stdout);
-  expect(await runOvnIc(sandbox, "apply", file, "--detect-drift")).toEqual({ stdout: "", stderr: "", status: 0 });
+  expect(await runOvnIc(sandbox, "apply", file, "--detect-drift")).toEqual({
+    stdout: "",
+    stderr: "",
+    status: 0,
+  });
   const wrong = join(directory, "wrong.yaml");
   writeFileSync(wrong, "version: 1\ntransit_switches:\n  ts1: { subnet: 1 }\n");
   expect(await runOvnIc(sandbox, "apply", wrong)).toEqual({
@@ -101,5 +105,9 @@ test("of two who apply a file at once one does it, and the other has nothing lef
     "ts5",
     "ts6",
   ]);
-  expect(await runOvnIc(sandbox, "apply", file, "--detect-drift")).toEqual({ stdout: "", stderr: "", status: 0 });
+  expect(await runOvnIc(sandbox, "apply", file, "--detect-drift")).toEqual({
+    stdout: "",
+    stderr: "",
+    status: 0,
+  });
 });

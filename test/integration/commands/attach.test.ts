@@ -157,18 +157,18 @@ test("what can't be done is said in one line, and nothing is written", async () 
       /^ovn-icctl attach: there is no transit switch ts1: .*\n$/,
     );
   expect(await output("attach", "lr9", "ts1")).toBe(
-    "ovn-icctl attach: unknown router \"lr9\"\nhint: searched zones az1, az2\n",
+    'ovn-icctl attach: unknown router "lr9"\nhint: searched zones az1, az2\n',
   );
   await sandbox.run("ovn-nbctl", ["lr-add", "lr1"], "az2");
   expect(await output("attach", "lr1", "ts1")).toBe(
-    "ovn-icctl attach: in which zone? lr1 is in az1, az2: write ZONE/ROUTER\n",
+    "ovn-icctl attach: router lr1 exists in several zones: az1, az2\nhint: use ZONE/ROUTER\n",
   );
   expect(await output("attach", "az1/lr9", "ts1", "--yes")).toMatch(/^ovn-icctl attach: there is no .*\n$/);
   expect(await output("attach", "az9/lr1", "ts1", "--yes")).toMatch(
     /^ovn-icctl attach: unknown zone "az9"\nhint: .*--az az9,nb=REMOTES\n$/,
   );
   expect(await output("attach", "az1/lr1", "ts1", "--address=10.0.0.1")).toContain(
-    "10.0.0.1 is no address with a length",
+    "with a prefix length, e.g. 169.254.100.1/24; got 10.0.0.1",
   );
 });
 
@@ -232,10 +232,10 @@ test("what a router can't have is refused before anything is written", async () 
   const { sandbox } = await startTwoZones();
   const output = async (option: string) =>
     (await runOvnIc(sandbox, "attach", "az1/lr1", "ts1", option, "--dry-run")).stderr;
-  expect(await output("--mac=nonsense")).toContain("it is no Ethernet address");
+  expect(await output("--mac=nonsense")).toContain("Expected a MAC address");
   expect(await output("--gateway=gw1:99999")).toContain("up to 32767");
   expect(await output("--gateway=gw9")).toContain("zone az1 has no chassis gw9");
-  expect(await output("--advertise=all,10.0.0.0/8")).toContain("it is no list of prefixes");
+  expect(await output("--advertise=all,10.0.0.0/8")).toContain("Expected comma-separated CIDRs");
   expect(await output("--address=169.254.100.2/24")).toContain("169.254.100.2/24 is taken by ts1-az2");
   expect(await output("--address=10.0.1.7/24")).toContain("lr1 has the network of 10.0.1.7/24 at lr1-ls1");
   expect(await output("--router-port=other")).toContain("its port is called lr1-ts1 already");

@@ -1,5 +1,3 @@
-// `ovn-ic doctor` on real servers: what it proposes is run as it is printed, and then it has nothing to say.
-import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { getZoneEnv } from "#sandbox/environment";

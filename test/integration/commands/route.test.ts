@@ -79,10 +79,10 @@ test("nobody has it, or nobody can tell: these are verdicts of their own", async
   expect(unclear.stdout).toMatch(/^10\.9\.0\.0\/16: it can't be told, /);
   expect(await runOvnIc(sandbox, "route", "explain", "10.9.0.0/16", "--to=az9")).toMatchObject({
     status: 1,
-    stderr: "ovn-icctl route explain: unknown zone \"az9\"\nhint: did you mean \"az1\"?\n",
+    stderr: 'ovn-icctl route explain: unknown zone "az9"\nhint: did you mean "az1"?\n',
   });
   expect(await runOvnIc(sandbox, "route", "explain", "nonsense")).toMatchObject({
     status: 1,
-    stderr: "ovn-icctl route explain: nonsense is neither a prefix nor an address\n",
+    stderr: "ovn-icctl route explain: nonsense is not a valid prefix or IP address\n",
   });
 });

@@ -49,7 +49,8 @@ test("a transit switch that came after the snapshot stays while a zone has ports
   await settled();
   expect(await runOvnIc(sandbox, "snapshot", "restore", file, "--yes")).toEqual({
     stdout: "",
-    stderr: "ovn-icctl snapshot restore: the snapshot lacks ts2, and az1 has ports on it: --force removes it\n",
+    stderr:
+      "ovn-icctl snapshot restore: the snapshot lacks ts2, and az1 has ports on it: --force removes it\n",
     status: 1,
   });
   expect(await runOvnIc(sandbox, "snapshot", "restore", file, "--yes", "--force")).toMatchObject({
@@ -70,7 +71,7 @@ test("a zone that was decommissioned since the snapshot is named before it comes
   expect(await restore("--except=az2", "--yes")).toMatchObject({ stderr: "", status: 0 });
   expect(await listAdvertisedRoutes(sandbox, "az2")).toEqual([]);
   expect((await restore("--except=az9", "--yes")).stderr).toContain(
-    "--except az9: the snapshot has az1, az2",
+    'unknown zone "az9"\nhint: did you mean',
   );
   const planned = await restore("--dry-run");
   expect(planned.stderr).toBe(

@@ -73,7 +73,9 @@ test("a file that is there stays; one that is none is an error; tables of one ca
   writeFileSync(file, "mine\n");
   const again = await runOvnIc(sandbox, "snapshot", "save", file);
   expect(again).toMatchObject({ status: 1, stdout: "" });
-  expect(again.stderr).toBe(`ovn-icctl snapshot save: ${file} already exists; use --overwrite to replace it\n`);
+  expect(again.stderr).toBe(
+    `ovn-icctl snapshot save: ${file} already exists; use --overwrite to replace it\n`,
+  );
   expect(readFileSync(file, "utf8")).toBe("mine\n");
   const none = await runOvnIc(sandbox, "status", "--from", file);
   expect(none).toMatchObject({ status: 1, stdout: "" });
@@ -86,6 +88,6 @@ test("a file that is there stays; one that is none is an error; tables of one ca
   expect(JSON.parse(table.stdout)).toMatchObject({ zone: "az1", database: "nb", row: { name: "az1" } });
   expect(await runOvnIc(sandbox, "snapshot", "show", file, "--table=Nix")).toMatchObject({
     status: 1,
-    stderr: "ovn-icctl snapshot show: no database of it has a table Nix\n",
+    stderr: "ovn-icctl snapshot show: the snapshot has no table Nix\n",
   });
 });

@@ -66,7 +66,7 @@ test("without a global database no zone is said to be in order", async () => {
 
 test.each<[what: string, args: string[], said: RegExp]>([
   ["a zone that there isn't", ["status", "az9"], /unknown zone "az9"\nhint: did you mean "az1"/],
-  ["a zone without databases", ["status", "--az", "az1"], /--az az1: it names no database: it is NAME,nb=/],
+  ["a zone without databases", ["status", "--az", "az1"], /--az az1: missing databases; expected NAME,nb=/],
   ["a remote that is none", ["status", "--az", "az1,nb=nix"], /nix/],
   [
     "a config that there isn't",
@@ -91,9 +91,9 @@ test.each<[what: string, text: string, said: string]>([
   [
     "a word that stands for nothing",
     '[ic]\nnorth = "tcp:1"\n',
-    'in [ic] "north" is nothing that is known there: nb, sb, tls',
+    'unknown key "north" in [ic]; expected one of nb, sb, tls',
   ],
-  ["a number for a text", "[zones.az1]\nnb = 3\n", "zones.az1.nb must be a text"],
+  ["a number for a text", "[zones.az1]\nnb = 3\n", "zones.az1.nb must be a non-empty string"],
   ["a text for a table", 'zones = "az1"\n', "zones must be a table"],
 ])("a config with %s: the file and what is wrong", async (_, text, output) => {
   const file = join(createTempDirectory(), "config.toml");

@@ -56,7 +56,7 @@ describe("six zones on five transit switches", () => {
       stderr: expect.stringMatching(/^ovn-icctl topology: unknown zone "rom1"\nhint: expected one of ams1, /),
     });
     expect((await runTopologyFromSnapshot("--compare", demoFleet.snapshot)).stderr).toMatch(
-      /--compare needs --format html or json/,
+      /--compare requires --format html or json/,
     );
   });
 

@@ -49,14 +49,14 @@ test("what can't be told, or was not said clearly, is no verdict", async () => {
     return stderr;
   };
   expect(await refused("lr1", "az2/lr1")).toBe(
-    "ovn-icctl trace: lr1 can be one of az1/lr1 (Logical_Router), az2/lr1 (Logical_Router): say which\n",
+    "ovn-icctl trace: lr1 is ambiguous: it matches az1/lr1 (Logical_Router), az2/lr1 (Logical_Router)\n",
   );
-  expect(await refused("az1/lr1", "lr9")).toBe("ovn-icctl trace: no port or router is called lr9\n");
-  expect(await refused("az1/lr1", "fd00::1")).toMatch(/have no addresses of one family/);
-  expect(await refused("az1/lr1", "az2/lr1", "--ovn-trace", "--from=a.snap")).toMatch(/needs live databases/);
+  expect(await refused("az1/lr1", "lr9")).toBe("ovn-icctl trace: unknown port or router \"lr9\"\n");
+  expect(await refused("az1/lr1", "fd00::1")).toMatch(/have no address family in common/);
+  expect(await refused("az1/lr1", "az2/lr1", "--ovn-trace", "--from=a.snap")).toMatch(/cannot be used with --from/);
   await sandbox.processes.get("az2/nb")?.stop();
   const { status, stdout } = await runOvnIc(sandbox, "trace", "az1/lr1", "10.0.2.1", "--json");
   expect(status).toBe(2);
   expect(parseJsonOutput(stdout)).toMatchObject({ return: { verdict: "unknown" } });
-  expect(await refused("az1/lr1", "vm2")).toMatch(/: it can't be told where vm2 is, .* az2 \(/);
+  expect(await refused("az1/lr1", "vm2")).toMatch(/: cannot locate vm2: cannot read az2 \(/);
 });

@@ -67,7 +67,7 @@ test("a route that a filter keeps back is not waited for: status 5, and the opti
   const { status, stderr } = await runOvnIc(sandbox, "wait", "--route=10.0.2.0/24@az1", "--timeout=60");
   expect(status).toBe(5);
   expect(stderr).toContain(
-    "10.0.2.0/24@az1 will not come, as it is set: deny-list (Logical_Router lr1 ic-route-deny-learn=10.0.0.0/8)\n",
+    "10.0.2.0/24@az1 is blocked by the configuration: deny-list (Logical_Router lr1 ic-route-deny-learn=10.0.0.0/8)\n",
   );
 });
 
@@ -105,9 +105,9 @@ test.each<[what: string, args: string[], said: RegExp]>([
     ["--route=10.0.0.0/8@az9"],
     /unknown zone "az9"\nhint: .*--az az9,nb=/,
   ],
-  ["a route to what is no network", ["--route=ten@az1"], /--route ten@az1: ten is no address or prefix/],
+  ["a route to what is no network", ["--route=ten@az1"], /--route ten@az1: ten is not a valid prefix or IP address/],
   ["--except a zone that there isn't", ["--all", "--except=az9"], /unknown zone "az9"/],
-  ["--except without --all", ["--except=az1"], /--except leaves a zone out of --all/],
+  ["--except without --all", ["--except=az1"], /--except requires --all/],
 ])("%s: an error, status 1", async (_, args, output) => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   const result = await runOvnIc(sandbox, "wait", ...args);

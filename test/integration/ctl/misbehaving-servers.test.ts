@@ -152,7 +152,7 @@ test.skipIf(IS_NATIVE)(
     const file = join(directory, "mistake.cjs");
     const { remote } = await listen(() => undefined);
     const report =
-      "please report this to the maintainers of ovn-ic-tools, with its version \\(.+\\) and what was run\n$";
+      "please report this to the maintainers of ovn-ic-tools, with the version \\(.+\\) and the command line\n$";
     for (const mistake of [
       "throw new TypeError('no\\nsense')",
       "Promise.reject(new TypeError('no\\nsense'))",

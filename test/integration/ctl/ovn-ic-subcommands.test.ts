@@ -106,7 +106,8 @@ describe("ovn-icctl itself", () => {
   test("refuses an unknown subcommand, or an unknown option of the daemon", async () => {
     expect(await run("ovn-ic", ["nbct", "ts-list"])).toEqual({
       stdout: "",
-      stderr: "ovn-icctl: unknown command 'nbct'\n(Did you mean nbctl?)\nhint: run `ovn-icctl --help` for usage\n",
+      stderr:
+        "ovn-icctl: unknown command 'nbct'\n(Did you mean nbctl?)\nhint: run `ovn-icctl --help` for usage\n",
       status: 1,
       signal: null,
     });

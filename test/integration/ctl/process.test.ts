@@ -76,7 +76,7 @@ test("files in the working directory say nothing to a program", () => {
 test("a file may be one that a shell makes of a command's output", () => {
   const line = `${programShellCommand("ovn-ic")} status --watch --config <(echo "no-such-key = 1")`;
   const { stderr } = spawnSync("bash", ["-c", line], { encoding: "utf8" });
-  expect(stderr).toMatch(/^ovn-icctl status: \/dev\/fd\/\d+: "no-such-key" is nothing that is known there/);
+  expect(stderr).toMatch(/^ovn-icctl status: \/dev\/fd\/\d+: unknown key "no-such-key"/);
 });
 
 // A socket that reused descriptor 1 or 2 would send the program's output to the server.

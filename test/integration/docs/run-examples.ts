@@ -32,7 +32,7 @@ const VOLATILE_PATTERNS: readonly [RegExp, string][] = [
   [/\d+(\.\d+)? (ms|s|KiB|kB)\b/g, "SIZE"],
   [/\/tmp\/[\w./-]+/g, "PATH"],
   // What was missing after a second, if it took as long.
-  [/^(ovn-ic wait: .*\n)+(?=Reached after|ovn-ic wait: .* will not come)/gm, ""],
+  [/^(ovn-icctl wait: .*\n)+(?=Reached after|ovn-icctl wait: .* is blocked by)/gm, ""],
   [/^ovn-ic az \w+: waiting: .*\n/gm, ""],
 ];
 

@@ -311,7 +311,7 @@ test("a controller in a sandbox asks which zone, and never takes the one that th
     "-c",
     inside.join("") + named,
   );
-  const question = /^ovn-ic.*: in which zone of the sandbox \S+\? Write in_ZONE before the command/gm;
+  const question = /^ovn-ic.*: no zone selected in sandbox \S+\nhint: prefix the command with in_ZONE/gm;
   expect(stderr.match(question)).toHaveLength(inside.length);
   expect(stdout).toBe("synced\n");
   // There is only one here.

@@ -93,7 +93,10 @@ test("the directory of a sandbox in use is refused, and its sandbox goes on", as
 });
 
 test.each([
-  [{ azs: ["a/b"] }, '--zone a/b: the name is also that of a directory: use letters, digits, "_", "." and "-"'],
+  [
+    { azs: ["a/b"] },
+    '--zone a/b: the name is also that of a directory: use letters, digits, "_", "." and "-"',
+  ],
   [{ azs: ["ic"] }, "--zone ic: the name is also that of a directory"],
   [{ azs: [".."] }, "--zone ..: the name is also that of a directory"],
   [{ azs: ["a", "a"] }, "--zone a: given twice"],

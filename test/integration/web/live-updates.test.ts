@@ -21,7 +21,10 @@ import { startTestSandbox, startTwoSyncedZones } from "#test/harness/zones/zones
 function startDaemon(sandbox: Sandbox, ...args: string[]): Promise<DetachedDaemon> {
   const zone = sandbox.azs.get("az1");
   const databases = { ...sandbox.env, OVN_NB_DB: zone?.nb, OVN_SB_DB: zone?.sb };
-  return DetachedDaemon.start(OVN_IC_COMMAND, { args: ["-vconsole:off", "--metrics-listen=0", ...args], databases });
+  return DetachedDaemon.start(OVN_IC_COMMAND, {
+    args: ["-vconsole:off", "--metrics-listen=0", ...args],
+    databases,
+  });
 }
 
 /** Starts the daemon of zone az1 and returns the URL of its web UI. */

@@ -1,9 +1,8 @@
-
-import { createUnconfiguredZoneError } from "../databases/endpoints.ts";
 import type { DatabaseSelection } from "#core/state/table-selection";
 import type { Environment } from "#core/util/default-remotes";
 import type { ClientPool } from "../databases/client-pool.ts";
 import type { FleetEndpoints, ZoneEndpoints } from "../databases/endpoints.ts";
+import { createUnconfiguredZoneError } from "../databases/endpoints.ts";
 import { CommandError } from "../index.ts";
 import type { OpenDatabase } from "./open-database.ts";
 import { openDatabase } from "./open-database.ts";

@@ -7,7 +7,7 @@ export function addWriteOptions(command: Command): Command {
   return addQueryOptions(
     command
       .option("--dry-run", "Print the planned changes without writing; exit 2 if there are any")
-      .option("Do not ask for confirmation", "don't ask"),
+      .option("-y, --yes", "Do not ask for confirmation"),
   );
 }
 

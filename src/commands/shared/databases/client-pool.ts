@@ -1,4 +1,3 @@
-// Clients of the databases that a command follows, each made when it is needed.
 
 import { OvsdbClient } from "ovsdb-client-ts";
 import type { DatabaseName, Schemas } from "#core/model/index";
@@ -9,6 +8,7 @@ import type { DatabaseEndpoint } from "./config-file.ts";
 import type { EndpointOptions, FleetEndpoints } from "./endpoints.ts";
 import { resolveFleetEndpoints } from "./endpoints.ts";
 
+/** Creates OVSDB clients on demand and closes them together. */
 export class ClientPool {
   readonly #options: { readonly maxMessageSize?: number };
   readonly #clients: Pick<OvsdbClient, "close">[] = [];
@@ -17,7 +17,7 @@ export class ClientPool {
     this.#options = maxMessageSize === undefined ? {} : { maxMessageSize };
   }
 
-  /** Begins to connect, to any server that has the rows, and goes on trying unless `retry` is false. */
+  /** Starts a client that accepts any cluster member. It reconnects unless `retry` is false. */
   open<D extends DatabaseName>(
     database: D,
     { remotes, tls }: DatabaseEndpoint,
@@ -55,9 +55,9 @@ export class ClientPool {
 }
 
 /**
- * Runs something with clients, which are closed afterwards.
+ * Runs `work` with a client pool, and closes the pool afterwards.
  *
- * @throws CommandError as `resolveFleetEndpoints`
+ * @throws CommandError if an option or the config file is invalid
  */
 export async function withClients<T>(
   options: EndpointOptions,

@@ -37,9 +37,9 @@ const SYSTEM_CONFIG_PATH = "/etc/ovn/ovn-ic.toml";
  * file. If neither file exists, returns the user's path.
  */
 export function getDefaultConfigPath(environment: Environment, systemPath = SYSTEM_CONFIG_PATH): string {
-if (environment.OVN_IC_CONFIG) return environment.OVN_IC_CONFIG;
-const userPath = join(environment.XDG_CONFIG_HOME || join(homedir(), ".config"), "ovn-ic", "config.toml");
-return [userPath, systemPath].find(existsSync) ?? userPath;
+  if (environment.OVN_IC_CONFIG) return environment.OVN_IC_CONFIG;
+  const userPath = join(environment.XDG_CONFIG_HOME || join(homedir(), ".config"), "ovn-ic", "config.toml");
+  return [userPath, systemPath].find(existsSync) ?? userPath;
 }
 
 /**

@@ -1,4 +1,3 @@
-// Files that stand for databases: snapshots, and recordings at any time.
 
 import { existsSync } from "node:fs";
 import { SnapshotError } from "#core/state/dump-codec";
@@ -10,9 +9,9 @@ import { readInputFile } from "../files.ts";
 import { CommandError } from "../index.ts";
 
 /**
- * What a file has: of a recording what there was at its end, or at the time that is named.
+ * Reads a snapshot, or the state of a recording at the given time (default: its end).
  *
- * @param name FILE, or FILE@TIME: `rec@14:05`, `rec@2026-12-18T14:05:30Z`
+ * @param name FILE or FILE@TIME, e.g. `rec@14:05` or `rec@2026-12-18T14:05:30Z`
  * @throws CommandError
  */
 export async function readDumpFile(name: string): Promise<FleetDumps> {
@@ -25,17 +24,17 @@ export async function readDumpFile(name: string): Promise<FleetDumps> {
         ? reconstructDumpsAt(recording, MAX_DATE)
         : await readRecordingAt(file, recording, time);
     }
-    if (time !== null) throw new SnapshotError("it is a snapshot, which is of one time only");
+    if (time !== null) throw new SnapshotError("@TIME requires a recording, but the file is a snapshot");
     return (await readSnapshot(bytes)).dumps;
   });
 }
 
-/** @throws CommandError for what is no recording */
+/** @throws CommandError if the file is not a recording */
 export async function openRecording(file: string): Promise<Recording> {
   return withFileErrors(file, async () => {
     const bytes = readInputFile(file);
     if (!isRecording(bytes))
-      throw new SnapshotError("it is no recording: `ovn-ic watch --record` makes them");
+      throw new SnapshotError("not a recording; create one with `ovn-icctl watch --record`");
     return readRecording(bytes);
   });
 }
@@ -56,7 +55,7 @@ function splitTimeSuffix(name: string): { readonly file: string; readonly time: 
   return existsSync(name) || file === "" ? { file: name, time: null } : { file, time };
 }
 
-/** Older files lie beside it: FILE.1 is the one before FILE. */
+/** Falls back to rotated files for earlier times: FILE.1 precedes FILE. */
 async function readRecordingAt(file: string, last: Recording, text: string): Promise<FleetDumps> {
   const time = parseRecordingTime(text, last.end);
   let recording = last;
@@ -65,11 +64,11 @@ async function readRecordingAt(file: string, last: Recording, text: string): Pro
   return reconstructDumpsAt(recording, time);
 }
 
-/** Milliseconds after its last line that a recording still goes for: it has one a minute. */
+/** How long a recording stays valid after its last entry. An idle recording has one entry per minute. */
 const RECORDING_END_GRACE_MS = 60_000;
 
 /**
- * A time of day is the last such one before a recording ended.
+ * Parses a timestamp or a time of day. A time of day means its last occurrence before the recording's `end`.
  *
  * @throws CommandError
  */
@@ -78,7 +77,7 @@ export function parseRecordingTime(text: string, end: string): Date {
   if (hours === undefined) {
     const time = new Date(text);
     if (Number.isNaN(time.getTime()))
-      throw new CommandError(`${text} is no time, as 14:05, 14:05:30 or 2026-12-18T14:05:30Z are`);
+      throw new CommandError(`invalid time "${text}": expected e.g. 14:05, 14:05:30 or 2026-12-18T14:05:30Z`);
     return time;
   }
   const latest = Date.parse(end) + RECORDING_END_GRACE_MS;

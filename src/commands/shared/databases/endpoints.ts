@@ -1,13 +1,13 @@
 // Resolves database endpoints from the options, the config file and the environment.
 
-import { findClosestMatch } from "#core/util/nearest";
-import { toPrintable } from "#core/util/printable";
 import { existsSync } from "node:fs";
 import type { Command } from "commander";
 import { ConnectionError, parseRemotes } from "ovsdb-client-ts";
 import type { DatabaseName } from "#core/model/index";
 import type { Environment } from "#core/util/default-remotes";
 import { getDefaultRemote, getRunDirectory } from "#core/util/default-remotes";
+import { findClosestMatch } from "#core/util/nearest";
+import { toPrintable } from "#core/util/printable";
 import { createEndpointOptions, extractTlsOptions } from "../connection-options.ts";
 import { CommandError } from "../index.ts";
 import type { DatabaseEndpoint, FleetConfig } from "./config-file.ts";
@@ -23,8 +23,8 @@ export interface EndpointOptions {
 
 /** Adds the connection and TLS options. They are listed by `help connection`, not in the command's help. */
 export function addEndpointOptions(command: Command): Command {
-for (const option of createEndpointOptions()) command.addOption(option.hideHelp());
-return command;
+  for (const option of createEndpointOptions()) command.addOption(option.hideHelp());
+  return command;
 }
 
 function loadConfig({ config }: EndpointOptions, environment: Environment): FleetConfig {
@@ -82,7 +82,10 @@ export function resolveFleetEndpoints(options: EndpointOptions, environment: Env
 
 /** Creates the error for a zone whose NB has no configured endpoint. */
 export function createUnconfiguredZoneError(name: string, zones: readonly ZoneEndpoints[]): CommandError {
-  const closest = findClosestMatch(name, zones.flatMap((zone) => (zone.nb && zone.name) ?? []));
+  const closest = findClosestMatch(
+    name,
+    zones.flatMap((zone) => (zone.nb && zone.name) ?? []),
+  );
   const suggestion = closest === undefined ? "" : `did you mean "${closest}"? Otherwise `;
   const hint = `${suggestion}add it to the config file or pass --az ${name},nb=REMOTES`;
   return new CommandError(`unknown zone "${toPrintable(name)}"\nhint: ${toPrintable(hint)}`);
@@ -90,7 +93,8 @@ export function createUnconfiguredZoneError(name: string, zones: readonly ZoneEn
 
 /** @throws CommandError */
 function parseAzOption(text: string): ZoneEndpoints & { readonly name: string } {
-  const wrong = (reason: string) => new CommandError(`invalid --az ${text}: ${reason}; expected NAME,nb=REMOTES,sb=REMOTES`);
+  const wrong = (reason: string) =>
+    new CommandError(`invalid --az ${text}: ${reason}; expected NAME,nb=REMOTES,sb=REMOTES`);
   // Remotes contain commas too, so split only before `nb=` and `sb=`.
   const [name = "", ...parts] = text.split(/,(?=(?:nb|sb)=)/);
   if (name === "" || name.includes("=")) throw wrong("missing zone name");

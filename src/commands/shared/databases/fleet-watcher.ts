@@ -1,4 +1,3 @@
-// Following live databases: what happens within a moment is told together, since one change leads to others.
 
 import type { Uuid } from "ovsdb-client-ts";
 import { onAbort } from "ovsdb-client-ts";
@@ -6,23 +5,24 @@ import type { ChangedRowIds, FleetClients, MonitoredDatabase } from "#core/state
 import { FleetMonitor } from "#core/state/fleet-monitor";
 import type { TableSelection } from "#core/state/table-selection";
 
-/** Milliseconds in which what follows from a change is likely to have happened, too. */
+/** How long to collect follow-up changes into the same batch. */
 const BATCH_WINDOW_MS = 300;
 
-/** Milliseconds that a database has to answer before all goes on without it. */
+/** How long to wait for a database at startup before continuing without it. */
 const INITIAL_LOAD_TIMEOUT_MS = 3000;
 
 export interface FleetChangeBatch {
   /** ISO 8601, UTC. */
   readonly at: string;
   readonly touched: ReadonlyMap<MonitoredDatabase, ChangedRowIds>;
-  /** Databases that can be read for the first time. */
+  /** Databases whose initial load completed in this batch. */
   readonly loaded: readonly MonitoredDatabase[];
 }
 
+/** Monitors live databases and delivers their changes in batches. */
 export class FleetWatcher {
   readonly follower: FleetMonitor;
-  /** Another one after each change: what was made of the rows before is out of date. */
+  /** Incremented on every change, for cache invalidation. */
   version = 0;
   #touched = new Map<MonitoredDatabase, Map<string, Set<Uuid>>>();
   #loaded: MonitoredDatabase[] = [];
@@ -44,11 +44,7 @@ export class FleetWatcher {
     );
   }
 
-  /**
-   * Resolves when all databases were read, as far as they answer soon.
-   *
-   * @param timeoutMs milliseconds
-   */
+  /** Resolves when all configured databases are loaded, or after the timeout. */
   async ready(signal: AbortSignal, timeoutMs = INITIAL_LOAD_TIMEOUT_MS): Promise<void> {
     const end = Date.now() + timeoutMs;
     const { databases } = this.follower;
@@ -61,9 +57,9 @@ export class FleetWatcher {
   }
 
   /**
-   * Resolves when something has happened, and the moment is over.
+   * Waits for a change and returns its batch.
    *
-   * @param deadline milliseconds since 1970, when it does so in any case
+   * @param deadline when to return an empty batch, in milliseconds since the epoch
    */
   async next(deadline: number, signal: AbortSignal): Promise<FleetChangeBatch> {
     if (!this.#hasChanges) await this.#sleep(deadline - Date.now(), signal);
@@ -75,14 +71,14 @@ export class FleetWatcher {
     return batch;
   }
 
-  /** Until something happens. */
+  /** Sleeps until a change arrives or the time is up. */
   #sleep(milliseconds: number, signal: AbortSignal): Promise<void> {
     return interruptibleSleep(milliseconds, signal, (end) => {
       this.#wake = end;
     });
   }
 
-  /** Something else than rows has become known. */
+  /** Signals a change that did not come from a database. */
   invalidate(): void {
     this.#notifyChange();
   }
@@ -103,7 +99,7 @@ export class FleetWatcher {
   }
 }
 
-/** Resolves when the time is over, the signal aborted, or what `registerWake` gets is called. */
+/** Resolves on timeout, on abort, or when the callback passed to `registerWake` is called. */
 function interruptibleSleep(
   milliseconds: number,
   signal: AbortSignal,

@@ -1,24 +1,24 @@
-// Which databases can't be read: said when they have been away for a while, and when they are back.
 
 import type { ChangeEvent } from "#core/events/index";
 import { SCHEMAS } from "#core/model/index";
 import type { MonitoredDatabase } from "#core/state/fleet-monitor";
 import type { FleetState } from "#core/state/fleet-state";
 
-/** Milliseconds: a leader that moves is no trouble. */
+/** Shorter outages, such as a leader election, are not reported. */
 const OUTAGE_GRACE_MS = 3000;
 
+/** Generates events when a database has been unreachable for a while, and when it recovers. */
 export class OutageEventSource {
   readonly #databases: readonly MonitoredDatabase[];
-  /** Since when they are away, in milliseconds since 1970, and whether that was said. */
+  /** Current outages. `since` is in milliseconds since the epoch. */
   readonly #outages = new Map<MonitoredDatabase, { readonly since: number; reported: boolean }>();
 
-  /** @param databases those that nobody said where to find are no trouble */
+  /** @param databases those without a configured endpoint are ignored */
   constructor(databases: readonly MonitoredDatabase[]) {
     this.#databases = databases.filter(({ isConfigured }) => isConfigured);
   }
 
-  /** What is to be said now. */
+  /** Returns the events that are due. */
   poll(at: string, fleet: FleetState): ChangeEvent[] {
     return this.#databases.flatMap((database): ChangeEvent[] => {
       const { unavailableReason, zone, database: name } = database;
@@ -46,7 +46,7 @@ export class OutageEventSource {
     });
   }
 
-  /** When there may be more to say, in milliseconds since 1970. */
+  /** When the next event is due, in milliseconds since the epoch. */
   get nextDeadline(): number {
     const waiting = [...this.#outages.values()].filter(({ reported }) => !reported);
     return waiting.reduce(

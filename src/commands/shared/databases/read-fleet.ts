@@ -1,4 +1,3 @@
-
 import type { Command } from "commander";
 import type { DatabaseName } from "#core/model/index";
 import type { DumpResult } from "#core/state/database-dump";
@@ -27,12 +26,7 @@ export function addFleetOptions(command: Command, live = false): Command {
       "--from <FILE>",
       "Read a snapshot, a recording or FILE@TIME instead of the live databases",
     );
-  command.option(
-    "--timeout <SECONDS>",
-    "Connection timeout; 0 disables it",
-    parseSeconds,
-    30,
-  );
+  command.option("--timeout <SECONDS>", "Connection timeout; 0 disables it", parseSeconds, 30);
   return addEndpointOptions(command);
 }
 
@@ -100,8 +94,6 @@ export function buildFleetState(dumps: FleetDumps): FleetState {
   try {
     return new FleetState(dumps);
   } catch (error) {
-    throw new CommandError(
-      `not a valid OVN database: ${error instanceof Error ? error.message : error}`,
-    );
+    throw new CommandError(`not a valid OVN database: ${error instanceof Error ? error.message : error}`);
   }
 }

@@ -1,4 +1,3 @@
-// Reading what has to do with one network: of 100,000 routes, a few.
 
 import {
   collectStoredPrefixes,
@@ -14,15 +13,17 @@ import type { FleetOptions } from "./read-fleet.ts";
 import { buildFleetState, readDatabases } from "./read-fleet.ts";
 
 export interface PrefixFleetState {
-  /** With all that is to be known of the network. */
+  /** The fleet, with at least the routes that concern the prefix. */
   readonly fleet: FleetState;
-  /** How all networks are written, if the world has not all routes. */
+  /** All prefixes as they are stored, for when `fleet` has only some of the routes. */
   readonly knownPrefixes?: ReadonlySet<string>;
 }
 
 /**
- * @param text a prefix or an address
- * @throws CommandError as `readDatabases`
+ * Reads only the routes that concern one prefix, unless a route limit makes all routes relevant.
+ *
+ * @param text a prefix or an IP address
+ * @throws CommandError like `readDatabases`
  */
 export async function readFleetForPrefix(text: string, options: FleetOptions): Promise<PrefixFleetState> {
   const isStored = options.from !== undefined;

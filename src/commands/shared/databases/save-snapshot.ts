@@ -1,4 +1,3 @@
-
 import type { DumpResult } from "#core/state/database-dump";
 import { isDatabaseDump } from "#core/state/database-dump";
 import type { FleetDumps } from "#core/state/fleet-state";

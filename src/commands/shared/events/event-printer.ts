@@ -25,12 +25,7 @@ export function addEventPrinterOptions(command: Command): Command {
   return addEventFilterOptions(command)
     .option("-v, --verbose", "Show every change instead of summarizing bursts")
     .option("--json", "Print JSON, one line per change")
-    .option(
-      "--half-life <SECONDS>",
-      "Flap dampening half-life; 0 disables it",
-      parseSeconds,
-      60,
-    );
+    .option("--half-life <SECONDS>", "Flap dampening half-life; 0 disables it", parseSeconds, 60);
 }
 
 export class EventPrinter {

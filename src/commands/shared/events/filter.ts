@@ -1,4 +1,3 @@
-
 import type { Command } from "commander";
 import { InvalidArgumentError } from "commander";
 import type { ChangeEvent, ExplainedChange } from "#core/events/index";
@@ -26,7 +25,11 @@ export function addEventFilterOptions(command: Command): Command {
       "Only these zones; repeatable, comma-separated; !ZONE excludes a zone",
       createFilterParser(String),
     )
-    .option("--switch <SWITCHES>", "Only these transit switches; !SWITCH excludes a switch", createFilterParser(String))
+    .option(
+      "--switch <SWITCHES>",
+      "Only these transit switches; !SWITCH excludes a switch",
+      createFilterParser(String),
+    )
     .option(
       "--prefix <PREFIXES>",
       "Only routes within these prefixes; !PREFIX excludes a prefix",
@@ -43,7 +46,8 @@ export function addEventFilterOptions(command: Command): Command {
 const KINDS: readonly string[] = RESOURCE_KIND_NAMES.map((name) => name.replaceAll(" ", "-"));
 
 function parseKindArgument(text: string): string {
-  if (!KINDS.includes(text)) throw new InvalidArgumentError(`Unknown kind ${text}. Valid kinds are ${KINDS.join(", ")}.`);
+  if (!KINDS.includes(text))
+    throw new InvalidArgumentError(`Unknown kind ${text}. Valid kinds are ${KINDS.join(", ")}.`);
   return text.replaceAll("-", " ");
 }
 

@@ -1,12 +1,7 @@
 // What is told of findings: each once, what could not be read, what is known already.
 import { describe, expect, test } from "vitest";
 import type { DoctorReport } from "#core/doctor/index";
-import {
-  applyMutes,
-  buildJoinChecklist,
-  DOCTOR_CHECKS,
-  runChecks,
-} from "#core/doctor/index";
+import { applyMutes, buildJoinChecklist, DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
 import type { FleetDumps } from "#core/state/fleet-state";
 import { FleetState } from "#core/state/fleet-state";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
