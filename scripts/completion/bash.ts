@@ -104,7 +104,7 @@ _ovn_ic_read() {
   cur=\${words[-1]} value=\${words[-1]} prefix="" option=\${words[-2]}
   [[ $cur == --*=* ]] && option=\${cur%%=*} value=\${cur#*=} prefix=\${cur%%=*}=
   stem=\${cur%"\${cur##*["$COMP_WORDBREAKS"]}"}
-    # Bash treats @ as the start of a host name and includes it in the word.
+  # Bash treats @ as the start of a host name and includes it in the word.
   stem=\${stem%@}
 }
 
@@ -115,7 +115,7 @@ _ovn_ic_offer() {
     all=$prefix$word
     [[ $word == "$value"* ]] && COMPREPLY+=("\${all:\${#stem}}")
   done
-    # Add no space after a word that ends in = or :.
+  # Add no space after a word that ends in = or :.
   [[ \${#COMPREPLY[@]} -eq 1 && \${COMPREPLY[0]} == *[=:] ]] && compopt -o nospace
   return 0
 }
@@ -145,10 +145,10 @@ _ovn_ic_ctl() {
       --) command="" position=0 first=no ;;
       -*)
         [[ $command ]] && continue
-                # Pass the connection options on when reading names.
+        # Pass the connection options on when reading names.
         case \${words[at]} in --db | --private-key | --certificate | --ca-cert | -[pcC]) reach+=("\${words[@]:at:2}") ;;
           --db=* | --private-key=* | --certificate=* | --ca-cert=* | --ssl-*=* | --no-leader-only) reach+=("\${words[at]}") ;; esac
-                # Skip the option's value.
+        # Skip the option's value.
         [[ " \${!valued} " == *" \${words[at]} "* ]] && at=$((at + 1)) ;;
       *) if [[ $command ]]; then position=$((position + 1)); else command=\${words[at]} position=1; fi
         [[ $position -eq 2 ]] && table=\${words[at]} ;;
@@ -173,7 +173,7 @@ _ovn_ic_ctl() {
   else
     [[ $position -eq 2 && " \${!on_records} " == *" $command "* ]] || table=""
     for named in \${!names}; do [[ $named == "$command:$position:"* ]] && table=\${named##*:}; done
-        # Without --dry-run, even "list" initializes an empty database.
+    # Without --dry-run, even "list" initializes an empty database.
     [[ $table ]] && _ovn_ic_ask "\${words[@]:0:$2}" "\${reach[@]}" --dry-run --bare --columns=name list "$table"
   fi
 }
