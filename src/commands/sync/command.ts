@@ -7,7 +7,7 @@ import { CONTROLLER_RULES } from "#core/reconcilers/index";
 import { simulate } from "#core/simulation/index";
 import { setUpV8 } from "#platform/v8";
 import { checkOverwrite } from "../shared/files.ts";
-import { CommandError } from "../shared/index.ts";
+import { CommandError, writeEscaped } from "../shared/index.ts";
 import { validateRemotes } from "../shared/remotes.ts";
 import { TerminationSignals } from "../shared/termination-signals.ts";
 import type { SyncReport } from "./format.ts";
@@ -35,7 +35,10 @@ async function runSync(options: SyncCommandOptions): Promise<void> {
     else await printSyncResult(options, signals, await runToCompletion(options, signals));
   } catch (error) {
     if (!(error instanceof ConnectionError || error instanceof CommandError)) throw error;
-    await printSyncResult(options, signals, { ...EMPTY_ERROR_REPORT, message: error.message });
+    // The report's message is a single line, so a hint is printed separately.
+    const [message = "", hint] = error.message.split("\nhint: ");
+    await printSyncResult(options, signals, { ...EMPTY_ERROR_REPORT, message });
+    if (hint !== undefined) writeEscaped(2, `hint: ${hint}\n`);
   } finally {
     signals.release();
   }

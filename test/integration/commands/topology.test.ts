@@ -48,7 +48,7 @@ describe("six zones on five transit switches", () => {
   });
 
   it("a part of it: by zone, by transit switch; what there isn't is a mistake", async () => {
-    const { stdout } = await runTopologyFromSnapshot("--zone", "fra1", "--switch", "payments", "voice");
+    const { stdout } = await runTopologyFromSnapshot("--zone", "fra1", "--switch", "payments,voice");
     expect(stdout.match(/^\w+ {2}key \d+$/gm)).toEqual([expect.stringMatching(/^payments /)]);
     expect(await runTopologyFromSnapshot("--zone", "rom1")).toMatchObject({
       status: 1,
@@ -117,5 +117,5 @@ it("without the global databases it tells so, and ends with 1", async () => {
   );
   expect(ended.status).toBe(1);
   expect(ended.stdout).toMatch(/^Not all of the global databases could be read\.$/m);
-  expect(ended.stderr).toMatch(/^ovn-icctl topology: global databases: .*nonexistent\.sock/m);
+  expect(ended.stderr).toMatch(/^ovn-icctl topology: cannot read the IC databases: .*nonexistent\.sock/m);
 });

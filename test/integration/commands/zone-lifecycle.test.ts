@@ -97,7 +97,7 @@ test("databases that are away are named, and nothing is said of what they would 
     expect(await runOvnIc(sandbox, ...args, away, "--timeout=1")).toMatchObject({ stdout: "", status: 1 });
   expect(await runOvnIc(sandbox, "export", "--ic-nb-db=unix:/nonexistent")).toEqual({
     stdout: "",
-    stderr: "ovn-icctl export: OVN_IC_Northbound can't be read: see ovn-ic status\n",
+    stderr: "ovn-icctl export: cannot read IC-NB\nhint: run `ovn-icctl status` for details\n",
     status: 1,
   });
 });

@@ -37,7 +37,7 @@ export function addEventFilterOptions(command: Command): Command {
     )
     .option(
       "--kind <KINDS>",
-      `Only these kinds of change; !KIND excludes a kind. Kinds: ${KINDS.join(", ")}`,
+      `Only these kinds of change; !KIND excludes a kind; one of ${KINDS.join(", ")}`,
       createFilterParser(parseKindArgument),
     );
 }
