@@ -50,7 +50,8 @@ async function main(program: string, argv: readonly string[]): Promise<void> {
 }
 
 const invokedAs = basename(IS_STANDALONE_EXECUTABLE ? process.argv0 : (process.argv[1] ?? ""));
-main(invokedAs === "ovn-icctl" ? invokedAs : "ovn-ic", process.argv.slice(2)).catch((error: unknown) => {
-  writeSync(2, `ovn-icctl: ${error instanceof Error ? error.message : String(error)}\n`);
+const programName = invokedAs === "ovn-icctl" ? invokedAs : "ovn-ic";
+main(programName, process.argv.slice(2)).catch((error: unknown) => {
+  writeSync(2, `${programName}: ${error instanceof Error ? error.message : String(error)}\n`);
   process.exitCode = 1;
 });

@@ -24,7 +24,8 @@ export function readMutes(path: string): Mute[] {
     throw new CommandError(`${path}: could not be read (${describeErrno(error)})`);
   }
   const list = parseJsonFile(path, text);
-  if (!Array.isArray(list) || !list.every(isMute)) throw new CommandError(`${path}: not a valid list of mutes`);
+  if (!Array.isArray(list) || !list.every(isMute))
+    throw new CommandError(`${path}: not a valid list of mutes`);
   return list;
 }
 

@@ -1,4 +1,3 @@
-
 import { constants } from "node:os";
 
 const TERMINATION_SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;

@@ -70,9 +70,7 @@ test("a zone that was decommissioned since the snapshot is named before it comes
   const restore = (...args: string[]) => runOvnIc(sandbox, "snapshot", "restore", file, ...args);
   expect(await restore("--except=az2", "--yes")).toMatchObject({ stderr: "", status: 0 });
   expect(await listAdvertisedRoutes(sandbox, "az2")).toEqual([]);
-  expect((await restore("--except=az9", "--yes")).stderr).toContain(
-    'unknown zone "az9"\nhint: did you mean',
-  );
+  expect((await restore("--except=az9", "--yes")).stderr).toContain('unknown zone "az9"\nhint: did you mean');
   const planned = await restore("--dry-run");
   expect(planned.stderr).toBe(
     "ovn-icctl snapshot restore: zone az2 is gone, and comes back, with 1 route that others will learn: --except az2 leaves it out\n",

@@ -26,7 +26,9 @@ test("what can't be read is said, and never a verdict on a zone", async () => {
   await sandbox.processes.get("ic-sb")?.stop();
   const global = await runOvnIc(sandbox, "status", "--fail-on=never");
   expect(global.status).toBe(1);
-  expect(global.stderr).toMatch(/^ovn-icctl status: .*ovn_ic_sb_db\.sock.*\novn-icctl status: cannot read the SB of zone az2: .*\n$/);
+  expect(global.stderr).toMatch(
+    /^ovn-icctl status: .*ovn_ic_sb_db\.sock.*\novn-icctl status: cannot read the SB of zone az2: .*\n$/,
+  );
   expect(global.stdout).not.toContain("gateways");
   expect(global.stdout).toContain("Next: see whether the servers run ");
   await sandbox.processes.get("ic-nb")?.stop();

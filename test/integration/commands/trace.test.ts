@@ -51,9 +51,11 @@ test("what can't be told, or was not said clearly, is no verdict", async () => {
   expect(await refused("lr1", "az2/lr1")).toBe(
     "ovn-icctl trace: lr1 is ambiguous: it matches az1/lr1 (Logical_Router), az2/lr1 (Logical_Router)\n",
   );
-  expect(await refused("az1/lr1", "lr9")).toBe("ovn-icctl trace: unknown port or router \"lr9\"\n");
+  expect(await refused("az1/lr1", "lr9")).toBe('ovn-icctl trace: unknown port or router "lr9"\n');
   expect(await refused("az1/lr1", "fd00::1")).toMatch(/have no address family in common/);
-  expect(await refused("az1/lr1", "az2/lr1", "--ovn-trace", "--from=a.snap")).toMatch(/cannot be used with --from/);
+  expect(await refused("az1/lr1", "az2/lr1", "--ovn-trace", "--from=a.snap")).toMatch(
+    /cannot be used with --from/,
+  );
   await sandbox.processes.get("az2/nb")?.stop();
   const { status, stdout } = await runOvnIc(sandbox, "trace", "az1/lr1", "10.0.2.1", "--json");
   expect(status).toBe(2);

@@ -105,7 +105,11 @@ test.each<[what: string, args: string[], said: RegExp]>([
     ["--route=10.0.0.0/8@az9"],
     /unknown zone "az9"\nhint: .*--az az9,nb=/,
   ],
-  ["a route to what is no network", ["--route=ten@az1"], /--route ten@az1: ten is not a valid prefix or IP address/],
+  [
+    "a route to what is no network",
+    ["--route=ten@az1"],
+    /--route ten@az1: ten is not a valid prefix or IP address/,
+  ],
   ["--except a zone that there isn't", ["--all", "--except=az9"], /unknown zone "az9"/],
   ["--except without --all", ["--except=az1"], /--except requires --all/],
 ])("%s: an error, status 1", async (_, args, output) => {

@@ -2,7 +2,5 @@
 
 export { buildClientOptions, connectionFailedError, connectToDatabase } from "./connect.ts";
 export { type LoadedCommandLine, loadHandlers, type ParsedCommandLine } from "./load-handlers.ts";
-export { collectPrerequisites } from "./prerequisites.ts";
 export { createReplicaLease, ReplicaCache } from "./replicas.ts";
 export { type ExecutionHost, executeCommandLine, type OutputWriter } from "./run.ts";
-export { TransactionAttempt } from "./transaction-attempt.ts";

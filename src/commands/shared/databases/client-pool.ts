@@ -1,4 +1,3 @@
-
 import { OvsdbClient } from "ovsdb-client-ts";
 import type { DatabaseName, Schemas } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";

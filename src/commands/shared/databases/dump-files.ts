@@ -1,4 +1,3 @@
-
 import { existsSync } from "node:fs";
 import { SnapshotError } from "#core/state/dump-codec";
 import type { FleetDumps } from "#core/state/fleet-state";

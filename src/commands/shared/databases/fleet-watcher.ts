@@ -1,4 +1,3 @@
-
 import type { Uuid } from "ovsdb-client-ts";
 import { onAbort } from "ovsdb-client-ts";
 import type { ChangedRowIds, FleetClients, MonitoredDatabase } from "#core/state/fleet-monitor";

@@ -1,4 +1,3 @@
-
 import type { ChangeEvent } from "#core/events/index";
 import { SCHEMAS } from "#core/model/index";
 import type { MonitoredDatabase } from "#core/state/fleet-monitor";

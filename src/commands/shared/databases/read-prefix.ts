@@ -1,4 +1,3 @@
-
 import {
   collectStoredPrefixes,
   hasRouteLimit,
