@@ -91,7 +91,9 @@ describe("ovn-ic-tools", () => {
       }
       expect(files).toContain("dist/THIRD-PARTY-LICENSES.txt");
       const code = files.filter((path) => /^dist\/.*\.mjs$/.test(path));
-      for (const program of Object.keys(manifest.bin)) expect(code).toContain(`dist/${program}/main.mjs`);
+      // ovn-icctl runs the bundle of ovn-ic.
+      const bundles = Object.keys(manifest.bin).filter((program) => program !== "ovn-icctl");
+      for (const program of bundles) expect(code).toContain(`dist/${program}/main.mjs`);
       expect(files).toEqual(expect.arrayContaining(code.map((path) => `${path}.map`)));
       expect(files).toContain("LICENSE");
       const readme = readFileSync(join(repository, "README.md"), "utf8");
