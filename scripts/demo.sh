@@ -55,10 +55,10 @@ expect() {
 }
 
 title "Start the IC databases and two availability zones, each with NB, SB and ovn-northd"
-printf '%s\n' '$ eval "$(ovn-ic sandbox --routes --keep)"'
-environment=$(ovn-ic sandbox --routes --keep 2>/dev/null)
+printf '%s\n' '$ eval "$(ovn-icctl sandbox --routes --keep)"'
+environment=$(ovn-icctl sandbox --routes --keep 2>/dev/null)
 eval "$environment"
-$keep || trap 'ovn-ic sandbox --stop "$OVN_IC_SANDBOX" >/dev/null' EXIT
+$keep || trap 'ovn-icctl sandbox --stop "$OVN_IC_SANDBOX" >/dev/null' EXIT
 
 title "Create a gateway, a router and a switch with a VM in each zone"
 for n in 1 2; do
@@ -74,8 +74,8 @@ run in_az2 ovn-nbctl lr-route-add lr2 10.99.0.0/16 10.0.2.254
 title "Create a transit switch, which appears as a logical switch in each zone"
 run ovn-ic-nbctl ts-add ts1
 run ovn-ic-nbctl ts-list
-run in_az1 ovn-ic sync
-run in_az2 ovn-ic sync
+run in_az1 ovn-icctl sync
+run in_az2 ovn-icctl sync
 
 title "Attach each router to the transit switch, and bind the ports to the gateways"
 for n in 1 2; do
@@ -88,9 +88,9 @@ for n in 1 2; do
 done
 
 title "Each zone advertises its ports and routes and learns those of the other"
-run in_az1 ovn-ic sync
-run in_az2 ovn-ic sync
-run in_az1 ovn-ic sync
+run in_az1 ovn-icctl sync
+run in_az2 ovn-icctl sync
+run in_az1 ovn-icctl sync
 
 title "Show the registered zones and the learned routes"
 show=$(run ovn-ic-sbctl show)
@@ -119,8 +119,8 @@ fi
 if $page; then
   title "Export the topology as a self-contained HTML file"
   file=$(mktemp --tmpdir ovn-ic-topology.XXXXXX.html)
-  printf '$ ovn-ic topology --format=html >%s\n' "$file"
-  ovn-ic topology --format=html >"$file"
+  printf '$ ovn-icctl topology --format=html >%s\n' "$file"
+  ovn-icctl topology --format=html >"$file"
 fi
 
 printf '\n# Done: both zones have learned the routes of the other.\n'
@@ -129,9 +129,9 @@ if $keep; then
 
 # The sandbox is still running. To use it in this shell, and to stop it:
   export PATH="$PWD/bin:\$PATH"
-  eval "\$(ovn-ic sandbox --env $OVN_IC_SANDBOX)"
-  ovn-ic status; ovn-ic trace vm1 vm2; in_az1 ovn-nbctl show
-  ovn-ic sandbox --stop $OVN_IC_SANDBOX
+  eval "\$(ovn-icctl sandbox --env $OVN_IC_SANDBOX)"
+  ovn-icctl status; ovn-icctl trace vm1 vm2; in_az1 ovn-nbctl show
+  ovn-icctl sandbox --stop $OVN_IC_SANDBOX
 END
 else
   cat <<END

@@ -1,53 +1,40 @@
 /**
- * The manual page of `ovn-ic`: prose from src/commands/daemon/manual.mdoc, lists from the program's own
- * tables. Its directives:
- * - `@daemon-options`: the options of the daemon form, each with its block `option:NAME VALUE`,
- * - `@control-commands`: what the control socket knows, each with its block `control:NAME`,
- * - `@subcommands`: what there is besides the daemon,
- * - `@options-of SUBCOMMAND`: options as `--help` of the subcommand describes them,
- * - `@metrics`: metrics as `/metrics` describes them,
- * - `@reasons`: why something is left out.
+ * Generates ovn-ic(8) from src/commands/daemon/manual.mdoc. Directives:
+ * - `@daemon-options`: the options, each with its block `option:NAME VALUE`
+ * - `@control-commands`: the unixctl commands, each with its block `control:NAME`
+ * - `@metrics`: the metrics with their help texts
+ * - `@reasons`: the reason codes
  */
-import type { Command } from "commander";
 import { ControllerStats } from "#commands/daemon/controller-stats";
 import { METRICS } from "#commands/daemon/metrics";
 import { createDefaultLogLevels, DAEMON_OPTIONS } from "#commands/daemon/options";
 import { createUnixctlCommands } from "#commands/daemon/serve";
-import { SUBCOMMANDS } from "#commands/ovn-ic/subcommands";
 import { Controller } from "#core/controller/index";
 import { REASON_CODES } from "#core/model/index";
 import { CONTROLLER_RULES, RECONCILERS } from "#core/reconcilers/index";
 import { Logger } from "#daemon/logger";
 import { BUILT_IN_COMMANDS } from "#daemon/unixctl-server";
 import type { MdocTemplate } from "./blocks.ts";
-import { escapeText, formatOptionList, formatTagList } from "./commander-options.ts";
+import { escapeText, formatTagList } from "./commander-options.ts";
 
-/** @param paged the subcommands that have a page of their own */
-export function formatOvnIcPage(
-  subcommands: readonly Command[],
-  paged: ReadonlySet<string>,
-  blocks: MdocTemplate,
-): string {
+export function formatOvnIcPage(blocks: MdocTemplate): string {
   const directives = {
     "@daemon-options": () => formatTagList(DAEMON_OPTIONS.flatMap((option) => blocks.option(option))),
     "@control-commands": () => formatTagList(formatCommands(blocks)),
-    "@options-of": (name: string) =>
-      subcommands.filter((command) => command.name() === name).flatMap(formatOptionList),
-    "@subcommands": () => formatTagList(formatSubcommands(paged)),
     "@metrics": () => formatDescriptionList("Cm", METRICS),
     "@reasons": () => formatDescriptionList("Li", REASON_CODES),
   };
   return blocks.format(directives, { PROGRAM: "ovn-ic" });
 }
 
-/** A list of names, set by a macro, and what each stands for. */
+/** Formats names and their descriptions as a list. `macro` is the mdoc macro for the names. */
 function formatDescriptionList(macro: string, texts: Readonly<Record<string, string>>): string[] {
   return formatTagList(
     Object.entries(texts).flatMap(([name, text]) => [`.It ${macro} ${name}`, escapeText(text)]),
   );
 }
 
-/** All commands of the control socket, by name. None of them is run, and nothing is connected. */
+/** Lists the unixctl commands, sorted by name, without connecting to any database. */
 function listControlCommands(): { readonly name: string; readonly usage: string }[] {
   const remotes = { nb: "unix:/", sb: "unix:/", icNb: "unix:/", icSb: "unix:/" };
   const stats = new ControllerStats(RECONCILERS);
@@ -66,13 +53,4 @@ function formatCommands(blocks: MdocTemplate): string[] {
     const { label, lines } = blocks.get(`control:${name}`);
     return [`.It Ic ${name}${label === "" ? "" : ` Ar ${label}`}`, ...lines];
   });
-}
-
-/** All subcommands; those that have a page of their own refer to it. */
-function formatSubcommands(paged: ReadonlySet<string>): string[] {
-  return Object.entries(SUBCOMMANDS).flatMap(([name, { description }]) => [
-    `.It Cm ${name}`,
-    `${escapeText(description)}${paged.has(name) ? "; see" : "."}`,
-    ...(paged.has(name) ? [`.Xr ovn-ic-${name} 8 .`] : []),
-  ]);
 }

@@ -152,7 +152,7 @@ function isSameFile(descriptor: number, path: string): boolean {
   return there?.ino === open.ino && there.dev === open.dev;
 }
 
-const OWN_PROGRAM_NAMES = new Set(["ovn-ic", "ovn-ic-nbctl", "ovn-ic-sbctl"]);
+const OWN_PROGRAM_NAMES = new Set(["ovn-ic", "ovn-icctl", "ovn-ic-nbctl", "ovn-ic-sbctl"]);
 
 /**
  * Returns the pid in an unlocked pidfile if that process is alive and was started with --pidfile, else null.

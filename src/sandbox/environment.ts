@@ -16,10 +16,10 @@ export function checkShellNames(azs: readonly string[]): void {
   for (const az of azs) {
     const name = toShellName(az);
     const other = seen.get(name);
-    if (other === az) throw new SandboxError(`--az ${az}: specified more than once`);
+    if (other === az) throw new SandboxError(`--zone ${az}: specified more than once`);
     if (other !== undefined) {
       throw new SandboxError(
-        `--az ${az}: shell variable suffix _${name} conflicts with zone ${other}; rename one of the zones`,
+        `--zone ${az}: shell variable suffix _${name} conflicts with zone ${other}; rename one of the zones`,
       );
     }
     seen.set(name, az);

@@ -41,7 +41,7 @@ export function validateSandboxOptions(options: SandboxOptions, azs: readonly st
   for (const az of azs) {
     if (!isValidZoneName(az)) {
       throw new SandboxError(
-        `--az ${az}: invalid or reserved zone name: use letters, digits, "_", "." and "-"`,
+        `--zone ${az}: invalid or reserved zone name: use letters, digits, "_", "." and "-"`,
       );
     }
   }

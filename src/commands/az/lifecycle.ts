@@ -22,16 +22,16 @@ import { toTimeoutMs } from "../shared/seconds.ts";
 import { describeDependents, findZoneDependents, listBackendRenameCommands } from "./dependents.ts";
 
 export interface AzOptions extends EndpointOptions, ConfirmAndApplyOptions {
-  readonly undo?: boolean;
   readonly force?: boolean;
 }
 
-export function drainZone(name: string, options: AzOptions): Promise<number> {
-  const { undo = false } = options;
+/** Withdraws a zone's routes and waits until no zone uses them. With `undo`, advertises them again. */
+export function drainZone(name: string, options: AzOptions, undo = false): Promise<number> {
   return withClients(options, async (clients, endpoints) => {
     const rows = await openZoneNb(clients, endpoints, name, {}, options.timeout);
     const edit: DatabaseEdit<"nb"> = { database: "nb", zone: name, fill: (txn) => setZoneDrained(txn, undo) };
-    const status = await confirmAndApply("az drain", () => [createEditStep(edit, rows)], options);
+    const command = undo ? "az undrain" : "az drain";
+    const status = await confirmAndApply(command, () => [createEditStep(edit, rows)], options);
     if (status !== EXIT_STATUS.ok || undo || options.dryRun === true) return status;
     return waitForConvergence("az drain", options, (fleet) => {
       const { advertised, learned, hasStaleRoutes } = findZoneDependents(fleet, name);
@@ -54,7 +54,7 @@ export function decommissionZone(name: string, options: AzOptions): Promise<numb
     if (!isRegistered && !fleet.zones.has(name))
       writeEscaped(
         2,
-        `ovn-ic az decommission: unknown zone "${toPrintable(name)}"\nhint: ovn-icctl az list\n`,
+        `ovn-icctl az decommission: unknown zone "${toPrintable(name)}"\nhint: ovn-icctl az list\n`,
       );
     if (isRegistered) {
       const reasons = describeDependents(findZoneDependents(fleet, name), name);
@@ -65,7 +65,7 @@ export function decommissionZone(name: string, options: AzOptions): Promise<numb
       const hint = force ? "" : `\n${FORCE_HINT}`;
       if (blocker !== null && !dryRun && !force) throw new CommandError(message + hint);
       // The plan itself does not show what other zones lose.
-      if (blocker !== null) writeEscaped(2, `ovn-ic az decommission: ${toPrintable(message)}${hint}\n`);
+      if (blocker !== null) writeEscaped(2, `ovn-icctl az decommission: ${toPrintable(message)}${hint}\n`);
     }
     const edit: DatabaseEdit<"icSb"> = {
       database: "icSb",
@@ -137,7 +137,7 @@ export function renameZone(name: string, next: string, options: AzOptions): Prom
     for (const [zone, argv] of listBackendRenameCommands(fleet, name, next))
       writeEscaped(
         2,
-        `ovn-ic az rename: a load balancer in ${toPrintable(zone)} still refers to ${toPrintable(name)}; update it: ${shellQuote(argv)}\n`,
+        `ovn-icctl az rename: a load balancer in ${toPrintable(zone)} still refers to ${toPrintable(name)}; update it: ${shellQuote(argv)}\n`,
       );
     if (status !== EXIT_STATUS.ok || options.dryRun === true) return status;
     return waitForConvergence("az rename", options, ({ ic: { icSbIndexes } }) =>
@@ -160,7 +160,7 @@ export function adoptZone(former: string, name: string, options: AzOptions): Pro
       isRegistered && !force ? await checkControllerStopped(former, clients, endpoints, timeout) : null;
     if (blocker !== null && !dryRun) throw new CommandError(`${former}: ${blocker}\n${FORCE_HINT}`);
     if (blocker !== null)
-      writeEscaped(2, `ovn-ic az adopt: ${toPrintable(former)}: ${blocker}\n${FORCE_HINT}\n`);
+      writeEscaped(2, `ovn-icctl az adopt: ${toPrintable(former)}: ${blocker}\n${FORCE_HINT}\n`);
     const edit: DatabaseEdit<"icSb"> = {
       database: "icSb",
       zone: null,

@@ -5,8 +5,10 @@ import type { FleetState } from "#core/state/fleet-state";
 import { toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
 import { readFleet } from "../shared/databases/read-fleet.ts";
+import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { formatTextTable } from "../shared/format/table.ts";
 import { CommandError } from "../shared/index.ts";
+import { requireKnownNames } from "../shared/names.ts";
 import { EXIT_STATUS, print, printJson } from "../shared/output.ts";
 import { describeDependents, findZoneDependents } from "./dependents.ts";
 import type { AzOptions } from "./lifecycle.ts";
@@ -20,7 +22,7 @@ async function readZones(options: AzOptions): Promise<FleetState> {
 }
 
 export async function listZones(options: AzOptions): Promise<number> {
-  const { ic, zones } = await readZones(options);
+  const { ic, zones, dumps } = await readZones(options);
   const listed = [...zones.values()].map(({ name, row, view }) => {
     const count = (index: { readonly count: (uuid: string) => number }) =>
       row === undefined ? 0 : index.count(row._uuid);
@@ -51,11 +53,12 @@ export async function listZones(options: AzOptions): Promise<number> {
     ]);
     print(formatTextTable(["ZONE", "GATEWAYS", "PORTS", "ROUTES", ""], rows));
   }
-  return EXIT_STATUS.ok;
+  return reportUnreadableZones("az list", dumps, EXIT_STATUS.ok);
 }
 
 export async function checkSafeToRemove(name: string, options: AzOptions): Promise<number> {
   const fleet = await readZones(options);
+  requireKnownNames("zone", [name], fleet.zones.keys());
   const dependents = findZoneDependents(fleet, name);
   const reasons = describeDependents(dependents, name);
   const { unknown } = dependents;
@@ -74,7 +77,11 @@ export async function checkSafeToRemove(name: string, options: AzOptions): Promi
     print(`${palette.wrap(style(toPrintable(verdict)))}\n`);
     for (const reason of reasons) print(`  ${palette.wrap(toPrintable(reason), 2)}\n`);
   }
-  if (reasons.length > 0) return EXIT_STATUS.findings;
-  // Scripts treat 0 as permission to remove the zone, so an incomplete check must not return it.
-  return unknown.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.unknown;
+  // A script must not remove the zone based on incomplete data.
+  const status = unknown.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.unknown;
+  return reportUnreadableZones(
+    "az safe-to-remove",
+    fleet.dumps,
+    reasons.length > 0 ? EXIT_STATUS.findings : status,
+  );
 }

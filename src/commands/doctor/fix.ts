@@ -37,7 +37,7 @@ export function runFixCommands({ fix }: DoctorProblem, endpoints: FleetEndpoints
     const { tls, environment } = buildConnectionSettings(endpoints, zone, program);
     // Do not search PATH, where `ovn-ic` may be OVN's daemon.
     const { file, args, options } =
-      program === "ovn-ic"
+      program === "ovn-ic" || program === "ovn-icctl"
         ? selfExecCommand([...words, ...tls])
         : { file: program, args: [...tls, ...words], options: {} };
     const { status, error, stderr } = spawnSync(file, args, {
@@ -48,7 +48,7 @@ export function runFixCommands({ fix }: DoctorProblem, endpoints: FleetEndpoints
     });
     if (status === 0) continue;
     const reason = error?.message ?? (stderr.trim() || `command exited with status ${status}`);
-    writeEscaped(2, `ovn-ic doctor: ${toPrintable(reason)}\n`);
+    writeEscaped(2, `ovn-icctl doctor: ${toPrintable(reason)}\n`);
     return false;
   }
   return true;

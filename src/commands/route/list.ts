@@ -9,7 +9,11 @@ import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
 import { parsePrefixArgument } from "../shared/events/filter.ts";
 import { formatTruncatedNames } from "../shared/format/route-explanation.ts";
+import { listUnreadableZoneDatabases } from "../shared/databases/unreadable-zones.ts";
+import { formatCause, formatTruncatedNames } from "../shared/format/route-explanation.ts";
+import { formatTextTable } from "../shared/format/table.ts";
 import { writeEscaped } from "../shared/index.ts";
+import { collectNames, requireKnownNames } from "../shared/names.ts";
 import type { FailOnSeverity } from "../shared/output.ts";
 import {
   EXIT_STATUS,
@@ -34,19 +38,16 @@ const ORIGINS = ["static", "connected", "loadbalancer", "connected-dynamic"];
 
 export function routeListCommand(): Command {
   const command = new Command("list")
-    .description("all routes of all zones, with the reasons of those that are kept back")
-    .addOption(new Option("--state <STATE...>", "only those in these states").choices(ROUTE_STATES))
-    .option("--zone <ZONE...>", "only as these zones have them")
-    .addOption(new Option("--origin <ORIGIN...>", "only those of these origins").choices(ORIGINS))
+    .description("List the routes of all zones, including filtered routes")
+    .addOption(new Option("--state <STATE...>", "Only routes in these states").choices(ROUTE_STATES))
+    .option("--zone <ZONES>", "Only these zones; repeatable, comma-separated", collectNames)
+    .addOption(new Option("--origin <ORIGIN...>", "Only routes of these origins").choices(ORIGINS))
     .option(
       "--prefix <PREFIXES>",
-      "Show only routes within these prefixes",
-      (text: string, previous: readonly Prefix[] = []) => [
-        ...previous,
-        ...text.split(",").map(parsePrefixArgument),
-      ],
+      "Only routes within these prefixes; repeatable, comma-separated",
+      (text: string, previous: readonly Prefix[] = []) => [...previous, ...text.split(",").map(parsePrefixArgument)],
     )
-    .option("--json", "print JSON")
+    .option("--json", "Print JSON")
     .addOption(failOnOption());
   return addFleetOptions(command).action((options: RouteListOptions) =>
     runSubcommand("route list", () => runRouteList(options)),
@@ -56,6 +57,7 @@ export function routeListCommand(): Command {
 async function runRouteList(options: RouteListOptions): Promise<number> {
   const { state, zone, origin, json } = options;
   const fleet = await readFleet(options, process.env, ROUTE_TABLES);
+  if (fleet.isAvailable("icSb")) requireKnownNames("zone", zone, fleet.zones.keys());
   const is = (wanted: readonly string[] | undefined, value: string | null) =>
     wanted === undefined || (value !== null && wanted.includes(value));
   const matching = listRoutes(fleet).filter(
@@ -78,11 +80,13 @@ async function runRouteList(options: RouteListOptions): Promise<number> {
     const zoneNames = unavailable
       .filter((database) => database.reason === reason)
       .map((database) => database.zone ?? "global databases");
-    writeEscaped(2, `ovn-ic route list: ${formatTruncatedNames(zoneNames)}: ${toPrintable(reason)}\n`);
+    writeEscaped(2, `ovn-icctl route list: ${formatTruncatedNames(zoneNames)}: ${toPrintable(reason)}\n`);
   }
   if (!fleet.isAvailable("icSb") || !fleet.isAvailable("icNb")) return EXIT_STATUS.unknown;
   // Most routes are filtered on purpose.
   return firstFiltered !== undefined && meetsFailThreshold("info", options.failOn)
     ? EXIT_STATUS.findings
-    : EXIT_STATUS.ok;
+    : listUnreadableZoneDatabases(fleet.dumps).length > 0
+      ? EXIT_STATUS.unknown
+      : EXIT_STATUS.ok;
 }

@@ -7,6 +7,8 @@ import { selectPalette } from "../shared/colours.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, buildFleetState, readDatabases } from "../shared/databases/read-fleet.ts";
 import { formatChangedResource, formatDifference, getChangeStyle } from "../shared/format/differences.ts";
+import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
+import { formatChangedResource, formatDifference } from "../shared/format/differences.ts";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "../shared/output.ts";
 
 interface DiffOptions extends FleetOptions {
@@ -16,11 +18,11 @@ interface DiffOptions extends FleetOptions {
 
 export function snapshotDiffCommand(): Command {
   const command = new Command("diff")
-    .description("print what is different between two snapshots, or one and what is there now")
-    .argument("<FILE>", "what was")
-    .argument("[FILE2]", "what is (default: the live databases)")
-    .option("-v, --verbose", "each row")
-    .option("--json", "print JSON");
+    .description("Compare a snapshot with another one or with the live databases")
+    .argument("<FILE>", "Earlier snapshot")
+    .argument("[FILE2]", "Later snapshot (default: the live databases)")
+    .option("-v, --verbose", "Show every changed row")
+    .option("--json", "Print JSON");
   return addFleetOptions(command, true).action((a: string, b: string | undefined, options: DiffOptions) =>
     runSubcommand("snapshot diff", () => runSnapshotDiff(a, b, options)),
   );
@@ -33,19 +35,10 @@ async function runSnapshotDiff(a: string, b: string | undefined, options: DiffOp
   ]);
   const comparison = compareFleets(buildFleetState(before), buildFleetState(now));
   if (options.json === true) printJson("snapshot diff", comparison);
-  else
-    print(
-      formatSnapshotDiff(
-        comparison,
-        options.verbose === true,
-        await selectPalette(process.stdout, process.env),
-      ),
-    );
-  return comparison.differences.length > 0
-    ? EXIT_STATUS.findings
-    : comparison.unknown.length > 0
-      ? EXIT_STATUS.unknown
-      : EXIT_STATUS.ok;
+  else print(formatSnapshotDiff(comparison, options.verbose === true, await selectPalette(process.stdout, process.env)));
+  const unchanged = comparison.unknown.length > 0 ? EXIT_STATUS.unknown : EXIT_STATUS.ok;
+  const status = comparison.differences.length > 0 ? EXIT_STATUS.findings : unchanged;
+  return reportUnreadableZones("snapshot diff", { zones: [...before.zones, ...now.zones] }, status);
 }
 
 function formatSnapshotDiff(

@@ -20,11 +20,12 @@ import { readDumpFile } from "../shared/databases/dump-files.ts";
 import type { EndpointOptions } from "../shared/databases/endpoints.ts";
 import { addEndpointOptions } from "../shared/databases/endpoints.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
+import { collectNames, requireKnownNames } from "../shared/names.ts";
 import { runSubcommand } from "../shared/output.ts";
 
 interface RestoreCommandOptions extends EndpointOptions, ConfirmAndApplyOptions {
   readonly only?: readonly string[];
-  readonly except: readonly string[];
+  readonly except?: readonly string[];
   readonly force?: boolean;
 }
 
@@ -36,23 +37,18 @@ const RESTORABLE_TABLES = IC_DATABASES.flatMap((name) => Object.keys(SCHEMAS[nam
 
 export function restoreCommand(): Command {
   const command = new Command("restore")
-    .description("bring the interconnection databases back to what a snapshot has of them")
-    .argument("<FILE>", "a snapshot, or FILE@TIME of a recording")
+    .description("Restore the IC databases from a snapshot")
+    .argument("<FILE>", "Snapshot, or FILE@TIME for a point in a recording")
     .addOption(
-      new Option("--only <TABLES>", "these tables only, separated by commas").argParser((text: string) => {
+      new Option("--only <TABLES>", "Restore only these comma-separated tables").argParser((text: string) => {
         const unknown = text.split(",").find((name) => !RESTORABLE_TABLES.includes(name));
         if (unknown !== undefined)
-          throw new InvalidArgumentError(`It is some of ${RESTORABLE_TABLES.join(", ")}.`);
+          throw new InvalidArgumentError(`Valid tables are ${RESTORABLE_TABLES.join(", ")}.`);
         return text.split(",");
       }),
     )
-    .option(
-      "--except <ZONE>",
-      "don't bring this zone back; may be repeated",
-      (zone: string, before: readonly string[]) => [...before, zone],
-      [],
-    )
-    .option("--force", "remove transit switches, too, that came later and have ports");
+    .option("--except <ZONES>", "Do not restore these zones; repeatable, comma-separated", collectNames)
+    .option("--force", "Delete transit switches that are not in the snapshot even if they have ports");
   return addEndpointOptions(addWriteOptions(command)).action((file: string, options: RestoreCommandOptions) =>
     runSubcommand("snapshot restore", () => runRestore(file, options)),
   );
@@ -60,7 +56,7 @@ export function restoreCommand(): Command {
 
 async function runRestore(file: string, options: RestoreCommandOptions): Promise<number> {
   const dumps = await readDumpFile(file);
-  const { only, except, force = false, timeout } = options;
+  const { only, except = [], force = false, timeout } = options;
   return withClients(options, async (clients, endpoints) => {
     const [icNb, icSb] = await Promise.all([
       openDatabase(clients, "icNb", endpoints.icNb, selectAllTables("icNb"), timeout),
@@ -85,11 +81,7 @@ async function runRestore(file: string, options: RestoreCommandOptions): Promise
       };
       steps.push(toStep(planSharedRestore(stored)));
       const zones = planZoneRestores(stored);
-      const unknown = database === "icSb" ? except.find((name) => !zones.has(name)) : undefined;
-      if (unknown !== undefined)
-        throw new CommandError(
-          `--except ${unknown}: no such zone in the snapshot (zones: ${[...zones.keys()].join(", ") || "none"})`,
-        );
+      if (database === "icSb") requireKnownNames("zone", except, zones.keys());
       for (const [name, edit] of zones) {
         if (except.includes(name)) continue;
         const step = toStep(edit);
@@ -111,7 +103,7 @@ function warnZoneRestored(name: string, rows: MemoryDatabase<OvsSchema>): void {
     routes === 0 ? "" : ` with ${formatCountedNoun(routes, "route")}, which other zones will learn`;
   writeEscaped(
     2,
-    `ovn-ic snapshot restore: deleted zone ${toPrintable(name)} will be recreated${what}; use ${shellQuote(["--except", name])} to skip it\n`,
+    `ovn-icctl snapshot restore: deleted zone ${toPrintable(name)} will be recreated${what}; use ${shellQuote(["--except", name])} to skip it\n`,
   );
 }
 

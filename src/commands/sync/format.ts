@@ -139,5 +139,5 @@ function formatCounts({ inserted, updated, deleted }: RowCounts): string {
 
 /** Prints a warning to stderr. */
 export function printSyncWarning(text: string): void {
-  writeSync(2, `ovn-ic sync: ${toPrintable(text)}\n`);
+  writeSync(2, `ovn-icctl sync: ${toPrintable(text)}\n`);
 }

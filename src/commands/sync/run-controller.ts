@@ -10,6 +10,7 @@ import type { Simulation } from "#core/simulation/index";
 import { toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
 import { FindingTracker } from "../shared/finding-tracker.ts";
+import { EXIT_STATUS } from "../shared/output.ts";
 import { ProgressLine } from "../shared/progress.ts";
 import { toTimeoutMs } from "../shared/seconds.ts";
 import type { TerminationSignals } from "../shared/termination-signals.ts";
@@ -27,12 +28,12 @@ import {
 } from "./outcomes.ts";
 
 const SYNC_EXIT_STATUS: Readonly<Record<SyncStatus, number>> = {
-  "in-sync": 0,
-  changes: 2,
-  conflict: 2,
-  standby: 3,
-  "not-converged": 4,
-  error: 1,
+  "in-sync": EXIT_STATUS.ok,
+  changes: EXIT_STATUS.findings,
+  conflict: EXIT_STATUS.findings,
+  standby: EXIT_STATUS.standby,
+  "not-converged": EXIT_STATUS.timeout,
+  error: EXIT_STATUS.unknown,
 };
 
 /** What a controller tells while it runs. */

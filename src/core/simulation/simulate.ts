@@ -46,7 +46,7 @@ export function simulate(
 }
 
 /** Like `simulate`, but modifies the caller's simulated zone. */
-export async function simulateInPlace(
+async function simulateInPlace(
   zone: SimulatedZone,
   reconcilers: readonly Reconciler[],
   options: SimulationOptions = {},

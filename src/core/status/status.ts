@@ -397,7 +397,7 @@ function checkRouteOptionOff(
       state: "off",
       text: "drained: routes withdrawn",
       subject: nbGlobalRef(view),
-      fix: ["ovn-ic", "az", "drain", name, "--undo"],
+      fix: ["ovn-ic", "az", "undrain", name],
     };
   return {
     state: "off",

@@ -27,7 +27,7 @@ test("apply creates a manifest's resources, detects drift and prunes removed ent
   const file = join(createTempDirectory(), "ic.yaml");
   writeFileSync(file, MANIFEST);
   expect(await runOvnIc(sandbox, "apply", file, "--yes")).toMatchObject({ status: 0, stderr: "" });
-  const check = () => runOvnIc(sandbox, "apply", file, "--check");
+  const check = () => runOvnIc(sandbox, "apply", file, "--detect-drift");
   expect(await check()).toEqual({ stdout: "", stderr: "", status: 0 });
   await nbctl("az2", "lrp-del", "lrp-lr1-ts2");
   expect(await check()).toMatchObject({
@@ -57,12 +57,13 @@ zones: { az1: { ha_chassis_groups: { edge: { gw1: 5 } }, routers: { lr1: { trans
   const nothing = "version: 1\nzones: { az1: }\n";
   expect(await apply(nothing, "--prune", "--yes")).toEqual({
     stdout: "",
-    stderr: "ovn-ic apply: cannot prune ts2: router own of az1 stays on it: see ovn-ic detach\n",
+    stderr:
+      "ovn-icctl apply: ts2 is not in the file, but router own of zone az1 is still attached; run ovn-icctl detach first\n",
     status: 1,
   });
   expect(await runOvnIc(sandbox, "detach", "az1/own", "ts2", "--yes")).toMatchObject({ status: 0 });
   expect(await apply(nothing, "--prune", "--yes")).toMatchObject({ status: 0, stderr: "" });
-  expect(await apply(nothing, "--prune", "--check")).toEqual({ stdout: "", stderr: "", status: 0 });
+  expect(await apply(nothing, "--prune", "--detect-drift")).toEqual({ stdout: "", stderr: "", status: 0 });
   expect(await selectRows(sandbox, "az1.nb", "HA_Chassis_Group", "name")).toEqual([]);
 });
 
@@ -72,17 +73,21 @@ test("export prints the current state, and manifest errors include their locatio
   const exported = await runOvnIc(sandbox, "export");
   const file = join(directory, "all.yaml");
   writeFileSync(file, exported.stdout);
-  expect(await runOvnIc(sandbox, "apply", file, "--check")).toEqual({ stdout: "", stderr: "", status: 0 });
+  expect(await runOvnIc(sandbox, "apply", file, "--detect-drift")).toEqual({
+    stdout: "",
+    stderr: "",
+    status: 0,
+  });
   const wrong = join(directory, "wrong.yaml");
   writeFileSync(wrong, "version: 1\ntransit_switches:\n  ts1: { subnet: 1 }\n");
   expect(await runOvnIc(sandbox, "apply", wrong)).toEqual({
     stdout: "",
-    stderr: `ovn-ic apply: ${wrong}:3:10: transit_switches.ts1: unknown key "subnet"\n`,
+    stderr: `ovn-icctl apply: ${wrong}:3:10: transit_switches.ts1: unknown key "subnet"\n`,
     status: 1,
   });
   writeFileSync(wrong, "what is this?\n");
   expect((await runOvnIc(sandbox, "apply", wrong)).stderr).toBe(
-    `ovn-ic apply: ${wrong}:1:1: must be a mapping (see \`ovn-icctl export\` for an example)\n`,
+    `ovn-icctl apply: ${wrong}:1:1: must be a mapping (see \`ovn-icctl export\` for an example)\n`,
   );
 });
 
@@ -100,5 +105,9 @@ test("of two concurrent applies, only one makes changes", async () => {
     "ts5",
     "ts6",
   ]);
-  expect(await runOvnIc(sandbox, "apply", file, "--check")).toEqual({ stdout: "", stderr: "", status: 0 });
+  expect(await runOvnIc(sandbox, "apply", file, "--detect-drift")).toEqual({
+    stdout: "",
+    stderr: "",
+    status: 0,
+  });
 });

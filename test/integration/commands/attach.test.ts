@@ -26,7 +26,7 @@ test("attach fails immediately if a database is missing", { timeout: 20_000 }, a
   const nowhere = ["--ic-nb-db=unix:/nowhere.sock", "--timeout=60"];
   expect(await runOvnIc(sandbox, "attach", "az1/lr1", "ts1", ...nowhere)).toEqual({
     stdout: "",
-    stderr: "ovn-ic attach: unix:/nowhere.sock: No such file or directory\n",
+    stderr: "ovn-icctl attach: unix:/nowhere.sock: No such file or directory\n",
     status: 1,
   });
 });
@@ -129,7 +129,7 @@ test("20 concurrent callers get distinct addresses and keep them on a second cal
   ]);
   const callers = Array.from({ length: 20 }, (_, i) => `caller ${i}`);
   const ask = () =>
-    Promise.all(callers.map((caller) => runOvnIc(sandbox, "ipam", "next", "ts1", "--for", caller)));
+    Promise.all(callers.map((caller) => runOvnIc(sandbox, "ipam", "next", "ts1", "--owner", caller)));
   const answers = await ask();
   expect(new Set(answers.map(({ stdout }) => stdout)).size).toBe(20);
   expect(answers.every(({ status }) => status === 0)).toBe(true);
@@ -138,7 +138,7 @@ test("20 concurrent callers get distinct addresses and keep them on a second cal
   expect(await Promise.all(full)).toHaveLength(10);
   expect(await runOvnIc(sandbox, "ipam", "next", "ts1")).toEqual({
     stdout: "",
-    stderr: "ovn-ic ipam next: 169.254.1.0/27 has no free address\n",
+    stderr: "ovn-icctl ipam next: 169.254.1.0/27 has no free address\n",
     status: 1,
   });
 });
@@ -153,23 +153,20 @@ test("an invalid request prints a one-line error and writes nothing", async () =
   // The zone is inferred if only one zone has the router.
   for (const router of ["lr1", "az1/lr1"])
     expect(await output("attach", router, "ts1", "--yes")).toMatch(
-      /^ovn-ic attach: transit switch ts1 not found\nhint: ovn-ic-nbctl ts-add ts1\n$/,
+      /^ovn-icctl attach: transit switch ts1 not found\nhint: ovn-ic-nbctl ts-add ts1\n$/,
     );
   expect(await output("attach", "lr9", "ts1")).toBe(
-    "ovn-ic attach: router lr9 not found in any zone (searched az1, az2)\n",
+    'ovn-icctl attach: unknown router "lr9"\nhint: searched zones az1, az2\n',
   );
   await sandbox.run("ovn-nbctl", ["lr-add", "lr1"], "az2");
   expect(await output("attach", "lr1", "ts1")).toBe(
-    "ovn-ic attach: lr1 exists in several zones (az1, az2); use ZONE/ROUTER\n",
-  );
-  expect(await output("attach", "az1/lr9", "ts1", "--yes")).toMatch(
-    /^ovn-ic attach: transit switch ts1 not found\nhint: .*\n$/,
+    "ovn-icctl attach: router lr1 exists in several zones: az1, az2\nhint: use ZONE/ROUTER\n",
   );
   expect(await output("attach", "az9/lr1", "ts1", "--yes")).toMatch(
-    /^ovn-ic attach: no NB is configured for zone "az9"\nhint: .* --az az9,nb=REMOTES\n$/,
+    /^ovn-icctl attach: unknown zone "az9"\nhint: .*--az az9,nb=REMOTES\n$/,
   );
   expect(await output("attach", "az1/lr1", "ts1", "--address=10.0.0.1")).toContain(
-    "10.0.0.1 is no address with a length",
+    "with a prefix length, e.g. 169.254.100.1/24; got 10.0.0.1",
   );
 });
 
@@ -233,10 +230,10 @@ test("attach rejects settings that are invalid for the router before writing", a
   const { sandbox } = await startTwoZones();
   const output = async (option: string) =>
     (await runOvnIc(sandbox, "attach", "az1/lr1", "ts1", option, "--dry-run")).stderr;
-  expect(await output("--mac=nonsense")).toContain("it is no Ethernet address");
+  expect(await output("--mac=nonsense")).toContain("Expected a MAC address");
   expect(await output("--gateway=gw1:99999")).toContain("up to 32767");
   expect(await output("--gateway=gw9")).toContain("chassis gw9 not found in zone az1");
-  expect(await output("--advertise=all,10.0.0.0/8")).toContain("it is no list of prefixes");
+  expect(await output("--advertise=all,10.0.0.0/8")).toContain("Expected comma-separated CIDRs");
   expect(await output("--address=169.254.100.2/24")).toContain(
     "169.254.100.2/24 is already allocated to ts1-az2",
   );

@@ -80,10 +80,10 @@ test("route distinguishes a missing route from an unknown result", async () => {
   expect(unclear.stdout).toMatch(/^10\.9\.0\.0\/16: status unknown, /);
   expect(await runOvnIc(sandbox, "route", "explain", "10.9.0.0/16", "--to=az9")).toMatchObject({
     status: 1,
-    stderr: "ovn-ic route explain: there is no zone az9: there are az1, az2\n",
+    stderr: 'ovn-icctl route explain: unknown zone "az9"\nhint: did you mean "az1"?\n',
   });
   expect(await runOvnIc(sandbox, "route", "explain", "nonsense")).toMatchObject({
     status: 1,
-    stderr: "ovn-ic route explain: nonsense is neither a prefix nor an address\n",
+    stderr: "ovn-icctl route explain: nonsense is not a valid prefix or IP address\n",
   });
 });

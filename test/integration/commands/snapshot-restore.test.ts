@@ -50,7 +50,7 @@ test("restore keeps a newer transit switch while a zone has ports on it", async 
   expect(await runOvnIc(sandbox, "snapshot", "restore", file, "--yes")).toEqual({
     stdout: "",
     stderr:
-      "ovn-ic snapshot restore: ts2 is not in the snapshot, but az1 has ports on it; use --force to delete it\n",
+      "ovn-icctl snapshot restore: ts2 is not in the snapshot, but az1 has ports on it; use --force to delete it\n",
     status: 1,
   });
   expect(await runOvnIc(sandbox, "snapshot", "restore", file, "--yes", "--force")).toMatchObject({
@@ -70,12 +70,10 @@ test("restore warns about a decommissioned zone and can exclude it", async () =>
   const restore = (...args: string[]) => runOvnIc(sandbox, "snapshot", "restore", file, ...args);
   expect(await restore("--except=az2", "--yes")).toMatchObject({ stderr: "", status: 0 });
   expect(await listAdvertisedRoutes(sandbox, "az2")).toEqual([]);
-  expect((await restore("--except=az9", "--yes")).stderr).toContain(
-    "--except az9: no such zone in the snapshot (zones: az1, az2)",
-  );
+  expect((await restore("--except=az9", "--yes")).stderr).toContain('unknown zone "az9"\nhint: did you mean');
   const planned = await restore("--dry-run");
   expect(planned.stderr).toBe(
-    "ovn-ic snapshot restore: deleted zone az2 will be recreated with 1 route, which other zones will learn; use --except az2 to skip it\n",
+    "ovn-icctl snapshot restore: deleted zone az2 will be recreated with 1 route, which other zones will learn; use --except az2 to skip it\n",
   );
   expect(planned.status).toBe(2);
   expect(await restore("--yes")).toMatchObject({ status: 0 });

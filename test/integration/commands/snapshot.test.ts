@@ -72,12 +72,14 @@ test("snapshot never overwrites a file, rejects invalid files and prints stored 
   writeFileSync(file, "mine\n");
   const again = await runOvnIc(sandbox, "snapshot", "save", file);
   expect(again).toMatchObject({ status: 1, stdout: "" });
-  expect(again.stderr).toBe(`ovn-ic snapshot save: ${file}: it is there already: --force writes over it\n`);
+  expect(again.stderr).toBe(
+    `ovn-icctl snapshot save: ${file} already exists; use --overwrite to replace it\n`,
+  );
   expect(readFileSync(file, "utf8")).toBe("mine\n");
   const none = await runOvnIc(sandbox, "status", "--from", file);
   expect(none).toMatchObject({ status: 1, stdout: "" });
-  expect(none.stderr).toMatch(/^ovn-ic status: .*a\.snap: not a snapshot, or truncated: .+\n$/);
-  expect(await runOvnIc(sandbox, "snapshot", "save", "--force", file)).toMatchObject({ status: 0 });
+  expect(none.stderr).toMatch(/^ovn-icctl status: .*a\.snap: not a snapshot, or truncated: .+\n$/);
+  expect(await runOvnIc(sandbox, "snapshot", "save", "--overwrite", file)).toMatchObject({ status: 0 });
   parseJsonOutput((await runOvnIc(sandbox, "snapshot", "show", file, "--json")).stdout);
   const shown = await runOvnIc(sandbox, "snapshot", "show", file);
   expect(shown.stdout).toMatch(/^Taken 20\S+Z, SHA-256 [0-9a-f]{64}\n\nZONE +DATABASE +SCHEMA +FROM +ROWS\n/);
@@ -85,6 +87,6 @@ test("snapshot never overwrites a file, rejects invalid files and prints stored 
   expect(JSON.parse(table.stdout)).toMatchObject({ zone: "az1", database: "nb", row: { name: "az1" } });
   expect(await runOvnIc(sandbox, "snapshot", "show", file, "--table=Nix")).toMatchObject({
     status: 1,
-    stderr: "ovn-ic snapshot show: no database of it has a table Nix\n",
+    stderr: "ovn-icctl snapshot show: the snapshot has no table Nix\n",
   });
 });

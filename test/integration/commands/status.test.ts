@@ -25,7 +25,9 @@ test("status reports an unreadable database and gives no verdict on its zone", a
   await sandbox.processes.get("ic-sb")?.stop();
   const global = await runOvnIc(sandbox, "status", "--fail-on=never");
   expect(global.status).toBe(1);
-  expect(global.stderr).toMatch(/^ovn-ic status: .*ovn_ic_sb_db\.sock.*\n$/);
+  expect(global.stderr).toMatch(
+    /^ovn-icctl status: .*ovn_ic_sb_db\.sock.*\novn-icctl status: cannot read the SB of zone az2: .*\n$/,
+  );
   expect(global.stdout).not.toContain("gateways");
   expect(global.stdout).toContain("Next: check that the database servers are running");
   await sandbox.processes.get("ic-nb")?.stop();
@@ -82,8 +84,8 @@ test("no zone is reported healthy while an IC database is unreachable", async ()
 });
 
 test.each<[what: string, args: string[], said: RegExp]>([
-  ["an unknown zone", ["status", "az9"], /there is no zone az9: there are az1/],
-  ["a zone without databases", ["status", "--az", "az1"], /--az az1: it names no database: it is NAME,nb=/],
+  ["an unknown zone", ["status", "az9"], /unknown zone "az9"\nhint: did you mean "az1"/],
+  ["a zone without databases", ["status", "--az", "az1"], /--az az1: missing databases; expected NAME,nb=/],
   ["an invalid remote", ["status", "--az", "az1,nb=nix"], /nix/],
   [
     "a missing config file",
@@ -104,9 +106,9 @@ test.each<[what: string, text: string, said: string]>([
   [
     "an unknown key",
     '[ic]\nnorth = "tcp:1"\n',
-    'in [ic] "north" is nothing that is known there: nb, sb, tls',
+    'unknown key "north" in [ic]; expected one of nb, sb, tls',
   ],
-  ["a number instead of a string", "[zones.az1]\nnb = 3\n", "zones.az1.nb must be a text"],
+  ["a number instead of a string", "[zones.az1]\nnb = 3\n", "zones.az1.nb must be a non-empty string"],
   ["a string instead of a table", 'zones = "az1"\n', "zones must be a table"],
 ])("a config with %s: reports the file and the problem", async (_, text, output) => {
   const file = join(createTempDirectory(), "config.toml");
@@ -115,7 +117,7 @@ test.each<[what: string, text: string, said: string]>([
     PATH: process.env["PATH"],
   });
   expect(result).toMatchObject({ status: 1, stdout: "" });
-  expect(result.stderr).toMatch(/^ovn-ic status: /);
+  expect(result.stderr).toMatch(/^ovn-icctl status: /);
   expect(result.stderr).toContain(file);
   expect(result.stderr).toContain(output);
 });

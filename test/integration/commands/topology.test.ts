@@ -47,15 +47,15 @@ describe("six zones on five transit switches", () => {
   });
 
   it("filters by zone or transit switch and rejects unknown names", async () => {
-    const { stdout } = await runTopologyFromSnapshot("--zone", "fra1", "--switch", "payments", "voice");
+    const { stdout } = await runTopologyFromSnapshot("--zone", "fra1", "--switch", "payments,voice");
     expect(stdout.match(/^\w+ {2}key \d+$/gm)).toEqual([expect.stringMatching(/^payments /)]);
     expect(await runTopologyFromSnapshot("--zone", "rom1")).toMatchObject({
       status: 1,
       stdout: "",
-      stderr: expect.stringMatching(/^ovn-ic topology: there is no zone rom1: there are ams1, /),
+      stderr: expect.stringMatching(/^ovn-icctl topology: unknown zone "rom1"\nhint: expected one of ams1, /),
     });
     expect((await runTopologyFromSnapshot("--compare", demoFleet.snapshot)).stderr).toMatch(
-      /--compare needs --format html or json/,
+      /--compare requires --format html or json/,
     );
   });
 
@@ -116,5 +116,5 @@ it("exits 1 with an error if the IC databases are unreachable", async () => {
   );
   expect(ended.status).toBe(1);
   expect(ended.stdout).toMatch(/^Topology incomplete: cannot read the IC databases\.$/m);
-  expect(ended.stderr).toMatch(/^ovn-ic topology: global databases: .*nonexistent\.sock/m);
+  expect(ended.stderr).toMatch(/^ovn-icctl topology: cannot read the IC databases: .*nonexistent\.sock/m);
 });

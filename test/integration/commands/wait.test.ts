@@ -27,9 +27,9 @@ test("wait returns immediately for a met condition and exits 4 naming an unmet o
   expect(late.stdout).toMatch(/^Not ready after \d\.\d s\.\n$/);
   // Each condition is reported once.
   expect(late.stderr.trimEnd().split("\n").sort()).toEqual([
-    "ovn-ic wait: no route to 10.9.9.0/24 in zone az2",
-    "ovn-ic wait: zone az2 is still registered",
-    "ovn-ic wait: zone az9 is not registered",
+    "ovn-icctl wait: no route to 10.9.9.0/24 in zone az2",
+    "ovn-icctl wait: zone az2 is still registered",
+    "ovn-icctl wait: zone az9 is not registered",
   ]);
   expect(await runOvnIc(sandbox, "wait", "--any", "az9", "az1")).toMatchObject({ status: 0 });
 });
@@ -68,7 +68,7 @@ test("wait exits 5 for a filtered route and names the option", async () => {
   const { status, stderr } = await runOvnIc(sandbox, "wait", "--route=10.0.2.0/24@az1", "--timeout=60");
   expect(status).toBe(5);
   expect(stderr).toContain(
-    "10.0.2.0/24@az1 will not come, as it is set: deny-list (Logical_Router lr1 ic-route-deny-learn=10.0.0.0/8)\n",
+    "10.0.2.0/24@az1 is blocked by the configuration: deny-list (Logical_Router lr1 ic-route-deny-learn=10.0.0.0/8)\n",
   );
 });
 
@@ -88,27 +88,31 @@ test("wait reports an unreadable database without a verdict", async () => {
   await sandbox.processes.get("ic-sb")?.stop();
   const result = await runOvnIc(sandbox, "wait", "az1", "--timeout=1.5");
   expect(result.status).toBe(1);
-  expect(result.stderr).toMatch(/^ovn-ic wait: OVN_IC_Southbound: .*\n/m);
+  expect(result.stderr).toMatch(/^ovn-icctl wait: OVN_IC_Southbound: .*\n/m);
   const soon = await runOvnIc(sandbox, "wait", "az1", "--timeout=0.3");
-  expect(soon.stderr).toMatch(/^ovn-ic wait: OVN_IC_Southbound: .*\n$/);
+  expect(soon.stderr).toMatch(/^ovn-icctl wait: OVN_IC_Southbound: .*\n$/);
   const all = await runOvnIc(sandbox, "wait", "--all", "--timeout=0.5");
   expect(all).toMatchObject({
     status: 1,
-    stderr: expect.stringMatching(/^ovn-ic wait: --all: OVN_IC_South/),
+    stderr: expect.stringMatching(/^ovn-icctl wait: --all: OVN_IC_South/),
   });
 });
 
 test.each<[what: string, args: string[], said: RegExp]>([
   ["nothing", [], /nothing to wait for: name a zone, or use --all/],
-  ["a route without a zone", ["--route=10.0.0.0/8"], /--route 10\.0\.0\.0\/8: it is PREFIX@ZONE/],
+  ["a route without a zone", ["--route=10.0.0.0/8"], /--route 10\.0\.0\.0\/8: expected PREFIX@ZONE/],
   [
     "a route in an unknown zone",
     ["--route=10.0.0.0/8@az9"],
-    /nobody said where .* zone az9 are: --az az9,nb=/,
+    /unknown zone "az9"\nhint: .*--az az9,nb=/,
   ],
-  ["a route with an invalid prefix", ["--route=ten@az1"], /--route ten@az1: ten is no address or prefix/],
-  ["--except a zone that there isn't", ["--all", "--except=az9"], /--except az9: there is no such zone/],
-  ["--except without --all", ["--except=az1"], /--except leaves a zone out of --all/],
+  [
+    "a route with an invalid prefix",
+    ["--route=ten@az1"],
+    /--route ten@az1: ten is not a valid prefix or IP address/,
+  ],
+  ["--except an unknown zone", ["--all", "--except=az9"], /unknown zone "az9"/],
+  ["--except without --all", ["--except=az1"], /--except requires --all/],
 ])("%s: exits 1 with an error", async (_, args, output) => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   const result = await runOvnIc(sandbox, "wait", ...args);

@@ -19,14 +19,14 @@ test("draining, restoring and decommissioning a zone leaves no trace in other zo
   });
   expect(await listLearnedRoutes(sandbox, "az1")).toEqual([]);
   expect((await runOvnIc(sandbox, "route", "explain", "10.0.2.0/24")).stdout).toContain(
-    "Next, in az2: ovn-ic az drain az2 --undo\n",
+    "Next, in az2: ovn-ic az undrain az2\n",
   );
   expect(await az("safe-to-remove", "az2")).toEqual({
     status: 0,
     stdout: "Nothing depends on az2.\n",
     stderr: "",
   });
-  expect(await az("drain", "az2", "--undo", "--yes")).toMatchObject({ status: 0 });
+  expect(await az("undrain", "az2", "--yes")).toMatchObject({ status: 0 });
   expect(await az("drain", "az2", "--yes")).toMatchObject({ status: 0 });
   expect(await az("decommission", "az2", "--yes")).toMatchObject({
     status: 1,
@@ -39,7 +39,7 @@ test("draining, restoring and decommissioning a zone leaves no trace in other zo
   expect(await az("decommission", "az2", "--yes")).toMatchObject({ ...again, stderr: "" });
   expect(await az("decommission", "az22", "--yes")).toMatchObject({
     ...again,
-    stderr: 'ovn-ic az decommission: unknown zone "az22"\nhint: ovn-icctl az list\n',
+    stderr: 'ovn-icctl az decommission: unknown zone "az22"\nhint: ovn-icctl az list\n',
   });
 });
 
@@ -50,7 +50,7 @@ test("a command exits if it fails while connecting", async () => {
   const args = ["az", "rename", "az2", "rome", "--dry-run", `--az=az1,nb=${nb},sb=${sb}`];
   expect(await runProgram([...OVN_IC_COMMAND, ...args], environment)).toMatchObject({
     status: 1,
-    stderr: expect.stringContaining('no NB is configured for zone "az2"'),
+    stderr: expect.stringContaining('unknown zone "az2"'),
   });
 });
 
@@ -99,7 +99,7 @@ test("zone commands report unreachable databases without guessing their contents
     expect(await runOvnIc(sandbox, ...args, away, "--timeout=1")).toMatchObject({ stdout: "", status: 1 });
   expect(await runOvnIc(sandbox, "export", "--ic-nb-db=unix:/nonexistent")).toEqual({
     stdout: "",
-    stderr: "ovn-ic export: OVN_IC_Northbound can't be read: see ovn-ic status\n",
+    stderr: "ovn-icctl export: cannot read IC-NB\nhint: run `ovn-icctl status` for details\n",
     status: 1,
   });
 });

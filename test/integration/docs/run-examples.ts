@@ -29,7 +29,7 @@ const VOLATILE_PATTERNS: readonly [RegExp, string][] = [
   [/\d+(\.\d+)? (ms|s|KiB|kB)\b/g, "SIZE"],
   [/\/tmp\/[\w./-]+/g, "PATH"],
   // Progress lines appear only if the wait exceeds a second.
-  [/^(ovn-ic wait: .*\n)+(?=Ready after|ovn-ic wait: .* will not come)/gm, ""],
+  [/^(ovn-icctl wait: .*\n)+(?=Ready after|ovn-icctl wait: .* is blocked by)/gm, ""],
   [/^ovn-ic az \w+: waiting: .*\n/gm, ""],
 ];
 

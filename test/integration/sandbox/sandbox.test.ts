@@ -93,13 +93,13 @@ test("rejects a directory in use without disturbing its sandbox", async () => {
 });
 
 test.each([
-  [{ azs: ["a/b"] }, '--az a/b: invalid or reserved zone name: use letters, digits, "_", "." and "-"'],
-  [{ azs: ["ic"] }, "--az ic: invalid or reserved zone name"],
-  [{ azs: [".."] }, "--az ..: invalid or reserved zone name"],
-  [{ azs: ["a", "a"] }, "--az a: specified more than once"],
+  [{ azs: ["a/b"] }, '--zone a/b: invalid or reserved zone name: use letters, digits, "_", "." and "-"'],
+  [{ azs: ["ic"] }, "--zone ic: invalid or reserved zone name"],
+  [{ azs: [".."] }, "--zone ..: invalid or reserved zone name"],
+  [{ azs: ["a", "a"] }, "--zone a: specified more than once"],
   [
     { azs: ["a.b", "a-b"] },
-    "--az a-b: shell variable suffix _a_b conflicts with zone a.b; rename one of the zones",
+    "--zone a-b: shell variable suffix _a_b conflicts with zone a.b; rename one of the zones",
   ],
   [{ azs: [] }, "a sandbox requires at least one zone"],
   [{ controllers: new Map([["az3", "c"]]) }, '--controller az3=c: unknown zone "az3"'],

@@ -1,9 +1,7 @@
 // The live web UI of a running controller: updates in the browser, the HTTP API and authentication.
-import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
-import { createInterface } from "node:readline";
 import { expect, onTestFinished, test } from "vitest";
 import type { Sandbox } from "#sandbox/index";
 import { parseJsonOutput } from "#test/harness/json-output";
@@ -15,17 +13,24 @@ import {
   runProgram,
 } from "#test/harness/programs/ic-daemon";
 import { waitForProcessExit } from "#test/harness/programs/process";
-import { runSyncCommand, startSyncCommand } from "#test/harness/programs/sync-command";
 import { waitUntil } from "#test/harness/wait";
 import { startTestSandbox, startTwoSyncedZones } from "#test/harness/zones/zones";
 
-/** Starts the controller of zone az1 and returns the URL of its web UI. */
+/** Starts the daemon of zone az1, with the web UI on a free loopback port unless `args` override it. */
+function startDaemon(sandbox: Sandbox, ...args: string[]): Promise<DetachedDaemon> {
+  const zone = sandbox.azs.get("az1");
+  const databases = { ...sandbox.env, OVN_NB_DB: zone?.nb, OVN_SB_DB: zone?.sb };
+  return DetachedDaemon.start(OVN_IC_COMMAND, {
+    args: ["-vconsole:off", "--metrics-listen=0", ...args],
+    databases,
+  });
+}
+
+/** Starts the daemon of zone az1 and returns the URL of its web UI. */
 async function startWebServer(sandbox: Sandbox, ...args: string[]) {
-  const program = startSyncCommand(sandbox, ["--watch", "--http=0", ...args]);
-  if (program.stderr === null) throw new Error("the controller has no stderr pipe");
-  const [printed] = await once(createInterface(program.stderr), "line");
-  const address = /http:\S+$/.exec(String(printed))?.[0] ?? String(printed);
-  return { program, address };
+  const program = await startDaemon(sandbox, ...args);
+  const line = program.log.find((text) => text.includes("metrics at")) ?? "";
+  return { program, address: /http:\S+(?=metrics$)/.exec(line)?.[0] ?? program.startResult.stderr };
 }
 
 function listChildPids(pid: number): number[] {
@@ -76,7 +81,7 @@ test("shows changes and commits in the browser without re-rendering unaffected v
   expect(violations).toEqual([]);
 
   // If the web server dies, the controller starts another one and the page recovers.
-  const [server = 0] = listChildPids(program.pid ?? 0);
+  const [server = 0] = listChildPids(program.pid);
   process.kill(server, "SIGKILL");
   await waitForProcessExit(server);
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts4"]);
@@ -132,30 +137,22 @@ test("requires the token if one is set, and a loopback address otherwise", async
   expect(await ask("Bearer wrong-horse-battery")).toBe(401);
   expect(await ask(`Bearer ${token}x`)).toBe(401);
   // Unauthorized requests do not start the child process.
-  expect(listChildPids(program.pid ?? 0)).toEqual([]);
+  expect(listChildPids(program.pid)).toEqual([]);
   expect(await ask(`Bearer ${token}`)).toBe(200);
   expect(await ask(`Basic ${Buffer.from(`anybody:${token}`).toString("base64")}`)).toBe(200);
 
-  const refused = await runSyncCommand(sandbox, "--watch", "--http=0.0.0.0:0");
-  expect(refused).toMatchObject({ status: 1, stdout: "" });
-  expect(refused.stderr).toContain("a non-loopback address requires --http-token-file");
+  const exposed = await startWebServer(sandbox, "--metrics-listen=0.0.0.0:0");
+  const refused = await fetch(`${exposed.address.replace("0.0.0.0", "127.0.0.1")}api/v1/status`);
+  expect(refused.status).toBe(403);
+  expect(await refused.text()).toContain("--http-token-file");
   writeFileSync(file, "short\n");
-  const short = await runSyncCommand(sandbox, "--watch", "--http=0", `--http-token-file=${file}`);
-  expect(short.stderr).toContain("invalid token: expected at least 16 characters");
-  expect((await runSyncCommand(sandbox, "--http=0")).stderr).toContain("say --watch, too");
+  const short = await startDaemon(sandbox, `--http-token-file=${file}`);
+  expect(short.startResult.stderr).toContain("invalid token: expected at least 16 characters");
 });
 
 test("serves the web UI on the daemon's metrics port and stops it when the daemon dies", async () => {
   const sandbox = await startTestSandbox({ northd: false });
-  const zone = sandbox.azs.get("az1");
-  const databases = { ...sandbox.env, OVN_NB_DB: zone?.nb, OVN_SB_DB: zone?.sb };
-  const daemon = await DetachedDaemon.start(OVN_IC_COMMAND, {
-    args: ["-vconsole:off", "--metrics-listen=0"],
-    databases,
-  });
-  const address = /http:\S+(?=metrics$)/.exec(
-    daemon.log.find((line) => line.includes("metrics at")) ?? "",
-  )?.[0];
+  const { program: daemon, address } = await startWebServer(sandbox);
   expect(await (await fetch(`${address}`)).text()).toContain("data-live=");
   expect((await fetch(`${address}healthz`)).status).toBe(200);
   const [server = 0] = listChildPids(daemon.pid);

@@ -116,7 +116,7 @@ export function confirmAndApply(
         return await confirmAndApplyOnce(name, buildSteps(), options, done);
       } catch (error) {
         if (!(error instanceof ConflictError) || plans === MAX_PLAN_ATTEMPTS) throw error;
-        writeEscaped(2, `ovn-ic ${name}: the database changed concurrently; replanning\n`);
+        writeEscaped(2, `ovn-icctl ${name}: the database changed concurrently; replanning\n`);
       }
     }
   });

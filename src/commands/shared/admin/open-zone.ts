@@ -3,6 +3,7 @@ import type { Environment } from "#core/util/default-remotes";
 import { shellQuote } from "#core/util/printable";
 import type { ClientPool } from "../databases/client-pool.ts";
 import type { FleetEndpoints, ZoneEndpoints } from "../databases/endpoints.ts";
+import { createUnconfiguredZoneError } from "../databases/endpoints.ts";
 import { CommandError } from "../index.ts";
 import type { OpenDatabase } from "./open-database.ts";
 import { openDatabase } from "./open-database.ts";
@@ -10,9 +11,9 @@ import { openDatabase } from "./open-database.ts";
 /**
  * Opens a zone's NB.
  *
- * @param name the zone, or null for the one that the environment selects
- * @param alternateName another accepted name, for a zone that is being renamed
- * @throws CommandError if the NB is not configured or belongs to another zone
+ * @param name the zone, or null for the local zone
+ * @param alternateName another accepted name, for a rename that may already be done
+ * @throws CommandError if the zone is not configured or the database belongs to another zone
  */
 export async function openZoneNb(
   clients: ClientPool,
@@ -22,12 +23,9 @@ export async function openZoneNb(
   timeout: number,
   alternateName: string | null = name,
 ): Promise<OpenDatabase<"nb">> {
-  // The zone from the environment has no configured name.
+  // The local zone has no configured name.
   const endpoint = zones.find((zone) => zone.name === name) ?? zones.find((zone) => zone.name === null);
-  if (endpoint?.nb == null)
-    throw new CommandError(
-      `no NB is configured for zone "${name ?? ""}"\nhint: add it to the config file or pass --az ${shellQuote([`${name ?? "ZONE"},nb=REMOTES`])}`,
-    );
+  if (endpoint?.nb == null) throw createUnconfiguredZoneError(name ?? "", zones);
   const rows = await openDatabase(clients, "nb", endpoint.nb, { ...tables, NB_Global: true }, timeout);
   const own = [...rows.table("NB_Global")][0]?.name ?? "";
   if (endpoint.name === null && name !== null && own !== name && own !== alternateName)
@@ -36,8 +34,8 @@ export async function openZoneNb(
 }
 
 /**
- * Infers the zone of a router that was given without one. Tries the zone that `OVN_NB_DB` points to, the only
- * configured zone, and the only zone with a router or switch of that name.
+ * Selects the zone for a router given without one: the zone of `$OVN_NB_DB`, else the only configured zone,
+ * else the only zone with a router or switch of that name.
  *
  * @throws CommandError if no zone or several zones match
  */
@@ -54,7 +52,9 @@ export async function inferZone(
   if (here !== undefined) return here;
   if (only !== undefined && zones.length === 1) return only;
   if (zones.length === 0)
-    throw new CommandError("no zone is configured\nhint: set OVN_NB_DB or pass --az ZONE,nb=REMOTES");
+    throw new CommandError(
+      "no zone is configured\nhint: set OVN_NB_DB, create a config file or pass --az ZONE,nb=REMOTES",
+    );
   const having = await Promise.all(zones.map((zone) => hasRouterOrSwitch(zone, router, clients, timeout)));
   const found = zones.filter((_, i) => having[i]);
   const [one] = found;
@@ -62,14 +62,14 @@ export async function inferZone(
   const names = (some: readonly ZoneEndpoints[]) => some.map(({ name }) => name ?? "?").join(", ");
   throw new CommandError(
     found.length === 0
-      ? `router ${router} not found in any zone (searched ${names(zones)})`
-      : `${router} exists in several zones (${names(found)}); use ZONE/ROUTER`,
+      ? `unknown router "${router}"\nhint: searched zones ${names(zones)}`
+      : `router ${router} exists in several zones: ${names(found)}\nhint: use ZONE/ROUTER`,
   );
 }
 
 const NAME_COLUMNS = { Logical_Router: ["name"], Logical_Switch: ["name"] } as const;
 
-/** @throws CommandError if the NB cannot be read, because this zone might be the intended one */
+/** @throws CommandError if the zone is unreadable, because it could be the intended one */
 async function hasRouterOrSwitch(
   { nb }: ZoneEndpoints,
   name: string,

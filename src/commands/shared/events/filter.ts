@@ -22,18 +22,22 @@ export function addEventFilterOptions(command: Command): Command {
   return command
     .option(
       "--zone <ZONES>",
-      "changes of these zones only; of all but one: !ZONE",
+      "Only these zones; repeatable, comma-separated; !ZONE excludes a zone",
       createFilterParser(String),
     )
-    .option("--switch <SWITCHES>", "on these transit switches only, or !SWITCH", createFilterParser(String))
+    .option(
+      "--switch <SWITCHES>",
+      "Only these transit switches; !SWITCH excludes a switch",
+      createFilterParser(String),
+    )
     .option(
       "--prefix <PREFIXES>",
-      "of routes within these prefixes only, or !PREFIX",
+      "Only routes within these prefixes; !PREFIX excludes a prefix",
       createFilterParser(parsePrefixArgument),
     )
     .option(
       "--kind <KINDS>",
-      `of these kinds only, or !KIND: ${KINDS.join(", ")}`,
+      `Only these kinds of change; !KIND excludes a kind; one of ${KINDS.join(", ")}`,
       createFilterParser(parseKindArgument),
     );
 }

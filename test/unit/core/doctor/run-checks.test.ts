@@ -1,13 +1,7 @@
 // Tests deduplication, ordering, skipped checks, mutes and the join checklist.
 import { describe, expect, test } from "vitest";
 import type { DoctorReport } from "#core/doctor/index";
-import {
-  applyMutes,
-  buildJoinChecklist,
-  DOCTOR_CHECKS,
-  excludeBaseline,
-  runChecks,
-} from "#core/doctor/index";
+import { applyMutes, buildJoinChecklist, DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
 import type { FleetDumps } from "#core/state/fleet-state";
 import { FleetState } from "#core/state/fleet-state";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
@@ -157,11 +151,6 @@ describe("suppression of known problems", () => {
     ["has not expired", { until: "2026-12-18T00:00:01Z" }, ["active", 0]],
   ])("mute: %s", (_, change, expected) => {
     expect(state(change)).toEqual(expected);
-  });
-
-  test("in an earlier diagnosis", () => {
-    const [first, ...others] = report.problems;
-    expect(excludeBaseline(report, new Set([first?.id ?? ""])).problems).toEqual(others);
   });
 });
 

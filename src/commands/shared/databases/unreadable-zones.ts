@@ -1,0 +1,33 @@
+import { isDatabaseDump } from "#core/state/database-dump";
+import type { FleetDumps } from "#core/state/fleet-state";
+import { toPrintable } from "#core/util/printable";
+import { writeEscaped } from "../index.ts";
+import { EXIT_STATUS } from "../output.ts";
+
+type ZoneList = Pick<FleetDumps, "zones">;
+
+/**
+ * Describes each configured zone database that could not be read. Databases without a configured endpoint are
+ * outside a command's scope and are ignored.
+ */
+export function listUnreadableZoneDatabases({ zones }: ZoneList): string[] {
+  return zones.flatMap(({ name, nb, sb }) =>
+    [nb, sb].flatMap((dump) => {
+      if (isDatabaseDump(dump) || dump.remote === null) return [];
+      const zone = name === null ? "the local zone" : `zone ${name}`;
+      return `cannot read the ${dump.database.toUpperCase()} of ${zone}: ${dump.reason}`;
+    }),
+  );
+}
+
+/**
+ * Names the unreadable zone databases on standard error.
+ *
+ * @param status the exit status that the command's result alone would give
+ * @returns `status`, or 1 instead of 0 if the result is incomplete
+ */
+export function reportUnreadableZones(command: string, dumps: ZoneList, status: number): number {
+  const problems = new Set(listUnreadableZoneDatabases(dumps));
+  for (const problem of problems) writeEscaped(2, `ovn-icctl ${command}: ${toPrintable(problem)}\n`);
+  return problems.size > 0 && status === EXIT_STATUS.ok ? EXIT_STATUS.unknown : status;
+}
