@@ -1,5 +1,5 @@
 /**
- * Measures the page from `ovn-ic topology --format html` in Chromium, for 50 zones on 200 transit switches with
+ * Measures the page from `ovn-icctl topology --format html` in Chromium, for 50 zones on 200 transit switches with
  * 20,000 routes: its size, its load time, and the longest main-thread task during each interaction.
  *
  *     npm run bench -- web-ui [--runs=N] [--page=FILE]

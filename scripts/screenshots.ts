@@ -1,4 +1,4 @@
-// `npm run screenshots`: makes the pictures of the page of `ovn-ic topology` in docs/, of a world on real
+// `npm run screenshots`: makes the pictures of the page of `ovn-icctl topology` in docs/, of a world on real
 // servers. Letters are those of this machine: with Debian's fonts-inter they are as in the repository.
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";

@@ -18,7 +18,7 @@ export function createController(options: ControllerOptions): Controller {
 }
 
 /**
- * Computes the changes that a zone's controller would make, like `ovn-ic sync --dry-run`. Reads the four
+ * Computes the changes that a zone's controller would make, like `ovn-icctl sync --dry-run`. Reads the four
  * databases and reconciles copies of them in memory. Requests no lock and writes nothing.
  *
  * @param signal ends the wait for the databases; without it there is no timeout

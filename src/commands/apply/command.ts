@@ -27,14 +27,14 @@ import { runSubcommand } from "../shared/output.ts";
 
 interface ApplyOptions extends EndpointOptions, ConfirmAndApplyOptions {
   readonly prune?: boolean;
-  readonly detectDrift?: boolean;
+  readonly check?: boolean;
 }
 
 export function applyCommand(): Command {
   const command = new Command("apply")
     .argument("<FILE>", "Manifest in YAML or JSON, or - for standard input")
     .option("--prune", "Delete objects that an earlier manifest created and this one omits")
-    .option("--detect-drift", "Like --dry-run, but print nothing if the databases match the manifest");
+    .option("--check", "Like --dry-run, but print nothing if the databases match the manifest");
   return addEndpointOptions(addWriteOptions(command)).action((file: string, options: ApplyOptions) =>
     runSubcommand("apply", async () => {
       const { readManifest } = await import("./read-manifest.ts");
@@ -44,7 +44,7 @@ export function applyCommand(): Command {
 }
 
 async function runApply(file: Manifest, options: ApplyOptions): Promise<number> {
-  const { prune = false, detectDrift = false, timeout } = options;
+  const { prune = false, check = false, timeout } = options;
   return withClients(options, async (clients, endpoints) => {
     const icNb = await openDatabase(clients, "icNb", endpoints.icNb, selectAllTables("icNb"), timeout);
     const zones = Object.entries(file.zones ?? {});
@@ -80,8 +80,8 @@ async function runApply(file: Manifest, options: ApplyOptions): Promise<number> 
     }
     return await confirmAndApply("apply", () => steps, {
       ...options,
-      dryRun: detectDrift || options.dryRun === true,
-      quiet: detectDrift,
+      dryRun: check || options.dryRun === true,
+      quiet: check,
     });
   });
 }

@@ -7,11 +7,9 @@ import { shellQuote, toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
+import { listUnreadableZoneDatabases } from "../shared/databases/unreadable-zones.ts";
 import { parsePrefixArgument } from "../shared/events/filter.ts";
 import { formatTruncatedNames } from "../shared/format/route-explanation.ts";
-import { listUnreadableZoneDatabases } from "../shared/databases/unreadable-zones.ts";
-import { formatCause, formatTruncatedNames } from "../shared/format/route-explanation.ts";
-import { formatTextTable } from "../shared/format/table.ts";
 import { writeEscaped } from "../shared/index.ts";
 import { collectNames, requireKnownNames } from "../shared/names.ts";
 import type { FailOnSeverity } from "../shared/output.ts";
@@ -45,7 +43,10 @@ export function routeListCommand(): Command {
     .option(
       "--prefix <PREFIXES>",
       "Only routes within these prefixes; repeatable, comma-separated",
-      (text: string, previous: readonly Prefix[] = []) => [...previous, ...text.split(",").map(parsePrefixArgument)],
+      (text: string, previous: readonly Prefix[] = []) => [
+        ...previous,
+        ...text.split(",").map(parsePrefixArgument),
+      ],
     )
     .option("--json", "Print JSON")
     .addOption(failOnOption());
@@ -72,7 +73,7 @@ async function runRouteList(options: RouteListOptions): Promise<number> {
     print(formatRouteList(routes, palette));
     // Healthy deployments filter routes too, so the hint only appears on request.
     if (firstFiltered !== undefined && state !== undefined) {
-      const next = shellQuote(["ovn-ic", "route", "explain", firstFiltered.prefix]);
+      const next = shellQuote(["ovn-icctl", "route", "explain", firstFiltered.prefix]);
       print(`\n${palette.heading(`Next: ${next}`)}\n`);
     }
   }

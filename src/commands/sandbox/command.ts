@@ -82,7 +82,8 @@ export function sandboxCommand(): Command {
 
 function parseController(value: string, previous: ControllerChoice[] = []): ControllerChoice[] {
   const equals = value.lastIndexOf("=");
-  const kind = value.slice(equals + 1);
+  // "ours" is the earlier spelling of "builtin", which existing scripts use.
+  const kind = value.slice(equals + 1).replace(/^ours$/, "builtin");
   if (kind !== "none" && kind !== "c" && kind !== "builtin") {
     throw new InvalidArgumentError(`"${kind}": must be none, c or builtin`);
   }

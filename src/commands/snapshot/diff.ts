@@ -6,9 +6,8 @@ import type { TerminalPalette } from "../shared/colours.ts";
 import { selectPalette } from "../shared/colours.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, buildFleetState, readDatabases } from "../shared/databases/read-fleet.ts";
-import { formatChangedResource, formatDifference, getChangeStyle } from "../shared/format/differences.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
-import { formatChangedResource, formatDifference } from "../shared/format/differences.ts";
+import { formatChangedResource, formatDifference, getChangeStyle } from "../shared/format/differences.ts";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "../shared/output.ts";
 
 interface DiffOptions extends FleetOptions {
@@ -35,7 +34,14 @@ async function runSnapshotDiff(a: string, b: string | undefined, options: DiffOp
   ]);
   const comparison = compareFleets(buildFleetState(before), buildFleetState(now));
   if (options.json === true) printJson("snapshot diff", comparison);
-  else print(formatSnapshotDiff(comparison, options.verbose === true, await selectPalette(process.stdout, process.env)));
+  else
+    print(
+      formatSnapshotDiff(
+        comparison,
+        options.verbose === true,
+        await selectPalette(process.stdout, process.env),
+      ),
+    );
   const unchanged = comparison.unknown.length > 0 ? EXIT_STATUS.unknown : EXIT_STATUS.ok;
   const status = comparison.differences.length > 0 ? EXIT_STATUS.findings : unchanged;
   return reportUnreadableZones("snapshot diff", { zones: [...before.zones, ...now.zones] }, status);

@@ -1,4 +1,4 @@
-// A run of `ovn-ic sync` that ends by itself: what is told meanwhile, and in the end.
+// A run of `ovn-icctl sync` that ends by itself: what is told meanwhile, and in the end.
 
 import type { Controller } from "#core/controller/index";
 import type { Diagnostic } from "#core/model/index";

@@ -1,4 +1,4 @@
-// What `ovn-ic sync`, once, has to wait for ovn-northd for: a new port of another zone can be given its
+// What `ovn-icctl sync`, once, has to wait for ovn-northd for: a new port of another zone can be given its
 // gateway only when northd has bound it.
 
 import type { Controller } from "#core/controller/index";

@@ -82,12 +82,12 @@ export function restartControllerFix(zone: string): Fix {
 
 /** Reconciles a zone once. */
 export function syncOnceFix(zone: string): Fix {
-  return { zone, argv: ["ovn-ic", "sync", "--once"] };
+  return { zone, argv: ["ovn-icctl", "sync", "--once"] };
 }
 
 /** Resumes route advertisement in a drained zone. */
 export function undrainFix(zone: string): Fix {
-  return { zone: null, argv: ["ovn-ic", "az", "undrain", zone] };
+  return { zone: null, argv: ["ovn-icctl", "az", "undrain", zone] };
 }
 
 /** Sets an option of a row in a zone's northbound database. */

@@ -131,7 +131,7 @@ const JOIN_STEPS: readonly JoinStepDefinition[] = [
           ports !== null &&
           (view.sbIndexes.portByName.has(`cr-${ports.router}`) ||
             (own !== undefined && hasGatewayChassis(own))),
-        fix: [{ zone: name, argv: ["ovn-ic", "attach", "--yes", ...options, router, transitSwitch] }],
+        fix: [{ zone: name, argv: ["ovn-icctl", "attach", "--yes", ...options, router, transitSwitch] }],
       };
     },
   },

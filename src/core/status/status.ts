@@ -195,10 +195,10 @@ function checkRegistered(fleet: FleetState, zone: ZoneState): StageOutcome {
     });
   if (zone.view !== null && hasRemoteChassis(zone.view) && fleet.ic.icSb.Availability_Zone.size === 0)
     return failed("SB has remote chassis, but IC-SB has no zones: wrong or recreated IC databases", {
-      fix: ["ovn-ic", "doctor"],
+      fix: ["ovn-icctl", "doctor"],
     });
   return failed("not registered in IC-SB: no controller has run in this zone", {
-    fix: ["ovn-ic", "doctor", "--join", zone.name],
+    fix: ["ovn-icctl", "doctor", "--join", zone.name],
   });
 }
 
@@ -208,7 +208,7 @@ function checkDatabases(fleet: FleetState, { dumps, view }: ZoneState): StageOut
   if (away.length > 0) return failed(away.map(describeUnreachable).join("; "));
   if (isDatabaseDump(fleet.dumps.icNb) && view !== null && findOrphans(view) !== null)
     return failed("writes suspended: IC-NB was replaced", {
-      fix: ["ovn-ic", "doctor"],
+      fix: ["ovn-icctl", "doctor"],
     });
   return ok("NB and SB reachable");
 }
@@ -294,7 +294,7 @@ function checkPorts(fleet: FleetState, zone: RegisteredZone): StageOutcome {
 function checkZoneWithoutPort({ ic }: FleetState, { row, view }: RegisteredZone): StageOutcome {
   const text = "no port on a transit switch or router";
   if (view === null) return unknown(`${text} (cannot read the zone's configuration)`);
-  const fix = ic.icNb.Transit_Switch.size === 0 ? {} : { fix: ["ovn-ic", "doctor", "--join", row.name] };
+  const fix = ic.icNb.Transit_Switch.size === 0 ? {} : { fix: ["ovn-icctl", "doctor", "--join", row.name] };
   const port = findRequestedPort(view);
   if (port === null) return { state: "off", text: `${text} (none configured)`, ...fix };
   return failed(`${port} is not registered in IC-SB`, fix);
@@ -397,7 +397,7 @@ function checkRouteOptionOff(
       state: "off",
       text: "drained: routes withdrawn",
       subject: nbGlobalRef(view),
-      fix: ["ovn-ic", "az", "undrain", name],
+      fix: ["ovn-icctl", "az", "undrain", name],
     };
   return {
     state: "off",

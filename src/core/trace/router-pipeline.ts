@@ -96,7 +96,7 @@ export function routePacket(
           cause: "no-route",
           text: `router ${router.name} has no route to ${destination} in route table ${table}, which port ${port?.name} uses`,
           row,
-          fix: { zone: null, argv: ["ovn-ic", "doctor"] },
+          fix: { zone: null, argv: ["ovn-icctl", "doctor"] },
         }),
       );
     const explanation = explainMissingRoute(fleet, name, router.name, destination);

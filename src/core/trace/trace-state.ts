@@ -156,7 +156,7 @@ export function checkPortGateway(
       : mistake.reason === "no-gateway-chassis"
         ? { fix: setGatewayFix(zone, row) }
         : mistake.reason === "gateway-not-bound"
-          ? { fix: { zone: null, argv: ["ovn-ic", "doctor", "--explain", "IC0404"] } }
+          ? { fix: { zone: null, argv: ["ovn-icctl", "doctor", "--explain", "IC0404"] } }
           : {};
   const text = `router port ${port.name}: ${mistake.text}`;
   return addObstacle(trail, { cause: mistake.reason, text, row, ...fix }, name);

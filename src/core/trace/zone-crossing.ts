@@ -124,7 +124,7 @@ export function crossTransitRouter(
 
 /** Suggests checking the zone's status, because its controller is responsible for syncing remote ports. */
 function showStatusFix(zone: string): Fix {
-  return { zone: null, argv: ["ovn-ic", "status", zone] };
+  return { zone: null, argv: ["ovn-icctl", "status", zone] };
 }
 
 function isLoaded(zone: ZoneState): zone is LoadedZone {
@@ -189,7 +189,7 @@ function checkDuplicateMac(trail: TraceState, from: LogicalSwitchPort, port: Log
     text: `ports ${from.name} and ${port.name} have the same MAC ${mac}: either may receive the packet`,
     row: switchPortRef(port),
     certain: false,
-    fix: { zone: null, argv: ["ovn-ic", "doctor"] },
+    fix: { zone: null, argv: ["ovn-icctl", "doctor"] },
   });
 }
 

@@ -303,7 +303,7 @@ export class Lab {
     return this.#controllers.flatMap((one) => listPendingWrites(one));
   }
 
-  /** Returns the operations that `ovn-ic sync --dry-run` plans in each active zone, and any errors. */
+  /** Returns the operations that `ovn-icctl sync --dry-run` plans in each active zone, and any errors. */
   async dryRun(): Promise<string[]> {
     const plans = this.#active.map(async (zone) => {
       const controller = new Controller({

@@ -9,7 +9,7 @@ export function startBrowser(): Promise<Browser> {
   return chromium.launch({ executablePath: "/usr/bin/chromium-headless-shell", args: ["--no-sandbox"] });
 }
 
-/** Opens a page of `ovn-ic topology --format html`, and waits until it is drawn. */
+/** Opens a page of `ovn-icctl topology --format html`, and waits until it is drawn. */
 export async function openTopology(page: Page, file: string, hash = ""): Promise<void> {
   await page.goto(`file://${file}${hash}`);
   await page.locator("h1").waitFor();

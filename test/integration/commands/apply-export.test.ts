@@ -27,7 +27,7 @@ test("apply creates a manifest's resources, detects drift and prunes removed ent
   const file = join(createTempDirectory(), "ic.yaml");
   writeFileSync(file, MANIFEST);
   expect(await runOvnIc(sandbox, "apply", file, "--yes")).toMatchObject({ status: 0, stderr: "" });
-  const check = () => runOvnIc(sandbox, "apply", file, "--detect-drift");
+  const check = () => runOvnIc(sandbox, "apply", file, "--check");
   expect(await check()).toEqual({ stdout: "", stderr: "", status: 0 });
   await nbctl("az2", "lrp-del", "lrp-lr1-ts2");
   expect(await check()).toMatchObject({
@@ -63,7 +63,7 @@ zones: { az1: { ha_chassis_groups: { edge: { gw1: 5 } }, routers: { lr1: { trans
   });
   expect(await runOvnIc(sandbox, "detach", "az1/own", "ts2", "--yes")).toMatchObject({ status: 0 });
   expect(await apply(nothing, "--prune", "--yes")).toMatchObject({ status: 0, stderr: "" });
-  expect(await apply(nothing, "--prune", "--detect-drift")).toEqual({ stdout: "", stderr: "", status: 0 });
+  expect(await apply(nothing, "--prune", "--check")).toEqual({ stdout: "", stderr: "", status: 0 });
   expect(await selectRows(sandbox, "az1.nb", "HA_Chassis_Group", "name")).toEqual([]);
 });
 
@@ -73,7 +73,7 @@ test("export prints the current state, and manifest errors include their locatio
   const exported = await runOvnIc(sandbox, "export");
   const file = join(directory, "all.yaml");
   writeFileSync(file, exported.stdout);
-  expect(await runOvnIc(sandbox, "apply", file, "--detect-drift")).toEqual({
+  expect(await runOvnIc(sandbox, "apply", file, "--check")).toEqual({
     stdout: "",
     stderr: "",
     status: 0,
@@ -105,7 +105,7 @@ test("of two concurrent applies, only one makes changes", async () => {
     "ts5",
     "ts6",
   ]);
-  expect(await runOvnIc(sandbox, "apply", file, "--detect-drift")).toEqual({
+  expect(await runOvnIc(sandbox, "apply", file, "--check")).toEqual({
     stdout: "",
     stderr: "",
     status: 0,

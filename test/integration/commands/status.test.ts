@@ -13,7 +13,7 @@ test("status of a new sandbox shows no registered zones and the next step", asyn
   expect(stdout).toContain(
     "az1   FAILED  registered: not registered in IC-SB: no controller has run in this zone\n",
   );
-  expect(stdout).toContain("Next, in az1: ovn-ic doctor --join az1\n");
+  expect(stdout).toContain("Next, in az1: ovn-icctl doctor --join az1\n");
 });
 
 test("status reports an unreadable database and gives no verdict on its zone", async () => {
@@ -103,11 +103,7 @@ test.each<[what: string, args: string[], said: RegExp]>([
 
 test.each<[what: string, text: string, said: string]>([
   ["invalid TOML", "[ic\n", ":1: "],
-  [
-    "an unknown key",
-    '[ic]\nnorth = "tcp:1"\n',
-    'unknown key "north" in [ic]; expected one of nb, sb, tls',
-  ],
+  ["an unknown key", '[ic]\nnorth = "tcp:1"\n', 'unknown key "north" in [ic]; expected one of nb, sb, tls'],
   ["a number instead of a string", "[zones.az1]\nnb = 3\n", "zones.az1.nb must be a non-empty string"],
   ["a string instead of a table", 'zones = "az1"\n', "zones must be a table"],
 ])("a config with %s: reports the file and the problem", async (_, text, output) => {

@@ -101,11 +101,7 @@ test("wait reports an unreadable database without a verdict", async () => {
 test.each<[what: string, args: string[], said: RegExp]>([
   ["nothing", [], /nothing to wait for: name a zone, or use --all/],
   ["a route without a zone", ["--route=10.0.0.0/8"], /--route 10\.0\.0\.0\/8: expected PREFIX@ZONE/],
-  [
-    "a route in an unknown zone",
-    ["--route=10.0.0.0/8@az9"],
-    /unknown zone "az9"\nhint: .*--az az9,nb=/,
-  ],
+  ["a route in an unknown zone", ["--route=10.0.0.0/8@az9"], /unknown zone "az9"\nhint: .*--az az9,nb=/],
   [
     "a route with an invalid prefix",
     ["--route=ten@az1"],

@@ -19,7 +19,7 @@ test("draining, restoring and decommissioning a zone leaves no trace in other zo
   });
   expect(await listLearnedRoutes(sandbox, "az1")).toEqual([]);
   expect((await runOvnIc(sandbox, "route", "explain", "10.0.2.0/24")).stdout).toContain(
-    "Next, in az2: ovn-ic az undrain az2\n",
+    "Next, in az2: ovn-icctl az undrain az2\n",
   );
   expect(await az("safe-to-remove", "az2")).toEqual({
     status: 0,

@@ -30,7 +30,7 @@ const VOLATILE_PATTERNS: readonly [RegExp, string][] = [
   [/\/tmp\/[\w./-]+/g, "PATH"],
   // Progress lines appear only if the wait exceeds a second.
   [/^(ovn-icctl wait: .*\n)+(?=Ready after|ovn-icctl wait: .* is blocked by)/gm, ""],
-  [/^ovn-ic az \w+: waiting: .*\n/gm, ""],
+  [/^ovn-icctl az \w+: waiting: .*\n/gm, ""],
 ];
 
 const maskVolatileOutput = (output: string): string =>

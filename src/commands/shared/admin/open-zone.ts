@@ -1,6 +1,5 @@
 import type { DatabaseSelection } from "#core/state/table-selection";
 import type { Environment } from "#core/util/default-remotes";
-import { shellQuote } from "#core/util/printable";
 import type { ClientPool } from "../databases/client-pool.ts";
 import type { FleetEndpoints, ZoneEndpoints } from "../databases/endpoints.ts";
 import { createUnconfiguredZoneError } from "../databases/endpoints.ts";

@@ -131,7 +131,7 @@ export function suggestRouteCommands({ paths, routers, verdict, prefix }: RouteE
       if (stop?.fix !== undefined) return [`Next, in ${toPrintable(zone)}: ${shellQuote(stop.fix.command)}`];
       if (stop === undefined) return [];
       const isUpToZone = PARTICIPATION_RULES.includes(stop.rule) && stop.rule !== "controller";
-      if (isUpToZone) return [`Next: ${shellQuote(["ovn-ic", "status", zone])}`];
+      if (isUpToZone) return [`Next: ${shellQuote(["ovn-icctl", "status", zone])}`];
       return stop.rule === "controller" || DOCTOR_REASONS.has(stop.reason ?? "")
         ? ["Next: ovn-icctl doctor"]
         : [];

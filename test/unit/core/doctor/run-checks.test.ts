@@ -164,7 +164,7 @@ test("lists completed and remaining join steps in order", () => {
   const left = steps.filter(({ state }) => state !== "done");
   expect(left.map(({ name, fix }) => [name, fix.map(({ argv }) => argv.join(" "))])).toEqual([
     ["routes", ["ovn-nbctl set NB_Global . options:ic-route-learn=true"]],
-    ["port", ["ovn-ic attach --yes lr1 ts1"]],
+    ["port", ["ovn-icctl attach --yes lr1 ts1"]],
   ]);
 });
 
@@ -215,5 +215,5 @@ test("reuses the router port left by a deleted transit switch", () => {
   const zone = fleet.zones.get("az1");
   const port =
     zone === undefined ? undefined : buildJoinChecklist(fleet, zone).find(({ name }) => name === "port");
-  expect(port?.fix[0]?.argv.join(" ")).toBe("ovn-ic attach --yes --router-port lr1-ts1 lr1 ts1");
+  expect(port?.fix[0]?.argv.join(" ")).toBe("ovn-icctl attach --yes --router-port lr1-ts1 lr1 ts1");
 });

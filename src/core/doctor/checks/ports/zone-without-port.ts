@@ -28,7 +28,7 @@ export const zoneWithoutPort: ZoneCheck = {
     // Without a leftover router port, the zone may simply not be attached yet.
     if (left === undefined || router === undefined) return;
     const record = uniqueNameOrUuid(router, nb.Logical_Router);
-    const argv = ["ovn-ic", "attach", "--yes", "--router-port", left.name, record, first.name];
+    const argv = ["ovn-icctl", "attach", "--yes", "--router-port", left.name, record, first.name];
     yield {
       zone,
       text: `zone ${zone} has no port on any transit switch, and port ${left.name} of router ${router.name} is not connected`,

@@ -41,5 +41,5 @@ function reattachFixes(
     .find(({ mac }) => own.includes(hostKey(mac) ?? ""));
   const options = left === undefined ? [] : ["--router-port", left.name];
   const record = uniqueNameOrUuid(router, view.nb.Logical_Router);
-  return [{ zone, argv: ["ovn-ic", "attach", "--yes", ...options, record, to] }];
+  return [{ zone, argv: ["ovn-icctl", "attach", "--yes", ...options, record, to] }];
 }

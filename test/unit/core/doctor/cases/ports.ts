@@ -225,7 +225,7 @@ export const PORT_CASES: readonly CheckCase[] = [
       detachZone(fixture)
         .add("az1.nb", "Gateway_Chassis", { name: "lr1-ts1-gw1", chassis_name: "gw1" })
         .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { gateway_chassis: ["lr1-ts1-gw1"] }),
-    ["az1: ovn-ic attach --yes --router-port lr1-ts1 lr1 ts1 ?"],
+    ["az1: ovn-icctl attach --yes --router-port lr1-ts1 lr1 ts1 ?"],
     // The zone was never attached.
     detachZone,
   ],

@@ -91,7 +91,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
   [
     "IC0107",
     (fixture) => fixture.drop("ic.sb", "Gateway", "gw1").drop("ic.sb", "Encap", "gw1"),
-    ["az1: ovn-ic sync --once"],
+    ["az1: ovn-icctl sync --once"],
     (fixture) => fixture.set("ic.sb", "Port_Binding", "ts1-az1", { address: "", gateway: "" }),
   ],
   [
@@ -142,20 +142,20 @@ export const ZONE_CASES: readonly CheckCase[] = [
         .drop("ic.sb", "Gateway", "gw1")
         .drop("ic.sb", "Encap", "gw1")
         .drop("ic.sb", "Availability_Zone", "az1"),
-    ["az1: ovn-ic sync --once"],
+    ["az1: ovn-icctl sync --once"],
     (fixture) => fixture.drop("ic.sb", "Route", "az1"),
   ],
   [
     "IC0205",
     (fixture) => fixture.set("ic.nb", "IC_NB_Global", "", { nb_ic_cfg: 2 }),
-    ["az1: ovn-ic sync --once"],
+    ["az1: ovn-icctl sync --once"],
     // A zone that joined after the last acknowledged request is not lagging.
     (fixture) => fixture.set("ic.sb", "Availability_Zone", "az1", { nb_ic_cfg: 0 }),
   ],
   [
     "IC0206",
     (fixture) => fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.7.1/24"] }),
-    ["az1: ovn-ic sync --once"],
+    ["az1: ovn-icctl sync --once"],
     // The same pending change in a zone whose controller is not responding.
     (fixture) =>
       fixture
@@ -260,13 +260,13 @@ export const ZONE_CASES: readonly CheckCase[] = [
         .drop("ic.sb", "Gateway")
         .drop("ic.sb", "Encap")
         .drop("ic.sb", "Availability_Zone"),
-    ["az1: ovn-ic sync --once ?"],
+    ["az1: ovn-icctl sync --once ?"],
     noChange,
   ],
   [
     "IC0212",
     (fixture) => fixture.drop("az1.nb", "Logical_Switch").drop("az1.nb", "Logical_Switch_Port"),
-    ["az1: ovn-ic sync --once", "az1: ovn-ic attach --yes --router-port lr1-ts1 lr1 ts1"],
+    ["az1: ovn-icctl sync --once", "az1: ovn-icctl attach --yes --router-port lr1-ts1 lr1 ts1"],
     // Only the zone's port on the switch was deleted.
     (fixture) =>
       fixture
