@@ -30,7 +30,11 @@ export function formatOvnIcPage(blocks: MdocTemplate): string {
 /** Formats names and their descriptions as a list. `macro` is the mdoc macro for the names. */
 function formatDescriptionList(macro: string, texts: Readonly<Record<string, string>>): string[] {
   return formatTagList(
-    Object.entries(texts).flatMap(([name, text]) => [`.It ${macro} ${name}`, escapeText(text)]),
+    Object.entries(texts).flatMap(([name, text]) => [
+      `.It ${macro} ${name}`,
+      // mdoc requires each sentence to start on a new line.
+      ...text.split(/(?<=\.) (?=[A-Z])/).map(escapeText),
+    ]),
   );
 }
 
