@@ -1,5 +1,5 @@
-// `npm run screenshots`: makes the pictures of the page of `ovn-icctl topology` in docs/, of a world on real
-// servers. Letters are those of this machine: with Debian's fonts-inter they are as in the repository.
+// `npm run screenshots`: captures the web UI of `ovn-icctl topology` for docs/, using real database servers.
+// Install Debian's fonts-inter to reproduce the committed images.
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { openTopology, startBrowser } from "#test/harness/programs/browser";
 import { startDemoFleet } from "#test/harness/zones/demo-fleet";
 
-// The bundle that runs this lies in dist/run.
+// This script runs as a bundle in dist/run.
 const root = join(import.meta.dirname, "../..");
 
 const SCREENSHOTS = [

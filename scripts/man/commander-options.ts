@@ -1,4 +1,4 @@
-/** Options and arguments as commander has them, in mdoc. */
+/** Formats commander options and arguments as mdoc. */
 import type { Command, Option } from "commander";
 import { EXIT_STATUS_HELP } from "#commands/shared/output";
 import { formatFlag } from "./blocks.ts";

@@ -1,6 +1,6 @@
 /**
- * The modules of src/core/schema, made from the schemas of the newest release that
- * test/harness/schemas/reduce.ts has brought here: the tables and columns that they describe already.
+ * Generates the modules of src/core/schema from the newest schemas imported by
+ * test/harness/schemas/reduce.ts. Only the tables and columns that the modules already declare are included.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -11,7 +11,7 @@ import { DATABASE_NAMES, SCHEMAS } from "#core/model/databases";
 const NEWEST_SCHEMA_PATH = "test/harness/schemas/26.09-dev.json";
 const MODULE_FILES = { nb: "nb.ts", sb: "sb.ts", icNb: "ic-nb.ts", icSb: "ic-sb.ts" } as const;
 
-/** Each with its path below `root`. */
+/** Returns the text of each module, with its path relative to `root`. */
 export function generateSchemaModules(root: string): { path: string; text: string }[] {
   const schemas: Record<string, JsonValue> = JSON.parse(readFileSync(join(root, NEWEST_SCHEMA_PATH), "utf8"));
   return DATABASE_NAMES.map((name) => {

@@ -1,6 +1,6 @@
 /**
- * Writes src/core/schema anew. To describe another table or column, write it there as you like, bring the
- * schemas of the releases (test/harness/schemas/reduce.ts), and run this:
+ * Regenerates src/core/schema. To add a table or column, add a placeholder for it there, import the release
+ * schemas with test/harness/schemas/reduce.ts, and run:
  *
  *     node scripts/run-ts.mjs scripts/schema/write.ts && npm run format
  */

@@ -1,8 +1,8 @@
-/** The version of this package; the build and the tests put it in. */
+/** The package version, defined by the build and by the test configuration. */
 declare const __OVN_IC_TOOLS_VERSION__: string;
 
-/** The help pages of doctor's checks by code, as JSON; the build puts them in. */
+/** The help pages of doctor's checks by code, as JSON. Defined by the build. */
 declare const __OVN_IC_DOCTOR_PAGES__: string;
 
-/** The script and the style of the page in src/web, as JSON; the build puts them in. */
+/** The script and style sheet of the web UI (src/web), as JSON. Defined by the build. */
 declare const __OVN_IC_PAGE__: string;

@@ -1,13 +1,13 @@
-// Checks as people name them: by code, name or group.
+// Parses check selectors: a code, a name or a group.
 
 import type { DoctorCheck } from "#core/doctor/index";
 import { CHECK_GROUPS, DOCTOR_CHECKS, getCheckGroup } from "#core/doctor/index";
 import { CommandError } from "../shared/index.ts";
 
 /**
- * Several, with commas between them, besides those that were named before.
+ * Parses comma-separated selectors and adds their checks to those of earlier options.
  *
- * @throws CommandError
+ * @throws CommandError if a selector matches no check
  */
 export function parseChecks(text: string, before: readonly DoctorCheck[] = []): readonly DoctorCheck[] {
   const named = text.split(",").flatMap((word) => {
@@ -23,7 +23,7 @@ export function parseChecks(text: string, before: readonly DoctorCheck[] = []): 
   return DOCTOR_CHECKS.filter((check) => before.includes(check) || named.includes(check));
 }
 
-/** @throws CommandError */
+/** Parses a selector for a single check. @throws CommandError if it matches none or several */
 export function parseCheck(text: string): DoctorCheck {
   const [check, ...others] = parseChecks(text);
   if (check !== undefined && others.length === 0) return check;

@@ -1,6 +1,6 @@
 /**
- * What there is to look at in a sandbox, by `--example`: in each zone a gateway, and a router between a
- * network of its own and transit switch ts1.
+ * The topology of `sandbox --example`. Each zone has a gateway, and a router that connects a local network
+ * to transit switch ts1.
  *
  *     vm1, 10.0.1.2 -- ls1 -- lr1 (169.254.100.1) -- ts1 -- (169.254.100.2) lr2 -- ls2 -- vm2, 10.0.2.2
  */
@@ -9,10 +9,10 @@ import { promisify } from "node:util";
 import { selfExecCommand } from "#platform/self-exec";
 import type { Sandbox } from "#sandbox/index";
 
-/** Numbers are parts of addresses. */
+/** The zone number is used as an IPv4 octet. */
 export const MAX_EXAMPLE_ZONES = 250;
 
-/** Resolves when each zone has learned the networks of the others; its zones must have controllers. */
+/** Creates the topology and waits until all routes are learned. Every zone must have a controller. */
 export async function createExampleTopology(sandbox: Sandbox, signal: AbortSignal): Promise<void> {
   const ovnIc = async (...words: readonly string[]) => {
     const { file, args, options } = selfExecCommand(words);
@@ -22,7 +22,7 @@ export async function createExampleTopology(sandbox: Sandbox, signal: AbortSigna
   const set = joinCtlCommands("ts-add ts1", "set Transit_Switch ts1 other_config:subnet=169.254.100.0/24");
   await sandbox.run("ovn-ic-nbctl", set);
   await Promise.all(zones.map(({ name, n }) => addNetwork(sandbox, name, n)));
-  // One after the other, so that they have their addresses in this order.
+  // Attach sequentially, so that addresses are allocated in zone order.
   for (const { name, n } of zones) await ovnIc("attach", `${name}/lr${n}`, "ts1", "--yes");
   await Promise.all(zones.map(({ name, n }) => bindPorts(sandbox, name, n)));
   const learned = zones.flatMap(({ name, n }) =>
@@ -59,7 +59,7 @@ async function addNetwork(sandbox: Sandbox, zone: string, n: number): Promise<vo
   await sandbox.run("ovn-nbctl", ["wait-until", "Logical_Switch", "ts1"], zone);
 }
 
-/** What `ovn-controller` does on a real gateway. */
+/** Binds the ports, as `ovn-controller` would on a real gateway. */
 async function bindPorts(sandbox: Sandbox, zone: string, n: number): Promise<void> {
   await sandbox.run("ovn-nbctl", ["--wait=sb", "sync"], zone);
   await sandbox.run(
@@ -69,7 +69,7 @@ async function bindPorts(sandbox: Sandbox, zone: string, n: number): Promise<voi
   );
 }
 
-/** Commands without spaces in their words, as one transaction. */
+/** Joins ctl commands into one transaction. Arguments must not contain spaces. */
 function joinCtlCommands(...lines: readonly string[]): string[] {
   return lines.flatMap((line, index) => [...(index === 0 ? [] : ["--"]), ...line.split(" ")]);
 }

@@ -1,4 +1,4 @@
-/** What `--help` says about remotes and TLS. */
+/** The `--help` text for remotes and TLS. */
 export const CONNECTION_METHODS_HELP = `
 Active database connection methods:
   tcp:HOST:PORT           PORT at remote HOST

@@ -1,4 +1,4 @@
-// A run of `ovn-icctl sync` that ends by itself: what is told meanwhile, and in the end.
+// Runs the controller for a single `ovn-icctl sync` and reports the progress and the result.
 
 import type { Controller } from "#core/controller/index";
 import type { Diagnostic } from "#core/model/index";
@@ -36,17 +36,17 @@ const SYNC_EXIT_STATUS: Readonly<Record<SyncStatus, number>> = {
   error: EXIT_STATUS.unknown,
 };
 
-/** What a controller tells while it runs. */
+/** The transactions, warnings and findings of a run. */
 export class SyncRunLog {
   readonly transactions: PlannedTransaction[] = [];
-  /** Of a dry run: nothing of it was written. */
+  /** The result of a dry run, or null if the run writes to the databases. */
   simulation: Simulation | null = null;
   readonly diagnostics = new Map<string, Diagnostic>();
   readonly findings = new FindingTracker();
   progress: ProgressLine | null = null;
   readonly #silent: boolean;
 
-  /** @param silent whether what there is to say will be said by another run */
+  /** @param silent suppresses warnings, for when another run reports them */
   constructor(silent = false) {
     this.#silent = silent;
   }
@@ -55,25 +55,23 @@ export class SyncRunLog {
     return this.transactions.length > 0;
   }
 
-  /** Says something on standard error, above the line that shows progress. */
+  /** Prints a warning on standard error, above the progress line. */
   printWarning(text: string): void {
     this.progress?.clear();
     if (!this.#silent) printSyncWarning(text);
   }
 
-  /**
-   * Keeps a warning, and says it: the first time, since the same bad row gives the same one in every pass.
-   */
+  /** Records a warning and prints it once, because an invalid row causes the same warning in every pass. */
   warn(diagnostic: Diagnostic): void {
     const known = this.diagnostics.has(diagnostic.text);
     this.diagnostics.set(diagnostic.text, diagnostic);
-    // These are what the run ends with.
+    // These two reasons are reported as the result of the run instead.
     if (!known && diagnostic.reason !== FORMER_ZONE_REASON && diagnostic.reason !== IC_NB_RESET_REASON)
       this.printWarning(diagnostic.text);
   }
 }
 
-/** Runs a controller until it is done, and closes it. */
+/** Runs a controller until `done` returns true, then closes it. */
 export async function runControllerUntil(
   options: SyncCommandOptions,
   signals: TerminationSignals,
@@ -125,7 +123,7 @@ export async function runControllerUntil(
   };
 }
 
-/** Prints what there is to say in the end, and sets the exit status. */
+/** Prints the result of the run and sets the exit status. */
 export async function printSyncResult(
   options: SyncCommandOptions,
   signals: TerminationSignals,
@@ -139,12 +137,12 @@ export async function printSyncResult(
   process.exitCode = signals.firstSignal === undefined ? SYNC_EXIT_STATUS[result.status] : signals.exitStatus;
 }
 
-/** Findings of one kind that are said one by one. */
+/** The number of findings printed for each reason. The rest are only counted. */
 const MAX_FINDINGS_PER_REASON = 10;
 
 function printFindings(findings: readonly Diagnostic[]): void {
   const kinds = new Map<string, Diagnostic[]>();
-  // What the run ends with is said already.
+  // An unnamed zone was already reported as the result of the run.
   for (const diagnostic of findings)
     if (diagnostic.reason !== UNNAMED_ZONE_REASON)
       kinds.set(diagnostic.reason, [...(kinds.get(diagnostic.reason) ?? []), diagnostic]);
@@ -157,7 +155,7 @@ function printFindings(findings: readonly Diagnostic[]): void {
 
 async function formatText(options: SyncCommandOptions, result: SyncReport): Promise<string> {
   if (!options.dryRun) return formatSyncSummary(result);
-  // A plan that could not be made is not an empty one.
+  // Do not print a failed dry run as an empty plan.
   if (result.message !== undefined && result.rows.length === 0) return "";
   return formatSyncPlan(result, await selectPalette(process.stdout, process.env));
 }

@@ -1,20 +1,20 @@
-// What `ovn-icctl sync`, once, has to wait for ovn-northd for: a new port of another zone can be given its
-// gateway only when northd has bound it.
+// A single `ovn-icctl sync` must wait for ovn-northd: the gateway of a new remote port can be set only after
+// ovn-northd has created its port binding.
 
 import type { Controller } from "#core/controller/index";
 import type { PlannedTransaction } from "#core/reconcile/index";
 
-/** Milliseconds that northd has for it. What it hasn't done by then is left to the next run. */
+/** How long to wait for ovn-northd. Any remaining work is left to the next run. */
 const NORTHD_TIMEOUT_MS = 5000;
 
-/** Waits until northd has bound the ports that were made, and what follows from that is written. */
+/** Waits until ovn-northd has bound the inserted remote ports and the resulting changes are written. */
 export async function waitForPortBindings(
   controller: Controller,
   written: readonly PlannedTransaction[],
   signal: AbortSignal,
 ): Promise<void> {
   const { view } = controller;
-  // Which northd leaves there: without one there is nothing to wait for.
+  // ovn-northd sets this option. If it is missing, there is no ovn-northd to wait for.
   if (!view.options.has("northd_internal_version")) return;
   const inserted = new Set(
     written.filter(({ database }) => database === "nb").flatMap(listInsertedRemotePorts),

@@ -1,33 +1,37 @@
-// What ovn-trace(8) says of the same packets: it follows the flows that ovn-northd(8) has made of the rows.
+// Cross-checks a trace with ovn-trace(8), which follows the logical flows that ovn-northd(8) generated.
 
 import { execFile } from "node:child_process";
 import type { TraceResult, ZoneSegment } from "#core/trace/index";
 import type { DatabaseEndpoint } from "../shared/databases/config-file.ts";
 import { CommandError } from "../shared/index.ts";
 
-/** What becomes of one packet in one zone, by ovn-trace(8) and by us. */
+/** The predicted result and the result of ovn-trace(8) for one packet in one zone. */
 export interface OvnTraceComparison {
   readonly zone: string;
-  /** What was asked, as it can be typed. */
+  /** The ovn-trace command line. */
   readonly argv: readonly string[];
-  /** Ports by which it may get out of the zone, or arrive; null: it is dropped. */
+  /** The predicted output ports. null means that the packet is dropped. */
   readonly expected: readonly (string | null)[];
-  /** By which it does; none: it is dropped. */
+  /** The output ports that ovn-trace reports. Empty if the packet is dropped. */
   readonly found: readonly string[];
   readonly agrees: boolean;
 }
 
-/** So many packets are compared: a load balancer can make a lot of them. */
+/** Limits the comparison, because a load balancer can produce many distinct packets. */
 const MAX_COMPARED_PACKETS = 20;
 
 interface OvnTraceOptions {
-  /** Where a zone's southbound database is; null if nobody said. */
+  /** Returns a zone's SB endpoint, or null if it is not configured. */
   readonly findSbEndpoint: (zone: string) => DatabaseEndpoint | null;
-  /** Milliseconds for each packet: all flows of the zone are read anew. */
+  /** The timeout for each packet, in milliseconds. Each run reads all logical flows of the zone. */
   readonly timeout: number;
 }
 
-/** @throws CommandError if there is no ovn-trace, or it can't tell */
+/**
+ * Runs ovn-trace on the traced packets.
+ *
+ * @throws CommandError if ovn-trace is not installed, fails or times out
+ */
 export async function compareWithOvnTrace(
   found: TraceResult,
   { findSbEndpoint, timeout }: OvnTraceOptions,
@@ -37,7 +41,7 @@ export async function compareWithOvnTrace(
     const [{ zone, microflow, isReply }] = segments;
     const endpoint = findSbEndpoint(zone);
     if (endpoint === null) continue;
-    // Each time that a flow asks for the state of its connection, the next one of these is the answer.
+    // Each connection tracking lookup consumes one --ct option.
     const states = Array.from({ length: 8 }, () => (isReply ? "--ct=est,rpl" : "--ct=new"));
     const server = [`--db=${endpoint.remotes}`, "--no-leader-only", ...formatTlsArguments(endpoint)];
     const argv = ["ovn-trace", "--minimal", ...server, ...states, microflow];
@@ -52,7 +56,7 @@ export async function compareWithOvnTrace(
 
 type ZoneTraversals = readonly [ZoneSegment, ...ZoneSegment[]];
 
-/** What becomes of each packet, on all ways that it can take; without those of which somebody can't tell. */
+/** Groups the segments of all paths by packet. Omits packets whose result is uncertain. */
 function groupByPacket({ forward, return: back }: TraceResult): ZoneTraversals[] {
   const packets = new Map<string, ZoneTraversals>();
   for (const { segments } of [...forward.paths, ...back.paths])
@@ -81,8 +85,8 @@ function execOvnTrace([program = "", ...args]: readonly string[], timeout: numbe
 }
 
 /**
- * The ports that `--minimal` says the packet itself goes to, rather than another one that is made of it: a
- * question for a MAC, a refusal.
+ * Parses the packet's output ports from `ovn-trace --minimal`. Ignores generated packets, such as ARP
+ * requests and reject replies.
  */
 export function parseOutputPorts(text: string): string[] {
   const blocks: string[] = [];

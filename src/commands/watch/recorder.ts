@@ -1,4 +1,4 @@
-// Writing a recording: whole lines, each of which can be read at once, in files that don't grow for ever.
+// Writes a recording and rotates its files. Only complete lines are appended, so it is readable at any time.
 
 import { appendFileSync, existsSync, renameSync, statSync, writeFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
@@ -15,9 +15,9 @@ import { CommandError } from "../shared/index.ts";
 
 export interface RecordingWriterOptions {
   readonly file: string;
-  /** Bytes after which a new file is begun. */
+  /** The size in bytes above which the file is rotated. */
   readonly maxSize: number;
-  /** So many files are kept beside it: FILE.1 is the last one before FILE. */
+  /** The number of rotated files to keep. FILE.1 is the most recent. */
   readonly keep: number;
 }
 
@@ -30,12 +30,12 @@ export class RecordingWriter {
     this.#monitor = monitor;
   }
 
-  /** Begins a file with all that there is. @throws CommandError */
+  /** Starts a new file with a full dump of the databases. @throws CommandError */
   async startFile(): Promise<void> {
     const { databases, zones } = this.#monitor;
     await Promise.all(databases.map((database) => database.readSchema()));
     const at = new Date().toISOString();
-    // All at one time: nothing else runs until it is written.
+    // Dump and write synchronously, so that no update arrives in between.
     const lines = databases.map((database) => encodeDumpEntry(at, database, database.dump()));
     const { file } = this.#options;
     this.#withWriteErrors(() => {
@@ -47,7 +47,7 @@ export class RecordingWriter {
     });
   }
 
-  /** Adds what has changed. @throws CommandError */
+  /** Appends a batch of changes. @throws CommandError */
   async add({ at, touched, loaded }: FleetChangeBatch): Promise<void> {
     if (loaded.length > 0) return this.startFile();
     const lines = [...touched].map(([database, rows]) => encodeRowsEntry(at, database, rows));
