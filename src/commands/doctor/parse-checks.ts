@@ -17,7 +17,7 @@ export function parseChecks(text: string, before: readonly DoctorCheck[] = []): 
     );
     if (found.length > 0) return found;
     throw new CommandError(
-      `there is no check ${word}: name a code (IC0101), a name (gateway-missing) or a group (${CHECK_GROUPS.join(", ")})`,
+      `unknown check "${word}": expected a code (IC0101), a name (gateway-missing) or a group (${CHECK_GROUPS.join(", ")})`,
     );
   });
   return DOCTOR_CHECKS.filter((check) => before.includes(check) || named.includes(check));
@@ -27,5 +27,5 @@ export function parseChecks(text: string, before: readonly DoctorCheck[] = []): 
 export function parseCheck(text: string): DoctorCheck {
   const [check, ...others] = parseChecks(text);
   if (check !== undefined && others.length === 0) return check;
-  throw new CommandError(`${text} is several checks: name one of them`);
+  throw new CommandError(`"${text}" matches several checks: specify a single code or name`);
 }

@@ -119,7 +119,7 @@ async function runSandbox(command: readonly string[], options: SandboxCommandOpt
     sandbox = await startWithExample(options, signals.abortSignal);
   } catch (error) {
     if (signals.firstSignal === undefined) throw error;
-    printNotice("interrupted: everything that had been started is stopped");
+    printNotice("interrupted: stopped all processes");
     process.exitCode = signals.exitStatus;
     return;
   }
@@ -163,14 +163,14 @@ function buildSandboxOptions(
   const example = options.example ?? false;
   const implied: ControllerChoice[] = example ? [{ az: undefined, kind: "builtin" }] : [];
   const controllers = resolveControllerKinds(azs, [...implied, ...(options.controller ?? [])]);
-  if (example && controllers.size < azs.length) throw new Error("--example needs a controller in each AZ");
+  if (example && controllers.size < azs.length)
+    throw new Error("--example requires a controller in every zone");
   if (example && azs.length > MAX_EXAMPLE_ZONES)
-    throw new Error(`--example is for ${MAX_EXAMPLE_ZONES} AZs at most, not ${azs.length}`);
+    throw new Error(`--example supports at most ${MAX_EXAMPLE_ZONES} zones, got ${azs.length}`);
   const { dir, northd, ovnRoot, schemas, keep } = options;
   const routes = example || options.routes;
   const onUnexpectedEnd = (process: SandboxProcess) => {
-    if (!signal.aborted)
-      printNotice(`${process.name} (process ${process.pid}) has ended; its log: ${process.log}`);
+    if (!signal.aborted) printNotice(`${process.name} (pid ${process.pid}) exited; see ${process.log}`);
   };
   const { file, args } = selfExecCommand(["daemon"]);
   const ovnIc = [file, ...args];
@@ -192,7 +192,7 @@ function buildSandboxOptions(
 async function runStop(dir: string): Promise<void> {
   const ended = await stopSandbox(dir);
   printNotice(
-    ended.length === 0 ? "nothing was running any more; files removed" : `stopped ${ended.length} processes`,
+    ended.length === 0 ? "no processes were running; files removed" : `stopped ${ended.length} processes`,
   );
 }
 
@@ -215,7 +215,7 @@ async function waitForSignal(
   printNotice(
     `in another shell: eval "$(ovn-icctl sandbox --env ${sandbox.dir})", then e.g.: in_${az} ovn-nbctl show`,
   );
-  printNotice("Ctrl-C stops it");
+  printNotice("press Ctrl-C to stop");
   // The child processes are unreferenced and do not keep the event loop alive.
   const alive = setInterval(() => {}, 2 ** 30);
   await signals.received;

@@ -21,5 +21,5 @@ SSL/TLS options:
                             enable with TLSv1.3 and later
   --ssl-server-name=NAME    server name for TLS Server Name
                             Indication (SNI)
-  --ssl-check-name        the certificate must be for that name, or for HOST
+  --ssl-check-name        verify that the certificate matches NAME or HOST
 `;

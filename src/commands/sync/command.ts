@@ -103,7 +103,7 @@ async function syncOnce(
       if (controller.state === "standby")
         return {
           status: "standby",
-          message: "another instance is active for this availability zone: if it does nothing, restart it",
+          message: "another instance is active for this availability zone; restart it if it is unresponsive",
         };
       return (
         checkZoneParticipation(controller) ??

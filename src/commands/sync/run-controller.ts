@@ -149,7 +149,7 @@ function printFindings(findings: readonly Diagnostic[]): void {
   for (const [reason, notes] of kinds) {
     for (const { text } of notes.slice(0, MAX_FINDINGS_PER_REASON)) printSyncWarning(text);
     if (notes.length > MAX_FINDINGS_PER_REASON)
-      printSyncWarning(`${reason}: ${notes.length - MAX_FINDINGS_PER_REASON} more, which --json lists`);
+      printSyncWarning(`${reason}: ${notes.length - MAX_FINDINGS_PER_REASON} more (see --json)`);
   }
 }
 
@@ -167,7 +167,7 @@ function describeProgress(controller: Controller, record: SyncRunLog): string {
     (sum, { parts }) => parts.reduce((count, { operations }) => count + operations.length, sum),
     0,
   );
-  return `${toPrintable(controller.status.zone)}: ${written} operations done, ${controller.status.queueLength} objects left`;
+  return `${toPrintable(controller.status.zone)}: ${written} operations committed, ${controller.status.queueLength} work items queued`;
 }
 
 function isTimeout(error: unknown): boolean {

@@ -78,8 +78,8 @@ function execOvnTrace([program = "", ...args]: readonly string[], timeout: numbe
     execFile(program, args, { timeout, encoding: "utf8", maxBuffer: 2 ** 26 }, (error, stdout, stderr) => {
       if (error === null) resolve(stdout);
       else if (error.code === "ENOENT")
-        reject(new CommandError("--ovn-trace: there is no ovn-trace here (Debian: package ovn-common)"));
-      else reject(new CommandError(`ovn-trace: ${stderr.trim() || "no answer in time"}`));
+        reject(new CommandError("--ovn-trace: ovn-trace not found (Debian package: ovn-common)"));
+      else reject(new CommandError(`ovn-trace: ${stderr.trim() || "timed out"}`));
     });
   });
 }

@@ -252,5 +252,5 @@ test("a check's help page needs no database, and an unknown check is an error", 
   expect(page.stdout).toMatch(/^IC0101 gateway-missing\n\n {2}A zone has no interconnection gateway/);
   const none = await run("--check", "IC9999");
   expect(none).toMatchObject({ status: 1, stdout: "" });
-  expect(none.stderr).toMatch(/there is no check IC9999: name a code \(IC0101\), a name/);
+  expect(none.stderr).toMatch(/unknown check "IC9999": expected a code \(IC0101\), a name/);
 });

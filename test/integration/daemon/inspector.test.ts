@@ -85,7 +85,7 @@ const LAUNCH_MODES: readonly LaunchMode[] = [
     name: "ovn-ic sandbox",
     program: "ovn-ic",
     args: ["sandbox", "--zone", "az1", "--no-northd"],
-    works: async ({ stderr }) => stderr().includes("Ctrl-C stops it"),
+    works: async ({ stderr }) => stderr().includes("press Ctrl-C to stop"),
   },
 ];
 

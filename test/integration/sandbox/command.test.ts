@@ -53,7 +53,7 @@ async function startForeground(...args: string[]): Promise<Foreground> {
   });
   const up = new Promise<void>((resolve) => {
     const check = () => {
-      if (stdout.endsWith("}\n") && stderr.includes("Ctrl-C stops it")) resolve();
+      if (stdout.endsWith("}\n") && stderr.includes("press Ctrl-C to stop")) resolve();
     };
     child.stdout.on("data", (chunk) => {
       stdout += chunk;
@@ -363,7 +363,7 @@ test("invalid sandbox options exit 1 without a stack trace", async () => {
     [["--stop", join(file, "..")], "not a valid sandbox file"],
     [["--stop", "/a", "--env", "/b"], "cannot be used with"],
     [["--keep", "--", "true"], "--keep cannot be used with a COMMAND"],
-    [["--example", "--controller", "az1=none"], "--example needs a controller in each AZ"],
+    [["--example", "--controller", "az1=none"], "--example requires a controller in every zone"],
     [["--example", "--no-northd"], "cannot be used with"],
     [["--no-such-option"], "unknown option '--no-such-option'"],
     [["--dir", "/proc/x"], "ovn-ic: --dir /proc/x: no such file or directory"],

@@ -55,7 +55,7 @@ export async function readDatabases(
     known: DumpResult | undefined,
   ): Promise<DumpResult> => {
     if (known !== undefined && !isDatabaseDump(known)) return known;
-    if (endpoint === null) return { database, remote: null, reason: "nobody said where it is" };
+    if (endpoint === null) return { database, remote: null, reason: "no remote is configured" };
     return dumpDatabase(database, endpoint.remotes, {
       tls: endpoint.tls,
       timeout: toTimeoutMs(options.timeout),
