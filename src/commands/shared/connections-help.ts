@@ -1,4 +1,4 @@
-/** What `--help` says about remotes and TLS. */
+/** The `--help` text for remotes and TLS. */
 export const CONNECTION_METHODS_HELP = `
 Active database connection methods:
   tcp:HOST:PORT           PORT at remote HOST
@@ -21,5 +21,5 @@ SSL/TLS options:
                             enable with TLSv1.3 and later
   --ssl-server-name=NAME    server name for TLS Server Name
                             Indication (SNI)
-  --ssl-check-name        the certificate must be for that name, or for HOST
+  --ssl-check-name        verify that the certificate matches NAME or HOST
 `;
