@@ -39,7 +39,10 @@ interface JoinStepDefinition {
   readonly evaluate: (zone: LoadedZone, plan: JoinTarget) => JoinStepResult;
 }
 
-/** The resources that connect the zone: the existing ones, or the names to create. */
+/**
+ * Names of the transit switch, router and ports that connect the zone. If the switch or router does not exist
+ * yet, a default name is used.
+ */
 interface JoinTarget {
   readonly transitSwitch: string;
   readonly router: string;
@@ -51,7 +54,7 @@ const JOIN_STEPS: readonly JoinStepDefinition[] = [
     name: "name",
     text: "the zone has a unique name",
     evaluate: (zone) => ({
-      // A zone with a duplicate `NB_Global.name` has a different name in the fleet state.
+      // If `NB_Global.name` is not unique, the fleet state lists the zone under a different name.
       done: zone.view.identity.name === zone.name,
       fix: [renameZoneFix(zone, zone.name === UNNAMED_ZONE ? null : zone.name)],
     }),
@@ -147,7 +150,10 @@ const JOIN_STEPS: readonly JoinStepDefinition[] = [
   },
 ];
 
-/** A running controller makes these changes itself, and its lock blocks `sync --once`. */
+/**
+ * Suggests `sync --once`, but only if no controller is running. A running controller makes the changes itself
+ * and holds the lock that `sync --once` needs.
+ */
 function runControllerFix(zone: string): Fix {
   return { ...syncOnceFix(zone), condition: "ovn-ic is not already running in the zone" };
 }

@@ -7,7 +7,7 @@ export interface Mute {
   readonly code: string;
   /** Row UUID or name; null matches any row. */
   readonly row: string | null;
-  /** Expiry time in ISO 8601; null never expires. */
+  /** Expiry time in ISO 8601 format, or null if the mute never expires. */
   readonly until: string | null;
   /** Number of matching problems when the mute was created. The mute ends if that number is exceeded. */
   readonly problems: number;

@@ -33,17 +33,23 @@ export interface CheckMetadata {
   readonly severity: Severity;
   /** One-line description of the problem. */
   readonly title: string;
-  /** The first check that can report an effect of this problem. This check is listed before it. */
+  /**
+   * The lowest-numbered check that can report a symptom of this problem. Reports list the cause before the
+   * symptom.
+   */
   readonly leadsTo?: CheckCode;
 }
 
 /** A check that runs once, on the IC databases and all loaded zones. */
 export interface FleetCheck extends CheckMetadata {
-  /** Databases without which the check is skipped. */
+  /** IC databases that the check needs. The check is skipped if any of them is unreachable. */
   readonly requires: readonly ("icNb" | "icSb")[];
   /** Returns any other reason to skip the check, or null to run it. */
   readonly skipReason?: (fleet: FleetState) => string | null;
-  /** `rawFleet` also has views of the zones that `findInconsistentZones` excludes from `fleet`. */
+  /**
+   * Returns the findings. Inconsistent zones (see `findInconsistentZones`) are loaded in `rawFleet` but not
+   * in `fleet`.
+   */
   readonly find: (fleet: FleetState, rawFleet: FleetState) => Iterable<Finding>;
 }
 

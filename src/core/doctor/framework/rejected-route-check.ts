@@ -11,7 +11,9 @@ import type { RejectionGroup } from "./zone-dry-run.ts";
 interface RejectedRouteCheckSpec extends CheckMetadata {
   /** Rejection reasons that the check reports. */
   readonly reasons: readonly ReasonCode[];
-  /** Restricts the check to rejections by this option, for reasons that several options share. */
+  /**
+   * Reports only routes that this option rejected. Needed when several options produce the same reason code.
+   */
   readonly option?: string;
   /** Returns whether the check applies to a zone. Default: always. */
   readonly appliesTo?: (zone: LoadedZone, fleet: FleetState) => boolean;

@@ -22,7 +22,10 @@ interface StaleRowCheckSpec extends CheckMetadata {
   readonly table: keyof typeof STALE_ROW_TABLES;
   /** Singular noun for a row, e.g. `learned route`. */
   readonly what: string;
-  /** Phrase that follows the noun and explains why the row is stale. Must fit singular and plural. */
+  /**
+   * Phrase that follows the noun and explains why the row is stale. It must work after both a singular and a
+   * plural noun.
+   */
   readonly why: string;
   /** True if the rows belong to no zone and the leader deletes them. */
   readonly isShared?: boolean;
@@ -38,7 +41,10 @@ export function isStaleRowDeletion({ database, table, action }: PlannedRowChange
   return action === "delete" && databases[table] === database;
 }
 
-/** Above this number of rows, the fix is one `sync --once` instead of a command per row. */
+/**
+ * If more rows than this are stale, the suggested fix is a single `sync --once` instead of one command per
+ * row.
+ */
 const MAX_LISTED_ROWS = 20;
 
 /** Creates a check that reports the rows of one table that the zone's controller would delete. */

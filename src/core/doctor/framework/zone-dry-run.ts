@@ -4,7 +4,10 @@ import type { RowDescription } from "#core/reconcile/index";
 import { describeRows, planFullPass } from "#core/reconcile/index";
 import { RECONCILERS } from "#core/reconcilers/index";
 
-/** Routes rejected for the same reason by the same row or option. Grouped because there can be 100,000. */
+/**
+ * Routes that the same row or option rejected for the same reason. Rejections are grouped because a zone can
+ * have 100,000 of them.
+ */
 export interface RejectionGroup {
   readonly reason: ReasonCode;
   readonly decidedBy: Diagnostic["decidedBy"];

@@ -17,7 +17,10 @@ interface ObservedCertificate {
   readonly role: "server" | "client" | "CA";
 }
 
-/** Reports the certificates that `validate` rejects, keyed so that each is listed once. */
+/**
+ * Reports each certificate for which `validate` returns a problem. A certificate that several servers use is
+ * reported once.
+ */
 export function* findCertificateProblems(
   fleet: FleetState,
   validate: (certificate: CertificateInfo, now: number) => string | null,

@@ -11,7 +11,10 @@ import {
 } from "#core/model/index";
 import type { FleetState, LoadedZone } from "#core/state/fleet-state";
 
-/** An IC database without any of the rows that a zone got from it: it is the wrong one, or was recreated. */
+/**
+ * An IC database that lacks the rows that a zone previously copied from it. Either the wrong database is
+ * configured, or the database was recreated.
+ */
 interface ForeignIcDatabase {
   readonly zone: LoadedZone;
   readonly database: "icNb" | "icSb";
@@ -28,16 +31,18 @@ export function detectForeignIcDatabases({ zones }: FleetState): ForeignIcDataba
 }
 
 /**
- * Detects an IC-NB that differs from the recorded one and lacks the zone's transit switches or routers. OVN's
- * ovn-ic records no IC-NB. In that case all transit switches must be missing while the zone still has remote
- * gateways or learned routes.
+ * Detects that IC-NB is not the database that the zone last used and lacks the zone's transit switches or
+ * routers.
+ *
+ * OVN's ovn-ic does not record which IC-NB it used. Without that record, a problem is reported only if all
+ * transit switches are missing while the zone still has remote gateways or learned routes.
  */
 function detectForeignIcNb(zone: LoadedZone): ForeignIcDatabase | null {
   const { name, view } = zone;
   const lacks = getRecordedIcNbUuid(view) === null ? findOrphansIfAllMissing(view) : findOrphans(view);
   if (lacks === null) return null;
   const { switches, routers, ports } = lacks;
-  const condition = "the database is correct and was recreated";
+  const condition = "this is the right database and it was recreated";
   const forget = nbctlFix(name, ["remove", "NB_Global", ".", "external_ids", IC_NB_UUID_KEY]);
   return {
     zone,
@@ -49,12 +54,15 @@ function detectForeignIcNb(zone: LoadedZone): ForeignIcDatabase | null {
       ...ports.flatMap((one) => addRouterPortFixes(view, one)).map((fix) => ({ ...fix, condition })),
       ...(getRecordedIcNbUuid(view) === null
         ? []
-        : [{ ...forget, condition: "the zone should delete the missing resources" }]),
+        : [{ ...forget, condition: "the zone should delete its copies of the missing resources" }]),
     ],
   };
 }
 
-/** Recreates a transit router port from the zone's copy, which is complete (unlike that of a switch port). */
+/**
+ * Recreates a transit router port from its copy in the zone's NB. Transit switch ports cannot be recreated
+ * this way, because their copies are incomplete.
+ */
 function addRouterPortFixes({ nbIndexes }: ZoneView, name: string): Fix[] {
   const port = nbIndexes.routerPortByTransitRouterPort.get(name);
   if (port === undefined) return [];
@@ -79,7 +87,7 @@ function detectForeignIcSb(zone: LoadedZone): ForeignIcDatabase | null {
     zone,
     database: "icSb",
     text: `it contains no zones, but zone ${name} has routes or gateways from other zones`,
-    fix: [{ ...syncOnceFix(name), condition: "the database is correct and was recreated" }],
+    fix: [{ ...syncOnceFix(name), condition: "this is the right database and it was recreated" }],
   };
 }
 

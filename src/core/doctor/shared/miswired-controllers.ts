@@ -12,7 +12,8 @@ interface MiswiredController {
 
 export function detectMiswiredControllers(fleet: FleetState): MiswiredController[] {
   const { zones, ic } = fleet;
-  // In these zones the doctor's own configuration may be wrong, rather than a controller's.
+  // Skip zones whose NB and SB do not match, because the mistake may be in the doctor's configuration instead
+  // of the controller's.
   const mixed = new Set(detectDatabaseMismatches(fleet).map(({ zone }) => zone.name));
   const read = [...zones.values()].flatMap((zone) =>
     zone.view === null || mixed.has(zone.name) ? [] : [{ ...zone, view: zone.view }],

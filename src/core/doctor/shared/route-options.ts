@@ -3,7 +3,7 @@ import { setOptionFix, undrainFix } from "#core/diagnostics/fixes";
 import { isDrained, isTrue, nbGlobalRef } from "#core/model/index";
 import type { FleetState, LoadedZone } from "#core/state/fleet-state";
 
-/** Route options in any table that this controller or OVN's ovn-ic reads. */
+/** All route options that this controller or OVN's ovn-ic supports, in any table. */
 export const ROUTE_OPTIONS = [
   "ic-route-adv",
   "ic-route-adv-default",

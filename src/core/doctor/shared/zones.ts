@@ -26,7 +26,7 @@ export function* listDuplicateNamePairs({ zones }: FleetState): Generator<readon
       zonesByName.set(nbGlobal.name, { ...zone, view });
       continue;
     }
-    // The same database, configured under two remotes.
+    // Both entries refer to the same database through different remotes.
     if (first.view.nb.NB_Global.first()?._uuid === nbGlobal._uuid) continue;
     // One of the zones was renamed, which IC0203 reports.
     if ([view, first.view].some((one) => findFormerZone(one) !== null)) continue;

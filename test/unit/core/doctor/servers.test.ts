@@ -78,7 +78,7 @@ const CASES: readonly (readonly [code: string, wrong: object, text: string, almo
   [
     "IC0902",
     cluster(server(a, { model: "relay", cid: null, index: null })),
-    `${a} is a relay and does not share locks with its source: controllers must not use it`,
+    `${a} is a relay and does not share locks with its upstream server, so controllers must not use it`,
     cluster(server(a)),
   ],
   [

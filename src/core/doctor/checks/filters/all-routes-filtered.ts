@@ -13,7 +13,7 @@ export const allRoutesFiltered = defineRejectedRouteCheck({
   reasons: ["deny-list", "allow-list", "tag"],
   isPersistent: blocksAllRoutes,
   because: ({ decidedBy, example }) =>
-    `blocked by ${decidedBy?.option}=${decidedBy?.value}; the zone ${isRemoteRoute(example) ? "learns" : "advertises"} no routes`,
+    `blocked by ${decidedBy?.option}=${decidedBy?.value}, so the zone does not ${isRemoteRoute(example) ? "learn" : "advertise"} any routes`,
   fix: ({ reason, decidedBy, example }, { name: zone, view }) => {
     const [prefix = ""] = example.text.split(" ");
     const fix = decidedBy === undefined ? null : suggestRouteFix(view, { reason, decidedBy }, { prefix });
@@ -26,7 +26,10 @@ function isRemoteRoute({ subject }: Diagnostic): boolean {
   return subject.database === "icSb";
 }
 
-/** Returns whether no route passes the filter. IC0502 reports allow lists without a valid prefix. */
+/**
+ * Returns whether the filter blocks every route. Skips allow lists that have no valid prefix, because IC0502
+ * reports them.
+ */
 function blocksAllRoutes({ reason, decidedBy, example }: RejectionGroup, { view }: LoadedZone): boolean {
   if (reason === "allow-list" && view.getPrefixList(decidedBy?.value).prefixes.length === 0) return false;
   return isRemoteRoute(example)

@@ -24,7 +24,10 @@ export const filterEntryTooBroad: ZoneCheck = {
   },
 };
 
-/** Finds zero-length deny entries. `0.0.0.0/0` matches every IPv4 route, not only the default route. */
+/**
+ * Finds deny list entries with prefix length 0. `0.0.0.0/0` matches every IPv4 route, not only the default
+ * route.
+ */
 function* findDenyAllEntries({ name, view }: LoadedZone): Generator<Finding> {
   for (const filter of listFilters(view, DENY_LIST_OPTIONS, ZONE_DENY_LIST_OPTIONS)) {
     const { subject, option, value } = filter;

@@ -10,7 +10,10 @@ import {
 } from "#core/doctor/shared/prefix-filters";
 import { isTrue } from "#core/model/index";
 
-/** Requires advertising and learning to be enabled, because deny lists are not evaluated otherwise. */
+/**
+ * Runs only if both advertising and learning are enabled, because otherwise some deny lists are never
+ * evaluated.
+ */
 export const filterWithoutEffect: ZoneCheck = {
   code: "IC0504",
   name: "filter-without-effect",

@@ -10,7 +10,7 @@ export const optionUnknown: ZoneCheck = {
   code: "IC0509",
   name: "option-unknown",
   severity: "warning",
-  title: "a route option has an unknown name",
+  title: "a route option is not recognized",
   *findIn({ name: zone, view }) {
     const { nb } = view;
     const rows = [
@@ -20,7 +20,7 @@ export const optionUnknown: ZoneCheck = {
     ];
     for (const { subject, options } of rows)
       for (const [option, value] of options) {
-        // Also catch names with underscores, which other OVN options use.
+        // Other OVN options use underscores, so also detect misspellings such as `ic_route_adv`.
         const plain = option.toLowerCase().replaceAll("_", "-");
         if (!/^ic-(route-|strict)/.test(plain) || KNOWN_OPTIONS.includes(option)) continue;
         const meant = KNOWN_OPTIONS.includes(plain) ? plain : findClosestMatch(plain, KNOWN_OPTIONS);
@@ -40,7 +40,7 @@ export const optionUnknown: ZoneCheck = {
                 ]),
             {
               ...removeOptionFix({ name: zone, view }, subject, option),
-              condition: "the option is a mistake",
+              condition: "the option was set by mistake",
             },
           ],
         };

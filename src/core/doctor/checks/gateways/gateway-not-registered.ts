@@ -32,14 +32,14 @@ export const gatewayNotRegistered: ZoneCheck = {
           : [
               {
                 ...restartControllerFix(name),
-                condition: "--ovnnb-db and --ovnsb-db now point to this zone",
+                condition: "you have set --ovnnb-db and --ovnsb-db to this zone's databases",
               },
             ],
     };
   },
 };
 
-/** Finds a port that is bound in the zone's SB but was registered without its address and gateway. */
+/** Finds a port that is bound to a chassis in the zone's SB but has no address or gateway in IC-SB. */
 function findPortRegisteredWithoutSb({ row, view }: LoadedZone): PortBinding | undefined {
   return view.icSbIndexes.portByZone.find(row?._uuid ?? "").find((port) => {
     const routerPort = view.nbIndexes.switchPortByName.get(port.logical_port)?.options.get("router-port");

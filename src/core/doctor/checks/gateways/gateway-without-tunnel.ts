@@ -5,7 +5,7 @@ export const gatewayWithoutTunnel = defineDiagnosticCheck({
   code: "IC0102",
   name: "gateway-without-tunnel",
   severity: "error",
-  title: "a gateway has no usable encap",
+  title: "a gateway has no usable tunnel encapsulation",
   reasons: ["no-encap", "encap-type-unknown", "encap-ip-invalid"],
   formatMessage: insertZoneName,
   getKey: ({ reason, subject }) => `${reason} ${subject.name}`,

@@ -8,13 +8,14 @@ const VXLAN_MODE_KEY = "ic-vxlan_mode";
 
 const VXLAN_DATAPATH_KEY_LIMIT = 4096;
 
-/** The share of keys in use from which the limit is reported without `--verbose`. */
+/** The limit is reported without `--verbose` once this fraction of the keys is in use. */
 const REPORTED_USAGE = 0.75;
 
 export const datapathKeysLimited: ZoneCheck = {
   code: "IC0801",
   name: "datapath-keys-limited",
-  // Affects every zone on OVN 25.03, but few need more keys. IC0802 reports exhaustion as an error.
+  // The limit applies to every zone on OVN 25.03, but few zones reach it. IC0802 reports an error when the
+  // keys run out.
   severity: "info",
   title: "ovn-northd limits datapath tunnel keys although VXLAN is not in use",
   *findIn({ name, view }) {

@@ -11,7 +11,7 @@ interface KeyRequest {
   readonly max: number;
 }
 
-/** ovn-northd writes the requested key unchecked, and the SB server rejects the whole transaction. */
+/** ovn-northd does not validate the requested key, so the SB server rejects the whole transaction. */
 export const keyOutOfRange: ZoneCheck = {
   code: "IC0806",
   leadsTo: "IC0209",

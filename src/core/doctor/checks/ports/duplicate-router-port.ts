@@ -2,7 +2,10 @@ import { nbctlFix } from "#core/diagnostics/fixes";
 import type { ZoneCheck } from "#core/doctor/framework/check";
 import { listAttachedTransitSwitches, listTransitPorts, routerPortRef } from "#core/model/index";
 
-/** OVN's ovn-ic learns each route once per port. */
+/**
+ * If a router has several ports on one transit switch, OVN's ovn-ic learns a copy of each route for every
+ * port.
+ */
 export const duplicateRouterPort: ZoneCheck = {
   code: "IC0411",
   name: "duplicate-router-port",

@@ -49,7 +49,10 @@ export const duplicateTransitAddress: FleetCheck = {
   },
 };
 
-/** Sorts the owner of the address reservation first, so that it keeps the address, then by zone and name. */
+/**
+ * Sorts ports by zone and name, except that a port whose zone reserved the address comes first. The first
+ * port keeps the address.
+ */
 function sortByReservation(
   { ic }: FleetState,
   ports: readonly PortBinding[],

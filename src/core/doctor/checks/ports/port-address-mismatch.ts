@@ -3,7 +3,9 @@ import type { ZoneCheck } from "#core/doctor/framework/check";
 import { findTransitSwitchOfPort, routerPortRef, switchPortRef } from "#core/model/index";
 import { hostKey, parsePortAddresses } from "#core/net/port-addresses";
 
-/** Other local routers on the switch send to the address of the switch port. */
+/**
+ * A mismatch matters because other routers in the zone send packets to the MAC address of the switch port.
+ */
 export const portAddressMismatch: ZoneCheck = {
   code: "IC0409",
   name: "port-address-mismatch",

@@ -4,7 +4,10 @@ import type { ZoneCheck } from "#core/doctor/framework/check";
 import type { RowRef } from "#core/model/index";
 import { findTransitSwitchOfPort, routerPortRef, routerRef, switchPortRef } from "#core/model/index";
 
-/** The routes remain advertised, so other zones keep sending traffic that is dropped. */
+/**
+ * Routes through a disabled port are still advertised, so other zones keep sending traffic that is then
+ * dropped.
+ */
 export const portDisabled: ZoneCheck = {
   code: "IC0412",
   name: "port-disabled",

@@ -10,7 +10,8 @@ export const portNotBound = defineDiagnosticCheck({
   fix: ({ decidedBy }, zone) => [
     {
       ...setGatewayFix(zone, decidedBy),
-      condition: "the chassis is not already assigned; otherwise start ovn-controller on it",
+      condition:
+        "the chassis is not yet assigned to the port (if it is, start ovn-controller on the chassis)",
     },
   ],
 });

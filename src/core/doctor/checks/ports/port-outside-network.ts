@@ -17,7 +17,7 @@ export const portOutsideNetwork = defineDiagnosticCheck({
     const binding = view.icSbIndexes.portByName.get(switchPort?.name ?? "");
     const address =
       binding === undefined ? null : suggestFreeAddress(view, binding.transit_switch, binding.logical_port);
-    // This port is already in the majority subnet, so another zone's port must change.
+    // If this port is already in the subnet that most ports use, the fix belongs in another zone.
     const own = view.nbIndexes.routerPortByName.get(port)?.networks ?? [];
     if (address !== null && own.some((one) => networkKey(one) === networkKey(address))) return [];
     const argv = ["set", "Logical_Router_Port", port, `networks=${quoteCtlValue(address ?? "ADDRESS")}`];

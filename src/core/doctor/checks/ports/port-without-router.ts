@@ -13,7 +13,10 @@ export const portWithoutRouter = defineDiagnosticCheck({
   fix: setRouterPortFixes,
 });
 
-/** Connects the switch port to the only unconnected router port, or to a placeholder. */
+/**
+ * Suggests connecting the switch port to a router port. Uses a placeholder unless exactly one router port is
+ * unconnected.
+ */
 function setRouterPortFixes({ subject }: Diagnostic, { name, view }: LoadedZone): Fix[] {
   const isFree = (port: string) => !view.nbIndexes.switchPortByRouterPort.has(port);
   const [free, ...others] = [...view.nb.Logical_Router_Port].filter((port) => isFree(port.name));

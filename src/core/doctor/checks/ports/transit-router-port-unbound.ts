@@ -1,7 +1,10 @@
 import { icNbctlFix } from "#core/diagnostics/fixes";
 import type { FleetCheck } from "#core/doctor/framework/check";
 
-/** The zone that owns the chassis binds the port, so a deleted or misspelled chassis leaves it unbound. */
+/**
+ * A transit router port is bound by the zone that owns its chassis. If the chassis was deleted or its name is
+ * misspelled, no zone binds the port.
+ */
 export const transitRouterPortUnbound: FleetCheck = {
   code: "IC0413",
   name: "transit-router-port-unbound",

@@ -3,7 +3,7 @@ import type { ZoneCheck } from "#core/doctor/framework/check";
 import { hasGatewayChassis } from "#core/doctor/shared/northd-progress";
 import { findTransitSwitchOfPort, nbGlobalRef } from "#core/model/index";
 
-/** The usual cause is a deleted switch port. */
+/** A zone usually gets into this state when its port on the transit switch is deleted. */
 export const zoneWithoutPort: ZoneCheck = {
   code: "IC0414",
   name: "zone-without-port",

@@ -13,7 +13,7 @@ interface AddressClaim {
   readonly row: RowRef;
 }
 
-/** Two zones and the addresses that both claim. */
+/** Two zones and the addresses that both of them use. */
 interface ClaimConflict {
   readonly claims: readonly [AddressClaim, AddressClaim];
   readonly addresses: string[];

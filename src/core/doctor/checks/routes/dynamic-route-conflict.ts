@@ -20,7 +20,7 @@ const SUPPRESSED_DUPLICATES = defineRejectedRouteCheck({
   severity: "warning",
   title: "a prefix is learned from both another zone and a routing protocol such as BGP",
   reasons: ["dynamic-route-wins"],
-  because: () => "the router already has it from a routing protocol",
+  because: () => "the router already learned this prefix from a routing protocol",
   fix: ({ example, decidedBy }, zone) => preferDynamicRouteFixes(zone, example.subject.uuid, decidedBy?.uuid),
 });
 
@@ -32,7 +32,10 @@ export const dynamicRouteConflict: ZoneCheck = {
   },
 };
 
-/** Finds networks that a router has learned both ways because the two prefixes differ as strings. */
+/**
+ * Finds networks that a router learned from both another zone and a routing protocol. This happens when the
+ * same prefix is written in two different ways.
+ */
 function* findLearnedDuplicates(zone: LoadedZone): Generator<Finding> {
   const { name, view } = zone;
   // In strict mode the controller suppresses these routes.
@@ -54,7 +57,10 @@ function* findLearnedDuplicates(zone: LoadedZone): Generator<Finding> {
   }
 }
 
-/** Suggests a filter that leaves a prefix to the routing protocol. */
+/**
+ * Suggests a filter that stops the router from learning the prefix from other zones, so that it uses the
+ * dynamic route.
+ */
 function preferDynamicRouteFixes(
   { name, view }: LoadedZone,
   icRoute: string | undefined,

@@ -6,9 +6,9 @@ export const familyWithoutAddress = defineRejectedRouteCheck({
   code: "IC0605",
   name: "family-without-address",
   severity: "warning",
-  title: "a transit switch port has no IPv4 or IPv6 address to use as a next hop",
+  title: "a transit switch port has no address in a route's IP family to use as the next hop",
   reasons: ["no-ipv4-address-on-port", "no-ipv6-address-on-port"],
-  // If the router port has an address that IC-SB lacks, the controller is about to write it.
+  // If the router port already has a suitable address, the controller is about to copy that address to IC-SB.
   isPersistent: ({ reason, decidedBy }, { view }) => {
     const port = view.nb.Logical_Router_Port.get(decidedBy?.uuid ?? "");
     const networks = port?.networks.flatMap((text) => parsePrefix(text) ?? []) ?? [];

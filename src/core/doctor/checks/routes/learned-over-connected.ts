@@ -7,7 +7,10 @@ import type { Prefix } from "#core/net/prefix";
 import { isDefaultRoute, parsePrefix, parseRoutePrefix, prefixContains } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 
-/** Only equal or more specific routes can divert traffic from a connected network. */
+/**
+ * A learned route can divert traffic from a connected network only if its prefix is the same or more
+ * specific.
+ */
 export const learnedOverConnected: ZoneCheck = {
   code: "IC0610",
   name: "learned-over-connected",

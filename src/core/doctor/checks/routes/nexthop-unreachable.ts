@@ -48,7 +48,10 @@ export const nexthopUnreachable: ZoneCheck = {
   },
 };
 
-/** Returns the route's transit switch if the next hop is definitely absent from it, otherwise null. */
+/**
+ * Returns the name of the route's transit switch if it is certain that no port on that switch has the next
+ * hop address. Otherwise returns null.
+ */
 function findSwitchMissingNexthop(
   fleet: FleetState,
   view: ZoneView,

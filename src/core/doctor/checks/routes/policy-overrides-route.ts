@@ -15,7 +15,7 @@ interface PolicyOverride {
   readonly networks: Set<string>;
 }
 
-/** No fix is suggested above this number of networks. */
+/** No fix is suggested if a policy overrides more than this number of networks. */
 const MAX_NETWORKS_PER_FIX = 20;
 
 /** Highest policy priority, per ovn-nb(5). */
@@ -40,7 +40,7 @@ export const policyOverridesRoute: ZoneCheck = {
           zone,
           text:
             `router ${router.name} learned ${first}${more}, ` +
-            `but policy ${priority} (${match}) ${describePolicyAction(policy)}: ${which} never use the learned route`,
+            `but the policy with priority ${priority} (${match}) ${describePolicyAction(policy)}, so ${which} never use the learned route`,
           rows: [
             { database: "nb", table: "Logical_Router_Policy", uuid, name: `${priority} ${match}` },
             routerRef(router),

@@ -3,7 +3,10 @@ import type { FleetCheck } from "#core/doctor/framework/check";
 import { findRoutersByStaticRoute, getLearnedRouteSource, icRouteRef, networkKey } from "#core/model/index";
 import { hostKey } from "#core/net/port-addresses";
 
-/** Finds advertised static routes that are learned by the zone that owns their next hop. */
+/**
+ * Finds static routes that point to another zone and are also advertised to that zone, which then sends the
+ * traffic back.
+ */
 export const routeLoop: FleetCheck = {
   code: "IC0619",
   leadsTo: "IC0610",

@@ -5,7 +5,7 @@ import type { LoadedZone } from "#core/state/fleet-state";
 import { compareNatural } from "#core/util/natural-order";
 
 interface KnownBug {
-  /** First fixed release of each branch. Later branches are not affected. */
+  /** The first release with the fix on each branch, oldest first. Newer branches are not affected. */
   readonly fixedIn: readonly string[];
   /** Symptom, as a phrase that follows "ovn-ic". */
   readonly text: string;
@@ -27,7 +27,8 @@ const KNOWN_BUGS: readonly KnownBug[] = [
         : [],
   },
   {
-    // Observed in 23.03 but not in 26.03. The releases in between are untested and not reported.
+    // This bug occurs in 23.03 but not in 26.03. Releases from 24.03 to 25.09 have not been tested, so the
+    // check does not warn about them.
     fixedIn: ["24.03.0"],
     text: "matches an IPv6 deny list entry against every IPv6 prefix of equal or greater length",
     rows: ({ view }) =>
@@ -45,7 +46,10 @@ const KNOWN_BUGS: readonly KnownBug[] = [
   },
 ];
 
-/** OVN's ovn-ic does not report its release, so this check assumes that it matches ovn-northd's. */
+/**
+ * OVN's ovn-ic does not report its version, so this check assumes that ovn-ic and ovn-northd are from the
+ * same release.
+ */
 export const knownReleaseBug: ZoneCheck = {
   code: "IC0912",
   name: "known-release-bug",
@@ -60,7 +64,7 @@ export const knownReleaseBug: ZoneCheck = {
       const names = found.map(({ name }) => name).join(", ");
       yield {
         zone: zone.name,
-        text: `ovn-northd is from OVN ${release}; if the zone runs that release's ovn-ic, it ${text} (${names}); fixed in ${fixedIn.join(" and ")}`,
+        text: `ovn-northd is from OVN ${release}; if ovn-ic is from the same release, it ${text} (${names}); fixed in ${fixedIn.join(" and ")}`,
         rows: found,
         key: `${zone.name} ${i}`,
         fix: [],

@@ -9,14 +9,15 @@ export const serverIsRelay: FleetCheck = {
   code: "IC0902",
   name: "server-is-relay",
   severity: "warning",
-  title: "a database that controllers lock is accessed through a relay",
+  title: "an SB or IC-SB database is accessed through a relay, which does not share locks",
   requires: [],
   *find(fleet) {
     for (const database of listDatabases(fleet)) {
       if (!LOCK_DATABASES.includes(database.reading.database)) continue;
       for (const { remote, state } of listServerStates(database.reading)) {
         if (state.model !== "relay") continue;
-        const text = "is a relay and does not share locks with its source: controllers must not use it";
+        const text =
+          "is a relay and does not share locks with its upstream server, so controllers must not use it";
         yield { ...createServerFinding(database, [remote], text), key: remote };
       }
     }

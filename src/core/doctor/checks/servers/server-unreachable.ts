@@ -48,7 +48,10 @@ function kickServerFix({ reading: { database } }: ConfiguredDatabase): Fix {
   };
 }
 
-/** Members cannot be removed without a quorum, so a remaining server must seed a new cluster. */
+/**
+ * Members cannot be removed without a quorum, so a new cluster must be created from the database of a
+ * remaining server.
+ */
 function convertToStandaloneFix(): Fix {
   return {
     zone: null,

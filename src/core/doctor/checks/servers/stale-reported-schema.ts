@@ -10,12 +10,15 @@ const RESTART_COMMANDS: Readonly<Record<DatabaseName, string>> = {
   icSb: "restart_ic_sb_ovsdb",
 };
 
-/** After an online conversion, a standalone server still reports its startup schema to OVN's C clients. */
+/**
+ * After an online schema conversion, a standalone server keeps reporting the old schema to OVN's C clients
+ * until it restarts.
+ */
 export const staleReportedSchema: FleetCheck = {
   code: "IC0910",
   name: "stale-reported-schema",
   severity: "warning",
-  title: "a converted server still reports its old schema to OVN's programs",
+  title: "a server still reports its old schema to OVN's programs after a schema conversion",
   requires: [],
   *find(fleet) {
     for (const database of listDatabases(fleet)) {

@@ -6,7 +6,7 @@ export const advertisedRouteStale = defineStaleRowCheck({
   code: "IC0703",
   name: "advertised-route-stale",
   severity: "error",
-  title: "a zone advertises a route that it no longer has",
+  title: "IC-SB contains a route that its zone should no longer advertise",
   table: "Route",
   what: "stale advertised route",
   why: "in IC-SB",

@@ -2,7 +2,9 @@ import { nbctlFix, quoteCtlValue } from "#core/diagnostics/fixes";
 import type { ZoneCheck } from "#core/doctor/framework/check";
 import { findSwitchForTransitSwitch, switchRef } from "#core/model/index";
 
-/** `ovn-nbctl` commands that refer to the switch by name fail because the name is ambiguous. */
+/**
+ * When two switches have the same name, `ovn-nbctl` commands that use the name fail because it is ambiguous.
+ */
 export const switchNameConflict: ZoneCheck = {
   code: "IC0301",
   name: "switch-name-conflict",

@@ -5,7 +5,7 @@ export const duplicateZoneName: FleetCheck = {
   code: "IC0202",
   name: "duplicate-zone-name",
   severity: "error",
-  title: "two deployments have the same zone name",
+  title: "two OVN deployments have the same zone name",
   requires: [],
   *find(fleet) {
     for (const [first, zone] of listDuplicateNamePairs(fleet)) {

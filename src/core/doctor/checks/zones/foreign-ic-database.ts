@@ -7,7 +7,7 @@ export const foreignIcDatabase: FleetCheck = {
   leadsTo: "IC0101",
   name: "foreign-ic-database",
   severity: "error",
-  title: "an IC database was recreated or belongs to another interconnection",
+  title: "an IC database was recreated or belongs to a different OVN-IC deployment",
   requires: ["icNb", "icSb"],
   *find(_fleet, rawFleet) {
     for (const { zone, database, text, fix } of detectForeignIcDatabases(rawFleet)) {
@@ -15,7 +15,7 @@ export const foreignIcDatabase: FleetCheck = {
       const which = database === "icNb" ? "OVN_IC_Northbound" : "OVN_IC_Southbound";
       yield {
         zone: zone.name,
-        text: `${which} (${remote ?? "?"}) was recreated or belongs to another interconnection: ${text}`,
+        text: `${which} (${remote ?? "?"}) was recreated or belongs to a different OVN-IC deployment: ${text}`,
         rows: [nbGlobalRef(zone.view)],
         fix,
       };

@@ -1,7 +1,9 @@
 import { buildBackendZoneArgs, nbctlFix } from "#core/diagnostics/fixes";
 import type { ZoneCheck } from "#core/doctor/framework/check";
 
-/** The backend's zone runs the health check, so an unknown zone name leaves the backend unmonitored. */
+/**
+ * A health check runs in the backend's own zone. If that zone does not exist, the backend is not monitored.
+ */
 export const monitorZoneUnknown: ZoneCheck = {
   code: "IC0208",
   name: "monitor-zone-unknown",

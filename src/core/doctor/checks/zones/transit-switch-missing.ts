@@ -11,7 +11,7 @@ export const transitSwitchMissing: ZoneCheck = {
   code: "IC0212",
   name: "transit-switch-missing",
   severity: "error",
-  title: "a zone has a port on a transit switch that is missing from its NB",
+  title: "a transit switch is missing from the NB of a zone that has a port on it",
   *findIn({ name: zone, view }) {
     if (view.zone === null) return;
     for (const port of view.icSbIndexes.portByZone.find(view.zone)) {

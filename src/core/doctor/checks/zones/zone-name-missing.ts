@@ -6,7 +6,7 @@ export const zoneNameMissing = defineDiagnosticCheck({
   code: "IC0201",
   name: "zone-name-missing",
   severity: "error",
-  title: "a zone has no name and cannot join the interconnection",
+  title: "a zone has no name, so it cannot be registered in IC-SB",
   reasons: [UNNAMED_ZONE_REASON],
   fix: (_diagnostic, zone) => [renameZoneFix(zone, zone.dumps?.name ?? null)],
 });

@@ -16,8 +16,8 @@ export const zoneOutOfDate: ZoneCheck = {
   title: "a zone has pending changes that its controller has not applied",
   *findIn(zone, { changes, diagnostics }, fleet) {
     const { name, row } = zone;
-    // Other checks report stale rows, unresponsive controllers and duplicate encap IPs (IC0103), which the
-    // server rejects.
+    // Skip problems that other checks report: stale rows, unresponsive controllers, and changes that the
+    // server rejects because of a duplicate encap IP (IC0103).
     const isTaken = diagnostics.some(({ reason }) => reason === "encap-ip-taken");
     const isRefused = ({ table }: PlannedRowChange) => isTaken && (table === "Encap" || table === "Gateway");
     const pending = changes.filter(
