@@ -24,7 +24,7 @@ export const EXIT_STATUS_HELP: readonly (readonly [status: string, meaning: stri
   ["2", "Problems, differences or unapplied changes were found"],
   ["3", "Another controller is active for the zone (sync)"],
   ["4", "Timed out waiting for the result"],
-  ["5", "The awaited condition cannot be met (wait)"],
+  ["5", "The awaited condition cannot be met (wait, attach --wait)"],
   ["128+N", "Terminated by signal N"],
 ];
 

@@ -58,7 +58,7 @@ zones: { az1: { ha_chassis_groups: { edge: { gw1: 5 } }, routers: { lr1: { trans
   expect(await apply(nothing, "--prune", "--yes")).toEqual({
     stdout: "",
     stderr:
-      "ovn-icctl apply: ts2 is not in the file, but router own of zone az1 is still attached; run ovn-icctl detach first\n",
+      "ovn-icctl apply: cannot prune ts2: router own of zone az1 is still attached; run ovn-icctl detach first\n",
     status: 1,
   });
   expect(await runOvnIc(sandbox, "detach", "az1/own", "ts2", "--yes")).toMatchObject({ status: 0 });

@@ -82,7 +82,8 @@ describe("options", () => {
   test("an option has the same short form and placeholder in every subcommand", () => {
     const flags = [...new Set(OPTIONS.map(({ option }) => option.flags))];
     const names = flags.map((text) => /--[\w-]+/.exec(text)?.[0]);
-    expect(flags.filter((_, i) => names.indexOf(names[i]) !== i)).toEqual([]);
+    // The one exception: `apply --check` tests for drift, and `doctor --check` selects checks.
+    expect(names.filter((name, i) => names.indexOf(name) !== i)).toEqual(["--check"]);
   });
 
   test.each([
