@@ -15,8 +15,8 @@ import type { DatabaseConnections } from "./connections.ts";
 import { RowSelectorTracker } from "./row-selector-tracker.ts";
 
 /**
- * Clauses added per step; each may select 1000 routes. The number of steps is limited, because the server
- * scans the whole table for each.
+ * The minimum number of clauses added per step; each clause may select 1000 routes. The number of steps is
+ * limited, because the server scans the whole table at every step.
  */
 const MIN_CLAUSES_PER_STEP = 32;
 const MAX_STEPS = 5;
@@ -129,7 +129,10 @@ export class ConditionManager {
     return { condition, where, steps: [where], onAcknowledged: () => tracker.acknowledge(number) };
   }
 
-  /** Tables that may lack required rows, not counting the rows of `pendingPorts`. */
+  /**
+   * The tables that may lack required rows. Missing rows that belong to a single port are reported by
+   * `pendingPorts` instead.
+   */
   get incompleteTables(): Set<TableKey> {
     const isMissingRows = (condition: MonitorCondition) =>
       this.#selectorTrackers.get(condition)?.isIncomplete ?? !this.#isComplete(condition);

@@ -31,7 +31,7 @@ export const MAX_MESSAGE_BYTES = 128 * 1024 * 1024;
  */
 const RECONNECT_BACKOFF = { min: 250, max: 1000, jitter: 0.25 };
 
-/** A smaller dump takes less time than handing over the lock. */
+/** Smaller dumps skip the initial sync lock, because they take less time than handing over the lock. */
 const MIN_ROWS_FOR_SYNC_LOCK = 2000;
 
 /**
@@ -58,7 +58,7 @@ export class DatabaseConnection<S extends OvsSchema> {
   /** The server's tables and columns at the last call of `schemaChanged`. */
   #columns = "";
 
-  /** @param syncLockTables tables whose dump is large for every zone */
+  /** @param syncLockTables tables whose initial dump is large for every zone */
   constructor(
     schema: S,
     remotes: string,

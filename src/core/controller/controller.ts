@@ -21,15 +21,16 @@ import { SequenceBarrier } from "./sequence-barrier.ts";
 import type { ZoneLockLease } from "./zone-lock-lease.ts";
 
 /**
- * Time after the start until the controller requests the rows for failover without NB or IC-NB. Requesting
- * them earlier would cost every normal start an additional scan of the server's Port_Binding table.
+ * How long the controller waits for NB and IC-NB at startup before it requests the rows needed for gateway
+ * failover anyway. Requesting these rows earlier would add a scan of the server's Port_Binding table to every
+ * normal start.
  */
 const NORTHBOUND_WAIT_MS = 1000;
 
 /**
- * The controller's lifecycle. `reconnecting` is the state `connecting` of an instance that was active and
- * still holds the zone lock. Its scheduler keeps tracking changes, so it becomes active again without a full
- * pass.
+ * The controller's lifecycle. `reconnecting` means that an active instance lost a connection but still holds
+ * the zone lock, and is reported as `connecting`. The scheduler keeps tracking changes in this phase, so the
+ * instance becomes active again without a full pass.
  */
 type Phase =
   | { readonly name: ControllerState | "reconnecting" }
@@ -309,7 +310,7 @@ export class Controller {
   #computePhase(complete: boolean): Phase {
     if (this.#isStopped) return this.#phase;
     if (complete) return { name: this.#locks.ownsZone ? "active" : "standby" };
-    // Once the lock is lost, another instance may write, and only a full pass accounts for that.
+    // Once the lock is lost, another instance may write, so a full pass is needed afterwards.
     return { name: this.#tracksChanges && this.#locks.holdsZoneLock ? "reconnecting" : "connecting" };
   }
 
@@ -328,8 +329,8 @@ export class Controller {
   }
 
   /**
-   * Updates the monitor conditions and returns whether work can start. After the start, missing rows delay
-   * only the reconcilers that read them.
+   * Updates the monitor conditions and returns whether work can start. Once work has started, missing rows
+   * delay only the reconcilers that read them.
    */
   #requestRows(): boolean {
     if (!this.#tracksChanges) this.view.refreshIdentity();

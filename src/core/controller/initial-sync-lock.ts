@@ -1,9 +1,11 @@
 /**
- * Serializes the route dumps of controllers that start or reconnect together.
+ * Serializes the route dumps of controllers that start or reconnect at the same time.
  *
- * The server handles all pending requests before other work. With a dump for each zone it misses heartbeats
- * and probes, so clients disconnect and request their dumps again. The lock is on the server or relay that is
- * read. It is advisory and protects no data, so waiters time out.
+ * The server handles all pending requests before other work. If every zone requests a dump at once, the
+ * server misses heartbeats and probes, so clients disconnect and request their dumps again.
+ *
+ * The lock is taken on the server or relay that sends the dump. It is advisory and protects no data, so a
+ * waiting controller proceeds without it after a timeout.
  */
 import type { Connection, JsonValue, Session } from "ovsdb-client-ts";
 import { isJsonObject } from "ovsdb-client-ts";
@@ -11,8 +13,8 @@ import { isJsonObject } from "ovsdb-client-ts";
 export const INITIAL_SYNC_LOCK = "ovn_ic_dump";
 
 /**
- * The wait is counted in polls. A poll lasts this long or until the server answers an echo, whichever is
- * later, because giving up while the server is busy would add to its load.
+ * The time spent waiting for the lock is counted in polls. A poll lasts this long or until the server answers
+ * an echo, whichever is later, because giving up while the server is busy would add to its load.
  */
 const POLL_INTERVAL_MS = 100;
 
@@ -65,7 +67,8 @@ export class InitialSyncLock {
   }
 
   /**
-   * Does not use `Lock`, which disconnects if the request is rejected, as on backups and read-only remotes.
+   * Requests the lock directly. The `Lock` class would disconnect if the server rejected the request, as
+   * backup servers and read-only remotes do.
    */
   #acquire(connection: Connection): Promise<void> {
     return new Promise((resolve) => {

@@ -13,7 +13,10 @@ import { syncRelays } from "./connections.ts";
 import type { ControllerOptions } from "./options.ts";
 import { ZoneLockLease } from "./zone-lock-lease.ts";
 
-/** Time for which an instance that cannot write keeps the IC-SB lock: long enough for a server restart. */
+/**
+ * How long an instance keeps the IC-SB lock while it cannot write. This is long enough for a server to
+ * restart.
+ */
 const IC_LOCK_GRACE_MS = 3000;
 
 interface LockListeners extends Pick<ControllerOptions, "onLockChange"> {
@@ -71,8 +74,8 @@ export class ControllerLocks {
 
   /**
    * Requests the IC-SB lock only while this instance holds the zone lock and can write, because all zones
-   * depend on the holder. Releases it at once if another instance may be active, and otherwise after a grace
-   * period.
+   * depend on the holder. Otherwise the lock is released: immediately if another instance may be active, or
+   * else after a grace period.
    */
   updateIcLock({ canWrite, isActive }: { canWrite: boolean; isActive: boolean }): void {
     if (this.#zoneLock.held && canWrite) {

@@ -2,8 +2,8 @@
  * Tracks which clauses of a `RowSelector` condition the server has acknowledged.
  *
  * Other zones can add ports faster than the server applies condition changes, so the latest request may never
- * be acknowledged. Each clause is therefore tracked separately: it is complete once the server acknowledges
- * any request in the unbroken series that contains it.
+ * be acknowledged. Each clause is therefore tracked separately. Its rows are complete once the server
+ * acknowledges the request that added the clause, or any later request.
  */
 import type { Condition } from "ovsdb-client-ts";
 import type { RowSelector } from "../reconcile/index.ts";
@@ -49,7 +49,7 @@ export class RowSelectorTracker {
     this.#firstRequestByClause.clear();
   }
 
-  /** Whether rows may be missing that are not specific to one port. */
+  /** Whether any row that does not belong to a specific port may be missing. */
   get isIncomplete(): boolean {
     return this.#pending.some(({ port }) => port === null);
   }

@@ -4,7 +4,7 @@
  */
 import type { DatabaseConnections } from "./connections.ts";
 
-/** IC-NB needs no round trip, because the value arrives in order with its other changes. */
+/** IC-NB needs no round trip, because `nb_ic_cfg` arrives in order with the other IC-NB changes. */
 const SYNCED_DATABASES = ["nb", "sb", "icSb"] as const;
 
 export class SequenceBarrier {

@@ -53,7 +53,7 @@ export const SERVER_CONFIG_TABLES: ReadonlySet<string> = new Set(["Connection", 
 
 /**
  * Tables and columns that affect only packet forwarding. Controllers do not monitor them, because no
- * reconciler reads them and port groups and ACLs change with every VM.
+ * reconciler reads them, and because port groups and ACLs change whenever a VM is added or removed.
  */
 export const DATA_PLANE_COLUMNS: Readonly<Record<TableKey, readonly string[] | "all">> = {
   "nb.ACL": "all",

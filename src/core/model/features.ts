@@ -1,4 +1,7 @@
-/** Features that need newer schemas. Those that only one reconciler checks are declared in its directory. */
+/**
+ * Features that require newer database schemas. This file declares the shared features. A feature that is
+ * used by a single reconciler is declared in that reconciler's directory.
+ */
 import type { ColumnSchema } from "ovsdb-client-ts";
 import type { DatabaseName } from "./databases.ts";
 import { SCHEMAS } from "./databases.ts";

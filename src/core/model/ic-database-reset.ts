@@ -1,7 +1,9 @@
 /**
- * Detects recreated or replaced IC databases. The controller records the UUIDs of IC_NB_Global and
- * IC_SB_Global in NB. If a UUID differs from the record, a row that is missing from that database is no
- * reason to delete its local counterpart.
+ * Detects recreated or replaced IC databases.
+ *
+ * The controller records the UUIDs of IC_NB_Global and IC_SB_Global in NB. If a database's UUID differs from
+ * the recorded UUID, the controller must not delete local rows just because they are missing from that
+ * database.
  */
 import { summarizeNames } from "../util/summarize-names.ts";
 import type { Diagnostic } from "./diagnostic.ts";

@@ -151,8 +151,8 @@ export function findLoadBalancersOfChangedGroups(
 }
 
 /**
- * Reduces a changed load balancer to its added and removed VIPs. Backends change often and do not affect
- * routes.
+ * Returns the changed load balancer with only its added and removed VIPs. Backends are ignored, because they
+ * change often and do not affect routes.
  */
 export function diffVips(change: RowChange<LoadBalancer>): readonly LoadBalancer[] {
   const { old, new: now } = change;

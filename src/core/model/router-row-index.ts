@@ -45,9 +45,10 @@ export class RouterRowIndex<R extends { readonly _uuid: Uuid }> {
     const count = index.count(key);
     if (count === 0) return [];
     if (count <= MAX_LINEAR_SCAN_ROWS) return index.find(key).filter((row) => this.#has(view, router, row));
-    // A pass may query all keys of one router or one key of all routers, so the cheaper side to index is
-    // unknown. Each query pays the same amount toward both sides, and the first side that is paid for is
-    // indexed. This reads at most twice as many rows as the optimal choice.
+    // A pass may query all keys of one router or one key of all routers, so it is not known in advance
+    // whether indexing the router or the key is cheaper. Each query counts the same amount toward the cost of
+    // both indexes, and the index whose cost is reached first is built. This reads at most twice as many rows
+    // as the optimal choice.
     const [routerBudget, keyBudget] = [this.#scanBudget(view, router), this.#scanBudget(view, key)];
     const cost = Math.min(routerBudget.rows, keyBudget.rows);
     routerBudget.rows -= cost;

@@ -57,8 +57,8 @@ export function findSwitchForTransitSwitch(view: ZoneView, transitSwitch: string
 }
 
 /**
- * Returns the transit switch, if any, whose chosen logical switch may change because a port became managed or
- * unmanaged.
+ * Returns the name of a port's transit switch if the port became managed or unmanaged, and this may change
+ * which logical switch represents the transit switch.
  */
 export function findContendedTransitSwitch(
   view: ZoneView,

@@ -102,8 +102,9 @@ export function isTransitPort(view: ZoneView, router: LogicalRouter, port: Logic
 }
 
 /**
- * Checks whether IC-SB is going to link a switch port to its router. OVN advertises the networks of a router
- * port that is never linked, so those cases must return false here to end in the same routes.
+ * Checks whether a switch port is about to be registered in IC-SB together with its router. Must return false
+ * for a port that will never be registered that way, because OVN's ovn-ic advertises the networks of such a
+ * router port and this controller must advertise the same routes.
  */
 function isRegistrationPending(
   view: ZoneView,
@@ -116,7 +117,7 @@ function isRegistrationPending(
   // northd ignores a router port with an invalid MAC address.
   if (parsePortAddresses(routerPort.mac) === null) return false;
   if (binding === undefined) return true;
-  // A switch port that is older than its router port is registered without a peer at first.
+  // A switch port that was created before its router port is initially registered without a peer.
   return view.isOwnRow(binding) && binding.address === "" && !binding.external_ids.has("router-id");
 }
 
@@ -169,7 +170,10 @@ function findPeerRouterIds(view: ZoneView, port: LogicalSwitchPort): string[] {
   return binding === undefined ? [] : findLocalRouterIds(view, binding);
 }
 
-/** Returns the peer routers of a switch port whose link changed. Its key and state do not affect routes. */
+/**
+ * Returns the peer routers of a switch port for which `isPortLinkChanged` is true. Changes to the port's
+ * tunnel key or state do not affect routes.
+ */
 export function findRoutersAffectedByPort(view: ZoneView, change: RowChange<LogicalSwitchPort>): string[] {
   return isPortLinkChanged(change)
     ? oldAndNewRows(change).flatMap((port) => findPeerRouterIds(view, port))

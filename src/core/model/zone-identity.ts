@@ -44,7 +44,7 @@ export function resolveIdentity(previous: ZoneIdentity, name: string, zones: Zon
     const found = wanted === "" ? undefined : zones.findByName(wanted);
     return found === undefined || zones.isForeign(found) ? undefined : found;
   };
-  // The row for the previous name may have been in flight when the name changed.
+  // The insertion of the row with the previous name may have been in flight when the name changed.
   const row = remembered === null ? find(previous.name) : known;
   if (name === "") return { name, zone: null, retired: row?._uuid ?? null, nameConfirmed: false };
   const named = find(name);

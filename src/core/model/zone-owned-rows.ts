@@ -1,4 +1,7 @@
-/** The IC-SB rows that belong to a zone. The tables are derived from the schema, so a new one needs no entry. */
+/**
+ * The IC-SB rows that belong to a zone. The list of tables is derived from the schema, so new tables are
+ * included automatically.
+ */
 import type { Uuid } from "ovsdb-client-ts";
 import type { RowOf, TableOf } from "./databases.ts";
 import { SCHEMAS } from "./databases.ts";

@@ -167,8 +167,8 @@ export class ZoneView {
   }
 
   /**
-   * Whether the zone has a name but no row with that name. The identity then also depends on the owners of
-   * its gateways and ports.
+   * Whether the zone has a name but IC-SB has no row with that name. The identity then also depends on which
+   * rows own the zone's gateways and ports.
    */
   get isIdentityAmbiguous(): boolean {
     return this.#identityAmbiguous;
@@ -205,7 +205,8 @@ export class ZoneView {
   }
 
   /**
-   * Checks whether a zone row owns only foreign rows, while this zone's gateways belong to a different row.
+   * Checks whether an Availability_Zone row owns only resources of another deployment, while this zone's
+   * gateways belong to a different row.
    */
   #isForeignZone(zone: Uuid<"Availability_Zone">): boolean {
     if (!this.zoneOwnsRows(zone)) return false;

@@ -47,7 +47,10 @@ class TransactionBuilder {
   readonly #verifyRows: boolean;
   readonly #deletesAdded = new Set<Uuid>();
   readonly #inserted = new Map<string, Uuid>();
-  /** Added and removed references by parent row. They are merged, because one row may have thousands. */
+  /**
+   * The added and removed references of each parent row. They are merged, because one row may have thousands
+   * of such changes.
+   */
   readonly #referenceChanges = new Map<Uuid, ReferenceChanges[]>();
 
   constructor(transaction: Transaction<OvsSchema>, deleted: ReadonlySet<Uuid>, verifyRows: boolean) {
@@ -56,7 +59,7 @@ class TransactionBuilder {
     this.#verifyRows = verifyRows;
   }
 
-  /** Adds the operations of one work item, which is the scope of its placeholders. */
+  /** Adds the operations of one work item. Placeholders are valid only within these operations. */
   addOperations(operations: readonly PlannedOperation[]): void {
     this.#inserted.clear();
     for (const operation of operations) this.#apply(operation);

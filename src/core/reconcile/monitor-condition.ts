@@ -1,9 +1,10 @@
 /**
- * Monitor conditions select the rows of large tables that reconcilers need: a zone may have 100,000 ports that
- * are unrelated to interconnection. Conditions are computed from replicated rows, in steps: transit switches
- * lead to switch ports, those to their bindings, and those to their peers.
+ * Monitor conditions select the rows of large tables that reconcilers need: a zone may have 100,000 ports
+ * that are unrelated to interconnection.
  *
- * A plan must not depend on unselected rows, because a row that stops matching looks like a deleted row.
+ * Conditions are computed in steps from the rows replicated so far. Transit switches determine the switch
+ * ports to select, switch ports determine the bindings, and bindings determine their peers. A plan must not
+ * depend on unselected rows, because a row that stops matching looks like a deleted row.
  */
 import type { Where } from "ovsdb-client-ts";
 import type { DatabaseName, RowChange, RowOf, TableKey, TableOf, ZoneView } from "../model/index.ts";
@@ -21,8 +22,8 @@ export interface RowSelector {
   readonly column: string;
   readonly value: string;
   /**
-   * The port whose work items wait for this row (`ZoneView.pendingPorts`); null if all readers of the table
-   * wait.
+   * The port whose work items wait for this row (see `ZoneView.pendingPorts`). If null, every reconciler that
+   * reads the table waits.
    */
   readonly port: string | null;
 }
@@ -34,7 +35,9 @@ interface MonitoredTable {
    * Whether clauses use `_uuid`. That column must then be monitored too, which is expensive for 100,000 rows.
    */
   readonly byUuid?: boolean;
-  /** Whether the initial dump is large enough that zones should serialize it with `InitialSyncLock`. */
+  /**
+   * Whether the initial dump is so large that zones should request it one at a time, using `InitialSyncLock`.
+   */
   readonly needsSyncLock?: boolean;
   /** The changes that invalidate the condition. */
   readonly watches: ConditionWatches;

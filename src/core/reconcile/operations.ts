@@ -12,7 +12,7 @@ export type ColumnValues = { readonly [column: string]: DatumInput };
 /** Map keys to set, or to remove if null. Other keys of these columns are not modified. */
 export type MapKeyChanges = { readonly [column: string]: { readonly [key: string]: string | null } };
 
-/** The set column of a row that holds the only reference to a row of a non-root table. */
+/** The parent row and set column that hold the only reference to a row of a non-root table. */
 export interface ParentRef {
   readonly table: string;
   readonly uuid: Uuid;

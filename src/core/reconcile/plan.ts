@@ -142,7 +142,8 @@ export class Plan {
     values: Insert<Schemas[D], T>,
     metadata: OperationMetadata,
   ): void {
-    // No row can have invalid values, and the corresponding insertion is skipped too.
+    // No existing row can have invalid values, so the assertion is unnecessary. The corresponding insertion
+    // is skipped too.
     if (this.#findInvalidColumn(database, table, values as ColumnValues, {}) !== null) return;
     this.operations[database].push({
       kind: "absent",

@@ -32,8 +32,8 @@ export interface RowReconciliation<D extends DatabaseName, T extends TableOf<D>>
   /** All rows that the work item owns. */
   readonly existing: Iterable<RowOf<D, T>>;
   /**
-   * Returns the match keys of a row. A shorter list allows only specific matches; an empty list deletes the
-   * row.
+   * Returns the match keys of an existing row. Omitting the later keys allows only the more specific matches.
+   * If the list is empty, the row is deleted.
    */
   readonly matchKeys: (row: RowOf<D, T>) => readonly string[];
   /** Explains why a row is deleted. */

@@ -71,8 +71,8 @@ export interface Reconciler {
    */
   readonly partialTables?: readonly TableKey[];
   /**
-   * Whether the work item manages the zone's own row. The zone abandons that row if another deployment with
-   * the same name takes it over.
+   * Whether the work item manages this zone's Availability_Zone row. The zone abandons that row if another
+   * deployment with the same zone name takes it over.
    */
   readonly ownsZoneRow?: boolean;
   /** Whether the reconciler is planned only after all other work items are done or stalled. */
@@ -102,7 +102,7 @@ export function listAllKeys(reconciler: Reconciler, view: ZoneView): Set<string>
 export interface FailoverReconciler extends Reconciler {
   /**
    * Returns the database that determines a key's desired state, and a value that changes whenever that state
-   * does; null if the key has no desired state.
+   * changes. Returns null if the key has no desired state.
    */
   target(key: string, view: ZoneView): { readonly source: DatabaseName; readonly value: string } | null;
 }
@@ -113,7 +113,10 @@ export interface ControllerRules {
   readonly reconcilers: readonly Reconciler[];
   /** At most one for each table. Tables without a condition are replicated in full. */
   readonly conditions: readonly MonitorCondition[];
-  /** Reconcilers for gateway failover. Without them, moves wait for the scheduler and all four databases. */
+  /**
+   * Reconcilers for gateway failover. If omitted, a port's move to another gateway is handled by the
+   * scheduler, which needs all four databases.
+   */
   readonly failover?: {
     /** Runs on every instance that is not paused. */
     readonly moves: FailoverReconciler;

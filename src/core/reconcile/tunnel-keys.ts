@@ -1,9 +1,9 @@
 /**
- * Allocates tunnel keys for datapaths and ports. A row keeps its local key if that is free, so that traffic
- * continues after IC-SB is recreated. Otherwise it gets the lowest free key, so that racing controllers
- * choose the same key and the server accepts only one of them.
+ * Allocates tunnel keys for datapaths and ports.
  *
- * An allocator is valid for one planning round.
+ * The key that the NB row already uses is preferred if it is free, so that traffic continues after IC-SB is
+ * recreated. Otherwise the lowest free key is allocated, so that racing controllers choose the same key and
+ * the server accepts only one of their transactions. An allocator is valid for one planning round.
  */
 import type { ZoneView } from "../model/index.ts";
 import { sortByTunnelKey } from "../model/index.ts";
@@ -13,7 +13,7 @@ import type { PlannedOperation } from "./operations.ts";
 interface KeyRange {
   readonly min: number;
   readonly max: number;
-  /** The first key to try. Lower keys are used last. */
+  /** The key at which the search for a free key starts. After `max`, the search wraps around to `min`. */
   readonly start: number;
 }
 
@@ -90,8 +90,9 @@ export function hasTunnelKeyConflict(view: ZoneView, operation: PlannedOperation
 }
 
 /**
- * Selects the key of a datapath. It keeps the current key unless that is out of range or a duplicate, which
- * controllers that ignore the lock can cause. Returns null if a new key is needed and none is free.
+ * Selects the tunnel key of a datapath. The current key is kept unless it is out of range or a duplicate,
+ * which can happen if a controller ignores the IC-SB lock. Returns null if a new key is needed and none is
+ * free.
  */
 export function selectDatapathKey(
   view: ZoneView,
@@ -134,8 +135,8 @@ export function getDatapathKeyUsage({ icSb, vxlanMode }: ZoneView): {
 }
 
 /**
- * Sorts the datapaths of one transit switch or router so that the first is kept. The key in local use comes
- * first, because any zone can insert a duplicate.
+ * Sorts the datapaths of one transit switch or router so that the datapath to keep comes first. The datapath
+ * whose key this zone already uses is preferred, because any zone can insert a duplicate.
  *
  * @param options returns the options of the NB row; called only if there are duplicates
  */
@@ -149,8 +150,8 @@ export function sortDatapathsByPreference(
 }
 
 /**
- * Checks whether a datapath with a lower UUID has the same key. Orphans and duplicates do not count: they are
- * about to be deleted, or their next change requeues this datapath.
+ * Checks whether a datapath with a lower UUID has the same tunnel key. Orphaned and duplicate datapaths are
+ * ignored, because they will either be deleted or change in a way that requeues this datapath.
  */
 function losesKeyConflict(view: ZoneView, datapath: DatapathBinding | undefined): boolean {
   if (datapath === undefined) return false;

@@ -50,8 +50,8 @@ function validateAtoms(elements: Iterable<Atom>, base: BaseType): string | null 
 
 const PRINTABLE_ASCII = /^[ -~]*$/;
 /**
- * Characters that the server's JSON parser rejects. It then closes the connection, failing all pending
- * requests.
+ * Characters that the server's JSON parser rejects. The server then closes the connection, which fails all
+ * pending requests.
  */
 const UNSENDABLE = /\0|\p{Surrogate}/u;
 

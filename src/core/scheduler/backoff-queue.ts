@@ -39,16 +39,16 @@ export class BackoffQueue {
   }
 
   /**
-   * Returns the outage that blocks all items of a reconciler, including up to 100,000 that were not sent. A
-   * reconciler that writes several databases continues. A `runsLast` reconciler waits for any outage, because
-   * it would acknowledge unwritten changes.
+   * Returns the outage that blocks all work items of a reconciler, including the items that have not been
+   * sent yet (up to 100,000). A reconciler that writes several databases is not blocked. A `runsLast`
+   * reconciler is blocked by any outage, because it would otherwise acknowledge unwritten changes.
    */
   getOutage({ writes: [database, other], runsLast }: Reconciler): Outage | undefined {
     if (runsLast === true) return [...this.#outages.values()][0];
     return database === undefined || other !== undefined ? undefined : this.#outages.get(database);
   }
 
-  /** Delays an item. With `Infinity`, it waits for the next change that affects it. */
+  /** Delays an item. If `until` is `Infinity`, the item waits for the next change that affects it. */
   add(item: WorkItemState, until: number): void {
     deferUntil(item, until);
     this.#delayed.add(item);
@@ -88,24 +88,24 @@ export class BackoffQueue {
   }
 
   /**
-   * Retries items that lost a race for a tunnel key, separately and after a short delay, so that others
-   * proceed.
+   * Retries items that lost a race for a tunnel key. They are retried separately and after a short delay, so
+   * that other items can proceed.
    */
   retryAfterKeyConflict(database: DatabaseName, items: readonly WorkItemState[], now: number): void {
     this.#quarantine(database, items);
     for (const item of items) this.add(item, now + INITIAL_BACKOFF_MS);
   }
 
-  /** Applies exponential backoff to an item that was rejected alone. */
+  /** Applies exponential backoff to an item that was the only item in a rejected transaction. */
   backOffAfterSoloFailure(item: WorkItemState, now: number): void {
     recordSoloFailure(item);
     this.add(item, now + computeBackoffMs(item.soloFailures));
   }
 
   /**
-   * Returns the due items of the groups whose databases are free. A group with due items reserves its
-   * databases. Blocked items reserve nothing, because they may be waiting for a write to the same database;
-   * their group proceeds without them.
+   * Returns the due items of each quarantine group whose databases are free. A group with due items reserves
+   * its databases. Blocked items reserve nothing, because they may be waiting for a write to the same
+   * database; their group proceeds without them.
    */
   takeGroups(
     isFree: (database: DatabaseName) => boolean,

@@ -19,7 +19,10 @@ import type { WriteConflictDamper } from "./write-conflict-damper.ts";
 
 /** The retry interval for a server that accepts no writes. */
 const UNAVAILABLE_RETRY_MS = 1000;
-/** Consecutive "not owner" errors for a held lock after which the failure counts as persistent. */
+/**
+ * The number of consecutive "not owner" errors, despite holding the lock, after which the failure counts as
+ * persistent.
+ */
 const PERSISTENT_LOCK_FAILURES = 3;
 
 /** Totals since the scheduler was created. */
@@ -45,7 +48,7 @@ export interface CommitOutcomeHandlerOptions {
   readonly problems: ProblemReporter;
 }
 
-/** Checks whether operations assert a lock on their own server. */
+/** Checks whether operations require a lock on the server that they are sent to. */
 function needsLock(database: DatabaseName, operations: readonly PlannedOperation[]): boolean {
   return database === "sb" || operations.some(({ leader }) => leader);
 }

@@ -1,7 +1,7 @@
 /**
- * Detects another deployment with this zone's name, from gateways that belong to this zone's row but match no
- * local chassis. A deleted chassis also leaves such a gateway, so the result is used only during a write
- * conflict.
+ * Detects another deployment that uses this zone's name. The evidence is a gateway that belongs to this
+ * zone's row but matches no local chassis. Deleting a chassis also leaves such a gateway behind, so the
+ * result is used only during a write conflict.
  */
 import type { ChangeSet, OvsSchema } from "ovsdb-client-ts";
 import type { DatabaseName, ZoneView } from "../model/index.ts";
@@ -10,7 +10,10 @@ import type { Gateway } from "../schema/ic-sb.ts";
 
 /** Enough gateways to identify the other deployment. */
 const MAX_TRACKED_GATEWAYS = 8;
-/** Longer than the maximum dampening delay, at which the gateways reappear once per minute. */
+/**
+ * How long a foreign gateway is cached. This exceeds the maximum dampening delay, at which the other
+ * deployment recreates its gateways only once per minute.
+ */
 const GATEWAY_TTL_MS = 180_000;
 
 interface ForeignGateway {

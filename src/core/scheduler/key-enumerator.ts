@@ -27,10 +27,11 @@ export class KeyEnumerator {
   }
 
   /**
-   * Adds the keys that a batch of changes affects, and enqueues up to `limit` of them. If keys of an earlier
-   * batch remain, it enqueues all keys: planning waits for them, and constant changes must not starve it.
+   * Adds the keys that a batch of changes affects, and enqueues up to `limit` of them. If keys from an
+   * earlier batch are still pending, all keys are enqueued at once, so that constant changes cannot postpone
+   * planning indefinitely.
    *
-   * Small changes are urgent, so that a withdrawal does not wait for 60,000 new routes of another zone.
+   * Small changes are urgent, so that a route withdrawal does not wait for 60,000 new routes of another zone.
    */
   add(affected: readonly (readonly [Reconciler, Iterable<string>])[], limit: number): void {
     const budget = this.#affectedKeys.size > 0 ? Number.POSITIVE_INFINITY : limit;

@@ -29,7 +29,10 @@ export class ParkedItems {
 
 const TABLES_WITH_KEYS = new Set(["Datapath_Binding", "Port_Binding"]);
 
-/** Whether the changes may have freed a tunnel key. The items that wait for a key do not watch those rows. */
+/**
+ * Checks whether the changes may have freed a tunnel key. Items that wait for a free key do not watch the
+ * rows that hold the keys.
+ */
 export function freesTunnelKeys<S extends OvsSchema>(database: DatabaseName, changes: ChangeSet<S>): boolean {
   return database === "icSb" && changes.some(({ table, old }) => old !== null && TABLES_WITH_KEYS.has(table));
 }

@@ -1,4 +1,4 @@
-/** Assigns problems to work items and reports each problem once. */
+/** Records the problems of work items and reports each problem once. */
 import type { DatabaseName, ZoneView } from "../model/index.ts";
 import type { WorkItemProblem } from "../reconcile/index.ts";
 import { formatWorkItemName } from "../reconcile/index.ts";
@@ -34,7 +34,7 @@ export class ProblemReporter {
   }
 
   /**
-   * Assigns the same problem to all items, and reports it for the first item that did not already have it.
+   * Records the same problem on all items, and reports it for the first item that did not already have it.
    */
   report(items: readonly WorkItemState[], text: string): void {
     const firstNew = items.find((item) => !isSameProblem(item.problem, text));
@@ -43,8 +43,8 @@ export class ProblemReporter {
   }
 
   /**
-   * Assigns a write conflict to items. An item may leave the queue between writes, so the damper determines
-   * whether the conflict is new. A duplicate zone name is reported once for all items.
+   * Records a write conflict on the items. An item may leave the queue between writes, so the damper
+   * determines whether the conflict is new. A duplicate zone name is reported once for all items.
    */
   reportWriteConflict(items: readonly WorkItemState[], database: DatabaseName, now: number): void {
     const duplicateZone = database === "icSb" ? this.#duplicateZoneDetector.describe(now) : null;
@@ -56,7 +56,10 @@ export class ProblemReporter {
     this.#onProblem(reported.problem);
   }
 
-  /** Assigns a write conflict to a delayed item. The conflict was already reported after the commit. */
+  /**
+   * Records a write conflict on a delayed item without reporting it, because it was already reported after
+   * the commit.
+   */
   markWriteConflict(item: WorkItemState, now: number): void {
     if (item.problem === null)
       this.#assignProblem(item, this.#duplicateZoneDetector.describe(now) ?? WRITE_CONFLICT_MESSAGE);

@@ -60,8 +60,8 @@ export interface SchedulerOptions {
 }
 
 /**
- * Operations after which a transaction is sent. Bounds the time spent in one turn of the event loop and on
- * the server.
+ * The number of operations after which a transaction is sent. This limits the time spent on the server and in
+ * one turn of the event loop.
  */
 const MAX_OPERATIONS = 1000;
 
@@ -162,8 +162,8 @@ export class Scheduler {
   }
 
   /**
-   * Sets the tables that may lack required rows. Reconcilers that read them wait, unless they accept partial
-   * tables. For `pendingPorts`, only the work items of those ports wait.
+   * Sets the tables that may lack required rows. Reconcilers that read these tables wait, unless they accept
+   * partial tables. A port in `pendingPorts` delays only its own work items.
    */
   setIncomplete(tables: ReadonlySet<TableKey>, pendingPorts: ReadonlySet<string> = new Set()): void {
     const hasNewRows =
@@ -310,8 +310,8 @@ export class Scheduler {
     if (database === "nb")
       this.#identityRefreshPending = this.#view.zone === null && this.#inFlight.has("icSb");
     if (this.#identityRefreshPending) return false;
-    // After a rename, abandon a row that another deployment shares, because that deployment would rename it
-    // back.
+    // If the zone is renamed while another deployment shares its row, abandon the row, because that
+    // deployment would restore the old name.
     if (this.#view.nb.NB_Global.first()?.name !== this.#view.identity.name) {
       if (this.#damper.isDamping(now) && this.#duplicateZoneDetector.describe(now) !== null)
         this.#view.resetIdentity();
@@ -336,8 +336,8 @@ export class Scheduler {
   }
 
   /**
-   * Refreshes the identity once the insertion under the previous name has completed. If its outcome is
-   * unknown, the next change of the identity tables does that.
+   * Refreshes the zone's identity after the transaction that inserts its row under the previous name has
+   * completed. If the outcome is unknown, the identity is refreshed when the identity tables next change.
    */
   #resolveIdentity({ status }: CommitOutcome): void {
     this.#identityRefreshPending = false;
@@ -412,7 +412,8 @@ export class Scheduler {
   }
 
   /**
-   * Checks whether a reconciler must wait for its server, for rows or, with `runsLast`, for all other items.
+   * Checks whether a reconciler must wait for its server or for missing rows. A `runsLast` reconciler must
+   * also wait for all other items.
    */
   #isReconcilerBlocked(reconciler: Reconciler): boolean {
     if (this.#backoff.getOutage(reconciler) !== undefined) return true;

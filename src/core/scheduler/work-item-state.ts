@@ -35,8 +35,8 @@ export type WorkItemPhase =
 /** The recent commit outcomes of a work item. */
 interface CommitHistory {
   /**
-   * Since the last success: the rejecting databases, the failures as a single item, and the last rejecting
-   * database.
+   * The databases that have rejected the item since its last success. `soloFailures` counts the rejected
+   * transactions that contained only this item.
    */
   readonly rejectedBy: readonly DatabaseName[];
   readonly soloFailures: number;
@@ -55,7 +55,7 @@ const NO_DATABASES: readonly DatabaseName[] = [];
 
 /** Consecutive commits without an empty plan after which an item backs off. */
 export const MAX_CONSECUTIVE_COMMITS = 10;
-/** Failures as a single item after which the item counts as stalled. */
+/** The number of rejections of an item in its own transaction after which it counts as stalled. */
 const PERSISTENT_FAILURE_COUNT = 3;
 
 /** Creates the state of an item that is due now. */
@@ -172,7 +172,7 @@ export function setPersistent(item: WorkItemState, persistent: boolean): void {
 /** Checks whether an item is delayed by a problem that retries alone will not fix. */
 export function isStalled({ phase, problem, persistent, soloFailures, commits }: WorkItemState): boolean {
   if (phase.name === "in flight" || phase.from === 0) return false;
-  // An outage is assigned as a problem to only one of its items.
+  // Check this before `problem`: an outage stalls many items, but only one of them has `problem` set.
   if (persistent) return true;
   if (problem === null) return false;
   return (

@@ -133,12 +133,15 @@ export class WriteConflictDamper {
     return false;
   }
 
-  /** Checks whether a work item is in its first delay. */
+  /** Checks whether a work item is being delayed for the first time. */
   isFirstDelay(item: WorkItem, database: DatabaseName): boolean {
     return this.#getRecords(item, database).get(item.key)?.history.delayCount === 1;
   }
 
-  /** Checks whether a work item has recently alternated between writes, which has its own shorter delay. */
+  /**
+   * Checks whether a work item has recently alternated between different writes. Such an item has a shorter
+   * delay than an item in conflict.
+   */
   isAlternating(item: WorkItem, database: DatabaseName, now: number): boolean {
     const last = this.#getRecords(item, database).get(item.key)?.history.alternations.at(-1);
     return last !== undefined && now - last <= CONFLICT_WINDOW_MS;

@@ -1,6 +1,7 @@
 /**
  * Simulates the only northd action that reconcilers wait for: creating the SB Port_Binding of a remote port.
- * Changes that depend on it are described with that precondition. The simulated tunnel keys are arbitrary.
+ * Planned changes that depend on such a binding list its creation as a precondition. The simulated tunnel
+ * keys are arbitrary.
  */
 import type { Uuid } from "ovsdb-client-ts";
 import type { RowOf, ZoneView } from "../model/index.ts";

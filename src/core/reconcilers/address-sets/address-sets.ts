@@ -1,6 +1,6 @@
 /**
- * Advertises SB address sets with `ic-adv` in IC-SB, and merges the sets that other zones advertise under one
- * name into one NB set. Work keys are set names.
+ * Advertises the SB address sets that have the `ic-adv` option in IC-SB, and learns the sets of other zones.
+ * Learned sets with the same name are merged into one NB set. Work keys are set names.
  */
 import type { RowRef, ZoneView } from "#core/model/index";
 import {
@@ -168,10 +168,10 @@ function describeRemoval(view: ZoneView, name: string, sources: readonly IcAddre
 }
 
 /**
- * Checks whether northd generates an SB set with this name. A learned set would replace it in every ACL.
+ * Checks whether northd generates an SB set with this name, which a learned set would replace in every ACL.
  *
  * northd also copies learned sets to SB, so an SB set indicates a conflict only while NB has no set with that
- * name. If it is left over from a deleted NB set, northd deletes it, which requeues the work item.
+ * name. If the SB set is left over from a deleted NB set, northd deletes it, which requeues the work item.
  */
 function conflictsWithGeneratedSet(
   view: ZoneView,

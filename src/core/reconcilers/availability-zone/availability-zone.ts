@@ -50,7 +50,7 @@ export const availabilityZoneReconciler: Reconciler = {
       desired: [{ keys: [""], columns: { name }, why: `availability-zone: NB_Global.name is ${name}` }],
       deletionReason: () => "",
     });
-    // If another client renamed the row, the monitors still have the correct name.
+    // If another client renamed the zone's row, the service monitors still have the correct zone name.
     if (row !== undefined && row.name !== name && !view.zoneRenamed)
       renameMonitors(view, plan, row.name, name);
   },

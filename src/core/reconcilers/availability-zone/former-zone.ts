@@ -34,7 +34,10 @@ export interface FormerZone {
 export const UNNAMED_ZONE_REASON = "no-zone-name";
 export const FORMER_ZONE_REASON = "former-zone-owns-rows";
 
-/** Returns the other row that owns the most resources of this zone, or null. */
+/**
+ * Returns the other Availability_Zone row that owns the most resources of this zone, or null if there is
+ * none.
+ */
 export function findFormerZone(view: ZoneView): FormerZone | null {
   if (view.identity.name === "") return null;
   const owned = new Map<Uuid, { gateways: string[]; ports: string[] }>();

@@ -121,8 +121,8 @@ function findFilterProblem(view: ZoneView, plan: Plan, { ip }: TunnelEndpoint): 
 }
 
 /**
- * Finds the encap that has the canonical form of a non-canonical address. The server's unique index compares
- * strings, so it does not detect this duplicate.
+ * If `ip` is not in canonical form, finds the encap that has the same address in canonical form. The server's
+ * unique index compares strings, so it does not detect this duplicate.
  */
 function findCanonicalDuplicate(view: ZoneView, { type, ip }: TunnelEndpoint): IcEncap | undefined {
   const key = addressKey(ip);

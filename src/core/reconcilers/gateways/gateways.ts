@@ -107,7 +107,8 @@ function shouldReclaim(view: ZoneView, plan: Plan, gateway: Gateway): boolean {
 }
 
 /**
- * Returns the gateways that compete with a chassis under the quota. Gateways with a chassis have priority.
+ * Returns the gateways that compete for the same zone's quota as the gateway of this chassis. Gateways that
+ * already have an SB chassis have priority.
  */
 function listQuotaCompetitors(view: ZoneView, { name }: Chassis): readonly Gateway[] {
   const gateway = view.icSbIndexes.gatewayByName.get(name);

@@ -17,7 +17,10 @@ import { isRemoteChassis } from "../gateways/gateway-guards.ts";
 import { gatewayReconciler } from "../gateways/gateways.ts";
 import { getPortIndexes, PORT_ENCAPS_FEATURE } from "./tables.ts";
 
-/** Publishes the gateway of each local transit port, and applies that of each remote port. Keys: port names. */
+/**
+ * Publishes the gateway of each local transit port in IC-SB, and binds each remote port to its gateway's
+ * chassis in SB. Work keys are port names.
+ */
 export const gatewayMoveReconciler: FailoverReconciler = {
   name: "gateway-moves",
   writes: ["icSb", "sb"],
@@ -58,8 +61,9 @@ export const gatewayMoveReconciler: FailoverReconciler = {
 };
 
 /**
- * Creates missing IC-SB gateways and remote SB chassis; updates and deletes nothing. A gateway that restarts
- * deletes its chassis, and can claim a port again while a northbound database is down. Keys: chassis names.
+ * Creates missing IC-SB gateways and remote SB chassis, but never updates or deletes rows. A gateway deletes
+ * its chassis when it restarts, and may claim a port again while a northbound database is down. Work keys are
+ * chassis names.
  */
 export const newGatewayReconciler: FailoverReconciler = {
   ...gatewayReconciler,
@@ -90,7 +94,7 @@ export const newGatewayReconciler: FailoverReconciler = {
   },
 };
 
-/** The row that a move of a port changes, and the row that determines its new gateway. */
+/** The row to update when a port moves to another gateway, and the row that determines the new gateway. */
 type PortLocation =
   | { readonly kind: "local"; readonly row: IcPortBinding; readonly redirect: PortBinding }
   | { readonly kind: "remote"; readonly row: PortBinding; readonly chassis: Chassis | null };

@@ -67,8 +67,8 @@ export function planIcPortBinding(
           ...(port.gateway === undefined ? {} : { gateway: port.gateway }),
           type: port.type,
           nb_ic_uuid: port.onUuid,
-          // The zone with the chassis owns the row. Without a chassis, the zone that created the row keeps
-          // it.
+          // The row belongs to the zone that has the port's chassis. If the port has no chassis, the row
+          // stays with the zone that created it.
           ...(owner.leader ? {} : { availability_zone: zone }),
         },
         initial: () => ({ availability_zone: zone, ...(key === null ? {} : { tunnel_key: key }) }),
@@ -101,7 +101,9 @@ function isRouterPort(port: { readonly type: string | null }): boolean {
   return port.type === "transit-router-port";
 }
 
-/** Creates a watch that returns the ports of a chassis that became, or stopped being, local. */
+/**
+ * Creates a watch that returns the ports of a chassis when that chassis becomes local or stops being local.
+ */
 export function createChassisWatch(
   portsOn: (view: ZoneView, chassis: string) => Iterable<string>,
 ): Watch<{ readonly name: string; readonly other_config: ReadonlyMap<string, string> }> {
@@ -115,8 +117,8 @@ export function createChassisWatch(
 }
 
 /**
- * Creates a watch that returns the added and removed ports of a transit switch or router, or all after a
- * rename.
+ * Creates a watch that returns the ports that were added to or removed from a transit switch or router. If
+ * the switch or router was renamed, the watch returns all of its ports.
  */
 export function createPortParentWatch(
   table: "Transit_Switch_Port" | "Transit_Router_Port",

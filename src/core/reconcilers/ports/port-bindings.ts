@@ -1,6 +1,6 @@
 /**
- * Registers the CMS's local transit switch ports in IC-SB, and creates `remote` ports for those of other
- * zones. Work keys are port names, which are unique in each database.
+ * Registers the ports that the CMS created on transit switches in IC-SB, and creates `remote` switch ports
+ * for the ports of other zones. Work keys are port names, which are unique in each database.
  */
 import type { ChangeBatchContext, ReasonCode, RowChange, RowRef, ZoneView } from "#core/model/index";
 import {
@@ -83,8 +83,9 @@ export const portBindingReconciler: Reconciler = {
         ...findContendedTransitSwitch(view, change).flatMap((name) => keysForTransitSwitch(view, name)),
       ],
       Logical_Switch: keysForChangedSwitch,
-      // The router's existence identifies ports registered under the zone's former name, and `enabled`
-      // suppresses misconfiguration findings.
+      // A port that is registered under the zone's former name is recognized by its router, so adding or
+      // deleting a router affects the port. Disabling a router suppresses the misconfiguration findings for
+      // its ports.
       Logical_Router: (change, view) =>
         change.old === null || change.new === null || isColumnChanged(change, "enabled")
           ? oldAndNewRows(change).flatMap(({ _uuid }) =>
@@ -182,7 +183,10 @@ export const portBindingReconciler: Reconciler = {
 
 const keysForPorts = createKeyListMapper((_, port: IcPortBinding) => [port.logical_port]);
 
-/** Returns lists of the IC-SB ports whose admission under `ic-max-ports` depends on a switch port's change. */
+/**
+ * Returns lists of the IC-SB ports that may move above or below the `ic-max-ports` limit when a switch port
+ * changes.
+ */
 function findQuotaCompetitors(
   view: ZoneView,
   change: RowChange<LogicalSwitchPort>,
@@ -223,7 +227,10 @@ function keysForChangedSwitch(
   return same ? ports : [...ports, ...[...names].flatMap((one) => keysForTransitSwitch(view, one))];
 }
 
-/** Returns the switch ports that an SB binding affects: directly, as a peer or as a chassisredirect port. */
+/**
+ * Returns the switch ports that an SB binding affects. The binding may belong to the switch port itself, to
+ * its peer, or to the peer's chassisredirect port.
+ */
 function keysForSbBinding(view: ZoneView, port: PortBinding): string[] {
   return [...listPortsAffectedByBinding(view, port), ...keysForRouterPort(view, stripRedirectPrefix(port))];
 }

@@ -38,8 +38,8 @@ export interface PortRequest {
 }
 
 /**
- * Rejects a port whose name is used by a port of the other table or by a port that northd generates. Switch
- * and router ports share one namespace. Returns null if the name is free.
+ * Rejects a port whose name is already in use, either by a port of the other kind (switch and router ports
+ * share one namespace) or by a port that northd generates. Returns null if the name is free.
  */
 export function checkPortName(view: ZoneView, plan: Plan, port: PortRequest): Rejection | null {
   const conflict = findNameConflict(view, port);

@@ -71,8 +71,8 @@ export function checkPortAddress(
 }
 
 /**
- * Maps each switch to its first local port with an address. Different transit switches may use the same
- * subnet.
+ * Maps each switch to its first local port that has the address `key`. Conflicts are checked per switch,
+ * because different transit switches may use the same subnet.
  */
 const indexAddressOwners = memoizePerPass((view: ZoneView, key: string) => {
   const routerPorts = view.nbIndexes.routerPortByAddress.find(key);

@@ -26,7 +26,8 @@ export function planRemotePort(
   binding: IcPortBinding | undefined,
 ): void {
   const { port, transitSwitch } = location;
-  // A port on a duplicate transit switch moves to the chosen logical switch.
+  // If the port is on a duplicate of the transit switch, it is moved to the logical switch that represents
+  // the transit switch.
   const claimed = port !== undefined && view.nbIndexes.switchByPort.has(port._uuid);
   const remote = claimed && port.type === "remote" ? port : undefined;
   const logicalSwitch =
@@ -117,7 +118,10 @@ const REQUESTED_ENCAP_OPTION = "requested-encap-ip";
 /** Distinguishes the controller's `requested-encap-ip` from a value that the CMS set. */
 const ENCAP_MARKER_KEY = "ic-encap-ip";
 
-/** Returns the keys that select the tunnel address of a remote port, unless the CMS has selected it. */
+/**
+ * Returns the map keys that select the tunnel address of a remote port, unless the CMS has already selected
+ * an address.
+ */
 function getEncapMapKeys(
   view: ZoneView,
   port: LogicalSwitchPort | undefined,
@@ -136,7 +140,7 @@ function getEncapMapKeys(
 /** Binds a remote port to its gateway's chassis, unless the CMS has set `requested-chassis`. */
 function planChassis(view: ZoneView, plan: Plan, port: LogicalSwitchPort, binding: IcPortBinding): void {
   const southbound = view.sbIndexes.portByName.get(port.name);
-  // The binding belongs to a different port until northd sets this type.
+  // Until northd sets the type to `remote`, an SB binding with this name belongs to a different port.
   if (southbound?.type !== "remote" || port.options.has("requested-chassis")) return;
   const chassis = findRemoteChassis(view, binding);
   if (!chassis && binding.gateway !== "") reportMissingGateway(plan, binding, chassis === null);

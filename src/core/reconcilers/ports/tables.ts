@@ -73,7 +73,7 @@ const nbSwitchPortCondition: MonitorCondition = {
     ...listLocalTransitPorts(view)
       .filter(({ row }) => row?.type !== "router")
       .map(({ uuid }) => ({ column: "_uuid", value: uuid, port: null })),
-    // A port with one of these names is a conflict, on any switch.
+    // A switch port with one of these names conflicts with the IC port, whichever switch it is on.
     ...listPendingIcPortNames(view).map((port) => ({ column: "name", value: port, port })),
   ],
 };
@@ -91,7 +91,10 @@ function* iteratePendingIcPortNames(view: ZoneView): Generator<string, void, voi
   for (const { name } of view.icNb.Transit_Router_Port) yield name;
 }
 
-/** Selects the bindings of remote ports by type. They need no update before northd has set that type. */
+/**
+ * Selects the bindings of remote ports by type. The controller does not need to update a binding until northd
+ * has set its type to `remote`.
+ */
 const sbPortBindingCondition: MonitorCondition = {
   database: "sb",
   table: "Port_Binding",
@@ -121,8 +124,8 @@ const sbPortBindingCondition: MonitorCondition = {
       row === undefined ? [] : selectPortBindings(view, row.name, row.options.get("router-port")),
     ),
     ...Array.from(listMonitoredPorts(view), (port) => selectBinding(port, port)),
-    // A binding with one of these names prevents the creation of the port.
-    // While NB has not been read, these names include the zone's own ports, and failover needs their peers.
+    // An existing binding with one of these names prevents the creation of the port. Until NB has been read,
+    // the list also includes the zone's own ports, whose peers are needed for gateway failover.
     ...listPendingIcPortNames(view).flatMap((port) => selectPortBindings(view, port)),
   ],
 };

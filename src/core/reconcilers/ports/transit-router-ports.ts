@@ -92,7 +92,7 @@ export const transitRouterPortReconciler: Reconciler = {
     const port = toIcPortSpec(icNbPort, router);
     if (isLocalChassis(view, icNbPort.chassis))
       planIcPortBinding(view, plan, port, binding, { leader: false });
-    // As in OVN, the zone that owns the binding has the router port only while the chassis exists.
+    // As in OVN, the zone that owns the binding keeps the router port only while the port's chassis exists.
     const hasLostChassis =
       binding?.availability_zone === view.zone && !view.sbIndexes.chassisByName.has(icNbPort.chassis);
     const usable = hasLostChassis ? undefined : getUsableBinding(binding, port);

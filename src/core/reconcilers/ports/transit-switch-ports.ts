@@ -1,7 +1,7 @@
 /**
- * Reconciles IC-NB Transit_Switch_Port rows. The zone with the port's chassis, or the leader if the port has
- * no chassis, registers the port in IC-SB, and every zone then creates a switch port. Work keys are port
- * names.
+ * Reconciles IC-NB Transit_Switch_Port rows. The zone that has the port's chassis registers the port in
+ * IC-SB; the leader registers ports without a chassis. Every zone then creates a switch port. Work keys are
+ * port names.
  */
 import type { RowChange, ZoneView } from "#core/model/index";
 import {
@@ -155,7 +155,7 @@ function planSwitchPort(view: ZoneView, plan: Plan, name: string, requested: Res
   const logicalSwitch = wanted && findSwitchForTransitSwitch(view, wanted.transitSwitch.name);
   const sameNamePort = view.nbIndexes.switchPortByName.get(name);
   if (wanted !== undefined && sameNamePort !== undefined && !existing.includes(sameNamePort)) {
-    // A controller without support for Transit_Switch_Port created it as an ordinary remote port.
+    // A controller without support for Transit_Switch_Port created this port as an ordinary remote port.
     if (sameNamePort.type === "remote" && logicalSwitch?.ports.includes(sameNamePort._uuid))
       existing.push(sameNamePort);
     else {

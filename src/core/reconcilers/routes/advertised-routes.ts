@@ -66,7 +66,7 @@ import { keysForChangedOptions } from "./option-changes.ts";
 import { buildAdvertisement, getIcRouteKey, listRouteCandidates } from "./route-candidates.ts";
 import { getRouteIndexes, ROUTE_CONDITIONS } from "./tables.ts";
 
-/** The names of route sources in the warning about duplicates. */
+/** The name of each kind of route source, as shown in the warning about duplicate routes. */
 const SOURCE_NAMES: Readonly<Record<RouteSourceKind, string>> = {
   static: "NB route",
   connected: "NB lrp",
@@ -314,7 +314,8 @@ function keysForSwitch(view: ZoneView, transitSwitch: string): Iterable<string>[
 /** Returns the work keys that depend on an IC-SB Port_Binding. */
 function keysForBinding(view: ZoneView, binding: PortBinding): Iterable<string>[] {
   const peerKeys = keysForPeerNetworks(view, view.nbIndexes.switchPortByName.find(binding.logical_port));
-  // A row that another writer has moved to another zone counts as long as its router is in this zone.
+  // If another client reassigned the binding to a different zone, it still affects this zone's routes as long
+  // as its router is local.
   const routers = findLocalRouterIds(view, binding);
   if (binding.availability_zone !== view.zone && routers.length === 0) return [peerKeys];
   return [
@@ -362,7 +363,7 @@ function findPortsAffectedBySwitch(
     view.nb.Logical_Switch_Port.get(uuid) ?? batch.getOldRow("nb", "Logical_Switch_Port", uuid) ?? [];
   if (before === after && view.nbIndexes.switchByTransitSwitch.count(after ?? "") === 1)
     return symmetricDifference(change.old?.ports, change.new?.ports).flatMap(lookUp);
-  // Another logical switch with the same mark may represent the transit switch now.
+  // A different logical switch with the same `interconn-ts` value may now represent the transit switch.
   return [
     ...oldAndNewRows(change).flatMap(({ ports }) => ports.flatMap(lookUp)),
     ...[before, after].flatMap((name) => (name === undefined ? [] : listSwitchPorts(view, name))),
@@ -399,15 +400,15 @@ function keysForChangedRouter(
 }
 
 /**
- * Returns the work keys that depend on a router port: all routes of the router for a transit port, otherwise
- * the port's networks.
+ * Returns the work keys that depend on a router port. For a transit port, these cover all routes of the
+ * router. For any other port, they cover only the port's networks.
  */
 function keysForRouterPort(
   view: ZoneView,
   router: LogicalRouter,
   port: LogicalRouterPort,
 ): (string | Iterable<string>)[] {
-  // If the port stops being a transit port, `keysForRouter` also includes its networks.
+  // `keysForRouter` also covers the port's networks if the port stops being a transit port.
   if (hasRegisteredPeer(view, port)) return [keysForRouter(view, router._uuid)];
   return keysForPrefixes(view, router._uuid, port.networks.map(prefixKey));
 }

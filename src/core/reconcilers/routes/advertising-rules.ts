@@ -15,7 +15,8 @@ import { createPrefixRules } from "./route-filters.ts";
 export type RouteSourceKind = "static" | "connected" | "loadbalancer" | "dynamic";
 
 /**
- * A route that could be advertised. If several map to one IC-SB row, the order of `RouteSourceKind` decides.
+ * A route that could be advertised. If several candidates map to the same IC-SB row, the order of
+ * `RouteSourceKind` determines which candidate is used.
  */
 export interface RouteCandidate {
   readonly kind: RouteSourceKind;

@@ -41,7 +41,7 @@ export const LEARNED_ROUTE_WATCHES: Reconciler["watches"] = {
   nb: {
     NB_Global: (change, view) =>
       keysForChangedOptions(change, (isAffected) => {
-        // Under a quota, rejecting one route can admit another.
+        // With a quota, rejecting one route can make room for another.
         if (ROUTE_QUOTA.isSet(view)) return ALL_KEYS;
         const routes = [...view.icSb.Route].filter((route) => isAffected(route.ip_prefix));
         return routes.flatMap((route) => keysForIcRoute(view, route));
@@ -119,7 +119,10 @@ function keysForIcRoute(view: ZoneView, route: Route): string[] {
 
 const keysForIcRoutes = createKeyListMapper(keysForIcRoute);
 
-/** Returns lists of the IC-SB routes whose admission under `ic-max-routes` depends on a static route's change. */
+/**
+ * Returns lists of the IC-SB routes that may move above or below the `ic-max-routes` limit when a static
+ * route changes.
+ */
 function findQuotaCompetitors(
   view: ZoneView,
   change: RowChange<LogicalRouterStaticRoute>,
@@ -151,7 +154,8 @@ export function* keysForOfferedRoutes(view: ZoneView, uuid: Uuid): Generator<str
 }
 
 /**
- * Yields the work key of each learned route that is no longer offered, and null for each other learned route.
+ * Yields the work key of each learned route that is no longer advertised to the router. Yields null for every
+ * other learned route.
  */
 export function* keysForOrphanRoutes(view: ZoneView, uuid: Uuid): Generator<string | null, void, void> {
   const switches = new Set(listAttachedTransitSwitches(view, uuid));
@@ -190,7 +194,10 @@ const keysForSwitch = memoizePerPass((view: ZoneView, uuid: Uuid, transitSwitch:
   }),
 );
 
-/** Returns the work keys for a switch from which the router has detached, which `keysForRouter` omits. */
+/**
+ * Returns the work keys of the routes on a transit switch if the router is no longer attached to it.
+ * `keysForRouter` omits these keys.
+ */
 function keysForDetachedSwitch(view: ZoneView, uuid: Uuid, transitSwitch: string): Iterable<string>[] {
   const isOn = view.icSbIndexes.portByRouterAndSwitch.has(joinKey(uuid, transitSwitch));
   return isOn ? [] : [keysForSwitch(view, uuid, transitSwitch)];

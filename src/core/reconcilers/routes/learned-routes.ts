@@ -63,7 +63,8 @@ export const learnedRouteReconciler: Reconciler = {
     const { learned, own } = findStaticRoutesTo(view, router, network);
     const accepted = selectAcceptedRoutes(view, plan, router, network, own);
     if (isUpToDate(view, learned, accepted)) return;
-    // Do not change a learned route yet, because its source may not have arrived.
+    // Do not change a learned route yet, because the IC-SB route that it was learned from may not have been
+    // replicated.
     if (learned.length > 0 && view.incompleteTables.has("icSb.Route")) {
       plan.waitForRows();
       return;
@@ -72,7 +73,8 @@ export const learnedRouteReconciler: Reconciler = {
       database: "nb",
       table: "Logical_Router_Static_Route",
       existing: learned,
-      // A route that only changed its UUID is updated in place, which does not disturb the data plane.
+      // If only the UUID of the IC-SB route changed, the learned route is updated in place, which does not
+      // disturb the data plane.
       matchKeys: (route) => getLearnedRouteMatchKeys(view, route, accepted),
       desired: accepted.map(({ port, route }) => buildDesiredRoute(view, port, route)),
       deletionReason: (row) => `learned-routes: ${describeRemoval(view, router, row, own)}`,
@@ -117,7 +119,10 @@ export function findStaticRoutesTo(view: ZoneView, router: LogicalRouter, networ
   return { learned, own };
 }
 
-/** Returns the keys that match a row with an advertised route. As in OVN, a new origin replaces the row. */
+/**
+ * Returns the keys that match a static route to an advertised route. As in OVN, the static route is replaced
+ * if the origin changes.
+ */
 function buildMatchKeys(
   route: { readonly ip_prefix: string; readonly nexthop: string; readonly route_table: string },
   origin: string,
@@ -179,7 +184,8 @@ export function listLearningPorts(
 }
 
 /**
- * Checks the common case of at most one route that is already correct, in half the time of `reconcileRows`.
+ * Checks for the common case in which there is at most one route and it is already correct. This takes half
+ * the time of `reconcileRows`.
  */
 function isUpToDate(
   view: ZoneView,

@@ -35,7 +35,7 @@ import {
   ROUTE_QUOTA,
 } from "./route-guards.ts";
 
-/** An IC-SB route that a router could learn through one of its ports. */
+/** An offer: an IC-SB route that a router could learn through one of its ports. */
 export interface RouteOffer {
   readonly view: ZoneView;
   readonly plan: WarningSink;

@@ -1,6 +1,7 @@
 /**
- * Finds the routes that a change of NB_Global.options affects. A deny list affects the routes within its
- * changed entries, any other `ic-` option affects all routes, and other options affect none.
+ * Finds the routes that are affected when NB_Global.options changes. Changing a deny list affects the routes
+ * that match the added or removed entries. Changing any other `ic-` option affects all routes. The remaining
+ * options affect no routes.
  */
 import type { RowChange } from "#core/model/index";
 import { isOptionChanged, symmetricDifference } from "#core/model/index";
@@ -48,7 +49,8 @@ function diffDenyListEntries(old: ZoneOptions, now: ZoneOptions): string[] {
     entries(now, getDenyListOptionName(now)),
   ];
   return [
-    // Diagnostics name the option, so a switch between the two option names affects every entry.
+    // Diagnostics include the option's name, so moving the list to the option's other name affects every
+    // entry.
     ...(getDenyListOptionName(old) === getDenyListOptionName(now)
       ? symmetricDifference<string>(before, after)
       : [...before, ...after]),

@@ -55,8 +55,8 @@ export function listRouteCandidates(view: ZoneView, transitSwitch: string, text:
     if (prefixKey(row.ip_prefix) !== text) continue;
     for (const port of getPorts(router)) found.push(createDynamicCandidates(view, row, port));
   }
-  // Load balancers with the same VIP yield the same route. Keeping the one that the row names avoids a write
-  // after taking over from OVN, which may have chosen either.
+  // Load balancers with the same VIP yield the same route. Prefer the load balancer that the IC-SB row
+  // already names, to avoid a write after taking over from OVN's ovn-ic, which may have chosen any of them.
   const isCurrent = ({ kind, source }: RouteCandidate) =>
     kind === "loadbalancer" &&
     findIcRoutesOnSwitch(view, transitSwitch, networkKey(text)).some(

@@ -68,7 +68,10 @@ export function evaluateCandidates(
   });
 }
 
-/** Merges dynamic routes that a router has learned from several neighbors into one candidate. */
+/**
+ * Merges the dynamic routes that a router has learned from several neighbors, so that they form a single
+ * candidate.
+ */
 function deduplicateCandidates(all: readonly RouteCandidate[]): RouteCandidate[] {
   const getKey = ({ source, kind, port, routeTable }: RouteCandidate) =>
     joinKey(source.uuid, kind, port.binding._uuid, routeTable);
@@ -92,8 +95,8 @@ function collectRejectionKeys(evaluations: readonly RuleEvaluation[]): ReadonlyS
 }
 
 /**
- * Checks whether an earlier candidate wins the same IC-SB row, now or once the later candidate's rejections
- * are fixed.
+ * Checks whether an earlier candidate takes precedence for the same IC-SB row, either now or after the later
+ * candidate's rejections are fixed.
  */
 function takesPrecedence(earlier: CompetingCandidate, later: CompetingCandidate): boolean {
   const isFree = [...earlier.rejectionKeys].every((rejectionKey) => later.rejectionKeys.has(rejectionKey));

@@ -116,8 +116,8 @@ const getPortFilters = memoizePerPass(
 );
 
 /**
- * Returns the zone's deny lists. The list for learning only is an extension to OVN. Advertising needs no such
- * list, because the zone controls its own routes.
+ * Returns the zone's deny lists. The list that applies only to learning is an extension to OVN. There is no
+ * equivalent for advertising, because a zone controls its own routes.
  */
 function getZoneDenyLists(view: ZoneView, direction: RouteDirection): PrefixFilter[] {
   if (direction === "adv") return [getSharedDenyList(view)];

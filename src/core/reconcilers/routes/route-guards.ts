@@ -1,6 +1,6 @@
 /**
- * Optional guards on learned routes. Each is an option of the router port, the router or NB_Global, in that
- * order of precedence. OVN's ovn-ic has none of them, and all are off by default.
+ * Optional guards on learned routes. Each guard is enabled by an option of the router port, the router or
+ * NB_Global, in that order of precedence. All guards are off by default, and OVN's ovn-ic does not have them.
  */
 import type { OptionRef, RowRef, TransitPort, ZoneView } from "#core/model/index";
 import {
@@ -34,8 +34,8 @@ const IGNORE_OVERRIDE_OPTION = "ic-route-learn-ignore-override";
 const MIN_LENGTH_OPTIONS = { 4: "ic-route-learn-min-plen", 6: "ic-route-learn-min-plen-ipv6" } as const;
 
 /**
- * Limits the routes learned from a zone. It counts the zone's IC-SB routes on transit switches with a local
- * router.
+ * Limits the number of routes learned from each zone. Only routes on transit switches that have a local
+ * router count toward the limit.
  */
 export const ROUTE_QUOTA = new Quota<Route>({
   resource: "routes",
@@ -138,7 +138,9 @@ export function checkNexthopZone(
   return known ? null : { reason: "nexthop-zone-mismatch", decidedBy: checkNexthop };
 }
 
-/** Returns a key of zone and address for each port address on a transit switch. */
+/**
+ * Returns one key for each port address on a transit switch. A key combines the port's zone and the address.
+ */
 const indexSwitchAddresses = memoizePerPass((view: ZoneView, transitSwitch: string): ReadonlySet<string> => {
   const keys = new Set<string>();
   for (const port of view.icSbIndexes.portBySwitch.find(transitSwitch)) {

@@ -27,8 +27,8 @@ export const getRouteIndexes = defineIndexes(({ nb, icSb }) => ({
 }));
 
 /**
- * Selects all static routes, but after the initial dump. NB can then send its 100,000 rows while IC-SB sends
- * the routes, whose condition depends on that dump.
+ * Selects all static routes, but only after the initial NB dump. The condition for IC-SB routes depends on
+ * that dump, so keeping it small lets both servers send their routes (up to 100,000 each) in parallel.
  */
 const nbStaticRouteCondition: MonitorCondition = {
   database: "nb",

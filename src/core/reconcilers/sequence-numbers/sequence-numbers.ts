@@ -31,8 +31,8 @@ export const sequenceNumberReconciler: Reconciler = {
     const wanted = icNbGlobal.nb_ic_cfg;
     if (view.confirmedNbIcCfg !== wanted) return;
     const why = `sequence-numbers: IC_NB_Global.nb_ic_cfg is ${wanted}`;
-    // A zone that joined later need not acknowledge a value that is already agreed. A zone that is ahead must
-    // reset its value.
+    // A zone that joined later does not need to acknowledge a value that all other zones have already
+    // acknowledged. A zone whose value is higher than the requested value must reset it.
     if (zone.nb_ic_cfg !== wanted && (icSbGlobal.nb_ic_cfg !== wanted || zone.nb_ic_cfg > wanted)) {
       updateRow(view, plan, "icSb", "Availability_Zone", zone, { columns: { nb_ic_cfg: wanted }, why });
       return;

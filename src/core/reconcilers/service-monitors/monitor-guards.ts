@@ -27,7 +27,7 @@ export const MONITOR_OPTIONS = [STRICT_OPTION, LEARN_OPTION, DENY_OPTION, MAX_MO
 
 /** Service_Monitor.options of ovn-sb(5). */
 const KNOWN_OPTIONS = ["interval", "timeout", "success_count", "failure_count"];
-/** The option in which northd names the target zone. Controllers copy it. */
+/** The option in which northd stores the name of the target zone. Controllers copy this option. */
 const ZONE_OPTION = "az-name";
 
 /** Returns the requested monitors that pass the guards, and reports the others. */
@@ -100,8 +100,8 @@ function listPortIps({ mac }: PortBinding): string[] {
 }
 
 /**
- * Checks whether a zone may exceed the monitor limit, counting `removedCount` deleted monitors. If so, a
- * change to one monitor can affect the others.
+ * Checks whether a zone may exceed the monitor limit if `removedCount` deleted monitors are included. If so,
+ * a change to one monitor can affect the others.
  */
 export function exceedsMonitorLimit(view: ZoneView, zone: string, removedCount: number): boolean {
   const limit = getNumericZoneOption(view, MAX_MONITORS_OPTION);
@@ -122,7 +122,7 @@ export function checkMonitorGuards(view: ZoneView, monitor: ServiceMonitor): Rej
   return { reason: "too-many-monitors", decidedBy: zoneOptionRef(view, MAX_MONITORS_OPTION) };
 }
 
-/** Returns a monitor's rank within its zone if that exceeds the limit, otherwise null. */
+/** Returns a monitor's rank within its zone if the rank is beyond the limit, otherwise null. */
 function getRankOverLimit(view: ZoneView, monitor: ServiceMonitor): number | null {
   const limit = getNumericZoneOption(view, MAX_MONITORS_OPTION);
   const zone = monitor.source_availability_zone;
@@ -152,7 +152,10 @@ function isWithinLimit(view: ZoneView, plan: Plan, monitor: ServiceMonitor): boo
   return false;
 }
 
-/** Ranks the runnable monitors that a zone requests, by key. Monitors that already run come first. */
+/**
+ * Maps the key of each runnable monitor that a zone requests to its rank. Monitors that are already running
+ * rank first.
+ */
 const rankMonitors = memoizePerPass((view: ZoneView, zone: string): ReadonlyMap<string, number> => {
   const keys = new Set<string>();
   for (const monitor of getMonitorIndexes(view).icSbMonitorBySource.find(zone)) {

@@ -85,7 +85,7 @@ export const serviceMonitorReconciler: Reconciler = {
     },
     icSb: {
       // Monitors refer to zones by name. If another client renames this zone's row, the zone keeps using its
-      // own name until a different row takes it.
+      // configured name until a different row takes that name.
       Availability_Zone: (change, view) => {
         const isOwnZone = ({ _uuid, name }: AvailabilityZone) =>
           _uuid === view.zone || name === view.identity.name;
@@ -93,7 +93,7 @@ export const serviceMonitorReconciler: Reconciler = {
       },
       Service_Monitor: (change, view, { size }) => [
         ...oldAndNewRows(change).flatMap(keysForIcMonitor),
-        // Only the status changes often.
+        // The status is the only column that changes often.
         ...(isSameMonitor(change)
           ? []
           : oldAndNewRows(change).flatMap((one) => [
@@ -118,7 +118,10 @@ export const serviceMonitorReconciler: Reconciler = {
   },
 };
 
-/** Checks whether a port's monitors must wait for its rows, or for ports that compete under the limit. */
+/**
+ * Checks whether a port's monitors must wait until the port's rows are replicated, or until the rows of other
+ * ports that share the monitor limit are replicated.
+ */
 function isWaitingForPorts(view: ZoneView, port: string): boolean {
   if (view.pendingPorts.size === 0) return false;
   const isOverLimit = (one: IcServiceMonitor) => exceedsMonitorLimit(view, one.source_availability_zone, 0);
@@ -152,7 +155,10 @@ function keysForPort(
     .flatMap((monitor) => pullKeysForMonitor(view, monitor, size));
 }
 
-/** Returns the pull key of a monitor, and those of its whole zone if the zone exceeds the limit. */
+/**
+ * Returns the pull key of a monitor. If the requesting zone exceeds the limit, also returns the pull keys of
+ * its other monitors.
+ */
 function pullKeysForMonitor(
   view: ZoneView,
   monitor: IcServiceMonitor,

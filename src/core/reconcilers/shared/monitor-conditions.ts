@@ -27,7 +27,10 @@ export function isTransitSwitchChanged(change: RowChange<RowOf<"nb", "Logical_Sw
   return isTransitSwitch && (isColumnChanged(change, "ports") || isColumnChanged(change, "other_config"));
 }
 
-/** Ignores router-type ports outside transit switches, which change with every tenant. */
+/**
+ * Checks whether a switch port change can affect the monitor conditions. Router-type ports outside transit
+ * switches are ignored, because they change whenever a tenant is added or removed.
+ */
 export function isRelevantPortChange(change: RowChange<LogicalSwitchPort>, view: ZoneView): boolean {
   const counts = ({ type, _uuid }: LogicalSwitchPort) =>
     type !== "router" || view.nbIndexes.switchByPort.has(_uuid);

@@ -1,5 +1,6 @@
 /**
- * Configurable limits on the number of rows that are imported from each remote zone.
+ * Configurable limits on the number of rows that are imported from each remote zone. A row is imported if it
+ * has a counterpart in this zone's NB or SB.
  *
  * Rows that are already imported have priority, followed by the others in order of arrival. A quota reads no
  * rows unless a zone exceeds it.
@@ -29,13 +30,13 @@ export interface QuotaSpec<R extends ZoneRow> {
   listRows(view: ZoneView, zone: ZoneUuid): readonly R[];
   /** Checks whether a row has a counterpart in this zone. */
   isImported(view: ZoneView, row: R): boolean;
-  /** The columns that determine whether a row is imported and whether it counts. */
+  /** The columns that determine whether a row is imported and whether it counts toward the limit. */
   readonly identityColumns: readonly (keyof R)[];
 }
 
 /**
- * Creates a function that maps a quota's row lists to lists of work keys. A thousand changes in a batch may
- * yield the same thousand rows; they share one key list, which is iterated once.
+ * Creates a function that maps a quota's row lists to lists of work keys. Many changes in one batch may yield
+ * the same row list. They then share one key list, which is iterated only once.
  */
 export function createKeyListMapper<R>(getKeys: (view: ZoneView, row: R) => readonly string[]) {
   const getKeyList = memoizePerPass((view: ZoneView, rows: readonly R[]) =>
@@ -71,7 +72,9 @@ export class Quota<R extends ZoneRow> {
     return { reason: `too-many-${this.#spec.resource}`, decidedBy: zoneOptionRef(view, this.option) };
   }
 
-  /** Returns lists of the unchanged rows whose admission depends on a deleted or modified row. */
+  /**
+   * Returns lists of the other rows that may move above or below the limit when a row is deleted or modified.
+   */
   findRowsAffectedByChange(
     view: ZoneView,
     change: RowChange<R>,
@@ -89,15 +92,18 @@ export class Quota<R extends ZoneRow> {
     return [displaced, this.#mayExceed(view, zone, size) ? this.#listRowsNearLimit(view, zone, size) : []];
   }
 
-  /** Returns the rows that may be admitted because `row`, which is still in IC-SB, is no longer imported. */
+  /**
+   * Returns the rows that may now fit within the limit because `row` is no longer imported, although it still
+   * exists in IC-SB.
+   */
   findReplacements(view: ZoneView, row: R | undefined, { size }: ChangeBatchContext): readonly R[] {
     if (row === undefined || !this.#mayExceed(view, row.availability_zone)) return [];
     return this.#listRowsNearLimit(view, row.availability_zone, size);
   }
 
   /**
-   * Returns lists of the rows whose admission may have changed because `row` is now imported. Another writer can
-   * import a row that was not admitted, which admits that row and displaces a later one.
+   * Returns lists of the rows that may move above or below the limit because `row` is now imported. If
+   * another client imports a row that exceeded the limit, that row gains priority and displaces a later row.
    */
   findRowsAffectedByImport(
     view: ZoneView,
@@ -108,7 +114,7 @@ export class Quota<R extends ZoneRow> {
     return [[row], this.#listDisplacedRows(view, row.availability_zone, size)];
   }
 
-  /** Returns all rows of a zone that may exceed the limit, and none otherwise. */
+  /** Returns all rows of a zone if the zone may exceed the limit, otherwise an empty list. */
   readonly listCompetingRows = memoizePerPass((view: ZoneView, zone: ZoneUuid): readonly R[] =>
     this.#mayExceed(view, zone) ? this.#spec.listRows(view, zone) : [],
   );
@@ -118,8 +124,8 @@ export class Quota<R extends ZoneRow> {
   }
 
   /**
-   * Checks, without reading rows, whether a remote zone may exceed the limit, counting `removedCount` deleted
-   * rows.
+   * Checks, without reading rows, whether a remote zone may exceed the limit if `removedCount` deleted rows
+   * are included.
    */
   #mayExceed(view: ZoneView, zone: ZoneUuid, removedCount = 0): boolean {
     const limit = this.#limit(view);
@@ -127,9 +133,10 @@ export class Quota<R extends ZoneRow> {
   }
 
   /**
-   * Lists the waiting rows that fit the limit, and the imported rows that a batch may have moved across the limit:
-   * each change shifts them by at most one position. An imported route matters because another router may not
-   * have learned it yet.
+   * Lists the rows that are not yet imported but fit within the limit, and the imported rows that a batch may
+   * have moved across the limit. Each change shifts a row by at most one position.
+   *
+   * Imported rows are included because a route that one router has learned may still be missing from another.
    */
   readonly #listRowsNearLimit = memoizePerPass(
     (view: ZoneView, zone: ZoneUuid, batchSize: number): readonly R[] => {
@@ -150,7 +157,7 @@ export class Quota<R extends ZoneRow> {
     },
   );
 
-  /** Returns the admitted rows of a zone, or null if all are admitted. */
+  /** Returns the UUIDs of a zone's rows that fit within the limit, or null if all rows fit. */
   readonly #admitted = memoizePerPass((view: ZoneView, zone: ZoneUuid): ReadonlySet<Uuid> | null => {
     const { imported, waiting } = this.#partitionRows(view, zone);
     const limit = this.#limit(view);

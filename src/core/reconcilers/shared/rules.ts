@@ -27,7 +27,7 @@ export interface RuleEvaluation {
   readonly rejection: Rejection | null;
 }
 
-/** Passing results are common, so each rule shares one object. */
+/** Rules usually pass, so one passing result is cached for each rule. */
 const getPassingEvaluation = memoizeByRow(
   (rule: Pick<RejectionRule<never>, "name">): RuleEvaluation => ({ rule: rule.name, rejection: null }),
 );

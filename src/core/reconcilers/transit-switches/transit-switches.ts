@@ -89,8 +89,8 @@ function findSwitchesSharingKeys(
 }
 
 /**
- * Deletes datapaths without an owner. A schema downgrade and upgrade turns transit router datapaths into
- * these.
+ * Deletes datapaths that belong to no transit switch or router. Transit router datapaths end up in this state
+ * after the schema is downgraded and upgraded again.
  */
 function deleteOrphanDatapaths(view: ZoneView, plan: Plan): void {
   for (const row of view.icSbIndexes.datapathBySwitch.find("")) {
