@@ -64,7 +64,7 @@ export class WebApp {
       this.#main.querySelector<HTMLElement>("h1")?.focus({ preventScroll: true });
     });
     addEventListener("keydown", (event) => this.#onKey(event));
-    // Print an SVG, because a canvas has too low a resolution.
+    // Print the diagram as SVG, because the resolution of a canvas is too low.
     addEventListener("beforeprint", () => this.#diagram?.element.append(this.#renderPrintDiagram()));
     addEventListener("afterprint", () => this.#diagram?.element.querySelector(".print")?.remove());
   }
@@ -93,7 +93,10 @@ export class WebApp {
     this.#render();
   }
 
-  /** Re-renders only the sections that changed, so that the others keep their expanded and panned state. */
+  /**
+   * Re-renders only the sections that changed, so that the other sections keep their state, such as expanded
+   * groups and the position of the diagram.
+   */
   update(topology: Topology): void {
     this.#setTopology(topology);
     if (this.#topologyIndex === null) return;
@@ -231,10 +234,13 @@ export class WebApp {
   }
 }
 
-/** The unit of re-rendering. */
+/** A section of a view. Each section is re-rendered as a whole. */
 interface RenderedSection {
   readonly element: Element;
-  /** The markup before any user interaction, which a live page compares to detect changes. */
+  /**
+   * The section's markup before any user interaction. A live page compares it with the new markup to detect
+   * changes.
+   */
   readonly markup: string;
 }
 

@@ -9,7 +9,9 @@ import { readLiveEventId } from "./model/embedded-data.ts";
 /** Delay before reconnecting after the server rejects the event stream. */
 const RECONNECT_DELAY_MS = 10_000;
 
-/** Subscribes to updates if the page is live. `topology` is the one embedded in the page. */
+/**
+ * Subscribes to updates if the page is live. `topology` is the initial topology that is embedded in the page.
+ */
 export function startLiveUpdates(document: Document, topology: Topology, app: WebApp): void {
   const since = readLiveEventId(document);
   if (since !== null) subscribeToEvents(topology, since, app);

@@ -54,7 +54,7 @@ export class AddressPool {
     return this.allocations.find((one) => hostKey(one.address) === host)?.owner ?? null;
   }
 
-  /** Returns the lowest free address of each network, or null for an exhausted one. */
+  /** Returns the lowest free address of each network, or null for a network that has no free address. */
   nextFreeAddresses(): (string | null)[] {
     return this.networks.map((network) => {
       const free = findLowestFreeAddress(network, (address) => this.#hosts.has(formatAddress(address)));

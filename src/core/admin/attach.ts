@@ -24,9 +24,14 @@ export interface AttachmentSpec {
   readonly isNamed?: boolean;
   /** Addresses in CIDR notation; null to keep the current ones. */
   readonly networks: readonly string[] | null;
-  /** null to keep the current MAC, or to derive it from the address for a new port. */
+  /**
+   * The router port's MAC. If null, an existing port keeps its MAC and a new port gets a MAC derived from its
+   * address.
+   */
   readonly mac: string | null;
-  /** null to keep the current gateways, or to use `suggested` for a port without any. */
+  /**
+   * The gateway chassis. If null, the port keeps its current gateways, or uses `suggested` if it has none.
+   */
   readonly gateways: readonly GatewayPriority[] | null;
   /** The zone's interconnection gateways, in order of preference. */
   readonly suggested: readonly GatewayPriority[];
@@ -50,7 +55,10 @@ export interface AttachmentPorts {
   readonly switch: LogicalSwitchPort;
 }
 
-/** Lookups that transactions have no index for. A manifest can have thousands of attachments. */
+/**
+ * Indexes for lookups that a transaction does not provide. Scanning the tables instead would be too slow for
+ * a manifest with thousands of attachments.
+ */
 interface TransitLinkIndex {
   /** Logical switches by transit switch name. */
   readonly localSwitches: Map<string, Uuid<"Logical_Switch">>;
@@ -58,7 +66,10 @@ interface TransitLinkIndex {
   readonly peers: Map<string, Pick<LogicalSwitchPort, "_uuid">[]>;
 }
 
-/** Built once per transaction. Functions that insert such rows must update it. */
+/**
+ * Returns the index, which is built once per transaction. Functions that insert a switch or a switch port
+ * must update the index.
+ */
 const getLinkIndex = memoizeByRow((txn: NbTransaction): TransitLinkIndex => {
   const ends: TransitLinkIndex["localSwitches"] = new Map();
   for (const { _uuid, other_config } of txn.rows("Logical_Switch")) {
@@ -75,7 +86,10 @@ function findLocalSwitch(txn: NbTransaction, transitSwitch: string): LogicalSwit
   return txn.get("Logical_Switch", getLinkIndex(txn).localSwitches.get(transitSwitch) ?? "");
 }
 
-/** Returns a superset of the switch's ports that connect to the router, scanning the shorter port list. */
+/**
+ * Returns the switch ports that may connect to the router; the caller must check each one. For speed, the
+ * search starts from the switch or the router, whichever has fewer ports.
+ */
 function findCandidatePorts(
   txn: NbTransaction,
   end: LogicalSwitch,
@@ -193,8 +207,9 @@ function addSwitchPort(
 }
 
 /**
- * Sets a router port's gateway chassis to `gateways`, or to `suggested` if the port has neither gateway
- * chassis nor an HA chassis group. Clears the group, which would take precedence.
+ * Sets a router port's gateway chassis to `gateways`. If `gateways` is null and the port has neither gateway
+ * chassis nor an HA chassis group, `suggested` is used instead. Setting gateway chassis clears the HA chassis
+ * group, which would otherwise take precedence.
  */
 export function setPortGateways(
   txn: NbTransaction,

@@ -4,7 +4,7 @@ import type { DatabaseName, Schemas } from "../model/index.ts";
 import type { DatabaseEdit } from "./edit.ts";
 import { PreconditionError } from "./edit.ts";
 
-/** Limit on attempts that fail because of concurrent writes. */
+/** The maximum number of attempts to commit an edit that keeps conflicting with concurrent writes. */
 const MAX_ATTEMPTS = 100;
 /** How long to wait for the conflicting update before retrying. */
 const UPDATE_WAIT_MS = 500;
@@ -46,7 +46,8 @@ export async function commitEdit<D extends DatabaseName>(
           throw new PreconditionError(`the server rejected the transaction: ${message}`);
         lastError = message;
       }
-      // Wait for the conflicting update. None arrives if it affected only unmonitored rows.
+      // Wait until the replica receives the conflicting update. The wait times out if that update affected
+      // only unmonitored rows.
       await replica.when(() => batches > seen, { timeout: UPDATE_WAIT_MS }).catch(ignoreTimeout);
     }
   } finally {

@@ -1,16 +1,16 @@
 /**
- * An administrative change to one database. It is simulated for display and then committed. Both steps call
- * the same function on the rows that are current at the time.
+ * An administrative change to one database. The change is first simulated, so that it can be shown to the
+ * user, and then committed. Both steps run the same function, each on the rows that are current at that time.
  */
 import type { Change, OvsSchema, Transaction } from "ovsdb-client-ts";
 import { MemoryDatabase } from "ovsdb-client-ts";
 import type { DatabaseName, RowSource, Schemas } from "../model/index.ts";
 import { SCHEMAS } from "../model/index.ts";
 
-/** An edit cannot be applied, and nothing was written. The message is meant for the user. */
+/** Thrown when an edit cannot be applied. Nothing was written, and the message is meant for the user. */
 export class PreconditionError extends Error {}
 
-/** A concurrent write invalidated an edit, which can be planned again. */
+/** Thrown when a concurrent write invalidates an edit. The caller can plan the edit again. */
 export class ConflictError extends PreconditionError {}
 
 export interface DatabaseEdit<D extends DatabaseName = DatabaseName> {
@@ -18,8 +18,8 @@ export interface DatabaseEdit<D extends DatabaseName = DatabaseName> {
   /** null for an IC database. */
   readonly zone: string | null;
   /**
-   * Changes that a controller normally makes first. The caller waits briefly for them and then makes them
-   * itself, unless `prerequisiteError` is set.
+   * Adds the changes that a controller normally makes before this edit. The caller waits briefly for the
+   * controller and then makes these changes itself, unless `prerequisiteError` is set.
    */
   readonly prerequisite?: (transaction: Transaction<Schemas[D]>) => void;
   /** The error to report if the prerequisite is not met and cannot be applied by the caller. */

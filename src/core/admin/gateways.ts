@@ -11,7 +11,10 @@ interface GatewayRow<T extends string> {
   readonly chassis_name: string;
 }
 
-/** Compares existing gateway rows with the desired ones: `left` are to be deleted, `missing` inserted. */
+/**
+ * Compares the existing gateway rows with the desired gateways. In the result, `left` lists the rows to
+ * delete and `missing` lists the gateways to insert.
+ */
 export function diffGateways<T extends string>(
   now: readonly GatewayRow<T>[],
   desired: readonly GatewayPriority[],

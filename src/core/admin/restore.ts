@@ -1,10 +1,10 @@
 /**
- * Restores an IC database from a snapshot. Existing rows keep their identity, and missing rows get their
- * original UUIDs, because the tunnel keys of transit routers are tied to them.
+ * Restores an IC database from a snapshot. Existing rows keep their UUIDs. Missing rows are recreated with
+ * their original UUIDs, because the tunnel keys of transit routers depend on those UUIDs.
  *
- * IC-NB holds configuration and is restored exactly. In IC-SB, registered zones are left to their
- * controllers. Each unregistered zone is restored in a single transaction, so that it never appears
- * incomplete.
+ * IC-NB holds configuration and is restored exactly. In IC-SB, the rows of registered zones are not touched,
+ * because their controllers maintain them. Each unregistered zone is restored in a single transaction, so
+ * that it never appears incomplete.
  */
 import type {
   AnyRow,
@@ -30,7 +30,10 @@ export interface RestoreSource {
   readonly server: DatabaseSchema | null;
   /** Whether inserts can specify their UUID, which requires Open vSwitch 3.1 or later. */
   readonly keepUuids: boolean;
-  /** Describes what has ports on a transit switch or router. Returns null to allow deleting it. */
+  /**
+   * Describes what still has ports on a transit switch or router. Returns null if the switch or router can be
+   * deleted.
+   */
   readonly findUser: (name: string) => string | null;
 }
 
@@ -162,7 +165,10 @@ class Restorer {
     );
   }
 
-  /** Rows whose tunnel key is now in use are skipped. The controllers recreate them with a new key. */
+  /**
+   * Whether a row's tunnel key is now in use. Such a row is skipped, and a controller recreates it with a new
+   * key.
+   */
   #isKeyTaken(table: string, { transit_switch: transitSwitch, tunnel_key: key }: AnyRow): boolean {
     return key !== undefined && this.#usedTunnelKeys.has(tunnelKeyId(table, transitSwitch, key));
   }
@@ -185,7 +191,7 @@ class Restorer {
     this.#txn.update(table, uuid, Object.fromEntries(columns));
   }
 
-  /** Translates references with `#uuidMap`. */
+  /** Replaces snapshot UUIDs in a value with the UUIDs of the corresponding database rows. */
   #remapUuids(value: Datum): Datum {
     const one = (atom: Datum): Datum =>
       typeof atom === "string" && isUuid(atom) ? (this.#uuidMap.get(atom) ?? atom) : atom;
@@ -193,7 +199,10 @@ class Restorer {
   }
 }
 
-/** Datapath keys are globally unique. Port keys are unique per transit switch. */
+/**
+ * Returns an ID for detecting tunnel key conflicts. Datapath keys must be globally unique, and port keys must
+ * be unique per transit switch.
+ */
 function tunnelKeyId(table: string, transitSwitch: Datum | undefined, key: Datum | undefined): string {
   return JSON.stringify([table, table === "Port_Binding" ? transitSwitch : null, String(key)]);
 }

@@ -19,10 +19,16 @@ export interface TransitRouterPortSpec {
   readonly name: string;
   /** The port's addresses; null to keep the current ones. */
   readonly networks: readonly string[] | null;
-  /** Whether `networks` was allocated automatically, so that a conflict can be retried. */
+  /**
+   * Whether `networks` was allocated automatically. If so, the caller can retry with other addresses after a
+   * conflict.
+   */
   readonly isAnyNetwork: boolean;
   readonly mac: string | null;
-  /** A gateway of the attached zone; null to keep the current one, or to use `suggested` for a new port. */
+  /**
+   * A gateway chassis of the attached zone. If null, an existing port keeps its chassis and a new port uses
+   * `suggested`.
+   */
   readonly chassis: string | null;
   readonly suggested: string | null;
 }

@@ -13,6 +13,6 @@ export interface Finding {
   readonly fix: readonly Fix[];
   /** Deduplication key for a problem that is visible from several zones. Default: the zone and row UUIDs. */
   readonly key?: string;
-  /** Marks a finding that has no effect yet, and is only reported in verbose mode. */
+  /** Whether the problem has no effect yet and is therefore reported only in verbose mode. */
   readonly verboseOnly?: boolean;
 }

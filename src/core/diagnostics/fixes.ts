@@ -50,7 +50,7 @@ export function chassisSettingFix(
   options: FixOptions = {},
 ): Fix {
   const argv = ["ovs-vsctl", "set", "Open_vSwitch", ".", `external_ids:${setting}`];
-  // Always set a host: --fix runs commands without one locally.
+  // Always set a host, because --fix would otherwise run the command on the local machine.
   return { zone, argv, host: hostname || name || "the gateway", ...options };
 }
 
@@ -74,7 +74,10 @@ export function recomputeNorthdFix(zone: string): Fix {
   return { zone, argv: ["ovn-appctl", "-t", "ovn-northd", "inc-engine/recompute"], host: NORTHD_HOST };
 }
 
-/** Restarts a zone's controller. `ovn-ctl` manages both this controller and OVN's as `ovn-ic`. */
+/**
+ * Restarts a zone's controller. `ovn-ctl` uses the name `ovn-ic` for both this controller and the upstream
+ * OVN daemon.
+ */
 export function restartControllerFix(zone: string): Fix {
   const argv = ["/usr/share/ovn/scripts/ovn-ctl", "restart_ic"];
   return { zone, argv, host: "the ovn-ic host" };
@@ -178,7 +181,10 @@ export function listGatewayChassis({ view }: Pick<LoadedZone, "view">): Chassis[
     .sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-/** Assigns the zone's first gateway to a router port, or a placeholder if the zone has none. */
+/**
+ * Assigns the zone's first gateway to a router port. If the zone has no gateway, the command contains a
+ * placeholder instead.
+ */
 export function setGatewayFix(zone: LoadedZone, routerPort: RowRef | undefined): Fix {
   const [chassis] = listGatewayChassis(zone);
   const argv = ["lrp-set-gateway-chassis", routerPort?.name ?? "PORT", chassis?.name ?? "CHASSIS"];

@@ -56,7 +56,10 @@ function explainLearnedRouteRemoval(
   return findFirstRejection(offered.flatMap((route) => evaluateLearning(fleet, zone, route, true, to)));
 }
 
-/** Ignores the `controller` rule, because a pending write cannot explain a removal. */
+/**
+ * Finds the first rule that rejects the route. The `controller` rule is ignored, because a pending write
+ * cannot explain a removal.
+ */
 function findFirstRejection(
   results: readonly { readonly checks: readonly RuleResult[] }[],
 ): ChangeCause | null {

@@ -21,7 +21,7 @@ export class ChangeTracker {
   readonly #dirtyRows = new Map<string, Set<Uuid>>();
   #nameFingerprint = "";
 
-  /** @param fleet the baseline, which is not reported */
+  /** @param fleet the initial state, whose resources are not reported as changes */
   constructor(fleet: FleetState) {
     this.resetBaseline(fleet);
   }

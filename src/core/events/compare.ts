@@ -10,7 +10,10 @@ export interface ResourceChange extends Pick<Resource, "name" | "transitSwitch" 
   readonly new?: string;
 }
 
-/** Resources of one kind and zone that were all added, removed or changed. */
+/**
+ * A group of resources that have the same kind, the same zone and the same type of change (added, removed or
+ * changed).
+ */
 export interface ResourceDiff {
   readonly kind: ResourceKindName;
   readonly zone: string | null;

@@ -15,7 +15,9 @@ export interface ChangeEvent extends ResourceDiff {
   readonly resources: readonly ExplainedChange[];
 }
 
-/** Limit on the causes computed per event. Larger events are only summarized. */
+/**
+ * The maximum number of changes per event for which a cause is computed. Larger events are only summarized.
+ */
 const MAX_EXPLAINED_CHANGES = 20;
 
 export function buildChangeEvents(

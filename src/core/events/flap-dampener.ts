@@ -1,8 +1,10 @@
 /** Flap dampening as in RFC 2439: each change adds 1 to a resource's penalty, which decays exponentially. */
 
-/** Penalties at which a resource starts flapping, becomes stable again, and is dropped from the history. */
+/** A resource is flapping once its penalty exceeds this value. */
 const SUPPRESS_THRESHOLD = 4;
+/** A flapping resource is stable again once its penalty decays to this value. */
 const REUSE_THRESHOLD = 1;
+/** A resource is dropped from the history once its penalty decays below this value. */
 const EXPIRY_THRESHOLD = 0.1;
 
 export type FlapState = "steady" | "started-flapping" | "flapping";

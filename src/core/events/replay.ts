@@ -61,7 +61,7 @@ export class RecordingPlayer {
       };
     const rows = <D extends DatabaseName>(database: D, zone: number | null): RowSource<Schemas[D]> => {
       const state = this.#states.get(databaseKey({ database, zone }));
-      // The rows were loaded with this database's schema.
+      // The cast is safe because the rows were loaded with this database's schema.
       return state !== undefined && isDatabaseDump(state.dump)
         ? (state.rows as unknown as RowSource<Schemas[D]>)
         : createEmptyRowSource(database);

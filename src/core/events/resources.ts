@@ -16,14 +16,14 @@ export interface Resource {
   readonly zone: string | null;
   /** Identifies the resource within its zone and kind. */
   readonly name: string;
-  /** The mutable part. */
+  /** The part of the resource that can change while its name stays the same. */
   readonly value: string;
   readonly transitSwitch?: string;
   readonly prefix?: string;
   readonly router?: string;
 }
 
-/** `Address_Set` becomes `address set`. */
+/** Converts a table name to lower-case words. For example, `Address_Set` becomes `address set`. */
 type ToWords<T extends string> = T extends `${infer First}_${infer Rest}`
   ? `${Lowercase<First>} ${ToWords<Rest>}`
   : Lowercase<T>;
@@ -55,7 +55,10 @@ export interface ResourceKind {
   readonly table: string;
   /** Extracts the resources of a row. `zone` is null for a row of an IC database. */
   readonly toResources: (row: AnyRow, fleet: FleetState, zone: ZoneState | null) => readonly Resource[];
-  /** A child table that also affects these resources, and a lookup of the rows that refer to a child row. */
+  /**
+   * A child table whose rows also affect these resources, with a function that finds the parent rows of a
+   * child row.
+   */
   readonly children?: {
     readonly table: string;
     readonly findParents: (part: Uuid, fleet: FleetState) => Iterable<Uuid>;
@@ -73,7 +76,7 @@ function defineKind<D extends DatabaseName, T extends TableOf<D>>(
     database,
     table,
     toResources: (row, fleet, zone) => {
-      // The caller passes only rows of `table`.
+      // The cast is safe because the caller passes only rows of `table`.
       const found = extract(row as unknown as RowOf<D, T>, fleet, zone?.name ?? null);
       return found.map((resource) => ({ zone: zone?.name ?? null, ...resource }));
     },
@@ -85,7 +88,7 @@ const toNamedResource = ({ name }: { readonly name: string }) => [{ name, value:
 const toOptionResources = (options: ReadonlyMap<string, string>, prefix = "") =>
   [...options].map(([name, value]) => ({ name: `${prefix}${name}`, value }));
 
-/** Defines the kind for a zone-owned table, whose rows are one resource each. */
+/** Defines the resource kind for a table whose rows belong to zones. Each row is one resource. */
 function defineOwnedKind<T extends ZoneOwnedTable>(
   name: ResourceKindName,
   table: T,
@@ -93,7 +96,7 @@ function defineOwnedKind<T extends ZoneOwnedTable>(
 ): ResourceKind {
   return defineKind(name, "icSb", table, (row, fleet) => {
     const owned: object = row;
-    // `ZoneOwnedTable` admits only tables with an owner column, which TypeScript cannot see through `T`.
+    // Every `ZoneOwnedTable` has an owner column, but TypeScript cannot infer that for the generic type `T`.
     return [{ zone: getOwnerName(fleet, owned as ZoneOwnerColumn), ...describe(row, fleet) }];
   });
 }
@@ -103,7 +106,10 @@ function getOwnerName({ ic }: FleetState, row: ZoneOwnerColumn): string {
   return ic.icSb.Availability_Zone.get(row.availability_zone)?.name ?? "?";
 }
 
-/** Zone-owned tables for which `defineDefaultKind` would be hard to read. */
+/**
+ * Hand-written resource kinds for the zone-owned tables where `defineDefaultKind` would produce hard-to-read
+ * output.
+ */
 const CUSTOM_OWNED_KINDS: readonly ResourceKind[] = [
   {
     ...defineOwnedKind("gateway", "Gateway", ({ name, encaps }, fleet) => {
@@ -138,8 +144,9 @@ const CUSTOM_OWNED_KINDS: readonly ResourceKind[] = [
 ];
 
 /**
- * Derives a kind from the schema. The table's unique index gives a resource its name, and the other columns its
- * value. Maps are left out, and so are references, because a restored database has different UUIDs.
+ * Derives a resource kind from a table's schema. The columns of the unique index form the resource's name,
+ * and the other columns form its value. Map columns are omitted. References are omitted too, because a
+ * restored database has different UUIDs.
  */
 function defineDefaultKind(table: ZoneOwnedTable): ResourceKind {
   const { columns, indexes }: OvsSchema["tables"][string] = SCHEMAS.icSb.tables[table];
@@ -159,7 +166,7 @@ const ZONE_OWNED_KINDS = ZONE_OWNED_TABLES.map(
   (table) => CUSTOM_OWNED_KINDS.find((kind) => kind.table === table) ?? defineDefaultKind(table),
 );
 
-/** Ordered so that causes are reported before their effects. */
+/** All resource kinds, ordered so that causes are reported before their effects. */
 export const RESOURCE_KINDS: readonly ResourceKind[] = [
   defineKind("option", "nb", "NB_Global", ({ options }) => toOptionResources(options)),
   defineKind("router option", "nb", "Logical_Router", ({ name: router, options }) =>

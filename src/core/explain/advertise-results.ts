@@ -35,7 +35,10 @@ export interface AdvertiseResult {
   readonly advertised: RowRef | null;
 }
 
-/** A result with its actual or hypothetical IC-SB row; `route` is null if no row can be built. */
+/**
+ * An advertising result together with its IC-SB row, or with the row that would be written if the route were
+ * advertised. `route` is null if no such row can be built.
+ */
 export interface AdvertisedCandidate {
   readonly advertisement: AdvertiseResult;
   readonly route: Route | null;
@@ -53,7 +56,8 @@ export function evaluateAdvertising(
 ): AdvertisedCandidate[] {
   const { routeByNetwork, routeByZone } = fleet.ic.icSbIndexes;
   const { view, row } = zone;
-  // The routes of a renamed zone, or of one with a duplicate name, belong to a different row.
+  // If the zone was renamed or its name is a duplicate, its routes can belong to a different
+  // Availability_Zone row, so look under both rows.
   const owners = [...new Set([view?.zone, row?._uuid])].flatMap((owner) => owner ?? []);
   const rows =
     network === null
@@ -111,7 +115,10 @@ function createSourcelessResult(
   return { advertisement, route };
 }
 
-/** Evaluates canonical prefixes of a router on each of its transit switches. */
+/**
+ * Evaluates the advertising rules for a router's prefixes on each of its transit switches. The prefixes must
+ * be in canonical form.
+ */
 function evaluateRouterAdvertising(
   zone: ZoneState,
   view: ZoneView,
@@ -180,7 +187,10 @@ function createRejectedResult(
   return { advertisement, route: null };
 }
 
-/** Rejects the network of a transit port. It is directly connected in every zone and is never advertised. */
+/**
+ * Builds the rejection for the network of a transit port. That network is directly connected in every zone,
+ * so it is never advertised.
+ */
 function evaluateTransitNetwork(
   zone: ZoneState,
   view: ZoneView,

@@ -87,9 +87,9 @@ function rankConnectedRoutes(view: ZoneView, router: LogicalRouter, network: str
     }));
 }
 
-/** Releases before 25.03 have no dynamic routes. */
+/** The rank of each kind of route; a higher rank wins. Releases before 25.03 have no dynamic routes. */
 const [RANK_CONNECTED, RANK_STATIC, RANK_DYNAMIC] = [6, 4, 2];
-/** For routes with options:override-connected, since 26.09. */
+/** The ranks of routes that have options:override-connected, which was added in 26.09. */
 const [RANK_OVERRIDING_STATIC, RANK_OVERRIDING_CONNECTED] = [10, 8];
 
 function rankStaticRoutes(

@@ -4,7 +4,8 @@ import type { FailedRule } from "./rule-results.ts";
 import { listFailedRules } from "./rule-results.ts";
 
 /**
- * Returns the first failed rule if an option rejects the route on every path, so that waiting cannot help.
+ * Returns the first failed rule if an option rejects the route on every path. In that case, waiting for the
+ * route is pointless.
  */
 export function findBlockingOption({ verdict, paths }: RouteExplanation): FailedRule | null {
   if (verdict !== "rejected") return null;

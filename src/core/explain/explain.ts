@@ -92,7 +92,8 @@ export function explainRoute(
         ? []
         : [...fleet.zones.values()].flatMap((zone) => evaluateAdvertising(fleet, zone, network));
     const paths = buildRoutePaths(fleet, offers, query);
-    // An address resolves to its longest matching prefix, so no subnet can override it.
+    // Skip the search for more specific routes if the query is an address, because an address already
+    // resolves to its longest matching prefix.
     const parts =
       network === null || parseAddress(text) !== null
         ? new Set<string>()
@@ -118,8 +119,8 @@ export function explainRoute(
 export type RouteSummary = Pick<RouteExplanation, "query" | "verdict" | "paths">;
 
 /**
- * Summarizes all networks of a router on one transit switch. Calling `explainRoute` for each would take
- * quadratic time.
+ * Summarizes the propagation of every network that a router has on one transit switch. Calling `explainRoute`
+ * for each network would take quadratic time.
  */
 export function summarizeRoutes(fleet: FleetState, from: RouterSelector, over: string): RouteSummary[] {
   const zone = fleet.zones.get(from.zone);

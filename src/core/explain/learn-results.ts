@@ -17,7 +17,10 @@ import type { RuleResult } from "./rule-results.ts";
 import { buildRuleResults, evaluateControllerRule, listFailedRules } from "./rule-results.ts";
 import { listTransitLinks } from "./transit-links.ts";
 
-/** `not-reached`: the route is not advertised. `unknown`: the zone's databases are unavailable. */
+/**
+ * Whether a router learns a route. `not-reached` means that the route is not advertised, and `unknown` means
+ * that the zone's databases are unavailable.
+ */
 export type LearnState = "learned" | "rejected" | "not-reached" | "unknown";
 
 /** The evaluation of the learning rules for one route at one router. */

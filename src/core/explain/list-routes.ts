@@ -19,11 +19,13 @@ export interface ListedRoute {
   readonly router: string | null;
   readonly state: RouteState;
   readonly prefix: string;
-  /** The next hop in IC-SB, or the one that the route would have there. null if unknown. */
+  /**
+   * The next hop in IC-SB, or the next hop that the route would have if it were advertised; null if unknown.
+   */
   readonly nexthop: string | null;
   readonly origin: string | null;
   readonly transitSwitch: string;
-  /** The zone that advertises it. */
+  /** The zone that advertises the route. */
   readonly from: string;
   /** Why the route is filtered, pending or about to be removed. */
   readonly reason?: string;

@@ -10,7 +10,7 @@ export interface NorthdRelease {
   readonly certain: boolean;
 }
 
-/** The first NB schema version of each release that changed route selection. */
+/** The OVN releases that changed route selection, each with the first NB schema version of that release. */
 const RELEASE_BY_SCHEMA: readonly (readonly [schema: string, release: string])[] = [
   ["7.19", "26.09"],
   ["7.11", "25.03"],

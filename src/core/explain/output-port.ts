@@ -4,8 +4,8 @@ import { parseNexthop, parsePrefix, prefixContains } from "../net/prefix.ts";
 import type { LogicalRouter, LogicalRouterPort, LogicalRouterStaticRoute } from "../schema/nb.ts";
 
 /**
- * Finds a static route's output port. Returns undefined if no port fits or its BFD session is down;
- * ovn-northd ignores such routes.
+ * Finds a static route's output port. Returns undefined if no port matches or the route's BFD session is
+ * down, in which case ovn-northd ignores the route.
  */
 export function findOutputPort(
   view: ZoneView,

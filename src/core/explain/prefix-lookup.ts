@@ -8,7 +8,7 @@ import type { FleetState } from "../state/fleet-state.ts";
 /** A known prefix that contains the queried prefix or is contained in it. */
 export interface NearbyPrefix {
   readonly prefix: string;
-  /** Relative to the queried prefix. */
+  /** How this prefix relates to the queried prefix. */
   readonly relation: "less-specific" | "more-specific";
 }
 
@@ -21,7 +21,9 @@ export function resolveQueryNetwork(networks: LazyNetworks, text: string): strin
   return address === null ? networkKey(text) : (findCoveringPrefixes(networks(), address)[0] ?? null);
 }
 
-/** Limit per relation. */
+/**
+ * The maximum number of less specific prefixes to report. The same limit applies to more specific prefixes.
+ */
 const MAX_NEARBY_PREFIXES = 3;
 
 /** Finds less specific and more specific prefixes, closest first. */
@@ -51,7 +53,7 @@ function findCoveringPrefixes(networks: readonly Prefix[], inner: Address | Pref
     .map(formatPrefix);
 }
 
-/** Computes on demand all networks that are or could be advertised. */
+/** A function that computes all networks that are advertised or could be advertised. */
 export type LazyNetworks = () => readonly Prefix[];
 
 const networkCache = new WeakMap<FleetState, readonly Prefix[]>();

@@ -9,14 +9,18 @@ import { evaluateLearning } from "./learn-results.ts";
 export interface RoutePropagation {
   readonly advertisement: AdvertiseResult;
   readonly transitSwitch: string;
-  /** The actual or hypothetical IC-SB row; null if no row can be built. */
+  /**
+   * The route's IC-SB row, or the row that would be written if it were advertised; null if no such row can be
+   * built.
+   */
   readonly route: Route | null;
-  /** Covers only zones whose databases are available. */
+  /** The result at each router, in the zones whose databases are available. */
   readonly learnResults: readonly LearnResult[];
 }
 
 /**
- * Yields the propagation of every route. Consume it inside `withMemoization`, because routes share most work.
+ * Yields the propagation of every route. Iterate inside `withMemoization`, because most intermediate results
+ * are the same for many routes.
  */
 export function* listRoutePropagations(fleet: FleetState): Generator<RoutePropagation> {
   const zones = [...fleet.zones.values()];

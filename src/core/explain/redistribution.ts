@@ -33,7 +33,10 @@ export function findRedistribution(
   return { token, ports: ports.map(({ name }) => name).sort() };
 }
 
-/** ovn-northd treats an unknown origin as static. */
+/**
+ * Maps a route's origin to its `dynamic-routing-redistribute` value. Like ovn-northd, it treats an unknown
+ * origin as static.
+ */
 function getRedistributeToken(origin: string | undefined, release: string): Redistribution["token"] {
   if (origin === "connected") return "connected";
   return origin === "connected-dynamic" && release >= "26.09" ? "hub-spoke" : "static";

@@ -1,4 +1,4 @@
-/** Suggests fixes for route rejections that a single column change can resolve. */
+/** Suggests a fix for a rejected route if changing a single column is enough. */
 
 import { quoteCtlValue, undrainFix, uniqueNameOrUuid } from "../diagnostics/fixes.ts";
 import type { DecidingRow, ZoneView } from "../model/index.ts";
@@ -52,7 +52,7 @@ const FIXES_BY_REASON: Readonly<
   "allow-list": ({ option: name, value }, prefix) =>
     optionChange(name, [...splitEntries(value), formatPrefix(clearHostBits(prefix))].join()),
   "prefix-too-short": ({ option: name }, prefix) => optionChange(name, String(prefix.length)),
-  // Allow one more, in case the route is not advertised yet.
+  // Set the limit one above the current count, in case this route is not advertised yet.
   "too-many-routes": ({ option: name }, _, routes) => optionChange(name, String(routes + 1)),
 };
 
@@ -60,7 +60,10 @@ function enableOption({ option: name }: OptionDecision): ColumnChange {
   return optionChange(name, "true");
 }
 
-/** Sets the option to false, because removing it would fall back to the router's or zone's value. */
+/**
+ * Disables an option. A Boolean option is set to false, because if it were removed, the value of the router
+ * or zone would apply instead.
+ */
 function disableOption({ option: name }: OptionDecision): ColumnChange {
   return optionChange(name, name === "ic-route-filter-tag" ? null : "false");
 }

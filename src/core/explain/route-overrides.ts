@@ -16,7 +16,8 @@ export interface RouteOverride {
 }
 
 /**
- * A network with more subnets is an aggregate such as 10.0.0.0/8, where more specific routes are expected.
+ * The maximum number of subnets to report. A network with more subnets is assumed to be an aggregate such as
+ * 10.0.0.0/8, for which more specific routes are expected.
  */
 const MAX_SUBNETS = 20;
 

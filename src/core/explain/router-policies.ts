@@ -9,7 +9,7 @@ interface PolicyScope {
   /** Destination prefixes; null for any destination. */
   readonly to: readonly Prefix[] | null;
   readonly family: 4 | 6 | null;
-  /** Whether the match has further conditions. */
+  /** Whether the match has conditions other than the destination and the address family. */
   readonly isNarrow: boolean;
 }
 
@@ -58,7 +58,7 @@ function divertsTraffic({ action, nexthop, nexthops }: LogicalRouterPolicy, rout
   );
 }
 
-/** Parses a match (ovn-sb(5), Logical_Flow) that is a simple conjunction. Returns null for any other. */
+/** Parses a match expression (ovn-sb(5), Logical_Flow). Returns null unless it is a simple conjunction. */
 function parsePolicyScope(view: ZoneView, match: string): PolicyScope | null {
   let scope: PolicyScope = { to: null, family: null, isNarrow: false };
   for (const text of match.split("&&")) {

@@ -11,7 +11,7 @@ export interface RuleResult {
   /** Rule name, unique within one evaluation. */
   readonly rule: string;
   readonly state: "passed" | "rejected" | "not-reached";
-  /** Why the rule rejects the route or, if it is not reached, why it would. */
+  /** Why the rule rejects the route. For a rule that was not reached, why it would reject the route. */
   readonly reason?: ReasonCode;
   /** The row, and possibly the option, that caused the rejection. */
   readonly decidedBy?: DecidingRow;
@@ -26,7 +26,10 @@ const internedResults = {
   "not-reached": new Map<string, RuleResult>(),
 };
 
-/** Results of rules that passed are shared, because a large route table produces millions of them. */
+/**
+ * Returns a shared result object for a rule that does not reject the route. Sharing saves memory, because a
+ * large route table produces millions of identical results.
+ */
 function internRuleResult(rule: string, state: keyof typeof internedResults): RuleResult {
   const known = internedResults[state].get(rule);
   if (known !== undefined) return known;
@@ -84,7 +87,10 @@ export function listFailedRules(checks: readonly RuleResult[]): FailedRule[] {
   return checks.filter(isFailedRule);
 }
 
-/** Finds the rule that still fails after the first failure is fixed. One fix can satisfy several rules. */
+/**
+ * Finds the next rule that would still fail once the first failure is fixed. Rules that the same fix
+ * satisfies are skipped.
+ */
 export function findNextFailedRule(checks: readonly RuleResult[], first: FailedRule): FailedRule | undefined {
   const { fix } = first;
   const isFixed = (stop: FailedRule) =>

@@ -41,7 +41,7 @@ const LARGE_TABLES = { icSb: "Route", nb: "Logical_Router_Static_Route" } as con
 
 const DISTINCT_PREFIXES: RowSelection = { columns: ["ip_prefix"], distinct: true };
 
-/** The first pass, for `collectStoredPrefixes`. */
+/** The tables to read in the first pass, whose result is passed to `collectStoredPrefixes`. */
 export const PREFIX_TABLES: TableSelection = {
   icNb: {},
   icSb: { [LARGE_TABLES.icSb]: DISTINCT_PREFIXES },
@@ -58,7 +58,10 @@ export function collectStoredPrefixes(dumps: FleetDumps): ReadonlySet<string> {
   return texts;
 }
 
-/** Above this number of selects, reading the whole table is faster. */
+/**
+ * The maximum number of `select` operations for individual prefixes. Beyond that, reading the whole table is
+ * faster.
+ */
 const MAX_PREFIX_SELECTS = 50;
 
 /**

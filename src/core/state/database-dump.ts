@@ -68,7 +68,10 @@ export interface DumpOptions {
   readonly tls?: TlsOptions;
   /** Timeout of each request, in milliseconds. Default 30,000. */
   readonly timeout?: number;
-  /** The tables and columns to read. Default: all that this package uses, and the status of each server. */
+  /**
+   * The tables and columns to read. By default, all tables that this package uses are read, and the status of
+   * each server is probed.
+   */
   readonly selection?: DatabaseSelection;
   /** Maximum size of a reply, in bytes. Default 128 MiB. */
   readonly maxMessageSize?: number;
@@ -80,7 +83,7 @@ const REQUEST_TIMEOUT_MS = 30_000;
  * the client's default of one second, which is too short for a TLS handshake with a busy server.
  */
 const PROBE_TIMEOUT_MS = 5000;
-/** Enough for a table of 400,000 routes. */
+/** The default limit on the size of a reply, which is large enough for a table of 400,000 routes. */
 const MAX_MESSAGE_BYTES = 128 * 1024 * 1024;
 
 /**
@@ -187,7 +190,10 @@ function extractRows(reply: JsonValue, index: number, table: string): readonly J
   throw new ProtocolError(`cannot read table ${table}${details}`);
 }
 
-/** Adds a placeholder UUID to a result of a `distinct` selection, so that it can be loaded as a row. */
+/**
+ * Adds a placeholder UUID to a row that has none. The results of a `distinct` selection have no UUID, but
+ * need one to be loaded as rows.
+ */
 function withSyntheticUuid(row: JsonValue, index: number): JsonValue {
   if (!isJsonObject(row) || Object.hasOwn(row, "_uuid")) return row;
   return { _uuid: ["uuid", `00000000-0000-0000-0000-${String(index).padStart(12, "0")}`], ...row };

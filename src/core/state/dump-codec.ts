@@ -13,8 +13,7 @@ import type {
 } from "./probe-servers.ts";
 
 /**
- * A snapshot or recording file is invalid or cannot be read.
- *
+ * Thrown when a snapshot or recording file is invalid or cannot be read.
  * @example if (error instanceof SnapshotError) console.error(error.message);
  */
 export class SnapshotError extends Error {}

@@ -1,6 +1,6 @@
 /**
- * Monitors all databases, provides the current `FleetState` and reports changed rows. A disconnected database
- * keeps its rows and reports the differences after it reconnects.
+ * Monitors all databases, provides the current `FleetState` and reports changed rows. While a database is
+ * disconnected, its last known rows are kept, and the differences are reported after reconnecting.
  */
 import type {
   JsonObject,
@@ -34,7 +34,7 @@ export type ChangedRowIds = ReadonlyMap<string, ReadonlySet<Uuid>>;
 
 type Client<D extends DatabaseName> = OvsdbClient<Schemas[D]>;
 
-/** The clients to monitor with. The caller connects and closes them. */
+/** The OVSDB clients that the monitor uses. The caller connects and closes them. */
 export interface FleetClients {
   readonly icNb: Client<"icNb">;
   readonly icSb: Client<"icSb">;
@@ -57,7 +57,7 @@ export interface FleetMonitorListener {
 
 export class FleetMonitor {
   readonly databases: readonly MonitoredDatabase[];
-  /** Configured zone names; null to use NB_Global.name. */
+  /** The configured name of each zone. A null entry means that the zone is named by NB_Global.name. */
   readonly zones: readonly (string | null)[];
 
   /** @param selection the tables to monitor; defaults to all supported tables */
@@ -150,7 +150,7 @@ export class MonitoredDatabase implements DatabaseId {
     return this.#client?.session.lastError?.message ?? "no response yet";
   }
 
-  /** The dump's metadata. Use `rows` for the contents. */
+  /** The database as a dump without rows. Use `rows` for the contents. */
   get dumpResult(): DumpResult {
     const { database, unavailableReason: trouble } = this;
     const remote = this.#client?.session.remote ?? null;
@@ -176,7 +176,7 @@ export class MonitoredDatabase implements DatabaseId {
     const [client, replica] = [this.#client, this.#replica];
     if (client === null || replica === null || !this.#wasLoaded) return createEmptyRowSource(database);
     return {
-      // The replica was created from this database's schema.
+      // The cast is safe because the replica was created from this database's schema.
       table: (name) => (replica as unknown as RowSource<Schemas[D]>).table(name),
       get serverSchema() {
         return client.serverSchema;
@@ -229,7 +229,7 @@ export function buildTableRequests<S extends OvsSchema>(
     const columns = wanted === true || !("columns" in wanted) ? wanted : wanted.columns;
     return [name, columns === true ? {} : { columns }];
   });
-  // The table and column names come from `schema`.
+  // The cast is safe because the table and column names come from `schema`.
   return Object.fromEntries(requests) as TableRequests<S>;
 }
 

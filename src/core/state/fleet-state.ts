@@ -30,7 +30,7 @@ export interface ZoneState {
   readonly dumps: ZoneDumps | null;
   /** @internal The rows of the zone's databases. */
   readonly rows: FleetRows["zones"][number] | null;
-  /** @internal The controller's view; null unless all four databases were read. */
+  /** @internal The databases as the zone's controller sees them; null unless all four were read. */
   readonly view: ZoneView | null;
 }
 
@@ -50,7 +50,7 @@ export function getTable(rows: AnyRowSource, name: string): ReplicaTable {
   return (rows as RowSource<OvsSchema>).table(name);
 }
 
-/** The schema of an unreachable database, which appears empty. */
+/** The schema used for an unreachable database. It has no tables, so the database appears empty. */
 const EMPTY_SCHEMA: DatabaseSchema = { name: "", version: "", tables: new Map() };
 
 /**
@@ -60,7 +60,10 @@ const EMPTY_SCHEMA: DatabaseSchema = { name: "", version: "", tables: new Map() 
  * @example const fleet = new FleetState((await readSnapshot(await readFile(file))).dumps);
  */
 export class FleetState {
-  /** The dumps without their rows: the remote, time and schema of each, or the reason why it failed. */
+  /**
+   * The dumps without their rows. Each entry has the remote, time and schema of the dump, or the reason why
+   * the database could not be read.
+   */
   readonly dumps: FleetDumps;
   /** @internal */
   readonly rows: FleetRows;
@@ -128,7 +131,10 @@ export class FleetState {
 /** Display name of a zone that has neither an NB_Global.name nor a configured name. */
 export const UNNAMED_ZONE = "(no name)";
 
-/** Returns the first non-empty name that is not taken, or else adds a numeric suffix. */
+/**
+ * Returns the first non-empty name that is not taken. If there is no such name, makes a unique name by adding
+ * a numeric suffix.
+ */
 function pickUniqueName(
   names: readonly (string | null | undefined)[],
   taken: ReadonlyMap<string, unknown>,
@@ -152,7 +158,7 @@ function loadRowSource<D extends DatabaseName>(database: D, dumpResult: DumpResu
     : createEmptyRowSource(database);
 }
 
-/** Creates the rows of an unreachable database. */
+/** Creates an empty set of tables to stand in for an unreachable database. */
 export function createEmptyRowSource<D extends DatabaseName>(database: D): RowSource<Schemas[D]> {
   return new MemoryDatabase<Schemas[D]>(SCHEMAS[database], EMPTY_SCHEMA);
 }
@@ -183,7 +189,10 @@ export function* iterateDumps({
     for (const dumpResult of [nb, sb]) if (isDatabaseDump(dumpResult)) yield [name, dumpResult];
 }
 
-/** Runs `work` with values derived from rows memoized in every zone. The rows must not change meanwhile. */
+/**
+ * Runs `work` with memoization enabled in every zone, so that values derived from rows are computed only
+ * once. The rows must not change while `work` runs.
+ */
 export function withMemoization<R>({ zones }: FleetState, work: () => R): R {
   return [...zones.values()].reduce(
     (inner, { view }) => (view === null ? inner : () => view.passCache.run(inner)),

@@ -19,7 +19,10 @@ export type ServerState = {
   readonly model: string;
   readonly leader: boolean;
   readonly connected: boolean;
-  /** The cluster ID, the server ID and the index of the last log entry; null if not clustered. */
+  /**
+   * The cluster ID. Like the server ID and the index of the last log entry, it is null unless the database is
+   * clustered.
+   */
   readonly cid: string | null;
   readonly sid: string | null;
   readonly index: number | null;
@@ -60,7 +63,7 @@ export type ProbeReport = {
   /** The highest log index at the start of the probe. Lagging servers were given time to reach it. */
   readonly index: number | null;
   readonly files: readonly CertificateFile[];
-  /** Whether server certificates were not verified (`--ca-cert=none`). */
+  /** Whether verification of server certificates was disabled (`--ca-cert=none`). */
   readonly unverified: boolean;
 };
 
@@ -137,7 +140,7 @@ async function openProbe(database: string, remote: string, options: ProbeOptions
   const { tls = {}, timeout } = options;
   const certificates = fetchPeerCertificates(remote, { tls, signal: AbortSignal.timeout(timeout) }).then(
     (chain) => chain.map(describeCertificate),
-    // The OVSDB connection below reports the error.
+    // Ignore the error here, because the OVSDB connection below fails in the same way and reports it.
     () => [],
   );
   try {

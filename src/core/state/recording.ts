@@ -28,7 +28,8 @@ export interface RecordingEntry {
   readonly at: string;
   readonly where: DatabaseId;
   /**
-   * The full contents or the read error. Written at the start and when the database first becomes readable.
+   * The full contents of the database, or the error that prevented reading it. Written when the recording
+   * starts and when the database first becomes readable.
    */
   readonly dump?: DumpResult;
   readonly rows?: ChangedRows;
@@ -37,7 +38,7 @@ export interface RecordingEntry {
 export interface Recording {
   /** Start time: ISO 8601, UTC. */
   readonly timestamp: string;
-  /** Configured zone names; null to use NB_Global.name. */
+  /** The configured name of each zone. A null entry means that the zone is named by NB_Global.name. */
   readonly zones: readonly (string | null)[];
   /** Time of the last line. */
   readonly end: string;
@@ -62,12 +63,12 @@ export function encodeRowsEntry(at: string, monitored: MonitoredDatabase, touche
   return `${stringifyJson({ at, database, zone, rows: Object.fromEntries(rows) })}\n`;
 }
 
-/** Encodes a line that extends the recording to `at` without a change. */
+/** Encodes a heartbeat line, which records that nothing changed until the time `at`. */
 export function encodeHeartbeatEntry(at: string): string {
   return `${stringifyJson({ at })}\n`;
 }
 
-/** Enough compressed bytes to contain the header. */
+/** The number of compressed bytes to read from the start of a file to be sure of getting the header. */
 const HEADER_PROBE_BYTES = 4096;
 
 /** Detects a recording by decompressing only the start of the file. */
@@ -140,7 +141,7 @@ function findLastTimestamp(text: Buffer): string | null {
   return at ?? null;
 }
 
-/** Returns null for a heartbeat. */
+/** Decodes one line of a recording. Returns null for a heartbeat line. */
 function decodeEntry(line: JsonValue, zones: number): RecordingEntry | null {
   const { at, database: name, zone, dump, rows } = isJsonObject(line) ? line : {};
   if (typeof at === "string" && name === undefined) return null;

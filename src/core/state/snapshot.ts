@@ -21,7 +21,10 @@ const VERSION = 1;
 /** Limit on the decompressed size, to bound memory use. */
 export const MAX_SNAPSHOT_BYTES = 1024 * 1024 * 1024;
 
-/** Additional text by name, such as the doctor report, versions and controller status. */
+/**
+ * Text reports that are stored in a snapshot, keyed by name. Examples are the doctor report, the versions and
+ * the controller status.
+ */
 export type SnapshotReports = ReadonlyMap<string, string>;
 
 /** Encodes a snapshot and returns the contents of the file. */

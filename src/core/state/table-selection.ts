@@ -18,7 +18,7 @@ export type DatabaseSelection = Readonly<Record<string, true | readonly string[]
 /** The selection for each database. */
 export type TableSelection = Readonly<Record<DatabaseName, DatabaseSelection>>;
 
-/** Expands the short forms of a table entry. */
+/** Converts a table's selection to a `RowSelection` if it is given as `true` or as a list of columns. */
 export function toRowSelection(wanted: DatabaseSelection[string]): RowSelection {
   return wanted !== true && "columns" in wanted ? wanted : { columns: wanted };
 }

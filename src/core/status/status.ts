@@ -42,7 +42,10 @@ export const STATUS_STAGES = [
 /** A stage that `computeStatus` evaluates for each zone. */
 export type StatusStage = (typeof STATUS_STAGES)[number];
 
-/** `off`: disabled by configuration. `unknown`: a required database is unavailable. */
+/**
+ * The state of a stage. `off` means that the configuration disables the stage, and `unknown` means that a
+ * required database is unavailable.
+ */
 export type StageState = "ok" | "failed" | "off" | "unknown";
 
 /** The result of one stage for one zone. */
@@ -62,7 +65,7 @@ export interface ZoneStatus {
   readonly zone: string;
   /** The state of the stage that `findDecisiveStage` returns. */
   readonly state: StageState;
-  /** Omits the `controller` stage if the schemas have no nb_ic_cfg. */
+  /** The result of each stage. The `controller` stage is omitted if the schemas have no nb_ic_cfg. */
   readonly steps: readonly StageResult[];
 }
 
@@ -84,7 +87,10 @@ export interface FleetStatus {
   readonly unreachable: readonly UnreachableDatabase[];
 }
 
-/** Whether `withPortDetailTables` is needed: a loaded zone has no port in IC-SB, or IC-NB was replaced. */
+/**
+ * Whether the tables of `withPortDetailTables` must be read. They are needed if a loaded zone has no port in
+ * IC-SB, or if IC-NB was replaced.
+ */
 export function requiresPortDetails(fleet: FleetState): boolean {
   const isElsewhere = (view: ZoneView) => isDatabaseDump(fleet.dumps.icNb) && isIcNbReplaced(view);
   return [...fleet.zones.values()].some(
@@ -101,7 +107,10 @@ export interface StatusOptions {
   readonly counted?: boolean;
 }
 
-/** Returns the stage that determines a zone's state: the first `failed`, else `unknown`, else `off`. */
+/**
+ * Returns the stage that determines a zone's state. This is the first `failed` stage or, if there is none,
+ * the first `unknown` stage, and otherwise the first `off` stage.
+ */
 export function findDecisiveStage(steps: readonly StageResult[]): StageResult | undefined {
   for (const state of ["failed", "unknown", "off"] as const) {
     const found = steps.find((step) => step.state === state);
@@ -117,8 +126,8 @@ export function findDecisiveStage(steps: readonly StageResult[]): StageResult | 
  */
 export function computeStatus(fleet: FleetState, { pings, counted = true }: StatusOptions = {}): FleetStatus {
   const { icNb, icSb } = fleet.ic;
-  // Without nb_ic_cfg the controller stage is skipped. The zone lock would also show whether a controller
-  // runs, but testing a free lock acquires it.
+  // The controller stage is skipped if the schemas have no nb_ic_cfg. The zone lock would also show whether a
+  // controller is running, but a lock cannot be tested without acquiring it when it is free.
   const hasNumbers = !isDatabaseDump(fleet.dumps.icNb) || fleet.ic.supports(SEQUENCE_NUMBERS_FEATURE);
   const stages = STATUS_STAGES.filter((stage) => hasNumbers || stage !== "controller");
   const zones = [...fleet.zones.values()].map((zone): ZoneStatus => {
@@ -246,7 +255,7 @@ function checkGateways(fleet: FleetState, { row, view }: RegisteredZone): StageO
       fix: ["ovs-vsctl", "set", "open_vswitch", ".", "external_ids:ovn-is-interconn=true"],
     });
   const addressesOf = ({ encaps }: Gateway) => encaps.flatMap((uuid) => icSb.Encap.get(uuid)?.ip ?? []);
-  // Only a zone in strict mode rejects the loopback addresses of other zones' gateways.
+  // A loopback address on a gateway is usable unless another zone is in strict mode.
   const acceptsLoopback = [...fleet.zones.values()].every(
     (other) => other.row?._uuid === row._uuid || other.view === null || !isStrict(other.view),
   );
@@ -290,7 +299,10 @@ function checkPorts(fleet: FleetState, zone: RegisteredZone): StageOutcome {
   });
 }
 
-/** A zone without ports fails only if it has configured one. Otherwise it has just not been attached. */
+/**
+ * Checks a zone that has no ports in IC-SB. The stage fails only if the zone has a port configured. Otherwise
+ * the zone is simply not attached yet.
+ */
 function checkZoneWithoutPort({ ic }: FleetState, { row, view }: RegisteredZone): StageOutcome {
   const text = "no port on a transit switch or router";
   if (view === null) return unknown(`${text} (cannot read the zone's configuration)`);
@@ -362,7 +374,8 @@ function checkLearnedRoutes(fleet: FleetState, zone: RegisteredZone, counted: bo
   const { view } = zone;
   if (view === null) return unknown("cannot read the zone's databases");
   let learned = 0;
-  // `STATUS_TABLES` reads only the options column. Only learned routes have options:origin.
+  // `STATUS_TABLES` reads only the options column, so learned routes are also recognized by options:origin,
+  // which no other route has.
   for (const route of view.nb.Logical_Router_Static_Route)
     if (isLearnedRoute(route) || route.options.has("origin")) learned++;
   if (learned > 0)

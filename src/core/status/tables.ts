@@ -7,7 +7,10 @@ const selectDisabledRows = (...columns: readonly string[]): RowSelection => ({
   where: { column: "enabled", values: [false] },
 });
 
-/** The tables for a status with route counts. This can read 100,000 routes. */
+/**
+ * The tables needed to compute the status with route counts. In a large deployment, this selection reads
+ * 100,000 routes.
+ */
 export const COUNTED_STATUS_TABLES: TableSelection = {
   icNb: { IC_NB_Global: true, Transit_Switch: ["name"], Transit_Router: ["name"] },
   icSb: {
@@ -49,8 +52,9 @@ export const STATUS_TABLES: TableSelection = {
 };
 
 /**
- * Adds the tables that show whether a zone without IC ports has configured any, and whether IC-NB was
- * replaced. They can be large, so read them only if `requiresPortDetails` returns true.
+ * Extends a selection with the tables needed for two checks: whether a zone that has no ports in IC-SB has
+ * any ports configured, and whether IC-NB was replaced. These tables can be large, so read them only if
+ * `requiresPortDetails` returns true.
  */
 export function withPortDetailTables(selection: TableSelection): TableSelection {
   const port = ["name", "chassis"];

@@ -5,7 +5,7 @@ import { networkKey } from "../model/index.ts";
 import { configLag } from "./config-lag.ts";
 
 export interface WaitResult {
-  /** `unknown`: a required database is unavailable. */
+  /** Whether the condition is met. The state is `unknown` if a required database is unavailable. */
   readonly state: "reached" | "missing" | "unknown";
   /** Describes the current state. */
   readonly text: string;
@@ -108,7 +108,8 @@ export function portBoundCondition({ icSb }: IcClients, port: string): WaitCondi
   return createWaitCondition(`port ${port}`, [[icSb, south]], () => {
     const [row] = south.table("Port_Binding");
     if (row === undefined) return missingResult(`port ${port} not found in IC-SB`);
-    // Transit router ports have no gateway. The zone that has the port's chassis creates the row.
+    // Transit router ports have no gateway to wait for. It is enough that the row exists, because it is
+    // created by the zone that contains the port's chassis.
     if (row.type === "transit-router-port")
       return reachedResult(`transit router port ${port} is registered by its zone`);
     return row.gateway === ""

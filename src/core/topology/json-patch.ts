@@ -76,7 +76,10 @@ function isRecord(value: unknown): value is JsonRecord {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** Properties are defined instead of assigned, because assigning `__proto__` would change the prototype. */
+/**
+ * Used to define properties instead of assigning them, because assigning to `__proto__` would change the
+ * object's prototype.
+ */
 const PROPERTY_DESCRIPTOR = { configurable: true, enumerable: true, writable: true };
 
 /**

@@ -1,9 +1,10 @@
 /**
  * Orders a matrix so that similar rows and columns are adjacent. Uses the barycenter heuristic from layered
- * graph drawing: sort each axis in turn by the mean position of its marks, until the order is stable.
+ * graph drawing: rows and columns are sorted alternately by the mean position of their marks (non-empty
+ * cells), until the order is stable.
  */
 
-/** Stops inputs that oscillate. Most converge in a few rounds. */
+/** The maximum number of sorting rounds. Most inputs converge in a few rounds, but some oscillate forever. */
 const MAX_ROUNDS = 12;
 
 export interface MatrixOrder {

@@ -37,7 +37,7 @@ export interface TopologyPort extends TopologyElement {
   readonly zone: string;
   /** The attached router's name, or its UUID if the zone's databases are unavailable. */
   readonly router: string | null;
-  /** The peer port on that router. */
+  /** The router port that is connected to this port. */
   readonly routerPort: string | null;
   readonly mac: string | null;
   /** @example ["169.254.100.1/24"] */
@@ -75,7 +75,7 @@ export interface TransitRoute {
   readonly state: RouteState;
   /** Index into `Topology.ruleChains`; null if the zone's databases are unavailable. */
   readonly ruleChain: number | null;
-  /** Covers only zones whose databases are available. */
+  /** The results at the receiving routers, in the zones whose databases are available. */
   readonly outcomes: readonly LearnOutcome[];
   readonly change?: TopologyChangeKind;
 }
@@ -115,7 +115,10 @@ export type { DoctorProblem, ResourceDiff, RouteState, RuleResult, StageResult, 
 export interface ActivityEntry {
   /** ISO 8601, UTC. */
   readonly at: string;
-  /** `committed`: written by this controller. `changed`: observed in a database, from any client. */
+  /**
+   * `committed` marks a change that this controller wrote. `changed` marks a change that was observed in a
+   * database and may come from any client.
+   */
   readonly kind: "committed" | "changed";
   readonly text: string;
   /** The cause; empty if unknown. */

@@ -51,7 +51,7 @@ function mergeElements<T extends HasChange>(
     const isSame = JSON.stringify(getSignature(former)) === JSON.stringify(getSignature(element));
     return isSame ? element : { ...element, change: "changed" };
   });
-  // Removed elements lose their problems, because the indexes refer to the earlier topology.
+  // Problems are cleared from removed elements, because their indexes refer to the earlier topology.
   return [...current, ...[...old.values()].map((element): T => markRemoved(element))];
 }
 
@@ -85,7 +85,10 @@ const routeSignature = ({ state, outcomes }: TransitRoute) => [
   outcomes.map((outcome) => [outcome.state, outcome.ports]),
 ];
 
-/** Shifts rule chain indexes: the earlier topology's chains are appended to the current ones. */
+/**
+ * Adjusts the rule chain indexes of a route from the earlier topology, whose chains are appended after the
+ * current chains.
+ */
 function shiftRuleChainIndexes(route: TransitRoute, shift: number): TransitRoute {
   return {
     ...route,

@@ -31,7 +31,10 @@ function append(lists: Map<string, number[]>, key: string, index: number): void 
   else known.push(index);
 }
 
-/** Problems are sorted by severity, so this puts the most severe first. */
+/**
+ * Sorts and deduplicates problem indexes. Problems are ordered by severity, so the most severe problem comes
+ * first.
+ */
 function sortUnique(indexes: readonly number[]): number[] {
   return indexes.length < 2 ? [...indexes] : [...new Set(indexes)].sort((a, b) => a - b);
 }

@@ -101,7 +101,10 @@ class PortFinder {
     this.#byRouterPort.set(joinKey(transitSwitch, zone, routerPort ?? ""), name);
   }
 
-  /** Finds the port that has the next hop address, or else any port of the router. */
+  /**
+   * Finds the port that has the next hop address. If no port has that address, returns any port of the
+   * router.
+   */
   findNexthopPort(
     transitSwitch: string,
     zone: string,

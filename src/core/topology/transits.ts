@@ -43,7 +43,10 @@ export function buildTransits(fleet: FleetState, problemIndex: ProblemIndex): Tr
   return [...keys].map((key) => make(key.startsWith("s") ? "switch" : "router", key.slice(1)));
 }
 
-/** A transit switch and a transit router may have the same name. */
+/**
+ * Returns a map key that includes the kind, because a transit switch and a transit router may have the same
+ * name.
+ */
 function transitKey(kind: TransitDatapath["kind"], name: string): string {
   return `${kind === "switch" ? "s" : "r"}${name}`;
 }
@@ -62,7 +65,10 @@ function findLocalDatapathUuids(
   return [...rows.find(name)].map(({ _uuid }) => _uuid);
 }
 
-/** Indexes zones by Availability_Zone UUID, including the row of a former name. */
+/**
+ * Indexes zones by Availability_Zone UUID. A renamed zone is also indexed by the row that still has its
+ * former name.
+ */
 function indexZonesByUuid({ zones }: FleetState): Map<string, ZoneState> {
   const owners = new Map<string, ZoneState>();
   for (const zone of zones.values())

@@ -50,7 +50,7 @@ export function evaluateAcls(
     const result = evaluateMatchRules(rules, context);
     const { matched, blocker } = result;
     if (matched?.action !== "pass" || blocker !== null) return result;
-    // `pass` continues with the next tier.
+    // The `pass` action continues the evaluation with the next tier.
     rules = rules.filter(({ tier }) => tier > matched.tier);
   }
 }
@@ -85,8 +85,8 @@ function isEstablishedReply(
 }
 
 /**
- * Whether an `allow-stateless` ACL makes the packet bypass connection tracking, and therefore load balancers,
- * at a VM port (ovn-nb(5)).
+ * Whether an `allow-stateless` ACL makes the packet bypass connection tracking at a VM port. Such a packet
+ * also bypasses load balancers (ovn-nb(5)).
  */
 export function isStateless(
   view: ZoneView,
@@ -122,7 +122,7 @@ function toAclRule({ _uuid: uuid, name, match, action, tier, priority }: ACL): A
   return { match, action, tier: Number(tier), place, row };
 }
 
-/** Exceeds the maximum ACL priority. */
+/** A value above the maximum ACL priority, so that the priority ranges of different tiers do not overlap. */
 const PRIORITIES_PER_TIER = 0x8000;
 
 /**

@@ -24,7 +24,10 @@ export function rewriteAddress(trail: TraceState, change: Omit<AddressRewrite, "
   };
 }
 
-/** Reverses in a reply the rewrites that the router or switch `place` applied to the request. */
+/**
+ * Undoes, for a reply, the address rewrites that were applied to the request. `place` is the UUID of the
+ * router or switch that applied them.
+ */
 export function reverseRewrites(trail: TraceState, place: string): TraceState {
   let now = trail;
   for (const { row, side, from, to } of trail.requestRewrites

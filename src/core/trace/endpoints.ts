@@ -17,8 +17,8 @@ export interface TraceEndpoint {
 }
 
 /**
- * Finds all endpoints that match `[ZONE/]NAME` or `[ZONE/]ADDRESS`. An address that no port has yields an
- * endpoint without a location.
+ * Finds all endpoints that match `[ZONE/]NAME` or `[ZONE/]ADDRESS`. If no port has the address, the result is
+ * an endpoint without a location.
  */
 export function findTraceEndpoints(fleet: FleetState, text: string): TraceEndpoint[] {
   const zones = [...fleet.zones.values()];
@@ -69,7 +69,8 @@ function findVmPorts(view: ZoneView, key: string): readonly LogicalSwitchPort[] 
 }
 
 /**
- * Lists a router's addresses with those of transit ports last, because transit networks are not advertised.
+ * Lists a router's addresses. The addresses of transit ports come last, because transit networks are not
+ * advertised.
  */
 function listRouterAddresses(view: ZoneView, router: LogicalRouter): Address[] {
   const ports = router.ports.flatMap((uuid) => view.nb.Logical_Router_Port.get(uuid) ?? []);

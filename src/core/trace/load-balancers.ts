@@ -14,7 +14,7 @@ interface Backend {
 
 export interface VipMatch {
   readonly loadBalancer: LoadBalancer;
-  /** The load balancer sends the packet to one of these. */
+  /** The load balancer sends the packet to one of these backends. */
   readonly backends: readonly Backend[];
 }
 

@@ -19,7 +19,7 @@ type Tristate = boolean | null;
 /** @example evaluateMatch("ip4.dst == 10.0.0.0/8 && tcp", context) */
 export function evaluateMatch(text: string, context: MatchContext): Tristate {
   const tokens = text.match(TOKEN_PATTERN) ?? [];
-  // Anything but whitespace between tokens is unsupported syntax.
+  // Any text between tokens, other than whitespace, is unsupported syntax.
   if (text.replace(TOKEN_PATTERN, "").trim() !== "") return null;
   const evaluator = new MatchEvaluator(tokens, context);
   const truth = evaluator.parseOr();
@@ -95,7 +95,8 @@ class MatchEvaluator {
     }
     if (this.#accept("(")) {
       const truth = this.parseOr();
-      // On a missing parenthesis, make `isAtEnd` stay false so that the result is unknown.
+      // If the closing parenthesis is missing, move past the end of the input. `isAtEnd` then stays false,
+      // which makes the result unknown.
       if (!this.#accept(")")) this.#position = Number.POSITIVE_INFINITY;
       return truth;
     }

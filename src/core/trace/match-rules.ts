@@ -30,7 +30,7 @@ export function evaluateMatchRules<R extends MatchRule>(
   rules: readonly R[],
   context: MatchContext,
 ): MatchRuleOutcome<R> {
-  // Rules that may or may not apply.
+  // The rules for which it is unknown whether they match the packet.
   const uncertain: R[] = [];
   let matched: R | null = null;
   for (const rule of rules.toSorted((a, b) => a.place - b.place)) {

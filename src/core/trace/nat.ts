@@ -70,9 +70,10 @@ function listNatRulesAtPort(
 }
 
 /**
- * Whether a NAT rule applies at a port. On a gateway router it applies at all ports, otherwise at the
- * distributed gateway port. With several of those, it applies at the one that the rule names or whose subnet
- * contains the external address (ovn-nb(5), NAT.gateway_port).
+ * Whether a NAT rule applies at a port. On a gateway router, a rule applies at all ports. On other routers,
+ * it applies only at the distributed gateway port. If the router has several distributed gateway ports, the
+ * rule applies at the port that it names, or at the port whose subnet contains the external address
+ * (ovn-nb(5), NAT.gateway_port).
  */
 function appliesAtPort(view: ZoneView, router: LogicalRouter, port: LogicalRouterPort, rule: NAT): boolean {
   if (!isCentralized(view, router, port)) return false;

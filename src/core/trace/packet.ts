@@ -86,7 +86,7 @@ function resolveNamedSet(
   name: string,
 ): readonly string[] | undefined {
   const own = name.slice(1);
-  // Use SB, which also has the address sets that ovn-northd derives from port groups.
+  // Look in SB, because it also contains the address sets that ovn-northd derives from port groups.
   if (name.startsWith("$")) return sbIndexes.addressSetByName.get(own)?.addresses;
   return nbIndexes.portGroupByName
     .get(own)

@@ -36,7 +36,7 @@ export function listPortAddresses({ addresses, dynamic_addresses: dynamic }: Log
   return hostKeys(dynamic === null ? addresses : [...addresses, dynamic]);
 }
 
-/** Finds the port on a switch that has an address. */
+/** Finds the port that has the given address on a switch. */
 export function findPortByAddress(
   fleet: FleetState,
   view: ZoneView,
@@ -58,7 +58,7 @@ export function findPortByAddress(
   );
 }
 
-/** Finds the ports with an address on all switches. */
+/** Finds the ports that have the given address, searching all switches. */
 export function findPortsByAddressKey({ nb }: ZoneView, key: string): readonly LogicalSwitchPort[] {
   return nb.Logical_Switch_Port.indexBy("address", listPortAddresses).find(key);
 }
@@ -67,7 +67,7 @@ export function listSwitchPorts({ nb }: ZoneView, { ports }: LogicalSwitch): Log
   return ports.flatMap((uuid) => nb.Logical_Switch_Port.get(uuid) ?? []);
 }
 
-/** Lists the NAT addresses and VIPs of the router behind a port. */
+/** Lists the NAT addresses and VIPs of the router that is connected to a switch port. */
 function listNatAndVipAddresses(fleet: FleetState, view: ZoneView, port: LogicalSwitchPort): string[] {
   if (port.type === "remote") {
     const owner = findPortOwner(fleet, port.name)?.view ?? null;
@@ -85,7 +85,7 @@ function listNatAndVipAddresses(fleet: FleetState, view: ZoneView, port: Logical
   ]);
 }
 
-/** Finds a port on the switch that may have addresses that are not in the databases. */
+/** Finds a port on the switch that may use addresses other than those recorded in the databases. */
 export function findPortWithUnknownAddresses(
   fleet: FleetState,
   view: ZoneView,

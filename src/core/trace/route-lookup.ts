@@ -1,4 +1,4 @@
-/** Route lookup with ovn-northd's precedence. */
+/** Looks up routes with the same precedence rules as ovn-northd. */
 
 import type { CompetingRoute } from "../explain/best-route.ts";
 import { selectBestRoute } from "../explain/best-route.ts";

@@ -28,7 +28,7 @@ import {
 } from "./trace-state.ts";
 import { crossTransitRouter } from "./zone-crossing.ts";
 
-/** The number of routers that a packet with the usual TTL of 64 can pass. */
+/** The number of routers that a packet can traverse with the usual TTL of 64. */
 const MAX_ROUTER_HOPS = 63;
 
 export function traverseRouter(
@@ -137,7 +137,7 @@ function createBfdDownObstacle(
   };
 }
 
-/** Many paths can end at the same missing route. */
+/** Caches route explanations, because many paths can end at the same missing route. */
 const explanationCache = memoizeByRow((_: FleetState) => new Map<string, RouteExplanation>());
 
 function explainMissingRoute(

@@ -58,7 +58,10 @@ export type TraceStep = {
   } & StepDetails[K];
 }[TraceStepKind];
 
-/** All values of `ObstacleCause`. The gateway causes match the controller's diagnostic reasons. */
+/**
+ * All values of `ObstacleCause`. The causes that concern gateways have the same names as the reasons in the
+ * controller's diagnostics.
+ */
 export const OBSTACLE_CAUSES = [
   "port-disabled",
   "port-not-bound",

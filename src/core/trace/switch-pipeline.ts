@@ -49,7 +49,8 @@ function forwardOnSwitch(
   const out = findPortByAddress(fleet, view, ls, nexthop);
   if (out === undefined) return endTrace(reportUnknownNeighbor(fleet, entered, ls, nexthop));
   if (out.type !== "remote") return leaveSwitchPort(entered, ls, out, nexthop, port);
-  // An address that only the other zone has needs ARP resolution, which ovn-trace(8) does not simulate.
+  // If the remote port does not list the next hop address in this zone, the address must be resolved with
+  // ARP. ovn-trace(8) does not simulate that, so the segment is discarded.
   const isKnown = listPortAddresses(out).includes(formatAddress(nexthop));
   const known = isKnown ? entered : { ...entered, openSegment: null };
   const { trail: crossed, port: there } = crossTransitSwitch(fleet, known, ls, port, out);
@@ -152,7 +153,7 @@ function reportPortSecurityDrop(trail: TraceState, port: LogicalSwitchPort, addr
   return addObstacle(trail, { cause: "port-security", text, row });
 }
 
-/** Adds an obstacle for a next hop that no port on the switch is known to have. */
+/** Adds an obstacle for a next hop address that does not belong to any known port on the switch. */
 function reportUnknownNeighbor(
   fleet: FleetState,
   trail: TraceState,
@@ -177,7 +178,7 @@ function suggestNexthopFix({ steps, zone }: TraceState, nexthop: Address): Fix |
   return changeNexthopFix(zone.name, sent.route.row.uuid);
 }
 
-/** See ovn-nb(5), Logical_Switch_Port.port_security. */
+/** Whether a port's security settings allow an address. See ovn-nb(5), Logical_Switch_Port.port_security. */
 function isAllowedByPortSecurity({ addresses, port_security }: LogicalSwitchPort, address: Address): boolean {
   const [own, allowed] = [addresses, port_security].map((texts) =>
     texts.flatMap((text) => parsePortAddresses(text) ?? []),
@@ -191,7 +192,10 @@ function isAllowedByPortSecurity({ addresses, port_security }: LogicalSwitchPort
   });
 }
 
-/** An entry without host bits allows the whole subnet. An entry with host bits allows only that address. */
+/**
+ * Whether a port security entry allows an address. An entry without host bits allows its whole subnet, and an
+ * entry with host bits allows only its own address.
+ */
 function entryCoversAddress(prefix: Prefix, address: Address): boolean {
   const isNetwork = formatPrefix(clearHostBits(prefix)) === formatPrefix(prefix);
   return isNetwork ? prefixContains(prefix, address) : isSameAddress(prefix, address);

@@ -1,4 +1,7 @@
-/** The state of a packet along one path. It is immutable, so that paths can branch from it. */
+/**
+ * The state of a packet along one path. The state is immutable, so that several paths can continue from the
+ * same state.
+ */
 
 import { chassisSettingFix, setGatewayFix } from "../diagnostics/fixes.ts";
 import type { RowRef, ZoneView } from "../model/index.ts";
@@ -109,7 +112,7 @@ export function leaveZone(trail: TraceState, port: string | null): TraceState {
   return { ...trail, openSegment: null, segments: [...segments, ended] };
 }
 
-/** Moves the packet to a chassis, adding a tunnel step if it is on a different one. */
+/** Moves the packet to a chassis. Adds a tunnel step if the packet is currently on a different chassis. */
 export function moveToChassis(
   trail: TraceState,
   chassis: Chassis,

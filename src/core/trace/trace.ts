@@ -16,8 +16,8 @@ import { walkPaths } from "./walk.ts";
 import type { ZoneSegment } from "./zone-segments.ts";
 
 /**
- * `ambiguous`: only some paths reach the destination. `unknown`: the required information is unavailable or
- * is not in the databases.
+ * The possible results of a trace. `ambiguous` means that only some paths reach the destination. `unknown`
+ * means that the required information is unavailable or is not stored in the databases.
  */
 export const TRACE_VERDICTS = ["reachable", "unreachable", "ambiguous", "unknown"] as const;
 export type TraceVerdict = (typeof TRACE_VERDICTS)[number];
@@ -26,7 +26,10 @@ export type TraceVerdict = (typeof TRACE_VERDICTS)[number];
 export interface PacketPath {
   readonly verdict: Exclude<TraceVerdict, "ambiguous">;
   readonly steps: readonly TraceStep[];
-  /** In path order. Later obstacles take effect after the earlier ones are fixed. */
+  /**
+   * The obstacles in the order in which the packet meets them. A later obstacle matters only after the
+   * earlier ones are fixed.
+   */
   readonly obstacles: readonly TraceObstacle[];
   /** The per-zone results, for cross-checking with ovn-trace(8). */
   readonly segments: readonly ZoneSegment[];
@@ -40,7 +43,7 @@ export interface TraceDirection {
 }
 
 export interface TraceResult {
-  /** The worse verdict of the two directions. */
+  /** The verdict of the request or of the reply, whichever is worse. */
   readonly verdict: TraceVerdict;
   readonly from: RowRef | null;
   readonly to: RowRef | null;
@@ -118,7 +121,10 @@ function traceFrom(
   return walkPaths(fleet, trail, from.at.row);
 }
 
-/** Lists the delivered paths, keeping one for each distinct reply. */
+/**
+ * Lists the paths on which the request was delivered. If several paths would produce the same reply, only the
+ * first is kept.
+ */
 function listDistinctDeliveries(trails: readonly TraceState[]): TraceState[] {
   const found = new Map<string, TraceState>();
   for (const trail of trails) {
@@ -166,7 +172,7 @@ function buildPacketPaths(
   });
 }
 
-/** Delivery to a router counts as delivery to any of its ports. */
+/** Whether the packet reached the endpoint. Delivery to a router counts as delivery to any of its ports. */
 function isDeliveredTo({ zone, deliveredTo }: TraceState, { at }: TraceEndpoint): boolean {
   if (at === null || deliveredTo === null) return true;
   const ports: readonly string[] = zone.view.nb.Logical_Router.get(deliveredTo.uuid)?.ports ?? [];

@@ -4,10 +4,13 @@ import { isTrue } from "../model/index.ts";
 import { parseAddress } from "../net/prefix.ts";
 import type { Chassis, Encap, PortBinding } from "../schema/sb.ts";
 
-/** The first type that both chassis support is used. */
+/** Tunnel types in order of preference. The first type that both chassis support is used. */
 const TUNNEL_TYPE_PREFERENCE = ["geneve", "stt", "vxlan"];
 
-/** Size of the inner Ethernet, UDP or TCP, and tunnel headers. */
+/**
+ * The combined size of the inner Ethernet header, the outer UDP or TCP header and the tunnel header, by
+ * tunnel type.
+ */
 const TUNNEL_HEADER_BYTES: Readonly<Record<string, number>> = {
   geneve: 14 + 8 + 16,
   stt: 14 + 20 + 18,

@@ -16,7 +16,10 @@ import { addObstacle, addSteps, endTrace, enterZone, leaveZone } from "./trace-s
 import { findBoundChassis } from "./tunnels.ts";
 import { getPortMac } from "./zone-segments.ts";
 
-/** ECMP at several routers multiplies the number of paths. */
+/**
+ * The maximum number of paths to trace. A limit is needed because each router with ECMP routes multiplies the
+ * number of paths.
+ */
 const MAX_PATHS = 500;
 
 /** @param row the source port or router, in `trail.zone` */
@@ -36,7 +39,10 @@ export function walkPaths(fleet: FleetState, trail: TraceState, row: RowRef): Tr
   return ended;
 }
 
-/** Returns null for delivery to a router, because ovn-trace(8) continues with the router's reply. */
+/**
+ * Returns the switch port that received the packet. Returns null if a router received it, because
+ * ovn-trace(8) then goes on to trace the router's reply.
+ */
 function getDeliveryPort({ deliveredTo }: TraceState): string | null {
   return deliveredTo?.table === "Logical_Switch_Port" ? deliveredTo.name : null;
 }

@@ -21,7 +21,10 @@ import {
 import { findBoundChassis, getTunnelKeys, isIcGateway } from "./tunnels.ts";
 import { getPortMac } from "./zone-segments.ts";
 
-/** The state after crossing, and the port in the destination zone; null if the packet did not arrive. */
+/**
+ * The trace state after the packet leaves for another zone, and the port at which it arrives there. The port
+ * is null if the packet did not arrive.
+ */
 export interface ZoneCrossing {
   readonly trail: TraceState;
   readonly port: LogicalSwitchPort | null;
@@ -118,7 +121,7 @@ export function crossTransitRouter(
       ? addObstacle(entered, { cause: "port-not-bound", text, row, certain: false })
       : moveToChassis(entered, gateway, binding);
   const chassis = gateway && owner.view.sbIndexes.chassisByName.get(gateway.name);
-  // ovn-trace(8) cannot start inside a router.
+  // Do not open a segment in the new zone, because ovn-trace(8) cannot start a trace inside a router.
   return { trail: { ...sent, zone: owner, chassis: chassis ?? null, openSegment: null }, port };
 }
 
@@ -131,7 +134,10 @@ function isLoaded(zone: ZoneState): zone is LoadedZone {
   return zone.view !== null;
 }
 
-/** Adds an obstacle for an unbound remote port, with the cause from the owning zone if there is one. */
+/**
+ * Adds an obstacle for an unbound remote port. If the zone that owns the port shows why it is unbound, the
+ * obstacle reports that cause.
+ */
 function reportUnboundRemotePort(
   fleet: FleetState,
   trail: TraceState,
@@ -179,7 +185,10 @@ function checkRemoteBinding(
   return addObstacle(agreed, { cause: "gateway-mismatch", text, row });
 }
 
-/** If two ports share a MAC, the switch may deliver to either, including the sender. */
+/**
+ * Checks whether two ports share a MAC. If they do, the switch may deliver the packet to either port, even
+ * back to the sender.
+ */
 function checkDuplicateMac(trail: TraceState, from: LogicalSwitchPort, port: LogicalSwitchPort): TraceState {
   const { view } = trail.zone;
   const mac = getPortMac(view, from);

@@ -21,7 +21,7 @@ export interface ZoneSegment {
 
 /** A segment that is still being traced. */
 export interface OpenZoneSegment extends Pick<ZoneSegment, "zone" | "microflow" | "isReply"> {
-  /** The obstacles in this segment, including any that were also seen earlier. */
+  /** The obstacles in this segment, including any that also occurred earlier on the path. */
   readonly obstacles: readonly TraceObstacle[];
   readonly rewritten: number;
 }
@@ -50,7 +50,7 @@ export function buildMicroflow(
   ].join(" && ");
 }
 
-/** Returns the MAC of the host or router behind a switch port. */
+/** Returns the MAC of the host or router that is connected to a switch port. */
 export function getPortMac(view: ZoneView, port: LogicalSwitchPort): string | undefined {
   return hostKeys([findPeerRouterPort(view, port)?.mac ?? "", ...port.addresses]).find(isMacKey);
 }
@@ -65,7 +65,7 @@ const NON_LOGICAL_FLOW_CAUSES: readonly ObstacleCause[] = [
   "gateway-not-bound",
   "gateway-not-interconn",
   "no-tunnel",
-  // Each zone on its own forwards the packet.
+  // A loop between zones is not visible within one zone, because each zone forwards the packet normally.
   "loop",
 ];
 

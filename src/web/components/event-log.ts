@@ -2,7 +2,7 @@
 import type { ActivityEntry } from "#core/topology/model";
 import { h } from "../util/dom.ts";
 
-/** The number of events shown before and after the log is expanded. */
+/** The number of events shown while the log is collapsed. Expanding the log shows up to `MAX_EVENTS`. */
 const INITIAL_VISIBLE_EVENTS = 6;
 const MAX_EVENTS = 200;
 
@@ -10,7 +10,7 @@ export class EventLog {
   readonly #list = h("ol");
   readonly #state = h("span", { class: "state", role: "status" });
   readonly #moreButton = h("button", { type: "button", class: "more" }, "Show older events");
-  /** Hidden on a static page. */
+  /** The root element of the log, which is hidden on a static page. */
   readonly element = h(
     "section",
     { class: "event-log", hidden: true },

@@ -5,7 +5,7 @@ import { h, icon } from "../util/dom.ts";
 import { formatQuantity } from "../util/format.ts";
 import { renderMarkdown } from "./markdown.ts";
 
-/** Findings per check that are visible without expanding the group. */
+/** The number of findings shown for each check before its group is expanded. */
 const MAX_VISIBLE_FINDINGS = 10;
 
 /** Returns null if there are no findings. */

@@ -1,4 +1,4 @@
-/** The accessible table equivalents of the canvas matrix. */
+/** Tables that present the contents of the canvas matrix to screen readers. */
 import type { TopologyZone, TransitDatapath } from "#core/topology/model";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { getTransitLocation } from "../model/topology-index.ts";

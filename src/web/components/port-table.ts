@@ -5,7 +5,9 @@ import { renderChangeBadge, renderFindingsBadge, renderLink } from "./link.ts";
 import type { HtmlTableColumn } from "./table.ts";
 import { renderHtmlTable } from "./table.ts";
 
-/** Renders a table of transit ports. `common` is the same in all rows and gets no column. */
+/**
+ * Renders a table of transit ports. `common` names the property that all rows share, whose column is omitted.
+ */
 export function renderPortTable(
   index: TopologyIndex,
   caption: string,

@@ -38,7 +38,7 @@ function renderPrefixLink({ prefix }: TransitRoute): HTMLElement {
   return renderLink({ view: "route", prefix: normalizePrefix(prefix) }, prefix);
 }
 
-/** @param common the property that all routes share, which gets no column */
+/** @param common the property that all routes share; its column is omitted */
 export function renderOutgoingRoutes(
   index: TopologyIndex,
   routes: readonly TransitRoute[],

@@ -40,7 +40,7 @@ export class SearchBox {
     this.element = h("div", { class: "search", role: "search" }, icon("search"), this.#input, this.#list);
   }
 
-  /** Replaces the searched topology. */
+  /** Replaces the topology that the box searches. */
   set search(search: TopologySearch) {
     this.#search = search;
     if (document.activeElement === this.#input) this.#updateResults();

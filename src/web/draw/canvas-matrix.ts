@@ -30,7 +30,7 @@ export class CanvasMatrix implements Diagram {
   readonly #sheet = h("div", { class: "sheet" }, this.#canvas);
   readonly #frame: HTMLElement;
   readonly #statusLine = h("p", { class: "status-line", role: "status" });
-  /** Filled as rows become visible. */
+  /** The cells of each row, computed when the row first becomes visible. */
   readonly #cellsByRow = new Map<number, readonly MatrixCell[]>();
   #paintContext: MatrixPaintContext | null = null;
   #cursor: MatrixPosition | null = null;

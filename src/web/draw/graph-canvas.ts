@@ -22,7 +22,7 @@ export function drawGraph(container: HTMLElement, scene: Scene, palette: Palette
     layout: { name: "preset", fit: false },
     minZoom: MIN_ZOOM,
     maxZoom: MAX_ZOOM,
-    // The wheel scrolls the page. diagram.ts implements Ctrl+wheel zooming.
+    // Let the mouse wheel scroll the page. Zooming with Ctrl+wheel is implemented in diagram.ts.
     userZoomingEnabled: false,
     boxSelectionEnabled: false,
     autoungrabify: true,

@@ -4,7 +4,10 @@ import type { AttachedPort, TopologyIndex } from "../model/topology-index.ts";
 import { formatRouterName, getPortLocation, getTransitLocation } from "../model/topology-index.ts";
 import { CHANGE_LABELS } from "../util/format.ts";
 
-/** A `card` is a frame around the `zone`, `router`, `port` and `key` labels. A `badge` counts findings. */
+/**
+ * The kinds of box in a diagram. A `card` is a frame around the `zone`, `router`, `port` and `key` labels. A
+ * `badge` shows the number of findings.
+ */
 export const BOX_KINDS = ["card", "zone", "router", "port", "key", "badge", "transit"] as const;
 export type BoxKind = (typeof BOX_KINDS)[number];
 
@@ -26,12 +29,12 @@ export interface SceneEdge extends LinkStatus {
 }
 
 export interface Scene {
-  /** In paint order. */
+  /** The boxes, in the order in which they are painted. */
   readonly boxes: readonly SceneBox[];
   readonly lines: readonly SceneEdge[];
   readonly width: number;
   readonly height: number;
-  /** The number of ports beyond `MAX_PORTS_PER_SIDE`. */
+  /** The number of ports that are not drawn because of `MAX_PORTS_PER_SIDE`. */
   readonly omitted: number;
 }
 
@@ -41,7 +44,7 @@ export interface SceneDimensions {
   readonly transit: number;
   /** Space for the edges between cards and transit nodes. */
   readonly gap: number;
-  /** Whether a card fits two labels side by side. */
+  /** Whether a card is wide enough for two labels side by side. */
   readonly wide: boolean;
 }
 
@@ -52,13 +55,16 @@ const [CARD_HEADER_PX, PORT_ROW_PX, CARD_FOOTER_PX, CARD_GAP_PX] = [28, 21, 7, 1
 const TRANSIT_HEIGHT_PX = 38;
 const MAX_TRANSIT_OFFSET_PX = 220;
 const BADGE_SIZE_PX = 17;
-/** Further ports appear only in the table. */
+/** The maximum number of ports drawn on each side. Any further ports appear only in the table. */
 const MAX_PORTS_PER_SIDE = 40;
 
 export interface GraphSides {
   readonly left: readonly AttachedPort[];
   readonly right: readonly AttachedPort[];
-  /** Defaults to the port's own state, independent of any route. */
+  /**
+   * Returns the status of a port's link. By default, the status depends only on the port and not on any
+   * route.
+   */
   readonly getLinkStatus?: (attached: AttachedPort) => LinkStatus;
 }
 

@@ -35,7 +35,8 @@ function renderBox(box: SceneBox, palette: Palette): SVGElement {
   const { x, y, width, height } = box;
   const { fill, border, foreground, radius, weight, size, align } = getBoxStyle(box.kind, palette);
   const { text, width: wide, shift } = layoutLabel(box, palette);
-  // Anchor the text at its aligned edge, so that it stays in its box with a different font.
+  // Anchor the text at the edge that it is aligned to, so that it stays inside its box even if the viewer
+  // uses a different font.
   const anchor = align === "middle" ? 0 : ((align === "start" ? -1 : 1) * wide) / 2;
   const at = { x: x + shift + anchor, y: y + size * 0.35, "text-anchor": align };
   const frame = { x: x - width / 2, y: y - height / 2, width, height, rx: radius, fill, stroke: border };

@@ -35,7 +35,7 @@ export interface MatrixLayout {
   readonly fontSize: number;
 }
 
-/** Space between a label and the cells, including the findings dot. */
+/** The space between a label and the cells, including room for the dot that indicates findings. */
 export const LABEL_MARGIN_PX = 18;
 
 /** @param availableWidth the width that fits without scrolling */
@@ -47,7 +47,7 @@ export function computeMatrixLayout(
   const { zones, transits } = index.topology;
   const scale = Number.parseFloat(getComputedStyle(document.documentElement).fontSize) / 15;
   const size = 13 * scale;
-  // Measure with the bold weight of a highlighted label.
+  // Measure in bold, because a label becomes bold when it is highlighted.
   const font = `600 ${size}px ${family}`;
   const widest = (all: readonly { readonly name: string }[]) =>
     Math.max(0, ...all.map(({ name }) => measureTextWidth(name, font)));

@@ -115,7 +115,10 @@ function visibleIndexes(start: number, end: number, count: number): number[] {
   return Array.from({ length: Math.max(Math.min(Math.ceil(end), count) - first, 0) }, (_, i) => first + i);
 }
 
-/** Renders each marker once and then copies it, which paints a thousand markers in a few milliseconds. */
+/**
+ * Renders each marker once and then copies the image, so that painting a thousand markers takes only a few
+ * milliseconds.
+ */
 export class MarkerSpriteCache {
   readonly #palette: Palette;
   readonly #sprites = new Map<string, HTMLCanvasElement>();

@@ -4,7 +4,10 @@ import type { ViewLocation } from "./location.ts";
 import type { TopologyIndex } from "./topology-index.ts";
 import { getPortLocation, getTransitLocation, isPresent } from "./topology-index.ts";
 
-/** `unbound`: no port of the cell is bound to a gateway, so it cannot carry traffic. */
+/**
+ * The state of a matrix cell. `unbound` means that none of the cell's ports is bound to a gateway, so none
+ * can carry traffic.
+ */
 export type MatrixCellState = "advertising" | "bound" | "unbound";
 
 export interface MatrixCell {
@@ -42,7 +45,7 @@ export function buildMatrixRow(index: TopologyIndex, transit: TransitDatapath): 
         state: !isBound ? "unbound" : routes > 0 ? "advertising" : "bound",
         routes,
         hasFindings: index.getErrorsAndWarnings(...ports).length > 0,
-        // A cell counts as removed only if all its ports are.
+        // A cell counts as removed only if all of its ports were removed.
         change: ports.some(isPresent) ? ports.find(isPresent)?.change : "removed",
       },
     ];

@@ -2,19 +2,24 @@
 import type { TransitRoute } from "#core/topology/model";
 import type { AttachedPort, TopologyIndex } from "./topology-index.ts";
 
-/** The reachability of the network from one port. */
+/** Whether the router at one port can reach the selected network. */
 export interface PeerReachability {
   readonly attached: AttachedPort;
-  /** `unknown`: the zone's databases are unavailable. */
+  /**
+   * Whether this port's router has a route to the network; `unknown` if the zone's databases are unavailable.
+   */
   readonly forwardRoute: "yes" | "no" | "unknown";
   /** Index into `Topology.ruleChains`. */
   readonly evaluationIndex: number | null;
-  /** The number of routes that the network's routers learned from this port's router; null if unknown. */
+  /**
+   * The number of routes for return traffic, which the routers that advertise the network have learned from
+   * this port's router; null if unknown.
+   */
   readonly returnRoutes: number | null;
 }
 
 export interface NetworkReachability {
-  /** The next hop ports of the network. */
+  /** The ports that are next hops for the network. */
   readonly sources: readonly AttachedPort[];
   /** The other ports on the same transit switches. */
   readonly peers: readonly PeerReachability[];
@@ -50,8 +55,8 @@ export function computeReachability(
 }
 
 /**
- * Counts the routes that the ports learned, by advertising router. Returns null if their zones are
- * unavailable.
+ * Counts the routes learned at the given ports, grouped by advertising router. Returns null if the databases
+ * of all the ports' zones are unavailable.
  */
 function countLearnedRoutesByRouter(
   index: TopologyIndex,
@@ -68,9 +73,9 @@ function countLearnedRoutesByRouter(
 }
 
 /**
- * The states of a link between a router and a transit switch. `unbound`: the port has no gateway.
- * `reachable`, `noRoute` and `unknown` refer to one route. `added` and `removed` refer to an earlier
- * snapshot.
+ * The states of a link between a router and a transit switch. `unbound` means that the port has no gateway.
+ * `reachable`, `noRoute` and `unknown` show whether the router has a route to the selected network. `added`
+ * and `removed` show differences from an earlier snapshot.
  */
 export const LINK_STATES = [
   "default",
@@ -84,12 +89,18 @@ export const LINK_STATES = [
 
 export interface LinkStatus {
   readonly state: (typeof LINK_STATES)[number];
-  /** The directions in which a route exists. */
+  /**
+   * Whether a route carries traffic over this link toward the router. `toTransit` is the same for traffic
+   * toward the transit switch.
+   */
   readonly toRouter: boolean;
   readonly toTransit: boolean;
 }
 
-/** Creates a lookup of link states for traffic from the peers to the sources, and for the replies. */
+/**
+ * Creates a function that returns the status of each link, for traffic from the peer routers to the network
+ * and for the replies.
+ */
 export function createLinkStatusLookup({
   sources,
   peers,

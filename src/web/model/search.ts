@@ -42,7 +42,7 @@ export class TopologySearch {
     return this.#index;
   }
 
-  /** Returns the best matches first. For an address, that is the longest matching prefix. */
+  /** Returns the matches, best first. For an address, the best match is the longest matching prefix. */
   find(text: string): SearchResult[] {
     const query = text.trim().toLowerCase();
     if (query === "") return [];

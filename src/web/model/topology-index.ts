@@ -35,7 +35,7 @@ export interface IncomingRoute {
 export class TopologyIndex {
   readonly topology: Topology;
   readonly zones: ReadonlyMap<string, TopologyZone>;
-  /** By name. */
+  /** The ports, keyed by name. */
   readonly ports: ReadonlyMap<string, AttachedPort>;
   readonly #byZone: ReadonlyMap<string, readonly AttachedPort[]>;
   readonly #routesByPort: ReadonlyMap<string, readonly TransitRoute[]>;
@@ -94,7 +94,7 @@ export class TopologyIndex {
       .flatMap((problemIndex) => this.topology.problems[problemIndex] ?? []);
   }
 
-  /** Like `getFindings`, but omits notes. */
+  /** Like `getFindings`, but omits findings of severity `info`. */
   getErrorsAndWarnings(...resources: readonly Pick<TopologyElement, "problems">[]): DoctorProblem[] {
     return this.getFindings(...resources).filter(({ severity }) => severity !== "info");
   }
@@ -137,7 +137,10 @@ function groupBy<T, K>(all: Iterable<T>, keyOf: (one: T) => K): Map<K, T[]> {
   return groups;
 }
 
-/** Whether an element still exists. A comparison also shows removed elements. */
+/**
+ * Whether an element exists in the current topology. A comparison with an earlier snapshot also contains
+ * removed elements.
+ */
 export function isPresent({ change }: { readonly change?: TopologyChangeKind }): boolean {
   return change !== "removed";
 }
@@ -146,7 +149,7 @@ export function isAdvertised(route: TransitRoute): boolean {
   return route.state === "advertised" && isPresent(route);
 }
 
-/** Clears the host bits, which zones may or may not store. */
+/** Clears the host bits of a prefix, because zones may store the same prefix with or without them. */
 export function normalizePrefix(prefix: string): string {
   const parsed = parsePrefix(prefix);
   return parsed === null ? prefix : formatPrefix(clearHostBits(parsed));
@@ -162,7 +165,10 @@ export function getTransitLocation({ kind, name }: TransitDatapath): ViewLocatio
   return { view: kind === "switch" ? "switch" : "transit-router", name };
 }
 
-/** Formats a router's name. In an unavailable zone only the UUID is known, which is abbreviated. */
+/**
+ * Formats a router's name. If the zone's databases are unavailable, only the router's UUID is known, so an
+ * abbreviated UUID is returned.
+ */
 export function formatRouterName({ port: { router, routerPort, name } }: AttachedPort): string {
   if (router === null) return name;
   return routerPort === null && /^[0-9a-f]{8}-/.test(router) ? `router ${router.slice(0, 8)}` : router;

@@ -1,6 +1,9 @@
 import type { TopologyChangeKind } from "#core/topology/model";
 
-/** Formats an ISO 8601 time as `18 December 2026, 06:12 UTC`. Pages are shared across time zones. */
+/**
+ * Formats an ISO 8601 time as `18 December 2026, 06:12 UTC`. UTC is used because a page may be shared across
+ * time zones.
+ */
 export function formatUtcDate(time: string): string {
   const date = new Date(time);
   if (Number.isNaN(date.getTime())) return time;
@@ -8,7 +11,7 @@ export function formatUtcDate(time: string): string {
   return `${text.replace(" at ", ", ")} UTC`;
 }
 
-/** `1 route`, `2 routes`, `12,000 routes`. */
+/** Formats a count with its noun, such as `1 route`, `2 routes` or `12,000 routes`. */
 export function formatQuantity(number: number, singular: string, plural = `${singular}s`): string {
   return `${number.toLocaleString("en")} ${number === 1 ? singular : plural}`;
 }

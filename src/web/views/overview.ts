@@ -13,10 +13,10 @@ import { h } from "../util/dom.ts";
 import { formatQuantity } from "../util/format.ts";
 import type { WebView } from "./view.ts";
 
-/** The overview links to the remaining findings. */
+/** The number of findings shown in the overview. A link leads to the rest. */
 const MAX_OVERVIEW_FINDINGS = 3;
 
-/** Larger topologies use the canvas matrix. */
+/** The size limits for showing the matrix as an HTML table. Larger topologies are drawn on a canvas. */
 const TABLE_MATRIX_LIMITS = { zones: 8, ports: 150 };
 
 function createMatrixDiagram(index: TopologyIndex): Diagram {

@@ -13,7 +13,7 @@ export interface WebView {
   readonly sections: readonly (Node | null)[];
 }
 
-/** Builds the view for a stale link, or a link from another topology. */
+/** Builds the view for a link whose target is not in this topology, such as an outdated link. */
 export function buildNotFoundView(what: string): WebView {
   const text = `This topology has no ${what}. It may have been removed after the link was created.`;
   return { kind: "Not found", title: what, facts: [], diagram: null, sections: [h("p", {}, text)] };

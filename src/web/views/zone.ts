@@ -11,7 +11,10 @@ import { formatQuantity } from "../util/format.ts";
 import type { WebView } from "./view.ts";
 import { buildNotFoundView } from "./view.ts";
 
-/** With more peer ports, the diagram of one zone would show most of the topology. */
+/**
+ * The maximum number of peer ports to draw. With more peers, the diagram of one zone would show most of the
+ * topology.
+ */
 const MAX_PEER_PORTS = 60;
 
 export function buildZoneView(index: TopologyIndex, name: string): WebView {

@@ -8,7 +8,10 @@ import { PreconditionError } from "../edit.ts";
 import type { Manifest } from "./manifest.ts";
 import { isManaged, MANAGED_MARKER } from "./manifest.ts";
 
-/** Switches and routers are handled alike, but their port tables keep the marker in different columns. */
+/**
+ * Transit switches and transit routers are handled by the same code, but their port tables store
+ * `MANAGED_MARKER` in different columns.
+ */
 const TRANSIT_KINDS = [
   {
     table: "Transit_Switch",
@@ -28,7 +31,7 @@ const TRANSIT_KINDS = [
 
 type TransitKind = (typeof TRANSIT_KINDS)[number];
 
-/** Untyped, so that the same code can edit the switch and router tables. */
+/** A transaction without table types, so that the same code can edit the switch and router tables. */
 type AnyTransaction = Transaction<OvsSchema>;
 
 function createIcNbEdit(fill: (txn: AnyTransaction) => void): DatabaseEdit<"icNb"> {
@@ -93,9 +96,10 @@ function toUuidList(value: unknown): unknown[] {
 }
 
 /**
- * Deletes the managed rows that are no longer in the manifest. Apply it after detaching the routers.
+ * Plans the deletion of the managed rows that are no longer in the manifest. Apply this edit after detaching
+ * the routers.
  *
- * @param findUser describes what still uses a transit switch or router, or returns null
+ * @param findUser describes what still uses a transit switch or router, or returns null if it is unused
  */
 export function planIcPrune(
   manifest: Manifest,

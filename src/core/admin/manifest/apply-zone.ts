@@ -124,7 +124,10 @@ function applyAttachment(
   txn.update("Logical_Router_Port", port.routerPort, { ha_chassis_group: known._uuid });
 }
 
-/** Whether a declared attachment refers to a router port. One without `router_port` matches any port. */
+/**
+ * Whether a declared attachment refers to a router port. An attachment without `router_port` matches any
+ * port.
+ */
 function matchesAttachment(
   one: DesiredAttachment,
   router: string,
@@ -156,7 +159,10 @@ interface ExistingAttachment {
   readonly transitSwitch: string;
   /** The name of the router port. */
   readonly port: string;
-  /** Whether the attachment is in the manifest or is unmanaged. */
+  /**
+   * Whether the attachment survives pruning, because it is in the manifest or was not created from a
+   * manifest.
+   */
   readonly isKept: boolean;
 }
 

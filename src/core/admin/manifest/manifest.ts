@@ -1,6 +1,9 @@
 /** The manifest format. Keep it in sync with `json-schema/interconnection.json`. */
 
-/** The key and value that mark a row as created from a manifest, in external_ids if the table has it. */
+/**
+ * The key and value that mark a row as created from a manifest. The marker is stored in external_ids if the
+ * table has that column.
+ */
 export const MANAGED_MARKER = ["ovn-ic-apply", "true"] as const;
 
 export function isManaged(ids: unknown): boolean {
