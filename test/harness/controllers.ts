@@ -23,8 +23,8 @@ export function listPendingWrites(
 }
 
 /**
- * Waits until the replicas contain all earlier commits. A server sends their updates before it replies to
- * `echo`.
+ * Waits until the replicas contain all earlier commits. This uses `echo`, because a server sends pending
+ * updates before it replies.
  */
 export async function waitForReplicas(controller: Controller): Promise<void> {
   await Promise.all(

@@ -1,6 +1,6 @@
 /**
- * Rule evaluations of the `route` subcommand for all routes of a fleet. Either a rule rejects a route, or the
- * route must be installed.
+ * Collects the rule evaluations of the `route` subcommand for all routes of a fleet. Tests use them to check
+ * that every route is either rejected by a rule or installed.
  */
 import type { FailedRule, RouteExplanation, RuleResult } from "#core/explain/index";
 import { explainRoute, findNextFailedRule, listFailedRules, listRoutes } from "#core/explain/index";
@@ -14,7 +14,7 @@ export interface RouteEvaluation {
   readonly results: readonly RuleResult[];
   /** Whether the route exists at the destination. */
   readonly isInstalled: boolean;
-  /** Whether the route reached the first rule. */
+  /** Whether the route got far enough for the first rule to be evaluated. */
   readonly isReached: boolean;
 }
 
@@ -50,7 +50,7 @@ export function collectRouteEvaluations(fleet: FleetState): RouteEvaluation[] {
 export function findInconsistentEvaluations(evaluations: readonly RouteEvaluation[]): string[] {
   return evaluations.flatMap(({ name, zone, results, isInstalled, isReached }) => {
     const stops = listFailedRules(results);
-    // An unregistered zone changes nothing.
+    // The controller of an unregistered zone does not write, so its routes may not match the rules.
     if (!isReached || stops[0]?.reason === "zone-not-registered" || isInstalled === (stops.length === 0))
       return [];
     return [
@@ -70,8 +70,9 @@ export function findFixableEvaluations(
 }
 
 /**
- * Predicts the failed rules after the first one is fixed, by evaluation name. A route that is then advertised
- * is subject to the learning rules of the other zones.
+ * Predicts which rules will still fail after the first failed rule is fixed. The result is keyed by
+ * evaluation name. If the fix causes a route to be advertised, the learning rules of the other zones also
+ * apply to that route.
  */
 export function predictStopsAfterFix(
   evaluations: readonly RouteEvaluation[],

@@ -10,7 +10,7 @@ import type { CommitStatus, SentTransaction } from "./txn/commit-host.ts";
 
 interface MessageOrigin {
   readonly database: string;
-  /** The connected or last attempted server. */
+  /** The server that the client is connected to, or last tried to connect to. */
   readonly remote: string | null;
 }
 
@@ -39,7 +39,7 @@ export interface ClientStats extends MessageOrigin {
   readonly connections: number;
   /** Number of transactions sent, by status. */
   readonly transactions: Readonly<Record<CommitStatus, number>>;
-  /** Number of batches applied to replicas. `changes` counts the row changes in them. */
+  /** Number of batches applied to replicas. `changes` counts the row changes in those batches. */
   readonly batches: number;
   readonly changes: number;
   /** Number of rows in all replicas, by table. */

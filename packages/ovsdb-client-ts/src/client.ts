@@ -1,6 +1,6 @@
 /**
- * The client follows its session's state. On each connection it fetches the server's schema before starting
- * the replicas, so that they request only tables and columns that exist.
+ * The OVSDB client. Each time its session connects, the client fetches the server's schema before it starts
+ * the replicas, so that the replicas request only tables and columns that exist.
  */
 
 import type { ClientStats } from "./client-diagnostics.ts";
@@ -35,14 +35,14 @@ import { encodeCondition } from "./wire/condition.ts";
 /** Connection options, plus either a client schema (`schema`) or a database name. */
 export type ClientOptions<S extends OvsSchema> = Omit<SessionOptions, "database"> & {
   /**
-   * Relays to replicate from (ovsdb(7), "Relay Service Model"), leaving only locks, transactions and `select`
-   * to the servers at `remotes`. Committed changes are still visible in the replicas when `commit` resolves.
-   * Replication falls back to `remotes` while no relay is usable.
+   * Relays to replicate from (ovsdb(7), "Relay Service Model"). The servers at `remotes` then handle only
+   * locks, transactions and `select`. Committed changes are still visible in the replicas when `commit`
+   * resolves. Replication falls back to `remotes` while no relay is usable.
    */
   readonly readFrom?: string | readonly string[];
   /**
-   * Milliseconds between attempts to return to the relays after all of them have failed. Returning reloads
-   * the replicas.
+   * Milliseconds between attempts to reconnect to the relays after all of them have failed. Switching back to
+   * a relay reloads the replicas.
    *
    * @default 64000
    */
@@ -53,7 +53,7 @@ export type ClientOptions<S extends OvsSchema> = Omit<SessionOptions, "database"
   );
 
 export interface SelectOptions<C extends string> extends WaitOptions {
-  /** Conditions that a row must all satisfy. */
+  /** Conditions on the rows. A row is selected only if it satisfies every condition. */
   readonly where?: readonly Condition<C>[];
   /** Columns to read. Other columns get their default values. */
   readonly columns?: readonly C[];
@@ -80,7 +80,7 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
     database: this.database,
     remote: this.session.remote,
   }));
-  /** With `readFrom`: the inner client that owns the replicas, and its relay manager. */
+  /** The inner client that owns the replicas, and its relay manager. Null unless `readFrom` is set. */
   #relayReader: { readonly client: OvsdbClient<S>; readonly relays: RelayManager } | null = null;
   /** False while the server is a relay that may not have caught up with its source. */
   #replicationEnabled = true;
@@ -392,7 +392,8 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
       this.#clientSchema === null ? [] : findMissingFromServer(this.#clientSchema, schema);
     if (this.#missingFromServer.length > 0) {
       const where = `${this.session.remote}: database ${this.database} (version ${schema.version})`;
-      // Not a warning: programs that support older servers would log it on every connection.
+      // This is logged at info level, because programs that support older servers would otherwise warn on
+      // every connection.
       this.#log("info", "ovsdb_cs", `${where} is missing ${this.#missingFromServer.join(", ")}`);
       this.#diagnostics.recordSchemaMismatch(this.#missingFromServer);
     }

@@ -1,6 +1,6 @@
 /**
- * Column values in test notation: sets are sorted arrays (except single elements), maps are objects, UUIDs
- * are strings.
+ * Converts column values to the notation that tests use. A set becomes a sorted array, or a plain value if it
+ * has one element. A map becomes an object, and a UUID becomes a string.
  */
 import type { JsonValue } from "ovsdb-client-ts";
 import type { JsonRow } from "./transact.ts";

@@ -1,6 +1,6 @@
 /**
- * Normalizes database contents so that two deployments can be compared. Names replace UUIDs, and tunnel keys
- * are reduced to whether they are correct.
+ * Normalizes database contents so that two deployments can be compared. UUIDs are replaced with names, and
+ * each tunnel key is replaced with an indication of whether it is correct.
  */
 import type { JsonValue } from "ovsdb-client-ts";
 import type { DatabaseName } from "#core/model/databases";
@@ -110,8 +110,8 @@ export function normalizeContents(contents: DatabaseContents, newer = true): str
   function normalizeValue(value: JsonValue, name: string): JsonValue {
     if (!Array.isArray(value)) return typeof value === "string" ? (labels.get(value) ?? value) : value;
     const [kind, content] = value;
-    // The row is not compared, or is missing: ovsdb-server 3.7 sometimes leaves a weak reference to a deleted
-    // row.
+    // The referenced row has no label if its table is not compared or if the row is missing. ovsdb-server 3.7
+    // sometimes leaves a weak reference to a deleted row.
     if (kind === "uuid") return labels.get(String(content)) ?? "";
     if (!Array.isArray(content)) return value;
     if (kind === "set") {
@@ -143,7 +143,7 @@ export function getComparedTables(database: DatabaseId): { readonly [table: stri
   return IGNORED_COLUMNS_BY_TABLE[toDatabaseName(database)];
 }
 
-/** Returns the rows that only one side has, each labelled with that side. */
+/** Returns the rows that are in only one of the two lists, each labelled with the list that contains it. */
 export function diffRows(
   one: readonly string[],
   other: readonly string[],

@@ -1,4 +1,6 @@
-/** A common interface for fault tests to the in-process controller, `sync --watch` and the daemon. */
+/**
+ * A common interface through which fault tests run the in-process controller, `sync --watch` or the daemon.
+ */
 
 import { Controller } from "#core/controller/controller";
 import type { ControllerConnectOptions } from "#core/controller/options";

@@ -1,6 +1,6 @@
 /**
- * Selects the controller for the fault tests. With OVSDB_TEST_CONTROLLER=c, they run OVN's ovn-ic from Debian
- * sid with its own schemas, and count its failures instead of failing.
+ * Selects the controller for the fault tests. With OVSDB_TEST_CONTROLLER=c, the tests run OVN's ovn-ic from
+ * Debian sid with that release's schemas. Failures of ovn-ic are counted but do not fail the tests.
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -20,7 +20,7 @@ export const CONTROLLER_LABEL = sid === undefined ? "ovn-ic-tools" : `OVN ${sid.
 /** The directory of the schemas. */
 export const SCHEMA_DIRECTORY = join(sid?.root ?? "/", "usr/share/ovn");
 
-/** The controller in the daemon form, to be run in a sandbox. */
+/** Returns the command that runs the controller under test as a daemon in a sandbox. */
 export function getControllerCommand(sandbox: string): readonly string[] {
   if (sid === undefined) return programCommand("ovn-ic");
   const path = join(sandbox, "c-bin/ovn-ic");

@@ -1,6 +1,6 @@
 /**
- * A cloud management system (CMS) that keeps NB, SB and IC-NB in the desired state. It reconciles after every
- * change on either side, so it restores rows that a database has lost.
+ * A cloud management system (CMS) that keeps NB, SB and IC-NB in the desired state. It reconciles whenever
+ * the desired state or a database changes, so it restores rows that a database has lost.
  */
 import type { OvsSchema, Replica, TableRequests, Transaction } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";

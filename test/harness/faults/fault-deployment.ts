@@ -84,7 +84,10 @@ export class FaultDeployment {
     return process;
   }
 
-  /** Restarts a zone's northd, so that its reconnect backoff of up to 8 s is not measured. */
+  /**
+   * Restarts a zone's northd, so that northd's reconnect backoff of up to 8 s does not count toward the
+   * recovery time.
+   */
   async restartNorthd(database: FaultDatabaseId): Promise<void> {
     await this.#northds.get(database.slice(0, -3))?.restart();
   }

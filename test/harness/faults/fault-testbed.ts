@@ -42,7 +42,7 @@ export interface FaultTestbedOptions {
   readonly tls?: TlsOptions;
   /** Returns the controllers' remote for a database. Defaults to the deployment's remote. */
   readonly resolveRemote?: (database: FaultDatabaseId) => string;
-  /** Whether instances are daemons. By default they run in this process if possible. */
+  /** Whether controllers run as daemons. By default, they run in this process if possible. */
   readonly daemons?: boolean;
   /** Whether in-process controllers read the IC databases from relays, without a proxy. */
   readonly relays?: boolean;
@@ -178,7 +178,10 @@ export class FaultTestbed {
     reportRecoveryTimes(name, durations, failures);
   }
 
-  /** Recovers the zones run by OVN's ovn-ic for the next round, and returns the failures observed. */
+  /**
+   * Repairs the zones that run OVN's ovn-ic, so that the next round can start. Returns the failures that were
+   * observed.
+   */
   async #recoverUpstream(durations: number[]): Promise<string[]> {
     const failures: string[] = [];
     const tryConverge = async (what: string) => {

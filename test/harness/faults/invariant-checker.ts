@@ -53,7 +53,7 @@ export class InvariantChecker {
   /** The last state of every row, including deleted rows. */
   readonly #rows = new Map<string, ObservedRow>();
   #written: ObservedWrite[] = [];
-  /** Routes that have belonged to the CMS's routers. Other routes may be deleted. */
+  /** Routes that belong, or once belonged, to the CMS's routers. A controller may delete any other route. */
   readonly #routes = new Set<string>();
   /** The number of transactions that controllers sent. */
   transactions = 0;

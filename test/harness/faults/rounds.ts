@@ -1,7 +1,10 @@
-/** How many rounds a fault test runs, and the report of their recovery times. */
+/** Determines how many rounds a fault test runs, and reports the recovery times. */
 import { CONTROLLER_LABEL } from "./controller-under-test.ts";
 
-/** The fraction of the full run: OVSDB_TEST_FULL=1 for all of it, 0.2 for a fifth, 0 for the quick run. */
+/**
+ * The fraction of the full number of rounds to run, from OVSDB_TEST_FULL: 1 runs all rounds, 0.2 runs a
+ * fifth, and 0 selects the quick run.
+ */
 const FULL_RUN_FRACTION = Number(process.env.OVSDB_TEST_FULL ?? 0);
 
 /** Whether the full run, or a fraction of it, was requested. */

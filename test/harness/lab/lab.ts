@@ -1,6 +1,7 @@
 /**
- * Zones with real databases and northd that are reset between scenarios, which is faster than starting new
- * ones. Each scenario starts new controllers: this controller (in process) or OVN's ovn-ic.
+ * A lab is a set of zones with real databases and a real northd. The databases are reset between scenarios,
+ * because that is faster than starting new servers. Each scenario starts new controllers, using either this
+ * project's controller (in process) or OVN's ovn-ic.
  */
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
@@ -36,7 +37,10 @@ import { UpstreamDaemon } from "./upstream-daemon.ts";
 
 export type ControllerImplementation = "ovn-ic-tools" | "upstream";
 
-/** Rounds with changes after which OVN's ovn-ic is assumed to loop forever. It normally settles in one. */
+/**
+ * If OVN's ovn-ic still changes the databases after this many rounds, it is assumed to be looping forever. It
+ * normally settles in one round.
+ */
 const MAX_UPSTREAM_SETTLE_ROUNDS = 6;
 const CTL_PROGRAMS: Readonly<Record<DatabaseName, string>> = {
   nb: "ovn-nbctl",
@@ -55,9 +59,10 @@ const SB_TABLES = new Set([
 ]);
 
 /**
- * Barriers between two samples, enough that equal samples mean that nothing is in flight. A barrier is a
- * reply from each server, followed by several main loop iterations of OVN's ovn-ic. A server first executes
- * pending requests, and sends the resulting updates within two more replies.
+ * Number of barriers between two activity samples. A barrier waits for a reply from each server, and then
+ * runs several main loop iterations of OVN's ovn-ic. A server first executes pending requests and then sends
+ * the resulting updates within two more replies. With this many barriers, two equal samples therefore show
+ * that no work is in flight.
  */
 const SETTLE_BARRIERS = 4;
 const MAIN_LOOP_ITERATIONS = 3;
@@ -130,7 +135,10 @@ export class Lab {
     return sandboxZone;
   }
 
-  /** Returns the shell for a zone's OVN release, or for that of the IC databases if `zone` is null. */
+  /**
+   * Returns the shell that runs the programs of a zone's OVN release. If `zone` is null, the shell uses the
+   * release of the IC databases.
+   */
   #shell(zone: string | null): PersistentShell {
     const shell = this.#shells.get(zone === null ? this.sandbox : this.#findSandbox(zone));
     if (shell === undefined) throw new Error(`no shell for ${zone}`);
@@ -245,15 +253,17 @@ export class Lab {
   }
 
   /**
-   * Waits until the lab is idle. This controller reports when it has settled, and a full reconciliation must
-   * then plan nothing. OVN's ovn-ic is idle if the databases stay unchanged while northd catches up and the
-   * main loop runs repeatedly. If it keeps writing, its state after a fixed number of rounds is used.
-   * Counting rounds makes the result independent of machine speed.
+   * Waits until the lab is idle. This project's controller reports when it has settled, and a full
+   * reconciliation must then plan nothing. OVN's ovn-ic is considered idle if the databases stay unchanged
+   * while northd catches up and ovn-ic's main loop runs repeatedly. If ovn-ic keeps writing, the wait ends
+   * after a fixed number of rounds. Counting rounds instead of time makes the result independent of machine
+   * speed.
    */
   async settle(): Promise<void> {
     const hasUpstream = this.#upstreamDaemons.length > 0;
     const overall = AbortSignal.timeout(WAIT_TIMEOUT_MS);
-    // Most of the work does not depend on northd.
+    // Let the controllers run before waiting for northd, because most of their work does not depend on
+    // northd.
     await this.#drainControllers(1, overall);
     let before = await this.#sampleActivity();
     for (let changes = 0; changes <= MAX_UPSTREAM_SETTLE_ROUNDS || !hasUpstream; changes++) {
@@ -268,7 +278,10 @@ export class Lab {
     }
   }
 
-  /** Waits for work in flight: `barriers` barriers for OVN's ovn-ic, or until this controller has settled. */
+  /**
+   * Waits for work in flight to finish. For OVN's ovn-ic, this runs the given number of barriers (see
+   * `SETTLE_BARRIERS`). For this project's controller, it waits until the controller has settled.
+   */
   async #drainControllers(barriers: number, signal: AbortSignal): Promise<void> {
     for (let i = 0; this.#upstreamDaemons.length > 0 && i < barriers; i++) {
       await this.#databases.ping(this.#listActiveDatabases());
@@ -282,7 +295,7 @@ export class Lab {
     );
   }
 
-  /** Samples this controller's commits and the rows that OVN's ovn-ic may have written. */
+  /** Records the commits of this project's controller and the rows that OVN's ovn-ic may have written. */
   async #sampleActivity(): Promise<ActivitySample> {
     const commits = this.#controllers.map(
       ({ scheduler: { counters } }) => `${counters.committed}/${counters.refused}`,
@@ -416,8 +429,8 @@ function parseDatabaseTarget(target: string): DatabaseId {
 }
 
 /**
- * Creates a shell for a sandbox. Its PATH omits another installation's programs that share a name with this
- * package's.
+ * Creates a shell for a sandbox. If another OVN installation has programs with the same names as this
+ * package's programs, they are left out of the shell's PATH.
  */
 function createShell(sandbox: Sandbox): PersistentShell {
   const path = `${join(sandbox.dir, "c-bin")}:${sandbox.env.PATH ?? process.env.PATH ?? ""}`;

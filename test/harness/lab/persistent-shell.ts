@@ -1,6 +1,6 @@
 /**
- * A long-lived shell for running many short programs, because forking the test process takes longer than they
- * do. The shell exits when its input closes, at the latest with this process.
+ * A long-lived shell for running many short programs. Forking the test process would take longer than running
+ * such a program. The shell exits when its input closes, so it never outlives this process.
  */
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { spawn } from "node:child_process";

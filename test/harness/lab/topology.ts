@@ -65,8 +65,8 @@ export const setPortOption = (zone: string, n: number, text: string) =>
   `${zone} set Logical_Router_Port lr${n}-ts1 options:${text}`;
 
 /**
- * Adds static routes by column, including values that ovn-nbctl would reject or normalize. Use at most once
- * per zone in a step.
+ * Adds static routes by setting their columns directly, which allows values that ovn-nbctl would reject or
+ * normalize. Call this at most once per zone in each scenario step.
  */
 export function rawRouteCommands(zone: string, router: string, ...routes: readonly string[]): string[] {
   return routes.flatMap((columns, i) => [
@@ -76,8 +76,8 @@ export function rawRouteCommands(zone: string, router: string, ...routes: readon
 }
 
 /**
- * Adds routes learned by the chassis of router lrN, as ovn-controller writes them. northd 26.03.1 eventually
- * deletes them if the router does not have dynamic routing enabled.
+ * Adds the routes that ovn-controller would write after learning them for router lrN. northd 26.03.1
+ * eventually deletes these routes if the router does not have dynamic routing enabled.
  */
 export function dynamicRouteCommands(zone: string, n: number, ...routes: readonly string[]): string[] {
   const router = `datapath={${zone}.sb Datapath_Binding nb_uuid={${zone} Logical_Router name=lr${n}}}`;

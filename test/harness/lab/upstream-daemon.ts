@@ -1,6 +1,6 @@
 /**
- * An OVN daemon driven through its control socket: ovn-ic, or a ctl program in daemon mode, which avoids a
- * process per command.
+ * An OVN daemon that is driven through its control socket. It is either ovn-ic or a ctl program in daemon
+ * mode. Daemon mode avoids starting a process for each command.
  */
 import { connect } from "node:net";
 import { RequestError } from "ovsdb-client-ts";
@@ -20,9 +20,9 @@ export class UpstreamDaemon {
   }
 
   /**
-   * Starts a daemon and waits until it accepts commands. It exits with the shell at the latest.
+   * Starts a daemon and waits until it accepts commands. The daemon never outlives the shell.
    *
-   * @param base the path of its files, without `.pid`, `.ctl` or `.log`.
+   * @param base the path of the daemon's files, without `.pid`, `.ctl` or `.log`.
    */
   static async start(
     shell: PersistentShell,
@@ -46,9 +46,9 @@ export class UpstreamDaemon {
   }
 
   /**
-   * Runs `count` main loop iterations, one per reply. Each request forces a full recompute, so that results
-   * do not depend on the incremental engine. Releases without that engine reply with an error, which also
-   * counts.
+   * Runs `count` main loop iterations by sending one request per iteration. Each request forces a full
+   * recompute, so that results do not depend on the incremental engine. Releases without that engine reply
+   * with an error, but they still run an iteration.
    */
   async runMainLoop(count: number): Promise<void> {
     for (let i = 0; i < count; i++) {

@@ -199,13 +199,13 @@ export class FixtureDatabase<S extends OvsSchema> implements RowSource<S> {
       ({ table, uuid, row }) => row !== null && !getUntypedTable(trial, table).get(uuid),
     );
     if (lost !== undefined) return `${lost.table} ${uuidToLabel(lost.uuid)} is held by no row`;
-    // Neither northd nor a reconciler could determine the switch or router of a shared row. This can be ruled
-    // out only in databases that other zones do not write.
+    // If a row had two parents, neither northd nor a reconciler could determine its switch or router. This
+    // check applies only to NB and IC-NB, because other zones may write such rows to the remaining databases.
     if (this.name !== "nb" && this.name !== "icNb") return null;
     for (const { table, new: row } of changes) {
       for (const referring of this.#references.byTable.get(table) ?? []) {
         if (this.#described.tables.get(referring.to)?.isRoot !== false) continue;
-        // A shared static route applies to each of its routers.
+        // A static route may be shared, in which case it applies to each router that references it.
         if (referring.to === "Logical_Router_Static_Route") continue;
         const countReferrers = (uuid: Atom) =>
           (this.#references.byTarget.get(referring.to) ?? []).reduce(

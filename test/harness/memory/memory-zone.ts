@@ -7,8 +7,9 @@ import type { AnyColumns, AnyEdit } from "./fixture-database.ts";
 import { FixtureDatabase, labelToUuid } from "./fixture-database.ts";
 
 /**
- * A fixture row. `_uuid` is its label in references, as in `ports: ["lrp1"]`, and defaults to `name` or
- * `logical_port`. A real UUID is kept, for tests that depend on UUID order.
+ * A fixture row. `_uuid` holds the label by which other rows reference it, as in `ports: ["lrp1"]`. The label
+ * defaults to `name` or `logical_port`. If `_uuid` is a real UUID, it is used unchanged, which is useful for
+ * tests that depend on UUID order.
  */
 export type FixtureRow<D extends DatabaseName, T extends TableOf<D>> = Insert<Schemas[D], T> & {
   readonly _uuid?: string;
@@ -43,7 +44,7 @@ export type FixtureEdit<D extends DatabaseName> = {
     | { readonly delete: T; readonly uuid: string };
 }[TableOf<D>];
 
-/** Returns the UUID for a row label, for references stored as strings. */
+/** Returns the UUID for a row label. Use this for references that are stored in string columns. */
 export function fixtureUuid<D extends DatabaseName, T extends TableOf<D>>(
   database: D,
   table: T,

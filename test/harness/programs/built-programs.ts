@@ -1,6 +1,6 @@
 /**
- * Commands for the built programs: Node.js scripts, or with OVSDB_TEST_NATIVE=1 the executable from `npm run
- * build:native`.
+ * Commands that start the built programs. They run the Node.js scripts by default, or the executable from
+ * `npm run build:native` if OVSDB_TEST_NATIVE=1.
  */
 import { cpSync } from "node:fs";
 import { join } from "node:path";

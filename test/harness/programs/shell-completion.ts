@@ -7,7 +7,10 @@ import { text } from "node:stream/consumers";
 import { BIN_DIRECTORY, ROOT } from "./built-programs.ts";
 import { createTempDirectory } from "./ic-daemon.ts";
 
-/** Keys that insert all completions into the line, and that write the line to a file. */
+/**
+ * Two key bindings: the first inserts all completions into the command line, and the second writes the
+ * command line to a file.
+ */
 const [INSERT_COMPLETIONS_KEY, DUMP_LINE_KEY] = ["\u0014", "\u0007"];
 
 /** Startup files that bind these keys and load the completion scripts. */
@@ -41,7 +44,7 @@ export interface CompletionOptions {
   readonly timeoutSeconds?: number | null;
 }
 
-/** Types each line and returns the sorted completions. */
+/** Types each command line into a shell, and returns the sorted completions. */
 export async function getCompletions(
   shell: CompletionShell,
   lines: readonly string[],
@@ -64,7 +67,10 @@ export async function getCompletions(
   });
 }
 
-/** Returns the words that replace the partial word of each line, or none if the line is unchanged. */
+/**
+ * Returns the words that replace the partial word of each command line. The list is empty if the shell left
+ * the command line unchanged.
+ */
 async function completeInteractively(
   shell: keyof typeof SHELL_RC_FILES,
   lines: readonly string[],

@@ -53,7 +53,7 @@ export async function createFakeRemoteZone(sandbox: Sandbox) {
         `nexthop="${nexthop}"`,
         "origin=static",
       ),
-    /** Deletes a row with `value` in `column`. If several zones have such a row, deletes that of az9. */
+    /** Deletes a row with `value` in `column`. If several zones have such a row, deletes az9's row. */
     deleteRow: async (table: string, column: string, value: string) => {
       const found = await selectRows(sandbox, "ic.sb", table, `_uuid,availability_zone,${column}`);
       const matches = found.filter(([, , cell]) => cell === value);
@@ -64,7 +64,7 @@ export async function createFakeRemoteZone(sandbox: Sandbox) {
   };
 }
 
-/** Returns the reconcilers' current rejection reasons, except those that every zone has. */
+/** Returns the reconcilers' current rejection reasons, omitting the reasons that occur in every zone. */
 export function listRejectionReasons(zone: TestController): string[] {
   const diagnostics: Diagnostic[] = [];
   planFullPass(zone.view, RECONCILERS, { explain: (diagnostic) => diagnostics.push(diagnostic) });

@@ -1,4 +1,7 @@
-/** A zone whose ports are monitored for other zones. Their requests are written directly to IC-SB. */
+/**
+ * A zone that monitors its ports on behalf of other zones. Tests write those zones' monitor requests directly
+ * to IC-SB.
+ */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Row } from "ovsdb-client-ts";

@@ -1,6 +1,7 @@
 /**
- * Normalizes a schema so that a file and a server produce the same output. Files use the author's order and
- * may spell out defaults; servers use hash order and omit them.
+ * Normalizes a schema so that the generated module is the same whether the schema comes from a file or from a
+ * server. Files use the author's order and may spell out default values, whereas servers use hash order and
+ * omit default values.
  */
 import type { JsonObject, JsonValue } from "../jsonrpc/json.ts";
 import { isJsonArray, isJsonObject } from "../jsonrpc/json.ts";

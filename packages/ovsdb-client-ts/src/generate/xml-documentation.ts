@@ -61,7 +61,7 @@ export function parseDocumentation(xml: string): SchemaDocumentation {
     const known = texts.get(path);
     if (column?.key !== undefined) {
       const line = `- \`${column.key}\`: ${firstSentence(paragraph)}`;
-      // Only the first paragraph of each key.
+      // Keep only the first paragraph of each key's description.
       if (known?.includes(`- \`${column.key}\`: `) !== true)
         texts.set(path, known === undefined ? line : `${known}\n${line}`);
     } else if (known === undefined) texts.set(path, paragraph);

@@ -33,7 +33,7 @@ export interface ConnectionHandlers {
   received?(): void;
   /** Called for each message sent or received, for logging. */
   message?(direction: "send" | "received", message: JsonObject): void;
-  /** Returns true while messages are logged, which disables partial message readers. */
+  /** Returns true if messages are being logged. Partial message readers are disabled during logging. */
   isLogging?(): boolean;
 }
 
@@ -159,8 +159,8 @@ export class Connection {
   }
 
   /**
-   * Sends all requests made by `send` in a single write. With separate writes, a peer that disconnects after
-   * the first request makes the next write fail, which discards any data it had already sent.
+   * Sends all requests made by `send` in a single write. With separate writes, the second write would fail if
+   * the peer disconnected after the first request, and any data that the peer had already sent would be lost.
    */
   sendBatch<R>(send: () => R): R {
     this.#stream.cork();
@@ -171,7 +171,10 @@ export class Connection {
     }
   }
 
-  /** Registers a reader for parts of large messages as they arrive. Returns a function that removes it. */
+  /**
+   * Registers a reader that receives the parts of large messages as they arrive. Returns a function that
+   * removes the reader.
+   */
   addPartialMessageReader(reader: PartialMessageReader): () => void {
     this.#partialMessageReaders.add(reader);
     return () => this.#partialMessageReaders.delete(reader);
@@ -248,7 +251,10 @@ export class Connection {
     }
   }
 
-  /** Sends a reply. The backlog limit stops a peer that never reads from exhausting memory. */
+  /**
+   * Sends a reply. The backlog is limited so that memory does not run out if the peer never reads its
+   * replies.
+   */
   #sendReply(reply: JsonObject): void {
     this.#handlers.message?.("send", reply);
     const text = stringifyJson(reply);

@@ -98,8 +98,9 @@ export class Framer {
   /** End offset of the last number that may be too long for a double. */
   #longNumberAt = -1;
   /**
-   * Per depth: the opening bracket, its offset, and the offset of the last comma (or −1). These are plain
-   * arrays because offsets read from a Float64Array would make the byte loops use floating point.
+   * The state of the open container at each depth: its opening bracket, the offset of that bracket, and the
+   * offset of its last comma (or −1). These are plain arrays because offsets read from a Float64Array would
+   * make the scanning loops use floating-point arithmetic.
    */
   readonly #kind = [0];
   readonly #openAt = [0];
@@ -109,7 +110,7 @@ export class Framer {
     this.#onMessage = onMessage;
     this.#builder = new PartialJsonBuilder(options.onPartialMessage);
     this.#maxMessageSize = options.maxMessageSize ?? 2 ** 30;
-    // The limit is checked once per slice, so it cannot be lower than the slice size.
+    // The limit is checked only once per slice, so it must be at least the slice size.
     this.#maxNodes = Math.max(
       MAX_SLICE_BYTES,
       options.maxNodes ?? Math.floor(this.#maxMessageSize / BYTES_PER_NODE),
@@ -157,8 +158,9 @@ export class Framer {
   }
 
   /**
-   * Scans up to a bracket that ends a decodable container or exceeds the depth limit. This is the hot loop;
-   * it is kept small so that the JIT compiles it early and only once.
+   * Scans until the input ends, a bracket closes the message or the builder's innermost container, or a
+   * bracket exceeds the depth limit. This is the hot loop. It is kept small so that the JIT compiles it early
+   * and only once.
    */
   #scanWithinMessage(): void {
     let depth = this.#depth;
@@ -204,7 +206,8 @@ export class Framer {
   }
 
   /**
-   * Handles an opening bracket that `#scanWithinMessage` left: it starts a message or is nested too deeply.
+   * Handles an opening bracket that `#scanWithinMessage` did not consume. Such a bracket either starts a
+   * message or exceeds the depth limit.
    */
   #beginMessage(bracket: number, at: number): void {
     if (this.#depth === this.#maxDepth) {
@@ -273,9 +276,9 @@ export class Framer {
   }
 
   /**
-   * Adds the members between `#start` and `to` to the builder's innermost container. `to` points at a comma
-   * or, if `closing`, the closing bracket. `#start` points at the opening bracket of a fresh container,
-   * otherwise just past its last decoded member.
+   * Adds the members between `#start` and `to` to the builder's innermost container. `to` points at a comma,
+   * or at the closing bracket if `closing` is set. `#start` points just past the container's last decoded
+   * member, or at its opening bracket if no member has been decoded yet.
    */
   #decodeMembers(depth: number, to: number, closing: boolean): void {
     const { fresh } = this.#builder;

@@ -18,7 +18,9 @@ export interface PartialMessage {
   readonly members: JsonObject;
 }
 
-/** Returns true if it consumed the part, which is then omitted from the message. */
+/**
+ * Receives a part of a large message. If the reader returns true, the part is omitted from the final message.
+ */
 export type PartialMessageReader = (part: PartialMessage) => boolean;
 
 export class PartialJsonBuilder {
@@ -53,7 +55,8 @@ export class PartialJsonBuilder {
   }
 
   /**
-   * Adds the members of `batch` to the innermost container, which must be the same kind. Returns their count.
+   * Adds the members of `batch` to the innermost container, and returns the number of members added. `batch`
+   * and the container must both be arrays or both be objects.
    */
   add(batch: JsonValue): number {
     this.#fresh = false;

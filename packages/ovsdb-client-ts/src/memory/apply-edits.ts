@@ -120,7 +120,8 @@ class EditBatch {
   }
 
   /**
-   * Checks that no deleted row is still strongly referenced, even by a row about to be garbage-collected.
+   * Checks that no deleted row is still strongly referenced. References from rows that are about to be
+   * garbage-collected also count.
    *
    * @throws TransactionError
    */

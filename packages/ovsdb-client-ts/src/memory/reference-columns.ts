@@ -20,7 +20,7 @@ export interface ReferenceColumns {
   readonly byTarget: ReadonlyMap<string, readonly ReferenceColumn[]>;
 }
 
-/** Shared because a program may create many databases from one schema. */
+/** The cache is shared because a program may create many databases from one schema. */
 const referenceColumnsCache = new WeakMap<DatabaseSchema, ReferenceColumns>();
 
 export function getReferenceColumns(clientSchema: DatabaseSchema): ReferenceColumns {

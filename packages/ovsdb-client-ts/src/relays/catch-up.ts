@@ -2,8 +2,9 @@
  * Waits for a relay to catch up with its source, like ZooKeeper's `sync`.
  *
  * A cluster's members and relays share transaction IDs, so the client gets the source's last ID and polls the
- * relay until it has that transaction. Standalone servers have no transaction IDs. For them, the client sends
- * a no-op write, which the relay forwards to the source and answers only after all earlier updates.
+ * relay until the relay has that transaction. A standalone source has no transaction IDs, so the client sends
+ * a no-op write to the relay instead. The relay forwards the write to the source and replies only after it
+ * has received all earlier updates.
  */
 import type { Connection } from "../jsonrpc/connection.ts";
 import { stringifyJson } from "../jsonrpc/json.ts";
@@ -22,9 +23,9 @@ const POLL_INTERVAL_MS = { min: 1, max: 50 };
 const standaloneConnections = new WeakSet<Connection>();
 
 /**
- * Initial number of polls before switching to a newer transaction ID, since a server may drop an ID from its
- * history after 100 more transactions. The limit doubles each round so that a relay with constant lag
- * succeeds.
+ * Number of times that the relay is polled for one transaction ID before a newer ID is fetched from the
+ * source. A newer ID is needed because a server may drop an ID from its history after 100 more transactions.
+ * The limit doubles with each new ID, so that the wait also ends for a relay with a constant lag.
  */
 const INITIAL_MAX_POLLS = 8;
 

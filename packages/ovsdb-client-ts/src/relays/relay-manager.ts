@@ -25,7 +25,10 @@ function getMaxLagMs(probeInterval = 0): number {
   return probeInterval > 0 ? Math.max(probeInterval, 1000) : 5000;
 }
 
-/** Minimum traffic that counts as progress. A relay that has lost its source still sends short replies. */
+/**
+ * Minimum number of received bytes that counts as progress. A few bytes are not enough, because a relay that
+ * has lost its source still sends short replies.
+ */
 const MIN_PROGRESS_BYTES = 256 * 1024;
 
 /** Default for `ClientOptions.relayRetryInterval`. */
@@ -33,12 +36,13 @@ const RETRY_INTERVAL_MS = 64_000;
 
 /** The server that replicas follow, and its lag. */
 export interface ReplicationSource {
-  /** The connected or last attempted server. */
+  /** The server that the session is connected to, or last tried to connect to. */
   readonly remote: string | null;
   /** False after falling back to the source. */
   readonly isRelay: boolean;
   /**
-   * Milliseconds that the server took to catch up with the source at the last check; null before the first.
+   * Milliseconds that the server took to catch up with the source at the last check; null before the first
+   * check.
    */
   readonly lagMs: number | null;
 }
@@ -73,7 +77,10 @@ export class RelayManager {
   #failures = 0;
   #previousState: SessionState = "void";
   #lagMs: number | null = null;
-  /** Aborted when either server becomes unusable; null until both are usable again. */
+  /**
+   * Controls the current period of replication. It is aborted when either server becomes unusable, and is
+   * then null until both servers are usable again.
+   */
   #run: AbortController | null = null;
   /** Timer for the next lag check; undefined during a check. */
   #timer: NodeJS.Timeout | undefined;
@@ -241,7 +248,7 @@ export class RelayManager {
       const options = { wait: true, timeout: this.#maxLagMs, signal };
       const schema = parseSchema(await session.request("get_schema", [source.name], options));
       if (schema.version !== source.version) return;
-      // Do not leave an up-to-date source for a lagging relay.
+      // Switch back to the relay only after it has caught up with the source.
       await waitForRelayCatchUp(to, session, source, { timeout: this.#maxLagMs, signal });
       if (await hasSameDatabase(to, session, source, { signal })) this.#switchSource(true);
     } catch {
@@ -256,7 +263,7 @@ export class RelayManager {
     this.#previousState = state;
     if (!failed) return;
     this.#failures++;
-    // Deferred because the session is about to select its next remote.
+    // The switch is deferred because the session is about to select its next remote.
     if (this.#usingRelay && this.#failures >= this.#options.relays.length)
       queueMicrotask(() => this.#usingRelay && this.#switchSource(false));
   }

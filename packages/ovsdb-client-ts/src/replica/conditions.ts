@@ -1,12 +1,12 @@
 /**
  * Tracks the desired and acknowledged monitor conditions of each table.
  *
- * A condition is *new* until it is sent, *requested* until the server replies, then *acknowledged*: the
- * replica contains every matching row. Only one `monitor_cond_change` is in flight at a time; later changes
- * go into the next one.
+ * A condition is *new* until it is sent, *requested* until the server replies, and *acknowledged* after that.
+ * Once a condition is acknowledged, the replica contains every matching row. Only one `monitor_cond_change`
+ * is in flight at a time; later changes are sent in the next request.
  *
- * Invariant: a table is in `#acknowledged` only while no other condition for it can be in effect on the
- * server.
+ * Invariant: a table is in `#acknowledged` only if the server cannot be using a different condition for that
+ * table.
  */
 
 import type { JsonValue } from "../jsonrpc/json.ts";
@@ -32,7 +32,7 @@ interface Waiter extends Deferred<void> {
 /** Conditions in flight, with the state needed to acknowledge or roll them back. */
 export interface SentConditions {
   readonly conditions: readonly (readonly [string, Where])[];
-  /** Covers all requests up to this version. */
+  /** The version of the latest `request` call that these conditions include. */
   readonly version: number;
   /** The previously acknowledged conditions. */
   readonly previous: ReadonlyMap<string, Where>;
@@ -88,8 +88,8 @@ export class ConditionSet {
   }
 
   /**
-   * Rolls back a change that the server rejected. The desired condition reverts too, unless it has changed
-   * again.
+   * Rolls back a change that the server rejected. The desired condition is also reverted, unless the caller
+   * has changed it again in the meantime.
    */
   reject({ conditions, version, previous: before }: SentConditions, error: unknown): void {
     for (const [table, where] of conditions) {

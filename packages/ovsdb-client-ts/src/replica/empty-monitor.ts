@@ -1,4 +1,7 @@
-/** Uses monitors that select no rows to get information that servers provide only through monitors. */
+/**
+ * Servers provide some information only through monitors. This module obtains that information with monitors
+ * that select no rows.
+ */
 
 import type { Connection } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
@@ -21,13 +24,13 @@ function buildEmptyMonitorParams(
 }
 
 /**
- * Subscribes to schema conversions on a connection that may have no other monitor. A standalone server
- * reports them only through `monitor_canceled`. Never rejects: a repeated request on the same connection
- * fails, and the first stays in effect.
+ * Creates an empty monitor so that the client is notified when the database is converted to a new schema. A
+ * standalone server reports a conversion only by sending `monitor_canceled`, so the connection needs at least
+ * one monitor. This function never rejects. A second call on the same connection has no effect.
  */
 export async function watchSchemaChanges(server: Requester, schema: DatabaseSchema): Promise<void> {
-  // The server shares state between identical monitors. This one must differ from
-  // `queryTransactionHistory`'s, or that query would find transactions that have left the server's history.
+  // The server shares state between identical monitors. If this monitor were identical to the monitor in
+  // `queryTransactionHistory`, that query would find transactions that are no longer in the server's history.
   const params = buildEmptyMonitorParams(schema, "conversions", {
     insert: false,
     delete: false,

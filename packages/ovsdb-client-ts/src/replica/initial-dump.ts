@@ -1,10 +1,10 @@
 /**
- * Fetches a monitor's initial rows at minimal cost to the server: creates a monitor that selects no rows,
- * then changes its conditions. Both requests are sent together, so this adds no round trip.
+ * Fetches a monitor's initial rows at minimal cost to the server, by creating a monitor that selects no rows
+ * and then changing its conditions. Both requests are sent together, so this adds no round trip.
  *
- * To reply to a monitor request, ovsdb-server copies every row of the tables, matching or not, and blocks
- * other clients while it does. For a condition change, it reads the rows in place
- * (findings/monitor-copies-rows.sh).
+ * To reply to a monitor request, ovsdb-server copies every row of the tables, including rows that do not
+ * match, and blocks other clients in the meantime. For a condition change, the server reads the rows without
+ * copying them (findings/monitor-copies-rows.sh).
  */
 
 import { checkObjectReply } from "../jsonrpc/check-reply.ts";
@@ -39,8 +39,8 @@ export class InitialDump {
       const isSince = method === "monitor_cond_since";
       const rows = isSince ? isJsonArray(reply) && reply[2] : reply;
       if (!isJsonObject(rows)) throw new ProtocolError(`the reply to ${method} has no table updates`);
-      // Other clients may commit before the condition change, so only the update has the rows' transaction
-      // ID.
+      // Ignore the transaction ID in this reply, because other clients may commit before the condition
+      // change. The correct ID arrives with the update that contains the rows.
       this.#reply = isSince ? [false, ZERO_UUID, rows] : rows;
     };
     const onResult = (result: JsonValue) => {
@@ -58,7 +58,10 @@ export class InitialDump {
     this.done = Promise.all(replies).then(([, changed]) => changed !== false);
   }
 
-  /** Stores the update with the rows. It arrives between the two replies, unless no rows match. */
+  /**
+   * Stores the update that contains the initial rows. The server sends this update between the two replies,
+   * unless no rows match.
+   */
   notification(method: string, [, ...params]: readonly JsonValue[]): void {
     this.#reply = method === "update3" ? [false, ...params] : (params[0] ?? null);
   }

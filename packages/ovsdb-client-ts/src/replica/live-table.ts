@@ -13,7 +13,10 @@ import { TableStore } from "./table.ts";
 /** Per-row callbacks, invoked after the whole batch has been applied. */
 export interface RowHandlers<R> {
   readonly insert?: (row: R) => void;
-  /** `row` and `old` are the same object if only a referenced row was inserted or deleted. */
+  /**
+   * Called for an updated row. If the only change is that a referenced row was inserted or deleted, `row` and
+   * `old` are the same object.
+   */
   readonly update?: (row: R, old: R) => void;
   /** Receives the row's last contents. */
   readonly delete?: (row: R) => void;

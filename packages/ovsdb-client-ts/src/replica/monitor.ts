@@ -98,7 +98,7 @@ export class Monitor {
     this.#methods = MONITOR_METHODS.slice(MONITOR_METHODS.indexOf(best));
   }
 
-  /** The method in use, null before the server has accepted one. */
+  /** The monitor method in use; null until the server has accepted a monitor request. */
   get method(): MonitorMethod | null {
     return this.#method;
   }
@@ -154,7 +154,7 @@ export class Monitor {
     this.#stopReading?.();
   }
 
-  /** Handles a notification. Ignores those for other monitors. */
+  /** Handles a notification, unless it belongs to another monitor. */
   notification(method: string, params: readonly JsonValue[]): void {
     const instance = this.#instance;
     if (instance === null || params[0] !== instance.id) return;
@@ -166,7 +166,10 @@ export class Monitor {
     }
   }
 
-  /** Sends changed conditions. If a change is already in flight, its reply triggers the next one. */
+  /**
+   * Sends the changed conditions. If another change is already in flight, they are sent after its reply
+   * arrives.
+   */
   changeConditions(): void {
     const instance = this.#instance;
     if (instance === null || !instance.live || instance.changing) return;
@@ -246,7 +249,10 @@ export class Monitor {
     if (this.#instance === instance) await this.#loadWithMethod(instance, method, false);
   }
 
-  /** Loads a new monitor that includes the columns that conditions now use. The old one runs until then. */
+  /**
+   * Creates a new monitor that includes the columns that the conditions now use. The old monitor keeps
+   * running until the new monitor has loaded.
+   */
   #replaceMonitor(instance: MonitorInstance): void {
     const method = this.#method;
     if (method === null) return;
@@ -269,7 +275,10 @@ export class Monitor {
       });
   }
 
-  /** @param before the instance being replaced, whose condition columns stay monitored */
+  /**
+   * @param before the instance that is being replaced. The new instance also monitors the columns that its
+   *   conditions needed.
+   */
   #createInstance(
     connection: Connection,
     schema: DatabaseSchema,
@@ -326,8 +335,8 @@ export class Monitor {
   }
 
   /**
-   * Decodes rows from a partial message. Requires `id` or the monitor ID to precede them, as ovsdb-server
-   * does.
+   * Decodes rows from a partial message. This works only if the request ID or the monitor ID precedes the
+   * rows in the message, which is the order that ovsdb-server uses.
    */
   #readPartialMessage({ message: { id, params }, keys, container: of, members }: PartialMessage): boolean {
     const instance = this.#instance;
@@ -413,8 +422,8 @@ export class Monitor {
 }
 
 /**
- * The server copies all of a table's rows for the initial dump even if none match, which takes 1 s for
- * 200,000 rows.
+ * Disables the initial dump for a table. The server would otherwise copy all of the table's rows even if none
+ * match, which takes 1 s for 200,000 rows.
  */
 const SKIP_INITIAL_ROWS = { select: { initial: false } } as const;
 

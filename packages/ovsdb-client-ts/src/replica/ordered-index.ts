@@ -9,7 +9,9 @@ import type { AnyRow } from "./row-layout.ts";
 
 /** An inclusive range of index keys. */
 export interface IndexRange {
-  /** Lower bound: values for all columns, or for a prefix of them. Default: the first row. */
+  /**
+   * Lower bound: values for all of the index's columns, or for its first few columns. Default: the first row.
+   */
   readonly from?: readonly IndexKey[];
   /** Upper bound, in the same format. Default: the last row. */
   readonly to?: readonly IndexKey[];
@@ -29,7 +31,7 @@ interface Entry {
   readonly uuid: Uuid;
 }
 
-/** Number of changes between queries above which the index is rebuilt. */
+/** The index is rebuilt if more than this many changes occur between two queries. */
 const MAX_INCREMENTAL_CHANGES = 1000;
 
 interface RowSource extends Iterable<AnyRow> {

@@ -102,7 +102,10 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
     return this.#complete;
   }
 
-  /** The error that ended replication, such as the replica or its client being closed. Null until then. */
+  /**
+   * The error that ended replication, for example because the replica or its client was closed. Null while
+   * replication continues.
+   */
   get ended(): OvsdbError | null {
     return this.#closeError;
   }
@@ -227,8 +230,8 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
   }
 
   /**
-   * Calls a listener when `complete` changes. The batch that completes the replica is emitted first. Returns
-   * a function that unsubscribes.
+   * Calls a listener when `complete` changes. When a batch completes the replica, the batch is emitted before
+   * this listener is called. Returns a function that unsubscribes.
    * @example replica.onStateChange((complete) => console.log(complete ? "up to date" : "disconnected"));
    */
   onStateChange(listener: (complete: boolean) => void): () => void {
@@ -382,7 +385,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
     const initial = !this.#loadedOnce;
     this.#loadedOnce = true;
     if (changes.length === 0 && !initial) return;
-    // Safe for the same reason as the cast in `table`.
+    // The row layout guarantees that each change's rows have the type of its table.
     const made = createChangeSet(changes, initial) as unknown as ChangeSet<S>;
     this.#host.updated(made as unknown as ChangeSet);
     notifyListeners(this.#listeners, made);

@@ -1,10 +1,10 @@
 /**
  * Secondary indexes over a replica table.
  *
- * A multi-column index has one map level per column. A bucket becomes a Set of UUIDs only when it has several
- * rows, which saves one Set per row in a unique index. A single row under a plain key is stored directly, to
- * save a lookup. Under key paths and key lists, rows are stored by UUID, so that changing one of a row's
- * 100,000 keys updates only that entry.
+ * A multi-column index has one level of maps per column. A bucket becomes a Set of UUIDs only when it has
+ * several rows, which saves one Set per row in a unique index. If a row has a single key that no other row
+ * shares, the bucket holds the row itself, which saves a lookup. If a row has a key path or a list of keys,
+ * the buckets hold its UUID, so that a change to one of 100,000 keys updates only one bucket.
  */
 import type { Atom, Datum, Uuid } from "../schema/atom.ts";
 
@@ -104,7 +104,8 @@ export class RowIndex<R extends HasUuid> implements Index<R> {
     const after = row === undefined ? undefined : this.#keys.of(row);
     if (this.#keys.isPath) replacePath(root, toKeyList(before), toKeyList(after), uuid);
     else if (isList(before) || isList(after)) {
-      // Key lists store UUIDs, so replace the directly stored row, which is now stale.
+      // The old key's bucket may hold the old row object. Replace that object with the UUID, because rows
+      // with a list of keys are stored by UUID.
       if (before !== undefined && !isList(before)) addKey(root, before, uuid);
       if (before !== after) replaceList(root, toKeyList(before), toKeyList(after), uuid);
     } else {
@@ -135,8 +136,9 @@ function replacePath<R extends HasUuid>(
 }
 
 /**
- * Diffs two key lists in one pass. With sorted lists, only added and removed keys are touched. With unsorted
- * lists, a key can appear to be both, so all removals happen before any additions.
+ * Updates the index from a row's old and new key lists in one pass. If the lists are sorted, only the added
+ * and removed keys are touched. If they are unsorted, the same key can appear as both removed and added, so
+ * all removals are done first.
  */
 function replaceList<R extends HasUuid>(
   root: IndexLevel<R>,

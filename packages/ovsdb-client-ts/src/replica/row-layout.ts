@@ -109,7 +109,8 @@ export class RowLayout {
   }
 
   /**
-   * Applies a "modify" diff (ovsdb-server(7) §4.1.14). Returns `old` if only condition-only columns changed.
+   * Applies a "modify" diff (ovsdb-server(7) §4.1.14). Returns `old` if the diff affects only columns that
+   * are monitored solely for use in conditions.
    */
   patch(old: AnyRow, json: Readonly<Record<string, unknown>>): AnyRow {
     if (!this.monitored.some((column) => Object.hasOwn(json, column))) return old;
@@ -194,8 +195,8 @@ export function findMissingFromServer(described: DatabaseSchema, server: Databas
 const KIND_RANK = { scalar: 0, optional: 1, set: 2, map: 3 } as const;
 
 /**
- * Checks whether the server's column has the same atomic types as the client's, in the same or a narrower
- * container.
+ * Checks whether the client can read the server's column. The atomic types must be the same, and the client's
+ * kind of column (scalar, optional, set or map) must be able to hold the server's values.
  */
 function isReadableAs(server: ColumnSchema, described: ColumnSchema): boolean {
   if (server.key.type !== described.key.type || server.value?.type !== described.value?.type) return false;

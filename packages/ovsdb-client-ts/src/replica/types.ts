@@ -12,8 +12,8 @@ export interface TableRequest<C extends string = string> {
   readonly columns?: readonly C[];
   readonly where?: Where<C>;
   /**
-   * Columns that later conditions may use. Using an unmonitored column that is not listed here reloads the
-   * whole replica.
+   * Columns that later conditions may use. If a condition uses a column that is neither monitored nor listed
+   * here, the whole replica is reloaded.
    */
   readonly conditionColumns?: readonly (C | "_uuid")[];
 }
@@ -44,7 +44,7 @@ export interface ReplicaOptions {
 /** The client, as seen by its replicas. */
 export interface ReplicaHost {
   readonly database: string;
-  /** Returns the connected or last attempted server. */
+  /** Returns the server that the client is connected to, or last tried to connect to. */
   remote(): string | null;
   /** Returns the table from the client schema, or undefined to use the server's. */
   describedTable(table: string): TableSchema | undefined;

@@ -1,7 +1,7 @@
 /**
  * Decodes `update`, `update2` and `update3` notifications and monitor replies into changes with full old and
  * new rows. In a large message, new rows are decoded as they arrive, because their JSON is several times
- * larger than the result. The changes in a message are unordered.
+ * larger than the decoded rows. The changes in a message are unordered.
  *
  * Invariant: decoding has no side effects, so an invalid batch throws before any of it is applied.
  */
@@ -18,14 +18,17 @@ type JsonObject = Readonly<Record<string, unknown>>;
 /** RFC 7047 §4.1.6 `<table-updates>`, or the `<table-updates2>` of ovsdb-server(7) §4.1.14. */
 export type UpdateFormat = "update" | "update2";
 
-/** Rows decoded from partial messages, keyed by their table's object in the message. */
+/**
+ * Rows decoded from partial messages. The key is the JSON object that represents their table in the message.
+ */
 const predecodedRows = new WeakMap<JsonObject, { readonly layout: RowLayout; readonly rows: AnyRow[] }>();
 
 /**
- * Decodes a batch of `<row-update2>` objects if they are all valid full rows. Otherwise returns false, and
- * the batch is decoded with the complete message, which reports any errors.
+ * Decodes a batch of `<row-update2>` objects if they are all valid full rows. Otherwise, returns false and
+ * leaves the batch in the message, so that any errors are reported when the complete message is decoded.
  *
- * @param container the table's object in the message, from which the decoded rows are omitted
+ * @param container the JSON object that represents the table in the message. Decoded rows are not added to
+ *   it.
  */
 export function predecodeRows(layout: RowLayout, container: JsonObject, updates: JsonObject): boolean {
   const rows: AnyRow[] = [];

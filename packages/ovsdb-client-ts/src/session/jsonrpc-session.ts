@@ -2,8 +2,8 @@
  * Maintains a JSON-RPC connection to one of several remotes. `Reconnect` decides when to connect, probe and
  * disconnect; this class performs those actions.
  *
- * Invariant: each `connected` is followed by an `ended`. A failed attempt produces only `ended`. No handler
- * is called after a `final` `ended`.
+ * Invariant: each call to the `connected` handler is followed by a call to `ended`. A failed attempt calls
+ * only `ended`. After `ended` is called with `final` set, no handler is called again.
  */
 import { setImmediate } from "node:timers";
 import { checkEchoReply } from "../jsonrpc/check-reply.ts";
@@ -75,7 +75,10 @@ export class JsonrpcSession {
     });
   }
 
-  /** The connected or last attempted remote. For a passive remote, the peer that connected. */
+  /**
+   * The remote that the session is connected to, or last tried to connect to. For a passive remote, this is
+   * the peer that connected.
+   */
   get remote(): string | null {
     return this.#remote;
   }
@@ -185,7 +188,8 @@ export class JsonrpcSession {
     }
     const deadline = this.#reconnect.deadline();
     if (deadline === null) return;
-    // After the event loop was blocked, setImmediate lets pending input be read before the inactivity check.
+    // If the event loop was blocked, input may be pending. setImmediate lets that input be read before the
+    // inactivity check runs.
     const onTimer = () => setImmediate(() => this.#step());
     this.#cancelTimer = startTimer(Math.max(0, deadline - monotonicNow()), onTimer);
   }

@@ -48,20 +48,24 @@ export interface ReconnectOptions {
   passive?: boolean;
 }
 
-/** As in Open vSwitch. Shorter intervals cause false failures under load. */
+/** The same minimum as in Open vSwitch. Shorter intervals cause spurious disconnects under load. */
 const MIN_PROBE_INTERVAL_MS = 1000;
 
-/** As in Open vSwitch. Short enough to get past two unreachable hosts within a caller's timeout. */
+/**
+ * The same minimum as in Open vSwitch. It is short enough that a client can try two unreachable hosts and
+ * still reach a third before the caller's timeout.
+ */
 const MIN_CONNECT_TIMEOUT_MS = 1000;
 
 /**
- * Upper limit of the default connection timeout. Independent of the backoff, as TLS handshakes can be slow.
+ * Upper limit of the default connection timeout. It does not depend on the backoff, because TLS handshakes
+ * can be slow.
  */
 const MAX_CONNECT_TIMEOUT_MS = 8000;
 
 /**
- * Maximum number of reconnects without backoff per maximum backoff period. This prevents a tight loop when a
- * server keeps sending unusable data.
+ * Maximum number of reconnects that may skip the backoff within a period as long as the maximum backoff. This
+ * prevents a tight loop when a server keeps sending unusable data.
  */
 const MAX_IMMEDIATE_RECONNECTS = 3;
 
@@ -88,7 +92,8 @@ export class Reconnect {
   /** Duration of the current backoff. */
   #backoffMs = 0;
   /**
-   * Doubles with each round; 0 before the first. Determines the backoff and the default connection timeout.
+   * Determines the backoff and the default connection timeout. It is 0 before the first round of attempts and
+   * doubles with each round.
    */
   #backoffLevel = 0;
   /** Remaining attempts without backoff in this round. */
@@ -100,7 +105,7 @@ export class Reconnect {
   /** Set when a connection in use is dropped deliberately. */
   #skipBackoff = false;
   #immediateReconnects = 0;
-  /** Start of the period that `#immediateReconnects` counts. */
+  /** Start of the period in which `#immediateReconnects` is counted. */
   #immediateReconnectsSince = 0;
 
   constructor(options: ReconnectOptions = {}) {
@@ -251,7 +256,7 @@ export class Reconnect {
     return true;
   }
 
-  /** Returns when `run` next has an action, or null if no timer is needed. */
+  /** Returns the time at which `run` must next be called, or null if no timer is needed. */
   deadline(): number | null {
     switch (this.#state) {
       case "void":
@@ -314,7 +319,7 @@ export class Reconnect {
     return Math.round(this.#baseBackoffMs * (1 - this.#jitter * Math.random()));
   }
 
-  /** The latest backoff without jitter; 0 before the first. */
+  /** The most recent backoff, without jitter; 0 if there has been no backoff yet. */
   get #baseBackoffMs(): number {
     return Math.min(this.#backoffLevel, this.#maxBackoffMs);
   }

@@ -104,7 +104,10 @@ export class Session {
     return this.#state === "up";
   }
 
-  /** The connected or last attempted remote. For a passive remote, the peer that connected. */
+  /**
+   * The remote that the session is connected to, or last tried to connect to. For a passive remote, this is
+   * the peer that connected.
+   */
   get remote(): string | null {
     return this.#jsonrpc.remote;
   }
@@ -293,8 +296,9 @@ export class Session {
   }
 
   /**
-   * Takes the participants down until the server answers an echo. The server cancels all of a database's
-   * monitors before it reads the next request, so the reply follows every notification for this change.
+   * Calls `down` on the participants, and calls `up` again when the server answers an echo. The server
+   * cancels all of a database's monitors before it reads the next request, so the echo reply arrives after
+   * every notification for this change.
    */
   #resync(reason: string): void {
     const connection = this.#connection;

@@ -20,7 +20,8 @@ export interface SessionOptions {
   /** Name of the database, for example "OVN_IC_Northbound". */
   database: string;
   /**
-   * Use only the leader of a clustered database. Also excludes relays, whose locks are local. Default true.
+   * Use only the leader of a clustered database. This also excludes relays, because a lock on a relay has no
+   * effect on its source. Default true.
    */
   leaderOnly?: boolean;
   /** Allows connections to relay servers. Default `!leaderOnly`. */

@@ -1,8 +1,9 @@
 /**
- * Obtains the CA certificate from the first server (`--bootstrap-ca-cert`).
+ * Obtains the CA certificate from the first server that the client connects to (`--bootstrap-ca-cert`).
  *
- * Invariant: a server is trusted without verification only if the CA file does not exist and this process has
- * never seen it. An unreadable file, a dangling symlink or a file that was later deleted is an error.
+ * Invariant: a server is trusted without verification only if the CA file does not exist and has never
+ * existed when this process checked. An unreadable file, a dangling symlink or a file that has since been
+ * deleted is an error.
  */
 import { randomBytes } from "node:crypto";
 import {
@@ -41,7 +42,7 @@ export function findCaFileToBootstrap(peer: string, options: CaFiles): string | 
   const file = options.caCert === undefined ? options.bootstrapCaCert : undefined;
   if (file === undefined || existingCaFiles.has(resolve(file))) return null;
   try {
-    // lstat, because a dangling symlink must not count as a missing file.
+    // Use lstat, because a dangling symlink must not count as a missing file.
     if (lstatSync(file, { throwIfNoEntry: false }) === undefined) {
       accessSync(dirname(file), constants.W_OK);
       return file;

@@ -82,7 +82,10 @@ class BunStream implements ByteStream {
   #length = 0;
   #writeCallbacks: (() => void)[] = [];
   #corked = false;
-  /** Set until `drain`, to avoid copying the whole queue on every write. */
+  /**
+   * True while the socket's buffer is full. No writes are attempted until `drain`, which avoids copying the
+   * whole queue on every write.
+   */
   #full = false;
   #destroyed = false;
 
@@ -115,8 +118,8 @@ class BunStream implements ByteStream {
 
   on<E extends keyof Listeners>(event: E, listener: Listeners[E]): this {
     this.#listeners[event].push(listener);
-    // As in Node.js, a "data" listener starts the flow. The microtask lets the caller add its other
-    // listeners.
+    // As in Node.js, adding a "data" listener starts the delivery of events. Delivery is deferred to a
+    // microtask so that the caller can add its other listeners first.
     if (event === "data" && this.#bufferedEvents !== null) queueMicrotask(() => this.#flushBufferedEvents());
     return this;
   }

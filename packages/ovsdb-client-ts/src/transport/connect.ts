@@ -73,7 +73,8 @@ async function openStream(remote: ActiveRemote, options: ConnectOptions): Promis
   const peer = formatRemote(remote);
   const missing = findCaFileToBootstrap(peer, tls);
   if (missing !== null) {
-    // This is the only unverified connection, and it never carries data, even if the file changes meanwhile.
+    // This is the only unverified connection. It is used only to fetch the CA certificate and never carries
+    // data, even if the CA file changes in the meantime.
     const unnamed = { ...tls, checkName: false };
     const first = await connectOverTls(remote, unnamed, loadCredentialsToBootstrap(peer, tls), signal);
     try {
@@ -200,7 +201,8 @@ async function connectUnix(path: string, peer: string, signal: AbortSignal | und
   if (Buffer.byteLength(path) <= MAX_SOCKET_PATH_BYTES || process.platform !== "linux") {
     return connectPlain({ path }, peer, signal);
   }
-  // Like Open vSwitch, reach an overlong path through a file descriptor for its directory.
+  // If the socket path is too long, open its directory and connect through the file descriptor, as Open
+  // vSwitch does.
   let directory: number;
   try {
     directory = openSync(dirname(path), constants.O_DIRECTORY | constants.O_RDONLY);

@@ -104,8 +104,8 @@ function formatHost(host: string): string {
 
 function parseHostAndPort(text: string, rest: string): { host: string; port: number } {
   const bracketed = /^\[([^\]]*)\](?::(.*))?$/.exec(rest);
-  // As in Open vSwitch, an unbracketed IPv6 address has no port, which would be ambiguous with its last
-  // group.
+  // As in Open vSwitch, an IPv6 address without brackets cannot have a port, because the port would look like
+  // the last group of the address.
   const bare = rest.split(":").length > 2 ? [rest, rest, undefined] : /^([^:]*)(?::(.*))?$/.exec(rest);
   const [, host, port] = bracketed ?? bare ?? [];
   return { host: parseHost(text, host), port: port === undefined ? DEFAULT_PORT : parsePort(text, port, 1) };

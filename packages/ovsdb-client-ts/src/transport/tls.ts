@@ -107,7 +107,8 @@ function loadOwnCredentials(peer: string, options: TlsOptions): SecureContextOpt
   if (options.certificate === undefined) throwTlsError(peer, "a certificate must be configured to use TLS");
   const key = readPem(peer, "private key", options.privateKey);
   const cert = readPem(peer, "certificate", options.certificate);
-  // Node.js treats an empty string as no credentials, which would surface only as a server-side rejection.
+  // Node.js treats an empty string as no credentials. Without this check, the only symptom would be that the
+  // server rejects the connection.
   if (key.trim() === "" || cert.trim() === "") checkKeyPair(peer, options);
   return {
     key,
@@ -155,8 +156,8 @@ function checkKeyPair(peer: string, { privateKey = "", certificate = "" }: TlsOp
 }
 
 /**
- * Reads and validates the CA file. Node.js ignores invalid contents and uses the public CAs for an empty
- * string.
+ * Reads and validates the CA file. Validation is needed because Node.js ignores invalid contents, and trusts
+ * the public CAs if the file is empty.
  */
 function readCa(peer: string, file: string): string {
   const text = readPem(peer, "CA certificate", file);
@@ -181,8 +182,8 @@ function parsePem<T extends KeyObject | X509Certificate>(parse: () => T, refuse:
 }
 
 /**
- * Combines TLS 1.3 suites and older ciphers into the single list that Node.js expects. An unspecified part
- * keeps its default.
+ * Combines TLS 1.3 suites and older ciphers into the single list that Node.js expects. If only one of the two
+ * is configured, the other keeps its default.
  */
 function cipherOptions(options: TlsOptions): { ciphers?: string } {
   if (options.ciphers === undefined && options.ciphersuites === undefined) return {};

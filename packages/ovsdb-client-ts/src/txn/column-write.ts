@@ -59,7 +59,10 @@ export class ColumnWrite {
     return this.#steps.every((step) => step instanceof ElementChanges && step.isEmpty);
   }
 
-  /** Whether a requested write was dropped because the value that was read already satisfies it. */
+  /**
+   * Whether a requested write was skipped because the column already had the requested contents when it was
+   * read.
+   */
   get hasSkippedWrite(): boolean {
     if (this.#replacement !== undefined) return this.isEmpty;
     return this.#steps.some((step) => step instanceof ElementChanges && step.hasSkippedWrite);

@@ -160,7 +160,10 @@ function isInsertWithUuid(operation: unknown): boolean {
   return typeof operation === "object" && operation !== null && "uuid" in operation;
 }
 
-/** @throws TransactionError if an earlier run committed the transaction and its results are lost. */
+/**
+ * @throws TransactionError if the server had already committed the transaction and the results of that commit
+ *   are lost.
+ */
 function parseTransactReply(reply: JsonValue, sent: CommitRequest): CommitResult {
   const { payload, operations, dryRun } = sent;
   if (!isJsonArray(reply)) throw new ProtocolError("transact: the result must be an array");
@@ -182,9 +185,9 @@ function parseTransactReply(reply: JsonValue, sent: CommitRequest): CommitResult
 }
 
 /**
- * Checks whether a "duplicate uuid" error means that the transaction has already been committed. A leader
- * that loses quorum reruns transactions in flight, although the first run may have committed. Generated UUIDs
- * are random, so only that first run can have used them.
+ * Checks whether a "duplicate uuid" error means that the transaction has already been committed. When a
+ * leader loses quorum, it executes the transactions in flight again, even though the first execution may have
+ * committed. Generated UUIDs are random, so a duplicate can only come from that first execution.
  */
 function wasAlreadyCommitted(failure: CommitResult, { rows }: TransactionPayload): failure is Failure {
   if (failure.status !== "error" || failure.error.error !== "duplicate uuid") return false;

@@ -37,7 +37,10 @@ export class ElementChanges {
   #hasNoOpChange = false;
   /** Pairs to delete only if their value is unchanged. */
   readonly #exactDeletes = new Map<Atom, Atom>();
-  /** Cached result and the keys changed since, which keeps alternating writes and reads cheap. */
+  /**
+   * The cached result, and the keys that have changed since it was computed. The cache avoids a full
+   * recomputation when writes and reads alternate.
+   */
   #result: Datum | undefined;
   readonly #dirtyKeys = new Set<Atom>();
 
@@ -73,7 +76,8 @@ export class ElementChanges {
       if (now === undefined) this.#addConditional("delete", key, value);
       else if (now === value) {
         this.#setDesired(key, ABSENT);
-        // A value that this transaction wrote never reaches the server, so it needs no exact delete.
+        // If this transaction wrote the value, the server never receives it, so there is no need to delete
+        // the exact pair.
         if (!this.#overwritten.has(key) && !this.#exactDeletes.has(key)) this.#exactDeletes.set(key, value);
       } else this.#hasNoOpChange = true;
     }
@@ -84,7 +88,7 @@ export class ElementChanges {
     return added.size + removed.size + this.#conditional.length === 0;
   }
 
-  /** Whether a requested change was dropped because the original value already satisfies it. */
+  /** Whether a requested change was skipped because it would have had no effect on the original value. */
   get hasSkippedWrite(): boolean {
     return this.#hasNoOpChange || [...this.#desired].some(([key, desired]) => this.#before(key) === desired);
   }

@@ -1,9 +1,9 @@
 /**
- * Determines whether a transaction with a lost reply was committed, by querying the rows that it wrote.
+ * Determines whether a transaction whose reply was lost was committed, by querying the rows that it wrote.
  *
- * Transactions are atomic, so any row is evidence for the whole. Only an inserted row with a client-generated
- * UUID is proof, since another client could have made or reverted any other change. If the evidence is
- * missing or contradictory, the outcome is undetermined.
+ * Transactions are atomic, so the state of any one row is evidence for the whole transaction. Only an
+ * inserted row with a client-generated UUID is proof, since another client could have made or reverted any
+ * other change. If the evidence is missing or contradictory, the outcome is undetermined.
  */
 import type { Connection } from "../jsonrpc/connection.ts";
 import type { JsonObject, JsonValue } from "../jsonrpc/json.ts";
@@ -79,8 +79,9 @@ async function checkRowOutcome(
 }
 
 /**
- * Builds conditions that identify an inserted row: a table index if all its columns were written, otherwise
- * all written columns. UUID columns are skipped, since they may reference rows of the same transaction.
+ * Builds conditions that identify an inserted row. They use the columns of one of the table's indexes if all
+ * of those columns were written, and otherwise every written column. UUID columns are skipped, since they may
+ * reference rows inserted by the same transaction.
  */
 function buildInsertedRowWhere(row: PendingRow): JsonValue[] {
   const index = row.table.indexes.find((columns) =>
@@ -118,7 +119,8 @@ function checkWriteOutcome(write: ColumnWrite, now: Datum, old: Datum | undefine
   const isGone = [...removed].every((key) => added.has(key) || !hasElement(now, key, null));
   if (isThere && isGone) return "applied";
   if (old === undefined) return "undetermined";
-  // Other clients may have changed the rest of the column.
+  // Compare only the elements that this transaction changed, because other clients may have changed the rest
+  // of the column.
   const isAsBefore = [...added.keys(), ...removed].every(
     (key) => getElement(now, key) === getElement(old, key),
   );

@@ -38,7 +38,7 @@ export class PendingRow {
   kind: RowKind;
   /** The row as read; undefined if it is new or not in the replica. */
   readonly old: AnyRow | undefined;
-  /** One entry per written column. An array, because a Map would be larger than the few entries. */
+  /** One entry per written column. A row has few such columns, so an array uses less memory than a Map. */
   readonly writes: ColumnWrite[] = [];
   readonly #rowSchema: TableSchema;
   readonly #isMonitored: (column: string) => boolean;

@@ -231,8 +231,9 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Verifies every column for which a write has so far been skipped because the row already had the value.
-   * Without this, such a write is lost if another client changes the column before the commit.
+   * Calls `verify` for each column in which a write has been skipped so far. A write is skipped when the row
+   * already has the value. Without this call, the write is lost if another client changes the column before
+   * the commit.
    * @example txn.update("Gateway", gw1, { hostname: "host1" }); txn.verifySkippedWrites();
    */
   verifySkippedWrites(): void {
@@ -404,13 +405,13 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
    * Sends the transaction. A failed commit is reported in the `CommitResult`, not thrown.
    *
    * When the status is "committed", the transaction's replica already contains the changes. The exception is
-   * a replica that has just lost its relay: it is not complete, and contains the changes once it is.
+   * a replica that has just lost the connection to its relay, which receives the changes when it reloads.
    *
    * @throws ConnectionError if the client or replica is closed, so that retry loops terminate;
    *   `signal.reason`.
    * @example
-   *   const result = await txn.commit({ timeout: 5000 });
-   *   if (result.status === "error") throw result.error;
+   *     const result = await txn.commit({ timeout: 5000 });
+   *     if (result.status === "error") throw result.error;
    */
   commit(options: CommitOptions = {}): Promise<CommitResult> {
     this.#checkOpen();

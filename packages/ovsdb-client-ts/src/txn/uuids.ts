@@ -20,8 +20,9 @@ export function rewriteUuids(json: JsonValue, uuid: EncodeUuid): JsonValue {
 }
 
 /**
- * Generates a version 4 UUID (RFC 9562). It has no sequential prefix, because rows are often identified by
- * their first digits. Avoids `randomUUID`, since loading node:crypto adds milliseconds to startup.
+ * Generates a version 4 UUID (RFC 9562). The first digits are random rather than sequential, because users
+ * often identify a row by a prefix of its UUID. `randomUUID` is not used, because loading node:crypto adds
+ * milliseconds to startup.
  */
 export function newUuid(): string {
   // Built from character codes because a concatenated string must be flattened before use.

@@ -195,7 +195,10 @@ export function applyDiff(column: ColumnSchema, old: Datum, diff: Datum): Datum 
   throw new ProtocolError(`column ${column.name}: diff is not of type ${describeType(column)}`);
 }
 
-/** A diff this many times smaller than the set is applied by binary search instead of a merge. */
+/**
+ * A diff is applied by binary search instead of a merge if the set is at least this many times larger than
+ * the diff.
+ */
 const SPARSE_DIFF_RATIO = 16;
 /** Maximum diff size for the binary search path. */
 const MAX_SPARSE_DIFF_ELEMENTS = 1000;
@@ -330,13 +333,14 @@ const PRINTABLE_ASCII = /^[ -~]*$/;
 const UNSENDABLE_TEXT = /\0|\p{Surrogate}/u;
 
 /**
- * Checks for NUL and lone surrogates, which make ovsdb-server drop the connection with a JSON parse error.
+ * Checks that a string has no NUL characters or lone surrogates, which make ovsdb-server drop the connection
+ * with a JSON parse error.
  */
 function isSendable(text: string): boolean {
   return PRINTABLE_ASCII.test(text) || !UNSENDABLE_TEXT.test(text);
 }
 
-// ovsdb-server cannot parse denormal numbers either.
+// The smallest normal double. ovsdb-server cannot parse denormal numbers.
 const SMALLEST_NORMAL = 2 ** -1022;
 
 function isDenormal(value: number): boolean {
