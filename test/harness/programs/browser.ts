@@ -1,4 +1,4 @@
-/** Runs Debian's headless Chromium shell, which is about a third faster than the full browser. */
+/** Runs Debian's headless Chromium shell, which needs about a third less time than the full browser. */
 import type { Browser, Page } from "playwright-core";
 import { chromium } from "playwright-core";
 

@@ -12,8 +12,8 @@ export const MAX_LINE_WIDTH = 110;
 const IDENTIFIER = /^[A-Za-z_$][\w$]*$/;
 
 /**
- * Objects above this nesting depth are always printed with one member per line, so that tables and columns
- * are easy to find.
+ * An object whose nesting depth is less than this is always printed with one member per line, so that tables
+ * and columns are easy to find.
  */
 const MULTILINE_DEPTH = 4;
 

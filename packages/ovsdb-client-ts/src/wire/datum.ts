@@ -196,8 +196,8 @@ export function applyDiff(column: ColumnSchema, old: Datum, diff: Datum): Datum 
 }
 
 /**
- * A diff is applied by binary search instead of a merge if the set is at least this many times larger than
- * the diff.
+ * A diff is applied by binary search instead of a merge if the set's size divided by the diff's size exceeds
+ * this ratio.
  */
 const SPARSE_DIFF_RATIO = 16;
 /** Maximum diff size for the binary search path. */
