@@ -1,4 +1,4 @@
-/** Debian's headless Chromium shell, which takes two thirds of the time of the full browser. */
+/** Runs Debian's headless Chromium shell, which needs about a third less time than the full browser. */
 import type { Browser, Page } from "playwright-core";
 import { chromium } from "playwright-core";
 
