@@ -8,7 +8,8 @@ export interface DaemonizeOptions {
   readonly detach: boolean;
   readonly monitor: boolean;
   /**
-   * Runs the daemon until it exits. Calling `ready` releases the parent.
+   * Runs the daemon until it exits. The daemon calls `ready` after startup, which allows the `--detach`
+   * parent to exit.
    *
    * @throws DaemonError if startup fails.
    */

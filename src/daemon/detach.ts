@@ -9,7 +9,7 @@ import { spawn } from "node:child_process";
 import { closeSync, openSync, writeSync } from "node:fs";
 import { selfExecCommand } from "#platform/self-exec";
 
-/** Marks the detached child. The value is the pipe's file descriptor. */
+/** Environment variable that identifies the detached child. Its value is the pipe's file descriptor. */
 const READINESS_FD_ENV = "OVN_IC_TOOLS_READINESS";
 const READINESS_FD = 3;
 
@@ -21,7 +21,10 @@ export interface ReadinessPipe {
   /** Reports successful startup, with text for the parent. */
   ready(text: string): void;
   failed(text: string): void;
-  /** Delegates reporting to another process. Call `passed` once that process has inherited the descriptor. */
+  /**
+   * Allows a child process to report the startup result instead of this process. Spawn the child with
+   * `descriptor` and `env`, then call `passed` to close the pipe in this process.
+   */
   readonly pass: {
     readonly descriptor: number;
     readonly env: NodeJS.ProcessEnv;

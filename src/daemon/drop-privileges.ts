@@ -42,7 +42,7 @@ function lookUpId(query: readonly string[], field: number, what: string): number
     const number = Number(line.trim().split(":")[field]);
     if (Number.isInteger(number)) return number;
   } catch {
-    // Reported below.
+    // The error is thrown below.
   }
   throw new DaemonError(`${what} not found, aborting.`);
 }

@@ -1,4 +1,4 @@
-/** Minimal HTTP request head parser (RFC 9112) for a GET-only server. */
+/** A minimal parser for the request line and headers of an HTTP request (RFC 9112), for a GET-only server. */
 import { isIP } from "node:net";
 
 export interface HttpRequest {
@@ -13,7 +13,7 @@ export interface HttpRequest {
   readonly fields: ReadonlyMap<string, string>;
 }
 
-/** Typical monitoring clients send a few hundred bytes. */
+/** Maximum size of the request line and headers. Typical monitoring clients send a few hundred bytes. */
 export const MAX_HEADER_BYTES = 8192;
 
 /** Returns the offset after the blank line that ends the head, or -1 if the head is incomplete. */

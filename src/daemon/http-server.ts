@@ -1,10 +1,10 @@
 /**
- * A minimal GET-only HTTP server for metrics and health probes.
+ * A minimal GET-only HTTP server for metrics and health probes. Each connection serves one request and
+ * discards further input, unless the fallback handler takes over the connection.
  *
- * Each connection serves one request and discards further input, unless the fallback handler takes it over. A
- * connection buffers only the request head, shares response bodies, and closes after a timeout. At the
- * connection limit, the oldest one is dropped. Abusive clients therefore cannot starve probes or grow the
- * process.
+ * The server buffers only the request headers, shares response bodies between connections, and closes each
+ * connection after a timeout. At the connection limit, it drops the oldest connection. Abusive clients
+ * therefore cannot block health probes or exhaust memory.
  *
  * node:http is not used because it parses all pipelined requests in a chunk (about 1500) before the
  * application can intervene (bench/NOTES.md).
@@ -41,8 +41,8 @@ export interface HttpServerOptions {
 const CONNECTION_TIMEOUT_MS = 5000;
 
 /**
- * Must exceed the number of connections that can arrive between a legitimate client's connect and its
- * request.
+ * Maximum number of open connections. It must be high enough that a flood of new connections does not evict a
+ * legitimate client before that client has sent its request.
  */
 const MAX_CONNECTIONS = 1024;
 
@@ -179,7 +179,8 @@ function serveConnection(
   };
   socket.on("data", (chunk) => {
     if (head === null) {
-      // Discard a small body so that the client can finish sending. Larger senders stall until the timeout.
+      // Read and discard a small body so that the client can finish sending. A client that sends more is
+      // blocked until the connection times out.
       surplus += chunk.length;
       if (surplus > MAX_HEADER_BYTES) stopReading(socket);
       return;

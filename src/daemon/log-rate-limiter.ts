@@ -5,7 +5,10 @@ export type RateLimitDecision =
   | { readonly shown: false }
   | { readonly shown: true; readonly droppedSummary: string | null };
 
-/** Size of the duplicate cache. Beyond it, only the token bucket applies. */
+/**
+ * Maximum number of messages remembered for duplicate detection. Other messages are limited only by the token
+ * bucket.
+ */
 const MAX_TRACKED_MESSAGES = 1000;
 
 export class LogRateLimiter {

@@ -57,7 +57,7 @@ export class Logger {
     if (this.isEnabled("DBG", module)) this.write("DBG", module, text());
   }
 
-  /** Returns whether any destination would receive such a message. */
+  /** Returns whether any destination would receive a message with this level and module. */
   isEnabled(level: LogLevel, module: string): boolean {
     return (
       this.levels.isEnabled("console", module, level) ||
@@ -176,7 +176,7 @@ function openAppend(path: string, mode: number): number {
   return openSync(path, "a", mode);
 }
 
-/** Facility names, indexed by number (RFC 5424 §6.2.1). "-" marks one that cannot be selected. */
+/** Facility names, indexed by number (RFC 5424 §6.2.1). "-" marks a facility that cannot be selected. */
 const FACILITIES =
   "kern user mail daemon auth syslog lpr news uucp clock - ftp ntp audit alert clock2 local0 local1 local2 local3 local4 local5 local6 local7".split(
     " ",

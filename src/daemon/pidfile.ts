@@ -98,7 +98,8 @@ function tryInstall(tempPath: string, path: string, syscalls: Syscalls | null): 
   if (!tryIgnoringErrno("ENOENT", () => (old = openExisting(path)))) return false;
   try {
     if (!fstatSync(old).isFile()) throw notAPidfileError(path);
-    // Only the holder of a stale file's lock may replace it, so that concurrent starts cannot both succeed.
+    // A process must lock a stale pidfile before replacing it, so that two daemons that start at the same
+    // time cannot both succeed.
     const free = syscalls?.lockFile(old) ?? true;
     const holder = free ? findOwnerPid(old, syscalls !== null) : readPid(old);
     if (!isSameFile(old, path)) return false;

@@ -1,6 +1,6 @@
 /**
  * Implements `--monitor` (ovn-nbctl(8), "Daemon Options"). The monitor restarts the daemon after a crash
- * signal, and otherwise exits with it.
+ * signal. If the daemon exits for any other reason, the monitor exits too.
  */
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
@@ -8,7 +8,7 @@ import { closeInspector } from "#platform/inspector";
 import { selfExecCommand } from "#platform/self-exec";
 import type { ReadinessPipe } from "./detach.ts";
 
-/** Marks the monitored child. */
+/** Environment variable that identifies the monitored child. */
 const MONITORED_ENV = "OVN_IC_TOOLS_MONITORED";
 
 /** Signals that indicate a crash, with their strsignal(3) descriptions. */
@@ -27,7 +27,10 @@ const CRASH_SIGNALS: ReadonlyMap<string, string> = new Map([
 /** Throttles restarts, so that a crash loop does not keep the machine busy. */
 const MIN_RESTART_INTERVAL_MS = 10_000;
 
-/** Returns whether this process has a monitor. Clears the marker, so call it only once. */
+/**
+ * Returns whether this process has a monitor. Call it only once, because it deletes the environment variable
+ * that it checks.
+ */
 export function isMonitored(): boolean {
   const monitored = process.env[MONITORED_ENV] !== undefined;
   delete process.env[MONITORED_ENV];
@@ -46,7 +49,8 @@ export async function runProcessMonitor(
   onCrash: (text: string) => Promise<void> | void,
 ): Promise<number> {
   const env = { ...process.env, [MONITORED_ENV]: "1" };
-  // The daemon's arguments may be relative to the original directory, but the monitor must not keep it busy.
+  // Start the daemon in the original directory, because its arguments may be relative paths. The monitor
+  // itself changes to "/" so that it does not prevent unmounting.
   const cwd = process.cwd();
   process.chdir("/");
   closeInspector();

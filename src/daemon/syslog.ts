@@ -25,7 +25,7 @@ export interface SyslogSetup {
 const LOCAL_SOCKET = "/dev/log";
 /** Maximum time to wait for the receiver to accept a message. */
 const SEND_TIMEOUT_MS = 500;
-/** After a timeout, messages are sent without waiting for this long. */
+/** Length of the period after a send timeout during which the sender does not wait for the receiver. */
 const NONBLOCKING_PERIOD_MS = 10_000;
 /** Default facility (RFC 5424 §6.2.1). */
 const FACILITY_DAEMON = 3;
@@ -74,7 +74,10 @@ async function addUnixTarget(syslog: SyslogSetup, path: string | null, method: s
   }
 }
 
-/** Creates a sender that waits for a slow receiver, but temporarily stops waiting for a stuck one. */
+/**
+ * Creates a send function that waits for a slow receiver. After a timeout, the function temporarily stops
+ * waiting.
+ */
 function createSender(send: (datagram: string, timeoutMs: number) => boolean): SyslogTarget["send"] {
   let stuckUntil = 0;
   return (datagram) => {

@@ -14,8 +14,8 @@ export class SystemdNotifier {
   }
 
   /**
-   * Creates a notifier, or returns null without NOTIFY_SOCKET. Unsets the variables so that children do not
-   * inherit them.
+   * Creates a notifier, or returns null if NOTIFY_SOCKET is not set. Removes systemd's variables from the
+   * environment so that child processes do not inherit them.
    */
   static async fromEnvironment(environment: NodeJS.ProcessEnv): Promise<SystemdNotifier | null> {
     const { NOTIFY_SOCKET: address, WATCHDOG_USEC: period, WATCHDOG_PID: pid } = environment;

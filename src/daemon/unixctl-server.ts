@@ -242,7 +242,10 @@ function ensureTrailingNewline(text: string): string {
   return text === "" || text.endsWith("\n") ? text : `${text}\n`;
 }
 
-/** Listens with a restricted umask, because a chmod after bind(2) would leave a window for other users. */
+/**
+ * Creates the socket with a restrictive umask. With chmod after bind(2), other users could connect before the
+ * mode is changed.
+ */
 function listen(server: Server, path: string): Promise<void> {
   return new Promise((resolve, reject) => {
     server.once("error", reject);

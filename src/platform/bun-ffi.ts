@@ -25,7 +25,7 @@ interface Ffi {
 export async function loadLibc(
   functions: Readonly<Record<string, readonly [returns: CType, ...args: CType[]]>>,
 ): Promise<{ readonly call: LibcCall; readonly pointerTo: Ffi["ptr"] }> {
-  // A variable keeps bundlers from resolving this Bun-only module.
+  // The module name is in a variable so that bundlers do not try to resolve this Bun-only module.
   const name = "bun:ffi";
   const { dlopen, ptr }: Ffi = await import(name);
   const signatures = Object.entries(functions).map(([name, [returns, ...args]]) => [name, { returns, args }]);

@@ -11,7 +11,7 @@ const RUNTIME_OPTIONS = {
   BUN_JSC_thresholdForOptimizeAfterLongWarmUp: "16000",
   BUN_JSC_thresholdForOptimizeSoon: "16000",
   BUN_JSC_useConcurrentGC: "0",
-  // The first applies to machines with 16 GiB or more, the second to smaller ones.
+  // The first option applies to machines with at least 16 GiB of memory, and the second to smaller machines.
   BUN_JSC_heapGrowthMaxIncrease: "0.7",
   BUN_JSC_smallHeapGrowthFactor: "1.7",
   // Milliseconds. By default, Bun collects garbage after every second with any activity.
@@ -29,10 +29,11 @@ export async function reexecWithRuntimeOptions(): Promise<void> {
       const { execProgram } = await import("./execve-bun.ts");
       await execProgram(execPath, [argv0, ...argv.slice(2)], variables);
     } catch {
-      // The default settings work too.
+      // If re-executing fails, continue with the default settings.
     }
   }
-  // A child process may run a newer executable, whose runtime rejects unknown options.
+  // Do not pass the options on to child processes. A child may run a newer executable whose runtime rejects
+  // them.
   for (const name of names) delete env[name];
 }
 

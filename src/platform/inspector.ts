@@ -1,8 +1,8 @@
 /**
  * On SIGUSR1, Node.js opens a debugger port that lets any local user run code in the process.
  *
- * Each entry point in bin/ ignores the signal from its first line. A signal that arrives while Node.js itself
- * is starting (about 30 ms) still opens the port, so long-running programs close it.
+ * Each entry point in bin/ ignores the signal as its first step. A signal that arrives while Node.js itself
+ * is starting (about 30 ms) still opens the port, so long-running programs also close the port explicitly.
  */
 import { close, url } from "node:inspector";
 

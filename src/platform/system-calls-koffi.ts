@@ -21,7 +21,10 @@ const F_TLOCK = 2;
 const AF_UNIX = 1;
 const SOCK_DGRAM = 2;
 const MSG_DONTWAIT = 0x40;
-/** Valid on the platforms that koffi ships binaries for. Elsewhere, sends do not wait. */
+/**
+ * These values are correct on the platforms that koffi ships binaries for. On other platforms, sending a
+ * datagram does not wait for the receiver.
+ */
 const [SOL_SOCKET, SO_SNDTIMEO] = [1, 20];
 
 async function loadForRuntime(): Promise<Syscalls | null> {

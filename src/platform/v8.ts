@@ -33,7 +33,10 @@ export function setUpV8(): void {
 
 let mayGrow = true;
 
-/** Allows or stops young generation growth. Allow it only during bulk loading. Repeated calls are cheap. */
+/**
+ * Enables or disables growth of V8's young generation. Enable growth only during bulk loading. Repeated calls
+ * are cheap.
+ */
 export function letYoungGenerationGrow(may: boolean): void {
   if (may === mayGrow) return;
   mayGrow = may;

@@ -51,7 +51,8 @@ export interface SandboxLayout {
 }
 
 /**
- * A line of processes.jsonl. The owner is a foreground `ovn-icctl sandbox`, which stops the others on exit.
+ * A line of processes.jsonl. The "owner" role identifies an `ovn-icctl sandbox` process that runs in the
+ * foreground and stops the other processes when it exits.
  */
 export interface RecordedProcess extends ProcessIdentity {
   readonly name: string;

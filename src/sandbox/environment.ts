@@ -44,8 +44,9 @@ export function getZoneEnv(zone: SandboxZone): Record<string, string> {
 const DAEMON_ENV_VARS = ["OVN_IC_NB_DAEMON", "OVN_IC_SB_DAEMON", "OVN_NB_DAEMON", "OVN_SB_DAEMON"];
 
 /**
- * With several zones, there is no default zone. Inherited variables must be unset, because a controller that
- * combined a real zone with the sandbox's IC databases would remove that zone's learned routes.
+ * Variables to unset in a sandbox that has several zones, and therefore no default zone. If they were
+ * inherited, a controller could connect a real zone to the sandbox's IC databases and remove that zone's
+ * learned routes.
  */
 const UNSET_ZONE_ENV = { OVN_NB_DB: undefined, OVN_SB_DB: undefined, OVN_RUNDIR: undefined };
 
@@ -75,8 +76,8 @@ export function getSandboxEnv(layout: SandboxLayout): Record<string, string | un
 }
 
 /**
- * Formats the environment for a POSIX shell, with one function per zone that runs a command there, as in
- * `in_az1 ovn-nbctl show`.
+ * Formats the environment for a POSIX shell. The output also defines one function per zone that runs a
+ * command in that zone, as in `in_az1 ovn-nbctl show`.
  */
 export function formatShellExports(layout: SandboxLayout): string {
   const { PATH: _, ...variables } = getSandboxEnv(layout);

@@ -1,5 +1,5 @@
-// Finds daemons that the user started in a sandbox, for example with `in_az1 ovn-ic --detach`. They are not
-// recorded, and would otherwise outlive their databases.
+// Finds daemons that the user started in a sandbox, for example with `in_az1 ovn-ic --detach`. These daemons
+// are not listed in processes.jsonl, but must be stopped together with their databases.
 
 import { readdirSync, readFileSync } from "node:fs";
 import type { RecordedProcess, SandboxLayout } from "./directory.ts";
@@ -14,7 +14,8 @@ export function findSandboxDaemons({ azs }: SandboxLayout): RecordedProcess[] {
     const status = Number.isInteger(pid) && isWithin(pid) ? readProcessStatus(pid) : undefined;
     if (status === undefined) return [];
     const { startTime, program, session, terminal } = status;
-    // A script's command also has no terminal, but belongs to the script's session.
+    // Check the session too, because an ordinary command that a script runs may also have no terminal. Such a
+    // command belongs to the script's session.
     const isDaemon = terminal === 0 && (session === pid || isWithin(session));
     return isDaemon ? [{ pid, startTime, name: program, role: "client" }] : [];
   });

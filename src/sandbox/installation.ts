@@ -48,7 +48,10 @@ export type OvnSchemaFile = keyof typeof SCHEMA_PACKAGES;
 
 const PROGRAM_NAMES = Object.keys(PROGRAM_PACKAGES) as OvnProgram[];
 
-/** This package has programs with the same names, which must take precedence in the user's PATH. */
+/**
+ * OVN programs that this package also provides. This package's versions must take precedence in the user's
+ * PATH.
+ */
 const IC_PROGRAMS: ReadonlySet<string> = new Set(["ovn-ic", "ovn-ic-nbctl", "ovn-ic-sbctl"]);
 
 export interface OvnInstallation {
@@ -160,7 +163,10 @@ function isAccessibleFile(path: string, mode: number): boolean {
   }
 }
 
-/** Finds the dynamic loader of a root file system, whose programs need its own libc. */
+/**
+ * Finds the dynamic loader of a root file system. Programs in that file system need the libc that was
+ * installed with them.
+ */
 function findDynamicLoader(root: string): DynamicLoader | undefined {
   const lib = join(root, "usr/lib");
   if (!existsSync(join(root, "etc")) || !existsSync(lib)) return undefined;

@@ -1,5 +1,5 @@
-// Sandbox files determine which processes are killed, which directories are removed and what a shell
-// evaluates. They must therefore belong to the current user, especially if that user is root.
+// The files in a sandbox determine which processes are killed, which directories are removed and which code a
+// shell evaluates. The files must therefore belong to the current user, especially if that user is root.
 
 import { closeSync, constants, fstatSync, openSync, readFileSync, statSync } from "node:fs";
 import { describeErrno } from "#core/util/system-error";

@@ -23,7 +23,7 @@ const LISTEN_TIMEOUT_MS = 20_000;
 const RUN_TIMEOUT_MS = 60_000;
 
 export interface ProcessSpec {
-  /** Unique in the sandbox: `ic-nb`, `az1/northd`. */
+  /** A name that is unique in the sandbox, such as `ic-nb` or `az1/northd`. */
   readonly name: string;
   /** Clients of the databases are stopped before the servers. */
   readonly role: "client" | "server";
@@ -243,7 +243,8 @@ export function runToCompletion(
       else reject(failure);
     });
     child.stdin?.end();
-    // execFile's `signal` option would add a listener for each of dozens of concurrent programs.
+    // Do not use execFile's `signal` option, which would add a separate abort listener for each of dozens of
+    // concurrent programs.
     const removeAbortListener = onAbort(signal, () => child.kill());
   });
 }

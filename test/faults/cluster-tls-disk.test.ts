@@ -21,7 +21,8 @@ import { HOUR_MS } from "../harness/wait.ts";
 const DATABASES = ["ic.sb", "ic.nb", "az1.nb", "az1.sb"] as const;
 
 /**
- * Returns all databases in the full run. Otherwise returns one at random, a different one for each `kind`.
+ * Returns the databases to test. A full run tests all of them. Other runs test one database, chosen from the
+ * seed so that each `kind` of fault gets a different database.
  */
 function selectDatabases(kind: number): FaultDatabaseId[] {
   const chosen = (SEED + kind) % DATABASES.length;
@@ -129,7 +130,8 @@ describe.each(selectDatabases(1))("%s over TLS", (database) => {
       await server.restart();
       await testbed.sleepRandom(1500);
       copyFileSync(`${tls.serverCert}.good`, tls.serverCert);
-      // The server reloads changed files, but misses a change within the same second.
+      // Restart the server. It normally reloads changed files, but misses a second change within the same
+      // second.
       await server.restart();
       await testbed.deployment.restartNorthd(database);
     });

@@ -1,6 +1,7 @@
 /**
  * Failover between two instances in one zone. The standby takes over when the active instance is killed,
- * suspended or disconnected. A returning instance writes nothing until it is active again.
+ * suspended or disconnected. After the failed instance recovers, it must write nothing until it is active
+ * again.
  */
 import { afterAll, beforeAll, beforeEach, expect, it } from "vitest";
 import { DATABASE_NAMES } from "#core/model/databases";
@@ -19,7 +20,10 @@ import { addProbedRemote, DEFAULT_PROBE_MS, setProbeInterval } from "./inactivit
 
 /** The databases that hold locks. Their servers must detect dead clients. */
 const LOCK_DATABASES = ["az1.sb", "ic.sb"] as const;
-/** Inactivity probe intervals of these servers. Only the full run also tests the slower default. */
+/**
+ * Inactivity probe intervals to test on these servers. The slower default interval is tested only in a full
+ * run.
+ */
 const PROBE_INTERVALS_MS = IS_FULL_RUN ? [1000, DEFAULT_PROBE_MS] : [1000];
 
 /** A controller instance whose transactions are counted. */
@@ -109,7 +113,10 @@ async function measureTimeToServe(leading = true): Promise<number> {
   return took;
 }
 
-/** Writes by an inactive instance. They are only recorded for OVN's ovn-ic, and otherwise fail the test. */
+/**
+ * Writes made by an inactive instance. Such writes fail the test, except with OVN's ovn-ic, where they are
+ * only recorded.
+ */
 let standbyWrites: string[] = [];
 
 /** Asserts that the previously active instance has sent no further transactions. */
@@ -201,7 +208,7 @@ it.each(PROBE_INTERVALS_MS)(
       const { proxies } = active.zoneProxies;
       const taken = standby.process.waitForState("active");
       const began = performance.now();
-      // An instance that loses only SB keeps the IC-SB lock until it detects the failure.
+      // An instance that loses only its SB connection keeps the IC-SB lock until it detects the failure.
       const everything = round % 2 === 1;
       for (const name of everything ? DATABASE_NAMES : (["sb"] as const)) proxies[name].stall();
       await taken;

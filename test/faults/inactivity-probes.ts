@@ -29,7 +29,7 @@ export async function addProbedRemote(
   }
 }
 
-/** Changes the probe interval of these remotes. */
+/** Changes the probe interval of the remotes that `addProbedRemote` added. */
 export async function setProbeInterval(
   deployment: FaultDeployment,
   databases: readonly FaultDatabaseId[],

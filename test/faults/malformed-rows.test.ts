@@ -16,7 +16,7 @@ import { programShellCommand } from "../harness/programs/built-programs.ts";
 
 const TERMINAL_ESCAPES = "\u001b]0;owned\u0007\u001b[2J\u009b31m\n\r\u202e";
 const LONG_STRING = "x".repeat(IS_FULL_RUN ? 10_000_000 : 1_000_000);
-/** Includes the time that northd and the servers need for these rows. */
+/** The timeout includes the time that northd and the servers need to process the malformed rows. */
 const CONVERGENCE_TIMEOUT_MS = IS_FULL_RUN ? 120_000 : 30_000;
 const LARGE_COUNT = IS_FULL_RUN ? 100_000 : 10_000;
 const INVALID_PREFIXES = [
@@ -200,7 +200,7 @@ it("skips and reports malformed rows, and keeps reconciling the others", {
   for (const instance of testbed.instances.values()) expect(instance).toMatchObject({ running: true });
   const printed = readFileSync(join(directory, "az1"), "utf8");
   expect(printed).not.toMatch(/[^\n\P{Cc}]|\u202e/u);
-  // Which rows are reported depends on the limit and on their UUIDs.
+  // The number of reported rows is limited, and which rows are reported depends on their UUIDs.
   expect(printed).toMatch(/Logical_Router_Static_Route [-0-9a-f]{36} of router bad\\x1b.*: invalid prefix "/);
   expect(printed).toMatch(/IC-SB Route .* via 169\.254\.100\.9 on ts1 is not learned: invalid-prefix/);
   // Only the first few invalid list entries are reported.
@@ -213,7 +213,10 @@ it("skips and reports malformed rows, and keeps reconciling the others", {
   expect(lines.length).toBeLessThan(200);
 });
 
-/** Bypasses the proxies, which parse these rows too slowly for the timeout of a dry run. */
+/**
+ * Runs a command on a terminal. The command bypasses the proxies, which parse the malformed rows so slowly
+ * that a dry run would time out.
+ */
 function runOnTerminal(args: readonly string[]): Promise<string> {
   const { deployment } = testbed;
   const remotes = {

@@ -1,6 +1,6 @@
 /**
- * Peers that send garbage, nothing, invalid replies or too much data. The controller must wait without
- * writing or spinning, and continue once a real server responds.
+ * Tests servers that send garbage, invalid replies, too much data, or nothing at all. The controller must
+ * wait without writing or busy-looping, and must resume once a real server responds.
  */
 import { rmSync } from "node:fs";
 import type { Server, Socket } from "node:net";
@@ -134,7 +134,7 @@ function forwardTo(remote: string, change: (text: string) => string = (text) => 
   };
 }
 
-/** Corruptions of transaction replies, which are recognized by their content. */
+/** Functions that corrupt a transaction reply. Transaction replies are recognized by their content. */
 const CORRUPTED_REPLIES: Readonly<Record<string, (text: string) => string>> = {
   "an empty result": (text) => text.replace(/"result":\[.*\]/, '"result":[]'),
   "a result that is not an array": (text) => text.replace(/"result":\[.*\]/, '"result":{"rows":7}'),

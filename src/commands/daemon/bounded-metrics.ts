@@ -6,7 +6,10 @@ import { toPrintable } from "#core/util/printable";
 /** Limits cardinality, because any client of the IC databases can create zones and switches. */
 const MAX_SERIES_PER_METRIC = 1000;
 
-/** Limits label values, in characters, because names come from the IC databases. */
+/**
+ * Maximum length of a label value, in characters. Labels contain names from the IC databases, which can be
+ * arbitrarily long.
+ */
 const MAX_LABEL_LENGTH = 200;
 
 type Samples<L extends string> = Iterable<readonly [labels: Record<L, string>, value: number]>;

@@ -1,9 +1,9 @@
 /**
  * Controller statistics for the control socket and metrics.
  *
- * Each reconciler is a stage. The first iteration in which a stage plans work items after a full pass was
- * requested counts as a recompute. All other iterations count as incremental. A stage that is waiting for
- * rows recomputes in a later iteration.
+ * Each reconciler is reported as a stage. After a full pass is requested, the first iteration in which a
+ * stage plans work items counts as a recompute of that stage. All other iterations count as incremental. If a
+ * stage is still waiting for rows from the server, its recompute is counted in a later iteration.
  */
 
 import type { Controller, ControllerOptions } from "#core/controller/index";
@@ -77,8 +77,8 @@ export class ControllerStats implements PlanObserver {
   };
 
   /**
-   * Records an iteration that planned work items. An interrupted iteration and its continuations count as
-   * one.
+   * Records an iteration that planned work items. An iteration that is interrupted and later resumed is
+   * counted only once.
    */
   recordIteration({ scheduler }: Controller): void {
     if (scheduler.interrupted) return;

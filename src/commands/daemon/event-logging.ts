@@ -1,4 +1,7 @@
-/** Logs controller events. Messages that operators search for match OVN's ovn-ic exactly. */
+/**
+ * Logs controller events. Messages that operators commonly search for have exactly the same text as in OVN's
+ * ovn-ic.
+ */
 import { subscribe } from "node:diagnostics_channel";
 import type { Log as ClientLog, TransactMessage } from "ovsdb-client-ts";
 import { stringifyJson } from "ovsdb-client-ts";
@@ -50,7 +53,7 @@ export function createLoggingCallbacks(
   const logClientMessage = (level: keyof typeof LEVELS, module: string, text: string) => {
     // The client already backs off and suppresses repeated connection messages.
     if (module === "reconnect") log.write(LEVELS[level], module, toPrintable(text));
-    // Protocol traces are explicitly enabled, so they are neither rate limited nor truncated.
+    // The user must enable protocol traces explicitly, so they are neither rate limited nor truncated.
     else if (module === "jsonrpc") log.write(LEVELS[level], module, text);
     else log.writeRateLimited(client, LEVELS[level], module, text);
   };

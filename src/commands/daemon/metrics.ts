@@ -64,7 +64,7 @@ export function createMetricsHandlers(context: MetricsContext): HttpRoutes {
   registerWorkMetrics(series, registry, context);
   registerRouteMetrics(series, context);
   registerProcessMetrics(series);
-  // Registered last because it counts the series omitted from the other metrics.
+  // Register this gauge last, because it counts the series that the other metrics omitted.
   series.gauge("ovn_ic_series_left_out", ["metric"], () =>
     [...series.omittedCounts].map(([metric, count]) => [{ metric }, count] as const),
   );

@@ -44,7 +44,7 @@ export interface DaemonSettings {
   graph: string;
   /** Maximum size of a server message, in bytes. undefined selects the default. */
   maxMessageSize?: number;
-  /** [ADDRESS:]PORT. */
+  /** Listen address of the metrics server, as [ADDRESS:]PORT. */
   metricsListen: string | null;
   /** Additional names accepted in the HTTP Host header. */
   metricsHosts: string[];

@@ -1,6 +1,6 @@
 /**
  * Logs database outages, with increasing intervals between warnings. The first warning is delayed so that a
- * server restart is not reported. Recovery is logged only if the outage was.
+ * server restart is not reported. A recovery is logged only if the outage was also logged.
  */
 
 import type { DatabaseConnections } from "#core/controller/index";

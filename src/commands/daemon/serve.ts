@@ -51,7 +51,7 @@ export async function runControllerDaemon(
 ): Promise<void> {
   setProcessName();
   closeInspector();
-  // Read the token before dropping privileges, because only root may be able to read it.
+  // Read the token before dropping privileges, because the token file may be readable only by root.
   const webServer = await createWebServerProcess(settings, () => context.controller.status.zone);
   // The install directory may be unreadable after --user takes effect.
   if (settings.metricsListen !== null) await importMetrics();
@@ -250,7 +250,7 @@ function setProcessName(): void {
   try {
     writeFileSync("/proc/self/comm", PROGRAM_NAME);
   } catch {
-    // Not Linux.
+    // The name can be set only on Linux.
   }
 }
 

@@ -37,7 +37,8 @@ export function createControllerCommands(context: UnixctlContext): UnixctlComman
       name: "status",
       usage: "",
       args: [0, 0],
-      // The first line matches OVN's ovn-ic. Further lines report relays and lasting problems.
+      // The first line of the reply is the same as in OVN's ovn-ic. Additional lines report relays and
+      // persistent problems.
       run: async () => {
         await answered;
         return [
@@ -105,7 +106,7 @@ function showMemory({ status }: Controller): string {
   return `rss-kB:${Math.round(rss / 1024)} heap-kB:${Math.round(heapUsed / 1024)} items:${status.queueLength}`;
 }
 
-/** A stage that takes this long in one iteration is logged. */
+/** A stage is logged if it takes this long in one iteration. */
 const DEFAULT_COMPUTE_LOG_THRESHOLD_MS = 500;
 
 function createIncEngineCommands({ controller, stats, log }: UnixctlContext): UnixctlCommand[] {
@@ -180,7 +181,7 @@ function getEventLoopMetrics(): { readonly loopCount: number; readonly eventsWai
   return nodeTiming?.uvMetricsInfo ?? { loopCount: 0, eventsWaiting: 0 };
 }
 
-/** Creates the coverage counters, using the names of OVN's ovn-ic for equivalent events. */
+/** Creates the coverage counters. Events that also exist in OVN's ovn-ic have the same counter names. */
 export function createCoverageCounters({ controller, stats }: UnixctlContext): CoverageCounters {
   const { transactions } = stats;
   const { counters } = controller.scheduler;

@@ -1,7 +1,7 @@
 /**
- * `show --filter` takes comma-separated filters: `TEXT|TEXT...` for all tables, or `TABLE(TEXT|TEXT...)` for
- * one. A row is shown if its output line contains any of the texts, ignoring case, or if no filter applies to
- * its table.
+ * Implements `show --filter`, which takes a comma-separated list of filters. `TEXT|TEXT...` applies to all
+ * tables, and `TABLE(TEXT|TEXT...)` applies to one table. A row is shown if its output line contains any of
+ * the strings, ignoring case, or if no filter applies to its table.
  */
 import type { DatabaseSchema } from "ovsdb-client-ts";
 import { findTable } from "../ctl/lookup/index.ts";

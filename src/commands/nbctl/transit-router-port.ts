@@ -19,7 +19,7 @@ const trpAdd: CommandHandler = {
   run: (context) => {
     const { args, options, schema, txn } = context;
     const [routerId = "", name = "", mac = "", ...rest] = args;
-    // Settings start at the first argument that contains "=".
+    // The `COLUMN=VALUE` arguments start at the first argument that contains "=".
     const settingsAt = rest.findIndex((arg) => arg.includes("="));
     const networks = settingsAt === -1 ? rest : rest.slice(0, settingsAt);
     const settings = settingsAt === -1 ? [] : rest.slice(settingsAt);
@@ -71,7 +71,10 @@ function addPort({ txn }: CommandContext, router: AnyRow, port: string): void {
   txn.mutate(ROUTER, router._uuid, "ports", "insert", [port]);
 }
 
-/** Checks for `--may-exist` that a port has the same MAC address and networks, ignoring host bits. */
+/**
+ * Implements `--may-exist`: checks that the existing port has the given MAC address and networks. Host bits
+ * are ignored.
+ */
 function checkExistingPortMatches(row: AnyRow, name: string, mac: string, networks: readonly string[]): void {
   const existingMac = getColumnText(row, "mac");
   if (parseMac(existingMac) !== parseMac(mac)) {

@@ -32,7 +32,10 @@ function matchesNameOrUuid(row: AnyRow, id: string): boolean {
   return isUuid(uuid) ? row._uuid === uuid : row.name === id;
 }
 
-/** Includes the zone, because a port's gateway name refers to a gateway in the port's own zone. */
+/**
+ * Returns a map key for a gateway. The key includes the zone, because a port can refer only to a gateway in
+ * its own zone.
+ */
 function gatewayKey(zone: string, gateway: string): string {
   return `${zone} ${gateway}`;
 }

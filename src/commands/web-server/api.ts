@@ -1,4 +1,4 @@
-// The HTTP API. It serves the same JSON as the commands, computed from the monitored rows.
+// The HTTP API. It serves the same JSON as the CLI commands, computed from the monitored rows.
 
 import { applyMutes, DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
 import { explainRoute, listRoutes } from "#core/explain/index";
@@ -15,7 +15,10 @@ import type { FleetWatcher } from "../shared/databases/fleet-watcher.ts";
 import { formatJsonOutput } from "../shared/json-output.ts";
 import { getMuteFilePath, readMutes } from "../shared/mute-file.ts";
 
-/** A result is cached for the minimum TTL, or for this multiple of its computation time if that is longer. */
+/**
+ * A result is cached for MIN_CACHE_TTL_MS or for CACHE_TTL_FACTOR times as long as it took to compute,
+ * whichever is longer.
+ */
 const MIN_CACHE_TTL_MS = 1000;
 const CACHE_TTL_FACTOR = 4;
 
@@ -88,7 +91,10 @@ export class WebApi {
     return jsonReply(formatJsonOutput("route explain", found));
   }
 
-  /** Caches the result of `make`. With `strict`, any row change invalidates it, even within the TTL. */
+  /**
+   * Caches the result of `make`. If `strict` is true, any row change invalidates the result, even before the
+   * TTL expires.
+   */
   #cached<T>(make: () => T, strict = false): () => T {
     let entry: { readonly value: T; readonly version: number; readonly end: number } | null = null;
     return () => {

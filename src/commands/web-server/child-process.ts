@@ -25,7 +25,9 @@ export const WEB_SERVER_SUBCOMMAND = "web-server";
 /** Number of activity entries kept for browsers that connect later. */
 const MAX_ACTIVITY_ENTRIES = 100;
 
-/** Limit on connections waiting to be passed to the child, which accepts none while it is busy. */
+/**
+ * Maximum number of connections waiting to be passed to the child. A busy child does not receive connections.
+ */
 const MAX_PENDING_CONNECTIONS = 256;
 
 export interface WebServerOptions
@@ -42,7 +44,10 @@ export class WebServerProcess {
   readonly #token: HttpTokenAuth | null;
   #activity: ActivityEntry[] = [];
   #child: ChildProcess | null = null;
-  /** Connections passed to the current child, and how many of them it has not received yet. */
+  /**
+   * The number of connections passed to the current child, and the number that the child has not received
+   * yet.
+   */
   #forwardedCount = 0;
   #pendingCount = 0;
 

@@ -39,7 +39,10 @@ const RESPONSE_TIMEOUT_MS = 60_000;
 const MAX_CONCURRENT_REQUESTS = 256;
 /** Limit on the data that a client may send after its request. */
 const MAX_TRAILING_BYTES = 8192;
-/** The watch loop sleeps this many times as long as it worked, which leaves 75% of the time for requests. */
+/**
+ * The watch loop sleeps for its last processing time multiplied by this factor. That leaves 75% of the time
+ * for serving requests.
+ */
 const THROTTLE_FACTOR = 3;
 
 export function webServerCommand(): Command {
@@ -86,7 +89,7 @@ function resolveServerEndpoints({ endpoints: { icNb, icSb, nb, sb }, zone }: Ini
   try {
     known = resolveFleetEndpoints({}, process.env).zones;
   } catch (error) {
-    // With an invalid config file, still show the controller's zone.
+    // Show the controller's zone even if the config file is invalid.
     if (!(error instanceof CommandError)) throw error;
     writeEscaped(2, `ovn-ic: the web UI shows only the local zone: ${error.message}\n`);
   }
@@ -176,7 +179,7 @@ class WebServer {
 
   #subscribe(socket: Socket, since: string): void {
     if (socket.destroyed) return;
-    // Closing the page only half-closes the connection.
+    // When the user closes the page, the connection is only half-closed, so close it fully.
     socket.once("end", () => socket.destroy());
     this.#refreshTopology();
     this.#sseClients.add(socket, this.#history.getEventsSince(since));
@@ -197,7 +200,10 @@ class WebServer {
     return topology;
   }
 
-  /** Fetches the schemas, which some checks need. A database that loads later is fetched then. */
+  /**
+   * Fetches the database schemas, which some checks need. If a database is not available yet, its schema is
+   * fetched when the database loads.
+   */
   async #readSchemas(): Promise<void> {
     await Promise.all(
       this.#watcher.follower.databases.map((database) =>

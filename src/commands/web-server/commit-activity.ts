@@ -15,7 +15,10 @@ interface OperationGroup {
   count: number;
 }
 
-/** Builds the event log entries. This runs in the controller, so it names only the first few rows. */
+/**
+ * Builds the event log entries. Each entry names only the first few rows, to limit the work done in the
+ * controller process.
+ */
 export function summarizeCommit({ database, parts }: PlannedTransaction, zone: string): ActivityEntry[] {
   const groups = new Map<string, OperationGroup>();
   for (const { operations } of parts)

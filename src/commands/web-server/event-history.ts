@@ -1,7 +1,7 @@
 // Keeps the current topology, recent patches and recent activity, so that a reconnecting client can catch up.
 //
-// An event ID has the form EPOCH-REVISION-ACTIVITY. Each process has its own epoch, and cannot patch a
-// topology from another one.
+// An event ID has the form EPOCH-REVISION-ACTIVITY. The epoch identifies the server process, because patches
+// apply only to a topology that the same process sent.
 
 import type { Topology } from "#core/topology/index";
 import type { PatchOperation } from "#core/topology/json-patch";
@@ -9,7 +9,7 @@ import { createPatch } from "#core/topology/json-patch";
 import type { ActivityEntry } from "#core/topology/model";
 import type { SseEvent } from "./sse-clients.ts";
 
-/** Limit on patches, and on activity entries. */
+/** Maximum number of patches to keep. The same limit applies to activity entries. */
 const MAX_HISTORY_ENTRIES = 100;
 
 export class EventHistory {

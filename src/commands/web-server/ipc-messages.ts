@@ -30,7 +30,10 @@ export interface IdleMessage {
   readonly requests: number;
 }
 
-/** Checks only `kind`, because both processes run the same program. */
+/**
+ * Returns whether `message` is a WebServerMessage. Checking `kind` is sufficient, because both processes run
+ * the same program.
+ */
 export function isWebServerMessage(message: unknown): message is WebServerMessage {
   return ["init", "request", "activity"].includes(getMessageKind(message));
 }

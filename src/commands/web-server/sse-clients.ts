@@ -11,7 +11,10 @@ const MAX_BUFFERED_BYTES = 4 * 2 ** 20;
 const HEARTBEAT_INTERVAL_MS = 15_000;
 
 export interface SseEvent {
-  /** The ID that a browser resumes from; null for all but the last event of a replay. */
+  /**
+   * The ID that a browser sends to resume after a reconnect. When missed events are replayed, only the last
+   * event has an ID.
+   */
   readonly id: string | null;
   readonly name: string;
   readonly data: unknown;

@@ -23,7 +23,7 @@ test.each(["23.03.1", "26.03.1"] as const)(
   async (release) => {
     const files = await findRelease(release, makeTempDirectory());
     const directory = makeTempDirectory();
-    // The active server never starts, so the backup only rejects writes.
+    // The active server is never started, because the test needs only a backup that rejects writes.
     const server = await startStandalone({
       schema: files.schema(databases.nb.schema),
       extraArgs: [`--sync-from=unix:${directory}/nobody`],

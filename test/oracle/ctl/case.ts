@@ -6,7 +6,7 @@ export interface ExpectedDeviation {
   readonly stdout?: string;
   readonly stderr?: string;
   readonly status?: number;
-  /** Derives the expected database contents from OVN's. */
+  /** Derives the expected database contents from the contents that OVN's program produced. */
   readonly contents?: (expected: readonly string[]) => readonly string[];
 }
 

@@ -483,7 +483,7 @@ const findCases = [
   ),
 ];
 
-/** Cases in which 26.03.1, and therefore this project, differs from 23.03.1. */
+/** Cases in which OVN 26.03.1 differs from 23.03.1. This project follows 26.03.1. */
 const newerReleaseCases: readonly CtlCase[] = [
   {
     program: "nb",

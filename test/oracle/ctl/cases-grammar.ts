@@ -1,4 +1,4 @@
-// Options, `--`, argument counts and connections.
+// Test cases for options, the `--` separator, argument counts and connections.
 
 import { splitCommandLine } from "#test/harness/command-line";
 import type { CtlCase } from "./case.ts";

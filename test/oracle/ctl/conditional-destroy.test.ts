@@ -77,7 +77,8 @@ test.each([
     for (let row = 0; row < ROWS; row++) {
       const insert = { op: "insert", table, row: { [name]: "U", external_ids: owner("B"), ...more } };
       await rpc.transact(database, [insert]);
-      // If the command failed, the writer would never stop.
+      // Check the exit status right away, because the concurrent writer would never stop if the command
+      // failed.
       const printed = run(words.split(" ")).then(({ stdout, stderr, status }) => {
         expect({ stderr, status }).toEqual({ stderr: "", status: 0 });
         return stdout;

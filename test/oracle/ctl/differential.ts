@@ -1,5 +1,5 @@
-// Runs each case with OVN's program and with this project's, from the same database contents. The output,
-// errors, exit status and resulting database must be equal.
+// Runs each case with both OVN's program and this project's program, starting from the same database
+// contents. The output, errors, exit status and resulting database must be equal.
 
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { splitCommandLine } from "#test/harness/command-line";

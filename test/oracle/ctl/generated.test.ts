@@ -1,5 +1,6 @@
-// Compares generated command lines with OVN's programs. A sample runs through the built programs, and the
-// rest in this process. OVSDB_TEST_SEED selects the lines, and OVSDB_TEST_LINES their number (default 1,500).
+// Runs generated command lines with both this project's programs and OVN's, and compares the results. A
+// sample of the command lines uses the built programs, and the rest run in the test process. OVSDB_TEST_SEED
+// sets the random seed, and OVSDB_TEST_LINES sets the number of command lines (default 1,500).
 
 import { readFileSync } from "node:fs";
 import fc from "fast-check";
@@ -93,14 +94,15 @@ function isKnownDifference(release: OvnRelease, args: readonly string[], status:
   if (status === 139 || status === 134) return true;
   // `add` differs for existing map keys and in its error message.
   if (release === "23.03.1" && has("add")) return true;
-  // Updates to a destroyed row that survives because it is still referenced.
+  // The implementations differ when a command updates a destroyed row that still exists because another row
+  // refers to it.
   if (has("destroy", "set") || has("destroy", "add") || has("destroy", "remove") || has("destroy", "clear"))
     return true;
   // OVN prints a temporary UUID for references to a row that the same command line inserts.
   const refersToNew = args.some((word) => /^[^-].*=@s$/.test(word));
   if (refersToNew && ["show", "list", "find", "get"].some((word) => has(word))) return true;
-  // OVN compares with a random UUID for an undefined row, which determines whether it parses the next
-  // condition.
+  // OVN substitutes a random UUID for an undefined `@name`. The result of the comparison is then random, and
+  // determines whether OVN parses the next condition.
   if (has("find") && args.some((word) => /[<>]\}?=?\}?"?@/.test(word))) return true;
   // OVN omits a port that the same command line adds to the transit router.
   if (has("trp-add") && ["list", "find", "get"].some((word) => has(word))) return true;

@@ -128,7 +128,7 @@ const EXPLICIT_UUID = "00000099-0000-4000-8000-00000000009a";
 
 const SHORT_ARRAY = { minLength: 1, maxLength: 3 };
 
-/** Returns an arbitrary for command lines that use this schema. */
+/** Returns a fast-check generator of command lines that use this schema. */
 export function lineArbitrary(which: IcDatabaseKind, schema: DatabaseSchema): fc.Arbitrary<GeneratedLine> {
   return fc.gen().map((generate) => {
     const draw: Draw = (arbitrary) => generate(() => arbitrary);
@@ -229,7 +229,8 @@ class LineGenerator {
       this.#which === "nb"
         ? this.#switches()
         : [["show"], ["show", this.#pick(["az1", "az2", "x", FIXTURE_UUIDS.az1])]];
-    // 23.03.1 lacks these commands, whereas this project accepts them with any server.
+    // Generate transit router commands only for the newer release. OVN 23.03.1 lacks them, whereas this
+    // project accepts them with any server.
     if (this.#isNewer && this.#which === "nb") own.push(...this.#routers());
     return this.#pick([...common, ...settings, ...own, ...own]);
   }
@@ -276,13 +277,13 @@ class LineGenerator {
     ];
   }
 
-  /** Returns a `--filter` value for all tables or for one. */
+  /** Returns a `--filter` value that applies either to all tables or to a single table. */
   #filter(): string {
     const texts = () =>
       this.#draw(fc.array(fc.oneof(fc.constantFrom("ts", "tr", "p1", "1", "00"), text), SHORT_ARRAY)).join(
         "|",
       );
-    // At most one table is invalid, because OVN reports an arbitrary one of several.
+    // Generate at most one invalid table name. If there are several, OVN reports one of them arbitrarily.
     const words = this.#draw(fc.array(fc.constant(null), SHORT_ARRAY)).map((_, i) => {
       const { name } = this.#table();
       return this.#random(2) ? texts() : `${i === 0 ? this.#spell(name) : name}(${texts()})`;
@@ -303,7 +304,10 @@ class LineGenerator {
     return this.#pick([...this.#schema.tables.values()]);
   }
 
-  /** Returns a name in full, in another case or abbreviated, or an unrelated word. */
+  /**
+   * Returns `name` unchanged, with different capitalization, or abbreviated. Sometimes returns an unrelated
+   * word instead.
+   */
   #spell(name: string): string {
     const other = this.#draw(fc.nat(11));
     if (other < 6) return name;
@@ -460,7 +464,7 @@ class LineGenerator {
     return collections.length > 0 ? this.#pick(collections) : this.#column(table);
   }
 
-  /** Returns a command that creates a row and one that refers to it, in either order. */
+  /** Returns two commands in random order: one creates a row, and the other refers to that row. */
   #symbolPair(): string[][] {
     const nb = this.#which === "nb";
     const global = nb ? "IC_NB_Global" : "IC_SB_Global";
@@ -513,7 +517,7 @@ class LineGenerator {
     return this.#bracket(pairs, "{", "}");
   }
 
-  /** Returns one atom or, once in `oneIn` calls, any number of atoms. */
+  /** Usually returns a single atom. With a probability of 1/`oneIn`, returns any number of atoms. */
   #atoms(base: BaseType, oneIn: number): string {
     if (!this.#random(oneIn)) return this.#atom(base);
     const atoms = this.#draw(fc.array(fc.constant(null), { maxLength: 3 })).map(() => this.#atom(base));

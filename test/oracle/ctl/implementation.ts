@@ -143,7 +143,7 @@ function run(
         texts[name] += text;
       });
     }
-    // Some commands wait forever. Cases that expect this pass -t.
+    // Kill commands that wait forever. Test cases that are expected to block use the -t option.
     const impatient = setTimeout(() => child.kill("SIGKILL"), 20_000);
     child.once("error", reject);
     child.once("close", (code, signal) => {

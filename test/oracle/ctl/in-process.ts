@@ -29,8 +29,8 @@ export const inProcessRunner: CtlRunner = async (which, args, environment) => {
 const NEEDS_PROCESS = /^(-t|--timeout|wait-until|--wait|sync)/;
 
 /**
- * Runs commands in this process where possible. A deterministic sample, one in `oneIn`, uses the built
- * programs.
+ * Creates a runner that runs commands in this process where possible. One in every `oneIn` commands, chosen
+ * deterministically, uses the built programs instead.
  */
 export function createSamplingRunner(oneIn: number): CtlRunner {
   return (which, args, environment) => {

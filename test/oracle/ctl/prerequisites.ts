@@ -1,5 +1,6 @@
-// Compares the prerequisites of transactions: their `wait` operations (RFC 7047 §5.2.6), recorded by a proxy.
-// This project must send all of OVN's prerequisites, plus only the ones listed here.
+// Compares the prerequisites of transactions, that is, their `wait` operations (RFC 7047 §5.2.6), as recorded
+// by a proxy. This project must send every prerequisite that OVN sends, and may add only those listed in
+// EXTRA_PREREQUISITES.
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -15,15 +16,15 @@ import { builtProgramRunner, createUpstreamRunner } from "./implementation.ts";
 import { findRelease } from "./release.ts";
 import { RpcConnection } from "./rpc.ts";
 
-/** A write to append, because read-only commands send no transaction. */
+/** A write command that is appended to each command line, because read-only commands send no transaction. */
 const WRITE = {
   nb: "set IC_NB_Global . options:z=1",
   sb: "set IC_SB_Global . options:z=1",
 };
 
 /**
- * Commands whose reads must be unchanged at commit. `set` and `add` of map keys are omitted: OVN overwrites
- * and verifies the whole column, whereas this project mutates only the key.
+ * Commands that must verify at commit that the data they read is unchanged. Commands that `set` or `add` map
+ * keys are omitted: OVN overwrites and verifies the whole column, whereas this project mutates only the key.
  */
 const LINES: Readonly<Record<IcDatabaseKind, string>> = {
   nb: `
@@ -115,7 +116,10 @@ const NEWER_LINES = `
     --may-exist trp-add tr1 p1 00:00:00:00:00:01 10.0.0.1/24 fd00::1/64 chassis=c
     trp-del p1`;
 
-/** Allowed additional prerequisites: a row's existence or lookup name, and those in differences.md. */
+/**
+ * Additional prerequisites that this project may send: that a row exists, that its name is unchanged, and the
+ * cases listed in differences.md.
+ */
 const EXTRA_PREREQUISITES =
   /^\S+ \S+ (_uuid|name|tr_uuid|transit_switch|logical_port|target)$|^Transit_Router_Port \S+ (mac|networks)$/;
 const EXTRA_PREREQUISITES_BY_LINE: Readonly<Record<string, RegExp>> = {

@@ -68,7 +68,7 @@ test.each([
             { stdout: stdout.replace(uuid, "UUID"), stderr: stderr.replace(relay.remote, "RELAY"), status },
           ]);
         }
-        // A relay is skipped if the list also contains the server.
+        // The relay is skipped if the list of remotes also contains the main server.
         const both = environment(`${relay.remote},${server.remote}`);
         const { stdout, stderr, status } = await run(which, ["--timeout=20", "show"], both);
         const others = environment(`${relay.remote},${(await startUnrelatedServer(which, files)).remote}`);

@@ -1,4 +1,5 @@
-// The two reference releases of OVN: the system's packages, and Debian sid's in a directory.
+// The two reference releases of OVN: the packages installed on the system, and the Debian sid packages
+// unpacked in a directory.
 
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";

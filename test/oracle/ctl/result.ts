@@ -39,7 +39,10 @@ function textAfterUuid(text: string): string {
   return text.slice(text.indexOf(","));
 }
 
-/** Matches random UUIDs. Those of the fixture and the generator are recognized by their middle groups. */
+/**
+ * Matches random UUIDs. The fixed UUIDs of the fixture and the generator are excluded by their well-known
+ * digit groups.
+ */
 const UUID_PATTERN =
   /\b(?![0-9a-f]{8}-0000-4000-8000-|abcdef00-1111-4222-8333-)[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}\b/g;
 

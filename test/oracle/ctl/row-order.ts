@@ -24,7 +24,7 @@ export function anyOrder(value: string | number | readonly string[]): unknown {
   return (
     value
       .replace(/(begin with \S+: at least) \S+ and \S+/g, "$1 two")
-      // OVN reports an arbitrary one of several undefined names.
+      // If several names are undefined, OVN reports one of them arbitrarily.
       .replace(/row id "@[^"]*" (is referenced but never created) .*/g, "a row id $1")
       // OVN prints only the first byte of an unexpected character.
       .replace(/(syntax error at )"\P{ASCII}+"/gu, "$1 a character")

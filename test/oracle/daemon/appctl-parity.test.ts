@@ -47,7 +47,7 @@ async function startBoth(release: string): Promise<readonly [c: DetachedDaemon, 
   return [c, ours];
 }
 
-/** The order matters: later commands show the effects of earlier ones. */
+/** The order matters, because later commands show the effects of earlier commands. */
 const PARITY_COMMANDS: readonly string[] = [
   "status",
   "is-paused",

@@ -59,10 +59,16 @@ export async function expectNothingToWrite(lab: Lab): Promise<void> {
   expect(lab.written).toEqual([]);
 }
 
-/** The only change that this controller may plan after OVN's: recording the UUIDs of the IC databases. */
+/**
+ * The only change that this controller may plan when it takes over from OVN's ovn-ic: recording the UUIDs of
+ * the IC databases in NB_Global.
+ */
 const MARKER_UPDATE = /^nb update NB_Global: interconnection:/;
 
-/** Asserts that a dry run plans nothing but the NB_Global marker in any zone of a lab run by OVN. */
+/**
+ * Asserts that this controller could replace OVN's ovn-ic in `lab`: a dry run in each zone must plan only
+ * MARKER_UPDATE.
+ */
 export async function expectDropIn(lab: Lab, commands: readonly string[]): Promise<void> {
   const planned = await lab.dryRun();
   const others = planned.filter((operation) => !MARKER_UPDATE.test(operation));

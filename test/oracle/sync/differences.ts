@@ -1,6 +1,7 @@
 /**
- * Intended differences between this controller's defaults and OVN's ovn-ic. A scenario that names an entry
- * must produce different rows. Entries that occur in many scenarios have a `mask` function instead.
+ * Intended differences between this controller's default behaviour and OVN's ovn-ic. If a scenario names an
+ * entry, the two implementations must produce different rows in that scenario. A difference that affects many
+ * scenarios has a `mask` function instead, which hides the difference.
  */
 
 import type { DatabaseId } from "#test/harness/databases/names";
@@ -24,7 +25,7 @@ type DifferenceReason = "newer-release" | "loop" | "stuck" | "stale-rows" | "tak
 export interface KnownDifference {
   readonly releases: readonly OvnRelease[];
   readonly reason: DifferenceReason;
-  /** OVN's behaviour, followed by this controller's. */
+  /** Describes OVN's behaviour first, and then this controller's behaviour. */
   readonly description: string;
   /** Removes the difference from the contents of OVN's databases. */
   readonly mask?: (contents: DatabaseContents) => void;

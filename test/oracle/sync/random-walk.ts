@@ -59,7 +59,7 @@ class RandomWalkGenerator {
   readonly #random: () => number;
   readonly #zones: readonly string[];
   readonly #switches = new Set<number>();
-  /** Transit switches that existed before this round, and so are in every NB. */
+  /** Transit switches that existed before this round, and therefore exist in every zone's NB. */
   #joinable = new Set<number>();
   readonly #routers: Router[] = [];
   readonly #loadBalancers: LoadBalancer[] = [];
@@ -75,7 +75,7 @@ class RandomWalkGenerator {
   readonly #stopped = new Set<string>();
   /** Zones with a VM that other zones' load balancers can use as a backend. */
   readonly #backends = new Set<string>();
-  /** Zones that have ever had such a load balancer. */
+  /** Zones that have ever had a load balancer with one of these VMs as a backend. */
   readonly #watching = new Set<string>();
   /** Load balancer groups, at most one per zone. */
   readonly #groups = new Set<string>();
@@ -107,7 +107,8 @@ class RandomWalkGenerator {
     }
     const count = 1 + Math.floor(this.#random() * 6);
     this.#startVms();
-    // Attach every router initially, or the walk would exercise nothing.
+    // Attach routers to transit switches at the start, because a walk without attached routers would test
+    // nothing.
     for (const one of this.#routers) if (one.switches.size === 0 && this.#random() < 0.6) this.#join(one);
     for (let i = 0; i < count; i++) this.#pick(this.#actions)();
     if (this.#random() < 0.15) this.#deleteExternally();
@@ -171,7 +172,8 @@ class RandomWalkGenerator {
       this.#addSwitch();
       return;
     }
-    // The zones' switches are deleted too, and reusing the name in the same round would race with that.
+    // Deleting a transit switch also deletes its logical switch in each zone. Reusing the name in the same
+    // round would race with those deletions.
     if (!this.#joinable.has(victim) || this.#commands.length > 0) return;
     this.#switches.delete(victim);
     this.#joinable.clear();
@@ -315,7 +317,7 @@ class RandomWalkGenerator {
         [`[fd30::${this.#made}]:80`, `[fd01:${n}::5]:80`],
       ] as const);
       this.#do(`${zone} lb-add ${name} ${vip} ${backend}`);
-      // The remaining load balancers can be added to a group later.
+      // Leave some load balancers unattached. They can be added to a group later.
       if (this.#random() < 0.8) this.#do(`${zone} lr-lb-add lr${n} ${name}`);
     });
   }
@@ -359,8 +361,8 @@ class RandomWalkGenerator {
   }
 
   /**
-   * Adds a load balancer that monitors a VM in the next zone or in its own. If two zones monitor the same VM,
-   * OVN's ovn-ic reports the status only to the first.
+   * Adds a load balancer that monitors a VM in the same zone or in the next zone. If two zones monitor the
+   * same VM, OVN's ovn-ic reports the status only to the first zone.
    */
   #monitor(): void {
     if (this.#backends.size === 0) return;
@@ -416,7 +418,7 @@ class RandomWalkGenerator {
     const { zone, n } = one;
     if (this.#disabled.has(one)) return;
     if (this.#commands.some((line) => line.includes("dynamic") || line.includes("Learned_Route"))) return;
-    // northd deletes these routes until it has processed the option.
+    // Enable dynamic routing first, because northd deletes dynamic routes until it has processed that option.
     if (!this.#dynamic.has(one)) {
       this.#dynamic.add(one);
       this.#do(`${zone} set Logical_Router lr${n} options:dynamic-routing=true`);
@@ -494,8 +496,9 @@ class RandomWalkGenerator {
   }
 
   /**
-   * Renames a zone in a round of its own. With a concurrent tunnel key conflict, OVN's ovn-ic would retry the
-   * registration forever. Its service monitors also keep the old name.
+   * Renames a zone in a round that has no other changes. If a tunnel key conflict occurred at the same time,
+   * OVN's ovn-ic would retry the zone's registration forever. Zones with service monitors are not renamed,
+   * because OVN's ovn-ic keeps the old name in those rows.
    */
   #rename(): void {
     const free = this.#zones.filter((zone) => !this.#watching.has(zone));
@@ -505,7 +508,7 @@ class RandomWalkGenerator {
   #toggleTransitRouter(): void {
     const [name] = this.#transitRouters.keys();
     const ports = name === undefined ? undefined : this.#transitRouters.get(name);
-    // With a chassis deleted in this round, the creation of the port would depend on a race.
+    // Avoid chassis that are deleted in this round, because creating the port would race with the deletion.
     const chassis = [...this.#gateways.values()].filter(
       (one) => !this.#commands.some((line) => line.includes(one)),
     );
@@ -533,7 +536,7 @@ class RandomWalkGenerator {
 
   /** Deletes rows that the controllers created. */
   #deleteExternally(): void {
-    // Writes to rows that this deletion removes would race with it.
+    // Skip the deletion if this round modifies rows that it could remove, because the two would race.
     if (this.#commands.some((line) => line.includes("--if-exists set"))) return;
     const table = this.#pick(["Route", "Port_Binding", "Gateway", "Datapath_Binding"]);
     this.#do(`ic.sb --all destroy ${table}`);
@@ -541,8 +544,8 @@ class RandomWalkGenerator {
 }
 
 /**
- * Groups commands by database to run fewer programs. SB commands come first, because NB commands may delete
- * the ports that they refer to.
+ * Groups commands by database, so that fewer processes are spawned. SB commands come first, because NB
+ * commands may delete ports that the SB commands refer to.
  */
 function sortByDatabase(commands: readonly string[]): string[] {
   const target = (command: string) => command.slice(0, command.indexOf(" "));

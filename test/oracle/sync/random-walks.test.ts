@@ -26,7 +26,7 @@ import { applyToBothLabs, diffWithUpstream, expectNothingToWrite, resetLabs } fr
 import { generateRandomWalk } from "./random-walk.ts";
 
 const ZONES = ["az1", "az2", "az3", "az4"];
-/** The zone counts of successive walks. Two zones are the cheapest. */
+/** The number of zones in successive walks. Most walks use two zones, which is fastest. */
 const ZONE_COUNTS = [2, 2, 3, 2, 2, 4, 2, 3];
 const ROUNDS = Number(process.env.OVSDB_TEST_ROUNDS ?? 2);
 const firstSeed = SEED * 100_000;

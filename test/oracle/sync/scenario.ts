@@ -11,7 +11,7 @@ export interface Scenario {
   readonly steps: readonly (readonly string[])[];
   /** The releases that support the scenario. Defaults to all. */
   readonly releases?: readonly OvnRelease[];
-  /** The expected entry of `differences.ts`, by release. */
+  /** The entry in `differences.ts` that this scenario is expected to trigger, by release. */
   readonly differs?: Readonly<Partial<Record<OvnRelease, DifferenceName>>>;
 }
 

@@ -60,7 +60,7 @@ export function defineScenarioTests(release: OvnRelease): void {
       for (const commands of steps) {
         const { ours, upstream: theirs, forgiven } = await applyToBothLabs(labs, commands);
         if (expected === undefined) expect(diffWithUpstream(ours, forgiven), commands.join("\n")).toEqual([]);
-        // OVN's state has rows to delete wherever an entry with a `mask` function applies.
+        // If a masked difference applies, OVN has left stale rows that this controller would delete.
         if (
           release === "26.03.1" &&
           expected === undefined &&

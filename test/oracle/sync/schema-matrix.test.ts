@@ -23,8 +23,8 @@ const schemas: Record<DatabaseName, OvsSchema>[] = releases.map((name) =>
 );
 const count = releases.length;
 /**
- * Two orthogonal Latin squares. With a prime number of releases, any two databases get every pair of
- * releases.
+ * The combinations to test, built from two orthogonal Latin squares. Because the number of releases is prime,
+ * every pair of databases is tested with every pair of releases.
  */
 const matrix = Array.from({ length: count * count }, (_, n) => {
   const [i, j] = [Math.floor(n / count), n % count];

@@ -15,13 +15,13 @@ import type { Command } from "../command/index.ts";
 import type { InfoTopic, SettingsDraft } from "./settings.ts";
 
 export interface GlobalOption extends OptionSpec {
-  /** Restricts the option to the program for this database. */
+  /** If set, only the program for this database accepts the option. */
   readonly only?: DatabaseName;
   /** Stores the option's value ("" if absent) in the settings. */
   readonly apply: (draft: SettingsDraft, value: string) => unknown;
 }
 
-/** A command's option. It may be mixed with the global options if the command comes first. */
+/** An option that belongs to a command. The first command's options may be mixed with the global options. */
 export interface CommandOption extends OptionSpec {
   readonly apply: null;
 }
@@ -64,7 +64,7 @@ const GLOBAL_OPTIONS: readonly GlobalOption[] = [
 /** An option with its line in `--help`. */
 type DocumentedOption = readonly [option: GlobalOption, help: readonly [synopsis: string, text: string]];
 
-/** Options that OVN's utilities lack (except TLS options), by `--help` heading. */
+/** Options that OVN's utilities do not have, grouped by `--help` heading. TLS options are not included. */
 export const EXTENSION_OPTION_GROUPS: Readonly<
   Record<"Batch options" | "Daemon options", readonly DocumentedOption[]>
 > = {

@@ -28,7 +28,7 @@ export interface GlobalLine extends LineWords {
   readonly forLine: readonly string[];
 }
 
-/** Options that may precede the first command of a line. */
+/** Options that may precede the first command of a command line. */
 export type OptionTable = readonly (GlobalOption | CommandOption)[];
 
 /** Returns a program's global options and the options of all its commands. */

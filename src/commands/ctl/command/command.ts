@@ -1,9 +1,10 @@
 /**
- * The interfaces of commands and programs.
+ * The interfaces that commands and programs implement.
  *
- * Each command's `prerequisites` declares the rows and columns to monitor. All commands of a line then `run`
- * in one transaction, with buffered output, and run again after a conflict. After the commit, `after` may
- * change the output.
+ * A command line runs in three steps. First, each command's `prerequisites` method declares the rows and
+ * columns to monitor. Next, the `run` methods execute in one transaction with buffered output, and are
+ * repeated if the transaction conflicts. Finally, after the commit, the `after` methods may change the
+ * output.
  */
 import type {
   ColumnSchema,
@@ -28,7 +29,7 @@ export type LineTransaction = Transaction<OvsSchema>;
 /** A command's options, by name without dashes. The value is null if none was given. */
 export type CommandOptions = ReadonlyMap<string, string | null>;
 
-/** Columns that identify records besides the UUID, by table (see `lookup/records.ts`). */
+/** The columns that can identify a record in addition to its UUID, by table (see `lookup/records.ts`). */
 export type RecordNames = Readonly<Record<string, readonly string[]>>;
 
 /** Context in which a command declares the rows and columns that it needs. */
@@ -57,7 +58,8 @@ export interface CommandContext {
   readonly txn: LineTransaction;
   readonly symbols: SymbolTable;
   /**
-   * Rows of non-root tables that `destroy` has hidden. The server deletes them only if they are unreferenced.
+   * Rows of non-root tables that were passed to `destroy`. Later commands do not see these rows, but the
+   * server deletes them only if no other row refers to them.
    */
   readonly destroyed: Set<Uuid>;
   /** Appends to the command's output. */
@@ -69,7 +71,7 @@ export interface CommandContext {
   /** Increments nb_ic_cfg even if the transaction makes no other change. Returns false without --wait. */
   forceIncrement(): boolean;
   inform(message: string): void;
-  /** Saves a value for `after`. */
+  /** Saves a value for the command's `after` method. */
   remember(key: string): void;
 }
 
@@ -95,7 +97,7 @@ export interface Command {
   readonly options?: readonly string[];
   /** Whether the command never writes. */
   readonly readOnly?: boolean;
-  /** Lines for `--help`. A command without them is not listed. */
+  /** The command's lines in `--help`. If omitted, the command is not listed. */
   readonly help?: readonly HelpLine[];
 }
 
@@ -137,7 +139,7 @@ export interface Program {
   readonly loadSchema: () => Promise<OvsSchema>;
   /** Tables of that schema, for `--help`. A singleton table holds at most one row. */
   readonly tables: readonly (readonly [table: string, singleton: boolean])[];
-  /** Singleton table whose row every command line creates if it is missing. */
+  /** The singleton table, such as IC_NB_Global. Every command line creates its row if the row is missing. */
   readonly globalTable: string;
   /** Log module for warnings, named as in OVN's utility. */
   readonly logModule: string;

@@ -4,9 +4,9 @@ import { ZERO_UUID } from "ovsdb-client-ts";
 import { CommandError } from "#commands/shared/index";
 
 interface RowSymbol {
-  /** The row, once it exists. */
+  /** UUID of the row, or null if the name is not bound to a row yet. */
   uuid: Uuid | null;
-  /** Whether an `--id` option has defined it. */
+  /** Whether an `--id` option has defined the name. */
   defined: boolean;
   /** Whether any value holds a strong or a weak reference to the row. */
   strong: boolean;
@@ -50,7 +50,8 @@ export class SymbolTable {
     const symbol = this.#getOrCreateSymbol(name);
     if (base.refType === "strong") symbol.strong = true;
     else if (base.refType === "weak") symbol.weak = true;
-    // An undefined name gets a placeholder. `check` reports it unless another error occurs first.
+    // An undefined name gets a placeholder UUID. `check` reports the name later, unless another error occurs
+    // first.
     symbol.uuid ??= this.#insertForwardReference(name) ?? this.#createPlaceholderUuid();
     return symbol.uuid;
   };
@@ -73,7 +74,7 @@ export class SymbolTable {
     return warnings;
   }
 
-  /** Returns an unused UUID. Each name gets a different one, because sets reject duplicates. */
+  /** Returns an unused UUID. Each name needs its own placeholder, because a set cannot contain duplicates. */
   #createPlaceholderUuid(): Uuid {
     const number = this.#symbols.size.toString(16).padStart(12, "0");
     return ZERO_UUID.slice(0, -number.length) + number;

@@ -63,8 +63,8 @@ function monitorSsl(context: PrerequisiteContext): void {
 }
 
 /**
- * Returns the SSL row, preferring the referenced one because any other is about to be garbage-collected. The
- * reference is verified at commit.
+ * Returns the SSL row. Prefers the row that the global table refers to, because the server will
+ * garbage-collect any other SSL row. The reference is verified at commit.
  */
 function findSslRow(context: CommandContext): AnyRow | undefined {
   const { txn, destroyed } = context;

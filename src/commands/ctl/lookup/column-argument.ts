@@ -18,7 +18,7 @@ export interface ColumnKeyValue<O extends string> extends ColumnKey {
   readonly value: string;
 }
 
-/** Parses only the column name of an argument, for use in prerequisites. */
+/** Parses only the column name of an argument, so that a command can declare which column to monitor. */
 export function parseColumnName(arg: string, table: TableSchema): ColumnSchema {
   const { text } = readToken(arg, 0);
   if (text === "") throw new CommandError(`${arg}: missing column name`);

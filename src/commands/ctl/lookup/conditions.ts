@@ -64,7 +64,7 @@ function parsePredicate(condition: string, table: TableSchema, resolve: SymbolRe
   };
 }
 
-/** Returns the type of an unbounded set of a map's values. */
+/** Returns the type of a set that holds any number of `base` values. */
 function getValueSetType(base: BaseType): DatumParseType {
   return { kind: "set", key: base, value: null, min: 0, max: Number.POSITIVE_INFINITY };
 }

@@ -7,7 +7,7 @@ import { compareAtoms, isUuid } from "ovsdb-client-ts";
 import { CommandError } from "#commands/shared/index";
 import type { AnyRow, CommandContext, PrerequisiteContext } from "../command/index.ts";
 
-/** Lower case only, as in OVN's utilities. */
+/** Matches a UUID prefix. As in OVN's utilities, the prefix must be in lower case. */
 const PARTIAL_UUID = /^[0-9a-f][0-9a-f-]{3,35}$/;
 
 /** Yields the rows of a table that earlier commands have not destroyed. */
@@ -69,7 +69,7 @@ export function findRecord(context: CommandContext, table: TableSchema, id: stri
   return PARTIAL_UUID.test(id) ? findByPartialUuid(context, table, id) : undefined;
 }
 
-/** Like `findRecord`, but a missing record is an error unless `ifExists`. */
+/** Like `findRecord`, but throws CommandError for a missing record unless `ifExists` is true. */
 export function requireRecord(
   ifExists: boolean,
   context: CommandContext,
@@ -103,7 +103,7 @@ function findByPartialUuid(context: CommandContext, table: TableSchema, part: st
   );
 }
 
-/** Like `requireRecord`, and verifies at commit that the row still exists under the same name. */
+/** Like `requireRecord`, but also verifies at commit that the row still exists under the same name. */
 export function requireVerifiedRecord(
   ifExists: boolean,
   context: CommandContext,
@@ -126,8 +126,8 @@ export function verifyNameColumns(context: CommandContext, table: TableSchema, r
 }
 
 /**
- * Verifies at commit that `columns` are unchanged, or else the command line is retried. This keeps output and
- * conditions consistent with the transaction's writes.
+ * Verifies at commit that `columns` are unchanged. If they have changed, the command line is retried, so that
+ * its output and conditions are consistent with its writes.
  */
 export function verifyColumns(
   { txn }: Pick<CommandContext, "txn">,

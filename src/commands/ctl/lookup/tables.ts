@@ -44,7 +44,10 @@ function formatNames(matches: readonly { readonly name: string }[]): string {
   return matches.map((match) => match.name).join(", ");
 }
 
-/** Returns the exact match, else the matches after normalization, else all prefix matches, sorted by name. */
+/**
+ * Returns the entries that match `name`, sorted by name. Tries an exact match first, then a match that
+ * ignores case and treats `-` as `_`, and finally a prefix match.
+ */
 function matchByPrefix<T extends { readonly name: string }>(all: ReadonlyMap<string, T>, name: string): T[] {
   const exact = all.get(name);
   if (exact !== undefined) return [exact];

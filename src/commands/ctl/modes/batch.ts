@@ -147,7 +147,10 @@ class BatchRunner {
     await executeCommandLine(host, line, this.#print);
   }
 
-  /** Returns the connection, reconnecting if it was lost, as a separate invocation would. */
+  /**
+   * Returns the connection. Reconnects if the connection was lost, so that each batch line behaves like a
+   * separate invocation.
+   */
   async #connect(line: LoadedCommandLine) {
     if (this.#connection === null || this.#connection.client.session.state === "closed") {
       const client = await connectToDatabase(line);

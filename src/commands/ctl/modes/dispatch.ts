@@ -44,7 +44,7 @@ export async function dispatchMode(invocation: CtlInvocation, global: GlobalLine
       openLog(invocation, settings),
     );
   }
-  // This process logs even if a daemon runs the commands.
+  // Open the log even if the commands will be forwarded to a daemon.
   const log = openLog(invocation, settings);
   if (mode.kind === "batch") {
     return await runInForeground(invocation, settings, log, true, async (print) => {
@@ -93,8 +93,8 @@ function openLog(
   const log = new Logger({ program: name, levels: logLevels });
   for (const file of logFiles) {
     const path = file ?? getDefaultLogFile(name, environment);
-    // As in OVN's utilities, the logged warning is the only message, and failing to open the default file is
-    // not fatal.
+    // As in OVN's utilities, failing to open the default log file is not fatal. For any other file, the error
+    // message is empty because `openFile` has already logged a warning.
     if (!log.openFile(path) && file !== null) throw new CommandError("");
   }
   warnIfPeerValidationDisabled(log, tls.caCert, tls.bootstrapCaCert);

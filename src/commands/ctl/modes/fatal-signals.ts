@@ -1,5 +1,6 @@
 /**
- * Handles fatal signals as OVN's utilities do: logs the signal, then re-raises it so that the parent sees it.
+ * Handles fatal signals as OVN's utilities do. The signal is logged and then raised again, so that the parent
+ * process can see which signal terminated the program.
  */
 import type { Logger } from "#daemon/logger";
 

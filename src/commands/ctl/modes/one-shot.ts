@@ -2,7 +2,8 @@ import type { ExecutionHost, OutputWriter, ParsedCommandLine } from "../run/inde
 import { connectToDatabase, createReplicaLease, executeCommandLine, loadHandlers } from "../run/index.ts";
 
 /**
- * Runs one command line on its own connection. Output is printed after the commit, before any --wait=sb.
+ * Runs one command line on its own connection. Output is printed right after the commit, before `--wait=sb`
+ * starts waiting.
  *
  * @throws CommandError with a user-facing message.
  */

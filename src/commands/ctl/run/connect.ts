@@ -53,7 +53,8 @@ export function buildClientOptions({
 /** Forwards the OVSDB client's messages to the program's log. */
 function createClientLog(log: Logger): ClientLog {
   const logMessage = (level: keyof typeof LOG_LEVELS, module: string, text: string) => {
-    // Hide warnings unless verbose, because a fatal failure is reported as the command's error.
+    // Hide the client's warnings unless verbose logging is enabled. A fatal failure is already reported as
+    // the command's error.
     if (level !== "warn" || log.isEnabled("INFO", module)) log.write(LOG_LEVELS[level], module, text);
   };
   const isEnabled = (level: keyof typeof LOG_LEVELS, module: string) =>
@@ -77,7 +78,7 @@ export function connectionFailedError(
 
 /** Describes a connection error in one line, escaping any text that came from the peer. */
 function describeConnectionError(error: OvsdbError, remote: string): string {
-  // As in OVN's utilities, this reason appears only in the log, with -v.
+  // As in OVN's utilities, the reason for rejecting a server appears only in the log, and only with -v.
   if (error instanceof UnsuitableServerError || error.cause instanceof UnsuitableServerError) return "";
   if (error instanceof ConnectionError) return error.reason;
   const isProtocol = error instanceof ProtocolError || error instanceof SchemaError;

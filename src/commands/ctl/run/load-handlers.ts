@@ -18,7 +18,7 @@ export interface LoadedCommandLine {
   readonly program: Program;
   readonly settings: CtlSettings;
   readonly commands: readonly LoadedCommand[];
-  /** The original words, for the transaction comment. */
+  /** The original arguments, which are used in the transaction comment. */
   readonly words: readonly string[];
   readonly log: Logger;
 }
@@ -36,7 +36,7 @@ export async function loadHandlers(parsed: ParsedCommandLine): Promise<LoadedCom
 /** Caches handlers, because the bundle copies a module's exports on every dynamic import. */
 const handlerCache = new WeakMap<Command, CommandHandler>();
 
-/** Loads the handler of a command. A command without one does nothing. */
+/** Loads the handler of a command. A command that has no handler does nothing. */
 async function loadHandler({ groups }: Program, command: Command): Promise<CommandHandler> {
   const before = handlerCache.get(command);
   if (before !== undefined) return before;

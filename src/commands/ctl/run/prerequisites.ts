@@ -49,7 +49,7 @@ export function collectPrerequisites(
   return requests;
 }
 
-/** Appends in place, because a command line may name 10,000 rows. */
+/** Appends to the array in place. Copying it would be slow, because a command line may name 10,000 rows. */
 function appendConditions(known: Condition[] | false, more: readonly Condition[]): Condition[] {
   const all = known || [];
   for (const condition of more) all.push(condition);

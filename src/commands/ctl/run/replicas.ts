@@ -12,15 +12,14 @@ export function createReplicaLease(client: OvsdbClient, requests: Prerequisites)
 
 interface RefCountedReplica {
   readonly replica: Replica<OvsSchema>;
-  /** Number of leases, plus one while this is the newest replica. */
+  /** Number of leases. The cache holds one more reference while this is the newest replica. */
   refCount: number;
 }
 
 /**
- * A replica that successive command lines share.
- *
- * It holds whole tables, and its set of tables and columns only grows. When a larger replica replaces it, the
- * old one stays open until all its leases are released.
+ * Caches a replica so that successive command lines can share it. The replica contains all rows of the
+ * monitored tables. When a command line needs more tables or columns, the cache creates a larger replica. The
+ * old replica stays open until all its leases are released.
  */
 export class ReplicaCache {
   readonly #client: OvsdbClient;

@@ -39,7 +39,10 @@ export interface ReplicaLease {
 /** Receives a command line's output after the commit. */
 export type OutputWriter = (text: string) => void;
 
-/** With this many commands, it is faster to close the replica at commit than to receive the updates. */
+/**
+ * With at least this many commands, the replica is closed at commit, which is faster than receiving the
+ * updates that the transaction causes.
+ */
 const BULK_COMMAND_THRESHOLD = 100;
 
 /**
@@ -67,7 +70,11 @@ export async function executeCommandLine(
   }
 }
 
-/** @param last whether the first commit closes the replica, so that a retry needs a new one */
+/**
+ * Runs a command line on one replica.
+ *
+ * @param last whether to close the replica at the first commit. If so, a retry requires a new replica.
+ */
 async function executeWithReplica(
   { replica, release }: ReplicaLease,
   host: ExecutionHost,

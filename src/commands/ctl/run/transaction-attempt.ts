@@ -47,7 +47,8 @@ export class TransactionAttempt {
       if (error instanceof TryAgain) return "wait";
       throw error;
     }
-    // A write is skipped if the row already has the value, so verify that no concurrent write changes it.
+    // The transaction skips a write if the column already has the requested value. Verify those columns, so
+    // that a concurrent change causes a retry.
     this.txn.verifySkippedWrites();
     this.#incrementSequenceNumber();
     for (const warning of this.#symbols.check()) log.warn(logModule, warning);

@@ -29,7 +29,7 @@ function findRangeViolation(atom: Atom, { min, max }: BaseType): string | null {
   return `${text} is greater than maximum allowed value ${max}`;
 }
 
-/** Lengths count code points. */
+/** Checks the length of a string, measured in Unicode code points. */
 function findLengthViolation(text: string, min: number, max: number): string | null {
   if (min === 0 && max === Infinity) return null;
   const length = [...text].length;

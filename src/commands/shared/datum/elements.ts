@@ -13,7 +13,7 @@ export function datumToElements(datum: Datum): readonly DatumElement[] {
   return [[datum as Atom]];
 }
 
-/** Builds a value from elements. The caller must ensure that their number is valid for `kind`. */
+/** Builds a value from elements. The caller must ensure that the number of elements is valid for `kind`. */
 export function elementsToDatum(kind: ColumnKind, elements: readonly DatumElement[]): Datum {
   if (kind === "map") return makeMap(elements.map(([key, value = ""]) => [key, value] as const));
   const atoms = elements.map(([key]) => key);

@@ -76,7 +76,8 @@ function readElement(
   }
   const equals = skipSpaces(text, key.end);
   const found = text.charAt(equals);
-  // OVN's utilities format the terminating NUL into this message, which truncates it.
+  // OVN's utilities insert the string's terminating NUL into this message, so the message ends at the opening
+  // quote.
   if (found === "") throw new CommandError(`${text.slice(start)}: syntax error at "`);
   if (found !== "=") throw new CommandError(`${text.slice(start)}: syntax error at "${found}" expecting "="`);
   const valueAt = skipSpaces(text, equals + 1);

@@ -61,7 +61,10 @@ function selectCellFormatter(style: OutputStyle): CellFormatter {
   }
 }
 
-/** Formats rows lazily, because tables can be large. A cell equal to the one above it reuses that text. */
+/**
+ * Formats one row at a time, because tables can be large. If a cell has the same value as in the previous
+ * row, the previously formatted text is reused.
+ */
 function* formatCells({ columns, rows }: OutputTable, cell: CellFormatter): Generator<readonly string[]> {
   let above: readonly Datum[] = [];
   let texts: readonly string[] = [];
@@ -100,7 +103,7 @@ function formatLine(line: readonly string[], widths: readonly number[]): string 
   return `${trimTrailingSpaces(texts.join(" "))}\n`;
 }
 
-/** Avoids a regular expression, which would take quadratic time on runs of spaces. */
+/** Removes trailing spaces. A regular expression would take quadratic time on long runs of spaces. */
 function trimTrailingSpaces(text: string): string {
   let end = text.length;
   while (text[end - 1] === " ") end -= 1;

@@ -104,7 +104,7 @@ function getArgumentType(column: ColumnSchema): DatumParseType {
   return { kind, key: column.key, value: column.value, min: 1, max: Number.POSITIVE_INFINITY };
 }
 
-/** Parses a `remove` argument. For a map, it lists either exact key-value pairs or bare keys. */
+/** Parses a `remove` argument. For a map column, the argument lists either key-value pairs or only keys. */
 function parseElementsToRemove(
   { symbols }: CommandContext,
   column: ColumnSchema,

@@ -7,7 +7,8 @@ import { applySetting } from "./set.ts";
 
 export const create: CommandHandler = {
   prerequisites: (context) => {
-    // A new row needs no monitored columns, so the settings are validated when the command runs.
+    // Inserting a row requires no monitored columns, so the column arguments are not validated until the
+    // command runs.
     const table = findTable(context.schema, context.args[0] ?? "");
     if (!context.options.has("id") && !table.isRoot) {
       const why = `applying "create" command to table ${table.name} without --id option will have no effect`;

@@ -29,7 +29,7 @@ export const waitUntil: CommandHandler = {
     for (const condition of conditions) {
       if (!createRowPredicate(condition, table, context.symbols.resolve)(row)) throw new TryAgain(condition);
     }
-    // The conditions must still hold when the following commands are committed.
+    // The conditions must still be true when the transaction commits.
     verifyNameColumns(context, table, row);
     const columns = conditions.map((condition) => parseColumnName(condition, table).name);
     verifyColumns(context, table.name, row, columns);

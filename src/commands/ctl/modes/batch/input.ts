@@ -1,4 +1,7 @@
-/** Streams batch input line by line, because the writer may wait for each line's result. */
+/**
+ * Reads batch input one line at a time, because the program that supplies the input may wait for each result
+ * before it sends the next line.
+ */
 import { createReadStream } from "node:fs";
 import type { Readable } from "node:stream";
 import { CommandError } from "#commands/shared/index";

@@ -19,7 +19,8 @@ export class FifoMutex {
     try {
       await waitUnlessAborted(before, signal);
     } catch (error) {
-      // Keep the queue position until it is reached, so that later waiters cannot overtake earlier ones.
+      // This caller has stopped waiting, but the next caller must still wait until the previous one has
+      // released the mutex.
       void before.then(end);
       throw error;
     }

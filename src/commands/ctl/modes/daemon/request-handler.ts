@@ -121,7 +121,10 @@ export class DaemonRequestHandler {
     }
   }
 
-  /** Catches up with the server, because the client may have seen a commit that this replica has not. */
+  /**
+   * Waits until the replica is up to date, because the caller may depend on a commit that the replica has not
+   * received yet.
+   */
   async #syncReplica(signal: AbortSignal): Promise<void> {
     try {
       await this.#client.sync({ signal });

@@ -2,9 +2,9 @@
  * The `--detach` daemon. It runs command lines received on its control socket, using one connection and a
  * shared replica (ovn-nbctl(8), "Daemon Mode").
  *
- * Requests run one at a time. A waiting request (wait-until, --wait=sb) yields to the others, because it may
- * depend on one of them. A request is cancelled when its client disconnects or its timeout expires. While the
- * server is unreachable, requests wait for it.
+ * Requests run one at a time. While a request is waiting (wait-until, --wait=sb), other requests may run,
+ * because they may make the change that it is waiting for. A request is cancelled when its client disconnects
+ * or its timeout expires. While the server is unreachable, requests wait for the daemon to reconnect.
  */
 import { resolve } from "node:path";
 import { formatProgramInfo } from "#commands/ctl/command-line/index";
