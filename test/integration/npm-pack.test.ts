@@ -109,7 +109,7 @@ describe("ovn-ic-tools", () => {
       );
       expect(files.filter((path) => sources.test(path)).sort()).toEqual(helpPages.sort());
       const explained = await run(join(prefix, "bin/ovn-ic"), ["doctor", "--explain", "IC0101"]);
-      expect(explained.stdout).toMatch(/^# IC0101 gateway-missing\n/);
+      expect(explained.stdout).toMatch(/^IC0101 gateway-missing\n/);
     },
     PACK_TIMEOUT_MS,
   );

@@ -98,7 +98,7 @@ export function describeOrphans(view: ZoneView): Diagnostic | null {
   const now = view.icNb.IC_NB_Global.first()?._uuid;
   const summary =
     `IC-NB was recreated or replaced (IC_NB_Global was ${getRecordedIcNbUuid(view)}, ` +
-    `is now ${now ?? "missing"}) and lacks this zone's ${formatOrphans(found)}: all writes are suspended`;
+    `is now ${now ?? "missing"}) and lacks this zone's ${formatOrphans(found)}: all writes except gateway moves are suspended`;
   const add = [...switches.map((name) => `ts-add ${name}`), ...routers.map((name) => `tr-add ${name}`)];
   const fixes = [
     ...(add.length === 0 ? [] : [`ovn-ic-nbctl ${add.slice(0, MAX_SUGGESTED_COMMANDS).join(" -- ")}`]),

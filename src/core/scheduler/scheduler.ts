@@ -239,7 +239,7 @@ export class Scheduler {
     return this.#view.passCache.run(() => (this.#resetGuard.mayWrite(now) ? this.#planRounds(now) : []));
   }
 
-  /** Whether all writes are suspended, because IC-NB was replaced and lacks resources of this zone. */
+  /** Whether the scheduler is suspended, because IC-NB was replaced and lacks resources of this zone. */
   get isBlocked(): boolean {
     return findOrphans(this.#view) !== null;
   }

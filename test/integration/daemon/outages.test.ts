@@ -65,7 +65,7 @@ test("status and a metric show that writes are suspended after an IC database is
   const daemon = await DetachedDaemon.start(OVN_IC_COMMAND, { args, databases: getDatabaseEnv() });
   const status = async () => (await daemon.appctl("status")).stdout;
   await waitUntil(
-    async () => /^Status: active\n.* lacks its transit switch ts1: /.test(await status()),
+    async () => /^Status: active\n.* lacks this zone's transit switch ts1: /.test(await status()),
     "the status reports the problem",
   );
   const address = /metrics at (\S+)$/m.exec(daemon.log.join("\n"))?.[1] ?? "";
@@ -82,7 +82,7 @@ async function runDaemonAndSync(args: readonly string[], detach: boolean) {
   return Promise.all(
     forms.map(async (form) => {
       const ended = await runProgram([...OVN_IC_COMMAND, ...form, ...args], env);
-      return { ...ended, name: form[0] === "sync" ? "ovn-ic sync" : "ovn-ic" };
+      return { ...ended, name: form[0] === "sync" ? "ovn-icctl sync" : "ovn-ic" };
     }),
   );
 }

@@ -65,7 +65,7 @@ describe("an IC-NB reset", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
     await Promise.all([held(az1), held(az2)]);
     expect([await readZoneState(sandbox, "az1"), await readZoneState(sandbox, "az2")]).toEqual(before);
     expect(warned[0]).toMatch(
-      /lacks this zone's transit switch ts1: all writes are suspended.*ovn-ic-nbctl ts-add ts1\./,
+      /lacks this zone's transit switch ts1: all writes except gateway moves are suspended.*ovn-ic-nbctl ts-add ts1\./,
     );
 
     // A newly started controller applies the same guard.

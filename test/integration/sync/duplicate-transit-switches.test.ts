@@ -75,8 +75,8 @@ describe("multiple switches for one transit switch", { timeout: 3 * WAIT_TIMEOUT
     const uuids = Object.fromEntries(left.map(([name, uuid]) => [String(name), String(uuid)]));
     const notes = warned.filter(({ reason }) => reason === "duplicate-transit-marker");
     expect(notes.map(({ subject }) => subject.name)).toContain("other");
-    expect(notes[0]?.text).toContain(`Logical_Switch other (${uuids["other"]}) has interconn-ts=ts1`);
-    expect(notes[0]?.text).toContain(`ts1 (${uuids["ts1"]})`);
+    expect(notes[0]?.text).toContain(`Logical_Switch other (${uuids["other"]})`);
+    expect(notes[0]?.text).toContain(`ts1 (${uuids["ts1"]}) both have interconn-ts=ts1`);
     // A duplicate is deleted only if no port is added concurrently.
     await az1.close();
     await nbctl(
