@@ -6,7 +6,7 @@ import { toPrintable } from "#core/util/printable";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
-import { getMuteFilePath, readMutes, writeMutes } from "../shared/mute-file.ts";
+import { getMuteFilePath, readMutes, writeMuteFile } from "../shared/mute-file.ts";
 import { EXIT_STATUS, runSubcommand } from "../shared/output.ts";
 import { parseCheck } from "./parse-checks.ts";
 
@@ -50,7 +50,7 @@ async function muteProblem({ check, row }: MuteTarget, options: MuteOptions): Pr
   }
   const until = options.for === undefined ? null : new Date(Date.now() + options.for).toISOString();
   const mute: Mute = { code: check.code, row, until, problems: about };
-  writeMutes(file, [...others, mute]);
+  writeMuteFile(file, [...others, mute]);
   const end = until === null ? "until more appear" : `until ${until} or until more appear`;
   writeEscaped(1, `${check.code} ${check.name}: ${formatCountedNoun(about, "problem")} muted ${end}\n`);
   return EXIT_STATUS.ok;
@@ -61,7 +61,7 @@ function unmuteProblem({ check, row }: MuteTarget, { config }: Pick<FleetOptions
   const mutes = readMutes(file);
   const left = mutes.filter((one) => one.code !== check.code || one.row !== row);
   if (left.length === mutes.length) throw new CommandError(`no matching mute for ${check.code} in ${file}`);
-  writeMutes(file, left);
+  writeMuteFile(file, left);
   return EXIT_STATUS.ok;
 }
 

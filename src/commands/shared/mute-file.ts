@@ -47,7 +47,7 @@ function isMute(value: unknown): value is Mute {
 }
 
 /** @throws CommandError */
-export function writeMutes(path: string, mutes: readonly Mute[]): void {
+export function writeMuteFile(path: string, mutes: readonly Mute[]): void {
   try {
     mkdirSync(dirname(path), { recursive: true });
   } catch (error) {

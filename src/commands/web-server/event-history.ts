@@ -5,7 +5,7 @@
 
 import type { Topology } from "#core/topology/index";
 import type { PatchOperation } from "#core/topology/json-patch";
-import { createPatch } from "#core/topology/json-patch";
+import { createJsonPatch } from "#core/topology/json-patch";
 import type { ActivityEntry } from "#core/topology/model";
 import type { SseEvent } from "./sse-clients.ts";
 
@@ -33,7 +33,7 @@ export class EventHistory {
   /** Stores a topology and returns its patch event, or null if only the timestamp changed. */
   updateTopology(now: Topology): SseEvent | null {
     const before = this.#topology;
-    const patch = before === null ? [] : createPatch(before, now);
+    const patch = before === null ? [] : createJsonPatch(before, now);
     if (before !== null && patch.every(({ path }) => path === "/timestamp")) return null;
     this.#topology = now;
     this.#revision++;

@@ -19,7 +19,7 @@ import { findInconsistentZones } from "./inconsistent-zones.ts";
 import { hasGatewayChassis, listPendingNorthdRows } from "./shared/northd-progress.ts";
 import { renameZoneFix } from "./shared/zones.ts";
 
-export interface JoinStep {
+export interface ZoneJoinChecklistStep {
   readonly name: string;
   readonly state: "done" | "todo" | "unknown";
   /** Human-readable description. */
@@ -159,14 +159,14 @@ function runControllerFix(zone: string): Fix {
 }
 
 /** Evaluates every join step. Steps are independent: a later one can be done before an earlier one. */
-export function buildJoinChecklist(fleet: FleetState, zone: ZoneState): JoinStep[] {
+export function buildJoinChecklist(fleet: FleetState, zone: ZoneState): ZoneJoinChecklistStep[] {
   const { view, dumps } = zone;
   const away = [fleet.dumps.icNb, fleet.dumps.icSb, dumps?.nb, dumps?.sb].find(
     (dumpResult) => dumpResult !== undefined && !isDatabaseDump(dumpResult),
   );
   // With mismatched databases, completed steps look incomplete and their fixes would be destructive.
   const isInconsistent = findInconsistentZones(fleet).has(zone.name);
-  const reached: JoinStep = {
+  const reached: ZoneJoinChecklistStep = {
     name: "databases",
     state: view === null || isInconsistent ? "unknown" : "done",
     text: isInconsistent
@@ -183,7 +183,7 @@ export function buildJoinChecklist(fleet: FleetState, zone: ZoneState): JoinStep
     ];
   const known = { ...zone, view };
   const target = findJoinTarget(known);
-  const steps = JOIN_STEPS.map(({ name, text, evaluate: judge }): JoinStep => {
+  const steps = JOIN_STEPS.map(({ name, text, evaluate: judge }): ZoneJoinChecklistStep => {
     const { done, fix } = judge(known, target);
     return { name, text, state: done ? "done" : "todo", fix: done ? [] : fix };
   });

@@ -82,7 +82,7 @@ export {
   symmetricDifference,
 } from "./row-changes.ts";
 export {
-  describeDuplicateClaim,
+  describeDuplicateTransitMarker,
   findContendedTransitRouter,
   findContendedTransitSwitch,
   findRouterForTransitRouter,

@@ -128,7 +128,7 @@ export function findTransitSwitchOfPort(view: ZoneView, port: LogicalSwitchPort)
 }
 
 /** Describes a switch or router that has the same transit marker as the chosen row. */
-export function describeDuplicateClaim(mark: string, row: RowRef, chosen: RowRef): Diagnostic {
+export function describeDuplicateTransitMarker(mark: string, row: RowRef, chosen: RowRef): Diagnostic {
   const summary =
     `${row.table} ${row.name} (${row.uuid}) and ${chosen.name} (${chosen.uuid}) both have ${mark}: using ${chosen.name}; ` +
     `${row.name} is not deleted because it has local ports`;

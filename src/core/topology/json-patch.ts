@@ -10,8 +10,8 @@ export type PatchOperation =
 
 type JsonRecord = Readonly<Record<string, unknown>>;
 
-/** @example createPatch({ a: [1, 2] }, { a: [1, 3, 2] }); // [{ op: "add", path: "/a/1", value: 3 }] */
-export function createPatch(before: unknown, now: unknown): PatchOperation[] {
+/** @example createJsonPatch({ a: [1, 2] }, { a: [1, 3, 2] }); // [{ op: "add", path: "/a/1", value: 3 }] */
+export function createJsonPatch(before: unknown, now: unknown): PatchOperation[] {
   const operations: PatchOperation[] = [];
   diffValues(before, now, "", operations);
   return operations;

@@ -5,7 +5,7 @@ import { buildFindingsView } from "./findings.ts";
 import { buildOverview } from "./overview.ts";
 import { buildRouteView } from "./route.ts";
 import { buildRouterView } from "./router.ts";
-import { buildTransitView } from "./transit.ts";
+import { buildTransitDatapathView } from "./transit.ts";
 import type { WebView } from "./view.ts";
 import { buildZoneView } from "./zone.ts";
 
@@ -17,9 +17,9 @@ export function buildView(index: TopologyIndex, target: ViewLocation): WebView {
     case "zone":
       return buildZoneView(index, target.zone);
     case "switch":
-      return buildTransitView(index, "switch", target.name);
+      return buildTransitDatapathView(index, "switch", target.name);
     case "transit-router":
-      return buildTransitView(index, "router", target.name);
+      return buildTransitDatapathView(index, "router", target.name);
     case "router":
       return buildRouterView(index, target.zone, target.router);
     case "route":

@@ -6,7 +6,7 @@ export { type ParsedCommand, parseCommands } from "./parse-commands.ts";
 export {
   buildOptionTable,
   buildRunOptionTable,
-  type GlobalLine,
+  type ParsedGlobalOptions,
   type OptionTable,
   parseBatchOptions,
   parseGlobalOptions,

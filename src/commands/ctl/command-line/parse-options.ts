@@ -22,7 +22,7 @@ export interface LineWords {
 }
 
 /** A command line with its global options parsed. */
-export interface GlobalLine extends LineWords {
+export interface ParsedGlobalOptions extends LineWords {
   readonly settings: CtlSettings;
   /** Per-request options to forward to a daemon. */
   readonly forLine: readonly string[];
@@ -53,7 +53,7 @@ export function parseGlobalOptions(
   database: DatabaseName,
   commands: Iterable<Command>,
   environment: Environment,
-): GlobalLine {
+): ParsedGlobalOptions {
   const draft = createDefaultSettings(database, environment);
   const words = read(args, buildOptionTable(database, commands), ({ apply }, value) => {
     apply(draft, value);
@@ -98,7 +98,7 @@ function read(
   args: readonly string[],
   table: OptionTable,
   take: (option: GlobalOption, value: string) => boolean,
-): Omit<GlobalLine, "settings"> {
+): Omit<ParsedGlobalOptions, "settings"> {
   const first = new Map<string, string | null>();
   const forLine: string[] = [];
   const options = readOptions(args, table);

@@ -9,7 +9,7 @@ import {
 import type { Environment } from "#core/util/default-remotes";
 import { Logger } from "#daemon/logger";
 import type { Command, Program } from "../command/index.ts";
-import type { CtlSettings, GlobalLine } from "../command-line/index.ts";
+import type { CtlSettings, ParsedGlobalOptions } from "../command-line/index.ts";
 import { formatProgramInfo, parseCommands } from "../command-line/index.ts";
 import { findDaemonSocket, runThroughDaemon } from "./daemon/client.ts";
 import { FatalSignalHandler, setAlarm } from "./fatal-signals.ts";
@@ -30,7 +30,7 @@ export interface CtlInvocation {
  * @returns the exit status.
  * @throws CommandError if the command line fails.
  */
-export async function dispatchMode(invocation: CtlInvocation, global: GlobalLine): Promise<number> {
+export async function dispatchMode(invocation: CtlInvocation, global: ParsedGlobalOptions): Promise<number> {
   const { program, commands, words, environment } = invocation;
   const { settings, first, rest } = global;
   const { mode } = settings;

@@ -9,7 +9,7 @@ import { isUuid } from "ovsdb-client-ts";
 import type { RowChange, ZoneView } from "#core/model/index";
 import {
   defineIndexes,
-  describeDuplicateClaim,
+  describeDuplicateTransitMarker,
   findContendedTransitRouter,
   findRouterForTransitRouter,
   joinKey,
@@ -189,7 +189,7 @@ function planRouter(view: ZoneView, plan: Plan, name: string): void {
   const { chosen, redundant, foreign } = resolveRouterClaims(view, name);
   if (router !== undefined && chosen !== undefined)
     for (const row of foreign)
-      plan.warn(describeDuplicateClaim(`interconn-tr=${name}`, routerRef(row), routerRef(chosen)));
+      plan.warn(describeDuplicateTransitMarker(`interconn-tr=${name}`, routerRef(row), routerRef(chosen)));
   const others = router === undefined ? [...redundant, ...foreign] : redundant;
   const desired: DesiredRow<"nb", "Logical_Router">[] = [];
   if (router !== undefined) {

@@ -4,7 +4,7 @@
  */
 import type { ZoneView } from "#core/model/index";
 import {
-  describeDuplicateClaim,
+  describeDuplicateTransitMarker,
   findContendedTransitSwitch,
   findSwitchForTransitSwitch,
   isOptionChanged,
@@ -170,7 +170,7 @@ function planSwitch(
   const { chosen, redundant, foreign } = resolveSwitchClaims(view, name);
   if (transitSwitch !== undefined && chosen !== undefined)
     for (const row of foreign)
-      plan.warn(describeDuplicateClaim(`interconn-ts=${name}`, switchRef(row), switchRef(chosen)));
+      plan.warn(describeDuplicateTransitMarker(`interconn-ts=${name}`, switchRef(row), switchRef(chosen)));
   const others = transitSwitch === undefined ? [...redundant, ...foreign] : redundant;
   const desired: DesiredRow<"nb", "Logical_Switch">[] = [];
   if (transitSwitch !== undefined) {

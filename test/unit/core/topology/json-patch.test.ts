@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { applyPatch, createPatch } from "#core/topology/json-patch";
+import { applyPatch, createJsonPatch } from "#core/topology/json-patch";
 
 const cloneJson = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
 
@@ -11,7 +11,7 @@ test("applying createPatch(a, b) to a yields b for any JSON values", () => {
   const value = fc.oneof(named, fc.jsonValue());
   fc.assert(
     fc.property(value, value, (before, now) => {
-      const patched = applyPatch(cloneJson(before), createPatch(cloneJson(before), cloneJson(now)));
+      const patched = applyPatch(cloneJson(before), createJsonPatch(cloneJson(before), cloneJson(now)));
       expect(JSON.stringify(sortKeys(patched))).toBe(JSON.stringify(sortKeys(cloneJson(now))));
     }),
     { numRuns: 2000 },
@@ -32,7 +32,7 @@ const route = (prefix: string, state = "learned") => ({ prefix, zone: "az1", sta
 test("creates one operation per added, removed or changed array element", () => {
   const before = { routes: [route("10.0.0.0/8"), route("10.2.0.0/16"), route("10.3.0.0/16")] };
   const now = { routes: [route("10.0.0.0/8"), route("10.1.0.0/16"), route("10.3.0.0/16", "filtered")] };
-  expect(createPatch(before, now)).toEqual([
+  expect(createJsonPatch(before, now)).toEqual([
     { op: "remove", path: "/routes/1" },
     { op: "add", path: "/routes/1", value: route("10.1.0.0/16") },
     { op: "replace", path: "/routes/2/state", value: "filtered" },

@@ -4,7 +4,7 @@
  */
 import { resolve } from "node:path";
 import type { Program } from "#commands/ctl/command/index";
-import type { GlobalLine } from "#commands/ctl/command-line/index";
+import type { ParsedGlobalOptions } from "#commands/ctl/command-line/index";
 import { CommandError, writeEscaped } from "#commands/shared/index";
 import type { Environment } from "#core/util/default-remotes";
 import { getRunDirectory } from "#core/util/default-remotes";
@@ -40,7 +40,7 @@ export function findDaemonSocket(
  */
 export async function runThroughDaemon(
   { name, daemonVariable }: Program,
-  { forLine, rest }: GlobalLine,
+  { forLine, rest }: ParsedGlobalOptions,
   socket: string,
   print: (text: string) => void,
 ): Promise<number> {
