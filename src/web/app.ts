@@ -10,15 +10,15 @@ import { SearchBox } from "./components/search-box.ts";
 import { initTheme, toggleTheme } from "./components/theme.ts";
 import type { Diagram } from "./draw/diagram.ts";
 import { NARROW_SCREEN } from "./draw/diagram.ts";
-import type { ViewLocation } from "./model/location.ts";
+import { TopologySearch } from "./model/search.ts";
+import { TopologyIndex } from "./model/topology-index.ts";
+import type { ViewLocation } from "./model/view-location.ts";
 import {
   formatLocationHash,
   getParentLocation,
   OVERVIEW_LOCATION,
   parseLocationHash,
-} from "./model/location.ts";
-import { TopologySearch } from "./model/search.ts";
-import { TopologyIndex } from "./model/topology-index.ts";
+} from "./model/view-location.ts";
 import { h, icon } from "./util/dom.ts";
 import { formatUtcDate } from "./util/format.ts";
 import { buildView } from "./views/registry.ts";

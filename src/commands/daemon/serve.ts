@@ -15,7 +15,7 @@ import { SystemdNotifier } from "#daemon/systemd-notifier";
 import type { UnixctlCommand } from "#daemon/unixctl-server";
 import { createVlogCommands } from "#daemon/vlog-commands";
 import { closeInspector } from "#platform/inspector";
-import { letYoungGenerationGrow, setUpV8 } from "#platform/v8";
+import { letYoungGenerationGrow, setUpV8 } from "#platform/v8-tuning";
 import { FindingTracker } from "../shared/finding-tracker.ts";
 import { warnIfPeerValidationDisabled } from "../shared/index.ts";
 import { validateRemotes } from "../shared/remotes.ts";

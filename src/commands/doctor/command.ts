@@ -21,9 +21,9 @@ import {
 } from "../shared/output.ts";
 import { confirmFixes, isFixable, runFixCommands } from "./fix.ts";
 import { formatDiagnosis } from "./format.ts";
-import { runJoinChecklist } from "./join.ts";
 import { muteCommands } from "./mute-command.ts";
 import { parseCheck, parseChecks } from "./parse-checks.ts";
+import { runJoinChecklist } from "./zone-join-checklist.ts";
 
 interface Options extends FleetOptions {
   readonly check?: readonly DoctorCheck[];

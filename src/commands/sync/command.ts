@@ -5,7 +5,7 @@ import { Controller } from "#core/controller/index";
 import { describeProblem } from "#core/reconcile/index";
 import { CONTROLLER_RULES } from "#core/reconcilers/index";
 import { simulate } from "#core/simulation/index";
-import { setUpV8 } from "#platform/v8";
+import { setUpV8 } from "#platform/v8-tuning";
 import { checkOverwrite } from "../shared/files.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
 import { validateRemotes } from "../shared/remotes.ts";

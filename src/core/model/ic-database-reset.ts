@@ -7,8 +7,8 @@
  */
 import { summarizeNames } from "../util/summarize-names.ts";
 import type { Diagnostic } from "./diagnostic.ts";
-import { TRANSIT_ROUTERS_FEATURE, TRANSIT_SWITCH_PORTS_FEATURE } from "./features.ts";
 import { memoizePerPass } from "./memoize.ts";
+import { TRANSIT_ROUTERS_FEATURE, TRANSIT_SWITCH_PORTS_FEATURE } from "./schema-features.ts";
 import { nbGlobalRef } from "./zone-options.ts";
 import type { ZoneView } from "./zone-view.ts";
 

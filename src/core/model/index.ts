@@ -14,13 +14,6 @@ export {
 } from "./datapaths.ts";
 export type { DecidingRow, Diagnostic, RowRef } from "./diagnostic.ts";
 export { icPortRef, icRouteRef, routerPortRef, routerRef, switchPortRef, switchRef } from "./diagnostic.ts";
-export type { SchemaFeature } from "./features.ts";
-export {
-  findMissingFeatures,
-  SEQUENCE_NUMBERS_FEATURE,
-  TRANSIT_ROUTERS_FEATURE,
-  TRANSIT_SWITCH_PORTS_FEATURE,
-} from "./features.ts";
 export {
   describeGeneratedSet,
   listPortGroupSetNames,
@@ -81,6 +74,13 @@ export {
   oldAndNewRowsIfUpdated,
   symmetricDifference,
 } from "./row-changes.ts";
+export type { SchemaFeature } from "./schema-features.ts";
+export {
+  findMissingFeatures,
+  SEQUENCE_NUMBERS_FEATURE,
+  TRANSIT_ROUTERS_FEATURE,
+  TRANSIT_SWITCH_PORTS_FEATURE,
+} from "./schema-features.ts";
 export {
   describeDuplicateTransitMarker,
   findContendedTransitRouter,

@@ -13,12 +13,12 @@ import { sb } from "../schema/sb.ts";
 import type { CountedTables, ReadCounter, RowSource } from "./counted-tables.ts";
 import { createCountedTables } from "./counted-tables.ts";
 import type { DatabaseName, Schemas, TableKey, TableOf } from "./databases.ts";
-import type { SchemaFeature, ServerSchemas } from "./features.ts";
-import { findUnmetRequirement } from "./features.ts";
 import { createIcNbIndexes, createIcSbIndexes, createNbIndexes, createSbIndexes } from "./indexes.ts";
 import { memoizeByRow, memoizePerPass, PassCache } from "./memoize.ts";
 import type { ZoneOwnedRow } from "./reassigned-rows.ts";
 import { ReassignedRowTracker } from "./reassigned-rows.ts";
+import type { SchemaFeature, ServerSchemas } from "./schema-features.ts";
+import { findUnmetRequirement } from "./schema-features.ts";
 import type { ZoneIdentity } from "./zone-identity.ts";
 import { NO_IDENTITY, resolveIdentity } from "./zone-identity.ts";
 

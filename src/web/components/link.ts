@@ -1,8 +1,8 @@
 /** Links and badges. */
 import type { TopologyChangeKind, TopologyElement } from "#core/topology/model";
-import type { ViewLocation } from "../model/location.ts";
-import { formatLocationHash } from "../model/location.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
+import type { ViewLocation } from "../model/view-location.ts";
+import { formatLocationHash } from "../model/view-location.ts";
 import { h, icon } from "../util/dom.ts";
 import { CHANGE_LABELS, formatQuantity } from "../util/format.ts";
 

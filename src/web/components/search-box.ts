@@ -1,7 +1,7 @@
 /** An incremental search box for names, addresses and prefixes. */
 
-import { formatLocationHash } from "../model/location.ts";
 import type { SearchResult, TopologySearch } from "../model/search.ts";
+import { formatLocationHash } from "../model/view-location.ts";
 import { h, icon } from "../util/dom.ts";
 
 export class SearchBox {

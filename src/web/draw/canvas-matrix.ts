@@ -1,11 +1,11 @@
 /** The matrix for large topologies, drawn on a canvas. Only the visible part is painted. */
 
-import type { ViewLocation } from "../model/location.ts";
-import { formatLocationHash } from "../model/location.ts";
 import type { MatrixCell } from "../model/matrix-cells.ts";
 import { buildMatrixRow, getCellLocation } from "../model/matrix-cells.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { getTransitLocation } from "../model/topology-index.ts";
+import type { ViewLocation } from "../model/view-location.ts";
+import { formatLocationHash } from "../model/view-location.ts";
 import { h } from "../util/dom.ts";
 import { formatQuantity } from "../util/format.ts";
 import type { Diagram } from "./diagram.ts";

@@ -2,8 +2,8 @@
 
 import type { Core, ElementDefinition, NodeSingular, StylesheetJson } from "cytoscape";
 import cytoscape from "cytoscape";
-import { formatLocationHash } from "../model/location.ts";
 import { LINK_STATES } from "../model/reachability.ts";
+import { formatLocationHash } from "../model/view-location.ts";
 import type { Scene, SceneBox, SceneEdge } from "./graph-layout.ts";
 import { BOX_KINDS } from "./graph-layout.ts";
 import { computeCurve, getBoxStyle, getLineStyle, layoutLabel } from "./graph-style.ts";

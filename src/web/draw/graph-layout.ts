@@ -1,7 +1,7 @@
-import type { ViewLocation } from "../model/location.ts";
 import type { LinkStatus } from "../model/reachability.ts";
 import type { AttachedPort, TopologyIndex } from "../model/topology-index.ts";
 import { formatRouterName, getPortLocation, getTransitLocation } from "../model/topology-index.ts";
+import type { ViewLocation } from "../model/view-location.ts";
 import { CHANGE_LABELS } from "../util/format.ts";
 
 /**

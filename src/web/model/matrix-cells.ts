@@ -1,8 +1,8 @@
 /** The cells of the matrix of zones and transit switches. */
 import type { TopologyChangeKind, TopologyPort, TransitDatapath } from "#core/topology/model";
-import type { ViewLocation } from "./location.ts";
 import type { TopologyIndex } from "./topology-index.ts";
 import { getPortLocation, getTransitLocation, isPresent } from "./topology-index.ts";
+import type { ViewLocation } from "./view-location.ts";
 
 /**
  * The state of a matrix cell. `unbound` means that none of the cell's ports is bound to a gateway, so none

@@ -1,9 +1,9 @@
 /** Searches the topology by name, address or prefix. */
 import type { Address, Prefix } from "#core/net/prefix";
 import { formatPrefix, parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
-import type { ViewLocation } from "./location.ts";
 import type { TopologyIndex } from "./topology-index.ts";
 import { getPortLocation, getTransitLocation } from "./topology-index.ts";
+import type { ViewLocation } from "./view-location.ts";
 
 export interface SearchResult {
   readonly kind: string;

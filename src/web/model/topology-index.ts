@@ -11,7 +11,7 @@ import type {
   TransitDatapath,
   TransitRoute,
 } from "#core/topology/model";
-import type { ViewLocation } from "./location.ts";
+import type { ViewLocation } from "./view-location.ts";
 
 /** A port with its transit switch or router. */
 export interface AttachedPort {

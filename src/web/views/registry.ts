@@ -1,10 +1,10 @@
-import type { ViewLocation } from "../model/location.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
+import type { ViewLocation } from "../model/view-location.ts";
 import { buildChangesView } from "./changes.ts";
 import { buildFindingsView } from "./findings.ts";
+import { buildRouterView } from "./logical-router.ts";
 import { buildOverview } from "./overview.ts";
 import { buildRouteView } from "./route.ts";
-import { buildRouterView } from "./router.ts";
 import { buildTransitDatapathView } from "./transit.ts";
 import type { WebView } from "./view.ts";
 import { buildZoneView } from "./zone.ts";

@@ -9,7 +9,11 @@ import { formatQuantity } from "../util/format.ts";
 import type { WebView } from "./view.ts";
 import { buildNotFoundView } from "./view.ts";
 
-export function buildTransitDatapathView(index: TopologyIndex, kind: TransitDatapath["kind"], name: string): WebView {
+export function buildTransitDatapathView(
+  index: TopologyIndex,
+  kind: TransitDatapath["kind"],
+  name: string,
+): WebView {
   const transit = index.findTransit(kind, name);
   if (transit === undefined) return buildNotFoundView(`transit ${kind} ${name}`);
   const { key, change } = transit;

@@ -6,8 +6,8 @@ export { type ParsedCommand, parseCommands } from "./parse-commands.ts";
 export {
   buildOptionTable,
   buildRunOptionTable,
-  type ParsedGlobalOptions,
   type OptionTable,
+  type ParsedGlobalOptions,
   parseBatchOptions,
   parseGlobalOptions,
   parseRunOptions,

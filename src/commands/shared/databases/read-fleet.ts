@@ -6,7 +6,7 @@ import type { FleetDumps, ZoneDumps } from "#core/state/fleet-state";
 import { FleetState, filterFleetDumps } from "#core/state/fleet-state";
 import type { TableSelection } from "#core/state/table-selection";
 import type { Environment } from "#core/util/default-remotes";
-import { setUpV8 } from "#platform/v8";
+import { setUpV8 } from "#platform/v8-tuning";
 import { CommandError } from "../index.ts";
 import { parseSeconds, toTimeoutMs } from "../seconds.ts";
 import type { DatabaseEndpoint } from "./config-file.ts";
