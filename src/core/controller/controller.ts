@@ -106,9 +106,7 @@ export class Controller {
         ? []
         : [
             this.#createFailoverQueue(failover.gateways, () =>
-              this.state === "connecting" && this.#failoverRole() === "active" && !this.#areRowsComplete()
-                ? "active"
-                : "off",
+              this.#failoverRole() === "active" && !this.#areRowsComplete() ? "active" : "off",
             ),
             this.#createFailoverQueue(failover.moves, () => this.#failoverRole()),
           ];
