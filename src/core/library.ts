@@ -1,7 +1,7 @@
 /** Entry points of the library that apply the built-in reconcilers, which are not public themselves. */
 import type { ControllerConnectOptions, ControllerOptions } from "./controller/index.ts";
 import { Controller } from "./controller/index.ts";
-import { CONTROLLER_RULES } from "./reconcilers/index.ts";
+import { CONTROLLER_RULES, SIMULATION_RULES } from "./reconcilers/index.ts";
 import type { Simulation } from "./simulation/index.ts";
 import { simulate } from "./simulation/index.ts";
 
@@ -29,13 +29,11 @@ export async function simulateZone(
   options: Omit<ControllerConnectOptions, "readOnly" | "retry">,
   signal?: AbortSignal,
 ): Promise<Simulation> {
-  // Simulated writes can make any row relevant, so the tables are read without monitor conditions.
-  const rules = { ...CONTROLLER_RULES, conditions: [] };
-  const controller = new Controller({ ...options, rules, readOnly: true });
+  const controller = new Controller({ ...options, rules: SIMULATION_RULES, readOnly: true });
   try {
     controller.start();
     await controller.waitUntil(() => controller.state !== "connecting" && controller.caughtUp, signal);
-    return await simulate(controller.sources, rules.reconcilers);
+    return await simulate(controller.sources, SIMULATION_RULES.reconcilers);
   } finally {
     await controller.close();
   }

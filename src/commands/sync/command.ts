@@ -3,7 +3,7 @@ import { ConnectionError } from "ovsdb-client-ts";
 import type { ControllerOptions } from "#core/controller/index";
 import { Controller } from "#core/controller/index";
 import { describeProblem } from "#core/reconcile/index";
-import { CONTROLLER_RULES } from "#core/reconcilers/index";
+import { CONTROLLER_RULES, SIMULATION_RULES } from "#core/reconcilers/index";
 import { simulate } from "#core/simulation/index";
 import { setUpV8 } from "#platform/v8-tuning";
 import { checkOverwrite } from "../shared/files.ts";
@@ -119,9 +119,11 @@ async function runDryRun(
   signals: TerminationSignals,
   record = new SyncRunLog(),
 ): Promise<SyncReport> {
-  // Monitor conditions would depend on rows that are never written, so read all rows.
-  const rules = { ...CONTROLLER_RULES, conditions: [] };
-  const controller = new Controller({ ...buildConnectOptions(options), rules, readOnly: true });
+  const controller = new Controller({
+    ...buildConnectOptions(options),
+    rules: SIMULATION_RULES,
+    readOnly: true,
+  });
   return runControllerUntil(
     options,
     signals,
@@ -130,7 +132,7 @@ async function runDryRun(
     () => controller.state !== "connecting" && controller.caughtUp,
     async () => {
       const { findings } = record;
-      record.simulation = await simulate(controller.sources, CONTROLLER_RULES.reconcilers, {
+      record.simulation = await simulate(controller.sources, SIMULATION_RULES.reconcilers, {
         observers: [findings],
         warn: (note) => record.warn(note),
         finding: findings.finding,

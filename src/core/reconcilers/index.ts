@@ -10,7 +10,7 @@ export {
   UNNAMED_ZONE_REASON,
 } from "./availability-zone/former-zone.ts";
 export { findGatewayMisconfiguration } from "./ports/port-misconfiguration.ts";
-export { CONTROLLER_RULES, RECONCILERS } from "./registry.ts";
+export { CONTROLLER_RULES, RECONCILERS, SIMULATION_RULES } from "./registry.ts";
 export { listAdvertisablePrefixes } from "./routes/advertised-routes.ts";
 export type { EvaluatedCandidate } from "./routes/route-evaluation.ts";
 export { evaluateCandidates, evaluateOffers } from "./routes/route-evaluation.ts";

@@ -38,3 +38,6 @@ export const CONTROLLER_RULES: ControllerRules = {
   conditions: [...new Set(RECONCILERS.flatMap(({ conditions = [] }) => conditions))],
   failover: { moves: gatewayMoveReconciler, gateways: newGatewayReconciler },
 };
+
+/** The rules for a dry run. Simulated writes can make any row relevant, so there are no monitor conditions. */
+export const SIMULATION_RULES: ControllerRules = { ...CONTROLLER_RULES, conditions: [] };
