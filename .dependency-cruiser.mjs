@@ -43,7 +43,8 @@ export default {
       ["txn"],
       ["relays", "memory"],
     ]),
-    // Separate entry points of the package, built on the client.
+    // The `generate` and `testing` directories are separate entry points of the client package, so they may
+    // import any client module.
     allow(`${CLIENT}/(generate|testing)/`, `${CLIENT}/`),
 
     ...layered("src/core", [
@@ -79,7 +80,7 @@ export default {
       packages("marked", "string-width", "wrap-ansi"),
     ),
 
-    // Node.js modules. The web UI runs in browsers.
+    // All code may import Node.js built-in modules, except the web UI, which runs in browsers.
     { from: { pathNot: "^src/web/" }, to: { dependencyTypes: ["core"] } },
   ],
   forbidden: [

@@ -16,8 +16,8 @@ for (const name of Object.keys(process.env)) {
   if (/^OV[NS]_/.test(name) && !PASSED.has(name)) delete process.env[name];
 }
 
-// Loading these certificates adds 60 ms to each of thousands of Node.js starts. Only the package tests
-// contact a registry.
+// Unset NODE_EXTRA_CA_CERTS, because loading the certificates adds 60 ms to each of the thousands of Node.js
+// processes that the tests start. Only the package tests need the certificates, to contact a registry.
 if (!process.argv.includes("package")) delete process.env.NODE_EXTRA_CA_CERTS;
 
 // Temporary directory that is removed after the run. The path is short because it holds sockets, and it must
@@ -30,12 +30,12 @@ process.once("exit", () => rmSync(directory, { recursive: true, force: true }));
 // A fixed seed makes runs repeatable. Use `OVSDB_TEST_SEED=$RANDOM` to try other inputs.
 process.env.OVSDB_TEST_SEED ??= "1";
 
-/** Tests that replace modules. */
+/** Test files that mock modules, and therefore cannot share a process with other test files. */
 const REPLACING = ["test/oracle/ctl/differential-*.test.ts", "test/oracle/ctl/generated.test.ts"];
 
 /**
- * Defines a test project. Files share processes to avoid reloading modules, unless they replace modules.
- * Projects that run the built programs build them first.
+ * Defines a test project. Test files share worker processes to avoid reloading modules, except for files that
+ * mock modules. If `startsPrograms` is true, the programs are built before the tests run.
  */
 function kind(name: string, include: string | string[], startsPrograms: boolean, hookTimeout = 30_000) {
   return {
@@ -52,8 +52,9 @@ function kind(name: string, include: string | string[], startsPrograms: boolean,
 }
 
 /**
- * Runs slow projects first so that no core is idle at the end. Files within a project run by name, because
- * sorting by size would group the short files that mostly wait for timers.
+ * Runs slow projects first, so that no CPU core is idle at the end of the run. Within a project, files run in
+ * name order. Sorting by size would schedule the short files together, and those files mostly wait for
+ * timers.
  */
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]) {
@@ -69,13 +70,14 @@ export default defineConfig({
   define: { __OVN_IC_TOOLS_VERSION__: JSON.stringify(version) },
   test: {
     pool: "forks",
-    // Less eager optimization saves 2 to 3% of CPU time. Later versions lack this option.
+    // Making V8 optimize less eagerly saves 2 to 3% of CPU time. Node.js versions after 20 do not have this
+    // option.
     execArgv: process.versions.node.startsWith("20.") ? ["--interrupt-budget=800000"] : [],
     // Use only slightly more workers than cores: a waiting test usually waits for its own child processes (up
     // to twenty), which also need CPU.
     maxWorkers: Math.min(Math.ceil(1.5 * availableParallelism()), 12),
     sequence: { sequencer: LongestFirst },
-    // Only guards against hangs, so it allows for a busy machine.
+    // The timeout is meant only to detect hangs, so it is long enough for a busy machine.
     testTimeout: 120_000,
     teardownTimeout: 10_000,
     allowOnly: false,
@@ -90,7 +92,7 @@ export default defineConfig({
       kind("oracle-in-process", REPLACING, true),
       kind("e2e", "test/e2e/**/*.test.ts", true),
       kind("faults", "test/faults/**/*.test.ts", true, 120_000),
-      // Boots whole machines: `npm run test:package`.
+      // The package tests boot complete Debian systems, so they run only with `npm run test:package`.
       ...(process.argv.includes("package") ? [kind("package", "test/package/*.test.ts", false)] : []),
     ],
   },

@@ -1,7 +1,7 @@
 /**
  * Measures how abusive clients of `--metrics-listen` affect a controller: /healthz latency, route advertisement
  * latency, CPU and memory. Three phases alternate: `quiet` has no clients, `abusive` has 500, and `control`
- * sends them to another daemon, which shows the effect of the machine load alone.
+ * connects the same 500 clients to another daemon, to show the effect of the machine load alone.
  *
  *     npm run bench -- abusive-clients [--clients=N] [--seconds=N] [--rounds=N] [--checkout=DIRECTORY]
  *       [--port-only]
@@ -18,7 +18,7 @@ import { nb } from "#core/schema/nb";
 import { startSandbox } from "#sandbox/index";
 import { joinCtlCommands } from "#test/harness/command-line";
 
-// This code runs from a bundle in dist/run.
+// The path is relative to dist/run, because the benchmark is bundled into that directory before it runs.
 const root = join(import.meta.dirname, "../..");
 const readOption = (name: string, otherwise: string) =>
   process.argv.find((word) => word.startsWith(`--${name}=`))?.split("=")[1] ?? otherwise;
@@ -186,11 +186,11 @@ async function connectRouter(): Promise<void> {
     ),
   );
   await waitForAdvertisement("10.0.1.1/24");
-  // northd would use more CPU than the controller, and is not being measured.
+  // Suspend northd, which is not being measured and would use more CPU than the controller.
   sandbox.processes.get("az1/northd")?.kill("SIGSTOP");
 }
 
-/** Adds and removes routes one at a time, and records the time until each is advertised. */
+/** Adds and removes routes one at a time, and records how long each added route takes to be advertised. */
 async function addRoutes(end: number, times: number[]): Promise<void> {
   const client = await OvsdbClient.connect({ remotes: zone?.nb ?? "", schema: nb });
   const replica = await client.replica({ Logical_Router: {}, Logical_Router_Static_Route: {} }).synced();

@@ -13,12 +13,13 @@ import type { FullRun } from "./results/report.ts";
 import { formatReport, renderLatencyPlot } from "./results/report.ts";
 import { findUpstreamDirectories } from "./upstream.ts";
 
-// This code runs from a bundle in dist/run.
+// The path is relative to dist/run, because the benchmark is bundled into that directory before it runs.
 const root = join(import.meta.dirname, "../..");
 
 /**
- * Runs a benchmark and returns its `--json` output. Exit status 1 is not an error, because the output lists
- * the failed runs. The output is also saved in dist, in case a later benchmark crashes.
+ * Runs a benchmark and returns its `--json` output. Exit status 1 means that some runs failed; it is not
+ * treated as an error, because the output lists those runs. The output is also saved in dist, so that it is
+ * not lost if a later benchmark crashes.
  */
 function runBenchmark(part: string, name: string, ...options: readonly string[]): unknown {
   const script = [join(root, "scripts/run-ts.mjs"), join(root, `bench/${name}.ts`)];

@@ -14,7 +14,7 @@ import { measureCommands, measurePeakMemory } from "./ctl/measure.ts";
 import { findUpstreamProgram } from "./ctl/scenarios.ts";
 import { DatabaseTemplate, stopAll } from "./sync/databases.ts";
 
-// This code runs from a bundle in dist/run.
+// The path is relative to dist/run, because the benchmark is bundled into that directory before it runs.
 const root = join(import.meta.dirname, "../..");
 const words = process.argv.slice(2);
 const readNumberOption = (name: string, otherwise: number) =>

@@ -96,7 +96,7 @@ async function measureIdleCost(): Promise<void> {
   await server.start();
 }
 
-/** Measures both instances while they are idle. */
+/** Measures the CPU use of the active and the standby controller while they are idle. */
 async function sampleIdle(ofActive: string, ofStandby: string): Promise<void> {
   await delay(2000);
   const before = [active, standby].map(({ child }) => readCpuTicks(child.pid));
@@ -110,7 +110,7 @@ async function sampleIdle(ofActive: string, ofStandby: string): Promise<void> {
 
 /** Adds and deletes routes, which the controller advertises and withdraws. */
 async function measureChangeCost(): Promise<void> {
-  // northd would use more CPU than the controller, and is not being measured.
+  // Suspend northd, which is not being measured and would use more CPU than the controller.
   sandbox.processes.get("az1/northd")?.kill("SIGSTOP");
   const client = await OvsdbClient.connect({ remotes: remotes.nb, schema: nb });
   const replica = await client.replica({ Logical_Router: {}, Logical_Router_Static_Route: {} }).synced();
@@ -139,7 +139,10 @@ async function measureChangeCost(): Promise<void> {
   sandbox.processes.get("az1/northd")?.kill("SIGCONT");
 }
 
-/** Simulates hours of uptime in minutes. After each reconnection, a route must still be advertised. */
+/**
+ * Simulates hours of uptime in a few minutes. After each reconnection, checks that the controller still
+ * advertises a route.
+ */
 async function measureUptimeCost(): Promise<void> {
   const all = getSandboxRemotes(sandbox);
   const zoneProxies = await startZoneProxies("az1", (database) => all.get(database) ?? "", true);

@@ -20,7 +20,10 @@ import { Deployment } from "./failover/deployment.ts";
 import { describeMachine, summarizeValues } from "./sync/report.ts";
 import { programAt } from "./upstream.ts";
 
-/** How often a run is tried. On a busy machine BFD flaps, and the preconditions of a run fail. */
+/**
+ * The maximum number of attempts for each run. Retries are needed because BFD can flap on a busy machine,
+ * which invalidates the run.
+ */
 const MAX_ATTEMPTS = 4;
 
 const sid = programAt(join(process.env.OVN_SID_ROOT ?? join(ROOT, ".cache/ovn-sid"), "usr/bin/ovn-ic"));
@@ -108,7 +111,10 @@ function formatOutages(outages: readonly number[], timeoutMs: number): string {
   return `${format(median)}${range}${count < runs ? `, ${count} of ${runs} runs` : ""}`;
 }
 
-/** Formats the ratio of two outages. It is a bound if one of them reached the timeout. */
+/**
+ * Formats the ratio of two outage durations. If either outage reached the timeout, the ratio is shown as an
+ * upper or lower bound.
+ */
 function formatRatio(outage: number | undefined, baseline: number | undefined, timeoutMs: number): string {
   if (outage === undefined || baseline === undefined || Math.min(outage, baseline) === Infinity) return "";
   if (outage === Infinity) return `> ${(timeoutMs / baseline).toFixed(2)}`;
@@ -126,8 +132,8 @@ const dataPlane = ["ovsdb-server", "ovn-northd", "ovn-controller", "ovs-vswitchd
   readVersion([name]),
 );
 
-// The kernel ends all child processes, and with them the namespaces, when this process exits. Only files
-// would remain after a signal, so they all go into one directory.
+// When this process exits, the kernel kills all child processes, which also removes their namespaces. Only
+// files are left behind after a signal, so keep all files in one directory.
 const directory = mkdtempSync(join(tmpdir(), "failover-"));
 process.env.TMPDIR = directory;
 process.once("exit", () => rmSync(directory, { recursive: true, force: true, maxRetries: 5 }));

@@ -46,7 +46,7 @@ if (values.full) {
   await measure(4, all);
   await measure(16, all);
   await measure(50, [...ownControllers, ...withRelayVariants(5)]);
-  // This code runs from a bundle in dist/run.
+  // The path is relative to dist/run, because the benchmark is bundled into that directory before it runs.
   const directory = join(import.meta.dirname, "../../bench");
   writeFileSync(join(directory, "FLEET.md"), formatFleetReport(results, machine));
   writeFileSync(join(directory, "fleet.svg"), renderFleetPlot(results));
@@ -60,7 +60,10 @@ if (values.full) {
 }
 console.log(values.json ? JSON.stringify({ machine, results }) : `\n${machine}`);
 
-/** Returns the native executable, if built, as a variant that reads from `relays` relays. */
+/**
+ * Returns a controller variant that reads from `relays` relays, or an empty list if `relays` is 0. The
+ * variant uses the native executable if it has been built.
+ */
 function withRelayVariants(relays: number): ControllerVariant[] {
   return relays > 0 ? ownControllers.slice(-1).map((one) => withRelays(one, relays)) : [];
 }

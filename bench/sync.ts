@@ -84,7 +84,8 @@ async function measure(
       if (!templates.has(schemas))
         templates.set(schemas, await DatabaseTemplate.make(scenario.dataset, schemas));
     }
-    // The index of the first `--against` program, which runs in every scenario.
+    // The index of the first `--against` program. This program runs in every scenario, whereas later programs
+    // run only in primary or explicitly selected scenarios.
     const first = variants.length - values.against.length;
     const runs = Number(values.runs ?? (scenario.large ? (scenario.primary ? 2 : 1) : 3));
     for (let run = 0; run < runs; run++) {

@@ -25,7 +25,7 @@ export function programAt(path: string): Program {
 
 /** Returns the directories of the system's OVN programs and, if installed, those of Debian sid. */
 export function findUpstreamDirectories(): string[] {
-  // This code runs from a bundle in dist/run.
+  // The path is relative to dist/run, because the benchmark is bundled into that directory before it runs.
   const sid = join(process.env.OVN_SID_ROOT ?? join(import.meta.dirname, "../../.cache/ovn-sid"), "usr/bin");
   if (existsSync(join(sid, "ovn-ic"))) return ["/usr/bin", sid];
   process.stderr.write(`bench: ${sid} not found; comparing with the system's OVN only\n`);

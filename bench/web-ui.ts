@@ -15,7 +15,7 @@ import type { Browser, Page } from "playwright-core";
 import { openTopology, startBrowser } from "#test/harness/programs/browser";
 import { DatabaseTemplate, stopAll } from "./sync/databases.ts";
 
-// The bundled benchmark runs from dist/run.
+// The path is relative to dist/run, because the benchmark is bundled into that directory before it runs.
 const root = join(import.meta.dirname, "../..");
 const readOption = (name: string) =>
   process.argv.find((word) => word.startsWith(`--${name}=`))?.slice(name.length + 3);
@@ -148,7 +148,7 @@ interface Task extends Timing {
   readonly start: number;
 }
 
-/** The fields of a Chromium trace event that are used. Times are in microseconds. */
+/** The fields of a Chromium trace event that this benchmark uses. Times are in microseconds. */
 interface TraceEvent {
   readonly name: string;
   readonly pid: number;
@@ -171,7 +171,7 @@ async function traceTasks(browser: Browser, page: Page, work: () => Promise<unkn
   for (const { name, pid, tid, ts, dur = 0, tdur = 0 } of trace.traceEvents)
     if (name === "RunTask")
       threads.get(`${pid} ${tid}`)?.push({ start: ts / 1000, elapsed: dur / 1000, cpu: tdur / 1000 });
-  // The other renderer processes are idle spares.
+  // The busiest renderer thread belongs to the page. Chromium's other renderer processes are idle spares.
   const busiest = [...threads.values()].sort((a, b) => sum(b) - sum(a))[0] ?? [];
   return busiest.sort((a, b) => a.start - b.start);
 }

@@ -2,7 +2,7 @@
 import { isBuilt } from "./build/freshness.mjs";
 import { buildPrograms } from "./build/programs.mjs";
 
-/** Each project reloads this module, but one build is enough. */
+/** Each vitest project reloads this module, but the programs need to be built only once. */
 const BUILT = Symbol.for("ovn-ic-tools: programs built for tests");
 
 export default async function setup() {

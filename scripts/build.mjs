@@ -13,9 +13,11 @@ import { buildPrograms } from "./build/programs.mjs";
 const root = join(import.meta.dirname, "..");
 
 /**
- * Compiles without type checking, which takes ten times as long and is done by `npm test`.
+ * Compiles a library without type checking. Type checking takes ten times as long, and `npm test` already
+ * does it.
  *
- * @param {string} project @param {string} output
+ * @param {string} project
+ * @param {string} output
  */
 function buildLibrary(project, output) {
   rmSync(join(root, output), { recursive: true, force: true });
@@ -24,10 +26,12 @@ function buildLibrary(project, output) {
 }
 
 if (!process.argv.includes("--programs")) {
-  // The core's declarations import the client's.
+  // Build the OVSDB client first, because the core library's type declarations import the client's
+  // declarations.
   buildLibrary("packages/ovsdb-client-ts", "packages/ovsdb-client-ts/dist");
   buildLibrary("src/core", "dist/core");
-  // The root package.json maps this alias to the sources, which are not published.
+  // Redefine the `#core/*` alias, because the root package.json maps it to the sources, which are not
+  // published.
   const scope = { type: "module", imports: { "#core/*": "./*.js" } };
   writeFileSync(join(root, "dist/core/package.json"), JSON.stringify(scope));
 }

@@ -137,8 +137,8 @@ else
   cat <<END
 
 # Next steps:
-  npm run demo -- --break   break it in three ways: status, doctor and route explain find what is wrong
-  npm run demo -- --page    see it in a browser
-  npm run demo -- --keep    keep it running, and play with it
+  npm run demo -- --break   Inject three faults and diagnose them with status, doctor and route explain
+  npm run demo -- --page    Export the topology as an HTML file to view in a browser
+  npm run demo -- --keep    Leave the sandbox running after the demo
 END
 fi

@@ -41,7 +41,10 @@ export async function startManySwitches(schemas: string) {
   return server;
 }
 
-/** Starts a server for a large deployment, including routes, which `show` does not print. */
+/**
+ * Starts a server with the database of a large deployment. The database includes routes, although `show` does
+ * not print them.
+ */
 export async function startLarge(schemas: string, size: ShowSize) {
   const server = await startStandalone({ schema: `${schemas}/ovn-ic-sb.ovsschema` });
   const zones = Array.from({ length: ZONE_COUNT }, (_, zone) => `az${zone}`);

@@ -20,7 +20,7 @@ export interface SampleSummary {
 }
 
 const environment = { ...process.env };
-// This variable adds 38 ms to every Node.js startup.
+// Unset NODE_EXTRA_CA_CERTS, which adds 38 ms to every Node.js startup.
 delete environment.NODE_EXTRA_CA_CERTS;
 
 /**

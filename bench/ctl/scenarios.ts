@@ -1,4 +1,4 @@
-/** The scenarios of the ctl benchmark. Each also runs with OVN's program. */
+/** The scenarios of the ctl benchmark. Each scenario runs both this project's ctl program and OVN's. */
 
 import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
@@ -23,11 +23,13 @@ export interface CtlBenchResult {
   /** The single executable, if it was built and measured. */
   readonly native: SampleSummary | null;
   readonly upstream: SampleSummary;
-  /** `node -e 0`, where it was measured alongside. */
+  /** The run time of `node -e 0` as a baseline, or null if the scenario did not measure it. */
   readonly emptyNode: SampleSummary | null;
 }
 
-/** One task, as a command for each build and for OVN's program. */
+/**
+ * A benchmark task, with the command that performs it for each build of this project and for OVN's program.
+ */
 interface CtlScenario {
   readonly what: string;
   readonly nodejs: Omit<CommandUnderTest, "name">;
@@ -38,7 +40,7 @@ interface CtlScenario {
 type Program = "ovn-ic-nbctl" | "ovn-ic-sbctl";
 
 const node = process.execPath;
-// This code runs from a bundle in dist/run.
+// The path is relative to dist/run, because the benchmark is bundled into that directory before it runs.
 const root = join(import.meta.dirname, "../..");
 const nodeCommand = (program: Program) => [node, join(root, `bin/${program}`)];
 const nativeDirectory = join(root, "dist/native");
@@ -57,7 +59,7 @@ export function findUpstreamProgram(program: Program): UpstreamProgram {
   return programAt(found);
 }
 
-/** Returns a scenario that runs both programs with the same arguments. */
+/** Returns a scenario that runs this project's program and OVN's program with the same arguments. */
 function createScenario(what: string, program: Program, words: readonly string[]): CtlScenario {
   return {
     what,
@@ -135,7 +137,7 @@ export function benchManyCommands(remote: string): CtlBenchResult[] {
   const loop = (count: number, command: string) => ({
     command: ["bash", "-c", `set -e; for n in {1..${count}}; do ${command} ts-add many$n >/dev/null; done`],
   });
-  // OVN's run directory may not exist.
+  // Put the control socket in the temporary directory, because OVN's run directory may not exist.
   const control = `--unixctl=${join(tmpdir(), `ovn-ic-bench.${process.pid}.ctl`)}`;
   const daemon = execFileSync(program, [...script, db, "--detach", control], { encoding: "utf8" }).trim();
   const before = () => {

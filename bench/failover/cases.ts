@@ -8,13 +8,18 @@ import type { Deployment } from "./deployment.ts";
 import { ZONES } from "./deployment.ts";
 
 const RECOVERY_TIMEOUT_MS = 30_000;
-/** A controller that needs the database does not recover at all, so a longer wait would add nothing. */
+/**
+ * The recovery timeout while a database is down. It is short because a controller that depends on that
+ * database will not recover, however long the benchmark waits.
+ */
 const DATABASE_DOWN_TIMEOUT_MS = 3_000;
 const INACTIVITY_PROBE_MS = 5_000;
 const MAX_RECONNECT_BACKOFF_MS = 8_000;
 const IC_SB_DOWNTIME_MS = 30_000;
 const ROUTE_COUNT = 50_000;
-/** The transit switches that these routes are spread over. Each has its own router in each zone. */
+/**
+ * The transit switches over which the bulk routes are spread. Each switch has its own router in each zone.
+ */
 const BULK_SWITCHES = Array.from({ length: 50 }, (_, n) => `bulk${n}`);
 const BULK_NEXTHOP = "169.254.200.3";
 
@@ -24,20 +29,24 @@ interface FailoverRun {
   /** The active controller of az1. */
   readonly controller: ChildDaemon;
   /**
-   * A number between 0 and 1, evenly spaced over the runs. If the outage depends on a periodic timer, a case
-   * uses it to spread the fault over one period. A fixed delay would always hit the same point.
+   * A number between 0 and 1 whose values are evenly spaced over the runs. If the outage depends on a
+   * periodic timer, this number selects the point in the timer's period at which the fault is injected. With
+   * a fixed delay, every run would hit the same point.
    */
   readonly phase: number;
   readonly timeoutMs: number;
 }
 
 export interface FailoverCase {
-  /** The value of --case. */
+  /** The name that selects this case with `--case`. */
   readonly name: string;
   readonly title: string;
   /** How long to wait for traffic to recover. */
   readonly timeoutMs: number;
-  /** Whether the controllers' runs overlap, because they mostly wait. */
+  /**
+   * Whether the controllers under test are measured concurrently. This is used for cases that spend most of
+   * their time waiting.
+   */
   readonly concurrent?: boolean;
   /** Injects the fault. Returns the outage in milliseconds, or Infinity after the timeout. */
   measure(run: FailoverRun): Promise<number>;
@@ -124,7 +133,10 @@ async function measureIcSbReturn({ deployment, phase, timeoutMs }: FailoverRun):
   return deployment.measureOutage(performance.now(), timeoutMs);
 }
 
-/** The return of gw1a is the first move, and 48 more follow from changes of the gateway priority. */
+/**
+ * Measures the outage of the 50th gateway change in a row. The first change occurs when gw1a comes back up at
+ * the start of the run. The next 48 are triggered by changing the gateway priority.
+ */
 async function measureFiftiethMove({ deployment, timeoutMs }: FailoverRun): Promise<number> {
   const setPriority = (priority: number) =>
     deployment.nbctl("az1", `lrp-set-gateway-chassis lr1-ts1 gw1b ${priority}`);
@@ -134,15 +146,17 @@ async function measureFiftiethMove({ deployment, timeoutMs }: FailoverRun): Prom
     await deployment.waitForGateway("az2", "gw1b").finally(() => setPriority(10));
     await deployment.waitForGateway("az2", "gw1a");
   }
-  // Wait no longer than this: a rate limit that counts from the previous move would expire unnoticed.
+  // Inject the fault as soon as traffic is steady. After a longer wait, a rate limit triggered by the
+  // previous gateway change could expire and would not show in the result.
   await deployment.waitForSteadyTraffic();
   if (performance.now() - start > 58_000) throw new Error("49 moves took about a minute or longer");
   return deployment.measureFailover(timeoutMs);
 }
 
 /**
- * A third zone advertises the routes in one transaction, and the controllers of both zones learn them. The
- * routes go to other routers and northd is down, so that compiling flows is not part of the measurement.
+ * Measures a failover while the controllers of both zones learn many routes, which a third zone advertises in
+ * one transaction. To keep flow compilation out of the measurement, northd is stopped and the routes are
+ * learned by routers that do not carry the test traffic.
  */
 async function measureWhileLearning({ deployment, phase, timeoutMs }: FailoverRun): Promise<number> {
   const countRoutes = () => Promise.all(ZONES.map((zone) => countLearnedRoutes(deployment, zone)));
@@ -151,7 +165,8 @@ async function measureWhileLearning({ deployment, phase, timeoutMs }: FailoverRu
     for (const zone of ZONES) await deployment.kill(`${zone}/northd`);
     await deployment.waitForSteadyTraffic();
     await advertiseRoutes(deployment);
-    // The server is still serializing the update for its clients, which delays every controller alike.
+    // Wait until the IC-SB server has finished serializing the route update for its clients. That delay is
+    // the same for every controller, so it is not measured.
     await deployment.databases.ping(["ic.sb"]);
     await delay(phase * 1000);
     if ((await countRoutes()).includes(ROUTE_COUNT)) throw new Error("routes were learned before the fault");
@@ -169,7 +184,7 @@ async function measureWhileLearning({ deployment, phase, timeoutMs }: FailoverRu
   }
 }
 
-/** Attaches a router to each of the additional transit switches, unless an earlier run has done so. */
+/** Attaches a router to each transit switch in `BULK_SWITCHES`, unless an earlier run has already done so. */
 async function attachRouters(deployment: Deployment): Promise<void> {
   const run = (program: "ovn-ic-nbctl" | "ovn-ic-sbctl", line: (name: string) => string) =>
     deployment.sandbox.run(program, joinCtlCommands(...BULK_SWITCHES.map(line)));

@@ -21,11 +21,14 @@ import { Traffic } from "./traffic.ts";
 export const ZONES = ["az1", "az2"] as const;
 type ZoneName = (typeof ZONES)[number];
 
-/** The time limit of each precondition of a run. */
+/** How long to wait for each precondition of a run to be met. */
 const PRECONDITION_TIMEOUT_MS = 20_000;
-/** BFD at 100 ms × 3 needs at least 200 ms. A shorter outage means that gw1a did not carry the traffic. */
+/**
+ * With a 100 ms interval and a multiplier of 3, BFD needs at least 200 ms to detect a failure. A shorter
+ * outage means that the traffic was not flowing through gw1a.
+ */
 const MIN_DETECTION_MS = 180;
-/** The port binding that names the active gateway of az1, in the SB of each zone. */
+/** For each zone, the SB port binding whose chassis is the active gateway of az1. */
 const GATEWAY_PORT = { az1: "cr-lr1-ts1", az2: "ts1-az1" };
 /** Controllers connect to these servers over TCP, because ovsdb-server does not probe unix sockets. */
 const TCP_SERVERS = ["az1/sb", "az2/sb", "ic-sb"];
@@ -95,9 +98,9 @@ export class Deployment {
   }
 
   /**
-   * Starts new controllers, so that no backoff or dampening carries over from the previous run. Then brings
-   * gw1a back, which proves that they pass on a move, and starts the traffic.
-   *
+   * Starts new controllers, so that no backoff or dampening carries over from the previous run. Then resumes
+   * gateway gw1a and starts the traffic. The change back to gw1a confirms that the controllers propagate
+   * gateway changes.
    * @returns the active controller of az1
    */
   async beginRun(): Promise<ChildDaemon> {
@@ -154,7 +157,10 @@ export class Deployment {
     this.#flapCountBeforeFault = await this.#readFlapCount();
   }
 
-  /** Stops gw1a without closing any connection, and returns the time at which that happened. */
+  /**
+   * Simulates a power failure by suspending gw1a without closing its connections. Returns the time of the
+   * failure.
+   */
   cutPower(): number {
     this.#host("gw1a").signal("SIGSTOP");
     return performance.now();
@@ -218,7 +224,10 @@ export class Deployment {
     if (TCP_SERVERS.includes(name)) await this.#listenOnTcp(name);
   }
 
-  /** Adds a TCP remote with the default inactivity probe. A restarted server gets its previous port. */
+  /**
+   * Makes a database server listen on TCP, with the default inactivity probe. A restarted server listens on
+   * the same port as before.
+   */
   async #listenOnTcp(name: string): Promise<void> {
     const { log } = this.#process(name);
     const remote = `ptcp:${this.#tcpPorts.get(name) ?? 0}:127.0.0.1`;
@@ -233,7 +242,10 @@ export class Deployment {
     this.#tcpPorts.set(name, findPort());
   }
 
-  /** Checks the two sessions of each chassis in az1. A session that has just come up still sends slowly. */
+  /**
+   * Returns whether both BFD sessions of each chassis in az1 are up with a 100 ms interval. The interval is
+   * checked because a session that has just come up still uses a longer one.
+   */
   async #isBfdUp(): Promise<boolean> {
     const expected = [/Local Session State: up/g, /TX Interval: Approx 100ms/g, /RX Interval: Approx 100ms/g];
     const outputs = await Promise.all(["hv1", "gw1a", "gw1b"].map((name) => this.#host(name).showBfd()));

@@ -10,7 +10,7 @@ const SEND_INTERVAL_MS = 10;
 const UDP_PORT = 5001;
 /** Traffic is steady when packets have arrived for this long without a gap. */
 const STEADY_MS = 500;
-/** The longest pause between two packets that is attributed to scheduling and not to an outage. */
+/** The longest gap between two packets that counts as scheduling jitter. A longer gap counts as an outage. */
 const MAX_JITTER_MS = 100;
 
 const libc = koffi.load(null);
@@ -34,7 +34,8 @@ function openSocket(namespace: Namespace): Socket {
   const restored = setns(original, 0) === 0;
   closeSync(target);
   closeSync(original);
-  // A veth offloads UDP checksums and the userspace datapath does not complete them, so send none.
+  // Disable UDP checksums. A veth interface offloads checksum calculation, and the OVS userspace datapath
+  // does not fill in the missing checksums.
   const configured = setsockopt(fd, SOL_SOCKET, SO_NO_CHECK, [1], 4) === 0;
   // A struct sockaddr_in for 0.0.0.0.
   const address = Buffer.alloc(16);
@@ -67,8 +68,8 @@ export class Traffic {
   }
 
   /**
-   * Waits until traffic is steady in both directions, and returns the longest time in milliseconds after
-   * `since` in which one direction received nothing. Returns Infinity if that takes longer than `timeoutMs`.
+   * Waits until traffic is steady in both directions. Returns the longest gap in either direction after the
+   * time `since`, in milliseconds. Returns Infinity if traffic does not become steady within `timeoutMs`.
    */
   async measureOutage(since: number, timeoutMs: number): Promise<number> {
     for (;;) {

@@ -1,6 +1,6 @@
 /**
- * Runs one controller variant in every zone. A change is complete when the last zone has it. Its cost is the
- * CPU time of all controllers and of the IC-SB server.
+ * Runs the same controller variant in every zone and measures changes. A change is complete when it has
+ * reached all zones. The cost of a change is the CPU time used by all controllers and the IC-SB server.
  */
 import { setPriority } from "node:os";
 import type { ControllerVariant } from "../sync/controller-process.ts";
@@ -110,8 +110,8 @@ class FleetSession {
   }
 
   /**
-   * Adds a route to each zone while the controllers are stopped. The restart is complete when every zone has
-   * all of them.
+   * Stops the controllers, adds a route to each zone, and measures the restart. The restart is complete when
+   * every zone has all the added routes.
    */
   async #restart(zones: readonly FleetZone[]): Promise<void> {
     await this.stop();
@@ -178,7 +178,11 @@ class FleetSession {
     return () => waitForAllZones(watches, count, this.#size.limit);
   }
 
-  /** @param effect prepares to observe the effect, and then waits for it. */
+  /**
+   * Makes a change and measures the time until it takes effect.
+   * @param effect is called before the change to start monitoring, and returns a function that waits for the
+   * change to take effect.
+   */
   async #measure(
     metric: string,
     effect: () => Promise<() => Promise<number>>,

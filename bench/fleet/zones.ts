@@ -1,6 +1,6 @@
 /**
- * Zones with their own databases on one transit switch, and the IC databases. northd does not run; its output
- * is part of the initial data.
+ * The databases of the fleet benchmark: the IC databases, and the NB and SB of several zones that share one
+ * transit switch. northd does not run, so the rows that it would write are included in the initial data.
  */
 import type { OvsSchema, Transaction } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
@@ -60,7 +60,7 @@ export class BenchFleet {
     const all: ServedDatabase[] = [];
     const serve = async (name: DatabaseName): Promise<ServedDatabase> => {
       const server = await startStandalone({ schema: `${schemas}/${SCHEMA_FILES[name]}.ovsschema` });
-      // Reconnect before the controllers do after a server restart.
+      // Use a short backoff, so that this client reconnects before the controllers do after a server restart.
       const backoff = { min: 20, max: 20 };
       const client = await OvsdbClient.connect({
         remotes: server.remote,
@@ -150,7 +150,7 @@ function insertGateway(txn: Transaction<OvsSchema>, n: number, uuid: string): vo
 
 class ZoneRows {
   readonly #n: number;
-  /** Generated here because both databases refer to them. */
+  /** These UUIDs are generated in advance because both NB and SB refer to them. */
   readonly router = crypto.randomUUID();
   readonly gateway = crypto.randomUUID();
   readonly #switch = crypto.randomUUID();

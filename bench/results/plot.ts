@@ -8,10 +8,15 @@ export interface Curve {
 const [WIDTH, HEIGHT] = [720, 360];
 const LINE_HEIGHT_PX = 16;
 const MARGINS_PX = { left: 70, right: 130, top: 20, bottom: 50 };
-/** Distinguishable with red-green colour blindness, on light and dark backgrounds. */
+/**
+ * Curve colours that are distinguishable with red-green colour blindness, on both light and dark backgrounds.
+ */
 const COLOURS = ["#0072b2", "#56b4e9", "#d55e00", "#e69f00"];
 
-/** @returns an SVG. @throws Error without any points */
+/**
+ * Renders the curves as an SVG plot.
+ * @throws Error if there are no points to plot.
+ */
 export function renderPlot(
   curves: readonly Curve[],
   labels: { readonly x: string; readonly y: string },

@@ -11,10 +11,13 @@ import { NATIVE_VARIANT_NAME, NODE_VARIANT_NAME } from "./report.ts";
 import { StepTimeoutError } from "./row-counter.ts";
 import { RuntimeProbe } from "./runtime-probe.ts";
 
-// This code runs from a bundle in dist/run.
+// The path is relative to dist/run, because the benchmark is bundled into that directory before it runs.
 const root = join(import.meta.dirname, "../..");
 const IDLE_WINDOW_MS = 150;
-/** The CPU time per interval that still counts as idle. An idle Node.js process runs occasional timers. */
+/**
+ * The maximum CPU time per sampling interval at which a process counts as idle. The limit is above zero
+ * because an idle Node.js process still runs occasional timers.
+ */
 const MAX_IDLE_CPU_MS = 2;
 const IDLE_TIMEOUT_MS = 120_000;
 
@@ -22,7 +25,7 @@ const IDLE_TIMEOUT_MS = 120_000;
 export interface ControllerVariant {
   readonly name: string;
   readonly schemas: string;
-  /** The CPU time in milliseconds per interval that counts as idle. */
+  /** The maximum CPU time per sampling interval, in milliseconds, at which the controller counts as idle. */
   readonly quietCpu: number;
   /** The number of relays required. Defaults to 0. */
   readonly relays?: number;
@@ -149,7 +152,7 @@ export class ControllerProcess {
       this.#child.once("error", gone);
     });
     this.ended = this.#exited.then(() => Promise.reject(new StepTimeoutError(this.#logTail)));
-    // Avoid an unhandled rejection if nothing is waiting.
+    // Avoid an unhandled rejection if no caller awaits the promise.
     this.ended.catch(() => {});
   }
 
@@ -199,7 +202,8 @@ export class ControllerProcess {
 
   async stop(): Promise<void> {
     this.#child.kill("SIGTERM");
-    // OVN's ovn-ic handles signals only between iterations, which can take many minutes.
+    // Kill the process if it does not exit in time. OVN's ovn-ic handles signals only between main loop
+    // iterations, and one iteration can take many minutes.
     const killTimer = setTimeout(() => this.#child.kill("SIGKILL"), EXIT_TIMEOUT_MS);
     await this.#exited;
     clearTimeout(killTimer);

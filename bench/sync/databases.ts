@@ -101,8 +101,8 @@ async function populateDatabase(
 ) {
   let transaction = client.transaction();
   let count = 0;
-  // Referenced rows precede the rows that refer to them, so a transaction may end only after the referring
-  // row.
+  // Referenced rows are generated before the rows that refer to them. A transaction must not end between a
+  // row and the row that refers to it.
   for (const { database: where, table, uuid, row } of rows) {
     if (where !== database) continue;
     transaction.insert(table, row as never, { uuid });

@@ -6,7 +6,10 @@ import type { DatabaseName } from "#core/util/default-remotes";
 
 export interface Dataset {
   readonly switches: number;
-  /** The number of switches, counted from the first, that have a local router. */
+  /**
+   * The number of transit switches that have a local router. Routers are attached to the first switches in
+   * order.
+   */
   readonly attached: number;
   /** The number of remote routes, spread evenly over the switches. */
   readonly routes: number;
@@ -70,7 +73,7 @@ const ROW_KINDS = [
 export function makeUuid(kind: (typeof ROW_KINDS)[number], n: number): string {
   const hex = (value: number) => (value >>> 0).toString(16).padStart(8, "0");
   const code = ROW_KINDS.indexOf(kind);
-  // OVS hashes a UUID by its first 32 bits, so these must be evenly distributed.
+  // OVS uses the first 32 bits of a UUID as its hash, so those bits must be evenly distributed.
   const spread = Math.imul(n * ROW_KINDS.length + code + 1, 0x9e3779b1);
   return `${hex(spread)}-0000-4000-8000-${hex(code).slice(-4)}${hex(n)}`;
 }

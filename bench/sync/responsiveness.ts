@@ -29,7 +29,8 @@ export class ResponsivenessProbe {
         await ask();
         this.#maxLatency = Math.max(this.#maxLatency, performance.now() - began);
       } catch {
-        // The process is not listening yet, or has exited, which the running step detects.
+        // Ignore the error: the process is not listening yet or has exited. The current benchmark step
+        // detects an exit.
       }
     }
   }

@@ -28,7 +28,10 @@ export class RowCounter {
     this.#replica.close();
   }
 
-  /** Waits for `count` rows, and returns the `performance.now()` time at which it was reached. */
+  /**
+   * Waits until the table has `count` rows, and returns the `performance.now()` time at which that count was
+   * reached.
+   */
   async waitForCount(count: number, limit: number): Promise<number> {
     try {
       await this.#replica.when(() => this.count === count, { timeout: limit });
@@ -46,7 +49,10 @@ export interface RowCounters {
   readonly learned: RowCounter;
   readonly remotePorts: RowCounter;
   readonly advertised: RowCounter;
-  /** Port bindings with a chassis: the remote ports, and one per local router. */
+  /**
+   * Counts the port bindings that have a chassis. There is one such binding for each remote port and each
+   * local router.
+   */
   readonly bound: RowCounter;
   readonly remoteChassis: RowCounter;
 }

@@ -1,4 +1,7 @@
-/** Reads the in-process measurements of preload.cjs. Not available for OVN's ovn-ic. */
+/**
+ * Reads the measurements that preload.cjs takes inside the controller process. These measurements are not
+ * available for OVN's ovn-ic.
+ */
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";

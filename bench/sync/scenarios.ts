@@ -6,11 +6,14 @@ import type { StepName } from "./steps.ts";
 export interface SyncScenario {
   readonly name: string;
   readonly dataset: Dataset;
-  /** After the cold start, in this order. */
+  /** The steps that run after the cold start, in order. */
   readonly steps: readonly StepName[];
-  /** Slow; runs only when selected by name or with `--full`. */
+  /** Whether the scenario is slow. A slow scenario runs only when it is selected by name or with `--full`. */
   readonly large: boolean;
-  /** Whether to compare with every `--against` program by default, instead of only the first. */
+  /**
+   * Whether the scenario runs with every `--against` program by default. Other scenarios run only with the
+   * first `--against` program.
+   */
   readonly primary: boolean;
 }
 

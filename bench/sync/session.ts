@@ -1,6 +1,6 @@
 /**
  * Runs one controller on fresh copies of a dataset. After each change, the session waits until the controller
- * is idle, so that no measurement includes work left over from the previous one.
+ * is idle, so that no measurement includes work left over from the previous change.
  */
 import { callUnixctl } from "#daemon/unixctl-client";
 import type { ControllerVariant } from "./controller-process.ts";

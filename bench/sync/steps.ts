@@ -22,7 +22,7 @@ async function timeChange(
   effect: () => Promise<number>,
 ) {
   const reached = effect();
-  // A failure is reported where it is awaited.
+  // Avoid an unhandled rejection. The error is thrown when the promise is awaited below.
   reached.catch(() => {});
   const begin = performance.now();
   await change();
@@ -129,7 +129,7 @@ const filter: BenchStep = async (session) => {
     const transaction = clients.nb.transaction();
     const global = makeUuid("global", 0);
     transaction.setKey("NB_Global", global, "options", "ic-route-denylist", list);
-    // The option's name before OVN 24.09.
+    // Before OVN 24.09, the deny list option was named `ic-route-blacklist`.
     transaction.setKey("NB_Global", global, "options", "ic-route-blacklist", list);
     return commit(transaction);
   };
@@ -200,9 +200,10 @@ const gateway: BenchStep = async (session) => {
 };
 
 /**
- * Restarts the controller on converged databases. Routes added while it was stopped show when it has caught
- * up. They are spread over all switches, because this controller learns some switches' routes before it reads
- * the others.
+ * Restarts the controller on converged databases. A few routes are added while the controller is stopped, and
+ * the restart is complete when it has learned them. These routes are spread across the transit switches,
+ * because this project's controller learns the routes of some switches before it has read those of the other
+ * switches.
  */
 const warmStart: BenchStep = async (session) => {
   const { dataset, clients, watches, limit } = session;

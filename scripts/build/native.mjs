@@ -34,8 +34,9 @@ const define = { ...builtIn(), __OVN_IC_PAGE__: JSON.stringify(JSON.stringify(pa
 // By default, Bun loads variables and code from the working directory.
 const alone = { autoloadDotenv: false, autoloadBunfig: false };
 const compile = { outfile: join(out, "ovn-ic"), ...alone, ...foreign };
-// Split into chunks so that a command loads only the code it needs. Programs are bundled separately, because
-// shared code would become many small chunks that are slow to load.
+// Split each program into chunks so that a command loads only the code it needs. Each program is bundled
+// separately, because code shared between programs would be split into many small chunks that are slow to
+// load.
 const chunks = join(tools, "chunks");
 rmSync(chunks, { recursive: true, force: true });
 const PROGRAM = /^\.\/([\w-]+)\/main\.ts$/;

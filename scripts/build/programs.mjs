@@ -9,7 +9,7 @@ import { buildPage } from "./page.mjs";
 const root = join(import.meta.dirname, "../..");
 const dist = join(root, "dist");
 
-/** Program name -> the module that runs it when it is loaded. */
+/** Maps each program name to its entry module, which starts the program when it is loaded. */
 const programs = {
   "ovn-ic-nbctl": "src/commands/nbctl/main.ts",
   "ovn-ic-sbctl": "src/commands/sbctl/main.ts",
@@ -29,7 +29,7 @@ export function builtIn() {
     .map((text) => [text.split(" ")[1], text]);
   return {
     __OVN_IC_TOOLS_VERSION__: JSON.stringify(version),
-    // Use a string, because an object would be loaded by every program.
+    // Embed the help pages as a JSON string, because an object constant would be loaded by every program.
     __OVN_IC_DOCTOR_PAGES__: JSON.stringify(JSON.stringify(Object.fromEntries(texts))),
   };
 }
@@ -86,7 +86,7 @@ export const BUNDLED = {
   minifySyntax: true,
   legalComments: "none",
   plugins: [loadBuiltinsLazily],
-  // An optional dependency with a binary for each architecture.
+  // koffi is not bundled, because it is an optional dependency with a native binary for each architecture.
   external: ["koffi"],
   logLevel: "warning",
 };

@@ -62,7 +62,7 @@ function formatCtlWordLists(short: string, program: Program): string {
     .join("");
 }
 
-/** The table that a command works on, by the prefix of its name. */
+/** Maps the prefix of a command name to the table that the command operates on. */
 const TABLES: Readonly<Record<string, string>> = {
   ts: "Transit_Switch",
   tsp: "Transit_Switch_Port",
@@ -210,7 +210,7 @@ _ovn_ic_arrival() {
 }
 `.replaceAll("\\$", "$");
 
-/** The entry point for zsh and fish: see `zsh-fish.ts`. */
+/** The bash function that the zsh and fish completions call. See `zsh-fish.ts`. */
 const PRINT_FUNCTION = `
 # _ovn_ic_print WORD...: prints the completions of the last word, one per line.
 _ovn_ic_print() {
@@ -222,7 +222,7 @@ _ovn_ic_print() {
 }
 `;
 
-/** The completion command for each option or argument placeholder. */
+/** Maps each placeholder of an option value or argument to the shell command that completes it. */
 const COMPLETERS_BY_PLACEHOLDER: Readonly<Record<string, string>> = {
   ZONE: "_ovn_ic_names zones",
   FORMER: "_ovn_ic_names zones",
@@ -281,7 +281,7 @@ ${[...new Map(named)].map(([option, offer]) => `    ${option}) ${offer} ;;`).joi
 `.replaceAll("\\$", "$");
 }
 
-/** Lists the daemon's options. Those that require a value end in =. */
+/** Lists the daemon's options. An option that requires a value ends in `=`. */
 function formatDaemonOptions(): string {
   return DAEMON_OPTIONS.map(({ name, value }) => `--${name}${value === "required" ? "=" : ""}`).join(" ");
 }
@@ -311,7 +311,10 @@ ${cases.join("\n")}
 `;
 }
 
-/** Completes subcommands and names, or options after a dash or if there are no other candidates. */
+/**
+ * Generates the shell code that completes subcommands and names. Options are offered instead if the current
+ * word starts with a dash or if there are no other candidates.
+ */
 function formatCandidates(command: CommanderCommand): string {
   const below = command.commands.map(
     (subcommand) => `${subcommand.name()}) ${formatArgumentCompletion(subcommand)} ;;`,
@@ -324,12 +327,15 @@ function formatCandidates(command: CommanderCommand): string {
   return `[[ $cur == -* ]] || ${other === ":" ? other : `{ ${other}; }`}; [[ $cur != -* && ($cur || \${COMPREPLY[0]}) ]] || _ovn_ic_offer "${listOptionFlags(command).join(" ")}"`;
 }
 
-/** Returns the command that completes any of the positional arguments, or `:` if there is none. */
+/**
+ * Returns the shell command that completes a subcommand's positional arguments, or the no-op `:` if no
+ * argument can be completed.
+ */
 function formatArgumentCompletion({ registeredArguments }: CommanderCommand): string {
   const offers = [
     ...new Set(registeredArguments.flatMap((argument) => COMPLETERS_BY_PLACEHOLDER[argument.name()] ?? [])),
   ];
-  // Read several kinds of names in one call.
+  // If the arguments accept several kinds of names, fetch all kinds with a single `_ovn_ic_names` call.
   const kinds = offers.map((offer) => /^_ovn_ic_names ([\w-]+)$/.exec(offer)?.[1]);
   return kinds.length > 1 && !kinds.includes(undefined)
     ? `_ovn_ic_names ${kinds.join(",")}`

@@ -15,7 +15,7 @@ export interface MdocBlock {
   readonly lines: readonly string[];
 }
 
-/** Directives by name. Each expands its argument to mdoc lines. */
+/** Template directives, keyed by name. Each directive expands its argument to mdoc lines. */
 export type Directives = Readonly<Record<string, (argument: string) => string[]>>;
 
 export function readBlocks(path: string): Map<string, MdocBlock> {
@@ -89,7 +89,7 @@ export class MdocTemplate {
   }
 }
 
-/** `--name`, `--name=VALUE` or `--name[=VALUE]` in mdoc. */
+/** Formats `--name`, `--name=VALUE` or `--name[=VALUE]` as mdoc. */
 export function formatFlag(option: string): string {
   const [, name = "", optional, required] = /^-(-[a-z-]+)(?:\[=(.*)\]|=(.*))?$/.exec(option) ?? [];
   if (optional !== undefined) return `Fl ${name} Ns Oo = Ns Ar ${optional} Oc`;

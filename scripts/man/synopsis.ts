@@ -27,7 +27,8 @@ export function formatArguments(usage: string): string {
       .replace(/\?:KEY/, "[:KEY]")
       .replace(/^\?KEY=/, "[KEY=]");
     if (kind === "?") {
-      // Later arguments require this one, so they nest inside its brackets.
+      // Later arguments can be given only together with this optional argument, so they are nested inside its
+      // brackets.
       text += ` [${name}`;
       open += 1;
     } else {

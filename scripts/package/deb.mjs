@@ -32,8 +32,8 @@ const stage = join(root, "dist/stage-deb");
 const debian = join(stage, "debian");
 
 /**
- * Adapts the systemd unit. Debian's ovn-ic package owns the name ovn-ic.service, and the two must not run
- * together.
+ * Adapts the systemd unit for Debian. Debian's ovn-ic package already owns the name ovn-ic.service, and that
+ * service must not run at the same time as this package's service.
  */
 function unit() {
   const text = readFileSync(join(root, "contrib/systemd/ovn-ic.service"), "utf8")
@@ -51,7 +51,7 @@ cpSync(join(import.meta.dirname, "debian"), debian, { recursive: true });
 const control = readFileSync(join(debian, "control"), "utf8");
 writeFileSync(join(debian, "control"), control.replace("@MAINTAINER@", maintainer));
 writeFileSync(join(debian, "ovn-ic-tools.service"), unit());
-// A tilde sorts a pre-release before the release.
+// In a Debian version, a tilde makes a pre-release sort before the final release.
 const debianVersion = `${version.replace("-", "~")}-1`;
 const date = new Date(epoch * 1000).toUTCString().replace("GMT", "+0000");
 writeFileSync(

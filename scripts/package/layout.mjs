@@ -40,7 +40,8 @@ export function layOut(prefix) {
     return join(prefix, path);
   };
   const copy = (from, path) => copyFileSync(join(root, from), place(path));
-  // Installs one file, with a symbolic link for each of the other program names.
+  // Installs a file under the first program name, and creates a symbolic link to it for each other program
+  // name.
   const copyForEach = (put, nameOf) => {
     const [first, ...others] = Object.keys(bin).sort().map(nameOf);
     put(place(first));

@@ -1,6 +1,7 @@
 /**
- * Generates the modules of src/core/schema from the newest schemas imported by
- * test/harness/schemas/reduce.ts. Only the tables and columns that the modules already declare are included.
+ * Generates the modules in src/core/schema from the newest schemas that test/harness/schemas/reduce.ts has
+ * imported. A generated module includes only the tables and columns that the existing module already
+ * declares.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

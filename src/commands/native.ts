@@ -12,7 +12,8 @@ const name = basename(process.argv0);
 const isCtl = name === "ovn-ic-nbctl" || name === "ovn-ic-sbctl";
 const [first = "-", ...others] = process.argv.slice(2);
 const isDaemon = first === "daemon" || (name !== "ovn-icctl" && first.startsWith("-"));
-// Re-executing takes 10 ms, which pays off only for the daemon and for --watch.
+// Re-executing the process with tuned runtime options takes 10 ms, so do it only for long-running processes:
+// the daemon and --watch.
 if (!isCtl && (isDaemon || others.includes("--watch"))) await reexecWithRuntimeOptions();
 else delayJit();
 

@@ -2,7 +2,8 @@
  * `ovn-ic-tools/core`: run or simulate an interconnection controller, and inspect the state and the routes of
  * all zones. See docs/library.md for examples.
  *
- * Only these exports are public. Every type that their signatures name must be exported too.
+ * Only the exports of this module are public. Every type that appears in a public signature must also be
+ * exported here.
  *
  * @packageDocumentation
  */

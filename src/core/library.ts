@@ -1,4 +1,7 @@
-/** Entry points of the library that apply the built-in reconcilers, which are not public themselves. */
+/**
+ * Public library functions that run the built-in reconcilers. The reconcilers themselves are not part of the
+ * public API.
+ */
 import type { ControllerConnectOptions, ControllerOptions } from "./controller/index.ts";
 import { Controller } from "./controller/index.ts";
 import { CONTROLLER_RULES, SIMULATION_RULES } from "./reconcilers/index.ts";

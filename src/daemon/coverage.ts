@@ -12,7 +12,10 @@ export type CoverageCounter = () => number;
 export class CoverageCounters {
   readonly #counters: ReadonlyMap<string, CoverageCounter>;
   readonly #timer: NodeJS.Timeout;
-  /** Samples from the last minute, newest first. `#minuteSamples` covers the last hour. */
+  /**
+   * Counter samples from the last minute, newest first. The samples from the last hour are in
+   * `#minuteSamples`.
+   */
   readonly #samples: Map<string, number>[] = [];
   readonly #minuteSamples: Map<string, number>[] = [];
   #count = 0;

@@ -14,14 +14,15 @@ export interface DaemonizeOptions {
    * @throws DaemonError if startup fails.
    */
   readonly serve: (ready: (text: string) => void) => Promise<void>;
-  /** Called in the monitor when the daemon crashes. */
+  /** Called in the `--monitor` process when the daemon crashes. */
   readonly onCrash: (text: string) => Promise<void> | void;
 }
 
 /**
- * Runs or starts a daemon.
+ * Runs a daemon in this process, or starts it in a child process.
  *
- * @returns the child's startup result in the `--detach` parent, or the exit status in the daemon and monitor.
+ * @returns in the `--detach` parent, the startup result that the child reported. In the daemon and in the
+ * `--monitor` process, the exit status.
  * @throws DaemonError if startup fails and there is no parent to report to.
  */
 export async function daemonize(

@@ -16,7 +16,7 @@ const READINESS_FD = 3;
 /** Startup result reported by the child. */
 export type DetachResult = { readonly ready: string } | { readonly failed: string };
 
-/** The child's side of the pipe. */
+/** The detached child's end of the pipe on which it reports its startup result to the parent. */
 export interface ReadinessPipe {
   /** Reports successful startup, with text for the parent. */
   ready(text: string): void;
@@ -85,7 +85,7 @@ export function takeReadinessPipe(): ReadinessPipe | null {
       if (text !== "") writeSync(READINESS_FD, text);
       closeSync(READINESS_FD);
     } catch {
-      // The parent has already exited.
+      // Ignore the error, which means that the parent process has already exited.
     }
   };
   return {
@@ -99,7 +99,7 @@ export function takeReadinessPipe(): ReadinessPipe | null {
   };
 }
 
-/** Redirects stderr to /dev/null, relying on open(2) returning the lowest free descriptor. */
+/** Redirects stderr to /dev/null. This relies on the fact that open(2) returns the lowest free descriptor. */
 function redirectStderrToNull(): void {
   closeSync(2);
   openSync("/dev/null", "w");

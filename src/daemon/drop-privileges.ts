@@ -21,7 +21,8 @@ export function dropPrivileges(spec: string, log: Logger): void {
       : user === ""
         ? 0
         : lookUpId(["passwd", user], 3, `user ${user}`);
-  // Check again, because a hard link may have been added since the file was opened.
+  // Check the log file again before changing its owner, because a hard link to it may have been created since
+  // it was opened.
   if (log.file !== null && isSingleLinkRegularFile(log.file)) fchownSync(log.file, uid, gid);
   process.setgroups?.(user === "" ? [gid] : [gid, ...lookUpGroupIds(user)]);
   process.setgid?.(gid);
@@ -42,7 +43,7 @@ function lookUpId(query: readonly string[], field: number, what: string): number
     const number = Number(line.trim().split(":")[field]);
     if (Number.isInteger(number)) return number;
   } catch {
-    // The error is thrown below.
+    // A failed lookup is reported by the `throw` statement below.
   }
   throw new DaemonError(`${what} not found, aborting.`);
 }

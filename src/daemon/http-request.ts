@@ -16,7 +16,10 @@ export interface HttpRequest {
 /** Maximum size of the request line and headers. Typical monitoring clients send a few hundred bytes. */
 export const MAX_HEADER_BYTES = 8192;
 
-/** Returns the offset after the blank line that ends the head, or -1 if the head is incomplete. */
+/**
+ * Returns the offset just past the blank line that ends the HTTP headers, or -1 if the headers are
+ * incomplete.
+ */
 export function findHeaderEnd(bytes: Buffer): number {
   const crlf = bytes.indexOf("\r\n\r\n");
   return crlf === -1 ? -1 : crlf + 4;
@@ -27,9 +30,9 @@ const HEADER_LINE = /^([!#$%&'*+\-.^_`|~0-9A-Za-z]+):[ \t]*(.*?)[ \t]*$/;
 const HOST = /^(?:\[([0-9a-f:.]+)\]|([a-z0-9._-]+))(?::\d{1,5})?$/;
 
 /**
- * Parses a request head.
+ * Parses the request line and headers of an HTTP request.
  *
- * @throws SyntaxError if it is malformed.
+ * @throws SyntaxError if the request is malformed.
  */
 export function parseHttpRequest(text: string): HttpRequest {
   const [first = "", ...lines] = text.trimEnd().split("\r\n");
@@ -60,7 +63,10 @@ function parseHostHeader(host: string): string {
   return name;
 }
 
-/** Protects against DNS rebinding by accepting only IP addresses, `localhost` and the given names. */
+/**
+ * Checks whether a Host header is an IP address, `localhost` or one of `names`. Rejecting all other hosts
+ * protects against DNS rebinding.
+ */
 export function isAllowedHost(host: string | null, names: ReadonlySet<string>): boolean {
   return host === null || isIP(host) !== 0 || host === "localhost" || names.has(host);
 }

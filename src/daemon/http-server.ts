@@ -33,7 +33,10 @@ export interface HttpServerOptions {
   readonly allowedHosts?: readonly string[];
   /** Command-line option that adds an allowed host, for use in error messages. */
   readonly allowedHostsFlag: string;
-  /** Handles paths without a route. Returns null to take ownership of the connection. */
+  /**
+   * Handles requests for paths that have no route. The handler returns null if it takes ownership of the
+   * connection.
+   */
   readonly fallback?: (request: HttpRequest, socket: Socket) => HttpResponse | null;
 }
 
@@ -79,7 +82,8 @@ export async function listenHttp(
   const { host, port } = parseAddress(where);
   const known = new Set([hostname(), ...(options.allowedHosts ?? [])].map((name) => name.toLowerCase()));
   const connections = new Set<Socket>();
-  // allowHalfOpen permits replies after the client's FIN. For highWaterMark, see `stopReading`.
+  // `allowHalfOpen` lets the server reply after the client has sent a FIN. The low `highWaterMark` lets
+  // `stopReading` apply backpressure immediately.
   const server = createServer({ allowHalfOpen: true, highWaterMark: 1 });
   server.on("connection", (socket) => {
     connections.add(socket);
@@ -139,7 +143,7 @@ export function sendResponse(
   socket.uncork();
 }
 
-/** Formats a response head, including the terminating blank line. */
+/** Formats the status line and headers of an HTTP response, including the terminating blank line. */
 export function formatResponseHead(status: number, type: string, headers: readonly string[]): string {
   return [
     `HTTP/1.1 ${status} ${STATUS_TEXTS[status] ?? ""}`,
@@ -179,8 +183,8 @@ function serveConnection(
   };
   socket.on("data", (chunk) => {
     if (head === null) {
-      // Read and discard a small body so that the client can finish sending. A client that sends more is
-      // blocked until the connection times out.
+      // Read and discard a small request body, so that the client can finish sending. If the body is larger,
+      // the server stops reading and the connection eventually times out.
       surplus += chunk.length;
       if (surplus > MAX_HEADER_BYTES) stopReading(socket);
       return;
@@ -205,8 +209,8 @@ function serveConnection(
 }
 
 /**
- * Applies backpressure. A paused stream still reads another 64 KiB unless its buffer is at the high-water
- * mark. Must be called from a "data" handler.
+ * Stops reading from a socket. Pausing alone is not enough, because a paused stream still reads another 64
+ * KiB unless its buffer has reached the high-water mark. This function must be called from a "data" handler.
  */
 function stopReading(socket: Socket): void {
   socket.pause();

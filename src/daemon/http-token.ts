@@ -9,7 +9,7 @@ import type { HttpResponse } from "./http-server.ts";
 import { textResponse } from "./http-server.ts";
 import { DaemonError } from "./startup.ts";
 
-/** Shorter tokens are vulnerable to brute force. */
+/** Minimum length of an authentication token. Shorter tokens are vulnerable to brute-force attacks. */
 const MIN_TOKEN_LENGTH = 16;
 
 export class HttpTokenAuth {

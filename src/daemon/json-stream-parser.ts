@@ -5,7 +5,7 @@
  * Each byte is scanned once, regardless of chunk boundaries. The parser is unusable after an exception.
  */
 
-/** Larger than any legitimate request or reply. */
+/** Maximum size of a control socket message. The limit is larger than any legitimate request or reply. */
 const MAX_MESSAGE_BYTES = 1 << 28;
 
 const QUOTE = 0x22;

@@ -25,7 +25,7 @@ export interface LogLevelOptions {
   readonly modules: readonly string[];
   /** Initial console level. The file and syslog start at INFO. */
   readonly console: LogThreshold;
-  /** Modules that start at WARN. */
+  /** Modules whose initial log level is WARN. */
   readonly quiet?: readonly string[];
 }
 

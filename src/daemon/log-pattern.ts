@@ -81,7 +81,7 @@ function expandSpecifier(letter: string, argument: string | undefined, record: L
 const SEVERITIES: Readonly<Record<LogLevel, number>> = { EMER: 1, ERR: 3, WARN: 4, INFO: 5, DBG: 7 };
 const FACILITY_LOCAL0 = 16;
 
-/** RFC 5424 §6.2.1. */
+/** Computes the syslog priority value from a log level and a facility (RFC 5424 §6.2.1). */
 export function syslogPriority(level: LogLevel, facility: number): number {
   return facility * 8 + SEVERITIES[level];
 }
@@ -93,7 +93,10 @@ function toLocalTime(time: Date): Date {
 
 const MONTHS = "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec".split(" ");
 
-/** Implements a subset of strftime(3). Each "#" is one digit of fractional seconds. */
+/**
+ * Formats a time with a subset of the strftime(3) specifiers. Each "#" in the format is replaced by one digit
+ * of the fractional seconds.
+ */
 function formatTime(format: string, time: Date): string {
   const iso = time.toISOString();
   const fields: Readonly<Record<string, string>> = {

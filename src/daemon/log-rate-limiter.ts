@@ -1,13 +1,16 @@
 /** Token bucket rate limiter for log messages, with suppression of duplicates. */
 
-/** Whether to log a message, and the summary of dropped messages to log before it. */
+/**
+ * The rate limiter's decision: whether to log a message and, if earlier messages were dropped, a summary of
+ * them to log first.
+ */
 export type RateLimitDecision =
   | { readonly shown: false }
   | { readonly shown: true; readonly droppedSummary: string | null };
 
 /**
- * Maximum number of messages remembered for duplicate detection. Other messages are limited only by the token
- * bucket.
+ * Maximum number of messages that are remembered in order to detect duplicates. A message that is not
+ * remembered is limited only by the token bucket.
  */
 const MAX_TRACKED_MESSAGES = 1000;
 

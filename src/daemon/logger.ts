@@ -1,7 +1,7 @@
 /**
  * A logger compatible with OVS's vlog. It writes to stderr ("console"), a file and syslog. All destinations
- * share one sequence number. As in OVS, a message enabled only for syslog consumes a number even if no syslog
- * target exists.
+ * share one message sequence counter. As in OVS, a message that is enabled only for syslog increments the
+ * counter even if no syslog target is configured.
  */
 import { closeSync, fstatSync, openSync, statSync, writeSync } from "node:fs";
 import { escapeControlChars, toPrintable } from "#core/util/printable";
@@ -81,7 +81,10 @@ export class Logger {
     for (const route of this.#syslog) route.send(route.format(record, format("syslog")));
   }
 
-  /** Logs untrusted text, truncated and subject to `limit`. */
+  /**
+   * Logs a message that contains untrusted text. The message is truncated if it is too long, and is
+   * rate-limited by `limit`.
+   */
   writeRateLimited(limit: LogRateLimiter, level: LogLevel, module: string, whole: string): void {
     if (!this.isEnabled(level, module)) return;
     const text = toPrintable(whole);
@@ -128,7 +131,8 @@ export class Logger {
     const before = this.#path;
     this.#path = path;
     if (this.#open() === null) return true;
-    // Restore the previous path, so that `reopenFile` does not use the failed one.
+    // Restore the previous log file path, so that `reopenFile` does not use the path that could not be
+    // opened.
     this.#path = before;
     return false;
   }
@@ -195,7 +199,10 @@ function isSameFile(file: number, path: string): boolean {
   return there?.ino === open.ino && there.dev === open.dev;
 }
 
-/** Drops the text on error, because a full disk must not stop the daemon. */
+/**
+ * Writes text to a log destination. If the write fails, the text is dropped, because a full disk must not
+ * stop the daemon.
+ */
 function writeIgnoringErrors(file: number, text: string): void {
   try {
     writeSync(file, text);

@@ -25,18 +25,24 @@ import type { Syscalls } from "#platform/system-calls";
 
 const { O_NOFOLLOW, O_NONBLOCK, O_RDWR } = constants;
 
-/** Thrown if another daemon or an unexpected file occupies the path. The message is user-facing. */
+/**
+ * Thrown if the pidfile belongs to another running daemon, or if an unexpected file exists at its path. The
+ * message is user-facing.
+ */
 export class PidfileHeldError extends Error {
   override readonly name = "PidfileHeldError";
 }
 
-/** Limits retries when other processes replace the file concurrently. */
+/**
+ * Maximum number of attempts to move the pidfile into place. An attempt fails if another process replaces the
+ * file at the same time.
+ */
 const MAX_INSTALL_ATTEMPTS = 5;
 
 export class Pidfile {
   readonly path: string;
   readonly #descriptor: number;
-  /** Temporary path until `commit` renames the file, or null once it is in place. */
+  /** The temporary path of the pidfile, or null after the file has been moved to its final path. */
   #tempPath: string | null;
 
   private constructor(path: string, descriptor: number, tempPath: string | null) {
@@ -46,10 +52,10 @@ export class Pidfile {
   }
 
   /**
-   * Writes and locks a pidfile with mode 0644, minus the umask. A stale file is replaced.
+   * Writes and locks a pidfile with mode 0644, minus the umask. A stale pidfile is replaced.
    *
-   * @param overwrite also replaces a running process's file, but only on `commit`, because startup may still
-   *   fail.
+   * @param overwrite also replaces the pidfile of a running process. That file is not replaced until `commit`
+   * is called, because startup may still fail.
    * @throws PidfileHeldError, or a system error.
    * @example const pidfile = Pidfile.create("/var/run/ovn/ovn-ic.pid", false, await loadSyscalls());
    */
@@ -73,7 +79,7 @@ export class Pidfile {
     }
   }
 
-  /** Moves the file into place after a successful startup. */
+  /** Moves the pidfile to its final path after a successful startup. */
   commit(): void {
     if (this.#tempPath !== null) renameSync(this.#tempPath, this.path);
     this.#tempPath = null;
@@ -88,7 +94,8 @@ export class Pidfile {
 }
 
 /**
- * Installs `tempPath` at `path`. Returns false if `path` changed concurrently.
+ * Moves the new pidfile from `tempPath` to `path`. Returns false if another process changed `path` at the
+ * same time.
  *
  * @throws PidfileHeldError if the existing file is in use.
  */
@@ -114,8 +121,8 @@ function tryInstall(tempPath: string, path: string, syscalls: Syscalls | null): 
 }
 
 /**
- * Opens the existing file without following links or blocking on a FIFO, because another user may control the
- * directory.
+ * Opens an existing pidfile. Another user may control the directory, so this function does not follow
+ * symbolic links or block on a FIFO.
  */
 function openExisting(path: string): number {
   try {
@@ -156,9 +163,11 @@ function isSameFile(descriptor: number, path: string): boolean {
 const OWN_PROGRAM_NAMES = new Set(["ovn-ic", "ovn-icctl", "ovn-ic-nbctl", "ovn-ic-sbctl"]);
 
 /**
- * Returns the pid in an unlocked pidfile if that process is alive and was started with --pidfile, else null.
+ * Reads the pid from a pidfile that is not locked. Returns the pid if that process is alive and was started
+ * with --pidfile. Otherwise, returns null.
  *
- * @param ownProgramsOnly ignores other programs, because OVN's daemons would have locked the file.
+ * @param ownProgramsOnly accepts only this package's programs. OVN's daemons always lock their pidfiles, so
+ * they cannot own an unlocked file.
  */
 function findOwnerPid(descriptor: number, ownProgramsOnly: boolean): number | null {
   const pid = readPid(descriptor);

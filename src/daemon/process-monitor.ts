@@ -28,8 +28,8 @@ const CRASH_SIGNALS: ReadonlyMap<string, string> = new Map([
 const MIN_RESTART_INTERVAL_MS = 10_000;
 
 /**
- * Returns whether this process has a monitor. Call it only once, because it deletes the environment variable
- * that it checks.
+ * Returns whether this process was started by a `--monitor` process. Call this function only once, because it
+ * deletes the environment variable that it checks.
  */
 export function isMonitored(): boolean {
   const monitored = process.env[MONITORED_ENV] !== undefined;
@@ -58,7 +58,8 @@ export async function runProcessMonitor(
   pass?.passed();
   for (const signal of ["SIGTERM", "SIGINT"] as const) {
     process.on(signal, () => {
-      // Between restarts there is no child to forward the signal to.
+      // While the monitor is waiting to restart the daemon, there is no child to forward the signal to, so
+      // the monitor exits.
       if (!child.kill(signal)) process.exit(0);
     });
   }
@@ -78,7 +79,11 @@ export async function runProcessMonitor(
   }
 }
 
-/** @param descriptor file descriptor that the child inherits under the same number. */
+/**
+ * Spawns the daemon as a child of the monitor.
+ *
+ * @param descriptor file descriptor that the child inherits under the same number.
+ */
 function spawnDaemon(cwd: string, env: NodeJS.ProcessEnv, descriptor: number | null): ChildProcess {
   const inherited = descriptor === null ? [] : [descriptor];
   const { file, args, options } = selfExecCommand();

@@ -1,6 +1,7 @@
 /**
- * Opens a file as root on behalf of another user (`--user` with `--log-file`). That user may control the
- * directory and plant a link to make root write to, and then chown, an arbitrary file.
+ * Opens a file as root on behalf of another user (`--user` with `--log-file`). If that user controls the
+ * directory, the user could create a link to an arbitrary file. Without the checks in this module, root would
+ * write to that file and then change its owner.
  */
 import { closeSync, constants, fstatSync, lstatSync, openSync, readlinkSync } from "node:fs";
 import { resolve } from "node:path";
@@ -16,8 +17,9 @@ export class UnsafeFileError extends Error {
 }
 
 /**
- * Opens a file for appending. As root, follows only root-owned symbolic links to directories, and opens only
- * a regular file with a single hard link.
+ * Opens a file for appending. When the process runs as root, two restrictions apply. A symbolic link is
+ * followed only if it is owned by root and points to a directory. The file must be a regular file with a
+ * single hard link.
  *
  * @returns the file descriptor.
  * @throws UnsafeFileError, or a system error.
@@ -37,7 +39,7 @@ export function safeOpenAppend(path: string, mode: number): number {
   } catch (error) {
     const code = error instanceof Error && "code" in error ? error.code : "";
     if (code === "ELOOP") throw new UnsafeFileError("symbolic links are not allowed with --user");
-    // The file is a FIFO without a reader.
+    // ENXIO means that the file is a FIFO without a reader.
     if (code === "ENXIO") throw notRegularFileError();
     throw error;
   } finally {

@@ -49,7 +49,10 @@ export async function openControlSocket(
   }
 }
 
-/** Returns a hint for a missing or read-only run directory, which is common without OVN's packages. */
+/**
+ * Returns a hint to show if the run directory is missing or read-only. Both problems are common on machines
+ * where OVN's packages are not installed.
+ */
 function getRunDirectoryHint(directory: string): string {
   const others = "set OVN_RUNDIR, or pass --unixctl=FILE";
   if (!existsSync(directory)) return `\nhint: ${directory} does not exist; create it, ${others}`;

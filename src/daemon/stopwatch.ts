@@ -4,7 +4,7 @@ import { UnixctlError } from "./unixctl-server.ts";
 
 /** Number of recent samples used for the percentile. */
 const PERCENTILE_WINDOW_SAMPLES = 1024;
-/** Weight of the newest sample in the averages. */
+/** Weights of the newest sample in the short-term and long-term moving averages. */
 const SHORT_TERM_WEIGHT = 0.5;
 const LONG_TERM_WEIGHT = 0.01;
 

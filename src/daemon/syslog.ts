@@ -15,7 +15,7 @@ export interface SyslogTarget {
   readonly send: (datagram: string) => void;
 }
 
-/** Syslog destinations, and messages to log about their setup. */
+/** The syslog destinations that were opened, and any messages to log about opening them. */
 export interface SyslogSetup {
   readonly targets: SyslogTarget[];
   readonly startupMessages: { readonly level: LogLevel; readonly module: string; readonly text: string }[];
@@ -25,7 +25,10 @@ export interface SyslogSetup {
 const LOCAL_SOCKET = "/dev/log";
 /** Maximum time to wait for the receiver to accept a message. */
 const SEND_TIMEOUT_MS = 500;
-/** Length of the period after a send timeout during which the sender does not wait for the receiver. */
+/**
+ * After a send times out, messages are sent without waiting for the syslog receiver for this many
+ * milliseconds.
+ */
 const NONBLOCKING_PERIOD_MS = 10_000;
 /** Default facility (RFC 5424 §6.2.1). */
 const FACILITY_DAEMON = 3;
@@ -60,7 +63,11 @@ export async function openSyslog(method: string | null, target: string | null): 
   return syslog;
 }
 
-/** @param path unix socket, or null for the socket and format of syslog(3). */
+/**
+ * Adds a syslog destination on a unix socket.
+ *
+ * @param path the socket's path, or null to use the same socket and message format as syslog(3).
+ */
 async function addUnixTarget(syslog: SyslogSetup, path: string | null, method: string | null): Promise<void> {
   const syscalls = await loadSyscalls();
   if (syscalls !== null) {

@@ -40,7 +40,10 @@ export class SystemdNotifier {
     clearInterval(this.#watchdog);
   }
 
-  /** Pings twice per period from the event loop, so that a hang stops the pings. */
+  /**
+   * Sends a watchdog ping to systemd twice per watchdog period. The pings are sent from the event loop, so
+   * they stop if the process hangs.
+   */
   #startWatchdog(period: number): void {
     this.#watchdog = setInterval(() => this.notify("WATCHDOG=1"), period / 2);
     this.#watchdog.unref();

@@ -83,7 +83,8 @@ export class UnixctlServer {
         run: () => this.#listCommands(),
         json: () => Object.fromEntries([...this.#commands.values()].map(({ name, usage }) => [name, usage])),
       },
-      // Handled in #runCommand, which has access to the peer.
+      // `set-options` is implemented in `#runCommand`, because it changes the state of the client's
+      // connection.
       { ...setOptions, args: [1, 2], run: () => "" },
       { ...versionCommand, args: [0, 0], run: () => version },
     ];
@@ -207,9 +208,10 @@ function parseRequest(message: unknown): { id: unknown; method: string; params: 
 }
 
 /**
- * Returns the format that `set-options` selects, or null. Parsing stops at the first non-option.
+ * Parses the arguments of `set-options`. Returns the selected reply format, or null if no format is selected.
+ * Parsing stops at the first argument that is not an option.
  *
- * @throws UnixctlError worded as by getopt_long(3).
+ * @throws UnixctlError for an invalid option, with the same message as getopt_long(3).
  */
 function parseFormat(args: readonly string[]): Peer["format"] | null {
   const [first = ""] = args;
@@ -243,8 +245,8 @@ function ensureTrailingNewline(text: string): string {
 }
 
 /**
- * Creates the socket with a restrictive umask. With chmod after bind(2), other users could connect before the
- * mode is changed.
+ * Creates the socket under a restrictive umask. Calling chmod after bind(2) instead would let other users
+ * connect before the mode is changed.
  */
 function listen(server: Server, path: string): Promise<void> {
   return new Promise((resolve, reject) => {
@@ -262,7 +264,10 @@ function listen(server: Server, path: string): Promise<void> {
   });
 }
 
-/** Node.js reports a missing directory as "permission denied". */
+/**
+ * Describes a failure to listen on a socket. A missing directory is detected separately, because Node.js
+ * reports it as "permission denied".
+ */
 function describeListenError(path: string, error: Error): string {
   return existsSync(dirname(path)) ? strerror(error) : "No such file or directory";
 }

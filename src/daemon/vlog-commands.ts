@@ -13,7 +13,7 @@ export function createVlogCommands(log: Logger): UnixctlCommand[] {
       name: "vlog/set",
       usage: "{spec | PATTERN:destination:pattern}",
       args: [0, UNLIMITED_ARGS],
-      // No arguments means maximum verbosity.
+      // Without arguments, the command sets all log levels to maximum verbosity.
       run: (specs) => setLogSpecs(log, specs.length === 0 ? [""] : specs),
     },
     { name: "vlog/list", usage: "", args: [0, 0], run: () => formatLevels(log) },

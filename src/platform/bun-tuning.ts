@@ -1,4 +1,4 @@
-/** JavaScriptCore settings for the executable. */
+/** Tunes JavaScriptCore, the JavaScript engine of Bun, for the standalone executable. */
 
 /**
  * Settings for long-running processes on few cores: no FTL compiler, later optimization, no concurrent
@@ -11,10 +11,12 @@ const RUNTIME_OPTIONS = {
   BUN_JSC_thresholdForOptimizeAfterLongWarmUp: "16000",
   BUN_JSC_thresholdForOptimizeSoon: "16000",
   BUN_JSC_useConcurrentGC: "0",
-  // The first option applies to machines with at least 16 GiB of memory, and the second to smaller machines.
+  // `heapGrowthMaxIncrease` applies to machines with at least 16 GiB of memory, and `smallHeapGrowthFactor`
+  // applies to smaller machines.
   BUN_JSC_heapGrowthMaxIncrease: "0.7",
   BUN_JSC_smallHeapGrowthFactor: "1.7",
-  // Milliseconds. By default, Bun collects garbage after every second with any activity.
+  // Garbage collection interval in milliseconds. By default, Bun collects garbage once per second while the
+  // process is active.
   BUN_GC_TIMER_INTERVAL: "10000",
 };
 
@@ -32,15 +34,18 @@ export async function reexecWithRuntimeOptions(): Promise<void> {
       // If re-executing fails, continue with the default settings.
     }
   }
-  // Do not pass the options on to child processes. A child may run a newer executable whose runtime rejects
-  // them.
+  // Do not pass the runtime options on to child processes. A child may run a newer executable whose runtime
+  // rejects these options.
   for (const name of names) delete env[name];
 }
 
 /** See https://bun.sh/docs/bundler/executables, "JIT policy". */
 declare const Bun: { readonly unsafe: { setJITPolicy(scale: number): void } };
 
-/** Raises the JIT thresholds for the first 250 ms, because most commands exit before compiling pays off. */
+/**
+ * Raises the JIT compilation thresholds for the first 250 ms, because most commands exit too soon to benefit
+ * from compilation.
+ */
 export function delayJit(): void {
   Bun.unsafe.setJITPolicy(16);
   setTimeout(() => Bun.unsafe.setJITPolicy(1), 250).unref();

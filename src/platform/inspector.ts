@@ -8,14 +8,15 @@ import { close, url } from "node:inspector";
 
 /** Closes the debugger port, unless it was requested with --inspect. */
 export function closeInspector(): void {
-  // Bun does not open the port, and checking would take 8 ms.
+  // Bun does not open a debugger port on SIGUSR1, so skip the check, which would take 8 ms.
   if (process.versions.bun !== undefined) return;
   const nodeOptions = [...process.execArgv, ...(process.env.NODE_OPTIONS ?? "").split(" ")];
   if (nodeOptions.some((word) => /^--inspect(-brk|-wait)?(=|$)/.test(word))) return;
   const closeIfOpen = () => {
     if (url() !== undefined) close();
   };
-  // Node.js handles the signal both in the event loop and on a thread, so the port may open late.
+  // Check for an open debugger port several times. Node.js handles SIGUSR1 both in the event loop and on a
+  // separate thread, so the port may open after a delay.
   closeIfOpen();
   setImmediate(closeIfOpen).unref();
   setTimeout(closeIfOpen, 1000).unref();

@@ -22,8 +22,8 @@ const AF_UNIX = 1;
 const SOCK_DGRAM = 2;
 const MSG_DONTWAIT = 0x40;
 /**
- * These values are correct on the platforms that koffi ships binaries for. On other platforms, sending a
- * datagram does not wait for the receiver.
+ * These socket option constants are correct on the platforms that koffi ships binaries for. On other
+ * platforms, the send timeout may not be set, so sending a datagram does not wait for the receiver.
  */
 const [SOL_SOCKET, SO_SNDTIMEO] = [1, 20];
 

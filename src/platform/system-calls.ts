@@ -1,13 +1,13 @@
 /** System calls that JavaScript runtimes do not expose. See system-calls-koffi.ts. */
 export interface Syscalls {
   /**
-   * Takes an fcntl(2) lock on a writable file, from the current offset. Returns false if another process
-   * holds one.
+   * Takes an fcntl(2) lock on a writable file, starting at the current offset. Returns false if another
+   * process holds a lock on the file.
    */
   lockFile(descriptor: number): boolean;
   /**
-   * Sends a datagram to a unix socket ("@NAME" for an abstract one). Returns false if it is not accepted
-   * within `timeoutMs`, which must be less than 1000.
+   * Sends a datagram to a unix socket. Use "@NAME" for an abstract socket. Returns false if the receiver does
+   * not accept the datagram within `timeoutMs`, which must be less than 1000.
    */
   sendDatagram(address: string, text: string, timeoutMs?: number): boolean;
 }

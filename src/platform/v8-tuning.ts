@@ -1,14 +1,14 @@
 /**
  * V8 tuning for controllers and for commands that load large databases (measurements: bench/NOTES.md).
  *
- * By default, V8 runs a full collection only after the heap has grown severalfold. With 100,000 routes, that
- * doubles peak memory to save 5% of the time.
+ * By default, V8 runs a full garbage collection only after the heap has grown to several times its size. With
+ * 100,000 routes, this default doubles peak memory and saves only 5% of the run time.
  *
- * The young generation grows to 48 MiB under load and rarely shrinks. That saves 20% CPU during the initial
- * sync, but wastes memory afterwards.
+ * The young generation grows to 48 MiB under load and rarely shrinks. The larger size saves 20% of CPU time
+ * during the initial sync, but wastes memory afterwards.
  *
- * V8 optimizes functions early, on a background thread. On two cores shared with the database servers, this
- * is a net loss: almost half of all CPU time with 1000 routes.
+ * V8 optimizes functions early, on a background thread. On two cores that are shared with the database
+ * servers, optimizing costs more than it saves. With 1000 routes, it takes almost half of all CPU time.
  */
 import { setFlagsFromString } from "node:v8";
 
@@ -18,7 +18,7 @@ const GROWTH = 60;
 /** Bytes of bytecode that a function executes before V8 considers optimizing it. V8's default is 67584. */
 const INTERRUPT_BUDGET = 400_000;
 
-/** Later V8 versions lack this flag and print a warning for it. */
+/** V8 versions after 11.3 do not have the interrupt budget flag, and print a warning if it is set. */
 const knowsBudget = process.versions.v8.startsWith("11.3.");
 
 let isSetUp = false;

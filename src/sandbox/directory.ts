@@ -44,7 +44,7 @@ export interface SandboxLayout {
   readonly icNb: string;
   readonly icSb: string;
   readonly azs: readonly SandboxZone[];
-  /** Directory of the in_AZ scripts. */
+  /** Directory of the `in_AZ` scripts, such as `in_az1`, each of which runs a command in one zone. */
   readonly azBin: string;
   /** Directories to prepend to PATH. */
   readonly path: string;
@@ -78,7 +78,8 @@ const MAX_SOCKET_PATH_BYTES = 107;
 const LONGEST_SOCKET_NAME = "ovn-northd.4194304.ctl";
 
 /**
- * Claims a directory for a new sandbox: a temporary one, or `dir`, which must be missing or empty.
+ * Reserves a directory for a new sandbox. If `dir` is given, it must be missing or empty. Otherwise, a
+ * temporary directory is created.
  *
  * @throws SandboxError if the directory is in use or not empty, or its path is too long for unix sockets.
  */
@@ -91,7 +92,8 @@ export function createSandboxDirectory(azs: readonly string[], dir?: string, has
     assertOwnedByUser(path);
     const layout = buildLayout(path, azs, ownsDirectory, hasBin);
     assertEmptyDirectory(path);
-    // "wx" ensures that only one of two concurrent sandboxes claims the directory.
+    // The "wx" flag fails if the file exists, so two sandboxes that start at the same time cannot both use
+    // the directory.
     writeFileSync(join(path, "sandbox.json"), `${JSON.stringify(layout, undefined, 2)}\n`, {
       flag: "wx",
     });
@@ -190,7 +192,7 @@ export function readRunningSandbox(dir: string): SandboxLayout {
   );
 }
 
-/** Returns whether `name` is valid for a zone. It is also used as a directory name. */
+/** Returns whether `name` is a valid zone name. A zone name is also used as a directory name. */
 export function isValidZoneName(name: unknown): name is string {
   return typeof name === "string" && /^[A-Za-z0-9_][A-Za-z0-9_.-]*$/.test(name) && !RESERVED_NAMES.has(name);
 }
@@ -220,7 +222,7 @@ export function readProcesses(dir: string): RecordedProcess[] {
   if (text === null) return [];
   return text.split("\n").flatMap((line) => {
     const value = line === "" ? undefined : parseObject(line);
-    if (value === undefined) return []; // truncated last line
+    if (value === undefined) return []; // The last line of the file may be truncated.
     const { name, role, pid, startTime } = value;
     if (typeof name !== "string" || typeof startTime !== "string") return [];
     if (typeof pid !== "number" || !Number.isSafeInteger(pid) || pid < 2) return [];
@@ -229,7 +231,7 @@ export function readProcesses(dir: string): RecordedProcess[] {
   });
 }
 
-/** Returns whether `path` is a program directory of a sandbox. */
+/** Returns whether `path` is one of the directories in which a sandbox keeps its executables. */
 export function isSandboxBin(path: string): boolean {
   return existsSync(join(path, "../sandbox.json"));
 }

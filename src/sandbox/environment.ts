@@ -38,23 +38,24 @@ export function getZoneEnv(zone: SandboxZone): Record<string, string> {
 }
 
 /**
- * Variables that redirect ctl programs to a daemon, which may use other databases. Empty values count as
- * unset.
+ * Environment variables that make programs such as ovn-nbctl forward their commands to a daemon. That daemon
+ * may be connected to databases outside the sandbox. An empty value is treated as unset.
  */
 const DAEMON_ENV_VARS = ["OVN_IC_NB_DAEMON", "OVN_IC_SB_DAEMON", "OVN_NB_DAEMON", "OVN_SB_DAEMON"];
 
 /**
- * Variables to unset in a sandbox that has several zones, and therefore no default zone. If they were
- * inherited, a controller could connect a real zone to the sandbox's IC databases and remove that zone's
- * learned routes.
+ * Environment variables to unset in a sandbox that has several zones, and therefore no default zone.
+ * Inherited values could point to a real zone. A controller would then connect that zone to the sandbox's IC
+ * databases and remove the zone's learned routes.
  */
 const UNSET_ZONE_ENV = { OVN_NB_DB: undefined, OVN_SB_DB: undefined, OVN_RUNDIR: undefined };
 
 /**
- * Returns a sandbox's environment, in which undefined values must be unset. It contains `OVN_IC_NB_DB`,
- * `OVN_IC_SB_DB`, and per-zone variables such as `OVN_NB_DB_az1`, `OVN_SB_DB_az1` and `OVN_RUNDIR_az1`. With
- * a single zone, it also contains the unsuffixed names. PATH starts with the programs of a non-system OVN
- * installation, if any, and the `in_AZ` scripts.
+ * Returns the environment variables for a sandbox. The caller must unset each variable whose value is
+ * undefined. The result contains `OVN_IC_NB_DB`, `OVN_IC_SB_DB`, and per-zone variables such as
+ * `OVN_NB_DB_az1`, `OVN_SB_DB_az1` and `OVN_RUNDIR_az1`. If there is only one zone, the per-zone variables
+ * are also set without the zone suffix. PATH starts with the directory of the `in_AZ` scripts, preceded by
+ * OVN's programs if the sandbox does not use the system's OVN installation.
  */
 export function getSandboxEnv(layout: SandboxLayout): Record<string, string | undefined> {
   const env: Record<string, string | undefined> = {
@@ -69,7 +70,8 @@ export function getSandboxEnv(layout: SandboxLayout): Record<string, string | un
   }
   const [only, ...others] = layout.azs;
   Object.assign(env, only !== undefined && others.length === 0 ? getZoneEnv(only) : UNSET_ZONE_ENV);
-  // A daemon variable would override the database variables.
+  // Clear variables such as OVN_NB_DAEMON, which would take precedence over database variables such as
+  // OVN_NB_DB.
   for (const name of DAEMON_ENV_VARS) env[name] = "";
   env.PATH = `${layout.path}:${process.env.PATH ?? ""}`;
   return env;

@@ -14,8 +14,8 @@ export function findSandboxDaemons({ azs }: SandboxLayout): RecordedProcess[] {
     const status = Number.isInteger(pid) && isWithin(pid) ? readProcessStatus(pid) : undefined;
     if (status === undefined) return [];
     const { startTime, program, session, terminal } = status;
-    // Check the session too, because an ordinary command that a script runs may also have no terminal. Such a
-    // command belongs to the script's session.
+    // Having no terminal does not prove that a process is a daemon, because a command run by a script may
+    // have no terminal either. Such a command belongs to the script's session, so check the session too.
     const isDaemon = terminal === 0 && (session === pid || isWithin(session));
     return isDaemon ? [{ pid, startTime, name: program, role: "client" }] : [];
   });

@@ -1,5 +1,6 @@
-// Locates the programs and schemas of an OVN installation: the system's (PATH), a prefix such as /opt/ovn, or
-// a Debian root file system, whose programs run through its own dynamic loader.
+// Locates the programs and schemas of an OVN installation. The installation can be the system's own (found
+// through PATH), a prefix such as /opt/ovn, or a Debian root file system. Programs in a root file system are
+// run through the dynamic loader of that file system.
 
 import {
   accessSync,
@@ -19,7 +20,10 @@ import { delimiter, join, resolve } from "node:path";
 import { isSandboxBin } from "./directory.ts";
 import { SandboxError } from "./error.ts";
 
-/** Programs that a sandbox starts or offers, and the Debian package of each. */
+/**
+ * The programs that a sandbox starts or makes available to the user, and the Debian package that contains
+ * each program.
+ */
 const PROGRAM_PACKAGES = {
   "ovsdb-server": "openvswitch-common",
   "ovsdb-tool": "openvswitch-common",
@@ -59,7 +63,10 @@ export interface OvnInstallation {
   readonly location: string;
   /** The root directory or prefix; undefined for the system's own installation. */
   readonly root: string | undefined;
-  /** Loader and library directory, when programs must be run through the root's own loader. */
+  /**
+   * The dynamic loader and library directory of the installation's root file system. Undefined if the
+   * programs can be run directly.
+   */
   readonly loader: DynamicLoader | undefined;
   readonly programs: ReadonlyMap<OvnProgram, string>;
   readonly schemas: ReadonlyMap<OvnSchemaFile, string>;
@@ -108,7 +115,8 @@ function listPrefixedDirs(base: string, names: readonly string[]): string[] {
 function systemProgramDirs(): string[] {
   // Servers are installed in sbin directories, which an unprivileged user's PATH omits.
   const dirs = [...(process.env.PATH ?? "").split(delimiter), "/usr/local/sbin", "/usr/sbin", "/sbin"];
-  // Another sandbox's programs may not match the system's schemas.
+  // Skip PATH entries that belong to another sandbox, because its programs may not match the system's
+  // schemas.
   return dirs.filter((path) => path !== "" && !isSandboxBin(path));
 }
 
@@ -138,8 +146,9 @@ function findFiles<Name extends string>(
 }
 
 /**
- * Returns whether a program belongs to this package, which may come first in PATH. Such a program has either
- * a Node.js shebang or a `.bun` section, whose name appears at the end of the file.
+ * Returns whether an executable belongs to this package rather than to OVN. The check is needed because this
+ * package's programs may come first in PATH. They are recognized by a Node.js shebang line, or by the section
+ * name `.bun` near the end of the file.
  */
 function isOwnProgram(path: string): boolean {
   const head = Buffer.alloc(64);
@@ -201,8 +210,9 @@ export function requirePrograms(installation: OvnInstallation, programs: readonl
 }
 
 /**
- * Creates wrappers or symbolic links in `dir`/bin for the programs of a non-system installation. Programs
- * with the same name as one of this package's go in `dir`/c-bin, which is not added to PATH.
+ * Creates wrappers or symbolic links in `dir`/bin for the programs of an OVN installation other than the
+ * system's. If this package has a program with the same name, OVN's program is placed in `dir`/c-bin instead,
+ * which is not added to PATH.
  *
  * @returns the path of each program.
  */

@@ -8,7 +8,7 @@ import type { SandboxProcess } from "./processes.ts";
 export type ControllerKind = "c" | "builtin";
 
 export interface SandboxOptions {
-  /** A new or empty directory; default: a temporary one. */
+  /** Directory for the sandbox, which must be new or empty. Default: a temporary directory. */
   dir?: string;
   /** Names of the availability zones; default az1 and az2. */
   azs?: readonly string[];
@@ -18,7 +18,10 @@ export interface SandboxOptions {
   northd?: boolean;
   /** Sets `ic-route-adv` and `ic-route-learn` in every AZ; default false. */
   routes?: boolean;
-  /** Another OVN installation: a prefix, or the root directory of a Debian system. */
+  /**
+   * Location of an OVN installation to use instead of the system's: a prefix, or the root directory of a
+   * Debian system.
+   */
   ovnRoot?: string;
   /** Directory of the .ovsschema files; default: the installation's. */
   schemas?: string;
@@ -30,7 +33,7 @@ export interface SandboxOptions {
   keep?: boolean;
   /** Cancels startup: stops everything started so far and rejects the promise. */
   signal?: AbortSignal;
-  /** Called when a process exits without having been stopped. */
+  /** Called when a process exits although the sandbox did not stop it. */
   onUnexpectedExit?: (process: SandboxProcess) => void;
 }
 

@@ -1,6 +1,7 @@
 // Starts, records and stops a sandbox's child processes.
 //
-// A stopped group cannot start processes, so an aborted startup leaves nothing running.
+// Once the processes have been stopped, no new process can be started, so an aborted startup leaves nothing
+// running.
 //
 // Unless `keep` is set, the kernel terminates the children when this process dies, even by SIGKILL
 // (PDEATHSIG, prctl(2)). Each child has its own session, so Ctrl-C reaches only this process, which then
@@ -55,7 +56,7 @@ export class SandboxProcess {
     this.#group = group;
   }
 
-  /** Pid from the most recent start, or 0 before the first. */
+  /** The pid from the most recent start, or 0 if the process has never been started. */
   get pid(): number {
     return this.#child?.pid ?? 0;
   }
@@ -118,7 +119,7 @@ export class SandboxProcess {
     this.#child?.ref();
     const killTimer = setTimeout(() => this.kill("SIGKILL"), STOP_TIMEOUT_MS);
     this.kill("SIGTERM");
-    this.kill("SIGCONT"); // A suspended process cannot handle SIGTERM.
+    this.kill("SIGCONT"); // Resume the process, because it cannot handle SIGTERM while suspended.
     await this.#ended;
     clearTimeout(killTimer);
   }
@@ -167,7 +168,7 @@ export class SandboxProcess {
 export class ProcessGroup {
   readonly dir: string;
   readonly keep: boolean;
-  /** Prefix for each command line. */
+  /** The command and arguments that are prepended to the command line of each child process. */
   readonly launcher: readonly string[];
   readonly processes = new Map<string, SandboxProcess>();
   onUnexpectedExit: (process: SandboxProcess) => void = () => {};
@@ -219,7 +220,8 @@ function canConnect(path: string): Promise<boolean> {
 }
 
 /**
- * Runs a program and returns its standard output. `signal` cancels it, and must not be aborted already.
+ * Runs a program and returns its standard output. Aborting `signal` cancels the program. The signal must not
+ * already be aborted.
  *
  * @throws SandboxError with the program's standard error if it fails or runs longer than 60 s.
  */
@@ -253,7 +255,7 @@ export function runToCompletion(
 function describeExit(error: ExecFileException, stderr: string): string {
   const { code, killed, signal } = error;
   const stderrText = stderr.trim();
-  // A string code means that the program could not be started.
+  // If the error code is a string rather than an exit status, the program could not be started.
   if (typeof code === "string") return error.message;
   const timedOut = killed === true ? `timed out after ${RUN_TIMEOUT_MS / 1000} s` : undefined;
   const end = timedOut ?? (signal ? `killed (${signal})` : `exit status ${code}`);

@@ -31,11 +31,13 @@ export interface Sandbox {
   /** Processes by name: `ic-nb`, `ic-sb`, `az1/nb`, `az1/sb`, `az1/northd`, `az1/ovn-ic`. */
   readonly processes: ReadonlyMap<string, SandboxProcess>;
   /**
-   * Starts a controller, in addition to any that are running. Resolves when the zone is registered in IC-SB.
+   * Starts a controller for a zone, in addition to any controllers that are already running. Resolves when
+   * the zone is registered in IC-SB.
    */
   startController(az: string, kind: ControllerKind): Promise<SandboxProcess>;
   /**
-   * Runs an OVN program in the sandbox's environment, or in that of zone `az`, and returns its output.
+   * Runs an OVN program and returns its output. The program gets the environment of zone `az` if `az` is
+   * given, and the sandbox's environment otherwise.
    *
    * @throws SandboxError with the program's standard error if it fails.
    */
@@ -253,7 +255,7 @@ class RunningSandbox implements Sandbox {
   async stop(): Promise<void> {
     this.abort();
     await this.#group.stop();
-    await Promise.allSettled(this.#running); // They could still write to the directory.
+    await Promise.allSettled(this.#running); // Running programs could still write to the directory.
     removeSandboxDirectory(this.layout);
   }
 

@@ -1,6 +1,6 @@
 /**
- * The web UI: a fixed header and the view that the URL fragment selects. The topology can be replaced at any
- * time.
+ * The web UI, which consists of a fixed header and the view that the URL fragment selects. The displayed
+ * topology can be replaced at any time.
  */
 
 import type { ActivityEntry, Topology } from "#core/topology/model";
@@ -70,8 +70,8 @@ export class WebApp {
   }
 
   /**
-   * Redraws the diagram when the width changes. Ignores the height, which changes whenever a phone hides its
-   * address bar.
+   * Redraws the diagram when the window width changes. Height changes are ignored, because they occur
+   * whenever a mobile browser hides its address bar.
    */
   #watchWindowWidth(): void {
     let width = innerWidth;
@@ -184,7 +184,10 @@ export class WebApp {
     diagram?.mount();
   }
 
-  /** Builds the title, the diagram if there is one, and the remaining sections. */
+  /**
+   * Builds the sections of a view: the title, the diagram (if the view has a diagram), and the remaining
+   * content.
+   */
   #buildSections({ kind, title, facts, diagram, sections: parts }: WebView): RenderedSection[] {
     const head = h(
       "div",
@@ -199,7 +202,8 @@ export class WebApp {
     };
     return [
       toSection(head),
-      // The markup does not include the canvas contents, so also compare the SVG.
+      // The HTML markup does not include what is drawn on the canvas, so also use the diagram's SVG to detect
+      // changes.
       ...(diagram === null ? [] : [toSection(diagram.element, () => diagram.toSvg())]),
       ...parts.flatMap((part) => (part instanceof Element ? [toSection(part)] : [])),
     ];
@@ -238,8 +242,8 @@ export class WebApp {
 interface RenderedSection {
   readonly element: Element;
   /**
-   * The section's markup before any user interaction. A live page compares it with the new markup to detect
-   * changes.
+   * The section's HTML markup before any user interaction. When a topology update arrives, this markup is
+   * compared with the newly rendered markup to detect changes.
    */
   readonly markup: string;
 }

@@ -21,7 +21,7 @@ function subscribeToEvents(topology: Topology, since: string, app: WebApp): void
   let current = topology;
   let last = since;
   const events = new EventSource(`api/v1/events?since=${encodeURIComponent(last)}`);
-  // Payloads are not validated, because the same server rendered this page.
+  // Event payloads are not validated, because they come from the server that rendered this page.
   const on = <T>(name: string, handler: (data: T) => void) =>
     events.addEventListener(name, ({ data, lastEventId }: MessageEvent<string>) => {
       last = lastEventId || last;
@@ -32,14 +32,15 @@ function subscribeToEvents(topology: Topology, since: string, app: WebApp): void
     app.update(current);
   });
   on<readonly ActivityEntry[]>("activity", (entries) => app.appendEvents(entries));
-  // The server restarted, or the missed events are no longer in its history.
+  // Reload the page, because the server has restarted or no longer has the events that this page missed.
   on("stale", () => location.reload());
   events.addEventListener("open", () => {
     app.connected = true;
   });
   events.addEventListener("error", () => {
     app.connected = false;
-    // In any other state, the browser reconnects automatically.
+    // Reconnect manually only if the EventSource is CLOSED. In any other state, the browser reconnects
+    // automatically.
     if (events.readyState === EventSource.CLOSED)
       setTimeout(() => subscribeToEvents(current, last, app), RECONNECT_DELAY_MS);
   });

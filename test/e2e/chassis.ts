@@ -39,7 +39,10 @@ export class Chassis {
     this.#options = options;
   }
 
-  /** Starts a chassis. `made` receives it before anything can fail, so that the caller can clean up. */
+  /**
+   * Starts a chassis. The `made` callback receives the chassis before any step that can fail, so that the
+   * caller can always clean it up.
+   */
   static async start(options: ChassisOptions, made: (chassis: Chassis) => void): Promise<Chassis> {
     const chassis = new Chassis(options, await Namespace.make());
     made(chassis);
@@ -51,7 +54,10 @@ export class Chassis {
     return chassis;
   }
 
-  /** Leaves the zone gracefully, as for maintenance. Traffic moves to another gateway if there is one. */
+  /**
+   * Removes the chassis from its zone gracefully, as for maintenance. If the zone has another gateway,
+   * traffic moves to that gateway.
+   */
   async leave(): Promise<void> {
     await runOrThrow(["ovn-appctl", "-t", "ovn-controller", "exit"], {
       ...process.env,
@@ -82,7 +88,10 @@ export class Chassis {
     return machine;
   }
 
-  /** Recomputes all flows. OVN 23.03 otherwise keeps using a port's old tunnel key. */
+  /**
+   * Makes ovn-controller recompute all flows. Without a recompute, OVN 23.03 keeps using a port's old tunnel
+   * key.
+   */
   async recompute(): Promise<void> {
     const env = { ...process.env, OVN_RUNDIR: this.#directory };
     await runOrThrow(["ovn-appctl", "-t", "ovn-controller", "inc-engine/recompute"], env);
@@ -97,7 +106,7 @@ export class Chassis {
     return runOrThrow(["ovs-appctl", "-t", join(this.#directory, `${VSWITCHD}.ctl`), "bfd/show"]);
   }
 
-  /** Signals all daemons. To its peers, a chassis stopped by SIGSTOP looks like one without power. */
+  /** Sends a signal to all daemons of the chassis. Sending SIGSTOP simulates a power failure. */
   signal(signal: NodeJS.Signals): void {
     for (const daemon of this.#daemons) daemon.signal(signal);
   }
@@ -160,7 +169,8 @@ export class Chassis {
         "set Bridge br-int datapath_type=netdev fail_mode=secure",
       ),
     );
-    // With the address on eth0, the tunnels would have no route.
+    // Assign the tunnel address to br-phys. If the address were on eth0, OVS would have no route for the
+    // tunnels.
     await this.namespace.ip(`addr add ${address}/24 dev br-phys`, "link set br-phys up");
   }
 }

@@ -1,7 +1,7 @@
 /**
- * Anonymous network namespaces. Each lives as long as its holder process, which the kernel kills when the
- * test process exits. Its interfaces and their veth peers are removed with it. Nothing is created in the
- * host's namespace, so concurrent runs cannot collide.
+ * Anonymous network namespaces. Each namespace is kept alive by a holder process, which the kernel kills when
+ * the test process exits. The namespace's interfaces and their veth peers are then removed. Nothing is
+ * created in the host's namespace, so concurrent runs cannot collide.
  */
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
@@ -20,8 +20,8 @@ const REQUIRED_PROGRAMS = new Map([
 ]);
 
 /**
- * Checks the prerequisites of the packet tests, which fail instead of being skipped.
- *
+ * Checks the prerequisites of the packet tests. If a prerequisite is missing, the tests fail instead of being
+ * skipped.
  * @throws Error that names the missing prerequisite.
  */
 export async function requireNetworking(): Promise<void> {
@@ -43,7 +43,7 @@ export class Namespace {
   }
 
   static async make(): Promise<Namespace> {
-    // The holder prints a line once it is in its namespace.
+    // The process that keeps the namespace alive prints a line once it has entered the namespace.
     const command = ["--pdeathsig", "KILL", "unshare", "--net", "sh", "-c", "echo made; exec sleep infinity"];
     const holder = spawn("setpriv", command, { stdio: ["ignore", "pipe", "inherit"] });
     const ended = once(holder, "exit").then(() => {

@@ -115,7 +115,10 @@ async function runTrace(from: VmName, target: string, ...options: string[]): Pro
 }
 
 interface TraceCase {
-  /** ovn-nbctl commands, by zone, that introduce the fault. `fixCommands` revert it. */
+  /**
+   * The ovn-nbctl commands that introduce the fault, each with the zone in which it runs. `fixCommands`
+   * reverts the fault.
+   */
   readonly breakCommands: readonly (readonly [zone: string, command: string])[];
   readonly fixCommands: readonly (readonly [zone: string, command: string])[];
   /** The expected drop causes from vm1 to vm2, and back. */
@@ -197,7 +200,10 @@ async function applyCommands(commands: TraceCase["breakCommands"]): Promise<void
     await zones.sandbox.run("ovn-nbctl", splitCommandLine(command), zone);
 }
 
-/** Sends packets in both directions until the results match `fateOf`. */
+/**
+ * Sends packets in both directions until the delivery results match the expected results that `fateOf`
+ * returns.
+ */
 async function sendPackets(
   fateOf: (from: VmName, target: string) => Promise<DeliveryResult>,
   address?: string,

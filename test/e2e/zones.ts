@@ -18,7 +18,9 @@ const ZONES = ["az1", "az2"];
 /** A chassis, its zone, and whether it is a gateway. */
 export type ChassisPlacement = readonly [name: string, zone: string, gateway: boolean];
 
-/** Registers a cleanup function. They run in reverse order when the test ends. */
+/**
+ * Registers a cleanup function. Cleanup functions run in reverse order of registration when the test ends.
+ */
 export type CleanUp = (remove: () => Promise<unknown> | unknown) => void;
 
 export interface DataplaneZones {
@@ -98,8 +100,8 @@ export async function addTopology(sandbox: Sandbox, n: number, gateways: readonl
 }
 
 /**
- * Starts both controllers, and waits until both zones use the IC-SB tunnel keys for ts1 and its ports. Until
- * then they use northd's keys, and {@link waitForFlows} would return too early.
+ * Starts both controllers, and waits until both zones use the IC-SB tunnel keys for ts1 and its ports. Before
+ * that point, the zones use the keys that northd allocated, so {@link waitForFlows} would return too early.
  */
 export async function startControllers(sandbox: Sandbox): Promise<void> {
   await Promise.all(ZONES.map((zone) => sandbox.startController(zone, "builtin")));
@@ -144,6 +146,7 @@ export async function isReachable(vm: Namespace, address: string): Promise<boole
 export async function waitForFlows(sandbox: Sandbox, chassis: Iterable<Chassis>): Promise<void> {
   const sync = ["--wait=hv", "--timeout=60", "sync"];
   await Promise.all(ZONES.map((zone) => sandbox.run("ovn-nbctl", sync, zone)));
-  // 23.03 keeps the old key of a port whose tunnel key has changed (findings/peer-keeps-old-key.sh).
+  // Force a recompute, because OVN 23.03 keeps using the old tunnel key of a port after the key changes
+  // (findings/peer-keeps-old-key.sh).
   await Promise.all([...chassis].map((one) => one.recompute()));
 }

@@ -47,7 +47,10 @@ describe.each(selectDatabases(0))("%s as a cluster", (database) => {
     return testbed.pick(cluster.members.filter((one) => one !== leader));
   };
 
-  /** Removes a member. A leader that is about to lose leadership rejects the request. */
+  /**
+   * Removes a member from the cluster. The request is retried, because a leader that is about to lose
+   * leadership rejects it.
+   */
   const kick = async (id: string) => {
     const attempt = async () => (await cluster.leader()).appctl("cluster/kick", cluster.database, id);
     await expect.poll(() => attempt().then(() => "", String), { timeout: 20_000 }).toBe("");
@@ -130,8 +133,8 @@ describe.each(selectDatabases(1))("%s over TLS", (database) => {
       await server.restart();
       await testbed.sleepRandom(1500);
       copyFileSync(`${tls.serverCert}.good`, tls.serverCert);
-      // Restart the server. It normally reloads changed files, but misses a second change within the same
-      // second.
+      // Restart the server to load the changed files. The server normally reloads them automatically, but it
+      // misses a second change within the same second.
       await server.restart();
       await testbed.deployment.restartNorthd(database);
     });

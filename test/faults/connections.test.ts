@@ -21,7 +21,8 @@ describe("controller connections", () => {
         round % 2 === 0
           ? proxy.cutAfter(left, testbed.pick(["client", "server"] as const))
           : proxy.cutBefore(() => --left <= 0);
-      // Drop the connection even if it is idle.
+      // An idle connection would never trigger the scheduled disconnect, so also drop the connection after a
+      // random delay.
       await Promise.race([cut, testbed.sleepRandom(600).then(() => proxy.cut())]);
     });
   });
@@ -55,7 +56,7 @@ describe("controller connections over TCP", () => {
       const proxy = testbed.getProxies(testbed.pick(ZONES)).proxies[DATABASE_NAMES[round % 4] ?? "nb"];
       const before = proxy.connections;
       proxy.stall();
-      // Some stalls outlast the inactivity probe, and others end before it.
+      // Some stalls last long enough for the inactivity probe to time out, and others do not.
       await testbed.sleepRandom(round % 3 === 0 ? 500 : IS_FULL_RUN ? 6000 : 3000);
       proxy.resume();
       expect(proxy.connections).toBeGreaterThanOrEqual(before);

@@ -30,7 +30,7 @@ it("converges after the controller is killed at any message and restarted", {
     await Promise.race([victim.exited, testbed.sleepRandom(500)]);
     await victim.kill();
     const next = testbed.start(zone);
-    // Sometimes the next instance is killed before it becomes active.
+    // In some rounds, kill the new controller process before it becomes active.
     if (testbed.random() < 0.3) await Promise.race([next.active, testbed.sleepRandom(300)]);
     else await next.active;
   });

@@ -1,7 +1,7 @@
 /**
- * Failover between two instances in one zone. The standby takes over when the active instance is killed,
- * suspended or disconnected. After the failed instance recovers, it must write nothing until it is active
- * again.
+ * Tests failover between two controller instances in one zone. The standby takes over when the active
+ * instance is killed, suspended or disconnected. After the failed instance recovers, it must not write until
+ * it becomes active again.
  */
 import { afterAll, beforeAll, beforeEach, expect, it } from "vitest";
 import { DATABASE_NAMES } from "#core/model/databases";
@@ -18,11 +18,11 @@ import { createRandom, SEED } from "../harness/random.ts";
 import { HOUR_MS } from "../harness/wait.ts";
 import { addProbedRemote, DEFAULT_PROBE_MS, setProbeInterval } from "./inactivity-probes.ts";
 
-/** The databases that hold locks. Their servers must detect dead clients. */
+/** The databases in which controllers hold locks. The servers of these databases must detect dead clients. */
 const LOCK_DATABASES = ["az1.sb", "ic.sb"] as const;
 /**
- * Inactivity probe intervals to test on these servers. The slower default interval is tested only in a full
- * run.
+ * The inactivity probe intervals to test on the servers that manage locks. The default interval is longer, so
+ * it is tested only in a full run.
  */
 const PROBE_INTERVALS_MS = IS_FULL_RUN ? [1000, DEFAULT_PROBE_MS] : [1000];
 
@@ -86,9 +86,9 @@ beforeEach(async () => {
 });
 
 /**
- * Adds a route and a transit switch, and waits until the active instance has written them to IC-SB.
- *
- * @param leading if false, adds only the route, which does not require the IC-SB lock.
+ * Adds a route and a transit switch, and waits until the active controller has written them to IC-SB.
+ * @param leading if false, only the route is added. The controller can advertise a route without holding the
+ * IC-SB lock.
  */
 async function measureTimeToServe(leading = true): Promise<number> {
   const began = performance.now();
@@ -114,8 +114,8 @@ async function measureTimeToServe(leading = true): Promise<number> {
 }
 
 /**
- * Writes made by an inactive instance. Such writes fail the test, except with OVN's ovn-ic, where they are
- * only recorded.
+ * Writes made by a controller that was not active. Such writes fail the test, unless the controller is OVN's
+ * ovn-ic, in which case they are only recorded.
  */
 let standbyWrites: string[] = [];
 
@@ -159,7 +159,8 @@ it("a paused instance writes nothing until it is resumed and active", {
   for (let round = 0; round < scaleRounds(2, 50); round++) {
     await active.process.pause();
     durations.push(await measureTimeToServe());
-    // Earlier transactions may have been in flight.
+    // Start counting transactions only now, because some may still have been in flight when the controller
+    // was paused.
     const before = active.sent;
     await active.process.resume();
     await active.process.waitForState("standby");
@@ -212,7 +213,8 @@ it.each(PROBE_INTERVALS_MS)(
       const everything = round % 2 === 1;
       for (const name of everything ? DATABASE_NAMES : (["sb"] as const)) proxies[name].stall();
       await taken;
-      // Earlier transactions may still arrive through the stalled connections.
+      // Start counting transactions only now, because transactions sent before the failover may still arrive
+      // through the stalled connections.
       let before = active.sent;
       await measureTimeToServe(everything);
       durations.push(performance.now() - began);
@@ -233,7 +235,8 @@ it.each(PROBE_INTERVALS_MS)(
 );
 
 it("a standby releases the IC-SB lock", { timeout: HOUR_MS }, async () => {
-  // Both instances request both locks at startup. The active instance must end up with both.
+  // At startup, both controllers request the zone's SB lock and the IC-SB lock. The active controller must
+  // end up holding both locks.
   for (let round = 0; round < scaleRounds(3, 20); round++) {
     await standby.process.stop();
     await standby.restart();

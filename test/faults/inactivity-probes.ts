@@ -3,7 +3,10 @@ import { runProgram } from "#client/src/testing/programs";
 import { GLOBAL_TABLES, getSchemaName, toDatabaseName } from "../harness/databases/names.ts";
 import type { FaultDatabaseId, FaultDeployment } from "../harness/faults/fault-deployment.ts";
 
-/** The server's default probe interval, which is also its timeout for the reply. */
+/**
+ * The default inactivity probe interval of ovsdb-server. The server waits the same length of time for the
+ * reply to a probe.
+ */
 export const DEFAULT_PROBE_MS = 5000;
 
 /** Adds a TCP remote with a probe interval of one second, and returns it. */

@@ -41,7 +41,7 @@ afterAll(async () => {
   rmSync(directory, { recursive: true });
 });
 
-/** Writes malformed IC-SB rows as another zone. */
+/** Writes malformed IC-SB rows on behalf of another zone. */
 async function fillIcDatabases(deployment: FaultDeployment): Promise<void> {
   const zone = { availability_zone: namedUuid("z"), transit_switch: "ts1" };
   await deployment.transact("ic.sb", [
@@ -88,7 +88,7 @@ async function fillIcDatabases(deployment: FaultDeployment): Promise<void> {
   ]);
 }
 
-/** Writes malformed NB rows as the local CMS. */
+/** Writes malformed NB rows on behalf of the local CMS. */
 async function fillZone(deployment: FaultDeployment): Promise<void> {
   const entries = Array.from({ length: LONG_STRING.length / 14 }, (_, i) => `1.2.${i}.4/33`);
   const options = ovsdbMap({ "ic-route-denylist": entries.join() });
@@ -200,7 +200,8 @@ it("skips and reports malformed rows, and keeps reconciling the others", {
   for (const instance of testbed.instances.values()) expect(instance).toMatchObject({ running: true });
   const printed = readFileSync(join(directory, "az1"), "utf8");
   expect(printed).not.toMatch(/[^\n\P{Cc}]|\u202e/u);
-  // The number of reported rows is limited, and which rows are reported depends on their UUIDs.
+  // Match any UUID, because the controller reports only a limited number of rows and the selection depends on
+  // their UUIDs.
   expect(printed).toMatch(/Logical_Router_Static_Route [-0-9a-f]{36} of router bad\\x1b.*: invalid prefix "/);
   expect(printed).toMatch(/IC-SB Route .* via 169\.254\.100\.9 on ts1 is not learned: invalid-prefix/);
   // Only the first few invalid list entries are reported.
@@ -214,8 +215,8 @@ it("skips and reports malformed rows, and keeps reconciling the others", {
 });
 
 /**
- * Runs a command on a terminal. The command bypasses the proxies, which parse the malformed rows so slowly
- * that a dry run would time out.
+ * Runs a command on a terminal. The command connects directly to the databases, because the test proxies
+ * parse the malformed rows so slowly that a dry run would time out.
  */
 function runOnTerminal(args: readonly string[]): Promise<string> {
   const { deployment } = testbed;

@@ -1,4 +1,4 @@
-/** Faults in zones that read the IC databases from relays. */
+/** Fault tests for zones whose controllers read the IC databases from relays. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { InProcessInstance } from "../harness/faults/controller-instances.ts";
 import { FaultTestbed } from "../harness/faults/fault-testbed.ts";

@@ -1,4 +1,7 @@
-/** Splits a command line at spaces outside single quotes. Other shell syntax is not supported. */
+/**
+ * Splits a command line at spaces, except for spaces inside single quotes. Other shell syntax is not
+ * supported.
+ */
 export function splitCommandLine(line: string): string[] {
   return (line.match(/(?:'[^']*'|[^\s'])+/g) ?? []).map((word) => word.replaceAll("'", ""));
 }

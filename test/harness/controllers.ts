@@ -23,8 +23,8 @@ export function listPendingWrites(
 }
 
 /**
- * Waits until the replicas contain all earlier commits. This uses `echo`, because a server sends pending
- * updates before it replies.
+ * Waits until the controller's replicas contain all earlier commits. An `echo` request is sufficient, because
+ * a server sends all pending updates before it replies.
  */
 export async function waitForReplicas(controller: Controller): Promise<void> {
   await Promise.all(

@@ -8,8 +8,8 @@ import { ROOT } from "./programs/ic-daemon.ts";
 const SCHEMA_DIRECTORY = join(ROOT, "json-schema");
 
 /**
- * The published schemas allow additional properties for forward compatibility. Tests reject them, so that all
- * output is documented.
+ * Returns a schema that rejects additional properties, so that tests detect undocumented output. The
+ * published schemas allow additional properties for forward compatibility.
  */
 function forbidAdditionalProperties(schema: unknown): unknown {
   if (Array.isArray(schema)) return schema.map(forbidAdditionalProperties);

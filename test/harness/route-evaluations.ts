@@ -14,11 +14,14 @@ export interface RouteEvaluation {
   readonly results: readonly RuleResult[];
   /** Whether the route exists at the destination. */
   readonly isInstalled: boolean;
-  /** Whether the route got far enough for the first rule to be evaluated. */
+  /** Whether the route reached this stage of propagation, so that the stage's first rule was evaluated. */
   readonly isReached: boolean;
 }
 
-/** Returns all evaluations: advertisement to IC-SB, and learning on each port. */
+/**
+ * Returns the rule evaluations of every route, both for its advertisement to IC-SB and for learning it on
+ * each port.
+ */
 export function collectRouteEvaluations(fleet: FleetState): RouteEvaluation[] {
   const prefixes = new Set(listRoutes(fleet).map(({ prefix }) => prefix));
   const found = [...prefixes].map((text) => explainRoute(fleet, { text, from: null, to: null }));
@@ -59,7 +62,7 @@ export function findInconsistentEvaluations(evaluations: readonly RouteEvaluatio
   });
 }
 
-/** Returns the evaluations whose first failed rule has a single-command fix. */
+/** Returns the evaluations whose first failed rule can be fixed with a single command. */
 export function findFixableEvaluations(
   evaluations: readonly RouteEvaluation[],
 ): { readonly evaluation: RouteEvaluation; readonly stop: FailedRule }[] {
@@ -92,7 +95,9 @@ export function predictStopsAfterFix(
   ]);
 }
 
-/** Returns the current failed rules of these evaluations. */
+/**
+ * Returns the first failed rule of each evaluation in `names`, or "gone" if the evaluation no longer exists.
+ */
 export function getCurrentStops(
   evaluations: readonly RouteEvaluation[],
   names: Iterable<string>,

@@ -1,10 +1,16 @@
 import { deepStrictEqual } from "node:assert/strict";
 import { setTimeout as delay } from "node:timers/promises";
 
-/** Timeout that detects hangs. On an idle machine, waits take a second at most. */
+/**
+ * The timeout for waits in tests. It is meant only to detect hangs: on an idle machine, a wait takes at most
+ * a second.
+ */
 export const WAIT_TIMEOUT_MS = 60_000;
 
-/** Timeout for fault tests, which can be configured to run many rounds. */
+/**
+ * The timeout for fault tests. It is long because these tests can be configured to inject each fault many
+ * times.
+ */
 export const HOUR_MS = 3_600_000;
 
 /** Polling interval for state without change notifications: files, processes and external programs. */

@@ -28,7 +28,7 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 interface PackedTarball {
   readonly tarball: string;
   readonly files: string[];
-  /** Bytes of the tarball. */
+  /** The size of the tarball in bytes. */
   readonly size: number;
 }
 

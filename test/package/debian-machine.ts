@@ -7,7 +7,10 @@ import { join } from "node:path";
 import { ChildDaemon, runOrThrow } from "../harness/programs/process.ts";
 import { waitUntil } from "../harness/wait.ts";
 
-/** A readiness check, because systemd does not track when the databases accept connections. */
+/**
+ * A shell command that succeeds when the container is ready. It queries each database, because systemd does
+ * not track when the databases start accepting connections.
+ */
 const READY =
   "systemctl is-active multi-user.target && ovn-nbctl show && ovn-sbctl show && ovn-ic-nbctl show && ovn-ic-sbctl show";
 
@@ -35,20 +38,21 @@ export class DebianMachine {
         "--volatile=overlay",
         "--boot",
         "--private-network",
-        // The host may not run systemd.
+        // Do not register the container with the host, because the host may not run systemd.
         "--register=no",
         "--keep-unit",
         `--machine=ovn-ic-tools-${process.pid}`,
         "--console=pipe",
       ],
       log,
-      // Required by Debian sid, and supported by bookworm.
+      // Use the unified cgroup hierarchy, which Debian sid requires and Debian bookworm also supports.
       { env: { ...process.env, SYSTEMD_NSPAWN_UNIFIED_HIERARCHY: "1" } },
     );
     let machine = new DebianMachine(container, 0);
     const isUp = async () => {
       if (!container.running) throw new Error(`the container failed to start: ${readFileSync(log, "utf8")}`);
-      // The first child only sets up the container.
+      // Look up the PID on every attempt, because the first child process of systemd-nspawn only sets up the
+      // container and is not its init process.
       const children = readFileSync(`/proc/${container.pid}/task/${container.pid}/children`, "utf8");
       machine = new DebianMachine(container, Number.parseInt(children, 10));
       return machine.run("sh", "-c", READY).then(
@@ -57,7 +61,8 @@ export class DebianMachine {
       );
     };
     await waitUntil(isUp, "the container is running");
-    // policy-rc.d kept packages from starting services while the image was built.
+    // Remove policy-rc.d, which was needed only to prevent packages from starting services during the image
+    // build.
     await machine.run("rm", "-f", "/usr/sbin/policy-rc.d");
     return machine;
   }

@@ -20,12 +20,12 @@ const INSTALLED_OVN_IC = "/usr/lib/ovn-ic-tools/bin/ovn-ic";
 const execute = promisify(execFile);
 
 let directory = "";
-/** The package, and a copy with a higher version. */
+/** Two builds of the Debian package. The second has a higher version number. */
 const versions = { first: "", second: "" };
 
 /** Builds a package with `script`, and returns the checksums of all packages. */
 async function buildPackage(script: string): Promise<string> {
-  // Compression would take longer than the rest of the test.
+  // Disable package compression, which would take longer than the rest of the test.
   const env = { ...process.env, DPKG_DEB_COMPRESSOR_LEVEL: "0" };
   await execute(process.execPath, [join(REPOSITORY, "scripts/package", script)], { env });
   return readFileSync(join(PACKAGES, "SHA256SUMS"), "utf8");
@@ -102,7 +102,10 @@ async function waitForLearnedRoute(machine: DebianMachine, prefix: string): Prom
   );
 }
 
-/** Records deletions of learned and advertised routes from now on. A takeover must not cause any. */
+/**
+ * Starts recording deletions of learned and advertised routes. No route may be deleted when one controller
+ * takes over from another.
+ */
 async function listDeletedRoutes(machine: DebianMachine): Promise<readonly string[]> {
   const lost: string[] = [];
   const remote = (name: string) => `unix:${machine.path(`/run/ovn/${name}.sock`)}`;

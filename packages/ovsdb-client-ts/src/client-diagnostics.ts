@@ -17,10 +17,13 @@ interface MessageOrigin {
 /** Message published on `ovsdb:transact` when a sent transaction completes. */
 export type TransactMessage = MessageOrigin & SentTransaction;
 
-/** Message published on `ovsdb:update` when a replica applies a batch. */
+/** Message published on `ovsdb:update` when a replica applies a batch of row changes. */
 export type UpdateMessage = MessageOrigin & { readonly changes: ChangeSet };
 
-/** Message published on `ovsdb:state`: the session's new state and, unless it is up, the last error. */
+/**
+ * Message published on `ovsdb:state`. It contains the session's new state and, if the session is not
+ * connected, the last error.
+ */
 export type StateMessage = MessageOrigin & {
   readonly state: SessionState;
   readonly error: OvsdbError | null;
@@ -39,7 +42,7 @@ export interface ClientStats extends MessageOrigin {
   readonly connections: number;
   /** Number of transactions sent, by status. */
   readonly transactions: Readonly<Record<CommitStatus, number>>;
-  /** Number of batches applied to replicas. `changes` counts the row changes in those batches. */
+  /** Number of update batches applied to replicas. `changes` counts the row changes in those batches. */
   readonly batches: number;
   readonly changes: number;
   /** Number of rows in all replicas, by table. */
@@ -85,7 +88,10 @@ export class ClientDiagnostics {
     if (schemaMismatchChannel.hasSubscribers) schemaMismatchChannel.publish({ ...this.#origin(), missing });
   }
 
-  /** @param tables the tables of all replicas */
+  /**
+   * Returns the counters and the current row counts.
+   * @param tables the tables of all replicas
+   */
   stats(
     state: SessionState,
     tables: Iterable<{ readonly name: string; readonly size: number }>,

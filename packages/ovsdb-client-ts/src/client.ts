@@ -80,7 +80,10 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
     database: this.database,
     remote: this.session.remote,
   }));
-  /** The inner client that owns the replicas, and its relay manager. Null unless `readFrom` is set. */
+  /**
+   * The second client, which connects to the relays and owns the replicas, together with its relay manager.
+   * Null unless the `readFrom` option is set.
+   */
   #relayReader: { readonly client: OvsdbClient<S>; readonly relays: RelayManager } | null = null;
   /** False while the server is a relay that may not have caught up with its source. */
   #replicationEnabled = true;
@@ -164,9 +167,10 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Tables ("Table") and columns ("Table.column") of the client schema that the server lacks or has with an
-   * incompatible type. They read as empty. Once per connection, the list is also logged (`ovsdb_cs`, info)
-   * and published on `ovsdb:schema-mismatch`. Empty before the first connection.
+   * Tables ("Table") and columns ("Table.column") of the client schema that are missing on the server or have
+   * an incompatible type there. These tables and columns read as empty. Once per connection, the list is also
+   * logged (module `ovsdb_cs`, level info) and published on `ovsdb:schema-mismatch`. The list is empty before
+   * the first connection.
    * @example for (const name of client.missingFromServer) console.warn(`not in the server's schema: ${name}`);
    */
   get missingFromServer(): readonly string[] {
@@ -216,8 +220,9 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Sets the probe interval in milliseconds; see `Session.setProbeInterval`. With `readFrom`, this also sets
-   * the relays' probe interval and maximum lag.
+   * Sets the inactivity probe interval in milliseconds; see `Session.setProbeInterval`. If the `readFrom`
+   * option is set, the value also becomes the probe interval for the relays and the maximum allowed relay
+   * lag.
    * @example client.setProbeInterval(10_000);
    */
   setProbeInterval(milliseconds: number): void {
@@ -233,7 +238,9 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
     return (this.#relayReader?.client ?? this).session;
   }
 
-  /** The server that the replicas currently follow. Null without `readFrom`. */
+  /**
+   * The server that the replicas currently receive updates from. Null if the `readFrom` option is not set.
+   */
   get replicationSource(): ReplicationSource | null {
     return this.#relayReader?.relays.replicationSource ?? null;
   }
@@ -258,11 +265,11 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Reads rows once (`select`, RFC 7047 §5.2.2). Waits for a connection, and retries if it is lost before the
-   * reply.
+   * Reads rows once (`select`, RFC 7047 §5.2.2). Waits for a connection, and retries if the connection is
+   * lost before the reply arrives.
    *
    * @throws SchemaError if a condition is invalid or uses a column that the server lacks; TransactionError;
-   *   any error of `ready`.
+   * any error thrown by `ready`.
    * @example await client.select("Availability_Zone", { where: [["name", "==", "az1"]], columns: ["name"] });
    */
   async select<T extends TableName<S>>(
@@ -279,7 +286,7 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
       const select = buildSelectOperation(table, where, layout.monitored);
       const reply = await connection.request("transact", [this.database, select], remaining);
       const rows = parseSelectReply(reply, select).map((row) => layout.decode(parseRowUuid(row), row));
-      // The layout guarantees that the rows match Row<S, T>.
+      // The cast is safe because `RowLayout` decodes the rows with the columns and types of Row<S, T>.
       return rows as unknown as Row<S, T>[];
     });
   }
@@ -392,8 +399,8 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
       this.#clientSchema === null ? [] : findMissingFromServer(this.#clientSchema, schema);
     if (this.#missingFromServer.length > 0) {
       const where = `${this.session.remote}: database ${this.database} (version ${schema.version})`;
-      // This is logged at info level, because programs that support older servers would otherwise warn on
-      // every connection.
+      // Missing tables and columns are logged at info level, because programs that support older servers
+      // would otherwise log a warning on every connection.
       this.#log("info", "ovsdb_cs", `${where} is missing ${this.#missingFromServer.join(", ")}`);
       this.#diagnostics.recordSchemaMismatch(this.#missingFromServer);
     }
@@ -404,7 +411,10 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
     for (const listener of [...this.#readyListeners]) listener();
   }
 
-  /** Marks the connection as in use once every replica has its initial contents. */
+  /**
+   * Marks the connection as in use once every replica has its initial contents. When the client deliberately
+   * drops a connection that is in use, it reconnects without a backoff.
+   */
   #markInUseIfSynced(): void {
     if (this.#ready && [...this.#replicas].every(({ complete }) => complete)) this.session.inUse();
   }
@@ -434,7 +444,10 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
     return table;
   }
 
-  /** @param diagnostics receives the replicas' update counts */
+  /**
+   * Creates the interface through which replicas call this client.
+   * @param diagnostics counts the updates that the replicas apply
+   */
   #createReplicaHost(diagnostics: ClientDiagnostics): ReplicaHost {
     return {
       database: this.database,
@@ -469,7 +482,7 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
       try {
         return await request(connection, withRemainingTimeout(options, startedAt));
       } catch (error) {
-        // Drop a peer that violates the protocol. The next connection may reach another server.
+        // Disconnect from a server that violates the protocol. The next connection may reach another server.
         if (error instanceof ProtocolError) connection.close(error);
         if (!(error instanceof ConnectionError) || !connection.closed || this.session.state === "closed")
           throw error;

@@ -58,7 +58,8 @@ async function runApply(file: Manifest, options: ApplyOptions): Promise<number> 
       const edit = planZoneApply(name, zone, switches, prune);
       return { name, zone, rows, edit, joins: addsPorts(zone, rows) };
     });
-    // Apply filter-only changes first, so that they are in effect before new ports bring in routes.
+    // Apply the edits that add no router ports first, so that route filter changes take effect before new
+    // ports start to exchange routes.
     const ordered = (await Promise.all(edits)).sort((a, b) => Number(a.joins) - Number(b.joins));
     for (const { edit, rows } of ordered) steps.push(createEditStep(edit, rows));
     if (prune) {

@@ -31,7 +31,8 @@ export function readManifest(file: string): Manifest {
     verbose: true,
   }).compile<Manifest>(schema);
   if (validate(content)) return content;
-  // An "if" error only repeats the error of the branch that failed.
+  // Drop errors for the JSON Schema keyword "if", because they only repeat the error from the "then" or
+  // "else" branch.
   const errors = (validate.errors ?? []).filter(({ keyword }) => keyword !== "if");
   const messages = errors.map((error) => {
     const { instancePath, params } = error;

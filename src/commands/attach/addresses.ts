@@ -7,9 +7,10 @@ import { getReservationOwner } from "../shared/admin/attachment.ts";
 import type { AttachOptions } from "./options.ts";
 
 /**
- * Returns the router's reserved addresses, or else the next free ones.
+ * Returns the addresses that are reserved for the router on the transit switch. If there are none, returns
+ * the next free addresses.
  *
- * @throws PreconditionError if a network is full
+ * @throws PreconditionError if a network has no free address
  */
 export function chooseAddresses(context: AttachmentContext, ts: string, pool: AddressPool): string[] {
   const reserved = pool.reservedBy(getReservationOwner(context));
@@ -24,8 +25,8 @@ export function chooseAddresses(context: AttachmentContext, ts: string, pool: Ad
 }
 
 /**
- * Returns the first address of a /24 that no local or transit router uses. The search starts at
- * 169.254.100.0/24, the network of OVN's tutorial.
+ * Returns the first address of a /24 network that no logical router or transit router uses. The search starts
+ * at 169.254.100.0/24, which is the network used in OVN's tutorial.
  */
 export function findUnusedNetworkAddress({ nb, icNb }: AttachmentContext): string {
   const ports = [...nb.table("Logical_Router_Port"), ...icNb.table("Transit_Router_Port")];
@@ -38,7 +39,10 @@ export function findUnusedNetworkAddress({ nb, icNb }: AttachmentContext): strin
   throw new PreconditionError("cannot find an unused network; use --address");
 }
 
-/** Rejects invalid options that the database schemas would accept. @throws PreconditionError */
+/**
+ * Rejects `attach` options that are invalid even though the database schemas would accept them.
+ * @throws PreconditionError if an option is invalid
+ */
 export function validateAttachOptions(
   context: AttachmentContext,
   ts: string,

@@ -6,9 +6,15 @@ import { parsePrefixList } from "#core/net/prefix-list";
 import type { AttachmentContext, AttachmentOptions } from "../shared/admin/attachment.ts";
 
 export interface AttachOptions extends AttachmentOptions {
-  /** An empty list selects the current addresses, or the next free ones. */
+  /**
+   * The router port's addresses. If the list is empty, an existing port keeps its addresses and a new port
+   * gets the next free addresses.
+   */
   readonly address?: readonly string[];
-  /** An empty string selects the current MAC, or one derived from the IP address. */
+  /**
+   * The router port's MAC address. If the string is empty, an existing port keeps its MAC and a new port gets
+   * a MAC derived from its IP address.
+   */
   readonly mac?: string;
   readonly gateway?: readonly GatewayPriority[];
   /** Route filters. An empty string removes the filter. */
@@ -20,7 +26,9 @@ export interface AttachOptions extends AttachmentOptions {
   readonly wait?: boolean;
 }
 
-// Commander treats a parser result of null as no value, so `auto` and `all` parse to an empty value.
+// Parses comma-separated addresses in CIDR notation. The keyword `auto` yields an empty list instead of null,
+// because Commander treats null as a missing value. The keyword `all` of other options yields an empty value
+// for the same reason.
 
 export function parseAddresses(text: string): string[] {
   if (text === "auto") return [];
@@ -62,7 +70,10 @@ export function parseGateway(text: string, before: readonly GatewayPriority[] = 
   return [...before, { chassis, priority }];
 }
 
-/** Returns the zone's IC gateways, starting with those that are the primary gateway of the fewest ports. */
+/**
+ * Returns the zone's IC gateways, least loaded first. A gateway's load is the number of ports for which it is
+ * the primary gateway.
+ */
 export function suggestGateways({ nb, sb }: AttachmentContext): GatewayPriority[] {
   const load = new Map<string, number>();
   for (const { gateway_chassis } of nb.table("Logical_Router_Port")) {

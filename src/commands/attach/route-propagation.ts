@@ -12,7 +12,8 @@ import {
 import { EXIT_STATUS } from "../shared/output.ts";
 
 /**
- * Evaluates `attach --wait`. Returns the reason to keep waiting, or the verdicts once no route is pending.
+ * Checks whether the router's routes have propagated, for `attach --wait`. Returns the reason to keep waiting
+ * while any route is still propagating, and the final result after that.
  */
 export function checkRoutePropagation(
   fleet: FleetState,
@@ -29,7 +30,8 @@ export function checkRoutePropagation(
   const explain = ({ query: text }: RouteSummary) => explainRoute(fleet, { text, from, to: null, over });
   const pending = found.find(isPropagationPending);
   if (pending !== undefined) return formatRouteVerdict(explain(pending)).replace(/\.$/, "");
-  // Ignore routes that the zone does not advertise, such as default routes, unless there are no others.
+  // Report only the routes that the zone advertises, which excludes default routes, for example. If the zone
+  // advertises none of the routes, report all of them.
   const offered = found.filter(({ paths }) => paths.some(({ advertised }) => advertised !== null));
   const reported = offered.length > 0 ? offered : found;
   const stopped = reported.filter(({ verdict }) => verdict === "rejected");

@@ -84,7 +84,8 @@ function planRouterLink(context: AttachmentContext, tr: string, options: AttachO
   const peer = choosePeerPortName(context, tr);
   const name = options.routerPort ?? own?.name ?? `lrp-${router}-${tr}`;
   const existing = listTransitRouterPorts(context, tr).find((port) => port.name === peer);
-  // An earlier run may have been interrupted after the first step.
+  // The transit router port may exist without its peer port if an earlier run was interrupted. In that case,
+  // choose addresses in the networks of the existing port.
   const chosen =
     own !== undefined
       ? null
@@ -122,7 +123,7 @@ function planRouterLink(context: AttachmentContext, tr: string, options: AttachO
     database: "nb",
     zone,
     prerequisite: (txn) => ensureLocalTransitRouterPort(txn, tr, peer),
-    prerequisiteError: `the controller of ${zone} has not created port ${peer} yet; retry when it has`,
+    prerequisiteError: `the controller of ${zone} has not created port ${peer} yet; retry after the port is created`,
     fill: (txn) => connectRouter(txn, link),
   };
   return [createEditStep(icEdit, icNb), createEditStep(edit, nb)];
@@ -131,7 +132,7 @@ function planRouterLink(context: AttachmentContext, tr: string, options: AttachO
 const DEFAULT_GATEWAY_PRIORITY = 20;
 
 /**
- * Returns the lowest other address in the network, for the peer port.
+ * Chooses the peer port's address: the lowest address in the network of `text` that differs from `text`.
  *
  * @throws PreconditionError if the network is too small
  */

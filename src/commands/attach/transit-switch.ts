@@ -20,7 +20,7 @@ import { suggestGateways } from "./options.ts";
 export function planSwitchAttach(context: AttachmentContext, ts: string, options: AttachOptions): EditStep[] {
   const { zone, router, nb, icNb } = context;
   const { pool } = requireAddressPool(context, ts);
-  // The zone's controller creates the local logical switch.
+  // The zone's controller normally creates the logical switch that represents the transit switch.
   const prerequisite = (txn: Transaction<Schemas["nb"]>): void => ensureLocalSwitch(txn, ts);
   const txn = nb.replica.transaction();
   prerequisite(txn);

@@ -8,11 +8,14 @@ import { shellQuote } from "#core/util/printable";
 export interface ZoneDependents {
   /** The number of routes that the zone advertises. */
   readonly advertised: number;
-  /** The number of routes learned from the zone, for each other zone that was read. */
+  /**
+   * The number of routes that each other zone has learned from this zone. Zones whose databases were not read
+   * are omitted.
+   */
   readonly learned: ReadonlyMap<string, number>;
   /** Whether any zone has learned routes that are no longer advertised. */
   readonly hasStaleRoutes: boolean;
-  /** The load balancer backends in the zone, by the zone that monitors them. */
+  /** The load balancer backends located in this zone, grouped by the zone that monitors their health. */
   readonly backends: ReadonlyMap<string, readonly string[]>;
   /** The zones whose databases were not read. */
   readonly unknown: readonly string[];
@@ -54,8 +57,8 @@ export function findZoneDependents({ ic, zones }: FleetState, name: string): Zon
 }
 
 /**
- * Returns the commands, each with its zone, that update load balancers after a zone is renamed. Only backends
- * with a health check are found.
+ * Returns the commands that update load balancer backends after a zone is renamed, and the zone in which to
+ * run each command. Only backends with a health check are found.
  */
 export function listBackendRenameCommands(
   { zones }: FleetState,
@@ -71,7 +74,7 @@ export function listBackendRenameCommands(
   );
 }
 
-/** Describes each dependency. Returns [] if none was found. */
+/** Describes each resource that depends on the zone. Returns [] if there are none. */
 export function describeDependents(
   { advertised, learned, backends }: ZoneDependents,
   name: string,
@@ -79,10 +82,14 @@ export function describeDependents(
   return [
     ...(advertised > 0
       ? [
-          `it advertises ${formatCountedNoun(advertised, "route")} (withdraw with \`${shellQuote(["ovn-icctl", "az", "drain", name])}\`)`,
+          `${name} advertises ${formatCountedNoun(advertised, "route")} (withdraw with \`${shellQuote(["ovn-icctl", "az", "drain", name])}\`)`,
         ]
       : []),
-    ...[...learned].map(([zone, many]) => `${zone} has learned ${formatCountedNoun(many, "route")} from it`),
-    ...[...backends].map(([zone, list]) => `load balancers in ${zone} use its backends: ${list.join(", ")}`),
+    ...[...learned].map(
+      ([zone, many]) => `${zone} has learned ${formatCountedNoun(many, "route")} from ${name}`,
+    ),
+    ...[...backends].map(
+      ([zone, list]) => `load balancers in ${zone} use backends in ${name}: ${list.join(", ")}`,
+    ),
   ];
 }

@@ -1,5 +1,5 @@
-// The `az` subcommands that write. They change the zone's NB if its controller is expected to act, and IC-SB
-// if the controller is gone.
+// The `az` subcommands that modify a database. If the zone's controller is expected to carry out the change,
+// they write to the zone's NB. If the controller is no longer running, they write directly to IC-SB.
 
 import { OvsdbError, SchemaError } from "ovsdb-client-ts";
 import type { DatabaseEdit } from "#core/admin/index";
@@ -25,7 +25,10 @@ export interface AzOptions extends EndpointOptions, ConfirmAndApplyOptions {
   readonly force?: boolean;
 }
 
-/** Withdraws a zone's routes and waits until no zone uses them. With `undo`, advertises them again. */
+/**
+ * Withdraws a zone's routes and waits until no other zone uses them. If `undo` is true, advertises the routes
+ * again instead.
+ */
 export function drainZone(name: string, options: AzOptions, undo = false): Promise<number> {
   return withClients(options, async (clients, endpoints) => {
     const rows = await openZoneNb(clients, endpoints, name, {}, options.timeout);
@@ -50,7 +53,8 @@ export function decommissionZone(name: string, options: AzOptions): Promise<numb
     const rows = await openDatabase(clients, "icSb", endpoints.icSb, selectAllTables("icSb"), timeout);
     const isRegistered = rows.table("Availability_Zone").index(["name"]).get(name) !== undefined;
     const fleet = await readFleet(options, process.env);
-    // An interrupted run may have removed the zone already, or the name may be a typo.
+    // Only warn about an unknown zone. The name may be a typo, but an interrupted run may also have removed
+    // the zone already.
     if (!isRegistered && !fleet.zones.has(name))
       writeEscaped(
         2,
@@ -64,7 +68,8 @@ export function decommissionZone(name: string, options: AzOptions): Promise<numb
       const message = `${name}: ${blocker}`;
       const hint = force ? "" : `\n${FORCE_HINT}`;
       if (blocker !== null && !dryRun && !force) throw new CommandError(message + hint);
-      // The plan itself does not show what other zones lose.
+      // Print the warning even with --force or --dry-run, because the plan does not show how the removal
+      // affects other zones.
       if (blocker !== null) writeEscaped(2, `ovn-icctl az decommission: ${toPrintable(message)}${hint}\n`);
     }
     const edit: DatabaseEdit<"icSb"> = {
@@ -91,7 +96,8 @@ const ROUTES_WITHDRAWN = converged("Routes withdrawn from all zones.");
 const CONTROLLER_PING_TIMEOUT_SECONDS = 10;
 
 /**
- * Returns why the zone's controller may still be running and recreate deleted rows, or null if it is stopped.
+ * Checks that the zone's controller is stopped, because a running controller would recreate deleted rows.
+ * Returns null if the controller is stopped, or else the reason why it may still be running.
  */
 async function checkControllerStopped(
   name: string,
@@ -124,7 +130,7 @@ export function renameZone(name: string, next: string, options: AzOptions): Prom
     ]);
     const [now] = [...rows.table("NB_Global")].map((row) => row.name);
     if (now !== name && now !== next)
-      throw new CommandError(`the zone is named "${now}", not "${name}" or "${next}"`);
+      throw new CommandError(`the zone's NB_Global.name is "${now}"; expected "${name}" or "${next}"`);
     const zones = icSb.table("Availability_Zone");
     const edit: DatabaseEdit<"nb"> = {
       database: "nb",
@@ -155,7 +161,8 @@ export function adoptZone(former: string, name: string, options: AzOptions): Pro
       throw new CommandError("the old and new names are the same\nhint: ovn-icctl az list");
     const rows = await openDatabase(clients, "icSb", endpoints.icSb, selectAllTables("icSb"), timeout);
     const isRegistered = rows.table("Availability_Zone").index(["name"]).get(former) !== undefined;
-    // Another active zone may be using the old name.
+    // Check that no controller is running under the old name, because another active zone may be using that
+    // name.
     const blocker =
       isRegistered && !force ? await checkControllerStopped(former, clients, endpoints, timeout) : null;
     if (blocker !== null && !dryRun) throw new CommandError(`${former}: ${blocker}\n${FORCE_HINT}`);

@@ -77,7 +77,8 @@ export async function checkSafeToRemove(name: string, options: AzOptions): Promi
     print(`${palette.wrap(style(toPrintable(verdict)))}\n`);
     for (const reason of reasons) print(`  ${palette.wrap(toPrintable(reason), 2)}\n`);
   }
-  // A script must not remove the zone based on incomplete data.
+  // Exit with a nonzero status if some zones could not be read, so that a script does not remove the zone
+  // based on incomplete data.
   const status = unknown.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.unknown;
   return reportUnreadableZones(
     "az safe-to-remove",

@@ -10,7 +10,9 @@ import type { EndpointOptions, FleetEndpoints } from "../shared/databases/endpoi
 import { addEndpointOptions, resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
 import { print, runSubcommand } from "../shared/output.ts";
 
-/** Prints names as soon as they are read, so that a slow server does not delay the others. */
+/**
+ * Prints names as soon as they are read, so that a slow server does not delay the names from other servers.
+ */
 type EmitNames = (names: Iterable<string>) => void;
 
 const NAME_SOURCES: Readonly<
@@ -29,7 +31,8 @@ const NAME_SOURCES: Readonly<
 export function completionNamesCommand(): Command {
   const command = new Command("completion-names")
     .argument("<KINDS>")
-    // The arguments are an incomplete command line, of which only the connection options matter.
+    // The arguments come from a partially typed command line. Ignore everything in it except the connection
+    // options.
     .allowUnknownOption()
     .allowExcessArguments()
     .helpOption(false);

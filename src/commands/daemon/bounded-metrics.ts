@@ -3,7 +3,10 @@ import type { Registry } from "prom-client";
 import { Counter, Gauge } from "prom-client";
 import { toPrintable } from "#core/util/printable";
 
-/** Limits cardinality, because any client of the IC databases can create zones and switches. */
+/**
+ * Maximum number of time series per metric. The limit is needed because any client of the IC databases can
+ * create any number of zones and switches.
+ */
 const MAX_SERIES_PER_METRIC = 1000;
 
 /**
@@ -52,7 +55,7 @@ export class BoundedMetrics<Name extends string> {
     });
   }
 
-  /** Keeps the samples with the highest values if there are too many. */
+  /** Limits a metric to MAX_SERIES_PER_METRIC samples, keeping the samples with the highest values. */
   #limitSamples<L extends string>(name: Name, values: Samples<L>): Samples<L> {
     const all = [...values];
     if (all.length > MAX_SERIES_PER_METRIC) all.sort(([, a], [, b]) => b - a);

@@ -61,8 +61,8 @@ async function startDaemon(settings: DaemonSettings, environment: Environment): 
 }
 
 /**
- * Creates the logger. `-v` and `--log-file` apply in command-line order, so only an earlier `-v` can suppress
- * the "opened log file" message.
+ * Creates the logger. `-v` and `--log-file` are applied in command-line order, so a `-v` option can suppress
+ * the "opened log file" message only if it precedes `--log-file`.
  *
  * @throws DaemonError with an empty message if the error was already logged.
  */

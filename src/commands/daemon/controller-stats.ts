@@ -1,9 +1,10 @@
 /**
  * Controller statistics for the control socket and metrics.
  *
- * Each reconciler is reported as a stage. After a full pass is requested, the first iteration in which a
- * stage plans work items counts as a recompute of that stage. All other iterations count as incremental. If a
- * stage is still waiting for rows from the server, its recompute is counted in a later iteration.
+ * The statistics refer to each reconciler as a stage. Each run of a stage counts as either a recompute or an
+ * incremental run. A recompute is the first iteration in which the stage plans work items after a full
+ * reconciliation pass was requested. All other runs are incremental. If a stage is still waiting for rows
+ * from the server, its recompute is counted in a later iteration.
  */
 
 import type { Controller, ControllerOptions } from "#core/controller/index";
@@ -21,7 +22,10 @@ export interface ReconcilerStats {
 
 export type TransactionCounts = Record<CommitOutcome["status"], number>;
 
-/** Receives the duration of a stage in one iteration, and whether it was part of a full pass. */
+/**
+ * Receives the time that a reconciler took in one iteration, and whether that iteration was part of a full
+ * reconciliation pass.
+ */
 export type IterationListener = (stage: ReconcilerStats, milliseconds: number, full: boolean) => void;
 
 export class ControllerStats implements PlanObserver {
@@ -39,7 +43,7 @@ export class ControllerStats implements PlanObserver {
   readonly #listeners: IterationListener[] = [];
   #startedAt = 0;
   #fullPassCount = 0;
-  /** Stages that have not run since the last full pass was requested. */
+  /** The reconcilers that have not run since the last full reconciliation pass was requested. */
   #pendingRecompute = new Set<ReconcilerStats>();
 
   constructor(reconcilers: readonly Reconciler[]) {

@@ -51,7 +51,8 @@ export function createLoggingCallbacks(
   const problems = new LogRateLimiter(...WARNING_RATE_LIMIT);
   const client = new LogRateLimiter(...WARNING_RATE_LIMIT);
   const logClientMessage = (level: keyof typeof LEVELS, module: string, text: string) => {
-    // The client already backs off and suppresses repeated connection messages.
+    // Connection messages need no rate limit here, because the OVSDB client already backs off and suppresses
+    // repeated messages.
     if (module === "reconnect") log.write(LEVELS[level], module, toPrintable(text));
     // The user must enable protocol traces explicitly, so they are neither rate limited nor truncated.
     else if (module === "jsonrpc") log.write(LEVELS[level], module, text);
@@ -101,7 +102,10 @@ function logCommit(log: Logger, controller: Controller, { database, parts }: Pla
   if (registers) log.info("ovn_ic", `Register AZ ${zone} to interconnection DB.`);
   if (!controller.status.locked && parts[0]?.item.reconciler === CONTROLLER_RULES.failover?.moves) {
     const moves = toPrintable(operations.map(({ why }) => why).join("; "));
-    log.warn("ovn_ic", `active instance did not write a gateway move; this standby wrote it: ${moves}`);
+    log.warn(
+      "ovn_ic",
+      `the standby controller recorded a gateway failover because the active controller did not: ${moves}`,
+    );
   }
   log.debug(
     "ovn_ic",

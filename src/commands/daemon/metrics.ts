@@ -17,7 +17,7 @@ export interface MetricsContext {
   readonly findings: FindingTracker;
 }
 
-/** Same values as in the metrics of other OVN daemons. */
+/** The numeric value of each controller state. The metrics of other OVN daemons use the same values. */
 const STATE_VALUES = { standby: 0, active: 1, paused: 2 } as const;
 
 /** Responses are cached because collecting the metrics iterates over all routes. */
@@ -27,7 +27,7 @@ const DURATION_BUCKETS_SECONDS = [0.0001, 0.0005, 0.001, 0.005, 0.01, 0.05, 0.1,
 
 /** Metric names and help texts. Also used to generate the manual page. */
 export const METRICS = {
-  ovn_ic_status: "State of this instance: standby (0), active (1) or paused (2).",
+  ovn_ic_status: "State of this controller: standby (0), active (1) or paused (2).",
   ovn_ic_nb_connection_status: "Whether the NB database is connected (1) or not (0).",
   ovn_ic_sb_connection_status: "Whether the SB database is connected (1) or not (0).",
   ovn_ic_ic_nb_connection_status: "Whether the IC-NB database is connected (1) or not (0).",

@@ -86,7 +86,7 @@ export const DAEMON_OPTIONS: readonly DaemonOption[] = [
   option("syslog-target", "required", (settings, value) => (settings.syslogTarget = value)),
   ...TLS_OPTIONS.map((spec) => ({
     ...spec,
-    // OVN's ovn-ic lacks this option, unlike other OVN programs.
+    // OVN's ovn-ic does not accept --bootstrap-ca-cert, although other OVN programs do.
     ...(spec.name === "bootstrap-ca-cert" ? { isExtension: true } : {}),
     apply: ({ tls }: DaemonSettings, value: string) => setTlsOption(tls, spec, value),
   })),

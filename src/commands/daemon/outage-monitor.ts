@@ -29,7 +29,7 @@ export class OutageMonitor {
   readonly #listener: OutageListener;
   readonly #outages = new Map<DatabaseName, Outage>();
 
-  /** Construct the monitor immediately before starting the connections. */
+  /** Creates the monitor. Call this immediately before starting the database connections. */
   constructor(connections: DatabaseConnections, listener: OutageListener) {
     this.#connections = connections;
     this.#listener = listener;
@@ -42,7 +42,7 @@ export class OutageMonitor {
     }
   }
 
-  /** Descriptions of the reported outages, each with its cause. */
+  /** A description of each ongoing outage that has been logged, including its cause. */
   get current(): string[] {
     return DATABASE_NAMES.flatMap((name) =>
       (this.#outages.get(name)?.warningCount ?? 0) > 0

@@ -1,4 +1,7 @@
-/** Counts the candidates that reconcilers currently reject, by reason. */
+/**
+ * Counts the candidates, such as routes, that the reconcilers currently reject. The counts are grouped by
+ * rejection reason.
+ */
 
 import type { ControllerOptions } from "#core/controller/index";
 import type { PlanObserver, WorkItem } from "#core/reconcile/index";

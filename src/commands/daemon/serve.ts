@@ -53,7 +53,8 @@ export async function runControllerDaemon(
   closeInspector();
   // Read the token before dropping privileges, because the token file may be readable only by root.
   const webServer = await createWebServerProcess(settings, () => context.controller.status.zone);
-  // The install directory may be unreadable after --user takes effect.
+  // Load the metrics module now, because the installation directory may be unreadable after the daemon
+  // switches to the user given with --user.
   if (settings.metricsListen !== null) await importMetrics();
   if (settings.user !== null) dropPrivileges(settings.user, log);
   validateConnectionSettings(settings);
@@ -104,7 +105,10 @@ export async function runControllerDaemon(
   }
 }
 
-/** Creates all control socket commands. `close` stops sampling the coverage counters. */
+/**
+ * Creates all control socket commands. The returned `close` function stops the periodic sampling of the
+ * coverage counters.
+ */
 export function createUnixctlCommands(
   context: UnixctlContext,
   exit: () => void,
@@ -236,7 +240,7 @@ async function createDaemonPidfile(
 function handleSignals(exit: () => void, log: Logger): void {
   for (const signal of ["SIGTERM", "SIGINT"] as const) process.on(signal, exit);
   process.on("SIGHUP", () => log.reopenFile());
-  // SIGUSR1 is already ignored by the entry point.
+  // Ignore SIGUSR2. The program's entry point already ignores SIGUSR1.
   process.on("SIGUSR2", () => undefined);
   process.on("uncaughtException", (error) => {
     log.write("EMER", "ovn_ic", `internal error: ${error.stack ?? error.message}`);
@@ -250,7 +254,7 @@ function setProcessName(): void {
   try {
     writeFileSync("/proc/self/comm", PROGRAM_NAME);
   } catch {
-    // The name can be set only on Linux.
+    // Ignore the error, because the process name can be set only on Linux.
   }
 }
 

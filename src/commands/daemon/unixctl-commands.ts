@@ -69,7 +69,7 @@ export function createControllerCommands(context: UnixctlContext): UnixctlComman
   ];
 }
 
-/** Returns the instance's state. As in OVN's ovn-ic, holding the zone lock makes an instance active. */
+/** Returns the controller's state. As in OVN's ovn-ic, a controller is active if it holds the zone lock. */
 export function describeState(controller: Controller): "active" | "standby" | "paused" {
   if (controller.paused) return "paused";
   return controller.status.locked ? "active" : "standby";
@@ -106,7 +106,7 @@ function showMemory({ status }: Controller): string {
   return `rss-kB:${Math.round(rss / 1024)} heap-kB:${Math.round(heapUsed / 1024)} items:${status.queueLength}`;
 }
 
-/** A stage is logged if it takes this long in one iteration. */
+/** By default, a message is logged when a reconciler takes at least this long in one iteration. */
 const DEFAULT_COMPUTE_LOG_THRESHOLD_MS = 500;
 
 function createIncEngineCommands({ controller, stats, log }: UnixctlContext): UnixctlCommand[] {
@@ -145,7 +145,7 @@ function createIncEngineCommands({ controller, stats, log }: UnixctlContext): Un
         return "";
       },
     },
-    // Accepts and ignores an argument, as OVN's ovn-ic does.
+    // This command accepts an argument and ignores it, as in OVN's ovn-ic.
     {
       name: "inc-engine/list-stopwatches",
       usage: "",
@@ -205,8 +205,9 @@ export function createCoverageCounters({ controller, stats }: UnixctlContext): C
 const LOCK_REPLY_TIMEOUT_MS = 3000;
 
 /**
- * Waits for the first reply to the lock request, or for the connection to fail. Never rejects. OVN's daemon
- * connects before it serves `status`, so scripts expect the lock state to be known right after startup.
+ * Waits until the server first replies to the lock request or the connection fails. Never rejects. Scripts
+ * expect `status` to report the lock state right after startup, because OVN's ovn-ic connects to the database
+ * before it answers that command.
  */
 async function waitForInitialLockReply(session: Session): Promise<void> {
   const failed = new AbortController();
@@ -214,7 +215,8 @@ async function waitForInitialLockReply(session: Session): Promise<void> {
     if (session.lastError !== null) failed.abort(session.lastError);
   });
   try {
-    // Lock requests are sent on connection, so their replies precede the echo reply.
+    // Lock requests are sent as soon as the connection is established, so the server answers them before it
+    // answers this echo request.
     await session.request("echo", [], { wait: true, timeout: LOCK_REPLY_TIMEOUT_MS, signal: failed.signal });
   } catch {
     // `status` reports the current state even if the server did not reply.

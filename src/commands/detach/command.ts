@@ -24,7 +24,7 @@ export function detachCommand(): Command {
   const command = new Command("detach")
     .argument("<[ZONE/]ROUTER>", "Logical router, or a logical switch if TS is a transit router")
     .argument("<TS>", "Transit switch or transit router")
-    .option("--router-port <NAME>", "Transit router port name, if it differs from the default of attach");
+    .option("--router-port <NAME>", "Transit router port name, if attach was run with --router-port");
   return addEndpointOptions(addWriteOptions(command)).action(
     (router: string, ts: string, options: AttachmentOptions) =>
       runSubcommand("detach", () => detachRouter(router, ts, options)),

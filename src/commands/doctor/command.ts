@@ -107,7 +107,8 @@ async function fix(options: Options, before: MutedReport): Promise<MutedReport> 
   const endpoints = resolveFleetEndpoints(options, process.env);
   const wanted = before.diagnosis.problems.filter(isFixable);
   if (wanted.length === 0 || !(await confirmFixes(wanted, options.yes === true))) return before;
-  // The databases may have changed during the prompt. Fix only findings that are still exactly as shown.
+  // The databases may have changed while the prompt was waiting for input. Repeat the checks, and fix only
+  // the problems that are still exactly as they were shown to the user.
   const now = await diagnose(options);
   const same = wanted.filter((problem) =>
     now.diagnosis.problems.some((one) => JSON.stringify(one) === JSON.stringify(problem)),

@@ -35,7 +35,7 @@ export function runFixCommands({ fix }: DoctorProblem, endpoints: FleetEndpoints
     writeEscaped(1, `$ ${shellQuote(argv)}\n`);
     const [program = "", ...words] = argv;
     const { tls, environment } = buildConnectionSettings(endpoints, zone, program);
-    // Do not search PATH, where `ovn-ic` may be OVN's daemon.
+    // Do not look up this program in PATH, because the `ovn-ic` found there may be OVN's own daemon.
     const { file, args, options } =
       program === "ovn-ic" || program === "ovn-icctl"
         ? selfExecCommand([...words, ...tls])

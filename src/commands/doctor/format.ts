@@ -6,7 +6,7 @@ import { shellQuote, toPrintable } from "#core/util/printable";
 import type { TerminalPalette, TextStyle } from "../shared/colours.ts";
 import { formatFix } from "../shared/format/shell-command.ts";
 
-/** Problems shown for each check without `--verbose`. */
+/** Maximum number of problems shown for each check, unless `--verbose` is given. */
 const MAX_PROBLEMS_PER_CHECK = 10;
 
 /** Formats the verdict, the problems grouped by check, the skipped checks and the next step. */
@@ -77,7 +77,7 @@ function formatProblems(
   return [`${label} ${palette.heading(`${first.code} ${first.name}`)}`, ...lines].join("\n");
 }
 
-/** Prefixes the zone, unless the text already names it. */
+/** Returns a problem's text prefixed with the zone name, unless the text already contains that name. */
 function formatProblemText({ zone, text }: DoctorProblem): string {
   const isNamed = zone === null || text.split(/[\s,:;()]+/).includes(zone);
   return toPrintable(isNamed ? text : `${zone}: ${text}`);
@@ -88,7 +88,8 @@ function formatCheckSummary(
   palette: TerminalPalette,
   verbose: boolean,
 ): string {
-  // Checks that the OVN release does not support are skipped on every run. The headline counts them.
+  // Without --verbose, do not list the checks that were skipped because the OVN release does not support
+  // them, since they are skipped on every run. The summary line still counts them.
   const shown = skipped.filter(
     (group) => verbose || group.failed || group.zone !== null || group.checks.length === checks.length,
   );
@@ -108,7 +109,8 @@ function formatMute({ mute: { code, row, until, problems: before }, state, probl
     const argv = ["ovn-icctl", "doctor", "unmute", row === null ? code : `${code}=${row}`];
     return `${name} is muted but no longer occurs. Remove the mute: ${shellQuote(argv)}`;
   }
-  if (state === "ended") return `${name} is no longer muted: its count rose from ${before} to ${problems}.`;
+  if (state === "ended")
+    return `${name} is no longer muted: the number of problems rose from ${before} to ${problems}.`;
   return `${name}: ${formatCountedNoun(problems, "problem")} muted${until === null ? "" : ` until ${until}`}.`;
 }
 

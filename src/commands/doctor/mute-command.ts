@@ -21,14 +21,15 @@ interface MuteOptions extends FleetOptions {
 
 export function muteCommands(): readonly Command[] {
   const mute = new Command("mute")
-    .description("Hide a check's findings until their number increases")
+    .description("Hide a check's findings until it reports more problems")
     .argument("<CHECK[=ROW]>", "Check code or name, optionally with a row's name or UUID", parseMuteTarget)
     .option("--for <DURATION>", "Expire the mute after this time, e.g. 30m, 2h or 7d", parseDurationMs);
   const unmute = new Command("unmute")
     .description("Show muted findings again")
-    .argument("<CHECK[=ROW]>", "The argument that was given to mute", parseMuteTarget)
+    .argument("<CHECK[=ROW]>", "Check to unmute, exactly as it was passed to `doctor mute`", parseMuteTarget)
     .option("--config <FILE>", "Config file; mutes are stored in the same directory");
-  // Commander assigns the options that `doctor` also has, such as --config, to the parent command.
+  // Use `optsWithGlobals`, because Commander stores an option on the parent command if `doctor` also defines
+  // that option (for example, --config).
   return [
     addFleetOptions(mute).action((target: MuteTarget) =>
       runSubcommand("doctor mute", () => muteProblem(target, mute.optsWithGlobals<MuteOptions>())),
@@ -51,7 +52,7 @@ async function muteProblem({ check, row }: MuteTarget, options: MuteOptions): Pr
   const until = options.for === undefined ? null : new Date(Date.now() + options.for).toISOString();
   const mute: Mute = { code: check.code, row, until, problems: about };
   writeMuteFile(file, [...others, mute]);
-  const end = until === null ? "until more appear" : `until ${until} or until more appear`;
+  const end = until === null ? "until the count increases" : `until ${until} or until the count increases`;
   writeEscaped(1, `${check.code} ${check.name}: ${formatCountedNoun(about, "problem")} muted ${end}\n`);
   return EXIT_STATUS.ok;
 }

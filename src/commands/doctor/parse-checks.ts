@@ -1,11 +1,13 @@
-// Parses check selectors: a code, a name or a group.
+// Parses the arguments that select `doctor` checks. Each selector is a check code, a check name or a group
+// name.
 
 import type { DoctorCheck } from "#core/doctor/index";
 import { CHECK_GROUPS, DOCTOR_CHECKS, getCheckGroup } from "#core/doctor/index";
 import { CommandError } from "../shared/index.ts";
 
 /**
- * Parses comma-separated selectors and adds their checks to those of earlier options.
+ * Parses comma-separated check selectors. Returns the matching checks together with `before`, which holds the
+ * checks from earlier uses of the option.
  *
  * @throws CommandError if a selector matches no check
  */
@@ -23,7 +25,10 @@ export function parseChecks(text: string, before: readonly DoctorCheck[] = []): 
   return DOCTOR_CHECKS.filter((check) => before.includes(check) || named.includes(check));
 }
 
-/** Parses a selector for a single check. @throws CommandError if it matches none or several */
+/**
+ * Parses a selector that must identify exactly one check.
+ * @throws CommandError if the selector matches no check or several checks
+ */
 export function parseCheck(text: string): DoctorCheck {
   const [check, ...others] = parseChecks(text);
   if (check !== undefined && others.length === 0) return check;

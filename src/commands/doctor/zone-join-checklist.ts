@@ -19,7 +19,8 @@ export async function runJoinChecklist(
 ): Promise<number> {
   const fleet = await readFleet(options, process.env);
   const nameless = fleet.zones.get(UNNAMED_ZONE);
-  // A new zone has no name yet. Setting it is the first step.
+  // Fall back to the unnamed zone, because a new zone has no name until the first step of the checklist is
+  // done.
   const zone = fleet.zones.get(name) ?? (nameless === undefined ? undefined : { ...nameless, name });
   if (zone?.dumps == null)
     throw new CommandError(
@@ -36,7 +37,9 @@ export async function runJoinChecklist(
       ? palette.warning(`Cannot determine the remaining steps for zone ${shown}.`)
       : left === 0
         ? palette.healthy(`Zone ${shown} is fully configured.`)
-        : palette.warning(`Zone ${shown} needs ${formatCountedNoun(left, "more step")}, in this order.`);
+        : palette.warning(
+            `Zone ${shown} needs ${formatCountedNoun(left, "more step")}. Follow the order below.`,
+          );
     const styles = { done: palette.healthy, todo: palette.warning, unknown: palette.dim };
     const lines = steps.flatMap(({ state, text, fix }) => [
       `${styles[state](STEP_LABELS[state])}  ${palette.wrap(toPrintable(text), 6)}`,

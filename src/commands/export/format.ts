@@ -1,4 +1,4 @@
-// A separate module, so that the YAML library is loaded on demand.
+// Formats a manifest as YAML. This is a separate module so that the YAML library is loaded only when needed.
 
 import { stringify } from "yaml";
 

@@ -70,7 +70,8 @@ async function withIcDatabases(
 function reserveAddresses(name: string, options: IpamOptions): Promise<number> {
   return withIcDatabases(options, async (ic) => {
     let addresses: string[] = [];
-    // A unique default owner keeps concurrent callers from sharing a reservation.
+    // Generate a unique default owner name, so that concurrent invocations do not receive the same
+    // reservation.
     const owner = options.owner ?? `${new Date().toISOString()} ${randomUUID().slice(0, 8)}`;
     const fill: DatabaseEdit<"icNb">["fill"] = (transaction) => {
       const { ts, pool } = requireAddressPool(ic, name);
@@ -112,7 +113,7 @@ function listAllocations(name: string, options: IpamOptions): Promise<number> {
     const networks = pool.networks.map(formatPrefix);
     const allocations = [...pool.allocations].sort((a, b) => {
       const [left, right] = [parsePrefix(a.address), parsePrefix(b.address)];
-      // Invalid addresses, which come from manual edits, sort last.
+      // Sort invalid addresses last. They can result from manual edits of the database.
       return left && right ? compareAddresses(left, right) : Number(left === null) - Number(right === null);
     });
     if (options.json === true) printJson("ipam list", { transitSwitch: name, networks, allocations });

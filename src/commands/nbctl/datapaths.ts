@@ -44,7 +44,10 @@ function createDeleteHandler(kind: DatapathKind): CommandHandler {
   };
 }
 
-/** Lists nothing if the server's schema lacks the table. */
+/**
+ * Creates the handler for `ts-list` or `tr-list`. The handler prints nothing if the server's schema lacks the
+ * table.
+ */
 function createListHandler(kind: DatapathKind): CommandHandler {
   const table = TABLES[kind];
   return {

@@ -8,7 +8,7 @@ import { findTable } from "../ctl/lookup/index.ts";
 import { CommandError } from "../shared/index.ts";
 
 interface Filter {
-  /** null applies the filter to all tables. */
+  /** The table that the filter applies to, or null for all tables. */
   readonly table: string | null;
   readonly texts: readonly string[];
 }

@@ -111,7 +111,8 @@ function checkDuplicateAddresses(context: CommandContext, port: AnyRow, addresse
   const transitSwitch = findParentSwitch(context, port);
   if (transitSwitch === undefined) return;
   const wanted = extractIpAddresses(addresses);
-  // Retry if a port or an address is added concurrently.
+  // Verify the rows that were checked, so that the transaction is retried if another client adds a port or an
+  // address.
   if (wanted.size > 0) context.txn.verify(SWITCH, transitSwitch._uuid, ["ports"]);
   for (const uuid of getPortUuids(transitSwitch)) {
     const other = uuid === port._uuid ? undefined : context.txn.get(PORT, String(uuid));

@@ -40,7 +40,10 @@ See ovn-ic-config(5) for the file format.
 `;
 }
 
-/** Appends the examples and the references to a subcommand's help. `path` is e.g. `az drain`. */
+/**
+ * Appends the examples and the references to a subcommand's help. `path` is the full name of the subcommand,
+ * such as `az drain`.
+ */
 export function addHelpFooter(command: Command, path: string): void {
   const examples = (EXAMPLES[path] ?? []).map((example) => `  ovn-icctl ${example}\n`).join("");
   const connects = command.options.some(({ long }) => long === "--ic-nb-db");

@@ -9,7 +9,10 @@ import { IS_STANDALONE_EXECUTABLE } from "#platform/self-exec";
 import { formatOvnIcVersion } from "../shared/version.ts";
 import { findSubcommand } from "./subcommands.ts";
 
-/** Rewrites `help sync` to `sync --help`. An unknown name is kept, so that it is reported. */
+/**
+ * Rewrites `help sync` to `sync --help`. If the subcommand is unknown, the arguments are returned unchanged
+ * so that the parser reports the error.
+ */
 function rewriteHelpArguments(words: readonly string[]): readonly string[] {
   const [topic = "help"] = words;
   if (topic === "help") return ["--help"];
@@ -22,7 +25,8 @@ async function runDaemon(words: readonly string[]): Promise<never> {
 }
 
 async function main(program: string, argv: readonly string[]): Promise<void> {
-  // Undocumented: a sandbox starts its controllers by re-executing this program, under either name.
+  // The undocumented `daemon` argument runs the daemon whether the program was invoked as `ovn-ic` or as
+  // `ovn-icctl`. The sandbox uses it to start its controllers.
   if (argv[0] === "daemon") return runDaemon(argv.slice(1));
   if (argv.join(" ") === "help connection") {
     writeStdio(1, (await import("./help.ts")).formatConnectionHelp());

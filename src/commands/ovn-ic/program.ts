@@ -3,18 +3,24 @@ import { addHelpFooter, formatMainHelp } from "./help.ts";
 import type { Subcommand } from "./subcommands.ts";
 import { loadCommand, SUBCOMMANDS } from "./subcommands.ts";
 
-/** Builds the `ovn-icctl` parser for one subcommand. Without one, it only prints help and usage errors. */
+/**
+ * Builds the `ovn-icctl` parser for one subcommand. If `subcommand` is undefined, the parser only prints help
+ * and usage errors.
+ */
 export async function createProgram(subcommand: Subcommand | undefined): Promise<Command> {
   const program = new Command("ovn-icctl").configureHelp({ formatHelp: formatMainHelp });
   configureErrors(program, "ovn-icctl");
   const command = subcommand && (await loadCommand(subcommand));
   if (command !== undefined) return program.addCommand(configureSubcommand(command, command.name()));
-  // Commander needs the names for its "Did you mean" suggestions.
+  // Register the names of all subcommands, because Commander needs them for its "Did you mean" suggestions.
   for (const name of Object.keys(SUBCOMMANDS)) program.command(name);
   return program;
 }
 
-/** Configures a command and its descendants, which inherit no settings. `path` is e.g. `az drain`. */
+/**
+ * Configures help and error output for a command and, recursively, for its subcommands, because they do not
+ * inherit these settings. `path` is the full name of the command, such as `az drain`.
+ */
 function configureSubcommand(command: Command, path: string): Command {
   for (const child of command.commands) configureSubcommand(child, `${path} ${child.name()}`);
   configureErrors(command, `ovn-icctl ${path}`);

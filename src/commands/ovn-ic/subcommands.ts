@@ -3,7 +3,7 @@ import type { Command } from "commander";
 import type { Program } from "../ctl/command/index.ts";
 
 export interface Subcommand {
-  /** One line for help and manual pages. */
+  /** A one-line description for `--help` and the manual pages. */
   readonly description: string;
   /** Loads a subcommand that commander parses. */
   readonly load?: () => Promise<Command>;
@@ -130,7 +130,7 @@ export function findSubcommand(name: string | undefined): Subcommand | undefined
   return Object.hasOwn(all, name) ? all[name] : undefined;
 }
 
-/** Loads a commander subcommand, with the registry's description. */
+/** Loads a subcommand that is parsed by Commander, and sets its description from the subcommand registry. */
 export async function loadCommand({ description, load }: Subcommand): Promise<Command | undefined> {
   const command = await load?.();
   return command?.description(description);

@@ -64,7 +64,8 @@ async function runRouteExplain(text: string, options: ExplainOptions): Promise<n
   const { source = null, to = null } = options;
   for (const location of [source, to]) if (location !== null) requireKnownLocation(fleet, location);
   const found: RouteExplanation = explainRoute(fleet, { text, from: source, to }, knownPrefixes);
-  // Rows can contain invalid prefixes. Explain those too, and fail only if no row matches.
+  // A database row can contain an invalid prefix, and the user may ask about it. Therefore reject an invalid
+  // prefix only if no row contains it.
   if (found.paths.length === 0 && parsePrefix(text) === null)
     throw new CommandError(`${toPrintable(text)} is not a valid prefix or IP address`);
   if (options.json === true) printJson("route explain", found);
@@ -82,7 +83,7 @@ async function runRouteExplain(text: string, options: ExplainOptions): Promise<n
   );
 }
 
-/** @throws CommandError if the databases that could be read show that the zone or router does not exist */
+/** @throws CommandError if the zone or router is known not to exist, judging by the readable databases */
 function requireKnownLocation(fleet: FleetState, { zone, router }: RouterSelector): void {
   if (fleet.isAvailable("icSb")) requireKnownNames("zone", [zone], fleet.zones.keys());
   const view = fleet.zones.get(zone)?.view ?? null;

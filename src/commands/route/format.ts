@@ -123,7 +123,10 @@ const RULE_STATE_LABELS: Readonly<Record<RuleResult["state"], string>> = {
   "not-reached": "not reached",
 };
 
-/** @param first the first rule that rejects the route, in `results` or earlier on the path */
+/**
+ * @param first the first rule that rejects the route. It may be in `results` or at an earlier step of the
+ * route's path.
+ */
 function formatRuleRows(
   results: readonly RuleResult[],
   first: FailedRule | undefined,

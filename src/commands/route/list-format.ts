@@ -13,9 +13,10 @@ function parseNetwork(text: string): Prefix | null {
 }
 
 /**
- * Sorts routes by network: IPv4, IPv6, then invalid prefixes. The instances of a network keep their order.
+ * Sorts routes by network: IPv4 first, then IPv6, then invalid prefixes. Routes to the same network keep
+ * their relative order.
  *
- * @param within if given, selects the routes inside these prefixes
+ * @param within if given, only the routes inside these prefixes are returned
  */
 export function sortRoutes(routes: readonly ListedRoute[], within?: readonly Prefix[]): ListedRoute[] {
   return routes
@@ -32,8 +33,9 @@ export function sortRoutes(routes: readonly ListedRoute[], within?: readonly Pre
 }
 
 /**
- * Formats a summary and a table. A route is a network from one zone. It has an instance, and a table row,
- * for each router and transit switch that advertises, learns or filters it.
+ * Formats a summary and a table of routes. The summary counts each combination of network and originating
+ * zone as one route. The table has a row for each router and transit switch that advertises, learns or
+ * filters a route.
  */
 export function formatRouteList(instances: readonly ListedRoute[], palette: TerminalPalette): string {
   if (instances.length === 0) return "No routes found.\n";

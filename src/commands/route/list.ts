@@ -71,7 +71,8 @@ async function runRouteList(options: RouteListOptions): Promise<number> {
   else {
     const palette = await selectPalette(process.stdout, process.env);
     print(formatRouteList(routes, palette));
-    // Healthy deployments filter routes too, so the hint only appears on request.
+    // Suggest `route explain` only if the user selected routes by state, because filtered routes are normal
+    // in a healthy deployment.
     if (firstFiltered !== undefined && state !== undefined) {
       const next = shellQuote(["ovn-icctl", "route", "explain", firstFiltered.prefix]);
       print(`\n${palette.heading(`Next: ${next}`)}\n`);
@@ -84,7 +85,7 @@ async function runRouteList(options: RouteListOptions): Promise<number> {
     writeEscaped(2, `ovn-icctl route list: ${formatTruncatedNames(zoneNames)}: ${toPrintable(reason)}\n`);
   }
   if (!fleet.isAvailable("icSb") || !fleet.isAvailable("icNb")) return EXIT_STATUS.unknown;
-  // Most routes are filtered on purpose.
+  // A filtered route has only "info" severity, because most routes are filtered on purpose.
   return firstFiltered !== undefined && meetsFailThreshold("info", options.failOn)
     ? EXIT_STATUS.findings
     : listUnreadableZoneDatabases(fleet.dumps).length > 0

@@ -24,7 +24,7 @@ import { getSignalNumber, TerminationSignals } from "../shared/termination-signa
 import { createExampleTopology, MAX_EXAMPLE_ZONES } from "./example-topology.ts";
 
 interface ControllerChoice {
-  /** Undefined selects every zone that has no choice of its own. */
+  /** The zone that this choice applies to. If undefined, the choice is the default for all zones. */
   readonly az: string | undefined;
   readonly kind: ControllerKind | "none";
 }
@@ -61,7 +61,7 @@ export function sandboxCommand(): Command {
     .option("--zone <ZONES>", "Zones to create; repeatable, comma-separated (default: az1,az2)", collectNames)
     .option(
       "--controller <[AZ=]none|c|builtin>",
-      "Controller for all zones or for one: OVN's ovn-ic (c) or this package's (builtin); repeatable (default: none)",
+      "Controller to run in every zone, or only in AZ: c is OVN's ovn-ic, builtin is this package's controller; repeatable (default: none)",
       parseController,
     )
     .option("--routes", "Enable route advertisement and learning in every zone")
@@ -91,7 +91,8 @@ function parseController(value: string, previous: ControllerChoice[] = []): Cont
 }
 
 /**
- * Resolves each zone's controller. A per-zone choice overrides a general one; otherwise the last one wins.
+ * Determines which controller to run in each zone. A choice for a specific zone overrides a choice for all
+ * zones. If several choices have the same scope, the last one is used.
  */
 function resolveControllerKinds(
   azs: readonly string[],
@@ -216,7 +217,7 @@ async function waitForSignal(
     `in another shell: eval "$(ovn-icctl sandbox --env ${sandbox.dir})", then e.g.: in_${az} ovn-nbctl show`,
   );
   printNotice("press Ctrl-C to stop");
-  // The child processes are unreferenced and do not keep the event loop alive.
+  // Use a timer to keep the event loop alive, because `unref()` was called on the child processes.
   const alive = setInterval(() => {}, 2 ** 30);
   await signals.received;
   clearInterval(alive);
@@ -229,7 +230,7 @@ async function runCommand(
 ): Promise<void> {
   const [file = "", ...args] = command;
   const child = spawn(file, args, { stdio: "inherit", env: { ...process.env, ...sandbox.env } });
-  // The terminal sends SIGINT to the child itself, so do not forward it.
+  // Do not forward SIGINT, because the terminal already sends it directly to the child process.
   signals.onSignal = (signal) => {
     if (signal !== "SIGINT") child.kill(signal);
   };

@@ -9,7 +9,10 @@ import { promisify } from "node:util";
 import { selfExecCommand } from "#platform/self-exec";
 import type { Sandbox } from "#sandbox/index";
 
-/** The zone number is used as an IPv4 octet. */
+/**
+ * Maximum number of zones in the example topology. The limit exists because each zone's number is used as an
+ * octet of an IPv4 address.
+ */
 export const MAX_EXAMPLE_ZONES = 250;
 
 /** Creates the topology and waits until all routes are learned. Every zone must have a controller. */

@@ -5,7 +5,8 @@ export const generalCommands: CommandGroup = {
   heading: "General commands",
   load: async () => (await import("./show.ts")).handlers,
   commands: [
-    // Needs no handler: every command line creates the IC_SB_Global row if it is missing.
+    // The `init` command needs no handler, because every command line creates the IC_SB_Global row if it is
+    // missing.
     { name: "init", args: [0, 0], usage: "" },
     {
       name: "show",

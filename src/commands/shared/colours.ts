@@ -1,6 +1,6 @@
 import type { WriteStream } from "node:tty";
 
-/** A function that colours a text. */
+/** A function that applies a colour to a string. */
 export type TextStyle = (text: string) => string;
 
 /** The colours and the layout of an output stream. */
@@ -38,7 +38,7 @@ export const PLAIN_PALETTE: TerminalPalette = {
   wrap: plain,
 };
 
-/** Used for terminals that report a width of 0, such as serial consoles. */
+/** The width to assume for terminals that report a width of 0, such as serial consoles. */
 const DEFAULT_COLUMNS = 80;
 
 /**

@@ -1,4 +1,5 @@
-// Files named on the command line. Output may contain database rows, so it is written with mode 0600.
+// Reads and writes the files named on the command line. Output files get mode 0600, because they may contain
+// database rows.
 
 import { existsSync, readFileSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { describeErrno } from "#core/util/system-error";

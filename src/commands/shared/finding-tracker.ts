@@ -1,9 +1,10 @@
 /**
- * Tracks likely configuration mistakes per work item. Planning an item replaces its findings.
+ * Tracks findings (likely configuration mistakes) for each work item. Each time a work item is planned, its
+ * new findings replace its previous findings.
  *
- * A new finding is reported only if it persists for a few seconds, which hides the intermediate states of a
- * multi-step change. It is reported again only after it has cleared, and at most once a minute. Findings that
- * exceed the rate limit are reported later if they persist.
+ * A new finding is reported only if it persists for a few seconds, so that the intermediate states of a
+ * multi-step change are not reported. The same finding is reported again only if it disappears and then
+ * recurs, and at most once a minute. Findings that exceed the rate limit are reported later if they persist.
  */
 import type { Diagnostic } from "#core/model/index";
 import type { PlanObserver, Reconciler, WorkItem } from "#core/reconcile/index";
@@ -24,7 +25,10 @@ export class FindingTracker implements PlanObserver {
   readonly #findingsByItem = new Map<Reconciler, Map<string, FindingsByText>>();
   /** Findings that have not been reported yet. */
   readonly #pending = new Set<TrackedFinding>();
-  /** The report times within the rate limit window, oldest first. */
+  /**
+   * The time at which each finding was reported, keyed by its text, oldest first. Covers only the current
+   * rate limit window.
+   */
   readonly #reportedAt = new Map<string, number>();
   #previous: FindingsByText | undefined;
   #current: FindingsByText | null = null;

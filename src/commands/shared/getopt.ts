@@ -14,8 +14,8 @@ export interface OptionSpec {
   readonly short?: string;
   readonly value: "none" | "required" | "optional";
   /**
-   * True if OVN's programs lack the option. It cannot be abbreviated, so it never makes an abbreviation that
-   * they accept ambiguous.
+   * True if OVN's programs do not have this option. Such an option must be spelled in full, so that
+   * abbreviations that are valid in OVN's programs do not become ambiguous.
    */
   readonly isExtension?: boolean;
 }
@@ -58,7 +58,7 @@ export function* readOptions<S extends OptionSpec>(
 }
 
 interface MatchedOption<S extends OptionSpec> extends ParsedOption<S> {
-  /** Whether the value was the next word. */
+  /** Whether the option's value was taken from the next command-line argument. */
   readonly consumedNext: boolean;
 }
 

@@ -1,4 +1,5 @@
-// Mutes have their own file, so that the hand-written config file is never rewritten.
+// Reads and writes the list of muted `doctor` findings. The list has its own file, so that the program never
+// has to rewrite the user's config file.
 
 import { mkdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -14,7 +15,10 @@ export function getMuteFilePath(config: string | undefined, environment: Environ
   return join(dirname(config ?? getDefaultConfigPath(environment)), "mutes.json");
 }
 
-/** Returns an empty list if the file is missing. @throws CommandError if it is unreadable or invalid */
+/**
+ * Reads the list of muted findings. Returns an empty list if the file is missing.
+ * @throws CommandError if the file is unreadable or invalid
+ */
 export function readMutes(path: string): Mute[] {
   let text: string;
   try {

@@ -1,6 +1,6 @@
 import type { WriteStream } from "node:tty";
 
-/** Runs shorter than this show no progress. */
+/** Delay before the progress line first appears, so that short runs do not show it. */
 const INITIAL_DELAY_MS = 500;
 const REFRESH_INTERVAL_MS = 200;
 
@@ -31,7 +31,7 @@ export class ProgressLine {
     this.#timer.unref();
   }
 
-  /** Redraws the line if an update is due. */
+  /** Redraws the progress line, unless it is too early for the next update. */
   update(): void {
     if (!this.#enabled || performance.now() < this.#nextUpdateAt) return;
     // Timer-driven updates need no rate limit.

@@ -11,10 +11,10 @@ export function resolveRemotePaths(remotes: string, directory: string): string {
 }
 
 /**
- * Validates remotes and, if any uses TLS, the key and certificate files. Call it at startup: later failures
- * to read the files are not fatal.
+ * Validates the remotes. If any remote uses TLS, also validates the key and certificate files. Call this
+ * function at startup, because a failure to read those files later is not treated as fatal.
  *
- * @throws ConnectionError
+ * @throws ConnectionError if a remote or a file is invalid
  */
 export function validateRemotes(remotes: Iterable<string | undefined>, tls: Readonly<TlsOptions> = {}): void {
   for (const list of remotes) {

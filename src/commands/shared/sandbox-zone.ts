@@ -2,8 +2,9 @@ import type { Environment } from "#core/util/default-remotes";
 import { CommandError } from "./index.ts";
 
 /**
- * Prevents a controller in a sandbox shell from using this machine's real zone. Combined with the sandbox's IC
- * databases, it would delete the routes that the real zone has learned.
+ * Prevents a controller that is started in a sandbox shell from connecting to the host's real NB and SB. Such
+ * a controller would use the sandbox's IC databases, and would therefore delete the routes that the real zone
+ * has learned.
  *
  * @param nb the NB remotes given on the command line
  * @throws CommandError in a sandbox, unless both NB and SB are specified
@@ -14,7 +15,7 @@ export function requireSandboxZone(
   sb = environment.OVN_SB_DB,
 ): void {
   const { OVN_IC_SANDBOX: sandbox, OVN_RUNDIR: directory } = environment;
-  // A multi-zone sandbox unsets OVN_RUNDIR, so a value means that a zone was selected.
+  // A multi-zone sandbox unsets OVN_RUNDIR. If the variable is set, a zone has been selected.
   if (sandbox === undefined || directory !== undefined) return;
   if (nb !== undefined && sb !== undefined) return;
   throw new CommandError(

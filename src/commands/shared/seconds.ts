@@ -5,7 +5,7 @@ export function parseSeconds(value: string): number {
   return Number(value);
 }
 
-/** 24 days. Timers longer than 2^31 ms fire immediately. */
+/** The longest supported timeout, 24 days. A timer with a delay above 2^31 ms would fire immediately. */
 const MAX_TIMEOUT_MS = 24 * 86_400_000;
 
 /**

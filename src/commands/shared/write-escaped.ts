@@ -1,6 +1,7 @@
 /**
- * Prints text that contains untrusted database values. Control characters are escaped on a terminal. Files
- * and pipes receive the same bytes as from OVN's programs.
+ * Prints text that contains untrusted database values. Control characters are escaped if the output is a
+ * terminal. Output to files and pipes is not escaped, so that it is identical to the output of OVN's
+ * programs.
  */
 import { fstatSync } from "node:fs";
 import { isatty } from "node:tty";
@@ -15,7 +16,10 @@ export function writeEscaped(descriptor: 1 | 2, text: string): void {
 /** The Linux major number of memory devices such as /dev/null. See null(4). */
 const MEMORY_DEVICE_MAJOR = 1;
 
-/** Checks the file type first, because loading `node:tty` takes milliseconds. */
+/**
+ * Returns whether the descriptor is a terminal. Checks the file type first, to avoid spending several
+ * milliseconds on loading `node:tty`.
+ */
 function isTerminal(descriptor: 1 | 2): boolean {
   try {
     const status = fstatSync(descriptor);

@@ -68,7 +68,8 @@ async function showSnapshot(file: string, { table, report, json }: ShowOptions):
       database,
       schemaVersion ?? "",
       remote ?? "",
-      // Only the last column wraps on a narrow terminal.
+      // This text can be long, so it goes in the last column, which is the only column that wraps on a narrow
+      // terminal.
       reason ??
         (Object.entries(rows ?? {})
           .map(([name, size]) => `${name} ${size}`)

@@ -60,6 +60,7 @@ function formatSnapshotDiff(
   ]);
   if (lines.length === 0)
     lines.push(`No differences${unknown.length === 0 ? "" : " in the databases that could be compared"}.`);
-  for (const what of unknown) lines.push(`Not compared (available on one side only): ${toPrintable(what)}`);
+  for (const what of unknown)
+    lines.push(`Not compared (missing from one of the two sources): ${toPrintable(what)}`);
   return `${lines.join("\n")}\n`;
 }

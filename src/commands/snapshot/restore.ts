@@ -73,7 +73,7 @@ async function runRestore(file: string, options: RestoreCommandOptions): Promise
         server: rows.serverSchema,
         findUser: (name) => (force ? null : findAttachedZone(icSb, name)),
         isWanted: (table) => only === undefined || only.includes(table),
-        // The probe transaction works with either schema.
+        // The cast is safe, because the test transaction works with both the IC-NB and the IC-SB schema.
         keepUuids: await supportsClientUuids(
           rows.replica.transaction() as unknown as Transaction<OvsSchema>,
           database,

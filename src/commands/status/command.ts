@@ -113,7 +113,7 @@ async function watchStatus(names: readonly string[], options: StatusCommandOptio
     const { shown, text } = await collectStatus(names, options);
     if (text !== last) {
       const next = process.stdout.isTTY ? `${CLEAR_SCREEN}${text}` : `${last === "" ? "" : "\n"}${text}`;
-      // Like `tail -f`, notice a closed pipe at the next write.
+      // As with `tail -f`, a closed pipe is not detected until the next write.
       if (!print(options.json === true ? formatJsonOutput("status", shown) : next)) return EXIT_STATUS.ok;
     }
     last = text;

@@ -32,7 +32,8 @@ function formatHeadline({ zones, unreachable }: FleetStatus, palette: TerminalPa
     zones.length === 1 ? `Zone ${toPrintable(zones[0]?.zone ?? "")}` : `${matching} of ${zones.length} zones`;
   const [failed, unknown, off] = [count("failed"), count("unknown"), count("off")];
   if (failed > 0) return palette.failed(`${describe(failed)} ${failed === 1 ? "is" : "are"} unhealthy.`);
-  // Zones exchange nothing without the IC databases, so none of them counts as healthy.
+  // If an IC database is unreachable, do not report any zone as healthy, because zones cannot exchange data
+  // without the IC databases.
   if (unreachable.length > 0)
     return palette.warning(
       `Status unknown: cannot read ${unreachable.length === 1 ? "one of " : ""}the IC databases.`,
@@ -111,7 +112,8 @@ function suggestCommands(
 ): string[] {
   if (unreachable.length > 0) {
     if (!live) return [];
-    // If both local sockets are unreachable, the remotes are probably not configured.
+    // If both IC databases are unreachable at local Unix sockets, the user has probably not configured their
+    // remotes.
     const usesDefaultRemotes = unreachable.every(
       ({ remote }) => remote === null || remote.startsWith("unix:"),
     );
@@ -126,7 +128,7 @@ function suggestCommands(
   }
   if (zones.length === 0)
     return [
-      "Next: name a zone and run its controller:",
+      "Next: set the zone's name and run its controller:",
       "  ovn-nbctl set NB_Global . name=az1",
       "  ovn-icctl sync",
     ];
@@ -135,7 +137,8 @@ function suggestCommands(
     return fix === undefined ? [] : [`Next, in ${toPrintable(zone.zone)}: ${shellQuote(fix)}`];
   });
   if (fixes.length > 0) return fixes;
-  // If ports exist without a transit switch, this is the wrong IC-NB, and adding a switch would not help.
+  // Suggest adding a transit switch only if no zone has ports. Ports without any transit switch indicate that
+  // the command is connected to the wrong IC-NB.
   const hasPorts = zones.some(({ steps }) =>
     steps.some(({ stage, state }) => stage === "ports" && state === "ok"),
   );

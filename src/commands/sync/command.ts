@@ -35,7 +35,7 @@ async function runSync(options: SyncCommandOptions): Promise<void> {
     else await printSyncResult(options, signals, await runToCompletion(options, signals));
   } catch (error) {
     if (!(error instanceof ConnectionError || error instanceof CommandError)) throw error;
-    // The report's message is a single line, so a hint is printed separately.
+    // Split off the hint and print it separately, because the message in the report must be a single line.
     const [message = "", hint] = error.message.split("\nhint: ");
     await printSyncResult(options, signals, { ...EMPTY_ERROR_REPORT, message });
     if (hint !== undefined) writeEscaped(2, `hint: ${hint}\n`);
@@ -84,7 +84,8 @@ async function syncOnce(
   const controller = new Controller({
     ...buildConnectOptions(options),
     ...more,
-    // A single pass needs all four databases, and must write exactly the rows of a saved plan.
+    // Disable the failover rules. A single `sync` run requires all four databases, and when it applies a
+    // saved plan, it must write exactly the rows in that plan.
     rules: { ...CONTROLLER_RULES, failover: undefined },
     observers: [findings],
     finding: findings.finding,
@@ -103,7 +104,8 @@ async function syncOnce(
       if (controller.state === "standby")
         return {
           status: "standby",
-          message: "another instance is active for this availability zone; restart it if it is unresponsive",
+          message:
+            "another controller is active for this zone; restart that controller if it is unresponsive",
         };
       return (
         checkZoneParticipation(controller) ??

@@ -27,7 +27,10 @@ export interface SyncReport {
   readonly problems: readonly WorkItemProblem[];
 }
 
-/** Formats a run as one line of JSON. `withRows` adds the individual rows to the counts. */
+/**
+ * Formats the report of a run as one line of JSON. If `withRows` is true, the output lists the individual
+ * rows in addition to the row counts.
+ */
 export function formatSyncJson(report: SyncReport, withRows: boolean): string {
   const { zone, status, message, transactions, rows, notes, findings, problems } = report;
   const counts = Object.fromEntries(

@@ -114,7 +114,8 @@ function resolveConfiguredZone(options: SyncCommandOptions): SyncEndpoints {
     );
   };
   const [nb, sb] = [resolve("nb", options.ovnnbDb), resolve("sb", options.ovnsbDb)];
-  // The controller has one set of TLS settings for all its connections.
+  // All endpoints that use TLS must have the same settings, because the controller uses one set of TLS
+  // settings for all its connections.
   const secured = [nb, sb, icNb, icSb].filter(({ remotes }) => /(^|,)\s*p?ssl:/.test(remotes));
   const { tls } = secured[0] ?? icSb;
   if (secured.some((endpoint) => !isDeepStrictEqual(endpoint.tls, tls)))

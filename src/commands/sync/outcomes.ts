@@ -6,7 +6,10 @@ import type { SyncReport } from "./format.ts";
 
 export type SyncOutcome = Pick<SyncReport, "status" | "message">;
 
-/** Returns the error that prevents the zone from taking part even though nothing is pending, or null. */
+/**
+ * Checks for a problem that keeps the zone out of the interconnection even though no changes are pending,
+ * such as a missing zone name. Returns the error, or null if there is none.
+ */
 export function checkZoneParticipation({ view }: Controller): SyncOutcome | null {
   if (view.identity.name === "") return { status: "error", message: describeUnnamedZone(view).text };
   const held = describeOrphans(view);
@@ -21,7 +24,7 @@ export function buildFailureOutcome(controller: Controller): SyncOutcome {
   return { status: "error", message: `cannot reconcile: ${problems.join("; ")}` };
 }
 
-/** Returns a signal that aborts when retrying cannot make a database reachable. */
+/** Returns a signal that aborts when a database connection fails with an error that retrying cannot fix. */
 export function signalOnPermanentFailure({ connections }: Controller): AbortSignal {
   const abort = new AbortController();
   for (const name of DATABASE_NAMES)

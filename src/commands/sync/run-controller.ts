@@ -46,7 +46,7 @@ export class SyncRunLog {
   progress: ProgressLine | null = null;
   readonly #silent: boolean;
 
-  /** @param silent suppresses warnings, for when another run reports them */
+  /** @param silent whether to suppress warnings. Set this if another run prints the same warnings. */
   constructor(silent = false) {
     this.#silent = silent;
   }
@@ -61,11 +61,15 @@ export class SyncRunLog {
     if (!this.#silent) printSyncWarning(text);
   }
 
-  /** Records a warning and prints it once, because an invalid row causes the same warning in every pass. */
+  /**
+   * Records a warning, and prints it only the first time that it occurs. An invalid row causes the same
+   * warning in every reconciliation pass.
+   */
   warn(diagnostic: Diagnostic): void {
     const known = this.diagnostics.has(diagnostic.text);
     this.diagnostics.set(diagnostic.text, diagnostic);
-    // These two reasons are reported as the result of the run instead.
+    // Do not print warnings about a former zone name or a reset IC-NB, because those problems are reported as
+    // the result of the run.
     if (!known && diagnostic.reason !== FORMER_ZONE_REASON && diagnostic.reason !== IC_NB_RESET_REASON)
       this.printWarning(diagnostic.text);
   }
@@ -142,7 +146,8 @@ const MAX_FINDINGS_PER_REASON = 10;
 
 function printFindings(findings: readonly Diagnostic[]): void {
   const kinds = new Map<string, Diagnostic[]>();
-  // An unnamed zone was already reported as the result of the run.
+  // Skip the finding about a missing zone name, because that problem was already reported as the result of
+  // the run.
   for (const diagnostic of findings)
     if (diagnostic.reason !== UNNAMED_ZONE_REASON)
       kinds.set(diagnostic.reason, [...(kinds.get(diagnostic.reason) ?? []), diagnostic]);

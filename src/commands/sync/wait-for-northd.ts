@@ -14,7 +14,8 @@ export async function waitForPortBindings(
   signal: AbortSignal,
 ): Promise<void> {
   const { view } = controller;
-  // ovn-northd sets this option. If it is missing, there is no ovn-northd to wait for.
+  // ovn-northd sets the northd_internal_version option. If the option is missing, assume that ovn-northd is
+  // not running and do not wait.
   if (!view.options.has("northd_internal_version")) return;
   const inserted = new Set(
     written.filter(({ database }) => database === "nb").flatMap(listInsertedRemotePorts),

@@ -57,8 +57,8 @@ function formatHeaderRow(label: string): string {
 }
 
 /**
- * Formats a table row with one point of padding per letter. Graphviz measures text in Helvetica, but viewers
- * may substitute a wider font.
+ * Formats a row of a Graphviz table, with one point of extra width per character. The padding is needed
+ * because Graphviz measures text in Helvetica, but viewers may substitute a wider font.
  */
 function formatLabelRow(content: string, letters: number, end = ""): string {
   return `<TR><TD ALIGN="LEFT">${content}</TD><TD ${end} WIDTH="${letters}"></TD></TR>`;

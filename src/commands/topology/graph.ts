@@ -1,4 +1,5 @@
-// The graph behind the DOT and Mermaid output. Node IDs are generated because names are untrusted.
+// The graph from which the DOT and Mermaid output is rendered. Nodes get generated IDs instead of their
+// names, because the names are untrusted.
 
 import type { Topology, TopologyPort, TransitDatapath } from "#core/topology/index";
 import { toPrintable } from "#core/util/printable";
@@ -35,7 +36,7 @@ export interface RenderGraph {
   readonly edges: readonly GraphEdge[];
 }
 
-/** Longer labels would distort the layout. */
+/** Maximum length of a label. Longer labels would distort the graph layout. */
 const MAX_LABEL_LENGTH = 60;
 
 export function buildRenderGraph({ zones, transits }: Topology): RenderGraph {

@@ -4,7 +4,10 @@ import { formatDot } from "./dot.ts";
 import type { GraphEdge, RenderGraph } from "./graph.ts";
 import { buildRenderGraph } from "./graph.ts";
 
-/** Larger graphs are unreadable in full detail, and their layout takes minutes. */
+/**
+ * Maximum number of edges for which a graph is drawn in full detail. Larger graphs would be unreadable and
+ * would take minutes to lay out.
+ */
 const MAX_DETAILED_EDGES = 300;
 
 /** Renders a topology as SVG with the bundled Graphviz. */

@@ -10,6 +10,7 @@ import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { CommandError } from "../shared/index.ts";
+import { requireKnownNames } from "../shared/names.ts";
 import type { FailOnSeverity } from "../shared/output.ts";
 import {
   EXIT_STATUS,
@@ -87,7 +88,8 @@ function runOvnTraceComparison(
   options: TraceCommandOptions,
 ): Promise<OvnTraceComparison[]> {
   const { zones } = resolveFleetEndpoints(options, process.env);
-  // Match by position: a zone's name in its NB can differ from its name in the config file.
+  // Find the zone's endpoint by its position in the list of zones, because the zone name in NB can differ
+  // from the name in the config file.
   const findSbEndpoint = (name: string) => {
     const dumps = fleet.zones.get(name)?.dumps ?? null;
     return (dumps && zones[fleet.dumps.zones.indexOf(dumps)]?.sb) ?? null;
@@ -106,6 +108,9 @@ function parseServiceOptions({ tcp, udp }: TraceCommandOptions): TraceService | 
 function requireTraceEndpoint(fleet: FleetState, text: string): TraceEndpoint {
   const [first, ...others] = findTraceEndpoints(fleet, text);
   if (first === undefined) {
+    const zone = /^([^/]+)\/\D/.exec(text)?.[1];
+    if (zone !== undefined && fleet.isAvailable("icSb"))
+      requireKnownNames("zone", [zone], fleet.zones.keys());
     const unavailable = listUnavailableDatabases(fleet).map(
       ({ zone, reason }) => `${zone ?? "IC databases"} (${reason})`,
     );

@@ -85,7 +85,10 @@ function formatEndpointName(text: string, address: string): string {
   return toPrintable(text === address ? text : `${text} (${address})`);
 }
 
-/** Returns the first certain obstacle, or else the first possible one. */
+/**
+ * Returns the first obstacle that definitely blocks the packet. If there is none, returns the first obstacle
+ * that may block it.
+ */
 function findDecisiveObstacle(obstacles: readonly TraceObstacle[]): TraceObstacle | undefined {
   return obstacles.find(({ certain }) => certain) ?? obstacles[0];
 }
@@ -117,7 +120,10 @@ function selectDistinctPaths(paths: readonly PacketPath[]): PacketPath[] {
   return [...kinds.values()];
 }
 
-/** Formats a path. After a certain drop, only further obstacles are listed unless `verbose` is set. */
+/**
+ * Formats a packet's path. After a step that definitely drops the packet, the output lists only the remaining
+ * obstacles and omits the other steps, unless `verbose` is set.
+ */
 function formatPathRows({ steps, obstacles }: PacketPath, verbose: boolean): string[][] {
   const first = findDecisiveObstacle(obstacles);
   const end = verbose || first?.certain !== true ? steps.length : first.after;

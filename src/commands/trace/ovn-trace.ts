@@ -17,13 +17,19 @@ export interface OvnTraceComparison {
   readonly agrees: boolean;
 }
 
-/** Limits the comparison, because a load balancer can produce many distinct packets. */
+/**
+ * Maximum number of packets to compare with ovn-trace. The limit is needed because a load balancer can
+ * produce many distinct packets.
+ */
 const MAX_COMPARED_PACKETS = 20;
 
 interface OvnTraceOptions {
   /** Returns a zone's SB endpoint, or null if it is not configured. */
   readonly findSbEndpoint: (zone: string) => DatabaseEndpoint | null;
-  /** The timeout for each packet, in milliseconds. Each run reads all logical flows of the zone. */
+  /**
+   * The timeout for each ovn-trace run, in milliseconds. There is one run per packet, and each run reads all
+   * logical flows of the zone.
+   */
   readonly timeout: number;
 }
 

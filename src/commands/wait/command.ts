@@ -53,7 +53,8 @@ export function waitCommand(): Command {
     .option("--json", "Print JSON");
   return addEndpointOptions(command).action(async (zones: readonly string[], options: WaitCommandOptions) => {
     await runSubcommand("wait", () => runWait(zones, options));
-    // Do not wait for pending reads of `findUnsatisfiableReason`: the server may never reply.
+    // Exit immediately, because `findUnsatisfiableReason` may still be waiting for a server that never
+    // replies.
     process.exit();
   });
 }
@@ -81,7 +82,7 @@ async function runWait(zones: readonly string[], options: WaitCommandOptions): P
     if (end === "unsatisfiable") return EXIT_STATUS.unsatisfiable;
     return results.every(({ state }) => state === "unknown") ? EXIT_STATUS.unknown : EXIT_STATUS.timeout;
   } catch (error) {
-    // A signal aborts pending requests. Do not report that as an error.
+    // A termination signal aborts the pending requests. Do not report the resulting exception as an error.
     if (signals.firstSignal !== undefined) return signals.exitStatus;
     throw error;
   } finally {
@@ -127,7 +128,10 @@ function parseRouteOption(text: string): { prefix: string; zone: string; router:
   return { prefix, zone, router };
 }
 
-/** Returns why the configuration prevents an awaited route, or null. Always null with --any. */
+/**
+ * Checks whether the configuration blocks a route given with --route. Returns the reason, or null if no route
+ * is blocked. Always returns null if --any was given.
+ */
 async function findUnsatisfiableReason(options: WaitCommandOptions): Promise<string | null> {
   if (options.route.length === 0 || options.any === true) return null;
   for (const route of options.route) {
@@ -156,7 +160,8 @@ async function listRegisteredZones(
 
 /** @throws CommandError */
 function requireNbEndpoint({ zones }: FleetEndpoints, zone: string): DatabaseEndpoint {
-  // The local zone has no configured name. The condition checks the name in its NB.
+  // If no configured zone has this name, fall back to the local zone, whose name is null in the
+  // configuration. The wait condition later checks the zone name stored in NB.
   const found = zones.find(({ name }) => name === zone) ?? zones.find(({ name }) => name === null);
   if (found?.nb != null) return found.nb;
   throw createUnconfiguredZoneError(zone, zones);
@@ -165,13 +170,14 @@ function requireNbEndpoint({ zones }: FleetEndpoints, zone: string): DatabaseEnd
 /** How long a database may take to respond before it is reported as unreachable. */
 const CONNECT_GRACE_MS = 1000;
 
-/** The longest interval between checks for a blocked route. */
+/** Maximum interval between two checks of whether the configuration blocks a requested route. */
 const MAX_RECHECK_INTERVAL_MS = 60_000;
 
 type WaitOutcome = "met" | "timeout" | "unsatisfiable";
 
 /**
- * Resolves when the conditions are met, cannot be met or time out. Logs each unmet condition when it changes.
+ * Waits until the conditions are met, they become impossible to meet, or the timeout expires. Logs each unmet
+ * condition whenever its status changes.
  */
 function waitForGoals(
   goals: readonly WaitCondition[],
@@ -210,7 +216,8 @@ function waitForGoals(
       const timer = setTimeout(work, milliseconds);
       cleanups.push(() => clearTimeout(timer));
     };
-    // The configuration can change at any time. Each check reads the databases, so back off.
+    // Check repeatedly whether the configuration blocks a requested route, because the configuration can
+    // change at any time. Use exponential backoff, because each check reads the databases.
     const checkSatisfiable = (pause: number) => {
       findUnsatisfiableReason().then((text) => {
         if (finished) return;

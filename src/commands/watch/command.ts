@@ -22,7 +22,7 @@ import { RecordingWriter } from "./recorder.ts";
 interface WatchOptions extends EndpointOptions, EventPrinterOptions {
   readonly compare?: string;
   readonly record?: string;
-  /** MiB. */
+  /** The size in MiB above which the recording file is rotated. */
   readonly maxSize: number;
   readonly maxFiles: number;
 }

@@ -1,4 +1,5 @@
-// Writes a recording and rotates its files. Only complete lines are appended, so it is readable at any time.
+// Writes a recording and rotates its files. Only complete lines are appended, so the recording can be read at
+// any time.
 
 import { appendFileSync, existsSync, renameSync, statSync, writeFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
@@ -35,7 +36,8 @@ export class RecordingWriter {
     const { databases, zones } = this.#monitor;
     await Promise.all(databases.map((database) => database.readSchema()));
     const at = new Date().toISOString();
-    // Dump and write synchronously, so that no update arrives in between.
+    // Dump the databases and write the file synchronously, so that no update is processed between the two
+    // steps.
     const lines = databases.map((database) => encodeDumpEntry(at, database, database.dump()));
     const { file } = this.#options;
     this.#withWriteErrors(() => {

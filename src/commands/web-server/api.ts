@@ -63,7 +63,10 @@ export class WebApi {
     };
   }
 
-  /** Milliseconds to wait before requesting the topology again; null if no row has changed. */
+  /**
+   * The number of milliseconds to wait before requesting the topology again, or null if no row has changed
+   * since the topology was built.
+   */
   get refreshDelayMs(): number | null {
     return this.#topologyVersion === this.#watcher.version ? null : MIN_CACHE_TTL_MS;
   }

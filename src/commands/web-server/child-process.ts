@@ -26,7 +26,8 @@ export const WEB_SERVER_SUBCOMMAND = "web-server";
 const MAX_ACTIVITY_ENTRIES = 100;
 
 /**
- * Maximum number of connections waiting to be passed to the child. A busy child does not receive connections.
+ * Maximum number of connections that may wait to be passed to the child process. Connections queue up while
+ * the child is busy.
  */
 const MAX_PENDING_CONNECTIONS = 256;
 
@@ -62,7 +63,10 @@ export class WebServerProcess {
     return this.#token === null && !isLoopback(this.#options.listenAddress);
   }
 
-  /** Passes a connection to the child and returns null, or returns an error response. */
+  /**
+   * Passes a connection to the child process. Returns null on success, or the error response to send to the
+   * client.
+   */
   forwardRequest({ method, path, query, fields }: HttpRequest, socket: Socket): HttpResponse | null {
     if (this.isExposedWithoutToken)
       return textResponse(403, "a non-loopback address requires --http-token-file\n");
@@ -113,7 +117,8 @@ export class WebServerProcess {
     child.once("exit", onExit);
     child.once("error", onExit);
     child.on("message", (message) => {
-      // Ignore the idle message if more requests were forwarded after it was sent.
+      // Ignore the child's idle message if more requests were forwarded to the child after it sent the
+      // message.
       if (!isIdleMessage(message) || message.requests !== this.#forwardedCount) return;
       onExit();
       child.disconnect();

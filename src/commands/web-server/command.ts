@@ -40,8 +40,8 @@ const MAX_CONCURRENT_REQUESTS = 256;
 /** Limit on the data that a client may send after its request. */
 const MAX_TRAILING_BYTES = 8192;
 /**
- * The watch loop sleeps for its last processing time multiplied by this factor. That leaves 75% of the time
- * for serving requests.
+ * After processing a batch of changes, the watch loop sleeps for the processing time multiplied by this
+ * factor. This leaves 75% of the time for serving requests.
  */
 const THROTTLE_FACTOR = 3;
 
@@ -53,7 +53,8 @@ async function runWebServer(): Promise<number> {
   if (process.send === undefined)
     throw new CommandError("this command is internal: the controller starts it to serve the web UI");
   lowerProcessPriority();
-  // A terminal sends SIGINT to both processes. Let the controller decide when to exit.
+  // Ctrl-C in a terminal sends SIGINT to both the controller and this process. Ignore the signal, because
+  // this process exits when the controller disconnects.
   process.on("SIGINT", () => {});
   let server: WebServer | null = null;
   process.on("message", (message: unknown, socket: unknown) => {
@@ -77,7 +78,8 @@ function lowerProcessPriority(): void {
     try {
       step();
     } catch {
-      // Best effort: a systemd unit may forbid this, and other systems may not support it.
+      // Ignore errors. A systemd unit may forbid changing the process priority or the OOM score, and some
+      // operating systems do not support the change.
     }
 }
 

@@ -7,7 +7,10 @@ import { formatResponseHead } from "#daemon/http-server";
 const MAX_CLIENTS = 256;
 /** Limit on unread data per client. */
 const MAX_BUFFERED_BYTES = 4 * 2 ** 20;
-/** A client that still has unread data at a heartbeat is disconnected. */
+/**
+ * The interval between heartbeats. A client that still has unread data when a heartbeat is sent is
+ * disconnected.
+ */
 const HEARTBEAT_INTERVAL_MS = 15_000;
 
 export interface SseEvent {

@@ -20,7 +20,10 @@ export interface AttachmentSpec {
   /** Names for new ports. Existing ports are not renamed. */
   readonly routerPort: string;
   readonly switchPort: string;
-  /** Whether to match only the router port named `routerPort`, instead of any port on the transit switch. */
+  /**
+   * If true, only the router port named `routerPort` counts as an existing attachment. Otherwise, any port of
+   * the router on the transit switch counts.
+   */
   readonly isNamed?: boolean;
   /** Addresses in CIDR notation; null to keep the current ones. */
   readonly networks: readonly string[] | null;
@@ -46,7 +49,10 @@ export interface RouterAttachment {
   readonly router: LogicalRouter;
   /** The logical switch that represents the transit switch in this zone. */
   readonly localSwitch: LogicalSwitch;
-  /** Usually one pair, or none before the router is attached. */
+  /**
+   * The pairs of router port and switch port that connect the router to the transit switch. There is usually
+   * one pair, and none if the router is not attached.
+   */
   readonly ports: readonly AttachmentPorts[];
 }
 
@@ -87,8 +93,9 @@ function findLocalSwitch(txn: NbTransaction, transitSwitch: string): LogicalSwit
 }
 
 /**
- * Returns the switch ports that may connect to the router; the caller must check each one. For speed, the
- * search starts from the switch or the router, whichever has fewer ports.
+ * Returns the switch ports that may be connected to the router. The caller must check whether each port
+ * actually is. For speed, the search iterates over the ports of either the switch or the router, whichever
+ * has fewer.
  */
 function findCandidatePorts(
   txn: NbTransaction,
@@ -116,7 +123,7 @@ export function findAttachment(txn: NbTransaction, name: string, transitSwitch: 
   const end = findLocalSwitch(txn, transitSwitch);
   if (end === undefined)
     throw new PreconditionError(
-      `transit switch ${transitSwitch} not found in the zone's NB; the controller creates it after: ovn-ic-nbctl ts-add ${transitSwitch}`,
+      `transit switch ${transitSwitch} not found in the zone's NB; the controller creates it after you run: ovn-ic-nbctl ts-add ${transitSwitch}`,
     );
   const ports = findCandidatePorts(txn, end, router).flatMap((uuid): AttachmentPorts[] => {
     const port = txn.get("Logical_Switch_Port", uuid);
@@ -144,7 +151,7 @@ export interface AttachResult {
 /** Creates or updates an attachment. @throws PreconditionError if it conflicts with the zone's rows. */
 export function ensureAttachment(txn: NbTransaction, spec: AttachmentSpec): AttachResult {
   const attachment = findAttachment(txn, spec.router, spec.transitSwitch);
-  // Prevent a duplicate attachment by a concurrent client.
+  // Verify the router's ports, so that a concurrent client cannot create a duplicate attachment.
   txn.verify("Logical_Router", attachment.router._uuid, ["ports"]);
   txn.verify("Logical_Switch", attachment.localSwitch._uuid, ["ports"]);
   const known = attachment.ports.find(

@@ -15,18 +15,19 @@ export class ConflictError extends PreconditionError {}
 
 export interface DatabaseEdit<D extends DatabaseName = DatabaseName> {
   readonly database: D;
-  /** null for an IC database. */
+  /** The zone whose database is edited, or null for an IC database. */
   readonly zone: string | null;
   /**
-   * Adds the changes that a controller normally makes before this edit. The caller waits briefly for the
-   * controller and then makes these changes itself, unless `prerequisiteError` is set.
+   * Adds to a transaction the changes that a controller normally makes before this edit. The caller waits
+   * briefly for the controller to make them. If the controller does not, the caller makes the changes itself,
+   * or fails if `prerequisiteError` is set.
    */
   readonly prerequisite?: (transaction: Transaction<Schemas[D]>) => void;
   /** The error to report if the prerequisite is not met and cannot be applied by the caller. */
   readonly prerequisiteError?: string;
   /**
-   * Adds the remaining changes to a transaction, or nothing if the edit is already applied. It must `verify`
-   * or `waitFor` the rows that it depends on but does not write.
+   * Adds the edit's changes to a transaction. Adds nothing if the edit is already applied. The function must
+   * call `verify` or `waitFor` on the rows that it depends on but does not write.
    *
    * @throws PreconditionError if the edit cannot be applied.
    */
@@ -56,7 +57,7 @@ export async function simulateEdit<D extends DatabaseName>(
   }
   const made: Change[] = [];
   copy.subscribe((changes) => {
-    // Callers handle tables generically, by name.
+    // Cast away the schema-specific types, because callers access tables by name.
     for (const change of changes as unknown as readonly Change[]) made.push(change);
   });
   const transaction = copy.transaction();
@@ -65,6 +66,6 @@ export async function simulateEdit<D extends DatabaseName>(
   if (result.status === "error")
     throw new PreconditionError(`the server would reject the transaction: ${result.error.message}`);
   if (result.status !== "committed" && result.status !== "unchanged")
-    throw new PreconditionError("the rows that the change depends on are not in the expected state");
+    throw new PreconditionError("cannot apply the change: a required row is missing or was modified");
   return { changes: made, rows: copy as unknown as MemoryDatabase<OvsSchema> };
 }

@@ -31,8 +31,8 @@ export interface RestoreSource {
   /** Whether inserts can specify their UUID, which requires Open vSwitch 3.1 or later. */
   readonly keepUuids: boolean;
   /**
-   * Describes what still has ports on a transit switch or router. Returns null if the switch or router can be
-   * deleted.
+   * Returns a description of the zone that still has ports on a transit switch or router, or null if the
+   * switch or router can be deleted.
    */
   readonly findUser: (name: string) => string | null;
 }
@@ -70,7 +70,7 @@ function createRestoreEdit(source: RestoreSource, work: (restoration: Restorer) 
   return {
     database: source.database,
     zone: null,
-    // The restorer handles tables generically, by name.
+    // Cast away the schema-specific types, because `Restorer` accesses tables by name.
     fill: (transaction) => work(new Restorer(transaction as unknown as Transaction<OvsSchema>, source)),
   };
 }
@@ -97,7 +97,8 @@ class Restorer {
     for (const table of database === "icNb" ? tables : []) {
       const kept = new Set(this.#uuidMap.values());
       for (const row of rows.table(table)) this.#write(table, row);
-      // Keep the singleton row, so that its sequence number never decreases.
+      // Never delete the row of a single-row table such as IC_NB_Global, because its sequence number must not
+      // decrease.
       if (this.#schema.tables.get(table)?.maxRows === 1) continue;
       for (const { _uuid, name } of [...this.#txn.rows(table)]) {
         if (kept.has(_uuid)) continue;
@@ -111,7 +112,7 @@ class Restorer {
     }
   }
 
-  /** Restores a zone and its rows, unless it is registered under this or another name. */
+  /** Restores a zone and its rows, unless the zone is already registered, possibly under a different name. */
   restoreZone(zone: AnyRow): void {
     const { rows } = this.#source;
     const { _uuid: uuid, name } = zone;
@@ -133,7 +134,7 @@ class Restorer {
   }
 
   #insertMissing(table: string, rows: readonly AnyRow[]): void {
-    // Skip tables that an older schema lacks.
+    // Skip the table if the server has an older schema that lacks it.
     if (this.#source.server?.tables.has(table) !== true) return;
     const missing = rows.filter((row) => !this.#uuidMap.has(row._uuid) && !this.#isKeyTaken(table, row));
     for (const { _uuid } of missing)
@@ -166,8 +167,8 @@ class Restorer {
   }
 
   /**
-   * Whether a row's tunnel key is now in use. Such a row is skipped, and a controller recreates it with a new
-   * key.
+   * Returns whether the tunnel key of a snapshot row is already in use in the database. Such a row is not
+   * restored, and a controller later recreates it with a new key.
    */
   #isKeyTaken(table: string, { transit_switch: transitSwitch, tunnel_key: key }: AnyRow): boolean {
     return key !== undefined && this.#usedTunnelKeys.has(tunnelKeyId(table, transitSwitch, key));
@@ -181,8 +182,8 @@ class Restorer {
     const columns = [...(this.#schema.tables.get(table)?.columns.values() ?? [])].flatMap(({ name, key }) => {
       if (SERVER_CONFIG_TABLES.has(key.refTable ?? "") || served?.has(name) !== true) return [];
       const value = this.#remapUuids(row[name] ?? null);
-      // Sequence numbers never decrease, because clients wait on them. A restored nb_ic_cfg is incremented so
-      // that it counts as a new request.
+      // Never decrease a sequence number, because clients wait for it to reach a given value. When nb_ic_cfg
+      // is restored, it is also incremented, so that the controllers treat it as a new request.
       const isSequence = typeof value === "number" && name.endsWith("_ic_cfg");
       if (isSequence && Number(now[name]) >= value) return [];
       const isAsked = isSequence && table === "IC_NB_Global" && name === "nb_ic_cfg";

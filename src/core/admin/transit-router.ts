@@ -65,7 +65,7 @@ export function addTransitRouterPort(txn: IcNbTransaction, spec: TransitRouterPo
     throw new PreconditionError(
       `${transitRouter} needs an address in the switch's subnet, e.g. --address=10.0.1.1/24`,
     );
-  // Without a chassis, no zone would own the port.
+  // A transit router port needs a chassis, because the chassis determines which zone owns the port.
   if (home === null)
     throw new PreconditionError("the zone has no interconnection gateway; specify a chassis with --gateway");
   const port = txn.insert("Transit_Router_Port", {

@@ -58,8 +58,8 @@ export function adoptZoneRow(txn: IcSbTransaction, former: string, name: string)
     if (now !== undefined) return;
     throw new PreconditionError(`neither zone ${former} nor zone ${name} is registered`);
   }
-  // Delete any zone that is already registered under the new name. The controller recreates its rows under
-  // the renamed Availability_Zone row.
+  // If a zone is already registered under the new name, delete that zone and its rows. The controller then
+  // recreates those rows under the renamed Availability_Zone row.
   deleteZoneRows(txn, name);
   txn.verify("Availability_Zone", row._uuid, ["name"]);
   txn.update("Availability_Zone", row._uuid, { name });

@@ -7,9 +7,12 @@ import type { ZoneLockLease } from "./zone-lock-lease.ts";
 /** The SB lock that the active instance of a zone holds. */
 export const ZONE_LOCK = "ovn_ic";
 
-/** Errors that are unrelated to the transaction, such as a full disk or a cluster without quorum. */
+/**
+ * Server errors that are not caused by the contents of the transaction, such as a full disk or a cluster
+ * without quorum.
+ */
 const UNAVAILABLE_ERRORS: ReadonlySet<string> = new Set(["I/O error", "cluster error"]);
-/** The error of a backup server or a read-only remote. */
+/** The error that a backup server or a read-only remote returns for a write. */
 const READ_ONLY_ERROR = "not allowed";
 
 /**
@@ -40,11 +43,11 @@ export async function commitPlanned(
     }
     if (result.status === "notLocked") return { status: "notLocked", text: "not owner" };
     if (result.status !== "error" && result.status !== "tryAgain") return { status: result.status };
-    // Wait until the relay has delivered the conflicting change before replanning.
+    // Wait until the relay has delivered the conflicting change, so that the next plan includes that change.
     if (connection.relayed) await connection.client.sync().catch(() => undefined);
     return { status: result.status, text: result.status === "error" ? result.error.message : result.reason };
   } catch (error) {
-    // The controller is being closed.
+    // A connection error here means that the controller is being closed.
     if (error instanceof ConnectionError) return { status: "tryAgain", text: error.message };
     // The client rejects values that violate the server's schema before sending them.
     return { status: "error", text: error instanceof Error ? error.message : String(error) };

@@ -15,8 +15,9 @@ import type { DatabaseConnections } from "./connections.ts";
 import { RowSelectorTracker } from "./row-selector-tracker.ts";
 
 /**
- * The minimum number of clauses added per step; each clause may select 1000 routes. The number of steps is
- * limited, because the server scans the whole table at every step.
+ * The minimum number of clauses to add in each step when a long monitor condition is sent in several steps.
+ * One clause may select 1000 routes. The number of steps is limited, because the server scans the whole table
+ * at every step.
  */
 const MIN_CLAUSES_PER_STEP = 32;
 const MAX_STEPS = 5;
@@ -27,7 +28,7 @@ interface ConditionRequest {
   readonly where: Where;
   /** Called when the server has sent the rows, even if a newer request exists. */
   readonly onAcknowledged?: () => void;
-  /** The conditions to send in order, each a superset of the previous. */
+  /** The conditions to send, in order. Each condition contains all clauses of the previous condition. */
   readonly steps: readonly Where[];
 }
 
@@ -40,7 +41,10 @@ export class ConditionManager {
   readonly #onAcknowledged: () => void;
   readonly #stale: Set<MonitorCondition>;
   readonly #requested = new Map<MonitorCondition, ConditionRequest>();
-  /** The last acknowledged step of each condition, and the last request that was fully acknowledged. */
+  /**
+   * The value of each monitor condition that the server acknowledged most recently. This value may be an
+   * intermediate step of a request; `#completed` holds the last request that was fully acknowledged.
+   */
   readonly #acknowledgedWhere = new Map<MonitorCondition, Where>();
   readonly #completed = new Map<MonitorCondition, ConditionRequest>();
   readonly #selectorTrackers = new Map<MonitorCondition, RowSelectorTracker>();
@@ -83,7 +87,8 @@ export class ConditionManager {
     this.#stale.clear();
     for (const [database, requested] of requests) {
       const { syncLock } = this.#connections[database];
-      // Only the initial dump takes the lock, because a running zone must not wait for other zones.
+      // Take the initial sync lock only for the first dump of a table, because a zone that is already running
+      // must not wait for other zones.
       const needsLock = ({ condition, where }: ConditionRequest) =>
         syncLock !== null &&
         condition.needsSyncLock === true &&
@@ -164,7 +169,8 @@ export class ConditionManager {
       for (let step = 0; remaining().length > 0; step++)
         await this.#setConditions(database, current(), (one) => one.steps[step] ?? one.where);
     } catch {
-      // Stop if the replica is closed. Otherwise the server rejected the conditions, so monitor all rows.
+      // If the replica is closed, stop. Any other error means that the server rejected the conditions, so
+      // fall back to monitoring all rows.
       if (this.#connections[database].replica.ended !== null) return;
       try {
         await this.#setConditions(database, current(), () => true);
@@ -188,7 +194,8 @@ export class ConditionManager {
   ): Promise<void> {
     const wheres = requested.map((one) => [one, where(one)] as const);
     const request = Object.fromEntries(wheres.map(([{ condition }, rows]) => [condition.table, rows]));
-    // Each condition refers to a table of this database and to columns of that table.
+    // The cast is safe, because each condition refers to a table of this database and to columns of that
+    // table.
     await this.#connections[database].replica.setConditions(request as WhereRequests<never>);
     for (const [one, rows] of wheres) {
       one.onAcknowledged?.();
@@ -200,7 +207,8 @@ export class ConditionManager {
 }
 
 /**
- * Splits a condition change into steps. Every step includes the acknowledged clauses that are still required.
+ * Splits a change of a monitor condition into steps. Every step keeps the clauses that the server has already
+ * acknowledged and that are still required.
  */
 function splitIntoSteps(where: Where, known: Where): Where[] {
   if (typeof where === "boolean" || known === true) return [where];

@@ -22,21 +22,28 @@ import { sb } from "../schema/sb.ts";
 import { InitialSyncLock } from "./initial-sync-lock.ts";
 import type { ControllerConnectOptions } from "./options.ts";
 
-/** Bounds the memory that a faulty server can consume. A parsed message is several times larger. */
+/**
+ * The maximum size of a message, which limits how much memory a faulty server can make this process use. A
+ * message takes several times its size in memory once it is parsed.
+ */
 export const MAX_MESSAGE_BYTES = 128 * 1024 * 1024;
 
 /**
- * Milliseconds between connection attempts. A pending gateway move waits for the next attempt, so the limit
- * is lower than OVN's 8 seconds. Jitter keeps the controllers of all zones from reconnecting together.
+ * The delay between connection attempts, in milliseconds. The maximum is lower than OVN's 8 seconds, because
+ * a gateway failover cannot propagate until the controller has reconnected. Jitter prevents the controllers
+ * of all zones from reconnecting at the same time.
  */
 const RECONNECT_BACKOFF = { min: 250, max: 1000, jitter: 0.25 };
 
-/** Smaller dumps skip the initial sync lock, because they take less time than handing over the lock. */
+/**
+ * A dump with fewer rows than this does not take the initial sync lock, because sending such a dump is faster
+ * than passing the lock to the next controller.
+ */
 const MIN_ROWS_FOR_SYNC_LOCK = 2000;
 
 /**
- * Checks whether retrying is pointless: the peer is not an OVSDB server, or is a relay, whose locks are
- * local.
+ * Checks whether an error means that retrying is pointless. That is the case if the peer is not an OVSDB
+ * server, or if the peer is a relay, because a relay does not share its locks with other servers.
  */
 function isUnusableServerError(error: OvsdbError | null): boolean {
   if (error?.cause instanceof ProtocolError) return true;
@@ -49,7 +56,10 @@ export class DatabaseConnection<S extends OvsSchema> {
   readonly replica: Replica<S>;
   /** Whether the replica reads from a relay and may lag behind the server that receives transactions. */
   readonly relayed: boolean;
-  /** Null if dumps are not serialized. */
+  /**
+   * The lock that makes controllers request large dumps one at a time. Null if this connection does not use
+   * such a lock.
+   */
   readonly syncLock: InitialSyncLock | null;
   /** Remotes whose peer is not a usable server. */
   readonly #unusableRemotes = new Set<string>();
@@ -118,7 +128,10 @@ export class DatabaseConnection<S extends OvsSchema> {
     };
   }
 
-  /** Starts an untyped transaction. Operations are type-checked where reconcilers plan them. */
+  /**
+   * Starts a transaction that has no schema types. The operations were already type-checked in the
+   * reconcilers that planned them.
+   */
   transaction(): Transaction<OvsSchema> {
     return this.replica.transaction() as unknown as Transaction<OvsSchema>;
   }
@@ -127,7 +140,10 @@ export class DatabaseConnection<S extends OvsSchema> {
     this.replica.subscribe(listener);
   }
 
-  /** Checks whether the server's tables or columns have changed since the last call. Plans depend on them. */
+  /**
+   * Checks whether the server's tables or columns have changed since the last call. Such a change can alter
+   * the operations that reconcilers plan.
+   */
   schemaChanged(): boolean {
     const tables = [...(this.#serverSchema?.tables ?? [])];
     const columns = tables.map(([name, table]) => `${name}: ${[...table.columns.keys()].join()}`).join("; ");
@@ -138,11 +154,12 @@ export class DatabaseConnection<S extends OvsSchema> {
 
   async #reload({ send, needsDump }: ReloadRequest, syncLockTables: readonly string[]): Promise<void> {
     const { syncLock, replica } = this;
-    // The table names come from this database's monitor conditions.
+    // The cast is safe, because the table names come from this database's monitor conditions.
     const isLarge = syncLockTables.some(
       (table) => replica.table(table as TableName<S>).size >= MIN_ROWS_FOR_SYNC_LOCK,
     );
-    // The lock is still busy if the connection was lost during the initial dump.
+    // If the connection was lost during the initial dump, the sync lock is still marked as busy. The new dump
+    // then takes the lock even if the replica has few rows.
     if (syncLock !== null && (isLarge || syncLock.busy) && (await needsDump()))
       await syncLock.runExclusive(send);
     else send();
@@ -180,8 +197,8 @@ export function createConnections(
 }
 
 /**
- * Waits until the relayed replicas contain all earlier writes. Returns null if no relay is used. Errors are
- * ignored, because a replica catches up when it reconnects.
+ * Waits until the replicas that read from relays contain all earlier writes. Returns null if no relay is
+ * used. Errors are ignored, because a replica catches up when it reconnects.
  */
 export function syncRelays(connections: DatabaseConnections): Promise<unknown> | null {
   const relayed = Object.values(connections).filter((connection) => connection.relayed);

@@ -28,9 +28,9 @@ import type { ZoneLockLease } from "./zone-lock-lease.ts";
 const NORTHBOUND_WAIT_MS = 1000;
 
 /**
- * The controller's lifecycle. `reconnecting` means that an active instance lost a connection but still holds
- * the zone lock, and is reported as `connecting`. The scheduler keeps tracking changes in this phase, so the
- * instance becomes active again without a full pass.
+ * The phases of the controller's lifecycle. In the `reconnecting` phase, an active controller has lost a
+ * connection but still holds the zone lock; its public state is `connecting`. The scheduler keeps tracking
+ * changes in this phase, so the controller can become active again without a full reconciliation pass.
  */
 type Phase =
   | { readonly name: ControllerState | "reconnecting" }
@@ -134,7 +134,10 @@ export class Controller {
     return phase.name === "reconnecting" ? "connecting" : phase.name;
   }
 
-  /** Why an active controller writes nothing, such as a recreated IC database; otherwise null. */
+  /**
+   * The reason why an active controller has suspended all writes, for example because an IC database was
+   * recreated. Null if writes are not suspended.
+   */
   get blockedReason(): Diagnostic | null {
     return this.state === "active" ? describeOrphans(this.view) : null;
   }
@@ -267,7 +270,7 @@ export class Controller {
     });
     replica.onStateChange((complete) => {
       this.#conditions.invalidateAll();
-      // A different schema requires a full pass.
+      // If the schema changed while the connection was down, a full reconciliation pass is required.
       if (complete && this.connections[name].schemaChanged() && this.#phase.name === "reconnecting")
         this.#phase = { name: "connecting" };
       this.#updateState();
@@ -308,7 +311,8 @@ export class Controller {
   #computePhase(complete: boolean): Phase {
     if (this.#isStopped) return this.#phase;
     if (complete) return { name: this.#locks.ownsZone ? "active" : "standby" };
-    // Once the lock is lost, another instance may write, so a full pass is needed afterwards.
+    // After the zone lock is lost, another controller may write to the databases, so this controller needs a
+    // full reconciliation pass when it becomes active again.
     return { name: this.#tracksChanges && this.#locks.holdsZoneLock ? "reconnecting" : "connecting" };
   }
 
@@ -336,12 +340,16 @@ export class Controller {
     const { incompleteTables, pendingPorts } = this.#conditions;
     this.#setIncomplete(incompleteTables, pendingPorts);
     const began = this.state === "active" || this.state === "standby";
-    // The lock holder starts with partial tables. Other instances wait, so that readers see complete data.
+    // The controller that holds the zone lock starts work before all tables are complete. A controller
+    // without the lock waits for all rows, so that callers that read its replicas see complete data.
     if (!this.#locks.holdsZoneLock) return began || incompleteTables.size + pendingPorts.size === 0;
     return began || [...incompleteTables].every((table) => this.scheduler.acceptsPartialTable(table));
   }
 
-  /** The scheduler also waits for the ports that a failover queue is working on. */
+  /**
+   * Passes the incomplete tables and the ports with missing rows to the scheduler. Ports that a failover
+   * queue is processing are added to the list, so that the scheduler does not plan them at the same time.
+   */
   #setIncomplete(tables: ReadonlySet<TableKey>, ports: ReadonlySet<string>): void {
     const busy = this.#failoverQueues.flatMap((queue) => [...queue.busy]);
     this.scheduler.setIncomplete(tables, busy.length === 0 ? ports : new Set([...ports, ...busy]));
@@ -393,7 +401,8 @@ export class Controller {
     const transactions = this.scheduler.planNext(began);
     if (this.scheduler.counters.planned > planned) this.#options.onPlanned?.(performance.now() - began);
     for (const transaction of transactions) void this.#commitScheduled(transaction);
-    // More work may be ready before these transactions complete. Yield first, to process pending input.
+    // More work items may be ready before these transactions complete. Plan them in the next turn of the
+    // event loop, so that incoming messages are processed first.
     if (transactions.length > 0 || this.scheduler.interrupted) this.#scheduleTick();
   }
 

@@ -1,24 +1,25 @@
 /**
- * A work queue that passes on gateway moves ahead of the scheduler.
+ * A work queue that propagates the move of a port to another gateway without waiting for the scheduler.
  *
- * It needs only SB and IC-SB, sends its own transactions without waiting for those in flight, and does not
- * dampen. The active instance writes a move at once. A standby writes it if it is still missing after
- * {@link STANDBY_DELAY_MS}, because the active instance may have died together with the gateway, and the
- * server releases its lock only after the inactivity probe fails.
+ * The queue needs only SB and IC-SB. It sends its own transactions without waiting for those in flight, and
+ * does not dampen writes. The active controller writes a move immediately. A standby controller writes the
+ * move if it is still missing after {@link STANDBY_DELAY_MS}. This is needed because the active controller
+ * may have failed together with the gateway, and the server releases the zone lock only after the inactivity
+ * probe fails.
  *
- * Two instances cannot oscillate:
- * 1. Each instance commits at most one write per change of the source (the SB binding for a local port, the
- *    IC-SB row for a remote port). A write to the target column is not such a change, so the writes of one
- *    instance never cause writes by another. This also holds if the active instance is OVN's controller.
- *    A reconnect or a change of role allows one more write; no write causes either.
- * 2. Only the lock holder writes a change as soon as it arrives. In every other case the instance first
- *    completes a round trip to the source database, so an instance with a stalled connection writes nothing.
- *    The scheduler waits for the same round trip before it overwrites another writer's value.
- * 3. Every write asserts the column's previous value, so a write that is delayed in the network cannot
- *    replace a newer one.
+ *   Three rules prevent two controllers from overwriting each other indefinitely:
+ * - Each controller commits at most one write per change of the source row (the SB binding for a local port,
+ *   the IC-SB row for a remote port). A write to the target column does not change the source row, so the
+ *   writes of one controller never cause writes by another. This also holds if the active controller is OVN's
+ *   ovn-ic. A reconnect or a change of role allows one more write, but a write never causes either event.
+ * - Only the holder of the zone lock writes a change as soon as it arrives. In every other case the
+ *   controller first completes a round trip to the source database, so a controller with a stalled connection
+ *   writes nothing. The scheduler waits for the same round trip before it overwrites another client's value.
+ * - Every write asserts the column's previous value, so a write that is delayed in the network cannot replace
+ * a newer value.
  *
- * If another writer changes the column after this instance has written it, the scheduler repairs it, with
- * dampening.
+ * If another client changes the column after this controller has written it, the scheduler restores the
+ * value, with dampening.
  */
 import type { ChangeSet, OvsSchema } from "ovsdb-client-ts";
 import type { DatabaseName, ZoneView } from "../model/index.ts";
@@ -26,16 +27,25 @@ import type { CommitOutcome, FailoverReconciler, PlannedTransaction } from "../r
 import { ALL_KEYS, ChangeBatch, collectAffectedKeys, Plan, TunnelKeyAllocator } from "../reconcile/index.ts";
 import { computeBackoffMs } from "../scheduler/index.ts";
 
-/** Time that a standby gives the active instance to propagate a move. */
+/**
+ * How long a standby controller waits for the active controller to write a gateway move before the standby
+ * writes the move itself.
+ */
 const STANDBY_DELAY_MS = 500;
 
-/** A backup server that is promoted keeps its connections, so only a retry detects that it accepts writes. */
+/**
+ * The maximum delay between retries of a failed write. When a backup server is promoted, its connections stay
+ * open, so retrying is the only way to detect that the server now accepts writes.
+ */
 const MAX_RETRY_DELAY_MS = 1000;
 
 /** Limits the time spent in one turn of the event loop when a gateway with many ports fails. */
 const MAX_KEYS_PER_RUN = 1000;
 
-/** `active` holds the zone lock and `standby` does not; `off` writes nothing. */
+/**
+ * The role of a controller in gateway failover. An `active` controller holds the zone lock, a `standby`
+ * controller does not hold it, and a controller whose role is `off` writes nothing.
+ */
 export type FailoverRole = "active" | "standby" | "off";
 
 /** The services that a {@link FailoverQueue} needs from its controller. */
@@ -44,7 +54,10 @@ export interface FailoverHost {
   role(): FailoverRole;
   /** Resolves when the replica contains every earlier commit. Rejects if the connection is lost. */
   sync(database: DatabaseName): Promise<void>;
-  /** Commits a transaction if the columns that it writes are unchanged. Never rejects. */
+  /**
+   * Commits a transaction, provided that the columns it writes have not changed since planning. The promise
+   * never rejects.
+   */
   commit(transaction: PlannedTransaction, role: FailoverRole): Promise<CommitOutcome>;
   /** Schedules a call of {@link FailoverQueue.run}. */
   wake(): void;
@@ -53,17 +66,23 @@ export interface FailoverHost {
 interface TrackedKey {
   readonly key: string;
   source: DatabaseName;
-  /** The latest target value. */
+  /** The latest value that `FailoverReconciler.target` returned for this key. */
   value: string;
   /** Whether this instance has committed a write for `value` in its current role. */
   written: boolean;
   failures: number;
-  /** The standby delay or the retry backoff: running, `"elapsed"`, or not started. */
+  /**
+   * The timer for a standby's delay before writing, or for the backoff before a retry. The value is
+   * `"elapsed"` after the timer has fired, and null if no timer was started.
+   */
   delay: NodeJS.Timeout | "elapsed" | null;
 }
 
 export class FailoverQueue {
-  /** Keys with a round trip or a transaction in flight. The scheduler must not plan these. */
+  /**
+   * The work keys for which a round trip or a transaction is in flight. The scheduler must not plan these
+   * keys.
+   */
   readonly busy = new Set<string>();
   readonly #reconciler: FailoverReconciler;
   readonly #host: FailoverHost;
@@ -84,7 +103,7 @@ export class FailoverQueue {
     for (const key of keys === ALL_KEYS ? this.#reconciler.keys(this.#host.view) : keys) this.#dirty.add(key);
   }
 
-  /** Checks the queued keys and starts the writes that are due. */
+  /** Checks the queued work keys, and starts each required write whose delay has expired. */
   run(): void {
     this.#refreshRole();
     if (this.#role === "off" || this.#dirty.size === 0) return;
@@ -117,14 +136,15 @@ export class FailoverQueue {
     this.#dirty.clear();
     for (const item of this.#tracked.values()) {
       cancelDelay(item);
-      // A server can return without its latest commits, for example after a failover to a backup.
+      // Allow the value to be written again, because a server may have lost its latest commits, for example
+      // after a failover to a backup server.
       item.written = false;
     }
     if (role === "off") return;
     for (const key of [...this.#tracked.keys(), ...this.#reconciler.keys(view)]) this.#dirty.add(key);
   }
 
-  /** Records the current target of a key. Returns undefined if it has none. */
+  /** Records the current desired state of a work key. Returns undefined if the key has no desired state. */
   #track(key: string): TrackedKey | undefined {
     const target = this.#reconciler.target(key, this.#host.view);
     const item = this.#tracked.get(key);
@@ -162,7 +182,7 @@ export class FailoverQueue {
 
   #plan({ key }: TrackedKey): Plan {
     const { view } = this.#host;
-    // The scheduler reports the warnings for the same rows.
+    // Discard warnings, because the scheduler plans the same rows and reports the same warnings.
     const plan = new Plan({
       warn: () => {},
       explain: null,

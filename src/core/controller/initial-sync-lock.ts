@@ -13,16 +13,23 @@ import { isJsonObject } from "ovsdb-client-ts";
 export const INITIAL_SYNC_LOCK = "ovn_ic_dump";
 
 /**
- * The time spent waiting for the lock is counted in polls. A poll lasts this long or until the server answers
- * an echo, whichever is later, because giving up while the server is busy would add to its load.
+ * The minimum duration of one poll while waiting for the initial sync lock. The timeout for the lock is a
+ * number of polls. A poll does not end until the server has answered an echo request, so the timeout is
+ * longer on a busy server, where an additional dump would increase the load.
  */
 const POLL_INTERVAL_MS = 100;
 
-/** The number of polls is random within this range, so that waiters do not time out together. */
+/**
+ * Each controller waits for the lock for a random number of polls within this range, so that the controllers
+ * do not all time out together.
+ */
 const MIN_WAIT_POLLS = 10;
 const MAX_WAIT_POLLS = 50;
 
-/** Maximum time to hold the lock, because a relay may be waiting for its upstream server. */
+/**
+ * The maximum time to hold the lock. The limit is needed because a dump can stall while a relay waits for its
+ * upstream server.
+ */
 const MAX_HOLD_MS = MAX_WAIT_POLLS * POLL_INTERVAL_MS;
 
 interface LockHold {
@@ -67,8 +74,8 @@ export class InitialSyncLock {
   }
 
   /**
-   * Requests the lock directly. The `Lock` class would disconnect if the server rejected the request, as
-   * backup servers and read-only remotes do.
+   * Requests the lock without using the `Lock` class. That class disconnects when the server rejects a lock
+   * request, and backup servers and read-only remotes reject such requests.
    */
   #acquire(connection: Connection): Promise<void> {
     return new Promise((resolve) => {

@@ -1,9 +1,10 @@
 /**
- * The controller's two locks. The zone lock, at SB, selects the active instance of a zone. The IC-SB lock
- * selects the instance that writes the rows which belong to no zone.
+ * The controller's two OVSDB locks. The zone lock, on the SB server, selects the active controller of a zone.
+ * The IC-SB lock selects the controller that writes the rows that belong to no zone.
  *
- * Both are requested at startup, so that the replies arrive before the initial dumps. An instance that does
- * not get the zone lock releases the IC-SB lock: a standby that kept it would leave those rows unwritten.
+ * Both locks are requested at startup, so that the replies arrive before the initial dumps. A controller that
+ * does not get the zone lock releases the IC-SB lock. If a standby kept the IC-SB lock, no controller would
+ * write the rows that belong to no zone.
  */
 import type { Lock } from "ovsdb-client-ts";
 import { IC_SB_LOCK } from "../reconcile/index.ts";
@@ -20,9 +21,15 @@ import { ZoneLockLease } from "./zone-lock-lease.ts";
 const IC_LOCK_GRACE_MS = 3000;
 
 interface LockListeners extends Pick<ControllerOptions, "onLockChange"> {
-  /** Called when the zone lock is lost, and when its takeover is complete. */
+  /**
+   * Called when this controller loses the zone lock. Also called after it acquires the lock, once any relays
+   * have caught up.
+   */
   readonly onZoneOwnerChange: () => void;
-  /** Called when the IC-SB lock is lost, and when its takeover is complete. */
+  /**
+   * Called when this controller loses the IC-SB lock. Also called after it acquires the lock, once any relays
+   * have caught up.
+   */
   readonly onLeaderChange: (isLeader: boolean) => void;
 }
 
@@ -73,9 +80,9 @@ export class ControllerLocks {
   }
 
   /**
-   * Requests the IC-SB lock only while this instance holds the zone lock and can write, because all zones
-   * depend on the holder. Otherwise the lock is released: immediately if another instance may be active, or
-   * else after a grace period.
+   * Requests or releases the IC-SB lock. All zones depend on the holder of this lock, so the controller
+   * requests it only while the controller holds the zone lock and can write. Otherwise the IC-SB lock is
+   * released after a grace period, or immediately if another controller of this zone may be active.
    */
   updateIcLock({ canWrite, isActive }: { canWrite: boolean; isActive: boolean }): void {
     if (this.#zoneLock.held && canWrite) {
@@ -92,7 +99,10 @@ export class ControllerLocks {
     this.#graceTimer = null;
   }
 
-  /** Reports a lost lock at once, and an acquired lock once the relays have caught up with their servers. */
+  /**
+   * Reports a change of lock ownership. A lost lock is reported immediately. An acquired lock is reported
+   * after the relays have caught up with their servers.
+   */
   async #completeTakeover(lock: Lock, report: (acquired: boolean) => void): Promise<void> {
     const synced = lock.held ? syncRelays(this.#connections) : null;
     if (synced === null) return report(lock.held);

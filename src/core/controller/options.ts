@@ -10,11 +10,11 @@ import type {
 } from "../reconcile/index.ts";
 
 /**
- * The state of a controller. Gateway failover does not depend on it, except that it stops while paused.
+ * The state of a controller. Gateway failover is handled in every state except `paused`.
  *
  * - `connecting`: a database is disconnected, or its replica lacks required rows.
- * - `standby`: the replicas are complete, and this instance does not hold the zone lock.
- * - `active`: this instance holds the zone lock and reconciles the databases.
+ * - `standby`: the replicas are complete, and this controller does not hold the zone lock.
+ * - `active`: this controller holds the zone lock and reconciles the databases.
  * - `paused`: both locks are released. The replicas stay current and nothing is written.
  */
 export type ControllerState = "connecting" | "standby" | "active" | "paused";
@@ -39,9 +39,15 @@ export interface ControllerConnectOptions {
 
 /** Options of a controller. The callbacks run synchronously and must not throw. */
 export interface ControllerOptions extends ControllerConnectOptions {
-  /** Called for invalid data, each time the affected object is reconciled. The caller limits the rate. */
+  /**
+   * Called for invalid data, each time the affected object is reconciled. The callback must do its own rate
+   * limiting.
+   */
   readonly warn?: (diagnostic: Diagnostic) => void;
-  /** Called for each route, port or other object that a rule rejects. Setting it slows reconciliation. */
+  /**
+   * Called for each route, port or other object that a rule rejects. Setting this callback slows
+   * reconciliation.
+   */
   readonly explain?: (diagnostic: Diagnostic) => void;
   /** Called for configuration that is valid but probably a mistake. */
   readonly finding?: (diagnostic: Diagnostic) => void;

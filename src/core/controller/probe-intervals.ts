@@ -30,7 +30,10 @@ export class ProbeIntervalUpdater {
     this.#connections = connections;
   }
 
-  /** Must be called when the options may have changed. */
+  /**
+   * Applies the configured probe intervals. Must be called whenever the options of NB_Global or IC_NB_Global
+   * may have changed.
+   */
   update(view: ZoneView): void {
     const local = parseProbeInterval(view.options.get("ic_probe_interval"));
     const ic = parseProbeInterval(view.icNb.IC_NB_Global.first()?.options.get("ic_probe_interval"));
@@ -40,7 +43,7 @@ export class ProbeIntervalUpdater {
   #update(name: DatabaseName, configured: number | null): void {
     const { client } = this.#connections[name];
     const before = this.#intervals.get(name);
-    // Keep the session's default if the option has never been set.
+    // Keep the session's default probe interval if `ic_probe_interval` has never been set.
     if (configured === null && before === undefined) return;
     const interval =
       configured ?? (client.session.remote?.startsWith("unix:") ? 0 : DEFAULT_PROBE_INTERVAL_MS);

@@ -16,9 +16,9 @@ export class RowSelectorTracker {
   #pending: { readonly since: number; readonly port: string | null }[] = [];
 
   /**
-   * Sets the required rows.
+   * Sets the rows that must be replicated.
    *
-   * @returns the next request, or null if the last request already covers them.
+   * @returns the next request to send, or null if the last request already selects these rows.
    */
   update(rows: readonly RowSelector[]): { readonly where: Condition[]; readonly number: number } | null {
     const number = this.#requests + 1;
@@ -49,7 +49,10 @@ export class RowSelectorTracker {
     this.#firstRequestByClause.clear();
   }
 
-  /** Whether any row that does not belong to a specific port may be missing. */
+  /**
+   * Whether the replica may lack a row whose selector is not tied to a port. `pendingPorts` covers the
+   * selectors that are tied to a port.
+   */
   get isIncomplete(): boolean {
     return this.#pending.some(({ port }) => port === null);
   }

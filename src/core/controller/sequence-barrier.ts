@@ -1,6 +1,6 @@
 /**
- * Confirms that the replicas contain all writes that preceded an IC_NB_Global.nb_ic_cfg value, by a `sync`
- * round trip on each connection.
+ * Confirms that the replicas contain all writes that were committed before IC_NB_Global.nb_ic_cfg was set to
+ * a given value. The confirmation consists of a `sync` round trip on each connection.
  */
 import type { DatabaseConnections } from "./connections.ts";
 
@@ -17,7 +17,10 @@ export class SequenceBarrier {
     this.#onConfirmed = onConfirmed;
   }
 
-  /** Starts the confirmation of a value, unless it is already in progress. */
+  /**
+   * Starts confirming that the replicas have caught up with an `nb_ic_cfg` value. Does nothing if the same
+   * value is already being confirmed.
+   */
   async confirm(value: number | bigint): Promise<void> {
     if (this.#pendingValue === value) return;
     this.#pendingValue = value;

@@ -1,10 +1,11 @@
 /**
- * Confirms the zone lock before writes to databases other than SB, whose transactions cannot assert it.
+ * Confirms that the controller still holds the zone lock before it writes to a database other than SB. The
+ * lock is on the SB server, so only SB transactions can assert it.
  *
- * A suspended process, or one with a half-open SB connection, may not have noticed that it lost the lock. The
- * server revokes a lock only after two idle probe intervals of at least one second each (ovn-sb(5),
- * Connection:inactivity_probe). An answered echo therefore guarantees the lock for one second after it was
- * sent.
+ * A suspended process, or a process with a half-open SB connection, may not have detected that it lost the
+ * lock. The server revokes a lock only after two idle probe intervals of at least one second each (ovn-sb(5),
+ * Connection:inactivity_probe). If the server answers an echo request, the lock is therefore valid for one
+ * second from the time the request was sent.
  */
 import type { Lock, Session } from "ovsdb-client-ts";
 

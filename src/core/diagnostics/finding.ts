@@ -11,7 +11,10 @@ export interface Finding {
   readonly rows: readonly RowRef[];
   /** Commands to run, in order. */
   readonly fix: readonly Fix[];
-  /** Deduplication key for a problem that is visible from several zones. Default: the zone and row UUIDs. */
+  /**
+   * The key by which findings are deduplicated when the same problem is visible from several zones. By
+   * default, the key consists of the zone and the UUIDs of the rows involved.
+   */
   readonly key?: string;
   /** Whether the problem has no effect yet and is therefore reported only in verbose mode. */
   readonly verboseOnly?: boolean;

@@ -14,9 +14,15 @@ export interface Fix {
   readonly argv: readonly string[];
   /** Upper-case words in `argv` that the administrator must replace. */
   readonly placeholders?: readonly string[];
-  /** Precondition that the administrator must confirm. Completes the phrase "if ...". */
+  /**
+   * A precondition that the administrator must confirm before running the command. The text is printed after
+   * the word "if".
+   */
   readonly condition?: string;
-  /** Host to run the command on, if it cannot run remotely. Completes the phrase "on ...". */
+  /**
+   * The host on which the command must be run, for a command that cannot run remotely. The text is printed
+   * after the word "on".
+   */
   readonly host?: string;
 }
 
@@ -42,7 +48,10 @@ export function icSbctlFix(...argv: readonly string[]): Fix {
   return { zone: null, argv: ["ovn-ic-sbctl", ...argv] };
 }
 
-/** Sets an Open vSwitch `external_ids` key. The command must run on the chassis. */
+/**
+ * Builds a command that sets an Open vSwitch `external_ids` key of a chassis. The command must be run on that
+ * chassis.
+ */
 export function chassisSettingFix(
   zone: string,
   { name, hostname }: Pick<Chassis, "name" | "hostname">,
@@ -61,8 +70,8 @@ export function startNorthdFix(zone: string): Fix {
 }
 
 /**
- * Restarts ovn-northd. Unlike `start_northd`, this also replaces a hung process. `--ovn-manage-ovsdb=no`
- * prevents the script from stopping the zone's databases.
+ * Builds a command that restarts ovn-northd. Unlike `ovn-ctl start_northd`, a restart also replaces a hung
+ * process. The option `--ovn-manage-ovsdb=no` prevents `ovn-ctl` from stopping the zone's databases.
  */
 export function restartNorthdFix(zone: string): Fix {
   const argv = ["/usr/share/ovn/scripts/ovn-ctl", "--ovn-manage-ovsdb=no", "restart_northd"];
@@ -75,8 +84,8 @@ export function recomputeNorthdFix(zone: string): Fix {
 }
 
 /**
- * Restarts a zone's controller. `ovn-ctl` uses the name `ovn-ic` for both this controller and the upstream
- * OVN daemon.
+ * Builds a command that restarts a zone's controller. `ovn-ctl` uses the name `ovn-ic` for both this
+ * project's controller and the upstream OVN daemon.
  */
 export function restartControllerFix(zone: string): Fix {
   const argv = ["/usr/share/ovn/scripts/ovn-ctl", "restart_ic"];
@@ -106,7 +115,10 @@ export function removeOptionFix(zone: FixZone, row: RowRef, option: string): Fix
   return nbctlFix(zone.name, ["remove", ...formatRecordArgs(zone, row), "options", option]);
 }
 
-/** Returns the table and record arguments for `ovn-nbctl`. Port names are unique; router names are not. */
+/**
+ * Returns the table and record arguments that identify a row in an `ovn-nbctl` command. A port can always be
+ * identified by its name, but several routers can have the same name.
+ */
 function formatRecordArgs({ view }: FixZone, { table, uuid, name }: RowRef): string[] {
   if (table === "NB_Global") return [table, "."];
   if (table === "Logical_Router")
@@ -129,7 +141,10 @@ function isPlainName(name: string): boolean {
   return /^[A-Za-z_][\w.:-]*$/.test(name) && !isUuid(name);
 }
 
-/** Removes a static route from its router. Returns no fix if several routers share the route. */
+/**
+ * Builds the command that removes a static route from its router. Returns an empty list if several routers
+ * share the route.
+ */
 export function removeRouteFixes(
   zone: string,
   view: ZoneView,
@@ -142,7 +157,10 @@ export function removeRouteFixes(
   return [{ ...nbctlFix(zone, ["remove", "Logical_Router", record, "static_routes", uuid]), ...options }];
 }
 
-/** Appends a prefix to the deny list of each router port on the IC-SB route's transit switch. */
+/**
+ * Builds the commands that deny an IC-SB route. They append its prefix to the deny list of each router port
+ * that is attached to the route's transit switch.
+ */
 export function denyRouteFixes(
   direction: "adv" | "learn",
   zone: string,
@@ -166,7 +184,10 @@ export function quoteCtlValue(value: string): string {
   return /^[\w./-]+$/.test(value) ? value : JSON.stringify(value);
 }
 
-/** Sets the next hop of a static route to a placeholder. */
+/**
+ * Builds a command that changes the next hop of a static route. The command contains a placeholder for the
+ * new address.
+ */
 export function changeNexthopFix(zone: string, route: string): Fix {
   return nbctlFix(zone, ["set", "Logical_Router_Static_Route", route, "nexthop=ADDRESS"], {
     placeholders: ["ADDRESS"],

@@ -4,8 +4,8 @@ import { detectDatabaseMismatches } from "./shared/mismatched-databases.ts";
 import { detectMiswiredControllers } from "./shared/miswired-controllers.ts";
 
 /**
- * Returns the zones whose databases do not belong together, each with the reason. Checks skip these zones
- * because they would report valid rows as stale and suggest deleting them.
+ * Returns the zones whose configured databases do not belong together, with the reason for each zone. Checks
+ * skip these zones, because a check would otherwise report valid rows as stale and suggest deleting them.
  */
 export function findInconsistentZones(fleet: FleetState): ReadonlyMap<string, string> {
   return new Map([

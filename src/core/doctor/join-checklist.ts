@@ -123,7 +123,8 @@ const JOIN_STEPS: readonly JoinStepDefinition[] = [
     name: "port",
     text: "the router has a transit switch port with a gateway chassis",
     evaluate: ({ name, view }, { transitSwitch, router, ports }) => {
-      // The router port survives the deletion of its transit switch.
+      // Look for a leftover router port. Deleting a transit switch does not delete the router port that was
+      // attached to it.
       const left = `${router}-${transitSwitch}`;
       const options =
         ports === null && view.nbIndexes.routerPortByName.has(left) ? ["--router-port", left] : [];
@@ -164,13 +165,14 @@ export function buildJoinChecklist(fleet: FleetState, zone: ZoneState): ZoneJoin
   const away = [fleet.dumps.icNb, fleet.dumps.icSb, dumps?.nb, dumps?.sb].find(
     (dumpResult) => dumpResult !== undefined && !isDatabaseDump(dumpResult),
   );
-  // With mismatched databases, completed steps look incomplete and their fixes would be destructive.
+  // If the zone's configured databases do not belong together, completed steps appear to be incomplete, and
+  // the fixes suggested for them would be destructive.
   const isInconsistent = findInconsistentZones(fleet).has(zone.name);
   const reached: ZoneJoinChecklistStep = {
     name: "databases",
     state: view === null || isInconsistent ? "unknown" : "done",
     text: isInconsistent
-      ? "the databases do not belong together; run ovn-icctl doctor for details"
+      ? "the databases belong to different zones or deployments; run ovn-icctl doctor for details"
       : away === undefined || isDatabaseDump(away)
         ? "the IC databases and the zone's NB and SB are reachable"
         : `a database is unreachable: ${describeUnreachable(away)}`,

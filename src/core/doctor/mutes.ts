@@ -9,13 +9,19 @@ export interface Mute {
   readonly row: string | null;
   /** Expiry time in ISO 8601 format, or null if the mute never expires. */
   readonly until: string | null;
-  /** Number of matching problems when the mute was created. The mute ends if that number is exceeded. */
+  /**
+   * The number of problems that matched when the mute was created. The mute stops hiding problems if more
+   * than this number match.
+   */
   readonly problems: number;
 }
 
 export interface MuteState {
   readonly mute: Mute;
-  /** `active`: hides problems. `idle`: matches nothing. `ended`: matches more problems than it allows. */
+  /**
+   * The state of the mute. An `active` mute hides problems, an `idle` mute matches no problem, and an `ended`
+   * mute matches more problems than when it was created.
+   */
   readonly state: "active" | "idle" | "ended";
   /** Current number of matching problems. */
   readonly problems: number;

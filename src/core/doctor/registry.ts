@@ -1,4 +1,5 @@
-// Every export of this module is a check. Checks run in the order of their codes, not of these lines.
+// Every export of this module is a check. Checks run in the order of their codes, regardless of the order of
+// the exports.
 
 export { allRoutesFiltered } from "./checks/filters/all-routes-filtered.ts";
 export { blacklistIgnored } from "./checks/filters/blacklist-ignored.ts";

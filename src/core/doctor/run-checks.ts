@@ -33,7 +33,10 @@ export interface SkippedChecks {
   /** Affected zone; null for all zones. */
   readonly zone: string | null;
   readonly reason: string;
-  /** True if a configured database was unreachable or inconsistent; false if the checks did not apply. */
+  /**
+   * True if the checks were skipped because a configured database was unreachable or inconsistent. False if
+   * they were skipped because they did not apply.
+   */
   readonly failed: boolean;
   readonly checks: readonly CheckCode[];
 }
@@ -78,7 +81,8 @@ export function runChecks(
     planned.set(zone, known);
     return known;
   };
-  // Skip zones that share a name: each would report the other's rows as stale.
+  // Skip zones that have the same name, because the checks of each zone would report the rows of the other
+  // zone as stale.
   const shared = new Set([...listDuplicateNamePairs(fleet)].flatMap((pair) => pair.map(({ name }) => name)));
   for (const check of checks) {
     // Zone checks need both IC databases.
@@ -106,7 +110,7 @@ export function runChecks(
 }
 
 const DUPLICATE_NAME_REASON =
-  "another deployment has the same zone name (IC0202), so row ownership is ambiguous";
+  "another deployment has the same zone name (IC0202), so the owner of its IC-SB rows cannot be determined";
 
 function isLoaded(zone: ZoneState): zone is LoadedZone {
   return zone.view !== null;
@@ -134,7 +138,10 @@ function collectFindings(
   }
 }
 
-/** Orders problems by severity, then causes before their effects. */
+/**
+ * Creates a comparator that orders problems by severity. Within one severity, a cause comes before its
+ * effects.
+ */
 function createProblemComparator(
   checks: readonly DoctorCheck[],
 ): (a: DoctorProblem, b: DoctorProblem) => number {

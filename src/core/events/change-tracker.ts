@@ -1,7 +1,8 @@
 /**
- * Computes resource differences incrementally, at a cost proportional to the number of changed rows.
+ * Computes which resources (such as routes and gateways) were added, removed or changed. The cost is
+ * proportional to the number of changed rows.
  *
- * Moving a row to a different parent is not detected; no OVN program does that.
+ * A row that moves to a different parent row is not detected, but no OVN program makes such a change.
  *
  * Invariant: after `takeDifferences`, `#resourcesByRow` holds the last reported resources of each row.
  */
@@ -21,7 +22,10 @@ export class ChangeTracker {
   readonly #dirtyRows = new Map<string, Set<Uuid>>();
   #nameFingerprint = "";
 
-  /** @param fleet the initial state, whose resources are not reported as changes */
+  /**
+   * Creates a tracker.
+   * @param fleet the initial state, whose resources are not reported as changes
+   */
   constructor(fleet: FleetState) {
     this.resetBaseline(fleet);
   }
@@ -52,7 +56,8 @@ export class ChangeTracker {
 
   /** Returns the net differences since the previous call. */
   takeDifferences(fleet: FleetState): ResourceDiff[] {
-    // Resource names include zone and router names, so a rename affects unchanged rows.
+    // Resource names include zone and router names, so renaming a zone or router also changes the resources
+    // of rows that were not modified.
     const names = computeNameFingerprint(fleet);
     const isRenamed = names !== this.#nameFingerprint;
     this.#nameFingerprint = names;
@@ -61,7 +66,10 @@ export class ChangeTracker {
     return differences;
   }
 
-  /** @param all whether to compare all rows instead of only the changed ones */
+  /**
+   * Computes the differences for one kind of resource.
+   * @param all whether to compare all rows instead of only the changed rows
+   */
   #diffKind(kind: ResourceKind, fleet: FleetState, all: boolean): ResourceDiff[] {
     const [before, now]: [Resource[], Resource[]] = [[], []];
     for (const { rows, zone, index } of findResourceTables(kind, fleet)) {

@@ -92,7 +92,10 @@ const compareStrings = (a: string, b: string) => (a === b ? 0 : a < b ? -1 : 1);
 const byName = (a: Resource, b: Resource) => compareStrings(a.name, b.name);
 const byNameAndValue = (a: Resource, b: Resource) => byName(a, b) || compareStrings(a.value, b.value);
 
-/** Pairs the resources that compare equal under `by` and returns the unpaired ones, all sorted. */
+/**
+ * Pairs old and new resources that are equal according to the comparator `by`. Returns the pairs and the
+ * unpaired resources, all in sorted order.
+ */
 function pairResources(before: readonly Resource[], now: readonly Resource[], by: typeof byName) {
   const [gone, come, pairs]: [Resource[], Resource[], [Resource, Resource][]] = [[], [], []];
   const formers = before.toSorted(by);

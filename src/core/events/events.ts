@@ -1,4 +1,4 @@
-/** Adds timestamps and causes to differences. */
+/** Turns resource differences into events by adding a timestamp and the cause of each change. */
 import type { FleetState } from "../state/fleet-state.ts";
 import type { ChangeCause } from "./causes.ts";
 import { findChangeCause } from "./causes.ts";

@@ -16,12 +16,18 @@ interface FlapHistory<T> {
   isFlapping: boolean;
 }
 
-/** @typeParam T the data kept for the last change of a resource */
+/**
+ * Detects resources that change repeatedly (flap), and reports when they are stable again.
+ * @typeParam T the data kept for the last change of a resource
+ */
 export class FlapDampener<T> {
   readonly #halfLifeMs: number;
   readonly #histories = new Map<string, FlapHistory<T>>();
 
-  /** @param halfLife in milliseconds; 0 disables dampening */
+  /**
+   * Creates a dampener.
+   * @param halfLife the half-life of a resource's penalty, in milliseconds; 0 disables dampening
+   */
   constructor(halfLife: number) {
     this.#halfLifeMs = halfLife;
   }
@@ -30,7 +36,8 @@ export class FlapDampener<T> {
   recordChange(resource: string, last: T, at: number): FlapState {
     if (this.#halfLifeMs === 0) return "steady";
     const known = this.#histories.get(resource) ?? { last, penalty: 0, at, isFlapping: false };
-    // Simultaneous changes count once, because several resources can share a name.
+    // Changes that have the same name and time are counted as one change, because they may belong to
+    // different resources that share the name.
     const penalty = known.at === at ? Math.max(known.penalty, 1) : this.#penaltyAt(known, at) + 1;
     const isFlapping = known.isFlapping || penalty > SUPPRESS_THRESHOLD;
     this.#histories.set(resource, { last, penalty, at, isFlapping });

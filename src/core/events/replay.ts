@@ -24,7 +24,8 @@ export class RecordingPlayer {
   }
 
   /**
-   * Applies an entry. Returns true if it replaced a whole database, which invalidates the tracker's baseline.
+   * Applies one entry of a recording. Returns true if the entry replaced a whole database, in which case the
+   * baseline of the `ChangeTracker` is no longer valid.
    */
   applyEntry({ where, dump, rows = {} }: RecordingEntry, tracker: ChangeTracker | null): boolean {
     const key = databaseKey(where);

@@ -56,8 +56,8 @@ export function evaluateAdvertising(
 ): AdvertisedCandidate[] {
   const { routeByNetwork, routeByZone } = fleet.ic.icSbIndexes;
   const { view, row } = zone;
-  // If the zone was renamed or its name is a duplicate, its routes can belong to a different
-  // Availability_Zone row, so look under both rows.
+  // If the zone was renamed or its name is a duplicate, the Availability_Zone row that owns its routes can
+  // differ from the row that has its name. Look up the routes of both rows.
   const owners = [...new Set([view?.zone, row?._uuid])].flatMap((owner) => owner ?? []);
   const rows =
     network === null
@@ -74,7 +74,10 @@ export function evaluateAdvertising(
   return [...found, ...listSourcelessRoutes(zone, view, rows, found)];
 }
 
-/** Lists the IC-SB routes that have no source in the zone or belong to another Availability_Zone row. */
+/**
+ * Lists the IC-SB routes that do not originate from any row in the zone, or that belong to another
+ * Availability_Zone row.
+ */
 function listSourcelessRoutes(
   zone: ZoneState,
   view: ZoneView,

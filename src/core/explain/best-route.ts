@@ -26,7 +26,10 @@ export interface CompetingRoute {
   readonly port: string | null;
   /** null if the route applies to all route tables. */
   readonly routeTable: string | null;
-  /** Whether no other route takes precedence. With several best routes, OVN uses one of them or ECMP. */
+  /**
+   * True if no other route takes precedence over this route. If several routes are best, OVN either picks one
+   * of them or uses ECMP.
+   */
   readonly best: boolean;
 }
 
@@ -40,7 +43,10 @@ interface RankedRoute extends Omit<CompetingRoute, "best"> {
   readonly rank: number;
 }
 
-/** @param table the route table to look in; defaults to all tables */
+/**
+ * Lists a router's routes to a network and determines which of them ovn-northd selects.
+ * @param table the route table to look in; defaults to all tables
+ */
 export function selectBestRoute(
   view: ZoneView,
   router: LogicalRouter,
@@ -136,7 +142,10 @@ export function isInAllRouteTables(
   return getEffectiveRank(routes, route, release) === RANK_CONNECTED;
 }
 
-/** @param routes all of the router's static routes to the same network */
+/**
+ * Returns the rank that ovn-northd gives to a static route. The route with the highest rank is preferred.
+ * @param routes all of the router's static routes to the same network
+ */
 function getEffectiveRank(
   routes: readonly LogicalRouterStaticRoute[],
   route: LogicalRouterStaticRoute,

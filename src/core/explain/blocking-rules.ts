@@ -1,11 +1,14 @@
-/** Determines whether waiting for a route can succeed with the current configuration. */
+/**
+ * Determines whether a route can still be learned with the current configuration, so that a command does not
+ * wait for a route that will never arrive.
+ */
 import type { RouteExplanation } from "./explain.ts";
 import type { FailedRule } from "./rule-results.ts";
 import { listFailedRules } from "./rule-results.ts";
 
 /**
- * Returns the first failed rule if an option rejects the route on every path. In that case, waiting for the
- * route is pointless.
+ * Returns the first failed rule if every propagation path of a route is blocked by a configuration option,
+ * otherwise null. A route that is blocked in this way will not arrive until the configuration changes.
  */
 export function findBlockingOption({ verdict, paths }: RouteExplanation): FailedRule | null {
   if (verdict !== "rejected") return null;

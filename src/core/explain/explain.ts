@@ -1,4 +1,7 @@
-/** Follows a route from its source row through every rule to each router that could learn it. */
+/**
+ * Explains how a route propagates. Starting at the row that the route originates from, it evaluates the
+ * advertising rules and then the learning rules of each router that could learn the route.
+ */
 import { groupByKeys, joinKey, networkKey } from "../model/index.ts";
 import { parseAddress } from "../net/prefix.ts";
 import type { FleetState, UnavailableDatabase } from "../state/fleet-state.ts";
@@ -22,8 +25,10 @@ import type { RouteOverride } from "./route-overrides.ts";
 import { findRouteOverrides, findSubnets } from "./route-overrides.ts";
 
 /**
+ * The overall result of explaining a route.
+ *
  * - `learned`: every eligible router in the available zones learned the route.
- * - `advertised`: no other router is eligible to learn it.
+ * - `advertised`: the route is advertised, but no other router is eligible to learn it.
  * - `not-found`: no zone has the route.
  * - `unknown`: a required database is unavailable.
  */
@@ -51,9 +56,15 @@ export interface RouteExplanation {
   readonly prefix: string | null;
   readonly verdict: RouteVerdict;
   readonly paths: readonly RoutePath[];
-  /** The best result of each router across all paths. */
+  /**
+   * One outcome for each router. If the route can reach a router over several paths, the most successful
+   * result is used.
+   */
   readonly routers: readonly RouterOutcome[];
-  /** Overlapping prefixes, if no zone has the queried one. */
+  /**
+   * Known prefixes that overlap the queried prefix. They are listed only if no zone has the queried prefix
+   * itself.
+   */
   readonly nearby: readonly NearbyPrefix[];
   /** Unavailable databases, which may make the explanation incomplete. */
   readonly unavailable: readonly UnavailableDatabase[];
@@ -119,8 +130,8 @@ export function explainRoute(
 export type RouteSummary = Pick<RouteExplanation, "query" | "verdict" | "paths">;
 
 /**
- * Summarizes the propagation of every network that a router has on one transit switch. Calling `explainRoute`
- * for each network would take quadratic time.
+ * Summarizes the propagation of all networks that a router could advertise on one transit switch. Use this
+ * function instead of calling `explainRoute` for each network, which would take quadratic time.
  */
 export function summarizeRoutes(fleet: FleetState, from: RouterSelector, over: string): RouteSummary[] {
   const zone = fleet.zones.get(from.zone);

@@ -58,7 +58,10 @@ export type LazyNetworks = () => readonly Prefix[];
 
 const networkCache = new WeakMap<FleetState, readonly Prefix[]>();
 
-/** @param written the prefixes of all routes, if `fleet` contains only some of them */
+/**
+ * Creates a function that computes, on demand, all networks that are advertised or could be advertised.
+ * @param written the prefixes of all routes, if `fleet` contains only some of the routes
+ */
 export function createLazyNetworks(fleet: FleetState, written?: ReadonlySet<string>): LazyNetworks {
   return () => {
     const before = networkCache.get(fleet);

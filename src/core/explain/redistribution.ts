@@ -8,11 +8,17 @@ import { detectNorthdRelease } from "./northd-release.ts";
 export interface Redistribution {
   /** The `dynamic-routing-redistribute` value that applies to the route. */
   readonly token: "connected" | "static" | "hub-spoke";
-  /** The router ports that have this value and therefore announce the route. */
+  /**
+   * The router ports whose `dynamic-routing-redistribute` option includes `token`, and which therefore
+   * announce the route.
+   */
   readonly ports: readonly string[];
 }
 
-/** Returns null if dynamic routing is disabled or the router has not learned the network. */
+/**
+ * Determines how a router redistributes a learned network into a routing protocol. Returns null if dynamic
+ * routing is disabled or the router has not learned the network.
+ */
 export function findRedistribution(
   view: ZoneView,
   router: LogicalRouter,

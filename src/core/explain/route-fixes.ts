@@ -52,7 +52,8 @@ const FIXES_BY_REASON: Readonly<
   "allow-list": ({ option: name, value }, prefix) =>
     optionChange(name, [...splitEntries(value), formatPrefix(clearHostBits(prefix))].join()),
   "prefix-too-short": ({ option: name }, prefix) => optionChange(name, String(prefix.length)),
-  // Set the limit one above the current count, in case this route is not advertised yet.
+  // Set the route limit to one more than the current number of routes, because the rejected route may not be
+  // included in that number yet.
   "too-many-routes": ({ option: name }, _, routes) => optionChange(name, String(routes + 1)),
 };
 
@@ -61,8 +62,8 @@ function enableOption({ option: name }: OptionDecision): ColumnChange {
 }
 
 /**
- * Disables an option. A Boolean option is set to false, because if it were removed, the value of the router
- * or zone would apply instead.
+ * Returns the change that disables an option. A Boolean option is set to false instead of being removed,
+ * because a removed option would inherit its value from the router or the zone.
  */
 function disableOption({ option: name }: OptionDecision): ColumnChange {
   return optionChange(name, name === "ic-route-filter-tag" ? null : "false");

@@ -35,7 +35,11 @@ export function findSubnets(texts: Iterable<string>, network: string): ReadonlyS
   return parts;
 }
 
-/** @param parts subnets that may have routes; connected subnets are added automatically */
+/**
+ * Finds the more specific routes and the policies that divert traffic from a router's route to `network`.
+ * @param parts the subnets of `network` that may have their own routes; the router's connected subnets are
+ * added automatically
+ */
 export function findRouteOverrides(
   view: ZoneView,
   router: LogicalRouter,

@@ -38,7 +38,10 @@ function internRuleResult(rule: string, state: keyof typeof internedResults): Ru
   return result;
 }
 
-/** @param reached false to mark all rules as not reached */
+/**
+ * Converts rule evaluations to results. The rules that follow the first rejection are marked as not reached.
+ * @param reached false to mark all rules as not reached
+ */
 export function buildRuleResults(
   view: ZoneView,
   evaluations: readonly RuleEvaluation[],
@@ -65,7 +68,10 @@ export function buildRuleResults(
   });
 }
 
-/** Builds the last check: whether the zone's controller has written a route that no rule rejects. */
+/**
+ * Evaluates the final rule, `controller`. This rule fails if a route passes all other rules but the zone's
+ * controller has not written it yet.
+ */
 export function evaluateControllerRule(
   evaluations: readonly RuleEvaluation[],
   done: boolean,
@@ -88,8 +94,8 @@ export function listFailedRules(checks: readonly RuleResult[]): FailedRule[] {
 }
 
 /**
- * Finds the next rule that would still fail once the first failure is fixed. Rules that the same fix
- * satisfies are skipped.
+ * Finds the next rule that would still fail after the first failed rule is fixed. A rule is skipped if the
+ * fix for the first rule also satisfies it.
  */
 export function findNextFailedRule(checks: readonly RuleResult[], first: FailedRule): FailedRule | undefined {
   const { fix } = first;

@@ -1,6 +1,9 @@
 /** Addresses on a transit switch that are reserved in its IC-NB `external_ids`. */
 
-/** external_ids of a transit switch: `ovn-ic-address:169.254.100.3/24=az1/lr1`. */
+/**
+ * The prefix of the `external_ids` keys that reserve addresses on a transit switch, as in
+ * `ovn-ic-address:169.254.100.3/24=az1/lr1`.
+ */
 const RESERVATION_KEY_PREFIX = "ovn-ic-address:";
 
 /** Returns the `external_ids` key that reserves an address. */

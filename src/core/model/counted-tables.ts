@@ -39,7 +39,7 @@ export function createCountedTables<S extends OvsSchema>(
   const tables: Record<string, unknown> = {};
   for (const name of Object.keys(schema.tables))
     tables[name] = new CountedTable(source.table(name as TableName<S>), reads);
-  return tables as CountedTables<S>; // The loop adds an entry for each table of the schema.
+  return tables as CountedTables<S>; // The cast is safe because the loop above adds an entry for each table of the schema.
 }
 
 export class CountedTable<R extends { readonly _uuid: Uuid }, C extends string> implements Iterable<R> {
@@ -113,12 +113,18 @@ export class CountedIndex<R> {
     return found;
   }
 
-  /** Checks whether a row has these values. Does not count as a read. */
+  /**
+   * Checks whether any row has the given values in the indexed columns. The call does not increment the
+   * counter of rows read.
+   */
   has(...values: readonly IndexKey[]): boolean {
     return this.#index.get(...values) !== undefined;
   }
 
-  /** Counts the rows with these values. Does not count as a read. */
+  /**
+   * Counts the rows that have the given values in the indexed columns. The call does not increment the
+   * counter of rows read.
+   */
   count(...values: readonly IndexKey[]): number {
     return this.#index.count(...values);
   }

@@ -6,7 +6,8 @@ import { nb } from "../schema/nb.ts";
 import { sb } from "../schema/sb.ts";
 import type { DatabaseName } from "../util/default-remotes.ts";
 
-// These are interfaces because the compiler would expand a type alias at each use, into megabytes of output.
+// The schema types below are interfaces instead of type aliases, because the compiler expands an alias at
+// each use, which would produce megabytes of output.
 
 /** The tables and columns of OVN_Northbound that this package uses. */
 export interface Nb extends Readonly<typeof nb> {}

@@ -11,7 +11,10 @@ export function findRouterIdByDatapath(view: ZoneView, uuid: Uuid): Uuid | undef
   return datapath === undefined ? undefined : getDatapathRouterId(datapath);
 }
 
-/** Returns the routers that a datapath represents after and before a batch of changes. */
+/**
+ * Returns the UUIDs of the router that a datapath represents now and of the router that it represented before
+ * a batch of changes.
+ */
 export function findOldAndNewRouterIds(view: ZoneView, batch: ChangeBatchContext, uuid: Uuid): Uuid[] {
   const rows = [view.sb.Datapath_Binding.get(uuid), batch.getOldRow("sb", "Datapath_Binding", uuid)];
   return [...new Set(rows.flatMap((row) => (row === undefined ? [] : (getDatapathRouterId(row) ?? []))))];
@@ -22,8 +25,8 @@ function getDatapathRouterId({ nb_uuid, external_ids }: DatapathBinding): Uuid |
 }
 
 /**
- * Returns the dynamic routes of a datapath whose router changed, once for the old and once for the new
- * router.
+ * Returns the dynamic routes of a datapath that now represents a different router. Each route is returned
+ * twice: once with the old router and once with the new router.
  */
 export function findRoutesAffectedByDatapath(
   view: ZoneView,

@@ -3,7 +3,10 @@ import type { ZoneView } from "./zone-view.ts";
 
 const PORT_GROUP_SET_SUFFIXES = ["_ip4", "_ip6"] as const;
 
-/** Returns the port group that would generate a set with this name, or undefined. */
+/**
+ * Returns the name of the port group for which northd would generate an address set with the given name.
+ * Returns undefined if the name does not have that form.
+ */
 export function parsePortGroupSetName(set: string): string | undefined {
   const suffix = PORT_GROUP_SET_SUFFIXES.find((one) => set.endsWith(one));
   return suffix === undefined ? undefined : set.slice(0, -suffix.length);
@@ -14,10 +17,16 @@ export function listPortGroupSetNames(group: string): string[] {
   return PORT_GROUP_SET_SUFFIXES.map((suffix) => group + suffix);
 }
 
-/** The sets of a router's load balancer VIPs and of the service monitor source MAC. */
+/**
+ * Matches the names of the address sets that northd generates for a router's load balancer VIPs and for the
+ * source MAC address of service monitors.
+ */
 const RESERVED_SET_NAME = /^(?:_rtr_lb_[0-9]+_ip[46]|svc_monitor_mac)$/;
 
-/** Explains why northd generates a set with this name. Returns null if no reason is known. */
+/**
+ * Explains why northd generates an SB address set with the given name. Returns null if northd is not known to
+ * generate such a set.
+ */
 export function describeGeneratedSet(view: ZoneView, set: string): string | null {
   if (RESERVED_SET_NAME.test(set)) return "the name is reserved by ovn-northd";
   const group = parsePortGroupSetName(set);

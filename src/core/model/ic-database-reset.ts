@@ -12,7 +12,10 @@ import { TRANSIT_ROUTERS_FEATURE, TRANSIT_SWITCH_PORTS_FEATURE } from "./schema-
 import { nbGlobalRef } from "./zone-options.ts";
 import type { ZoneView } from "./zone-view.ts";
 
-/** The keys of `NB_Global.external_ids` that record the UUIDs. */
+/**
+ * The keys of `NB_Global.external_ids` in which the controller records the UUIDs of IC_NB_Global and
+ * IC_SB_Global.
+ */
 export const IC_NB_UUID_KEY = "interconn-nb";
 export const IC_SB_UUID_KEY = "interconn-sb";
 
@@ -20,19 +23,21 @@ export const IC_SB_UUID_KEY = "interconn-sb";
 export interface OrphanedResources {
   readonly switches: readonly string[];
   readonly routers: readonly string[];
-  /** Only ports that were declared in IC-NB. */
+  /** The names of the missing ports. Only ports that were declared in IC-NB are included. */
   readonly ports: readonly string[];
 }
 
 /**
- * Returns the local transit switches, routers and ports that a replaced IC-NB lacks, or null if there are
- * none. All writes are suspended while any exist.
+ * Returns the transit switches, routers and ports that exist in this zone but are missing from IC-NB after
+ * IC-NB was replaced. Returns null if there are none. The controller suspends all writes as long as such
+ * resources exist.
  */
 export const findOrphans = memoizePerPass((view: ZoneView): OrphanedResources | null => {
   if (!isIcNbReplaced(view)) return null;
   const { icNbIndexes: ic, nbIndexes: local } = view;
   const switches = findMissingNames(local.switchByTransitSwitch, ic.transitSwitchByName);
-  // Resources that the schema does not support are never deleted.
+  // Ignore the kinds of resources that the IC-NB schema does not support, because the controller never
+  // deletes them.
   const hasRouters = view.supports(TRANSIT_ROUTERS_FEATURE);
   const routers = hasRouters ? findMissingNames(local.routerByTransitRouter, ic.transitRouterByName) : [];
   const ports = [
@@ -44,12 +49,18 @@ export const findOrphans = memoizePerPass((view: ZoneView): OrphanedResources | 
   return switches.length + routers.length + ports.length === 0 ? null : { switches, routers, ports };
 });
 
-/** Checks whether IC-NB differs from the recorded database. */
+/**
+ * Checks whether IC-NB was replaced, that is, whether the UUID of IC_NB_Global differs from the UUID recorded
+ * in the zone's NB.
+ */
 export function isIcNbReplaced(view: ZoneView): boolean {
   return isReplaced(view, IC_NB_UUID_KEY, view.icNb.IC_NB_Global.first());
 }
 
-/** Checks whether IC-SB differs from the recorded database. Other zones may not have registered again yet. */
+/**
+ * Checks whether IC-SB was replaced, that is, whether the UUID of IC_SB_Global differs from the UUID recorded
+ * in the zone's NB. After a replacement, other zones may not have registered in the new database yet.
+ */
 export function isIcSbReplaced(view: ZoneView): boolean {
   return isReplaced(view, IC_SB_UUID_KEY, view.icSb.IC_SB_Global.first());
 }
@@ -98,7 +109,7 @@ export function describeOrphans(view: ZoneView): Diagnostic | null {
   const now = view.icNb.IC_NB_Global.first()?._uuid;
   const summary =
     `IC-NB was recreated or replaced (IC_NB_Global was ${getRecordedIcNbUuid(view)}, ` +
-    `is now ${now ?? "missing"}) and lacks this zone's ${formatOrphans(found)}: all writes except gateway moves are suspended`;
+    `is now ${now ?? "missing"}) and lacks this zone's ${formatOrphans(found)}: synchronization is suspended, except for gateway failover`;
   const add = [...switches.map((name) => `ts-add ${name}`), ...routers.map((name) => `tr-add ${name}`)];
   const fixes = [
     ...(add.length === 0 ? [] : [`ovn-ic-nbctl ${add.slice(0, MAX_SUGGESTED_COMMANDS).join(" -- ")}`]),

@@ -21,7 +21,10 @@ export function createNbIndexes(tables: CountedTables<Schemas["nb"]>) {
     switchByTransitSwitch: tables.Logical_Switch.indexBy("interconn-ts", (row) =>
       row.other_config.get("interconn-ts"),
     ),
-    /** Covers only transit switches, because other switches have many irrelevant ports. */
+    /**
+     * This index covers only transit switches, because other switches have many ports that are irrelevant to
+     * interconnection.
+     */
     switchByPort: tables.Logical_Switch.indexBy("port of a transit switch", (row) =>
       row.other_config.has("interconn-ts") ? row.ports : undefined,
     ),
@@ -57,7 +60,10 @@ export function createNbIndexes(tables: CountedTables<Schemas["nb"]>) {
     routerPortByAddress: tables.Logical_Router_Port.indexBy("address", (row) =>
       hostKeys([row.mac, ...row.networks]),
     ),
-    /** Excludes learned routes, which are never advertised and may number 100,000. */
+    /**
+     * This index excludes learned routes, because they are never advertised and a zone can have 100,000 of
+     * them.
+     */
     ownRouteByPrefix: tables.Logical_Router_Static_Route.indexBy("prefix", (row) =>
       isLearnedRoute(row) ? undefined : prefixKey(row.ip_prefix),
     ),

@@ -24,7 +24,7 @@ export function joinKey(first: string, ...parts: readonly string[]): string {
 
 /** Splits a key that `joinKey` returned. */
 export function splitKey(key: string): string[] {
-  // `String.split` is three times slower for the usual two parts.
+  // The key is split by hand, because `String.split` is three times slower for a typical key with two parts.
   const parts: string[] = [];
   let from = 0;
   for (let end = key.indexOf(SEPARATOR); end >= 0; end = key.indexOf(SEPARATOR, from)) {
@@ -45,7 +45,8 @@ export function networkKey(text: string): string {
   if (isPlainIpv4Network(text)) return text;
   const prefix = parseRoutePrefix(text);
   const key = prefix === null ? text : formatPrefix(clearHostBits(prefix));
-  // Indexes retain the key, so reusing the row's string saves memory.
+  // If the text is already canonical, return the original string instead of an equal copy. This saves memory,
+  // because indexes keep a reference to each key.
   return key === text ? text : key;
 }
 

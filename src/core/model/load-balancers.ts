@@ -10,7 +10,10 @@ import type { ChangeBatchContext, RowChange } from "./row-changes.ts";
 import { isColumnChanged, oldAndNewRows, symmetricDifference } from "./row-changes.ts";
 import type { ZoneView } from "./zone-view.ts";
 
-/** Returns the routers that use a load balancer, directly or through a group. Empty if it was deleted. */
+/**
+ * Returns the routers that use a load balancer, directly or through a group. Returns an empty list if the
+ * load balancer was deleted.
+ */
 export function findRoutersByLoadBalancer(view: ZoneView, loadBalancer: LoadBalancer): LogicalRouter[] {
   const { routerByLoadBalancer, routerByLoadBalancerGroup, groupByLoadBalancer } = view.nbIndexes;
   const direct = routerByLoadBalancer.find(loadBalancer._uuid);
@@ -55,7 +58,8 @@ export function listLoadBalancers(view: ZoneView, router: LoadBalancerOwner): Lo
 const getVipNetworkCache = memoizeByRow((_: LoadBalancer) => new Map<number, ReadonlySet<string>>());
 
 /**
- * Returns the router's first load balancer with a VIP that equals `text` when masked to the prefix length.
+ * Returns the first load balancer of a router that has a VIP in the given network. `text` is the same network
+ * in canonical text form.
  */
 export function findCoveredLoadBalancer(
   view: ZoneView,
@@ -65,7 +69,8 @@ export function findCoveredLoadBalancer(
 ): LoadBalancer | undefined {
   const loadBalancers = listLoadBalancersCached(view, router);
   if (loadBalancers.length === 0) return undefined;
-  // Scan linearly until the scans of this pass have cost as much as building an index of all VIPs.
+  // Use linear scans at first. Switch to an index of all VIPs once the scans in this reconciliation pass have
+  // cost as much as building that index.
   const budget = getScanBudget(view, loadBalancers, length);
   if (budget.cost <= 0) return indexLoadBalancersByNetwork(view, loadBalancers, length).get(text);
   budget.cost -= loadBalancers.length;
@@ -151,8 +156,8 @@ export function findLoadBalancersOfChangedGroups(
 }
 
 /**
- * Returns the changed load balancer with only its added and removed VIPs. Backends are ignored, because they
- * change often and do not affect routes.
+ * Returns a copy of a changed load balancer that contains only the VIPs that were added or removed. Changes
+ * to backends are ignored, because they are frequent and do not affect routes.
  */
 export function diffVips(change: RowChange<LoadBalancer>): readonly LoadBalancer[] {
   const { old, new: now } = change;

@@ -43,7 +43,8 @@ function getOrCreateMap<K>(map: Map<K, unknown>, key: K): Map<CacheKey, unknown>
 const NO_ARGUMENT = "";
 
 /**
- * Memoizes `compute` for one reconciliation pass, by up to two arguments. Outside a pass nothing is cached.
+ * Memoizes `compute` for the duration of one reconciliation pass. Results are cached by up to two arguments
+ * in addition to the view. Outside a pass, nothing is cached.
  *
  * @example const listPorts = memoizePerPass((view: ZoneView, router: LogicalRouter) => ...);
  */
@@ -63,7 +64,7 @@ export function memoizePerPass<V>(
     const entries = b === undefined ? all : getOrCreateMap(all, a);
     const key = b ?? a;
     const known = entries.get(key);
-    if (known !== undefined || entries.has(key)) return known as V; // The entry is a result of `compute`.
+    if (known !== undefined || entries.has(key)) return known as V; // The cast is safe because every entry in this cache was returned by `compute`.
     const value = compute(view, a, b ?? NO_ARGUMENT);
     entries.set(key, value);
     return value;

@@ -47,11 +47,11 @@ export const REASON_CODES = {
 
   // Routes, both directions
   "router-disabled": "The router is disabled.",
-  "default-route-not-allowed": "The zone has not enabled advertising or learning of default routes.",
-  "load-balancer-not-allowed": "The zone has not enabled advertising or learning of load balancer VIPs.",
+  "default-route-not-allowed": "Advertising or learning of default routes is disabled in the zone.",
+  "load-balancer-not-allowed": "Advertising or learning of load balancer VIPs is disabled in the zone.",
   "deny-list": "The prefix matches a deny list.",
   "allow-list": "The prefix does not match the allow list.",
-  tag: "The port filters routes with this tag.",
+  tag: "The router port is configured to reject routes with this tag.",
   "route-table-mismatch": "The route and the port use different route tables.",
   "link-local-prefix": "The prefix is link-local.",
   "loopback-prefix": "The prefix is in the loopback range.",

@@ -1,9 +1,13 @@
 /**
- * Tracks IC-SB gateways and ports whose `availability_zone` another client changed from this zone to another.
+ * Tracks IC-SB gateways and ports that another OVSDB client has reassigned from this zone to a different zone
+ * by changing their `availability_zone` column.
  *
- * Controllers never do this; each creates its own rows. The row's reconciler decides whether to reclaim it. A
- * reassignment while no controller was running is indistinguishable from a zone rename. The tracker is
- * cleared when the zone switches to a different Availability_Zone row, as after a duplicate zone name.
+ * Controllers never reassign rows, because each controller creates its own. The reconciler that is
+ * responsible for a reassigned row decides whether to reclaim it. A reassignment that happens while no
+ * controller is running cannot be distinguished from a zone rename.
+ *
+ * The tracker is cleared when this zone switches to a different Availability_Zone row, for example after two
+ * zones had the same name.
  */
 import type { ChangeSet, OvsSchema, Uuid } from "ovsdb-client-ts";
 import type { DatabaseName } from "./databases.ts";
@@ -17,7 +21,7 @@ export class ReassignedRowTracker {
   readonly #uuids = new Set<Uuid>();
   #zone: Uuid<"Availability_Zone"> | null = null;
 
-  /** Must be called for every batch of changes. */
+  /** Updates the set of reassigned rows. This method must be called for every batch of database changes. */
   handleChanges<S extends OvsSchema>(
     database: DatabaseName,
     changes: ChangeSet<S>,

@@ -95,7 +95,8 @@ export function findIcRoutesOnSwitch(
   network: string,
 ): readonly Route[] {
   const { routeByNetwork, routeBySwitchAndNetwork } = view.icSbIndexes;
-  // Indexes are built on first use and cover all routes. Most zones never need the second index.
+  // Use the index by switch and network only if the network has many routes. An index is built on first use
+  // and covers all routes, so most zones avoid the cost of building this one.
   if (routeByNetwork.count(network) > MAX_LINEAR_SCAN_ROWS)
     return routeBySwitchAndNetwork.find(joinKey(transitSwitch, network));
   return routeByNetwork.find(network).filter((route) => route.transit_switch === transitSwitch);

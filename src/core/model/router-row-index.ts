@@ -45,10 +45,11 @@ export class RouterRowIndex<R extends { readonly _uuid: Uuid }> {
     const count = index.count(key);
     if (count === 0) return [];
     if (count <= MAX_LINEAR_SCAN_ROWS) return index.find(key).filter((row) => this.#has(view, router, row));
-    // A pass may query all keys of one router or one key of all routers, so it is not known in advance
-    // whether indexing the router or the key is cheaper. Each query counts the same amount toward the cost of
-    // both indexes, and the index whose cost is reached first is built. This reads at most twice as many rows
-    // as the optimal choice.
+    // Decide whether to build an index of this router's rows or an index of the rows with this key. Which is
+    // cheaper is not known in advance, because a reconciliation pass may query all keys of one router, or one
+    // key of all routers. Each query therefore adds the same amount to two counters, one for each index. An
+    // index is built as soon as its counter reaches the cost of building it. This strategy reads at most
+    // twice as many rows as the optimal choice.
     const [routerBudget, keyBudget] = [this.#scanBudget(view, router), this.#scanBudget(view, key)];
     const cost = Math.min(routerBudget.rows, keyBudget.rows);
     routerBudget.rows -= cost;

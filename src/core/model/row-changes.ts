@@ -27,8 +27,9 @@ export function oldAndNewRows<R>({ old, new: now }: RowChange<R>): readonly R[] 
 }
 
 /**
- * Like `oldAndNewRows`, but empty for an insertion or deletion. Use it for non-root tables, where the watch
- * on the parent row handles those cases.
+ * Returns the old and the new row of an update, or an empty list for an insertion or deletion. Use it for
+ * non-root tables, because inserting or deleting such a row also changes its parent row and is handled by the
+ * watch on the parent table.
  */
 export function oldAndNewRowsIfUpdated<R>({ old, new: now }: RowChange<R>): readonly R[] {
   return old === null || now === null ? [] : [old, now];

@@ -20,8 +20,9 @@ export interface ClaimResolution<R> {
 }
 
 /**
- * Chooses the row with the most unmanaged ports, then the lowest tunnel key, then the lowest UUID. The
- * controller can recreate only the ports that it manages.
+ * Chooses one of several NB rows that are marked as the same transit switch or router. The row with the most
+ * ports that the controller does not manage is preferred, because the controller could not recreate those
+ * ports. Ties are broken by the lowest tunnel key and then by the lowest UUID.
  */
 function resolveClaims<R extends { readonly _uuid: Uuid }>(
   rows: Iterable<R>,
@@ -30,7 +31,7 @@ function resolveClaims<R extends { readonly _uuid: Uuid }>(
 ): ClaimResolution<R> {
   const [chosen, ...others] = sortByTunnelKey(rows, getKey);
   if (others.length === 0 || chosen === undefined) return { chosen, redundant: [], foreign: [] };
-  // The sort is stable, so ties keep the order by key.
+  // The sort is stable, so rows with the same number of unmanaged ports stay ordered by tunnel key.
   const [first, ...rest] = [chosen, ...others].sort((a, b) => countForeignPorts(b) - countForeignPorts(a));
   return {
     chosen: first,
@@ -57,14 +58,16 @@ export function findSwitchForTransitSwitch(view: ZoneView, transitSwitch: string
 }
 
 /**
- * Returns the name of a port's transit switch if the port became managed or unmanaged, and this may change
- * which logical switch represents the transit switch.
+ * Returns the name of a transit switch if a port change may affect which of several duplicate logical
+ * switches represents it. This is the case when the port changes between being managed by the controller and
+ * being unmanaged.
  */
 export function findContendedTransitSwitch(
   view: ZoneView,
   { old, new: now }: RowChange<LogicalSwitchPort>,
 ): string[] {
-  // Insertions and deletions also change the parent switch, whose watch handles them.
+  // Ignore inserted and deleted ports. They also change the parent switch, so the watch on Logical_Switch
+  // handles them.
   if (old === null || now === null || isManagedSwitchPort(old) === isManagedSwitchPort(now)) return [];
   const name = view.nbIndexes.switchByPort.get(now._uuid)?.other_config.get("interconn-ts");
   return name !== undefined && view.nbIndexes.switchByTransitSwitch.find(name).length > 1 ? [name] : [];
@@ -116,8 +119,8 @@ function getRequestedTunnelKey(options: ReadonlyMap<string, string>): number {
 }
 
 /**
- * Returns the name of a port's transit switch; undefined unless it exists in IC-NB and the port's logical
- * switch represents it.
+ * Returns the name of the transit switch that a port is on. Returns undefined if the transit switch does not
+ * exist in IC-NB, or if the port's logical switch is not the switch that represents it.
  */
 export function findTransitSwitchOfPort(view: ZoneView, port: LogicalSwitchPort): string | undefined {
   const ls = view.nbIndexes.switchByPort.get(port._uuid);
@@ -134,7 +137,7 @@ export function describeDuplicateTransitMarker(mark: string, row: RowRef, chosen
     `${row.name} is not deleted because it has local ports`;
   return {
     reason: "duplicate-transit-marker",
-    text: `${summary}. Remove the marker or move the ports`,
+    text: `${summary}. Remove ${mark} from ${row.name}, or move its ports to ${chosen.name}`,
     summary,
     subject: row,
     decidedBy: chosen,

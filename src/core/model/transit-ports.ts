@@ -43,9 +43,9 @@ export function resolveOwnTransitPort(view: ZoneView, binding: IcPortBinding): T
 }
 
 /**
- * Resolves an IC-SB port of any zone to a local router port. Any zone can write a row that names a local
- * port, so the port must be on the same transit switch in NB; otherwise the router would learn routes through
- * an unrelated port.
+ * Resolves an IC-SB port of any zone to a local router port. The local port must be on the same transit
+ * switch in NB as the IC-SB row specifies. This is checked because any zone can write an IC-SB row with the
+ * name of a local port, which could make the router learn routes through an unrelated port.
  */
 export function resolveTransitPort(view: ZoneView, binding: IcPortBinding): TransitPort | undefined {
   if (binding.type === "transit-router-port") return undefined;
@@ -61,12 +61,14 @@ export function resolveTransitPort(view: ZoneView, binding: IcPortBinding): Tran
   return { binding, transitSwitch: binding.transit_switch, routerPort, router };
 }
 
-/** Returns the networks of a transit port, with the port's addresses as host bits. */
+/**
+ * Returns the addresses of a transit port as prefixes that keep their host bits, such as `169.254.100.1/24`.
+ */
 export const getTransitPortNetworks = memoizeByRow(({ routerPort }: TransitPort): readonly Prefix[] =>
   routerPort.networks.flatMap((network) => parsePrefix(network) ?? []),
 );
 
-/** Checks whether a port change can affect routes. A gateway failover does not. */
+/** Checks whether a change to an IC-SB port can affect routes. Returns false for a gateway failover. */
 export function affectsRoutes(change: RowChange<IcPortBinding>): boolean {
   const columns = [
     "logical_port",
@@ -102,9 +104,9 @@ export function isTransitPort(view: ZoneView, router: LogicalRouter, port: Logic
 }
 
 /**
- * Checks whether a switch port is about to be registered in IC-SB together with its router. Must return false
- * for a port that will never be registered that way, because OVN's ovn-ic advertises the networks of such a
- * router port and this controller must advertise the same routes.
+ * Checks whether a switch port is about to be registered in IC-SB together with its router. The result must
+ * be false for a port that will never be registered with its router. OVN's ovn-ic advertises the networks of
+ * the router port behind such a switch port, and this controller must advertise the same routes.
  */
 function isRegistrationPending(
   view: ZoneView,
@@ -121,21 +123,28 @@ function isRegistrationPending(
   return view.isOwnRow(binding) && binding.address === "" && !binding.external_ids.has("router-id");
 }
 
-/** Checks whether a router port, which may be deleted, is the peer of a port that is registered in IC-SB. */
+/**
+ * Checks whether a router port is the peer of a switch port that is registered in IC-SB. The router port may
+ * already have been deleted.
+ */
 export function hasRegisteredPeer(view: ZoneView, port: LogicalRouterPort): boolean {
   return [...view.nbIndexes.switchPortByRouterPort.find(port.name)].some((switchPort) =>
     view.icSbIndexes.portByName.has(switchPort.name),
   );
 }
 
-/** Returns the transit switches on which IC-SB has ports of a router. The router may be deleted. */
+/**
+ * Returns the transit switches on which a router has ports, according to IC-SB. The router may already have
+ * been deleted from NB.
+ */
 export function listAttachedTransitSwitches(view: ZoneView, router: Uuid): string[] {
   const bindings = [...view.icSbIndexes.portByRouter.find(router)];
   return [...new Set(bindings.map((binding) => binding.transit_switch))];
 }
 
 /**
- * Returns the UUIDs of the local routers that have an IC-SB port on a transit switch. Some may be deleted.
+ * Returns the UUIDs of the local routers that have an IC-SB port on a transit switch. The result can include
+ * routers that have already been deleted from NB.
  */
 export const listAttachedRouters = memoizePerPass(
   (view: ZoneView, transitSwitch: string): readonly string[] => {
@@ -145,8 +154,8 @@ export const listAttachedRouters = memoizePerPass(
 );
 
 /**
- * Returns the router of an IC-SB port if it is local, as a list of at most one UUID. The port may still be
- * registered under the zone's former name.
+ * Returns a list with the UUID of an IC-SB port's router if that router belongs to this zone, and otherwise
+ * an empty list. The router is also found if the port is still registered under the zone's former name.
  */
 export function findLocalRouterIds(view: ZoneView, binding: IcPortBinding): string[] {
   const id = binding.external_ids.get("router-id");
@@ -181,8 +190,8 @@ export function findRoutersAffectedByPort(view: ZoneView, change: RowChange<Logi
 }
 
 /**
- * Returns the peer routers of the ports that joined or left a transit switch, or of all its ports if
- * `interconn-ts` changed.
+ * Returns the routers that are connected to the ports that were added to or removed from a transit switch. If
+ * the switch's `interconn-ts` key changed, returns the routers that are connected to any of its ports.
  */
 export function findRoutersAffectedBySwitch(
   view: ZoneView,
@@ -203,7 +212,10 @@ export function findRoutersAffectedBySwitch(
   return [...new Set(routers)];
 }
 
-/** Returns the routers that IC-SB records for the peers of a router port; normally the port's own router. */
+/**
+ * Finds the switch ports that are connected to a router port, and returns the router UUIDs that IC-SB records
+ * for them. Normally the result is the router that owns the router port.
+ */
 export function findRouterIdsByRouterPort(view: ZoneView, port: LogicalRouterPort): string[] {
   const switchPorts = view.nbIndexes.switchPortByRouterPort.find(port.name);
   return [...new Set(switchPorts.flatMap((switchPort) => findPeerRouterIds(view, switchPort)))];

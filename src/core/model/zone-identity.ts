@@ -1,13 +1,14 @@
 /**
  * Determines which IC-SB Availability_Zone row belongs to this zone.
  *
- * Initially it is the row named NB_Global.name. The zone then keeps that row as long as it exists, so a
- * rename preserves the gateways, ports and routes that refer to it, and never adopts the row of another zone.
- * If the name is cleared, the row is retired and deleted.
+ * Initially, the zone uses the row whose name equals NB_Global.name. The zone then keeps that row for as long
+ * as the row exists. As a result, renaming the zone preserves its gateways, ports and routes, and never makes
+ * the zone adopt the row of another zone. If NB_Global.name is cleared, the row is marked as retired and is
+ * then deleted.
  *
- * The identity is not persisted. After a restart, a row is considered foreign if it owns none of this zone's
- * resources while this zone's gateways belong to another row. If the row with this zone's name is foreign,
- * the zone stays unregistered.
+ * The choice of row is not persisted. After a restart, a row is considered to belong to another zone if it
+ * owns none of this zone's resources and this zone's gateways belong to a different row. If that is true of
+ * the row with this zone's name, this zone stays unregistered.
  */
 import type { Uuid } from "ovsdb-client-ts";
 import type { AvailabilityZone } from "../schema/ic-sb.ts";
@@ -17,7 +18,7 @@ export interface ZoneIdentity {
   readonly name: string;
   /** The zone's row; null if it does not exist or the zone has no name. */
   readonly zone: Uuid<"Availability_Zone"> | null;
-  /** The zone's row from before the name was cleared. */
+  /** The Availability_Zone row that the zone used before NB_Global.name was cleared. */
   readonly retired: Uuid<"Availability_Zone"> | null;
   /** Whether the row has the zone's name, or had it until another client renamed the row. */
   readonly nameConfirmed: boolean;
@@ -44,15 +45,17 @@ export function resolveIdentity(previous: ZoneIdentity, name: string, zones: Zon
     const found = wanted === "" ? undefined : zones.findByName(wanted);
     return found === undefined || zones.isForeign(found) ? undefined : found;
   };
-  // The insertion of the row with the previous name may have been in flight when the name changed.
+  // If no row is known yet, look for a row with the zone's previous name. The transaction that inserts that
+  // row may have been in flight when the name changed.
   const row = remembered === null ? find(previous.name) : known;
   if (name === "") return { name, zone: null, retired: row?._uuid ?? null, nameConfirmed: false };
   const named = find(name);
-  // If NB_Global.name is unchanged, any rename of the row was made by another client, which may also have
-  // given this zone's name and gateways to a different row.
+  // If NB_Global.name is unchanged but the zone's Availability_Zone row has a different name, another client
+  // renamed the row. That client may also have given this zone's name and gateways to a different row.
   const isUnchanged = previous.nameConfirmed && previous.name === name;
-  // Switch to the row with this zone's name if only that row owns the zone's gateways, for example because
-  // another instance has registered them there.
+  // Switch to the row with this zone's name if that row owns the zone's gateways and the current row does
+  // not. This happens, for example, when another controller of this zone has registered the gateways under
+  // that row.
   const hasMoved =
     !isUnchanged &&
     row !== undefined &&

@@ -32,8 +32,8 @@ export function createPrefixFilter(
 }
 
 /**
- * The NB_Global option in which `ovn-icctl az drain` saves the value of `ic-route-adv`; empty if it was
- * unset.
+ * The NB_Global option in which `ovn-icctl az drain` saves the previous value of `ic-route-adv`. The saved
+ * value is empty if `ic-route-adv` was not set.
  */
 export const DRAINED_OPTION = "ovn-ic-drained";
 
@@ -41,7 +41,10 @@ export function isDrained(options: ReadonlyMap<string, string>): boolean {
   return options.has(DRAINED_OPTION);
 }
 
-/** The NB_Global option that enables validation beyond OVN's; see GUARDS in ovn-ic(8). */
+/**
+ * The NB_Global option that enables stricter validation than OVN's ovn-ic performs. See the GUARDS section of
+ * ovn-ic(8).
+ */
 export const STRICT_OPTION = "ic-strict";
 
 /** Returns whether the zone has `NB_Global.options:ic-strict=true`. */

@@ -26,11 +26,14 @@ export type ZoneSources = { readonly [D in DatabaseName]: RowSource<Schemas[D]> 
 
 /** Scheduler state that affects reconciliation. */
 export interface ReconcileContext {
-  /** Whether this instance holds the IC-SB lock. */
+  /** Whether this controller holds the IC-SB lock. */
   readonly leader: boolean;
-  /** The IC_NB_Global.nb_ic_cfg value for which the replicas contain all earlier writes. */
+  /**
+   * The last confirmed value of IC_NB_Global.nb_ic_cfg. A value is confirmed once the local replicas contain
+   * every write that was committed before the value was set.
+   */
   readonly confirmedNbIcCfg: number | bigint | null;
-  /** Tables that may lack required rows. */
+  /** The tables whose local replicas may not contain all of the rows that reconcilers need. */
   readonly incompleteTables: ReadonlySet<TableKey>;
   /** Names of ports whose switch port or binding may not be replicated yet. Default: none. */
   readonly pendingPorts?: ReadonlySet<string>;
@@ -38,7 +41,10 @@ export interface ReconcileContext {
 
 const NO_NAMES: ReadonlySet<string> = new Set();
 
-/** The context without a scheduler: not the leader, and all tables are complete. */
+/**
+ * The context that is used when there is no scheduler. In this context, the controller is not the leader and
+ * all tables are complete.
+ */
 const DEFAULT_CONTEXT: ReconcileContext = {
   leader: false,
   confirmedNbIcCfg: null,
@@ -58,14 +64,21 @@ export class ZoneView {
   /** The number of rows read since the view was created. */
   readonly reads: ReadCounter = { rows: 0 };
   readonly passCache = new PassCache();
-  /** Updated by the scheduler. */
+  /**
+   * The IC-SB rows that another client has reassigned from this zone to a different zone. The scheduler keeps
+   * this tracker up to date.
+   */
   readonly reassignedRows = new ReassignedRowTracker();
   readonly #prefixLists = new Map<string, PrefixList>();
   #context: ReconcileContext;
   #identity: ZoneIdentity = NO_IDENTITY;
   #identityAmbiguous = false;
 
-  /** @param context kept by reference, so that the view reflects the caller's changes */
+  /**
+   * Creates a view of a zone's databases.
+   * @param context the scheduler state; it is kept by reference, so the view reflects later changes that the
+   * caller makes to it
+   */
   constructor(sources: ZoneSources, context: ReconcileContext = DEFAULT_CONTEXT) {
     this.#context = context;
     const tables = (database: DatabaseName) => sources[database].serverSchema?.tables;
@@ -125,8 +138,8 @@ export class ZoneView {
   }
 
   /**
-   * The zone's name in IC-SB, which follows NB_Global.name. A rename by another client is ignored if the
-   * controller can revert it.
+   * The zone's name in IC-SB. If another client has renamed the zone's Availability_Zone row and the
+   * controller can revert that rename, the result is NB_Global.name instead.
    */
   get zoneName(): string {
     const { name } = this.#identity;
@@ -167,8 +180,8 @@ export class ZoneView {
   }
 
   /**
-   * Whether the zone has a name but IC-SB has no row with that name. The identity then also depends on which
-   * rows own the zone's gateways and ports.
+   * Whether the zone has a name but IC-SB has no Availability_Zone row with that name. In that case, the
+   * choice of the zone's row also depends on which rows own the zone's gateways and ports.
    */
   get isIdentityAmbiguous(): boolean {
     return this.#identityAmbiguous;
@@ -205,8 +218,8 @@ export class ZoneView {
   }
 
   /**
-   * Checks whether an Availability_Zone row owns only resources of another deployment, while this zone's
-   * gateways belong to a different row.
+   * Checks whether an Availability_Zone row belongs to another deployment. It does if it owns resources, none
+   * of which are this zone's, and this zone's gateways belong to a different row.
    */
   #isForeignZone(zone: Uuid<"Availability_Zone">): boolean {
     if (!this.zoneOwnsRows(zone)) return false;
@@ -281,7 +294,8 @@ export class ZoneView {
 }
 
 /**
- * Declares indexes outside of `model`. Returns a function that creates them once for each view.
+ * Declares indexes for code outside the `model` directory. Returns a function that returns the indexes of a
+ * view and creates them only once for each view.
  *
  * @example const getIndexes = defineIndexes(({ icSb }) => ({ setByName: icSb.Address_Set.index("name") }));
  */

@@ -4,11 +4,14 @@ import { clearHostBits, compareAddresses, parseRoutePrefix, prefixContains } fro
 
 export interface PrefixList {
   readonly prefixes: readonly Prefix[];
-  /** The networks that no other entry contains, sorted for binary search. */
+  /** The entries of the list that are not contained in another entry, sorted for binary search. */
   readonly outermost: readonly Prefix[];
   /** Invalid entries, which match nothing. */
   readonly invalid: readonly string[];
-  /** Whether the list has any entry, valid or not. If so, an allow list rejects all unmatched prefixes. */
+  /**
+   * Whether the list has at least one entry, valid or not. An allow list that has entries rejects every
+   * prefix that matches none of them.
+   */
   readonly exists: boolean;
 }
 

@@ -98,7 +98,10 @@ export function canonicalizePrefix(text: string): string | null {
 const PLAIN_IPV4 =
   /^(?:(?:[1-9]?[0-9]|1[0-9][0-9]|2[0-4][0-9]|25[0-5])\.){3}(?:[1-9]?[0-9]|1[0-9][0-9]|2[0-4][0-9]|25[0-5])\/(?:[12]?[0-9]|3[0-2])$/;
 
-/** Checks whether a string is a canonical IPv4 prefix. This common case is faster to check than to parse. */
+/**
+ * Checks whether a string is an IPv4 prefix in canonical form. Most prefixes are, and this check is faster
+ * than parsing the string.
+ */
 export function isPlainIpv4Prefix(text: string): boolean {
   return PLAIN_IPV4.test(text);
 }
@@ -167,8 +170,8 @@ export function isLinkLocal(prefix: Prefix): boolean {
 }
 
 /**
- * Checks whether a next hop is in fe80::/64. Addresses such as 169.254.0.1 and fe80:10::1 are valid next
- * hops.
+ * Checks whether a next hop is in fe80::/64. Other link-local addresses, such as 169.254.0.1 and fe80:10::1,
+ * do not match, because they are valid next hops.
  */
 export function isLinkLocalNexthop(address: Address): boolean {
   return address.family === 6 && address.words[0] === 0xfe800000 && address.words[1] === 0;
@@ -217,7 +220,7 @@ export function prefixesOverlap(a: Prefix, b: Prefix): boolean {
 }
 
 const ZERO = 0x30;
-/** Character codes relative to `0`. */
+/** Character codes, expressed as offsets from the code of the digit `0`. */
 const DOT = 0x2e - ZERO;
 const SLASH = 0x2f - ZERO;
 

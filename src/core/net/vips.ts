@@ -2,7 +2,10 @@
 import type { Prefix } from "./prefix.ts";
 import { formatPrefix, parseAddress } from "./prefix.ts";
 
-/** Match `[IP]:PORT`, `[IP]` and `IP:PORT`. The port may be empty and follows the syntax of strtol(3). */
+/**
+ * These patterns match VIPs of the forms `[IP]:PORT`, `[IP]` and `IP:PORT`. The port is either empty or a
+ * number in the syntax of strtol(3).
+ */
 const BRACKETED_VIP = /^\[([^\]]*)\](?::([ \t\n\v\f\r]*\+?[0-9]+)?)?$/;
 const VIP_WITH_PORT = /^([^:]*):([ \t\n\v\f\r]*\+?[0-9]+)?$/;
 

@@ -48,8 +48,8 @@ class TransactionBuilder {
   readonly #deletesAdded = new Set<Uuid>();
   readonly #inserted = new Map<string, Uuid>();
   /**
-   * The added and removed references of each parent row. They are merged, because one row may have thousands
-   * of such changes.
+   * The references to add to and remove from each parent row. The changes are merged per row, because one row
+   * may have thousands of them.
    */
   readonly #referenceChanges = new Map<Uuid, ReferenceChanges[]>();
 
@@ -59,13 +59,16 @@ class TransactionBuilder {
     this.#verifyRows = verifyRows;
   }
 
-  /** Adds the operations of one work item. Placeholders are valid only within these operations. */
+  /**
+   * Adds the operations of one work item. A UUID placeholder is valid only within the operations that are
+   * passed in the same call.
+   */
   addOperations(operations: readonly PlannedOperation[]): void {
     this.#inserted.clear();
     for (const operation of operations) this.#apply(operation);
   }
 
-  /** Must be called after the last `addOperations`. */
+  /** Adds the merged reference changes to the transaction. Must be called after the last `addOperations`. */
   finish(): void {
     for (const list of this.#referenceChanges.values()) {
       for (const { parent, added, removed } of list) {

@@ -19,7 +19,10 @@ export type JsonColumn =
 export interface ColumnChange {
   readonly old?: JsonColumn;
   readonly new?: JsonColumn;
-  /** How the new value was allocated, if the committed value may differ. */
+  /**
+   * The method that allocated the new value. Set only if the value that is eventually committed may differ
+   * from the planned value.
+   */
   readonly choice?: "lowest free";
 }
 
@@ -41,15 +44,15 @@ export interface RowDescription {
   readonly after?: string;
 }
 
-/** A row that does not exist yet, as shown in references to it. */
+/** Describes a row that does not exist yet, so that references to the row can be displayed. */
 export interface NewRow {
   readonly table: string;
   readonly name: string;
-  /** The external event that creates the row, if any. */
+  /** The external event that creates the row. Undefined if no external event is needed. */
   readonly after?: string | undefined;
 }
 
-/** New rows by placeholder or simulated UUID. */
+/** Maps a UUID placeholder or a simulated UUID to the new row that it identifies. */
 export type NewRows = ReadonlyMap<string, NewRow>;
 
 const NO_NEW_ROWS: NewRows = new Map();
@@ -151,7 +154,10 @@ class OperationDescriber {
     return changes;
   }
 
-  /** Marks tunnel keys as provisional, because another zone may allocate the same key first. */
+  /**
+   * Describes the new value of a column. A tunnel key is marked as provisional, because another zone may
+   * allocate the same key first.
+   */
   #newValue(column: string, value: DatumInput): ColumnChange {
     const isChosen = this.#database === "icSb" && column === "tunnel_key";
     return { new: this.#toJson(value), ...(isChosen ? { choice: "lowest free" } : {}) };
@@ -166,7 +172,7 @@ class OperationDescriber {
     return Object.fromEntries(pairs.map(([key, one]) => [String(key), this.#toJson(one)]));
   }
 
-  /** Formats a reference to a new row by name, because its UUID is meaningless. */
+  /** Formats a reference to a new row as the row's name, because the row does not have a real UUID yet. */
   #formatReference(text: string): string | undefined {
     const row = this.#inserted.get(text) ?? this.#newRows.get(text);
     return row && `(new ${row.table} ${row.name})`;

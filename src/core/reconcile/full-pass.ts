@@ -13,13 +13,13 @@ export interface FullPassOptions {
   readonly explain?: (diagnostic: Diagnostic) => void;
   readonly finding?: (diagnostic: Diagnostic) => void;
   readonly observers?: readonly PlanObserver[];
-  /** Whether to plan as the leader. Default: `view.leader`. */
+  /** Whether to plan as the leader, which is the holder of the IC-SB lock. Default: `view.leader`. */
   readonly leader?: boolean;
 }
 
 /**
- * Plans every work item once. Changes that depend on the result of these writes, such as new UUIDs, tunnel
- * keys or northd's rows, are not included.
+ * Plans every work item once. The result omits follow-up changes that can be planned only after the first
+ * writes are committed, such as changes that need new UUIDs, new tunnel keys or rows that northd creates.
  *
  * @returns one transaction for each database with changes.
  */

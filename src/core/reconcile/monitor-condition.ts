@@ -13,7 +13,8 @@ import type { DatabaseName, RowChange, RowOf, TableKey, TableOf, ZoneView } from
 export type MonitorCondition = MonitoredTable &
   (
     | { readonly where: (view: ZoneView) => Where }
-    // For clauses that each select a single row. They are sent in one step, and stale clauses may remain.
+    // Use this form if each clause selects a single row. All clauses are sent in one request, and clauses
+    // that are no longer needed may stay in the condition.
     | { readonly rows: (view: ZoneView) => readonly RowSelector[] }
   );
 
@@ -32,7 +33,8 @@ interface MonitoredTable {
   readonly database: DatabaseName;
   readonly table: string;
   /**
-   * Whether clauses use `_uuid`. That column must then be monitored too, which is expensive for 100,000 rows.
+   * Whether the condition selects rows by `_uuid`. If so, the `_uuid` column must be monitored too, which is
+   * expensive for a table with 100,000 rows.
    */
   readonly byUuid?: boolean;
   /**
@@ -52,7 +54,10 @@ export function getTableKey(condition: MonitorCondition): TableKey {
   return `${condition.database}.${condition.table}`;
 }
 
-/** Maps each table of a database that has a monitor condition to its `byUuid` setting. */
+/**
+ * Returns the tables of a database that have a monitor condition, each mapped to the `byUuid` setting of its
+ * condition.
+ */
 export function listConditionalTables(
   conditions: readonly MonitorCondition[],
   database: DatabaseName,

@@ -9,7 +9,10 @@ import type { DatumInput, OvsSchema, Row, Uuid } from "ovsdb-client-ts";
 export type UntypedRow = Row<OvsSchema, string>;
 export type ColumnValues = { readonly [column: string]: DatumInput };
 
-/** Map keys to set, or to remove if null. Other keys of these columns are not modified. */
+/**
+ * Changes to individual keys of map columns. A string value sets the key, and null removes the key. Keys that
+ * are not listed are not modified.
+ */
 export type MapKeyChanges = { readonly [column: string]: { readonly [key: string]: string | null } };
 
 /** The parent row and set column that hold the only reference to a row of a non-root table. */
@@ -51,7 +54,10 @@ export interface DeleteOperation extends OperationBase {
   readonly verify: readonly string[];
 }
 
-/** An assertion that no row has these values. If it fails, the transaction is replanned. */
+/**
+ * An assertion that no row has the given column values. If the assertion fails, the transaction is planned
+ * again.
+ */
 export interface AbsentOperation extends OperationBase {
   readonly kind: "absent";
   readonly values: ColumnValues;

@@ -8,9 +8,11 @@ import type { TunnelKeyAllocator } from "./tunnel-keys.ts";
 import { validateColumnValue } from "./validate-value.ts";
 
 export interface PlanOptions {
-  /** Called for each rejected object. If null, these diagnostics are not computed. */
+  /**
+   * Called for each object that a rule rejects. If this callback is null, the explanations are not computed.
+   */
   readonly explain: ((diagnostic: Diagnostic) => void) | null;
-  /** Called for invalid data, on every pass. The caller limits the rate. */
+  /** Called for invalid data, on every reconciliation pass. The callback must do its own rate limiting. */
   readonly warn: (diagnostic: Diagnostic) => void;
   /** Called for valid configuration that is probably a mistake, on every pass. Null disables these checks. */
   readonly finding: ((diagnostic: Diagnostic) => void) | null;
@@ -71,8 +73,8 @@ export class Plan {
 
   /**
    * Plans an insertion and returns a placeholder for the row's UUID. A row that violates the server's schema
-   * is skipped with a warning, as are operations that refer to it, because it would fail the whole
-   * transaction.
+   * would fail the whole transaction, so such a row is skipped with a warning. Operations that refer to a
+   * skipped row are skipped too.
    */
   insert<D extends DatabaseName, T extends TableOf<D>>(
     database: D,
@@ -142,8 +144,8 @@ export class Plan {
     values: Insert<Schemas[D], T>,
     metadata: OperationMetadata,
   ): void {
-    // No existing row can have invalid values, so the assertion is unnecessary. The corresponding insertion
-    // is skipped too.
+    // If the values violate the schema, no existing row can have them, so the assertion is unnecessary. The
+    // insertion that the assertion protects is skipped too.
     if (this.#findInvalidColumn(database, table, values as ColumnValues, {}) !== null) return;
     this.operations[database].push({
       kind: "absent",
@@ -164,7 +166,7 @@ export class Plan {
   ): boolean {
     const found = this.#findInvalidColumn(database, table, columns, keys);
     if (found === null) return true;
-    // The invalid row that this row refers to has already been reported.
+    // This row is invalid only because it refers to another invalid row, which has already been reported.
     if (found.text === null) return false;
     const name = getRowName(old ?? columns);
     this.reject({

@@ -1,8 +1,9 @@
 /**
  * Compares desired and existing rows, and plans the operations that remove the differences.
  *
- * Rows are matched by a list of keys, most specific first: by the first key, then the remaining rows by the
- * second key, and so on. If several rows have the same key, the first is matched.
+ * Each row has a list of match keys, ordered from most specific to least specific. Desired and existing rows
+ * are first paired by their first key. The rows that remain are paired by their second key, and so on. If
+ * several rows have the same key, the first of those rows is used.
  */
 import type { Datum, DatumInput, Insert } from "ovsdb-client-ts";
 import { datumEquals, makeMap, makeSet } from "ovsdb-client-ts";
@@ -32,8 +33,8 @@ export interface RowReconciliation<D extends DatabaseName, T extends TableOf<D>>
   /** All rows that the work item owns. */
   readonly existing: Iterable<RowOf<D, T>>;
   /**
-   * Returns the match keys of an existing row. Omitting the later keys allows only the more specific matches.
-   * If the list is empty, the row is deleted.
+   * Returns the match keys of an existing row, most specific first. Return a shorter list to prevent matches
+   * on the less specific keys. If the list is empty, the row is deleted.
    */
   readonly matchKeys: (row: RowOf<D, T>) => readonly string[];
   /** Explains why a row is deleted. */
@@ -83,7 +84,10 @@ export function updateRow<D extends DatabaseName, T extends TableOf<D>>(
   plan.update(database, table, row, (columns ?? {}) as Insert<Schemas[D], T>, keys ?? {}, metadata);
 }
 
-/** Checks whether a row has the values of an update. Columns with placeholders are ignored. */
+/**
+ * Checks whether a row already has the values that an update operation writes. Columns that contain UUID
+ * placeholders are ignored.
+ */
 export function isUpdateApplied(
   row: object,
   { columns, keys }: Pick<UpdateOperation, "columns" | "keys">,

@@ -1,10 +1,12 @@
 /**
- * A reconciler manages one kind of object. It lists its work keys, maps row changes to keys with watches, and
- * plans one work item at a time. Reconcilers are stateless: they read the view and write to the plan.
+ * A reconciler manages one kind of object. It lists its work keys, uses watch functions to map row changes to
+ * work keys, and plans one work item at a time. Reconcilers are stateless: they read the view and write to
+ * the plan.
  *
- * To find every affected key, a watch must follow the current references from both the old and the new row.
- * If the same batch removed a reference on that path, the row that held it is also in the batch, and its
- * watch finds the key. `batch.getOldRow` provides the rows that are no longer reachable.
+ * To find every affected key, a watch must start from both the old and the new version of the changed row and
+ * follow the current references. The same batch of changes may have removed one of the references on that
+ * path. In that case the row that held the reference is also in the batch, and the watch for that row finds
+ * the key. `batch.getOldRow` provides the rows that are no longer reachable.
  */
 import type {
   ChangeBatchContext,
@@ -24,14 +26,16 @@ import type { Plan } from "./plan.ts";
 export const ALL_KEYS: unique symbol = Symbol("all keys");
 
 /**
- * The result of a watch. A nested list is iterated once per batch, even if many changes return the same list.
- * Use `lazyKeys` for long lists.
+ * The work keys that a watch returns. An element can be a nested list of keys. Each nested list is iterated
+ * only once per batch of changes, even if the watch returns the same list for many changes. Use `lazyKeys`
+ * for long lists.
  */
 export type WorkKeys = readonly (string | Iterable<string>)[] | typeof ALL_KEYS;
 
 /**
- * Creates a key list that is computed on iteration, possibly in a later turn of the event loop. A change that
- * removes a key from the list in the meantime enqueues that key through its own watch.
+ * Creates a list of work keys that is computed only when it is iterated, possibly in a later turn of the
+ * event loop. If a row change removes a key from the list before then, the key is not lost, because the watch
+ * for that change enqueues it.
  */
 export function lazyKeys(find: () => Iterable<string>): Iterable<string> {
   return { [Symbol.iterator]: () => find()[Symbol.iterator]() };
@@ -47,8 +51,8 @@ export type Watches = {
 export interface Reconciler {
   readonly name: string;
   /**
-   * The databases that the reconciler writes. Unless it is `independent`, it is not planned while any of them
-   * has a transaction in flight.
+   * The databases that the reconciler writes. The reconciler is not planned while any of these databases has
+   * a transaction in flight, unless `independent` is true.
    */
   readonly writes: readonly DatabaseName[];
   /** Whether the plans depend on holding the IC-SB lock. */
@@ -71,19 +75,23 @@ export interface Reconciler {
    */
   readonly partialTables?: readonly TableKey[];
   /**
-   * Whether the work item manages this zone's Availability_Zone row. The zone abandons that row if another
-   * deployment with the same zone name takes it over.
+   * Whether the reconciler manages this zone's Availability_Zone row. If another OVN deployment with the same
+   * zone name takes over the row, this zone stops using the row.
    */
   readonly ownsZoneRow?: boolean;
   /** Whether the reconciler is planned only after all other work items are done or stalled. */
   readonly runsLast?: boolean;
   /** Returns the display name of a work item. Default: the parts of its key. */
   formatKey?(key: string, view: ZoneView): string | undefined;
-  /** Returns the keys of all existing and desired objects. May omit `orphanKeys`. */
+  /**
+   * Returns the work keys of all existing and desired objects. The result may omit the keys that `orphanKeys`
+   * yields.
+   */
   keys(view: ZoneView): Iterable<string>;
   /**
-   * Yields the keys of existing objects that no row of `partialTables` refers to. Called only once those
-   * tables are complete, because until then nearly every object looks orphaned.
+   * Yields the keys of orphans, which are existing objects that no row in `partialTables` refers to. Called
+   * only after those tables are fully replicated, because until then nearly every object appears to be an
+   * orphan.
    *
    * Yields null for each row that is not an orphan, so that the caller can interrupt the scan.
    */
@@ -98,7 +106,9 @@ export function listAllKeys(reconciler: Reconciler, view: ZoneView): Set<string>
   return keys;
 }
 
-/** A reconciler for the failover path, which needs only SB and IC-SB and runs ahead of the scheduler. */
+/**
+ * A reconciler for gateway failover. It needs only SB and IC-SB, and runs without waiting for the scheduler.
+ */
 export interface FailoverReconciler extends Reconciler {
   /**
    * Returns the database that determines a key's desired state, and a value that changes whenever that state
@@ -109,18 +119,26 @@ export interface FailoverReconciler extends Reconciler {
 
 /** The reconcilers and monitor conditions of a controller. */
 export interface ControllerRules {
-  /** In planning order. */
+  /** The reconcilers, in the order in which they are planned. */
   readonly reconcilers: readonly Reconciler[];
-  /** At most one for each table. Tables without a condition are replicated in full. */
+  /**
+   * The monitor conditions, at most one for each table. Tables without a condition are replicated in full.
+   */
   readonly conditions: readonly MonitorCondition[];
   /**
    * Reconcilers for gateway failover. If omitted, a port's move to another gateway is handled by the
    * scheduler, which needs all four databases.
    */
   readonly failover?: {
-    /** Runs on every instance that is not paused. */
+    /**
+     * The reconciler that propagates the move of a port to another gateway. It runs on both active and
+     * standby controllers, unless they are paused.
+     */
     readonly moves: FailoverReconciler;
-    /** Runs on the lock holder while the scheduler waits for a northbound database. */
+    /**
+     * The reconciler that creates missing gateways and remote chassis. It runs on the controller that holds
+     * the zone lock, while the scheduler is waiting for NB or IC-NB.
+     */
     readonly gateways: FailoverReconciler;
   };
 }

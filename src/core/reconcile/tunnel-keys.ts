@@ -3,7 +3,8 @@
  *
  * The key that the NB row already uses is preferred if it is free, so that traffic continues after IC-SB is
  * recreated. Otherwise the lowest free key is allocated, so that racing controllers choose the same key and
- * the server accepts only one of their transactions. An allocator is valid for one planning round.
+ * the server accepts only one of their transactions. An allocator must not be reused after its set of
+ * transactions has been planned.
  */
 import type { ZoneView } from "../model/index.ts";
 import { sortByTunnelKey } from "../model/index.ts";
@@ -103,12 +104,14 @@ export function selectDatapathKey(
 ): number | null {
   const key = current === undefined ? undefined : Number(current.tunnel_key);
   const canKeep = key !== undefined && isDatapathKey(key, vxlanMode) && !losesKeyConflict(view, current);
-  // If the datapath must change its key, the NB option holds the old key and must be ignored.
+  // If an existing datapath needs a new tunnel key, ignore the NB option `requested-tnl-key`, because that
+  // option still holds the old key.
   return canKeep ? key : keys.allocateDatapathKey(vxlanMode, current === undefined ? options : undefined);
 }
 
 /**
- * Checks whether a recreated transit router's key is still held by a datapath that is about to be deleted.
+ * Checks whether the tunnel key of a recreated transit router is still used by a datapath that is about to be
+ * deleted.
  */
 export function isKeyPendingRelease(view: ZoneView, options: RowOptions): boolean {
   const holders = [...view.icSbIndexes.datapathByKey.find(Number(options?.get(REQUESTED_KEY_OPTION)))];
@@ -117,13 +120,18 @@ export function isKeyPendingRelease(view: ZoneView, options: RowOptions): boolea
   );
 }
 
-/** Checks whether a datapath key is in the range for the mode. */
+/**
+ * Checks whether a datapath tunnel key is in the valid range, which depends on whether VXLAN mode is enabled.
+ */
 function isDatapathKey(key: number, vxlanMode: boolean): boolean {
   const range = vxlanMode ? VXLAN_DATAPATH_KEY_RANGE : DATAPATH_KEY_RANGE;
   return key >= range.min && key <= range.max;
 }
 
-/** Returns the size of the datapath key range for the current mode, and the number of keys in use. */
+/**
+ * Returns the number of valid datapath tunnel keys, which depends on VXLAN mode, and the number of keys in
+ * use.
+ */
 export function getDatapathKeyUsage({ icSb, vxlanMode }: ZoneView): {
   readonly size: number;
   readonly used: number;
@@ -135,8 +143,8 @@ export function getDatapathKeyUsage({ icSb, vxlanMode }: ZoneView): {
 }
 
 /**
- * Sorts the datapaths of one transit switch or router so that the datapath to keep comes first. The datapath
- * whose key this zone already uses is preferred, because any zone can insert a duplicate.
+ * Sorts the datapaths of one transit switch or router so that the datapath to keep comes first. Any zone can
+ * insert a duplicate datapath, so the datapath whose tunnel key this zone already uses is preferred.
  *
  * @param options returns the options of the NB row; called only if there are duplicates
  */
@@ -150,8 +158,9 @@ export function sortDatapathsByPreference(
 }
 
 /**
- * Checks whether a datapath with a lower UUID has the same tunnel key. Orphaned and duplicate datapaths are
- * ignored, because they will either be deleted or change in a way that requeues this datapath.
+ * Checks whether another datapath with a lower UUID has the same tunnel key. Orphaned and duplicate datapaths
+ * are ignored. Each of those is either deleted soon or modified, and a modification causes this check to run
+ * again.
  */
 function losesKeyConflict(view: ZoneView, datapath: DatapathBinding | undefined): boolean {
   if (datapath === undefined) return false;
@@ -173,7 +182,10 @@ function hasTransitOwner(
     : view.icNbIndexes.transitSwitchByName.has(name);
 }
 
-/** Returns all datapaths with the same owner, including the given datapath. */
+/**
+ * Returns all datapaths that belong to the same transit switch or router as the given datapath, including the
+ * given datapath.
+ */
 function listSiblingDatapaths(
   view: ZoneView,
   { type, transit_switch: name, nb_ic_uuid: uuid }: DatapathBinding,
@@ -188,7 +200,10 @@ export function listSwitchDatapaths(view: ZoneView, name: string): DatapathBindi
   return view.icSbIndexes.datapathBySwitch.find(name).filter((row) => row.type !== "transit-router");
 }
 
-/** Returns `datapaths`, their siblings, and all datapaths that share a tunnel key with any of them. */
+/**
+ * Returns the given datapaths, the other datapaths of the same transit switches or routers, and all datapaths
+ * that share a tunnel key with any of those.
+ */
 export function findDatapathsSharingKeys(
   view: ZoneView,
   datapaths: readonly DatapathBinding[],

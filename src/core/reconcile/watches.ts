@@ -25,7 +25,7 @@ export function collectAffectedKeys<S extends OvsSchema>(
   const lists = new Set<Iterable<string>>();
   for (const [table, watch] of Object.entries(reconciler.watches[batch.database] ?? {})) {
     for (const change of batch.getChanges(table)) {
-      // The watch and the change belong to the same table.
+      // The cast is safe, because the watch and the change belong to the same table.
       const affected = (watch as Watch<unknown>)(change, view, batch);
       if (affected === ALL_KEYS) return ALL_KEYS;
       for (const one of affected) {
@@ -34,8 +34,9 @@ export function collectAffectedKeys<S extends OvsSchema>(
       }
     }
   }
-  // Updates arrive unordered. Sorting groups the routes of a transaction by router, so that the server
-  // rewrites and broadcasts a few router rows instead of hundreds.
+  // Row updates arrive in no particular order. Sorting the work keys puts the routes of one router into the
+  // same transaction, so that each transaction makes the server rewrite and broadcast a few router rows
+  // instead of hundreds.
   return concatIterables([reconciler.independent === true ? [...keys].sort() : keys, ...lists]);
 }
 

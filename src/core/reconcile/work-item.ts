@@ -26,7 +26,10 @@ export interface PlannedTransaction {
 
 /** The result of a commit. */
 export interface CommitOutcome {
-  /** As in the client's `CommitResult`. `unavailable` means that the server currently accepts no writes. */
+  /**
+   * The outcome of the commit. The values are those of the OVSDB client's `CommitResult`, plus `unavailable`,
+   * which means that the server currently accepts no writes.
+   */
   readonly status: "unchanged" | "committed" | "tryAgain" | "notLocked" | "unknown" | "unavailable" | "error";
   /** The error message, if any. */
   readonly text?: string;
@@ -38,7 +41,7 @@ export interface CommitOutcome {
 export interface WorkItemProblem {
   /** @internal */
   readonly item: WorkItem;
-  /** The display name of the work item. Empty if its reconciler has only one. */
+  /** The display name of the work item. Empty if the reconciler has only one work item. */
   readonly name: string;
   /** The error message. */
   readonly text: string;
@@ -47,7 +50,7 @@ export interface WorkItemProblem {
 /** Hooks around the planning of each work item, for example to attribute diagnostics or to measure time. */
 export interface PlanObserver {
   readonly beforePlan?: (item: WorkItem) => void;
-  /** Also called if the reconciler throws. */
+  /** Called after a work item is planned, even if the reconciler throws. */
   readonly afterPlan?: (item: WorkItem) => void;
 }
 

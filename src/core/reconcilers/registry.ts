@@ -32,12 +32,18 @@ export const RECONCILERS: readonly Reconciler[] = [
   sequenceNumberReconciler,
 ];
 
-/** The rules of this controller, which also records the UUIDs of the IC databases. */
+/**
+ * The reconcilers and monitor conditions of this controller. In addition to the behavior of OVN's ovn-ic,
+ * they record the UUIDs of the IC databases.
+ */
 export const CONTROLLER_RULES: ControllerRules = {
   reconcilers: [...RECONCILERS, icNbUuidReconciler, icSbUuidReconciler],
   conditions: [...new Set(RECONCILERS.flatMap(({ conditions = [] }) => conditions))],
   failover: { moves: gatewayMoveReconciler, gateways: newGatewayReconciler },
 };
 
-/** The rules for a dry run. Simulated writes can make any row relevant, so there are no monitor conditions. */
+/**
+ * The reconcilers for a dry run. A dry run uses no monitor conditions, because simulated writes can make any
+ * row relevant.
+ */
 export const SIMULATION_RULES: ControllerRules = { ...CONTROLLER_RULES, conditions: [] };

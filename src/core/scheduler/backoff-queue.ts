@@ -39,9 +39,10 @@ export class BackoffQueue {
   }
 
   /**
-   * Returns the outage that blocks all work items of a reconciler, including the items that have not been
-   * sent yet (up to 100,000). A reconciler that writes several databases is not blocked. A `runsLast`
-   * reconciler is blocked by any outage, because it would otherwise acknowledge unwritten changes.
+   * Returns the database outage that blocks all work items of a reconciler, including up to 100,000 items
+   * that have not been sent yet. An outage does not block a reconciler that writes several databases. The
+   * exception is a `runsLast` reconciler: any outage blocks it, because it would otherwise acknowledge
+   * changes that were not written.
    */
   getOutage({ writes: [database, other], runsLast }: Reconciler): Outage | undefined {
     if (runsLast === true) return [...this.#outages.values()][0];
@@ -66,7 +67,7 @@ export class BackoffQueue {
     for (const [database, { until }] of this.#outages) if (until <= now) this.#outages.delete(database);
   }
 
-  /** The earliest finite end of a delay or outage, or null. */
+  /** The earliest time at which a delay or an outage ends. Null if none has an end time. */
   get deadline(): number | null {
     let earliest = Number.POSITIVE_INFINITY;
     for (const item of this.#delayed) earliest = Math.min(earliest, item.phase.from);
@@ -88,8 +89,8 @@ export class BackoffQueue {
   }
 
   /**
-   * Retries items that lost a race for a tunnel key. They are retried separately and after a short delay, so
-   * that other items can proceed.
+   * Retries work items whose tunnel key was taken by another zone first. These items are retried in separate
+   * transactions and after a short delay, so that other items can proceed.
    */
   retryAfterKeyConflict(database: DatabaseName, items: readonly WorkItemState[], now: number): void {
     this.#quarantine(database, items);
@@ -103,9 +104,10 @@ export class BackoffQueue {
   }
 
   /**
-   * Returns the due items of each quarantine group whose databases are free. A group with due items reserves
-   * its databases. Blocked items reserve nothing, because they may be waiting for a write to the same
-   * database; their group proceeds without them.
+   * Returns the quarantined work items that can be planned now, by quarantine group. A group is returned only
+   * if its databases are free. A group that has items ready for planning also reserves its databases. Items
+   * whose reconciler is blocked reserve nothing, because they may be waiting for a write to the same
+   * database. The rest of their group proceeds without them.
    */
   takeGroups(
     isFree: (database: DatabaseName) => boolean,
@@ -115,14 +117,16 @@ export class BackoffQueue {
     const remaining: QuarantineGroup[] = [];
     const taken: WorkItemState[][] = [];
     for (const group of this.#groups) {
-      // Fast path: there may be a group for each route, and only one per database can run.
+      // Skip the group early if its database is reserved. There may be one quarantine group per route, and
+      // only one group per database can run at a time.
       if (reserved.has(group.database)) {
         remaining.push(group);
         continue;
       }
       const members = group.items.filter((item) => getQuarantineGroup(item) === group);
       const items = members.filter(({ phase, reconciler }) => phase.from === 0 && !isBlocked(reconciler));
-      // A group that has been planned is empty on the next call, and is dropped then.
+      // Planning removes work items from their quarantine group, so the next call finds the group empty and
+      // drops it.
       if (members.length > 0) remaining.push(group);
       if (items.length === 0) continue;
       const writes = new Set(items.flatMap(({ reconciler }) => reconciler.writes)).add(group.database);

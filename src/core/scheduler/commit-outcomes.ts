@@ -20,8 +20,9 @@ import type { WriteConflictDamper } from "./write-conflict-damper.ts";
 /** The retry interval for a server that accepts no writes. */
 const UNAVAILABLE_RETRY_MS = 1000;
 /**
- * The number of consecutive "not owner" errors, despite holding the lock, after which the failure counts as
- * persistent.
+ * The number of consecutive "not owner" errors after which the failure counts as persistent. The server
+ * returns this error when a lock assertion fails, even though the controller has not been notified that it
+ * lost the lock.
  */
 const PERSISTENT_LOCK_FAILURES = 3;
 
@@ -31,10 +32,12 @@ export interface SchedulerCounters {
   enqueued: number;
   /** Full passes requested. */
   fullPasses: number;
-  /** Work items planned, and the rows that they read. */
+  /**
+   * The number of work items that were planned. `rowsRead` is the number of rows that those items read.
+   */
   planned: number;
   rowsRead: number;
-  /** Transactions by outcome. */
+  /** The number of committed transactions. `refused` counts refused transactions. */
   committed: number;
   refused: number;
 }
@@ -59,7 +62,10 @@ export class CommitOutcomeHandler {
   readonly #counters: SchedulerCounters;
   /** Consecutive "not owner" errors by database. */
   readonly #lockFailures = new Map<DatabaseName, number>();
-  /** The single item under which each database's outage is reported. */
+  /**
+   * For each database, the one work item that is used to report an outage, so that the outage is not reported
+   * for every item.
+   */
   readonly #outageReporters = new Map<DatabaseName, WorkItemState>();
 
   constructor(options: CommitOutcomeHandlerOptions) {
@@ -106,9 +112,9 @@ export class CommitOutcomeHandler {
   }
 
   /**
-   * Handles a failed lock assertion. Usually the lock was lost and the notification is in flight. If the
-   * error persists, the lock came from the wrong server: items that need it back off, and the others
-   * continue.
+   * Handles a failed lock assertion. Usually the controller has lost the lock and has not received the
+   * notification yet. If the error persists, the lock was granted by a different server than the one that
+   * receives the transactions. Work items that need the lock then back off, and the other items continue.
    */
   #handleNotLocked(
     database: DatabaseName,
@@ -131,7 +137,10 @@ export class CommitOutcomeHandler {
       );
   }
 
-  /** Handles an outage. No item is at fault, so all are retried at a fixed interval. */
+  /**
+   * Handles a server that accepts no writes. The failure is not caused by any work item, so all items are
+   * retried at a fixed interval.
+   */
   #handleUnavailable(
     database: DatabaseName,
     items: readonly WorkItemState[],
@@ -154,11 +163,12 @@ export class CommitOutcomeHandler {
   }
 
   /**
-   * Handles a rejected transaction. The first rejection is usually a race, so all items are replanned. A
-   * batch that is rejected again is bisected, and a single rejected item backs off.
+   * Handles a rejected transaction. The first rejection is usually caused by a race, so all work items are
+   * planned again. If the same batch is rejected again, it is split in half. An item that is rejected on its
+   * own backs off.
    *
-   * A tunnel key conflict never counts as a failure: zones that join a switch together all choose the same
-   * key, and only one wins each round.
+   * A tunnel key conflict never counts as a failure. Zones that join a transit switch at the same time all
+   * choose the same key, so only one zone succeeds in each attempt.
    */
   #handleRejected(
     database: DatabaseName,

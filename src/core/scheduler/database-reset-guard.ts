@@ -8,7 +8,10 @@ import { describeIcSbReset, describeOrphans, isIcSbReplaced } from "../model/ind
 import type { PlannedOperation } from "../reconcile/index.ts";
 import type { WriteDelay } from "./write-conflict-damper.ts";
 
-/** Time for other zones to register again. In a test, 16 zones needed 15 seconds. */
+/**
+ * How long to delay local deletions after IC-SB is recreated, so that other zones have time to register
+ * again. In a test, 16 zones needed 15 seconds.
+ */
 const REREGISTRATION_GRACE_MS = 30_000;
 
 export class DatabaseResetGuard {
@@ -41,7 +44,7 @@ export class DatabaseResetGuard {
     return true;
   }
 
-  /** Whether the last check suspended writes. Only a database change can end that state. */
+  /** Whether the last call of `mayWrite` suspended writes. Writes resume only after a database changes. */
   get isBlocked(): boolean {
     return this.#isBlocked;
   }

@@ -1,18 +1,22 @@
 /**
- * Detects another deployment that uses this zone's name. The evidence is a gateway that belongs to this
- * zone's row but matches no local chassis. Deleting a chassis also leaves such a gateway behind, so the
- * result is used only during a write conflict.
+ * Detects another OVN deployment that uses this zone's name. The evidence is an IC-SB gateway that belongs to
+ * this zone's Availability_Zone row but matches no local chassis. Deleting a local chassis also leaves such a
+ * gateway behind, so the result is used only while another client is reverting this controller's writes.
  */
 import type { ChangeSet, OvsSchema } from "ovsdb-client-ts";
 import type { DatabaseName, ZoneView } from "../model/index.ts";
 import { isTrue } from "../model/index.ts";
 import type { Gateway } from "../schema/ic-sb.ts";
 
-/** Enough gateways to identify the other deployment. */
+/**
+ * The maximum number of unknown gateways to cache. This many are enough to identify another deployment that
+ * uses this zone's name.
+ */
 const MAX_TRACKED_GATEWAYS = 8;
 /**
- * How long a foreign gateway is cached. This exceeds the maximum dampening delay, at which the other
- * deployment recreates its gateways only once per minute.
+ * How long to cache a gateway that belongs to another deployment with this zone's name. The time must exceed
+ * the maximum dampening delay of one minute, because the other deployment may recreate its gateways only that
+ * often.
  */
 const GATEWAY_TTL_MS = 180_000;
 
@@ -23,7 +27,10 @@ interface ForeignGateway {
 
 export class DuplicateZoneDetector {
   readonly #view: ZoneView;
-  /** Foreign gateways by name. They are cached because each deployment keeps deleting the other's rows. */
+  /**
+   * The gateways of another deployment that uses this zone's name, by gateway name. They are cached because
+   * the two deployments keep deleting each other's IC-SB rows.
+   */
   readonly #gateways = new Map<string, ForeignGateway>();
 
   constructor(view: ZoneView) {
@@ -43,11 +50,12 @@ export class DuplicateZoneDetector {
     const { zone, icSb } = this.#view;
     if (gateway === undefined || zone === null) return;
     if (gateway.availability_zone !== zone) {
-      // The gateway's deployment no longer uses this zone's row.
+      // The gateway now belongs to a different zone, so it no longer indicates a duplicate zone name.
       this.#gateways.delete(gateway.name);
       return;
     }
-    // Both deployments may have a gateway with this name, so keep any existing entry.
+    // The gateway matches a local chassis. Keep any cached entry anyway, because the other deployment may
+    // have a gateway with the same name.
     if (this.#view.isOwnGateway(gateway)) return;
     this.#gateways.delete(gateway.name);
     const ips = gateway.encaps.flatMap((uuid) => icSb.Encap.get(uuid)?.ip ?? []);
@@ -72,7 +80,7 @@ export class DuplicateZoneDetector {
     }
     return (
       `two deployments use the zone name ${name}: this deployment has ${describeGateways(ownGateways)}, the other has ` +
-      `${describeGateways([...this.#gateways].map(([gateway, { ips }]) => [gateway, ips]))}. Each deletes the other's IC-SB rows, so both are unreachable. Check that ` +
+      `${describeGateways([...this.#gateways].map(([gateway, { ips }]) => [gateway, ips]))}. Their controllers delete each other's IC-SB rows, so both zones are unreachable. Check that ` +
       "each controller connects to its own zone's databases (--ovnnb-db, --ovnsb-db), then rename one zone " +
       `(ovn-nbctl set NB_Global . name=NAME)`
     );

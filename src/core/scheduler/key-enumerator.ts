@@ -1,7 +1,7 @@
 import type { ZoneView } from "../model/index.ts";
 import type { Reconciler } from "../reconcile/index.ts";
 
-/** A change that affects at most this many keys of a reconciler is urgent. */
+/** If a change affects at most this many work keys of a reconciler, those keys are treated as urgent. */
 const MAX_URGENT_KEYS = 50;
 
 type EnqueueKey = (reconciler: Reconciler, key: string, isUrgent: boolean) => void;
@@ -27,11 +27,12 @@ export class KeyEnumerator {
   }
 
   /**
-   * Adds the keys that a batch of changes affects, and enqueues up to `limit` of them. If keys from an
-   * earlier batch are still pending, all keys are enqueued at once, so that constant changes cannot postpone
-   * planning indefinitely.
+   * Adds the work keys that a batch of changes affects, and enqueues up to `limit` of them. If keys from an
+   * earlier batch are still waiting to be enqueued, all keys are enqueued at once, so that a constant stream
+   * of changes cannot postpone planning indefinitely.
    *
-   * Small changes are urgent, so that a route withdrawal does not wait for 60,000 new routes of another zone.
+   * The keys of a small change are marked as urgent, so that a route withdrawal does not wait behind 60,000
+   * new routes from another zone.
    */
   add(affected: readonly (readonly [Reconciler, Iterable<string>])[], limit: number): void {
     const budget = this.#affectedKeys.size > 0 ? Number.POSITIVE_INFINITY : limit;
@@ -46,7 +47,7 @@ export class KeyEnumerator {
     this.#take(this.#affectedKeys, budget);
   }
 
-  /** Whether `take` would make progress. */
+  /** Whether calling `take` would process more work keys. */
   get pending(): boolean {
     return this.#fullPasses.size + this.#affectedKeys.size > 0 || this.#canScanOrphans;
   }
@@ -62,7 +63,7 @@ export class KeyEnumerator {
     if (this.#canScanOrphans) this.#take(this.#orphanScans, remaining);
   }
 
-  /** Returns the unused part of `limit`. */
+  /** Enqueues up to `limit` work keys from the given iterators. Returns the unused part of `limit`. */
   #take(passes: Map<Reconciler, Iterator<string | null>>, limit: number): number {
     let remaining = limit;
     for (const [reconciler, keys] of passes) {

@@ -1,4 +1,7 @@
-/** The transactions of one planning round, and the transactions in flight. */
+/**
+ * Tracks the transactions that one call of `Scheduler.planNext` builds (a planning round), and the
+ * transactions in flight.
+ */
 import type { DatabaseName, ZoneView } from "../model/index.ts";
 import { DATABASE_NAMES } from "../model/index.ts";
 import type { PlannedOperation, PlannedTransaction, PlanOptions, Reconciler } from "../reconcile/index.ts";
@@ -51,7 +54,7 @@ export class PlanningRound {
     this.#sparePlan = plan;
   }
 
-  /** Adds a work item's operations to the round's transaction for a database. */
+  /** Adds a work item's operations to the transaction that is being built for a database. */
   addOperations(item: WorkItemState, database: DatabaseName, operations: readonly PlannedOperation[]): void {
     const transaction = this.#transactions.get(database) ?? { database, parts: [] };
     this.#transactions.set(database, transaction);
@@ -78,9 +81,10 @@ const MAX_PIPELINED_TRANSACTIONS = 2;
 /**
  * The transactions that are waiting for a reply.
  *
- * Normally there is at most one per database, so that each plan reflects all earlier commits. An independent
- * reconciler can plan the next transaction while the server commits the previous one. Both steps take about
- * the same time, so a deeper pipeline gains nothing (bench/NOTES.md).
+ * Normally there is at most one per database, so that each plan reflects all earlier commits. A reconciler
+ * that is marked `independent` can plan the next transaction while the server commits the previous one.
+ * Planning and committing take about the same time, so more than two transactions in flight would not be
+ * faster (bench/NOTES.md).
  */
 export class InFlightTransactions {
   readonly #transactions = new Map<PlannedTransaction, readonly TransactionPart[]>();
@@ -100,7 +104,9 @@ export class InFlightTransactions {
     return this.#listForDatabase(database).length > 0;
   }
 
-  /** Checks whether the transactions in flight for a database allow planning a reconciler. */
+  /**
+   * Checks whether a reconciler can be planned now, given the transactions that are in flight for a database.
+   */
   canPlan(reconciler: Reconciler, database: DatabaseName): boolean {
     const transactions = this.#listForDatabase(database);
     if (transactions.length === 0) return true;

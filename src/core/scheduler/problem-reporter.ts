@@ -10,7 +10,7 @@ import type { WriteConflictDamper } from "./write-conflict-damper.ts";
 const WRITE_CONFLICT_MESSAGE =
   "write conflict: another client keeps reverting this change (check for a second controller, a script or a CMS); retrying with a backoff of up to 1 minute";
 
-/** The interval at which a persistent duplicate zone name is reported again. */
+/** The interval at which the warning about a duplicate zone name is repeated while the problem persists. */
 const DUPLICATE_ZONE_LOG_INTERVAL_MS = 600_000;
 
 export class ProblemReporter {
@@ -43,8 +43,9 @@ export class ProblemReporter {
   }
 
   /**
-   * Records a write conflict on the items. An item may leave the queue between writes, so the damper
-   * determines whether the conflict is new. A duplicate zone name is reported once for all items.
+   * Records a write conflict on the work items, and reports the conflict if it is new. `WriteConflictDamper`
+   * determines whether it is new, because an item loses its state when it leaves the queue between writes. A
+   * duplicate zone name is reported once for all items.
    */
   reportWriteConflict(items: readonly WorkItemState[], database: DatabaseName, now: number): void {
     const duplicateZone = database === "icSb" ? this.#duplicateZoneDetector.describe(now) : null;
@@ -57,8 +58,8 @@ export class ProblemReporter {
   }
 
   /**
-   * Records a write conflict on a delayed item without reporting it, because it was already reported after
-   * the commit.
+   * Records a write conflict on a delayed work item. The conflict is not reported here, because it was
+   * already reported after the commit.
    */
   markWriteConflict(item: WorkItemState, now: number): void {
     if (item.problem === null)

@@ -49,7 +49,7 @@ import { WriteConflictDamper } from "./write-conflict-damper.ts";
 
 export interface SchedulerOptions {
   readonly sources: ZoneSources;
-  /** In planning order. */
+  /** The reconcilers, in the order in which they are planned. */
   readonly reconcilers: readonly Reconciler[];
   readonly warn?: (diagnostic: Diagnostic) => void;
   readonly explain?: (diagnostic: Diagnostic) => void;
@@ -66,22 +66,26 @@ export interface SchedulerOptions {
 const MAX_OPERATIONS = 1000;
 
 /**
- * The limit for pipelined transactions. One transaction must fit in the socket buffer (208 KiB by default),
- * so that the server can read it while this process is busy. An operation takes 320 to 380 bytes.
+ * The maximum number of operations in a pipelined transaction. One transaction must fit in the socket buffer
+ * (208 KiB by default), so that the server can read it while this process is busy. An operation takes 320 to
+ * 380 bytes.
  */
 const MAX_INDEPENDENT_OPERATIONS = 500;
 
-/** The limit for the first pipelined transaction, so that an idle server starts early. */
+/**
+ * The maximum number of operations in the first of several pipelined transactions. The limit is low so that
+ * an idle server receives work sooner.
+ */
 const MAX_INITIAL_OPERATIONS = 100;
 
-/** Work items that are enqueued or planned in one turn of the event loop. */
+/** The maximum number of work items to enqueue or plan in one turn of the event loop. */
 const MAX_ITEMS_PER_TICK = 3000;
 
 type TableNames = { readonly [D in DatabaseName]?: readonly string[] };
 
 /**
- * The tables that determine the zone's identity. While no row has the zone's name, gateways and ports also
- * do.
+ * The tables that determine which Availability_Zone row belongs to this zone. While no row has this zone's
+ * name, the gateway and port tables are used as well.
  */
 const IDENTITY_TABLES: TableNames = { nb: ["NB_Global"], icSb: ["Availability_Zone"] };
 const AMBIGUOUS_IDENTITY_TABLES: TableNames = {
@@ -101,7 +105,10 @@ export class Scheduler {
   };
   readonly #options: SchedulerOptions;
   readonly #observers: readonly PlanObserver[];
-  /** Shared with the view, which exposes it to reconcilers. */
+  /**
+   * The scheduler state that reconcilers can read. The `ZoneView` holds the same object and exposes it to
+   * them.
+   */
   readonly #context: { -readonly [C in keyof ReconcileContext]: ReconcileContext[C] } = {
     leader: false,
     confirmedNbIcCfg: null,
@@ -112,7 +119,7 @@ export class Scheduler {
   readonly #inFlight = new InFlightTransactions();
   readonly #enumerator: KeyEnumerator;
   readonly #backoff = new BackoffQueue();
-  /** Items that found no free tunnel key. */
+  /** Work items that are waiting for a tunnel key to become free. */
   readonly #parkedForTunnelKey = new ParkedItems();
   /** Items that wait for their reconciler's `partialTables` or for the rows of a port. */
   readonly #parkedForRows = new ParkedItems();
@@ -182,8 +189,8 @@ export class Scheduler {
   }
 
   /**
-   * Records that the replicas contain all writes before this IC_NB_Global.nb_ic_cfg value. Failing items are
-   * retried once before the value is acknowledged.
+   * Records that the replicas contain all writes that preceded this value of IC_NB_Global.nb_ic_cfg. Failing
+   * work items are retried once before the zone acknowledges the value.
    */
   setConfirmed(nbIcCfg: number | bigint | null): void {
     this.#context.confirmedNbIcCfg = nbIcCfg;
@@ -208,7 +215,7 @@ export class Scheduler {
     for (const reconciler of this.#queue.reconcilers) this.#enqueueKeys(reconciler, ALL_KEYS);
   }
 
-  /** Enqueues the work items that a replica's changes affect. `now` is as for `planNext`. */
+  /** Enqueues the work items that a replica's changes affect. `now` is monotonic time in milliseconds. */
   handleChanges<S extends OvsSchema>(database: DatabaseName, changes: ChangeSet<S>, now: number): void {
     this.#duplicateZoneDetector.handleChanges(database, changes, now);
     this.#view.reassignedRows.handleChanges(database, changes, this.#view.zone);
@@ -270,7 +277,10 @@ export class Scheduler {
     this.#outcomeHandler.handle(transaction, parts, outcome, now);
   }
 
-  /** The time at which the next delayed item is due; null if there is none or planning is suspended. */
+  /**
+   * The time at which the next delayed work item can be planned. Null if no item is delayed or if planning is
+   * suspended.
+   */
   get deadline(): number | null {
     return this.#enabled && !this.#resetGuard.isBlocked ? this.#backoff.deadline : null;
   }
@@ -280,7 +290,9 @@ export class Scheduler {
     return this.#hasAllRows && !this.#enumerator.pending && this.#queue.size === 0;
   }
 
-  /** Whether writes are suspended, or all remaining items are stalled. */
+  /**
+   * Whether writes are suspended, or all remaining work items have problems that retries alone will not fix.
+   */
   get stuck(): boolean {
     const isUnwritable = (reconciler: Reconciler) => this.#backoff.getOutage(reconciler)?.persistent === true;
     return (
@@ -306,12 +318,13 @@ export class Scheduler {
     const tables =
       (this.#view.isIdentityAmbiguous ? AMBIGUOUS_IDENTITY_TABLES : IDENTITY_TABLES)[database] ?? [];
     if (!changes.some(({ table }) => tables.includes(table))) return false;
-    // Until the zone has a row, the only possible IC-SB transaction is the insertion of that row.
+    // While the zone has no Availability_Zone row, an IC-SB transaction in flight can only be the insertion
+    // of that row.
     if (database === "nb")
       this.#identityRefreshPending = this.#view.zone === null && this.#inFlight.has("icSb");
     if (this.#identityRefreshPending) return false;
-    // If the zone is renamed while another deployment shares its row, abandon the row, because that
-    // deployment would restore the old name.
+    // If this zone is renamed while another deployment uses the same Availability_Zone row, stop using that
+    // row instead of renaming it, because the other deployment would restore the old name.
     if (this.#view.nb.NB_Global.first()?.name !== this.#view.identity.name) {
       if (this.#damper.isDamping(now) && this.#duplicateZoneDetector.describe(now) !== null)
         this.#view.resetIdentity();
@@ -336,8 +349,9 @@ export class Scheduler {
   }
 
   /**
-   * Refreshes the zone's identity after the transaction that inserts its row under the previous name has
-   * completed. If the outcome is unknown, the identity is refreshed when the identity tables next change.
+   * Determines again which Availability_Zone row belongs to this zone, after the zone was renamed while the
+   * insertion of its row was in flight. Called when that transaction completes. If its outcome is unknown,
+   * the lookup is postponed until the tables that identify the zone change.
    */
   #resolveIdentity({ status }: CommitOutcome): void {
     this.#identityRefreshPending = false;
@@ -372,11 +386,12 @@ export class Scheduler {
     for (const reconciler of this.#queue.reconcilers) {
       if (!this.#mayPlan(round, reconciler)) continue;
       const limit = this.#getOperationLimit(reconciler);
-      // Independent reconcilers have a limit per database, so that learning and advertising run concurrently.
+      // For an `independent` reconciler, count only the operations on the databases that it writes, so that
+      // route learning and route advertising can run concurrently.
       const counted = reconciler.independent === true ? reconciler.writes : DATABASE_NAMES;
       for (const item of this.#queue.itemsFor(reconciler)) {
-        // A later reconciler may have a higher limit and must not wait for an independent reconciler to
-        // finish.
+        // Skip only the rest of this reconciler's work items. A later reconciler may have a higher operation
+        // limit, and it must not wait until an `independent` reconciler has finished all its items.
         if (round.countOperations(counted) >= limit) break;
         this.#interrupted = round.planned >= MAX_ITEMS_PER_TICK;
         if (this.#interrupted) return;
@@ -473,7 +488,10 @@ export class Scheduler {
     else if (wait > 0) this.#backoff.add(item, wait);
   }
 
-  /** Checks whether an update is still in effect. Returns true for other operations. */
+  /**
+   * Checks whether the row still has the values that an update operation wrote. Returns true for all other
+   * kinds of operation.
+   */
   #isApplied(database: DatabaseName, operation: PlannedOperation): boolean {
     if (operation.kind !== "update") return true;
     const tables: { readonly [table: string]: { get(uuid: Uuid): object | undefined } } =
@@ -482,7 +500,10 @@ export class Scheduler {
     return row !== undefined && isUpdateApplied(row, operation);
   }
 
-  /** Delays an item whose write was reverted. It counts as stalled meanwhile. */
+  /**
+   * Delays a work item whose write was reverted by another client. The item counts as stalled during the
+   * delay.
+   */
   #delayConflictingItem(item: WorkItemState, until: number, now: number): void {
     setPersistent(item, true);
     this.#backoff.add(item, until);
@@ -494,7 +515,10 @@ export class Scheduler {
     this.enqueueAll();
   }
 
-  /** Isolates an exception in a reconciler. The item is retried after the next change that affects it. */
+  /**
+   * Handles an exception from a reconciler so that other work items are not affected. The failed item is
+   * retried after the next change that affects it.
+   */
   #handlePlanError(item: WorkItemState, error: unknown): void {
     this.#backoff.add(item, Number.POSITIVE_INFINITY);
     this.#problems.report(

@@ -1,23 +1,31 @@
 /**
- * The state machine of a work item. Only these functions modify an item, and invalid transitions throw. An
- * item that is up to date has no state.
+ * The state machine of a work item. Only the functions in this file modify an item, and invalid transitions
+ * throw. An item that is up to date has no state.
  *
- * - queued: planned once `from` has passed. An empty plan removes the item, operations put it in flight
- *   (`markSent`), and a delayed write requeues it.
- * - in flight: waiting for its transactions. After the last reply (`markCompleted`) it is quarantined or
- *   queued, even on success, because only an empty plan proves that it is up to date.
- * - quarantined: part of a batch that was rejected twice. Its group is planned separately from other items
- *   (`backoff-queue.ts`), which returns it to queued (`markPlanning`).
+ * - queued: the item is planned once the time `from` has passed. If the plan is empty, the item is removed.
+ *   If the plan has operations, the item goes in flight (`markSent`). If the write must be delayed, the item
+ *   stays queued.
+ * - in flight: the item is waiting for its transactions. After the last reply (`markCompleted`), the item is
+ *   quarantined or queued. It is queued even on success, because only an empty plan proves that the item is
+ *   up to date.
+ * - quarantined: the item was part of a batch that was rejected twice. Its group is planned separately from
+ *   other items (`backoff-queue.ts`), and planning returns the item to the queued phase (`markPlanning`).
  *
- * A watched change cancels the delay in any phase (`deferUntil` with 0).
+ * In any phase, a row change that affects the item cancels its delay (`deferUntil` with 0).
  */
 import type { DatabaseName } from "../model/index.ts";
 import type { PlannedTransaction, WorkItem, WorkItemProblem } from "../reconcile/index.ts";
 
-/** Work items that are planned together and apart from all others, to isolate the cause of a rejection. */
+/**
+ * A group of work items that get their own transaction, so that the item that causes a rejection can be
+ * isolated.
+ */
 export interface QuarantineGroup {
   readonly database: DatabaseName;
-  /** The initial members. `getQuarantineGroup` returns an item's current group. */
+  /**
+   * The work items that were in the group when it was created. An item may have left since then;
+   * `getQuarantineGroup` returns its current group.
+   */
   readonly items: readonly WorkItemState[];
 }
 
@@ -41,7 +49,7 @@ interface CommitHistory {
   readonly rejectedBy: readonly DatabaseName[];
   readonly soloFailures: number;
   readonly lastRejectedBy: DatabaseName | null;
-  /** Commits since the last empty plan. */
+  /** The number of commits since planning this work item last produced no operations. */
   readonly commits: number;
   readonly problem: WorkItemProblem | null;
   /** Whether retries cannot fix the problem: a write conflict, a denied lock or a read-only server. */
@@ -53,12 +61,15 @@ export type WorkItemState = WorkItem & { readonly phase: WorkItemPhase } & Commi
 const DUE_NOW: WorkItemPhase = { name: "queued", from: 0 };
 const NO_DATABASES: readonly DatabaseName[] = [];
 
-/** Consecutive commits without an empty plan after which an item backs off. */
+/** A work item backs off if it still plans more changes after this many consecutive commits. */
 export const MAX_CONSECUTIVE_COMMITS = 10;
-/** The number of rejections of an item in its own transaction after which it counts as stalled. */
+/**
+ * A work item counts as stalled after the server has rejected this many transactions that contained only that
+ * item.
+ */
 const PERSISTENT_FAILURE_COUNT = 3;
 
-/** Creates the state of an item that is due now. */
+/** Creates the state of a work item that can be planned immediately. */
 export function createItemState({ reconciler, key }: WorkItem): WorkItemState {
   return {
     reconciler,
@@ -82,7 +93,10 @@ export function isInFlight({ phase }: WorkItemState): boolean {
   return phase.name === "in flight";
 }
 
-/** Returns the item's group, or the group that it joins when its transactions complete. */
+/**
+ * Returns the quarantine group of a work item, or null. For an item in flight, returns the group that the
+ * item will join when its transactions complete.
+ */
 export function getQuarantineGroup({ phase }: WorkItemState): QuarantineGroup | null {
   return phase.name === "queued" ? null : phase.group;
 }
@@ -136,7 +150,7 @@ export function recordAccepted(item: WorkItemState, database: DatabaseName): voi
   const record = asMutable(item);
   record.commits++;
   record.persistent = false;
-  // Keep the failure if a different database caused it.
+  // Do not clear the item's failure history if the last rejection came from a different database.
   if (item.lastRejectedBy !== null && item.lastRejectedBy !== database) return;
   record.rejectedBy = NO_DATABASES;
   record.soloFailures = 0;
@@ -172,7 +186,8 @@ export function setPersistent(item: WorkItemState, persistent: boolean): void {
 /** Checks whether an item is delayed by a problem that retries alone will not fix. */
 export function isStalled({ phase, problem, persistent, soloFailures, commits }: WorkItemState): boolean {
   if (phase.name === "in flight" || phase.from === 0) return false;
-  // Check this before `problem`: an outage stalls many items, but only one of them has `problem` set.
+  // Check `persistent` before `problem`, because an outage stalls many work items but sets `problem` on only
+  // one of them.
   if (persistent) return true;
   if (problem === null) return false;
   return (

@@ -19,8 +19,8 @@ export class WorkQueue {
   }
 
   /**
-   * Yields urgent and oldest items alternately, so that neither kind starves. An urgent item may appear
-   * twice.
+   * Yields a reconciler's work items, alternating between the urgent items and the oldest items so that
+   * neither group is starved. An urgent item may be yielded twice.
    */
   *itemsFor(reconciler: Reconciler): Generator<WorkItemState, void, void> {
     const oldest = this.#items.get(reconciler)?.values();
@@ -66,11 +66,12 @@ export class WorkQueue {
   }
 
   /**
-   * Whether every item is done or stalled, except those of `runsLast` reconcilers.
+   * Whether every work item is done or stalled, except the items of `runsLast` reconcilers.
    *
-   * Stalled items must not block the acknowledgement of `nb_ic_cfg`: one permanently rejected row would make
-   * `--wait=sb` hang for all zones. Like rows that are skipped with a warning, they are only reported. A new
-   * `nb_ic_cfg` or a watched change retries them before the acknowledgement.
+   * Stalled items must not block the acknowledgement of `nb_ic_cfg`, because one permanently rejected row
+   * would make `--wait=sb` hang for all zones. Stalled items are only reported, like rows that are skipped
+   * with a warning. They are retried before the acknowledgement when `nb_ic_cfg` changes or when a row change
+   * affects them.
    */
   get isDrained(): boolean {
     for (const [reconciler, items] of this.#items) {

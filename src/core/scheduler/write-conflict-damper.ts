@@ -1,14 +1,15 @@
 /**
- * Dampens writes that another client keeps reverting, such as a deployment with the same zone name, a script
- * or a CMS.
+ * Dampens writes that another client keeps reverting. That client may be a deployment with the same zone
+ * name, a script or a CMS.
  *
- * If a work item commits the same operations twice in a row, the first write was reverted. After three such
- * repeats within a minute, the write is in conflict: each retry is delayed twice as long, up to a minute.
- * Different operations of the same item are not delayed. The conflict ends after a minute without a repeat,
- * or when the item accepts the other client's value, as when a port moves to another zone.
+ * If a work item commits the same operations twice in a row, the first write must have been reverted. After
+ * three such repeats within a minute, the write is in conflict, and the delay before each retry doubles, up
+ * to one minute. Other operations of the same item are not delayed. The conflict ends after a minute without
+ * a repeat. It also ends when the other client's value becomes the desired state, for example when a port
+ * moves to another zone.
  *
- * An item that alternates between a few writes may be in conflict, or may be following legitimate CMS
- * changes. It is delayed only after 20 alternations within a minute, and by at most a second.
+ * An item that alternates between a few different writes may be in conflict, or may be following legitimate
+ * CMS changes. Such an item is delayed only after 20 alternations within a minute, and by at most one second.
  *
  * Delays end on whole seconds, so that conflicting writes are batched and sent at most once per second.
  */
@@ -17,17 +18,25 @@ import type { DatabaseName } from "../model/index.ts";
 import type { PlannedOperation, Reconciler, WorkItem } from "../reconcile/index.ts";
 import { isPlaceholder } from "../reconcile/index.ts";
 
-/** The period within which repeats are counted. */
+/** The time window in which repetitions of the same write are counted. */
 const CONFLICT_WINDOW_MS = 60_000;
-/** Repeats within the window after which dampening starts. */
+/**
+ * Dampening starts after a work item has repeated the same write this many times within `CONFLICT_WINDOW_MS`.
+ */
 const MAX_UNDAMPED_REPEATS = 3;
-/** Alternations within the window after which dampening starts. */
+/**
+ * Dampening starts after a work item has switched back to an earlier write this many times within
+ * `CONFLICT_WINDOW_MS`.
+ */
 const MAX_UNDAMPED_ALTERNATIONS = 20;
 const MAX_TRACKED_FINGERPRINTS = 8;
 const TICK_MS = 1000;
 const MAX_DELAY_MS = 60_000;
 
-/** The last write of a work item. Kept small, because there is one per route after startup. */
+/**
+ * The last write of a work item. The record is kept small, because after startup there is one record for each
+ * route.
+ */
 interface WriteRecord {
   readonly hash: number;
   readonly at: number;
@@ -60,10 +69,16 @@ export interface WriteDelay {
 export class WriteConflictDamper {
   /** The earliest time for the next conflicting write. */
   #nextWriteAt = 0;
-  /** Deadlines stay fixed once assigned, because more items may be waiting than fit in one transaction. */
+  /**
+   * The time at which each delayed write may be retried. The time does not change once it is assigned.
+   * Otherwise, work items that do not fit in the next transaction would be delayed again.
+   */
   readonly #assignedDeadlines = new WeakMap<WriteRecord, number>();
   #lastPrunedAt = Number.NEGATIVE_INFINITY;
-  /** The last write by reconciler, database and work key, oldest first. */
+  /**
+   * The last write of each work item, indexed by reconciler, database and work key. Each inner map is ordered
+   * from oldest to newest write.
+   */
   readonly #lastWrites = new Map<Reconciler, Record<DatabaseName, Map<string, WriteRecord>>>();
 
   /**
@@ -95,8 +110,8 @@ export class WriteConflictDamper {
   }
 
   /**
-   * Records that a work item planned no change to a database. If its last write is no longer applied, the
-   * desired state has changed and the conflict ends.
+   * Records that a work item planned no change to a database. If the database no longer contains the item's
+   * last write, the desired state must have changed, so the write conflict ends.
    */
   recordNoChange(
     item: WorkItem,
@@ -170,8 +185,8 @@ export class WriteConflictDamper {
   }
 
   /**
-   * Runs at most once per second, because finding the first entry of a Map scans all deleted entries before
-   * it.
+   * Deletes expired write records. Runs at most once per second, because finding the first entry of a Map
+   * requires scanning all deleted entries before it.
    */
   #prune(now: number): void {
     if (now - this.#lastPrunedAt < TICK_MS) return;
@@ -208,7 +223,7 @@ function historyAfterDifferentWrite(last: WriteRecord | null, hash: number, now:
   return { ...EMPTY_HISTORY, until, previousHashes, alternations };
 }
 
-/** Returns the last `limit` times within the window. */
+/** Returns the last `limit` timestamps that are within `CONFLICT_WINDOW_MS` of `now`. */
 function filterRecent(times: readonly number[], now: number, limit: number): number[] {
   return times.filter((time) => now - time <= CONFLICT_WINDOW_MS).slice(-limit);
 }
@@ -234,7 +249,10 @@ function isExpired({ at, history }: WriteRecord, now: number): boolean {
   return now - Math.max(at, history.until) > CONFLICT_WINDOW_MS;
 }
 
-/** Deletes expired records from the front. A delayed record can postpone the deletion of later records. */
+/**
+ * Deletes expired records from the start of the map, and stops at the first record that has not expired. The
+ * record of a delayed write can therefore keep later, expired records in the map.
+ */
 function pruneExpired(records: Map<string, WriteRecord>, now: number): void {
   for (const [key, written] of records) {
     if (!isExpired(written, now)) return;
@@ -262,7 +280,7 @@ function fingerprint(operations: readonly PlannedOperation[]): number {
   return hash;
 }
 
-/** Applies FNV-1a to a string and a terminator. */
+/** Adds a string, followed by a terminator, to an FNV-1a hash. */
 function mix(hash: number, text: string): number {
   let mixed = hash;
   for (let i = 0; i < text.length; i++) mixed = Math.imul(mixed ^ text.charCodeAt(i), 0x01000193);

@@ -1,6 +1,6 @@
 /**
- * Saved plans: one line of JSON that lists the planned row changes. To apply a saved plan, the caller plans
- * again, requires the same result, and writes only the listed rows.
+ * A saved plan is one line of JSON that lists planned row changes. To apply a saved plan, the caller computes
+ * the plan again, checks that the result is the same, and writes only the listed rows.
  */
 import type { JsonObject, JsonValue } from "ovsdb-client-ts";
 import { isJsonObject, parseJson } from "ovsdb-client-ts";
@@ -12,7 +12,7 @@ const PLAN_VERSION = 1;
 
 export interface SavedPlan {
   readonly zone: string;
-  /** ISO 8601, UTC. */
+  /** The time at which the plan was created, in ISO 8601 format and UTC. */
   readonly createdAt: string;
   readonly rows: readonly RowDescription[];
 }
@@ -24,7 +24,11 @@ export function serializePlan({ zone, createdAt, rows }: SavedPlan): string {
   return `${JSON.stringify({ format: PLAN_FORMAT, version: PLAN_VERSION, zone, createdAt, rows })}\n`;
 }
 
-/** @throws PlanFileError */
+/**
+ * Parses a saved plan.
+ *
+ * @throws PlanFileError if the plan is invalid or unsupported.
+ */
 export function parsePlan(text: string): SavedPlan {
   const plan = parsePlanJson(text);
   if (!isJsonObject(plan) || plan.format !== PLAN_FORMAT || typeof plan.version !== "number")
@@ -133,7 +137,8 @@ export class PlanAllowlist {
       this.#values.set(getRowKey(row), values);
       for (const [column, value, open] of listNewValues(row)) {
         const known = values.get(column);
-        // A reference to a new row is a UUID by the time it is written.
+        // Allow any value if the column refers to a new row, because the plan shows that row by name but the
+        // actual write uses its UUID.
         if (open || value.includes('"(new ')) values.set(column, null);
         else if (known !== null) values.set(column, (known ?? new Set()).add(value));
       }
@@ -153,7 +158,10 @@ export class PlanAllowlist {
   }
 }
 
-/** Returns the same key for an insertion and an update, because a real run may merge them. */
+/**
+ * Returns the key that identifies a changed row. An insertion and an update of the same row have the same
+ * key, because the real run may merge two operations that the dry run lists separately.
+ */
 function getRowKey({ database, table, action, name }: RowDescription): string {
   return JSON.stringify([database, table, action === "delete", name]);
 }

@@ -13,7 +13,10 @@ import { describeSimulatedRows, formatWorkItemName, planFullPass } from "../reco
 import { bindRemotePorts } from "./simulated-northd.ts";
 import { copyDatabases, SimulatedZone } from "./simulated-zone.ts";
 
-/** A new zone converges in six rounds. */
+/**
+ * The maximum number of times that the simulation plans and applies changes. A new zone converges after six
+ * iterations.
+ */
 const MAX_ROUNDS = 50;
 
 /** The result of a dry run. */
@@ -97,8 +100,8 @@ class SimulationRun {
   }
 
   /**
-   * Applies the operations of work items. Bisects a rejected batch, and excludes failing items from later
-   * rounds.
+   * Applies the operations of work items. If a batch is rejected, it is split in half until the failing items
+   * are found. Those items are skipped for the rest of the simulation.
    */
   async write(database: PlannedTransaction["database"], parts: readonly WorkItemOperations[]): Promise<void> {
     const result = await this.zone.write(database, parts);

@@ -23,14 +23,14 @@ export class SimulatedZone {
     this.view = new ZoneView(this.databases, {
       leader: true,
       incompleteTables: new Set(),
-      // Simulated writes are visible immediately.
+      // The current `nb_ic_cfg` is always confirmed, because simulated writes are visible immediately.
       get confirmedNbIcCfg() {
         for (const row of icNb.table("IC_NB_Global")) return row.nb_ic_cfg;
         return null;
       },
     });
     for (const name of DATABASE_NAMES) {
-      // The listener does not depend on the schema.
+      // The cast is safe, because the change listener does not depend on the schema.
       const database = this.databases[name] as unknown as MemoryDatabase<OvsSchema>;
       database.subscribe((changes: ChangeSet) => {
         this.view.reassignedRows.handleChanges(name, changes, this.view.zone);
@@ -44,7 +44,8 @@ export class SimulatedZone {
 
   /** Applies planned operations atomically. */
   write(database: DatabaseName, parts: readonly WorkItemOperations[]): Promise<CommitResult> {
-    // Operations are type-checked where reconcilers plan them.
+    // The cast is safe, because the operations were already type-checked in the reconcilers that planned
+    // them.
     const transaction = this.databases[database].transaction() as unknown as Transaction<OvsSchema>;
     applyOperations(transaction, parts);
     return transaction.commit();

@@ -79,8 +79,9 @@ export interface DumpOptions {
 
 const REQUEST_TIMEOUT_MS = 30_000;
 /**
- * Timeout for connecting to and probing one server, so that a hung server does not delay the dump. It exceeds
- * the client's default of one second, which is too short for a TLS handshake with a busy server.
+ * The timeout for connecting to and probing one server, which keeps a hung server from delaying the dump. The
+ * value is higher than the OVSDB client's default of one second, because that is too short for a TLS
+ * handshake with a busy server.
  */
 const PROBE_TIMEOUT_MS = 5000;
 /** The default limit on the size of a reply, which is large enough for a table of 400,000 routes. */

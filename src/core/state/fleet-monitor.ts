@@ -49,7 +49,10 @@ export interface FleetClients {
 export interface FleetMonitorListener {
   /** Called when a row is inserted, updated or deleted. */
   rowChanged(database: MonitoredDatabase, table: string, uuid: Uuid): void;
-  /** Called instead of `rowChanged` when the initial contents of a database arrive. */
+  /**
+   * Called once when the initial contents of a database arrive. `rowChanged` is not called for the initial
+   * rows.
+   */
   loaded(database: MonitoredDatabase): void;
   /** Called when a database disconnects or reconnects. */
   stateChanged(database: MonitoredDatabase): void;
@@ -60,7 +63,10 @@ export class FleetMonitor {
   /** The configured name of each zone. A null entry means that the zone is named by NB_Global.name. */
   readonly zones: readonly (string | null)[];
 
-  /** @param selection the tables to monitor; defaults to all supported tables */
+  /**
+   * Creates a monitor for the databases of the given clients.
+   * @param selection the tables to monitor; defaults to all supported tables
+   */
   constructor(
     { icNb, icSb, zones }: FleetClients,
     listener: FleetMonitorListener,
@@ -216,7 +222,8 @@ function listDataTables(schema: OvsSchema): string[] {
 }
 
 /**
- * Builds monitor requests. Unselected tables get an empty request, because reconcilers access every table.
+ * Builds the monitor requests for the tables of a database. A table that is not selected gets an empty
+ * request instead of being omitted, because reconcilers expect every table to exist in the replica.
  */
 export function buildTableRequests<S extends OvsSchema>(
   schema: S,

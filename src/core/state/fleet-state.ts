@@ -8,7 +8,7 @@ import type { TableSelection } from "./table-selection.ts";
 
 /** The dumps of a zone's NB and SB. */
 export interface ZoneDumps {
-  /** The name to use if NB_Global.name is unavailable, empty or taken by another zone. */
+  /** The name to use for the zone if NB_Global.name is unavailable, empty or taken by another zone. */
   readonly name: string | null;
   readonly nb: DumpResult;
   readonly sb: DumpResult;
@@ -76,8 +76,8 @@ export class FleetState {
   constructor(dumps: FleetDumps);
   /**
    * @internal
-   * @param rows replaces the rows of `dumps`
-   * @param excludedZones zones that get no view although their databases were read
+   * @param rows the rows to use instead of the rows in `dumps`
+   * @param excludedZones the zones whose `view` is set to null even though their databases were read
    */
   constructor(dumps: FleetDumps, rows: FleetRows | undefined, excludedZones?: ReadonlySet<string>);
   constructor(

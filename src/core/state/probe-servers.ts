@@ -60,7 +60,10 @@ export type ProbeReport = {
   /** ISO 8601, UTC. */
   readonly timestamp: string;
   readonly servers: readonly ProbedServer[];
-  /** The highest log index at the start of the probe. Lagging servers were given time to reach it. */
+  /**
+   * The highest Raft log index that any server reported at the start of the probe. The probe waited briefly
+   * for lagging servers to reach this index.
+   */
   readonly index: number | null;
   readonly files: readonly CertificateFile[];
   /** Whether verification of server certificates was disabled (`--ca-cert=none`). */

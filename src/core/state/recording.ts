@@ -166,7 +166,8 @@ function decodeChangedRows(tables: JsonObject): ChangedRows {
 
 /** Reconstructs all dumps as of `time`. @throws SnapshotError if `time` precedes the recording. */
 export function reconstructDumpsAt({ timestamp, zones, entries }: Recording, time: Date): FleetDumps {
-  if (time < new Date(timestamp)) throw new SnapshotError(`the recording starts at ${timestamp}`);
+  if (time < new Date(timestamp))
+    throw new SnapshotError(`the requested time is before the start of the recording (${timestamp})`);
   const states = new Map<string, { dump: DumpResult; tables: Map<string, Map<string, JsonValue>> }>();
   for (const { at, where, dump, rows } of entries) {
     if (new Date(at) > time) break;
@@ -182,7 +183,12 @@ export function reconstructDumpsAt({ timestamp, zones, entries }: Recording, tim
   }
   const at = (database: DatabaseId["database"], zone: number | null): DumpResult => {
     const state = states.get(databaseKey({ database, zone }));
-    if (state === undefined) return { database, remote: null, reason: "not recorded at that time" };
+    if (state === undefined)
+      return {
+        database,
+        remote: null,
+        reason: "the recording has no data for this database at the requested time",
+      };
     const { dump, tables } = state;
     if (!isDatabaseDump(dump)) return dump;
     const now = [...tables].map(([name, rows]) => [name, [...rows.values()]] as const);

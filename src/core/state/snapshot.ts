@@ -69,7 +69,8 @@ function* encodeDumpLine(zone: string | null, dumpResult: DumpResult): Generator
     yield `${stringifyJson({ zone, dump: encodeDumpResult(dumpResult) })}\n`;
     return;
   }
-  // `tables` is the last property, so the rows go just before the closing braces.
+  // `tables` is the last property of the JSON object, so the rows can be written just before the closing
+  // braces.
   const end = "}}}";
   yield stringifyJson({ zone, dump: encodeDumpResult({ ...dumpResult, tables: {} }) }).slice(0, -end.length);
   for (const [i, [table, rows]] of Object.entries(dumpResult.tables).entries()) {

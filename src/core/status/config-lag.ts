@@ -2,8 +2,8 @@ export interface ConfigSequenceNumbers {
   /** IC_NB_Global.nb_ic_cfg. */
   readonly requested: number;
   /**
-   * IC_SB_Global.nb_ic_cfg: the last value that was acknowledged by every zone that was registered at the
-   * time.
+   * The value of IC_SB_Global.nb_ic_cfg, which is the last sequence number that all zones acknowledged. Zones
+   * that registered later may not have acknowledged it.
    */
   readonly ackedByAll: number;
   /** Availability_Zone.nb_ic_cfg. */
@@ -11,8 +11,8 @@ export interface ConfigSequenceNumbers {
 }
 
 /**
- * Returns how far a zone's nb_ic_cfg is behind the requested value. A zone that registered after the last
- * request was completed does not count as being behind.
+ * Returns how far a zone's nb_ic_cfg is behind the requested value. A zone is not considered to be behind if
+ * it registered after all other zones had acknowledged the requested value.
  */
 export function configLag({ requested, ackedByAll, ackedByZone }: ConfigSequenceNumbers): number {
   return ackedByAll >= requested ? 0 : Math.max(0, requested - ackedByZone);

@@ -88,8 +88,8 @@ export interface FleetStatus {
 }
 
 /**
- * Whether the tables of `withPortDetailTables` must be read. They are needed if a loaded zone has no port in
- * IC-SB, or if IC-NB was replaced.
+ * Returns whether the status needs the additional tables that `withPortDetailTables` selects. They are needed
+ * if a zone whose databases were read has no port in IC-SB, or if IC-NB was replaced.
  */
 export function requiresPortDetails(fleet: FleetState): boolean {
   const isElsewhere = (view: ZoneView) => isDatabaseDump(fleet.dumps.icNb) && isIcNbReplaced(view);
@@ -103,7 +103,7 @@ export function requiresPortDetails(fleet: FleetState): boolean {
 export interface StatusOptions {
   /** The result of `pingControllers`, if it was called. */
   readonly pings?: PingResults;
-  /** Whether to count routes. Default true. If false, `STATUS_TABLES` is sufficient. */
+  /** Whether to count routes. Default true. If false, only the tables in `STATUS_TABLES` need to be read. */
   readonly counted?: boolean;
 }
 
@@ -126,8 +126,9 @@ export function findDecisiveStage(steps: readonly StageResult[]): StageResult | 
  */
 export function computeStatus(fleet: FleetState, { pings, counted = true }: StatusOptions = {}): FleetStatus {
   const { icNb, icSb } = fleet.ic;
-  // The controller stage is skipped if the schemas have no nb_ic_cfg. The zone lock would also show whether a
-  // controller is running, but a lock cannot be tested without acquiring it when it is free.
+  // The `controller` stage is skipped if the schemas have no nb_ic_cfg column. The zone's OVSDB lock would
+  // also show whether a controller is running, but the only way to test a lock is to request it, which
+  // acquires the lock if it is free.
   const hasNumbers = !isDatabaseDump(fleet.dumps.icNb) || fleet.ic.supports(SEQUENCE_NUMBERS_FEATURE);
   const stages = STATUS_STAGES.filter((stage) => hasNumbers || stage !== "controller");
   const zones = [...fleet.zones.values()].map((zone): ZoneStatus => {
@@ -281,7 +282,8 @@ function checkPorts(fleet: FleetState, zone: RegisteredZone): StageOutcome {
   const { icNb, icSbIndexes } = fleet.ic;
   const all = icSbIndexes.portByZone.find(zone.row._uuid);
   if (all.length === 0) return checkZoneWithoutPort(fleet, zone);
-  // Check this first, because the ports of a disabled router are also unbound.
+  // Check for disabled ports and routers before checking for unbound ports, because the ports of a disabled
+  // router are also unbound.
   const off = zone.view === null ? null : findDisabledPortIssue(zone.view, all);
   if (off !== null) return { state: "off", ...off };
   // Transit router ports have no gateway, because their chassis is configured in IC-NB.
@@ -374,8 +376,8 @@ function checkLearnedRoutes(fleet: FleetState, zone: RegisteredZone, counted: bo
   const { view } = zone;
   if (view === null) return unknown("cannot read the zone's databases");
   let learned = 0;
-  // `STATUS_TABLES` reads only the options column, so learned routes are also recognized by options:origin,
-  // which no other route has.
+  // With the `STATUS_TABLES` selection, only the options column of a static route is read. A learned route is
+  // therefore also recognized by options:origin, which only learned routes have.
   for (const route of view.nb.Logical_Router_Static_Route)
     if (isLearnedRoute(route) || route.options.has("origin")) learned++;
   if (learned > 0)

@@ -39,8 +39,8 @@ export const COUNTED_STATUS_TABLES: TableSelection = {
 };
 
 /**
- * The tables for a status without route counts. Health checks run often and must not make the shared IC-SB
- * server list every route.
+ * The tables needed to compute the status without route counts. This selection is intended for health checks,
+ * which run often and must not make the IC-SB server list every route.
  */
 export const STATUS_TABLES: TableSelection = {
   ...COUNTED_STATUS_TABLES,

@@ -75,7 +75,8 @@ export function zoneAcknowledgedCondition({ icNb, icSb }: IcClients, zone: strin
     () => {
       const [row] = south.table("Availability_Zone");
       if (row === undefined) return missingResult(`zone ${zone} is not registered`);
-      // Old schemas have no nb_ic_cfg, so only the registration is checked.
+      // Old schemas have no nb_ic_cfg column. With such a schema, the condition only checks that the zone is
+      // registered.
       const asked = Number([...north.table("IC_NB_Global")][0]?.nb_ic_cfg ?? 0);
       const answered = Number([...south.table("IC_SB_Global")][0]?.nb_ic_cfg ?? 0);
       const seen = Number(row.nb_ic_cfg);
@@ -108,10 +109,10 @@ export function portBoundCondition({ icSb }: IcClients, port: string): WaitCondi
   return createWaitCondition(`port ${port}`, [[icSb, south]], () => {
     const [row] = south.table("Port_Binding");
     if (row === undefined) return missingResult(`port ${port} not found in IC-SB`);
-    // Transit router ports have no gateway to wait for. It is enough that the row exists, because it is
-    // created by the zone that contains the port's chassis.
+    // A transit router port has no gateway to wait for. The port counts as bound as soon as its IC-SB row
+    // exists, because that row is created by the zone that contains the port's chassis.
     if (row.type === "transit-router-port")
-      return reachedResult(`transit router port ${port} is registered by its zone`);
+      return reachedResult(`transit router port ${port} is registered in IC-SB`);
     return row.gateway === ""
       ? missingResult(`port ${port} is not bound to a gateway`)
       : reachedResult(`port ${port} is bound to gateway ${row.gateway}`);

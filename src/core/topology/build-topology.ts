@@ -62,7 +62,10 @@ function byPrefix(a: TransitRoute, b: TransitRoute): number {
   );
 }
 
-/** Sorts by name, then moves connected zones and transit datapaths next to each other. */
+/**
+ * Sorts zones, transit switches and transit routers by name, and then reorders them so that connected
+ * elements are next to each other.
+ */
 function arrangeTopology(
   zones: readonly TopologyZone[],
   transits: readonly TransitDatapath[],

@@ -44,7 +44,8 @@ function diffArrays(
   const [old, current] = [indexByIdentity(before), indexByIdentity(now)];
   const left = [...old.keys()].filter((identity) => current.has(identity));
   const stayed = [...current.keys()].filter((identity) => old.has(identity));
-  // Reordering is rare, so replace the whole array.
+  // If the order of the elements changed, replace the whole array. This is rare, so a larger patch is
+  // acceptable.
   if (left.some((identity, i) => identity !== stayed[i])) {
     found.push({ op: "replace", path, value: now });
     return;
@@ -77,8 +78,8 @@ function isRecord(value: unknown): value is JsonRecord {
 }
 
 /**
- * Used to define properties instead of assigning them, because assigning to `__proto__` would change the
- * object's prototype.
+ * The descriptor for `Object.defineProperty`. Patches define properties instead of assigning them, because
+ * assigning to `__proto__` would change the object's prototype.
  */
 const PROPERTY_DESCRIPTOR = { configurable: true, enumerable: true, writable: true };
 

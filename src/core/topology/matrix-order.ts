@@ -8,13 +8,14 @@
 const MAX_ROUNDS = 12;
 
 export interface MatrixOrder {
-  /** Row indexes in their new order. Rows without marks come last. */
+  /** The row indexes in their new order. Rows that have only empty cells come last. */
   readonly rows: readonly number[];
   readonly columns: readonly number[];
 }
 
 /**
- * @param marks unique pairs of row and column
+ * Orders the rows and columns of a matrix so that similar rows, and similar columns, are adjacent.
+ * @param marks the non-empty cells, as unique pairs of row index and column index
  * @example orderMatrix(2, 2, [[0, 1], [1, 0]]); // { rows: [0, 1], columns: [1, 0] }
  */
 export function orderMatrix(
@@ -44,7 +45,10 @@ function buildAdjacency(count: number, pairs: readonly (readonly [number, number
   return found;
 }
 
-/** Sorts by the mean position of the neighbors. Ties keep their order. */
+/**
+ * Sorts rows (or columns) by the mean position of their non-empty cells. Items with equal means keep their
+ * order.
+ */
 function sortByBarycenter(
   order: readonly number[],
   neighboursOf: readonly (readonly number[])[],

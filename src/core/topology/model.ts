@@ -70,7 +70,10 @@ export interface TransitRoute {
   readonly zone: string;
   readonly router: string | null;
   readonly transitSwitch: string;
-  /** The next hop port; null if the router has no port on the transit switch. */
+  /**
+   * The transit switch port that is the route's next hop; null if the router has no port on the transit
+   * switch.
+   */
   readonly port: string | null;
   readonly state: RouteState;
   /** Index into `Topology.ruleChains`; null if the zone's databases are unavailable. */

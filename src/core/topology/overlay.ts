@@ -86,8 +86,8 @@ const routeSignature = ({ state, outcomes }: TransitRoute) => [
 ];
 
 /**
- * Adjusts the rule chain indexes of a route from the earlier topology, whose chains are appended after the
- * current chains.
+ * Adjusts the indexes into `Topology.ruleChains` in a route that comes from the earlier topology. This is
+ * needed because the merged topology lists the earlier rule chains after the current rule chains.
  */
 function shiftRuleChainIndexes(route: TransitRoute, shift: number): TransitRoute {
   return {

@@ -23,10 +23,9 @@ interface AclRule extends MatchRule {
 }
 
 /**
- * Evaluates the ACLs of one stage.
- *
- * @param port the ingress port, or the egress port for `to-lport`
- * @param from the ingress port for `to-lport`
+ * Evaluates the ACLs of one pipeline stage.
+ * @param port the ingress port or, in the `to-lport` stage, the egress port
+ * @param from the ingress port; used only in the `to-lport` stage
  */
 export function evaluateAcls(
   view: ZoneView,
@@ -56,8 +55,9 @@ export function evaluateAcls(
 }
 
 /**
- * Whether connection tracking allows the packet as a reply. Connections are tracked at VM ports, and the
- * state from the ingress port still applies when the packet leaves through a router port.
+ * Returns whether a packet is allowed because connection tracking recognizes it as a reply. Connections are
+ * tracked at VM ports. If the packet leaves the switch through a router port, the connection state from its
+ * ingress port still applies.
  */
 function isEstablishedReply(
   view: ZoneView,

@@ -40,7 +40,10 @@ export function reverseRewrites(trail: TraceState, place: string): TraceState {
   return now;
 }
 
-/** Returns one state per backend, or the unchanged state if no VIP matches. */
+/**
+ * Applies load balancing to a packet. Returns one trace state for each backend of the matching VIP, or only
+ * the unchanged state if no VIP matches.
+ */
 export function applyLoadBalancers(
   trail: TraceState,
   place: string,

@@ -166,7 +166,7 @@ class MatchEvaluator {
         ]
       );
     });
-    // `!=` holds for a set only if it holds for every element.
+    // A comparison such as `field != {a, b}` is true only if the field differs from every element of the set.
     return relation === "!=" ? not(anyTrue(truths.map(not))) : anyTrue(truths);
   }
 

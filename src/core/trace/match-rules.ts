@@ -9,7 +9,7 @@ import { evaluateMatch } from "./match-expression.ts";
 export interface MatchRule {
   readonly match: string;
   readonly action: string;
-  /** Evaluation order, lowest first. */
+  /** The rule's position in the evaluation order. Rules with lower values are evaluated first. */
   readonly place: number;
   /** The row that defines the rule. */
   readonly row: DecidingRow;

@@ -55,7 +55,10 @@ export function traverseRouter(
   );
 }
 
-/** @param port the ingress port; null if the router is the source */
+/**
+ * Simulates how a logical router processes a packet, and returns the possible next stages of the trace.
+ * @param port the ingress port; null if the router itself sends the packet
+ */
 export function routePacket(
   fleet: FleetState,
   trail: TraceState,

@@ -101,7 +101,10 @@ export type ObstacleCause = (typeof OBSTACLE_CAUSES)[number];
 
 export interface TraceObstacle {
   readonly cause: ObstacleCause;
-  /** false if the databases do not determine whether this packet is affected. */
+  /**
+   * True if the obstacle definitely affects the traced packet. False if the databases do not contain enough
+   * information to decide.
+   */
   readonly certain: boolean;
   /** null if the obstacle is not specific to a zone. */
   readonly zone: string | null;
@@ -112,6 +115,6 @@ export interface TraceObstacle {
   /** The row that causes the obstacle. */
   readonly row?: DecidingRow;
   readonly fix?: Fix;
-  /** For a missing route, why it was not learned. */
+  /** If the obstacle is a missing route, the explanation of why that route was not learned. */
   readonly explanation?: RouteExplanation;
 }

@@ -49,8 +49,9 @@ function forwardOnSwitch(
   const out = findPortByAddress(fleet, view, ls, nexthop);
   if (out === undefined) return endTrace(reportUnknownNeighbor(fleet, entered, ls, nexthop));
   if (out.type !== "remote") return leaveSwitchPort(entered, ls, out, nexthop, port);
-  // If the remote port does not list the next hop address in this zone, the address must be resolved with
-  // ARP. ovn-trace(8) does not simulate that, so the segment is discarded.
+  // If this zone's copy of the remote port does not list the next hop address, the address must be resolved
+  // with ARP. ovn-trace(8) does not simulate ARP, so this zone's part of the path is not recorded for
+  // comparison with ovn-trace.
   const isKnown = listPortAddresses(out).includes(formatAddress(nexthop));
   const known = isKnown ? entered : { ...entered, openSegment: null };
   const { trail: crossed, port: there } = crossTransitSwitch(fleet, known, ls, port, out);

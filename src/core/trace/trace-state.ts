@@ -87,9 +87,8 @@ export function addObstacle(
 }
 
 /**
- * Starts a zone segment at a switch port.
- *
- * @param from the source MAC, if known
+ * Starts recording the part of the path that lies within one zone, beginning at a switch port.
+ * @param from the source MAC address, if it is known
  */
 export function enterZone(
   trail: TraceState,
@@ -104,7 +103,10 @@ export function enterZone(
   return { ...trail, openSegment: { ...begun, rewritten: rewritten.length } };
 }
 
-/** Ends the open zone segment. @param port the egress port; null if the packet reaches none */
+/**
+ * Stops recording the part of the path that lies within the current zone.
+ * @param port the egress port; null if the packet does not reach an egress port
+ */
 export function leaveZone(trail: TraceState, port: string | null): TraceState {
   const { openSegment, segments, rewritten } = trail;
   if (openSegment === null) return trail;

@@ -142,7 +142,10 @@ function listDistinctDeliveries(trails: readonly TraceState[]): TraceState[] {
   return [...found.values()];
 }
 
-/** @param from the source; null if the paths start where the request was delivered */
+/**
+ * Converts the final trace states to packet paths.
+ * @param from the source endpoint; null for the paths of a reply, which start where the request was delivered
+ */
 function buildPacketPaths(
   trails: readonly TraceState[],
   from: TraceEndpoint | null,
@@ -159,7 +162,7 @@ function buildPacketPaths(
   return trails.map((trail) => {
     const { steps, obstacles, deliveredTo } = trail;
     if (deliveredTo === null || isDeliveredTo(trail, to)) return toPacketPath(trail, obstacles);
-    const text = `delivered to ${deliveredTo.name} in zone ${trail.zone.name}, which has the same address`;
+    const text = `delivered to ${deliveredTo.name} in zone ${trail.zone.name}, which has the same address as the destination`;
     const other = {
       cause: "duplicate-address",
       certain: true,

@@ -26,7 +26,7 @@ export interface ChassisTunnel {
   readonly overhead: number;
 }
 
-/** Returns null if the chassis have no encapsulation type in common. */
+/** Finds the tunnel between two chassis. Returns null if they have no encapsulation type in common. */
 export function findTunnel(view: ZoneView, from: Chassis, to: Chassis): ChassisTunnel | null {
   const [near, far] = [listEncaps(view, from), listEncaps(view, to)];
   for (const type of TUNNEL_TYPE_PREFERENCE) {

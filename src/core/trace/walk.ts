@@ -22,7 +22,10 @@ import { getPortMac } from "./zone-segments.ts";
  */
 const MAX_PATHS = 500;
 
-/** @param row the source port or router, in `trail.zone` */
+/**
+ * Follows a packet along every possible path, and returns the final state of each path.
+ * @param row the source port or router, which must be in `trail.zone`
+ */
 export function walkPaths(fleet: FleetState, trail: TraceState, row: RowRef): TraceState[] {
   const ended: TraceState[] = [];
   const open = startWalk(fleet, trail, row).reverse();
@@ -40,8 +43,9 @@ export function walkPaths(fleet: FleetState, trail: TraceState, row: RowRef): Tr
 }
 
 /**
- * Returns the switch port that received the packet. Returns null if a router received it, because
- * ovn-trace(8) then goes on to trace the router's reply.
+ * Returns the switch port to which the packet was delivered. Returns null if the packet was delivered to a
+ * router. In that case ovn-trace(8) goes on to trace the router's reply, so its output port cannot be
+ * compared.
  */
 function getDeliveryPort({ deliveredTo }: TraceState): string | null {
   return deliveredTo?.table === "Logical_Switch_Port" ? deliveredTo.name : null;

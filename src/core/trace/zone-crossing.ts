@@ -30,7 +30,10 @@ export interface ZoneCrossing {
   readonly port: LogicalSwitchPort | null;
 }
 
-/** @param port the remote port in the sending zone's NB */
+/**
+ * Forwards a packet over a transit switch to the zone that owns a remote port.
+ * @param port the remote port in the sending zone's NB
+ */
 export function crossTransitSwitch(
   fleet: FleetState,
   before: TraceState,
@@ -97,8 +100,8 @@ export function crossTransitSwitch(
 
 /**
  * Moves the packet to the zone that owns a transit router port.
- *
- * @returns null unless the port is known to belong to another zone.
+ * @returns null if the port belongs to the current zone, or if it cannot be found in the databases of another
+ * zone.
  */
 export function crossTransitRouter(
   fleet: FleetState,
@@ -121,11 +124,15 @@ export function crossTransitRouter(
       ? addObstacle(entered, { cause: "port-not-bound", text, row, certain: false })
       : moveToChassis(entered, gateway, binding);
   const chassis = gateway && owner.view.sbIndexes.chassisByName.get(gateway.name);
-  // Do not open a segment in the new zone, because ovn-trace(8) cannot start a trace inside a router.
+  // Do not record the path within the new zone for comparison with ovn-trace(8), because ovn-trace cannot
+  // start a trace inside a router.
   return { trail: { ...sent, zone: owner, chassis: chassis ?? null, openSegment: null }, port };
 }
 
-/** Suggests checking the zone's status, because its controller is responsible for syncing remote ports. */
+/**
+ * Suggests a command that shows a zone's status. This helps with problems of remote ports, because the zone's
+ * controller is responsible for keeping those ports in sync.
+ */
 function showStatusFix(zone: string): Fix {
   return { zone: null, argv: ["ovn-icctl", "status", zone] };
 }
@@ -135,8 +142,8 @@ function isLoaded(zone: ZoneState): zone is LoadedZone {
 }
 
 /**
- * Adds an obstacle for an unbound remote port. If the zone that owns the port shows why it is unbound, the
- * obstacle reports that cause.
+ * Adds an obstacle for a remote port that is not bound to a chassis. If the cause is visible in the databases
+ * of the zone that owns the port, the obstacle reports that cause.
  */
 function reportUnboundRemotePort(
   fleet: FleetState,

@@ -15,7 +15,10 @@ export interface ZoneSegment {
   readonly isReply: boolean;
   /** The switch port where the packet leaves the zone or is delivered; null if it reaches none. */
   readonly port: string | null;
-  /** false if the databases do not determine the result, or ovn-trace(8) cannot reproduce it. */
+  /**
+   * False if the databases do not contain enough information to determine the result, or if ovn-trace(8)
+   * cannot reproduce the result.
+   */
   readonly certain: boolean;
 }
 

@@ -27,7 +27,8 @@ export function getRunDirectory(environment: Environment): string {
 }
 
 /**
- * Returns the value of the database's environment variable, even if empty, or else its default socket.
+ * Returns the default remote of a database. This is the value of the database's environment variable if the
+ * variable is set, even to an empty string. Otherwise it is the database's default socket.
  * @example getDefaultRemote("icNb", {}); // "unix:/var/run/ovn/ovn_ic_nb_db.sock"
  */
 export function getDefaultRemote(database: DatabaseName, environment: Environment): string {

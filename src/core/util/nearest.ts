@@ -1,5 +1,6 @@
 /**
- * Returns the closest name within an edit distance of 2, or less for short names, for "did you mean" hints.
+ * Returns the known name that is closest to `name`, for use in "did you mean" hints. The edit distance must
+ * be at most 2, and the limit is lower for short names.
  */
 export function findClosestMatch(name: string, known: Iterable<string>): string | undefined {
   let best: string | undefined;

@@ -63,19 +63,22 @@ export function shellQuote(words: readonly string[]): string {
 }
 
 function shellQuoteWord(word: string): string {
-  // zsh expands a leading "=", and fish a leading "%".
+  // A word that starts with "=" or "%" must be quoted, because zsh expands a leading "=" and fish expands a
+  // leading "%".
   if (/^[\w@+:,./-][\w@%+=:,./-]*$/.test(word)) return word;
   if (word === "") return "''";
-  // Command substitution strips trailing newlines, so those must be literal.
+  // Write trailing newlines literally inside quotes, because the shell would strip them from the output of
+  // `$(printf ...)`.
   if (word.endsWith("\n")) {
     let end = word.length;
     while (word[end - 1] === "\n") end--;
     return `${end === 0 ? "" : shellQuoteWord(word.slice(0, end))}'${word.slice(end)}'`;
   }
-  // dash and fish do not support $'...'.
+  // Produce control characters with `printf`, because dash and fish do not support the $'...' syntax.
   if (escapeControlChars(word) !== word)
     return `"$(printf '${word.replace(/^-|[\\'%!]/g, toOctalEscapes).replace(UNPRINTABLE, toOctalEscapes)}')"`;
-  // Backslashes stay outside the quotes, because fish interprets them inside.
+  // Escape backslashes outside the single quotes, because fish treats a backslash as an escape character even
+  // inside single quotes.
   return word.replace(/(['\\])|[^'\\]+/g, (text, special) =>
     special === undefined ? `'${text}'` : `\\${text}`,
   );

@@ -4,6 +4,6 @@
  */
 export function describeErrno(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
-  // "ENOENT: no such file or directory, open 'a.snap'"
+  // The message has the form "ENOENT: no such file or directory, open 'a.snap'".
   return /^E[A-Z0-9]+: (.+?), [a-z]+(?: '.*)?$/s.exec(error.message)?.[1] ?? error.message;
 }

@@ -1,4 +1,4 @@
-/** The event log of a live page. */
+/** The event log, which is shown on a page that receives live topology updates. */
 import type { ActivityEntry } from "#core/topology/model";
 import { h } from "../util/dom.ts";
 

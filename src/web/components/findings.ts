@@ -8,7 +8,7 @@ import { renderMarkdown } from "./markdown.ts";
 /** The number of findings shown for each check before its group is expanded. */
 const MAX_VISIBLE_FINDINGS = 10;
 
-/** Returns null if there are no findings. */
+/** Renders a list of findings, grouped by check. Returns null if there are no findings. */
 export function renderFindings(
   problems: readonly DoctorProblem[],
   title: string,
@@ -73,7 +73,10 @@ function renderFindingGroup(problems: readonly DoctorProblem[], open: boolean): 
   );
 }
 
-/** Returns a check's help page without its title, which the group heading already shows. */
+/**
+ * Returns the help page of a doctor check. The page's title is removed, because the heading above the check's
+ * findings already shows it.
+ */
 function getCheckDocumentation(code: string): string {
   const pages: unknown = JSON.parse(__OVN_IC_DOCTOR_PAGES__);
   const page = new Map(Object.entries(pages ?? {})).get(code);

@@ -3,7 +3,11 @@
  */
 import { h } from "../util/dom.ts";
 
-/** @param level the HTML heading level for the page title */
+/**
+ * Renders a Markdown help page as HTML.
+ *
+ * @param level the HTML heading level for the page title
+ */
 export function renderMarkdown(markdown: string, level: 3 | 4): HTMLElement {
   const blocks = markdown.trim().split(/\n{2,}/);
   return h(
@@ -13,7 +17,9 @@ export function renderMarkdown(markdown: string, level: 3 | 4): HTMLElement {
   );
 }
 
-/** Rejoins code blocks that contain blank lines. */
+/**
+ * Rejoins the pieces of any code block that was broken up when the Markdown text was split at blank lines.
+ */
 function mergeCodeBlocks(blocks: readonly string[]): string[] {
   const all: string[] = [];
   for (const block of blocks) {

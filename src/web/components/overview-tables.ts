@@ -1,4 +1,7 @@
-/** Tables that present the contents of the canvas matrix to screen readers. */
+/**
+ * HTML tables for screen readers. They list the zones and transit switches when the overview matrix is drawn
+ * on a canvas.
+ */
 import type { TopologyZone, TransitDatapath } from "#core/topology/model";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { getTransitLocation } from "../model/topology-index.ts";

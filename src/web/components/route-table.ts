@@ -21,7 +21,11 @@ const STATE_LABELS: Readonly<Record<RouteState, string>> = {
   pending: "pending",
 };
 
-/** @param evaluationIndex index into `Topology.ruleChains` */
+/**
+ * Renders the state of a route, including the reason if the route was filtered.
+ *
+ * @param evaluationIndex index of the route's rule evaluation in `Topology.ruleChains`
+ */
 export function renderRouteState(
   index: TopologyIndex,
   state: RouteState,
@@ -38,7 +42,11 @@ function renderPrefixLink({ prefix }: TransitRoute): HTMLElement {
   return renderLink({ view: "route", prefix: normalizePrefix(prefix) }, prefix);
 }
 
-/** @param common the property that all routes share; its column is omitted */
+/**
+ * Renders a table of outgoing routes. Returns null if there are no routes.
+ *
+ * @param common a property that has the same value for all routes. The column for that property is omitted.
+ */
 export function renderOutgoingRoutes(
   index: TopologyIndex,
   routes: readonly TransitRoute[],

@@ -6,7 +6,11 @@ import { h, icon } from "../util/dom.ts";
 const STATE_ICONS = { passed: "ok", rejected: "failed", "not-reached": "off" } as const;
 const STATE_LABELS = { passed: "passed", rejected: "rejected", "not-reached": "not reached" } as const;
 
-/** @param evaluationIndex index into `Topology.ruleChains` */
+/**
+ * Renders the result of each rule that was evaluated for a route.
+ *
+ * @param evaluationIndex index of the rule evaluation in `Topology.ruleChains`
+ */
 export function renderRuleEvaluation(
   index: TopologyIndex,
   evaluationIndex: number | null,
@@ -18,7 +22,7 @@ export function renderRuleEvaluation(
   const after =
     next === undefined
       ? "No other rule rejects this route."
-      : `After this is fixed, the next failing rule is: ${humanizeCode(next)}.`;
+      : `Another rule also rejects this route: ${humanizeCode(next)}.`;
   return h(
     "div",
     { class: "rule-evaluation" },

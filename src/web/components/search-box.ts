@@ -31,7 +31,8 @@ export class SearchBox {
     });
     this.#input.addEventListener("blur", () => this.#close());
     this.#input.addEventListener("keydown", (event) => this.#onKey(event));
-    // Use pointerdown, because the input's blur event hides the list before a click.
+    // Listen for pointerdown instead of click, because the input's blur event hides the result list before
+    // the click event fires.
     this.#list.addEventListener("pointerdown", (event) => {
       event.preventDefault();
       const row = event.target instanceof Element ? event.target.closest("li") : null;

@@ -1,4 +1,7 @@
-/** The matrix for small topologies: an HTML table with a row per transit switch and a column per zone. */
+/**
+ * The overview matrix for small topologies: an HTML table with a row per transit switch and a column per
+ * zone.
+ */
 import type { TopologyZone, TransitDatapath } from "#core/topology/model";
 import type { Diagram } from "../draw/diagram.ts";
 import { renderMarkerIcon } from "../draw/markers.ts";

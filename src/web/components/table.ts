@@ -31,7 +31,7 @@ export function renderHtmlTable<T>(
         : `Show ${left} more`;
   };
   rest.addEventListener("click", () => add(ROWS_PER_PAGE));
-  // Do not show a button for just a few more rows.
+  // If only a few rows would be hidden, show all rows instead of a "Show more" button.
   add(rows.length <= INITIAL_ROWS + 3 ? rows.length : INITIAL_ROWS);
   const titles = columns.map(({ title, kind }) => h("th", { scope: "col", class: kind }, title));
   const content = h("table", {}, h("caption", {}, caption), h("thead", {}, h("tr", {}, ...titles)), body);

@@ -2,7 +2,11 @@
 
 const STORAGE_KEY = "ovn-ic-theme";
 
-/** @param onChange called when the system's color scheme changes */
+/**
+ * Applies the theme that the user selected earlier.
+ *
+ * @param onChange called when the system's color scheme changes
+ */
 export function initTheme(onChange: () => void): void {
   applyTheme(loadStoredTheme());
   matchMedia("(prefers-color-scheme: dark)").addEventListener("change", onChange);
@@ -17,7 +21,8 @@ export function toggleTheme(): void {
   try {
     localStorage.setItem(STORAGE_KEY, next);
   } catch {
-    // Some browsers have no storage for file: URLs. The theme then lasts until the page is closed.
+    // Some browsers do not provide localStorage for file: URLs. In that case, the selected theme lasts only
+    // until the page is closed.
   }
 }
 

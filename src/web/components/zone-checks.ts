@@ -1,4 +1,4 @@
-/** Renders the status stages of a zone. */
+/** Renders the results of a zone's status checks. */
 import type { TopologyZone } from "#core/topology/model";
 import { shellQuote } from "#core/util/printable";
 import { h, icon } from "../util/dom.ts";

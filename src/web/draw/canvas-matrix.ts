@@ -1,4 +1,7 @@
-/** The matrix for large topologies, drawn on a canvas. Only the visible part is painted. */
+/**
+ * The matrix of zones and transit switches for large topologies, drawn on a canvas. Only the visible part is
+ * painted.
+ */
 
 import type { MatrixCell } from "../model/matrix-cells.ts";
 import { buildMatrixRow, getCellLocation } from "../model/matrix-cells.ts";

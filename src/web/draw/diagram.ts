@@ -115,7 +115,7 @@ export class GraphDiagram implements Diagram {
   }
 }
 
-/** The `default` state has no legend entry. */
+/** The legend text for each link state. The `default` state has no legend entry. */
 const LEGEND_LABELS: Readonly<Partial<Record<LinkStatus["state"], string>>> = {
   reachable: "route in the direction of the arrow",
   noRoute: "no route",
@@ -125,7 +125,7 @@ const LEGEND_LABELS: Readonly<Partial<Record<LinkStatus["state"], string>>> = {
   removed: "removed",
 };
 
-/** Renders a legend for the edge states in the scene. */
+/** Renders a legend for the link states that appear in a diagram. */
 function renderLegend({ lines, omitted }: Scene): HTMLElement {
   const palette = readPalette();
   const items = Object.entries(LEGEND_LABELS).flatMap(([state, words]) => {

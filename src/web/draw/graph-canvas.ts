@@ -1,4 +1,4 @@
-/** Draws a scene with Cytoscape, using precomputed positions. */
+/** Draws a diagram with Cytoscape, using precomputed node positions. */
 
 import type { Core, ElementDefinition, NodeSingular, StylesheetJson } from "cytoscape";
 import cytoscape from "cytoscape";
@@ -50,7 +50,10 @@ function toEdgeElement(line: SceneEdge, i: number): ElementDefinition {
   return { group: "edges", data, classes: [state, ...arrows] };
 }
 
-/** Converts control points to Cytoscape's format: position along the straight line, and distance from it. */
+/**
+ * Converts the control points of a curved edge to Cytoscape's format. Cytoscape describes each point by its
+ * position along the straight line between the edge's endpoints, and by its distance from that line.
+ */
 function computeControlPoints(line: SceneEdge): { readonly weights: string; readonly distances: string } {
   const { port, transit } = line;
   const [dx, dy] = [transit.x - port.x, transit.y - port.y];

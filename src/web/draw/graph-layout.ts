@@ -5,8 +5,8 @@ import type { ViewLocation } from "../model/view-location.ts";
 import { CHANGE_LABELS } from "../util/format.ts";
 
 /**
- * The kinds of box in a diagram. A `card` is a frame around the `zone`, `router`, `port` and `key` labels. A
- * `badge` shows the number of findings.
+ * The kinds of box in a diagram. A `card` is a frame that encloses boxes of the kinds `zone`, `router`,
+ * `port` and `key`, which are text labels. A `badge` shows the number of findings.
  */
 export const BOX_KINDS = ["card", "zone", "router", "port", "key", "badge", "transit"] as const;
 export type BoxKind = (typeof BOX_KINDS)[number];
@@ -42,9 +42,9 @@ export interface Scene {
 export interface SceneDimensions {
   readonly card: number;
   readonly transit: number;
-  /** Space for the edges between cards and transit nodes. */
+  /** Horizontal space between the router boxes and the transit switch nodes, in which the edges are drawn. */
   readonly gap: number;
-  /** Whether a card is wide enough for two labels side by side. */
+  /** Whether a router's box is wide enough to show two labels side by side. */
   readonly wide: boolean;
 }
 
@@ -55,15 +55,18 @@ const [CARD_HEADER_PX, PORT_ROW_PX, CARD_FOOTER_PX, CARD_GAP_PX] = [28, 21, 7, 1
 const TRANSIT_HEIGHT_PX = 38;
 const MAX_TRANSIT_OFFSET_PX = 220;
 const BADGE_SIZE_PX = 17;
-/** The maximum number of ports drawn on each side. Any further ports appear only in the table. */
+/**
+ * The maximum number of ports drawn on each side of the diagram. Any further ports appear only in the port
+ * table.
+ */
 const MAX_PORTS_PER_SIDE = 40;
 
 export interface GraphSides {
   readonly left: readonly AttachedPort[];
   readonly right: readonly AttachedPort[];
   /**
-   * Returns the status of a port's link. By default, the status depends only on the port and not on any
-   * route.
+   * Returns the status of the link between a port's router and its transit switch. If this function is
+   * omitted, the status is derived from the port alone, and routes are not considered.
    */
   readonly getLinkStatus?: (attached: AttachedPort) => LinkStatus;
 }
@@ -89,7 +92,8 @@ export function layoutScene(
   const pitch = TRANSIT_HEIGHT_PX + CARD_GAP_PX * 2;
   const middle = transits.length * pitch - CARD_GAP_PX * 2;
   const height = Math.max(middle, ...columns.map((column) => column.height));
-  // Keep the transit nodes in the initial viewport, even with many routers.
+  // Limit the vertical offset of the transit switch nodes, so that they are visible without scrolling even if
+  // there are many routers.
   const top = Math.min((height - middle) / 2, MAX_TRANSIT_OFFSET_PX) + TRANSIT_HEIGHT_PX / 2;
   const nodes = transits.map(
     (one, i): SceneBox => ({
@@ -125,7 +129,7 @@ interface ColumnLayout {
   readonly ports: ReadonlyMap<AttachedPort, SceneBox>;
 }
 
-/** A vertical stack of router cards. */
+/** A column of the diagram, in which each router is drawn as a card (a framed group of labels). */
 class RouterColumn {
   readonly height: number;
   readonly #topologyIndex: TopologyIndex;
@@ -145,8 +149,10 @@ class RouterColumn {
   }
 
   /**
+   * Computes the position of each box in the column.
+   *
    * @param id the prefix of the box IDs
-   * @param x the left edge
+   * @param x the x coordinate of the column's left edge
    */
   layout(id: string, x: number, height: number): ColumnLayout {
     const boxes: SceneBox[] = [];

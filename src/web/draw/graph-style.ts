@@ -5,7 +5,7 @@ import type { Palette } from "./palette.ts";
 import { measureTextWidth, truncateToWidth } from "./palette.ts";
 
 export interface BoxStyle {
-  /** null for a label without a background. */
+  /** The background color, or null for a label without a background. */
   readonly fill: string | null;
   readonly border: string | null;
   readonly foreground: string;
@@ -77,7 +77,7 @@ export function getLineStyle(
   return styles[state];
 }
 
-/** Horizontal padding of a card. */
+/** Horizontal padding between the frame of a router's box and the text inside it. */
 const TEXT_INSET_PX = 11;
 
 export interface BoxLabel {
@@ -102,7 +102,10 @@ interface Point {
   readonly y: number;
 }
 
-/** Two quadratic curves that meet in the middle and are horizontal at both ends. */
+/**
+ * The shape of an edge: two quadratic curves that join at the edge's midpoint. The edge is horizontal at both
+ * ends.
+ */
 export interface Curve {
   readonly start: Point;
   readonly end: Point;

@@ -1,4 +1,4 @@
-/** Renders a scene as SVG, for saving and printing. */
+/** Renders a diagram as SVG, for saving and printing. */
 import { s } from "../util/dom.ts";
 import type { Scene, SceneBox, SceneEdge } from "./graph-layout.ts";
 import { computeCurve, getBoxStyle, getLineStyle, layoutLabel } from "./graph-style.ts";
@@ -35,8 +35,8 @@ function renderBox(box: SceneBox, palette: Palette): SVGElement {
   const { x, y, width, height } = box;
   const { fill, border, foreground, radius, weight, size, align } = getBoxStyle(box.kind, palette);
   const { text, width: wide, shift } = layoutLabel(box, palette);
-  // Anchor the text at the edge that it is aligned to, so that it stays inside its box even if the viewer
-  // uses a different font.
+  // Anchor left-aligned text at its left edge and right-aligned text at its right edge, so that the text
+  // stays inside its box even if the SVG viewer uses a different font.
   const anchor = align === "middle" ? 0 : ((align === "start" ? -1 : 1) * wide) / 2;
   const at = { x: x + shift + anchor, y: y + size * 0.35, "text-anchor": align };
   const frame = { x: x - width / 2, y: y - height / 2, width, height, rx: radius, fill, stroke: border };
@@ -68,7 +68,11 @@ function renderLine(line: SceneEdge, palette: Palette): SVGElement {
   );
 }
 
-/** @param side 1 to point right, -1 to point left */
+/**
+ * Renders an arrowhead.
+ *
+ * @param side 1 to point right, -1 to point left
+ */
 function renderArrowhead(x: number, y: number, side: number, fill: string): SVGElement {
   const back = x - side * 9;
   return s("path", { d: `M${x} ${y}L${back} ${y - 5}L${back} ${y + 5}Z`, fill });

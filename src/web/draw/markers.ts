@@ -1,4 +1,7 @@
-/** The cell markers of the matrix. States differ in shape, so that they do not depend on color. */
+/**
+ * The symbols drawn in the cells of the matrix of zones and transit switches. Each state has its own shape,
+ * so that the states can be distinguished without color.
+ */
 
 import type { MatrixCell } from "../model/matrix-cells.ts";
 import { s } from "../util/dom.ts";

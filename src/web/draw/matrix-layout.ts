@@ -6,7 +6,7 @@ import { MARKER_RADIUS_PX } from "./markers.ts";
 import type { Palette } from "./palette.ts";
 import { measureTextWidth, truncateToWidth } from "./palette.ts";
 
-/** A cell, or a header if `row` or `column` is null. */
+/** A position in the matrix. It refers to a header if `row` or `column` is null, and to a cell otherwise. */
 export interface MatrixPosition {
   readonly row: number | null;
   readonly column: number | null;
@@ -38,7 +38,11 @@ export interface MatrixLayout {
 /** The space between a label and the cells, including room for the dot that indicates findings. */
 export const LABEL_MARGIN_PX = 18;
 
-/** @param availableWidth the width that fits without scrolling */
+/**
+ * Computes the geometry of the matrix of zones and transit switches.
+ *
+ * @param availableWidth the maximum width that the matrix can have without scrolling
+ */
 export function computeMatrixLayout(
   index: TopologyIndex,
   { font: family }: Palette,

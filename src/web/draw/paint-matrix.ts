@@ -21,7 +21,11 @@ export interface MatrixPaintContext {
   readonly getRowCells: (row: number) => readonly MatrixCell[];
 }
 
-/** @param cursor the position whose row and column are highlighted */
+/**
+ * Paints the visible part of the matrix on a canvas.
+ *
+ * @param cursor the position whose row and column are highlighted
+ */
 export function paintMatrix(
   canvas: HTMLCanvasElement,
   { grid, palette, sprites, getRowCells }: MatrixPaintContext,
@@ -109,7 +113,9 @@ function resetCanvas(
   context.clearRect(0, 0, width, height);
 }
 
-/** Lists the indexes that overlap the range from `start` to `end`. */
+/**
+ * Lists the indexes of the rows or columns that are at least partly within the range from `start` to `end`.
+ */
 function visibleIndexes(start: number, end: number, count: number): number[] {
   const first = Math.max(Math.floor(start), 0);
   return Array.from({ length: Math.max(Math.min(Math.ceil(end), count) - first, 0) }, (_, i) => first + i);

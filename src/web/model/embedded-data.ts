@@ -1,7 +1,10 @@
 /** Reads the data embedded in the HTML page. */
 import type { Topology } from "#core/topology/model";
 
-/** Returns the event ID from which a live page resumes; null for a static page. */
+/**
+ * Returns the ID of the server-sent event after which the page resumes receiving updates. Returns null for a
+ * static page.
+ */
 export function readLiveEventId(document: Document): string | null {
   return document.getElementById("topology")?.dataset.live ?? null;
 }

@@ -12,8 +12,8 @@ export interface PeerReachability {
   /** Index into `Topology.ruleChains`. */
   readonly evaluationIndex: number | null;
   /**
-   * The number of routes for return traffic, which the routers that advertise the network have learned from
-   * this port's router; null if unknown.
+   * The number of routes available for return traffic, or null if unknown. These are the routes that this
+   * port's router advertises and that the network's own routers have learned.
    */
   readonly returnRoutes: number | null;
 }
@@ -21,7 +21,7 @@ export interface PeerReachability {
 export interface NetworkReachability {
   /** The ports that are next hops for the network. */
   readonly sources: readonly AttachedPort[];
-  /** The other ports on the same transit switches. */
+  /** The ports that share a transit switch with a port in `sources`. */
   readonly peers: readonly PeerReachability[];
 }
 
@@ -55,8 +55,8 @@ export function computeReachability(
 }
 
 /**
- * Counts the routes learned at the given ports, grouped by advertising router. Returns null if the databases
- * of all the ports' zones are unavailable.
+ * Counts the routes learned at the given ports, grouped by advertising router. Returns null if none of the
+ * ports is in a zone whose databases are available.
  */
 function countLearnedRoutesByRouter(
   index: TopologyIndex,
@@ -90,16 +90,16 @@ export const LINK_STATES = [
 export interface LinkStatus {
   readonly state: (typeof LINK_STATES)[number];
   /**
-   * Whether a route carries traffic over this link toward the router. `toTransit` is the same for traffic
-   * toward the transit switch.
+   * Whether a route carries traffic over this link toward the router. Similarly, `toTransit` indicates
+   * traffic toward the transit switch.
    */
   readonly toRouter: boolean;
   readonly toTransit: boolean;
 }
 
 /**
- * Creates a function that returns the status of each link, for traffic from the peer routers to the network
- * and for the replies.
+ * Creates a function that returns the status of the link between a router and a transit switch. The status
+ * covers both the traffic from other routers to the selected network and the return traffic.
  */
 export function createLinkStatusLookup({
   sources,
@@ -119,7 +119,8 @@ export function createLinkStatusLookup({
       };
     }
     const { forwardRoute, returnRoutes } = peer;
-    // Without a forward route, the return route is shown only in the table.
+    // If the router has no route to the network, the diagram shows no arrows on its link. Any return route
+    // appears only in the table.
     if (forwardRoute !== "yes")
       return { state: forwardRoute === "no" ? "noRoute" : "unknown", toTransit: false, toRouter: false };
     return { state: "reachable", toTransit: true, toRouter: (returnRoutes ?? 0) > 0 };

@@ -8,7 +8,10 @@ import type { ViewLocation } from "./view-location.ts";
 export interface SearchResult {
   readonly kind: string;
   readonly name: string;
-  /** The location of the result, or why it matches. */
+  /**
+   * Additional text for a search result: either where the resource is in the topology, or why it matches the
+   * query.
+   */
   readonly detail: string;
   readonly target: ViewLocation;
 }
@@ -70,7 +73,10 @@ export class TopologySearch {
   }
 }
 
-/** Returns 0 for an exact match, 1 for a prefix match, 2 for a substring match, or null. */
+/**
+ * Ranks a search entry against a query. Returns 0 for an exact match, 1 for a prefix match, 2 for a substring
+ * match, or null for no match.
+ */
 function rankMatch({ text }: SearchEntry, query: string): number | null {
   const at = text.indexOf(query);
   if (at < 0) return null;

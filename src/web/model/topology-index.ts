@@ -53,7 +53,10 @@ export class TopologyIndex {
     this.#routesByPort = groupBy(routes, ({ port }) => port ?? "");
   }
 
-  /** Built lazily, because there can be many routes and the overview does not need them. */
+  /**
+   * The routes, grouped by network. The map is built on first use, because there can be many routes and the
+   * overview page does not need them.
+   */
   get #byNetwork(): ReadonlyMap<string, readonly TransitRoute[]> {
     this.#routesByNetwork ??= groupBy(this.topology.routes, ({ prefix }) => normalizePrefix(prefix));
     return this.#routesByNetwork;
@@ -72,7 +75,7 @@ export class TopologyIndex {
     return router === undefined ? all : all.filter(({ port }) => port.router === router);
   }
 
-  /** Returns the other ports on the same transit switches and routers. */
+  /** Returns the other ports that are on the same transit switches or transit routers as `ports`. */
   getPeerPorts(ports: readonly AttachedPort[]): AttachedPort[] {
     const own = new Set(ports.map(({ port }) => port));
     const transits = new Set(ports.map(({ transit }) => transit));
@@ -138,8 +141,8 @@ function groupBy<T, K>(all: Iterable<T>, keyOf: (one: T) => K): Map<K, T[]> {
 }
 
 /**
- * Whether an element exists in the current topology. A comparison with an earlier snapshot also contains
- * removed elements.
+ * Returns whether an element exists in the current topology. When the topology is compared with an earlier
+ * snapshot, it also lists elements that have been removed.
  */
 export function isPresent({ change }: { readonly change?: TopologyChangeKind }): boolean {
   return change !== "removed";
@@ -149,13 +152,19 @@ export function isAdvertised(route: TransitRoute): boolean {
   return route.state === "advertised" && isPresent(route);
 }
 
-/** Clears the host bits of a prefix, because zones may store the same prefix with or without them. */
+/**
+ * Clears the host bits of a prefix, because one zone may store a prefix with host bits set while another
+ * stores it without.
+ */
 export function normalizePrefix(prefix: string): string {
   const parsed = parsePrefix(prefix);
   return parsed === null ? prefix : formatPrefix(clearHostBits(parsed));
 }
 
-/** Returns the view of the port's router, or of its transit datapath if it has no router. */
+/**
+ * Returns the location of the view that shows the port's router. If the port has no router, returns the
+ * location of the view of its transit switch or transit router.
+ */
 export function getPortLocation({ port, transit }: AttachedPort): ViewLocation {
   const { zone, router } = port;
   return router === null ? getTransitLocation(transit) : { view: "router", zone, router };

@@ -44,7 +44,10 @@ function toPathSegments(target: ViewLocation): string[] {
   }
 }
 
-/** Parses a URL fragment. Returns the overview if it is invalid. */
+/**
+ * Parses a URL fragment into a view location. Returns the location of the overview if the fragment is
+ * invalid.
+ */
 export function parseLocationHash(hash: string): ViewLocation {
   const [view, first, second] = hash.replace(/^#\/?/, "").split("/").map(decodeSegment);
   if (view === "changes") return { view };

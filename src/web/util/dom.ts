@@ -1,12 +1,19 @@
 /** DOM builders. Strings are never parsed as HTML, so database contents cannot inject markup. */
 import { escapeControlChars, toPrintable } from "#core/util/printable";
 
-/** A child of an element. Strings pass through `toPrintable`; use a `Text` node to bypass it. */
+/**
+ * A child of a DOM element. Strings are sanitized with `toPrintable`. To insert text unchanged, pass a `Text`
+ * node.
+ */
 export type Child = Node | string | number | null;
 
 type Attributes = Readonly<Record<string, string | number | boolean | null | undefined>>;
 
-/** @example h("a", { href: "#/zone/az1" }, "az1") */
+/**
+ * Creates an HTML element with the given attributes and children.
+ *
+ * @example h("a", { href: "#/zone/az1" }, "az1")
+ */
 export function h<K extends keyof HTMLElementTagNameMap>(
   tag: K,
   attributes: Attributes = {},
@@ -15,7 +22,7 @@ export function h<K extends keyof HTMLElementTagNameMap>(
   return populateElement(document.createElement(tag), attributes, children);
 }
 
-/** Like `h`, for SVG elements. */
+/** Creates an SVG element. The arguments are the same as for `h`, which creates HTML elements. */
 export function s<K extends keyof SVGElementTagNameMap>(
   tag: K,
   attributes: Attributes = {},
@@ -56,7 +63,11 @@ const ICONS = {
 
 export type IconName = keyof typeof ICONS;
 
-/** @param label the accessible name, if no adjacent text provides it */
+/**
+ * Renders an SVG icon.
+ *
+ * @param label the icon's name for screen readers. Omit it if adjacent text already describes the icon.
+ */
 export function icon(name: IconName, label?: string): SVGElement {
   const attributes = label === undefined ? { "aria-hidden": "true" } : { role: "img", "aria-label": label };
   const path = s("path", { d: ICONS[name] });

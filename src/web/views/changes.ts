@@ -21,7 +21,11 @@ export function buildChangesView({ topology }: TopologyIndex): WebView {
       ...differences.map(renderDifference),
       unknown.length === 0
         ? null
-        : h("p", { class: "note" }, `Not compared (available on one side only): ${unknown.join(", ")}.`),
+        : h(
+            "p",
+            { class: "note" },
+            `Not compared (missing from one of the two sources): ${unknown.join(", ")}.`,
+          ),
     ],
   };
 }

@@ -3,7 +3,11 @@ import type { TopologyIndex } from "../model/topology-index.ts";
 import { formatQuantity } from "../util/format.ts";
 import type { WebView } from "./view.ts";
 
-/** @param code the check to show; null for all checks */
+/**
+ * Builds the view that lists doctor findings.
+ *
+ * @param code the code of the check whose findings are shown, or null for all checks
+ */
 export function buildFindingsView({ topology }: TopologyIndex, code: string | null): WebView {
   const all = topology.problems.filter((problem) => code === null || problem.code === code);
   return {

@@ -57,7 +57,8 @@ export function buildOverview(index: TopologyIndex): WebView {
       more > 0
         ? h("p", {}, renderLink({ view: "findings", code: null }, `All ${errorsAndWarnings.length} findings`))
         : null,
-      // The table matrix is already accessible and needs no extra tables.
+      // Screen readers cannot read a canvas, so add tables for them. A matrix that is rendered as an HTML
+      // table is already accessible.
       ...(diagram instanceof CanvasMatrix ? [renderZoneTable(index), renderTransitTable(index)] : []),
       unreadZones.length === 0 ? null : h("p", { class: "note" }, describeUnreadZones(unreadZones)),
     ],

@@ -91,7 +91,10 @@ function renderReachabilityTable(network: string, peers: readonly PeerReachabili
   ]);
 }
 
-/** Renders the advertising and learning rules of a route. Only failed steps are expanded. */
+/**
+ * Renders the rules that were evaluated to advertise and to learn a route. Only the steps that failed are
+ * expanded.
+ */
 function renderRouteExplanation(index: TopologyIndex, route: TransitRoute): HTMLElement {
   const { zone, router, transitSwitch, state, prefix, outcomes, change } = route;
   const step = (

@@ -56,7 +56,10 @@ export function buildZoneView(index: TopologyIndex, name: string): WebView {
   };
 }
 
-/** Creates a diagram of the ports, with their peers if there are at most `MAX_PEER_PORTS`. */
+/**
+ * Creates a diagram of the given ports. The diagram also shows the other ports on the same transit switches,
+ * unless there are more than `MAX_PEER_PORTS` of them.
+ */
 export function createPortDiagram(
   index: TopologyIndex,
   ports: readonly AttachedPort[],

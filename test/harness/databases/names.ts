@@ -27,7 +27,7 @@ export const GLOBAL_TABLES: Readonly<Record<DatabaseName, string>> = {
   icSb: "IC_SB_Global",
 };
 
-/** Returns the controller's name for a database. */
+/** Converts a database ID such as `az1.nb` to the name that a controller uses, such as `nb`. */
 export function toDatabaseName(database: DatabaseId): DatabaseName {
   if (database === "ic.nb") return "icNb";
   if (database === "ic.sb") return "icSb";
@@ -44,7 +44,10 @@ export function getDatabaseZone(database: DatabaseId): string | null {
   return database.startsWith("ic.") ? null : database.slice(0, -3);
 }
 
-/** Resolves a controller's database name in `zone`. */
+/**
+ * Converts a database name that the controller of `zone` uses, such as `nb`, to a database ID such as
+ * `az1.nb`.
+ */
 export function toDatabaseId<Z extends string>(zone: Z, name: DatabaseName): `${Z | "ic"}.${"nb" | "sb"}` {
   if (name === "icNb") return "ic.nb";
   if (name === "icSb") return "ic.sb";

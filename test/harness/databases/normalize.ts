@@ -12,7 +12,10 @@ import { getRowUuid } from "./transact.ts";
 /** Rows by database and table. */
 export type DatabaseContents = Map<DatabaseId, Map<string, JsonRow[]>>;
 
-/** The compared tables, each with its ignored columns: northd's output, counters and UUIDs. */
+/**
+ * The tables that tests compare, each with the columns that the comparison ignores. The ignored columns hold
+ * northd's output, counters or UUIDs.
+ */
 const IGNORED_COLUMNS_BY_TABLE: {
   readonly [D in DatabaseName]: { readonly [table: string]: readonly string[] };
 } = {
@@ -51,10 +54,13 @@ const IGNORED_COLUMNS_BY_TABLE: {
   },
 };
 
-/** Ignored map keys: internal UUIDs, and one key that OVN's ovn-ic writes only since 25.03. */
+/**
+ * Map keys that comparisons ignore: keys that hold internal UUIDs, and one key that OVN's ovn-ic writes only
+ * in 25.03 and later.
+ */
 const IGNORED_MAP_KEYS = new Set(["lr-id", "nb-id", "router-id"]);
 const NEWER_KEYS = new Set(["ic-vxlan_mode"]);
-/** Columns that OVN's ovn-ic writes since 26.03. */
+/** Columns that OVN's ovn-ic writes only in 26.03 and later. */
 const NEWER_COLUMNS = new Set(["nb_ic_uuid", "type"]);
 const TYPED_TABLES = new Set(["Datapath_Binding", "Port_Binding"]);
 const IDENTIFYING_COLUMNS = [
@@ -68,7 +74,10 @@ const IDENTIFYING_COLUMNS = [
   "route_table",
 ];
 
-/** Returns the transit switch that a logical switch represents, regardless of its own name. */
+/**
+ * Returns the name of the transit switch that a logical switch represents, which can differ from the name of
+ * the logical switch.
+ */
 function getTransitSwitchName(row: JsonRow): JsonValue | undefined {
   const config = Array.isArray(row.other_config) ? row.other_config[1] : undefined;
   const pairs = Array.isArray(config) ? config : [];
@@ -110,8 +119,9 @@ export function normalizeContents(contents: DatabaseContents, newer = true): str
   function normalizeValue(value: JsonValue, name: string): JsonValue {
     if (!Array.isArray(value)) return typeof value === "string" ? (labels.get(value) ?? value) : value;
     const [kind, content] = value;
-    // The referenced row has no label if its table is not compared or if the row is missing. ovsdb-server 3.7
-    // sometimes leaves a weak reference to a deleted row.
+    // A referenced row has no label if its table is excluded from the comparison or if the row does not
+    // exist. The row can be missing because ovsdb-server 3.7 sometimes keeps a weak reference to a deleted
+    // row.
     if (kind === "uuid") return labels.get(String(content)) ?? "";
     if (!Array.isArray(content)) return value;
     if (kind === "set") {
@@ -138,7 +148,7 @@ function createIgnoredColumnFilter(database: DatabaseId, table: string): (column
   return (column) => column === "_uuid" || column === "_version" || listed.has(column) !== listed.has("*");
 }
 
-/** Returns the compared tables of a database. */
+/** Returns the tables of a database that tests compare, each with its ignored columns. */
 export function getComparedTables(database: DatabaseId): { readonly [table: string]: readonly string[] } {
   return IGNORED_COLUMNS_BY_TABLE[toDatabaseName(database)];
 }
@@ -190,7 +200,7 @@ function findZoneName(contents: DatabaseContents, uuid: string): string[] {
   return zones.flatMap((zone) => (getRowUuid(zone) === uuid ? [String(zone.name)] : []));
 }
 
-/** A router and a switch may have the same name. */
+/** Prefix router names, because a router and a switch may have the same name. */
 const toRouterKey = (name: JsonValue): string => `router ${name}`;
 
 /** Returns the IC-SB tunnel keys of switches, routers and ports, by name. */

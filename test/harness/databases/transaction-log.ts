@@ -30,7 +30,8 @@ export function readTransactionLog(file: string): TransactionLogRecord[] {
 }
 
 /**
- * Returns a function that lists the transactions committed to a standalone sandbox database after this call.
+ * Starts following the log of a standalone sandbox database. Returns a function that lists the transactions
+ * committed since then.
  */
 export function followTransactionLog(remote: string): () => LoggedTransaction[] {
   const file = getDatabaseFile(remote);

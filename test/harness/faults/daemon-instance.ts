@@ -1,4 +1,7 @@
-/** Runs this project's daemon or OVN's ovn-ic. Only the command differs. */
+/**
+ * Runs this project's daemon or OVN's ovn-ic in a fault test. The two are handled identically, except for the
+ * command that starts them.
+ */
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { TlsOptions } from "ovsdb-client-ts";

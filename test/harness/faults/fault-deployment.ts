@@ -35,7 +35,10 @@ export class FaultDeployment {
     this.#databases = new DatabaseClients(new Map([...getSandboxRemotes(sandbox), ...externalDatabases]));
   }
 
-  /** Starts the deployment. `externalDatabases` replace the sandbox's databases. */
+  /**
+   * Starts the deployment. Each database in `externalDatabases` is used instead of the corresponding sandbox
+   * database.
+   */
   static async start(
     externalDatabases: ReadonlyMap<FaultDatabaseId, string> = new Map(),
   ): Promise<FaultDeployment> {

@@ -1,6 +1,7 @@
 /**
  * Injects faults into a deployment whose controllers connect through proxies. A reference deployment receives
- * the same configuration changes but no faults. After each fault, both must contain the same rows.
+ * the same configuration changes but no faults. After each fault, the two deployments must contain the same
+ * rows.
  */
 import type { TlsOptions } from "ovsdb-client-ts";
 import type { Server } from "ovsdb-client-ts/testing";
@@ -28,11 +29,11 @@ import { startZoneProxies } from "./zone-proxies.ts";
 /** Convergence timeout for OVN's ovn-ic, whose reconnect backoff is up to 8 s. */
 const UPSTREAM_CONVERGENCE_TIMEOUT_MS = 25_000;
 
-/** With OVSDB_TEST_RELAYS=1, controllers read from relays in all fault tests. */
+/** If OVSDB_TEST_RELAYS=1 is set, controllers read from relays in all fault tests. */
 const USE_RELAYS = process.env.OVSDB_TEST_RELAYS === "1";
 
 export interface FaultTestbedOptions {
-  /** Databases that replace the sandbox's. */
+  /** Remotes of external databases to use instead of the sandbox's own databases. */
   readonly externalDatabases?: ReadonlyMap<FaultDatabaseId, string>;
   /** Remotes that controllers connect to without a proxy. */
   readonly directRemotes?: ReadonlyMap<FaultDatabaseId, string>;
@@ -46,7 +47,7 @@ export interface FaultTestbedOptions {
   readonly daemons?: boolean;
   /** Whether in-process controllers read the IC databases from relays, without a proxy. */
   readonly relays?: boolean;
-  /** Overrides how an instance is started. */
+  /** A custom function that starts a zone's controller. */
   readonly start?: (remotes: ZoneRemotes, zone: FaultZoneName) => ControllerInstance;
 }
 
@@ -60,7 +61,7 @@ export class FaultTestbed {
   readonly #cms: FakeCms;
   readonly #invariants: InvariantChecker;
   readonly #options: FaultTestbedOptions;
-  /** One relay per IC database, or none. */
+  /** The relay servers, one per IC database. The list is empty if the test does not use relays. */
   readonly relays: readonly Server[];
 
   private constructor(
@@ -114,7 +115,7 @@ export class FaultTestbed {
     await this.deployment.stop();
   }
 
-  /** Starts an instance that replaces the zone's previous instance. */
+  /** Starts a controller for a zone, replacing the zone's previous controller. */
   start(zone: FaultZoneName): ControllerInstance {
     const { start, daemons, tls } = this.#options;
     const remotes = this.#remotes(zone);
@@ -151,10 +152,9 @@ export class FaultTestbed {
   }
 
   /**
-   * Injects a fault `count` times while the configuration changes. After each round, the deployment must
+   * Injects a fault `count` times while the configuration changes. After each fault, the deployment must
    * match the reference deployment.
-   *
-   * @param inject resolves when the fault is over.
+   * @param inject injects one fault, and resolves when the fault is over.
    */
   async injectFault(name: string, count: number, inject: (round: number) => Promise<void>): Promise<void> {
     const durations: number[] = [];
@@ -179,8 +179,8 @@ export class FaultTestbed {
   }
 
   /**
-   * Repairs the zones that run OVN's ovn-ic, so that the next round can start. Returns the failures that were
-   * observed.
+   * Repairs the zones that run OVN's ovn-ic, so that the next fault can be injected. Returns the failures
+   * that were observed.
    */
   async #recoverUpstream(durations: number[]): Promise<string[]> {
     const failures: string[] = [];
@@ -210,7 +210,7 @@ export class FaultTestbed {
     return failures;
   }
 
-  /** Applies an administrative change to both deployments. */
+  /** Applies an administrative change to the deployment under test and to the reference deployment. */
   async applyToBoth(work: (deployment: FaultDeployment) => Promise<void>): Promise<void> {
     await work(this.deployment);
     await this.#reference.restartAfter(work);

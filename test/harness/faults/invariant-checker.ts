@@ -1,7 +1,7 @@
 /**
  * Checks these invariants during faults:
  * - IC-SB rows do not share values that must be unique.
- * - A permanent route is never withdrawn from IC-SB or from a router.
+ * - A route that is always configured (a permanent route) is never withdrawn from IC-SB or from a router.
  * - A controller modifies only the rows that it owns.
  */
 import type { AnyRow, OvsSchema, TableRequests } from "ovsdb-client-ts";
@@ -14,7 +14,7 @@ import type { FaultDatabaseId, FaultZoneName } from "./fault-deployment.ts";
 import { ZONES } from "./fault-deployment.ts";
 import type { ZoneProxies } from "./zone-proxies.ts";
 
-/** Matches the row of a permanent route through ts1. */
+/** Matches the row of a route through ts1 that is always configured and must never be withdrawn. */
 const PERMANENT_ROUTE_PATTERN =
   /"(10\.0\.[12]\.1\/24|172\.16\.[12]\.0\/24)".*"nexthop":"169\.254\.100\.[12]"/;
 /** Column sets that must be unique, by table. */
@@ -53,7 +53,10 @@ export class InvariantChecker {
   /** The last state of every row, including deleted rows. */
   readonly #rows = new Map<string, ObservedRow>();
   #written: ObservedWrite[] = [];
-  /** Routes that belong, or once belonged, to the CMS's routers. A controller may delete any other route. */
+  /**
+   * Routes that belong, or once belonged, to a router created by the CMS. A controller is allowed to delete
+   * any route that is not in this set.
+   */
   readonly #routes = new Set<string>();
   /** The number of transactions that controllers sent. */
   transactions = 0;
@@ -140,7 +143,7 @@ export class InvariantChecker {
     const { op, table, uuid } = operation;
     if (!["update", "mutate", "delete"].includes(op)) return;
     const row = this.#rows.get(uuid)?.row;
-    if (row === undefined) return; // IC-NB, or a row that was never observed
+    if (row === undefined) return; // The row is in IC-NB or was never observed.
     const allowed =
       database === "icSb"
         ? leader || table === "IC_SB_Global" || this.#isOfZone(zone, table, row)

@@ -1,9 +1,9 @@
-/** Determines how many rounds a fault test runs, and reports the recovery times. */
+/** Determines how many times a fault test injects its fault, and reports the recovery times. */
 import { CONTROLLER_LABEL } from "./controller-under-test.ts";
 
 /**
- * The fraction of the full number of rounds to run, from OVSDB_TEST_FULL: 1 runs all rounds, 0.2 runs a
- * fifth, and 0 selects the quick run.
+ * The value of OVSDB_TEST_FULL, which scales the number of times that each fault is injected. 1 selects the
+ * full count, 0.2 selects a fifth of the full count, and 0 selects the quick run.
  */
 const FULL_RUN_FRACTION = Number(process.env.OVSDB_TEST_FULL ?? 0);
 
@@ -16,10 +16,10 @@ export function scaleRounds(quickRounds: number, fullRounds: number): number {
 }
 
 /**
- * Prints the median and the longest recovery time, in the full run or with OVSDB_TEST_REPORT=1.
- *
- * @param durations the recovery time of each round, in milliseconds
- * @param failures the failures of OVN's ovn-ic, which are counted instead of failing the test
+ * Prints the median and the longest recovery time. Prints only in a full run or if OVSDB_TEST_REPORT=1 is
+ * set.
+ * @param durations the recovery time after each injected fault, in milliseconds
+ * @param failures the failures of OVN's ovn-ic, which are counted but do not fail the test
  */
 export function reportRecoveryTimes(
   name: string,

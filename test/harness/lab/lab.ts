@@ -38,8 +38,8 @@ import { UpstreamDaemon } from "./upstream-daemon.ts";
 export type ControllerImplementation = "ovn-ic-tools" | "upstream";
 
 /**
- * If OVN's ovn-ic still changes the databases after this many rounds, it is assumed to be looping forever. It
- * normally settles in one round.
+ * The maximum number of times to check whether OVN's ovn-ic has stopped changing the databases. After this
+ * many checks, it is assumed to be looping forever. One check is normally enough.
  */
 const MAX_UPSTREAM_SETTLE_ROUNDS = 6;
 const CTL_PROGRAMS: Readonly<Record<DatabaseName, string>> = {
@@ -59,10 +59,11 @@ const SB_TABLES = new Set([
 ]);
 
 /**
- * Number of barriers between two activity samples. A barrier waits for a reply from each server, and then
- * runs several main loop iterations of OVN's ovn-ic. A server first executes pending requests and then sends
- * the resulting updates within two more replies. With this many barriers, two equal samples therefore show
- * that no work is in flight.
+ * The number of synchronization steps (barriers) between two samples of database activity. Each barrier waits
+ * for a reply from every server, and then runs several main loop iterations of OVN's ovn-ic.
+ *
+ * A server first executes pending requests, and it sends the resulting updates within the next two replies.
+ * The count allows for this delay, so two equal samples show that no work is in flight.
  */
 const SETTLE_BARRIERS = 4;
 const MAIN_LOOP_ITERATIONS = 3;
@@ -78,10 +79,10 @@ export class Lab {
   readonly #controllers: Controller[] = [];
   #written: string[] = [];
   readonly #upstreamDaemons: UpstreamDaemon[] = [];
-  /** The zones' sandboxes. The first also hosts the IC databases. */
+  /** The sandboxes that host the zones. The first sandbox also hosts the IC databases. */
   readonly #sandboxes: readonly Sandbox[];
   readonly #shells: ReadonlyMap<Sandbox, PersistentShell>;
-  /** The zones' ctl daemons. */
+  /** The ovn-nbctl and ovn-sbctl processes that run in daemon mode, by database. */
   readonly #ctls = new Map<DatabaseId, Promise<UpstreamDaemon>>();
 
   private constructor(sandboxes: readonly [Sandbox, ...Sandbox[]], newer: boolean) {
@@ -98,7 +99,8 @@ export class Lab {
   }
 
   /**
-   * Starts a lab. `others` are sandboxes with zones of another OVN release; their IC databases are unused.
+   * Starts a lab. `others` configures additional sandboxes whose zones run a different OVN release. The IC
+   * databases of those sandboxes are not used.
    */
   static async start(options: SandboxOptions, newer = true, others: SandboxOptions[] = []): Promise<Lab> {
     return new Lab(await Promise.all([startSandbox(options), ...others.map(startSandbox)]), newer);
@@ -254,20 +256,21 @@ export class Lab {
 
   /**
    * Waits until the lab is idle. This project's controller reports when it has settled, and a full
-   * reconciliation must then plan nothing. OVN's ovn-ic is considered idle if the databases stay unchanged
-   * while northd catches up and ovn-ic's main loop runs repeatedly. If ovn-ic keeps writing, the wait ends
-   * after a fixed number of rounds. Counting rounds instead of time makes the result independent of machine
-   * speed.
+   * reconciliation must then plan no writes.
+   *
+   * OVN's ovn-ic is considered idle if the databases stay unchanged while northd catches up and ovn-ic's main
+   * loop runs repeatedly. If ovn-ic keeps writing, the wait ends after a fixed number of checks. A count is
+   * used instead of a timeout, so that the result does not depend on machine speed.
    */
   async settle(): Promise<void> {
     const hasUpstream = this.#upstreamDaemons.length > 0;
     const overall = AbortSignal.timeout(WAIT_TIMEOUT_MS);
-    // Let the controllers run before waiting for northd, because most of their work does not depend on
-    // northd.
+    // Let the controllers run before waiting for northd, because most of the controllers' work does not
+    // depend on northd.
     await this.#drainControllers(1, overall);
     let before = await this.#sampleActivity();
     for (let changes = 0; changes <= MAX_UPSTREAM_SETTLE_ROUNDS || !hasUpstream; changes++) {
-      // OVN's ovn-ic may loop for many slow rounds, so each round has its own timeout.
+      // OVN's ovn-ic may need many slow iterations of this loop, so each iteration has its own timeout.
       const signal = hasUpstream ? AbortSignal.timeout(WAIT_TIMEOUT_MS) : overall;
       signal.throwIfAborted();
       await this.waitForNorthd();
@@ -279,8 +282,8 @@ export class Lab {
   }
 
   /**
-   * Waits for work in flight to finish. For OVN's ovn-ic, this runs the given number of barriers (see
-   * `SETTLE_BARRIERS`). For this project's controller, it waits until the controller has settled.
+   * Waits for work in flight to finish. For OVN's ovn-ic, runs `barriers` synchronization steps (see
+   * `SETTLE_BARRIERS`). For this project's controller, waits until the controller has settled.
    */
   async #drainControllers(barriers: number, signal: AbortSignal): Promise<void> {
     for (let i = 0; this.#upstreamDaemons.length > 0 && i < barriers; i++) {
@@ -316,7 +319,10 @@ export class Lab {
     return this.#controllers.flatMap((one) => listPendingWrites(one));
   }
 
-  /** Returns the operations that `ovn-icctl sync --dry-run` plans in each active zone, and any errors. */
+  /**
+   * Returns the operations that `ovn-icctl sync --dry-run` plans in each zone of the current scenario,
+   * together with any errors.
+   */
   async dryRun(): Promise<string[]> {
     const plans = this.#active.map(async (zone) => {
       const controller = new Controller({
@@ -346,7 +352,7 @@ export class Lab {
     return this.#databases.dumpContents(this.#listActiveDatabases());
   }
 
-  /** Reads the active zones as the read-only subcommands do. */
+  /** Reads the databases of the current scenario's zones in the same way as the read-only subcommands. */
   async readFleetState(): Promise<FleetState> {
     const read = (name: DatabaseName, database: DatabaseId) =>
       dumpDatabase(name, this.#databases.remote(database), { selection: ROUTE_TABLES[name] });
@@ -412,7 +418,8 @@ interface ActivitySample {
 }
 
 /**
- * Compares two samples. Rows that were deleted and recreated, as OVN's ovn-ic sometimes does, count as equal.
+ * Returns whether two samples of database activity are equal. OVN's ovn-ic sometimes deletes a row and
+ * recreates it with the same contents; this does not count as a change.
  */
 function isSameSample(one: ActivitySample, other: ActivitySample): boolean {
   if (one.commits !== other.commits) return false;
@@ -429,8 +436,8 @@ function parseDatabaseTarget(target: string): DatabaseId {
 }
 
 /**
- * Creates a shell for a sandbox. If another OVN installation has programs with the same names as this
- * package's programs, they are left out of the shell's PATH.
+ * Creates a shell for a sandbox. Programs of another OVN installation are left out of the shell's PATH if
+ * this package provides programs with the same names.
  */
 function createShell(sandbox: Sandbox): PersistentShell {
   const path = `${join(sandbox.dir, "c-bin")}:${sandbox.env.PATH ?? process.env.PATH ?? ""}`;

@@ -1,6 +1,7 @@
 /**
- * A long-lived shell for running many short programs. Forking the test process would take longer than running
- * such a program. The shell exits when its input closes, so it never outlives this process.
+ * A long-lived shell that runs many short-lived programs. Starting each program directly would be slower,
+ * because forking the test process takes longer than the program itself. The shell exits when its input
+ * closes, so it never outlives the test process.
  */
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { spawn } from "node:child_process";

@@ -7,7 +7,7 @@ import { Lab } from "./lab.ts";
 export async function startLab(release: OvnRelease, zones: readonly string[] = ["az1", "az2"]): Promise<Lab> {
   if (release === "23.03.1") return Lab.start({ azs: zones }, false);
   const { root, version } = await ensureSidOvn();
-  // Debian sid changes over time, and a newer release may behave differently.
+  // Check the version, because Debian sid may move to a newer OVN release that behaves differently.
   if (!version.startsWith("ovn-ic 26.03.")) throw new Error(`${root} has ${version}, expected 26.03`);
   return Lab.start({ azs: zones, ovnRoot: root });
 }

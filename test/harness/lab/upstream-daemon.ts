@@ -46,9 +46,9 @@ export class UpstreamDaemon {
   }
 
   /**
-   * Runs `count` main loop iterations by sending one request per iteration. Each request forces a full
-   * recompute, so that results do not depend on the incremental engine. Releases without that engine reply
-   * with an error, but they still run an iteration.
+   * Runs `count` iterations of the daemon's main loop by sending one request per iteration. Each request
+   * forces a full recompute, so that results do not depend on the incremental processing engine. Releases
+   * without that engine reply with an error, but still run an iteration.
    */
   async runMainLoop(count: number): Promise<void> {
     for (let i = 0; i < count; i++) {

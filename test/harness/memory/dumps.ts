@@ -27,7 +27,7 @@ export function toDatabaseDump<S extends OvsSchema>(database: FixtureDatabase<S>
     database: database.name,
     remote: "",
     timestamp: "",
-    // Drops values that JSON cannot represent.
+    // The JSON round trip drops values that JSON cannot represent.
     schema: parseJson(JSON.stringify(database.serverSchemaJson)) as JsonObject,
     server: null,
     tables: Object.fromEntries(tables),

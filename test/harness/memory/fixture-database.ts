@@ -74,7 +74,11 @@ export class FixtureDatabase<S extends OvsSchema> implements RowSource<S> {
   readonly #references: ReferenceColumns;
   #inserted = 0;
 
-  /** @param server the server's schema, if it is older than `description` */
+  /**
+   * Creates an empty database.
+   * @param server the schema of the simulated server. Pass it only if it is older than the client's schema,
+   * `description`.
+   */
   constructor(name: DatabaseName, description: S, server: OvsSchema = description) {
     this.name = name;
     this.serverSchemaJson = server;
@@ -127,13 +131,13 @@ export class FixtureDatabase<S extends OvsSchema> implements RowSource<S> {
     if ("insert" in edit) {
       const { _uuid, ...columns } = edit.row;
       const uuid = this.#uuid(table, _uuid ?? this.#defaultLabel(table, columns));
-      if (now(uuid) !== null) throw new FixtureError(`there is a ${table} ${uuidToLabel(uuid)}`);
+      if (now(uuid) !== null) throw new FixtureError(`${table} row ${uuidToLabel(uuid)} already exists`);
       pending.set(uuid, { table, uuid, row: this.#layout(table).decode(uuid, this.#json(table, columns)) });
       return;
     }
     const uuid = this.#uuid(table, edit.uuid);
     const old = now(uuid) ?? null;
-    if (old === null) throw new FixtureError(`there is no ${table} ${edit.uuid}`);
+    if (old === null) throw new FixtureError(`${table} row ${edit.uuid} does not exist`);
     const row = "update" in edit ? this.#layout(table).replace(old, this.#json(table, edit.row)) : null;
     pending.set(uuid, { table, uuid, row });
   }
@@ -145,7 +149,7 @@ export class FixtureDatabase<S extends OvsSchema> implements RowSource<S> {
   }
 
   #uuid(table: string, label: unknown): Uuid {
-    if (typeof label !== "string") throw new FixtureError(`${table}: ${String(label)} is no row's name`);
+    if (typeof label !== "string") throw new FixtureError(`invalid ${table} row label: ${String(label)}`);
     return labelToUuid(this.name, table, label);
   }
 
@@ -158,13 +162,13 @@ export class FixtureDatabase<S extends OvsSchema> implements RowSource<S> {
   #json(table: string, columns: AnyColumns): Record<string, unknown> {
     const entries = Object.entries(columns).map(([name, value]) => {
       const column = this.#described.tables.get(table)?.columns.get(name);
-      if (column === undefined) throw new FixtureError(`${this.name} ${table} has no column ${name}`);
+      if (column === undefined) throw new FixtureError(`${this.name} table ${table} has no column ${name}`);
       return [name, encodeDatum(normalizeDatum(this.#resolve(value, column), column), column)];
     });
     return Object.fromEntries(entries);
   }
 
-  /** Resolves row labels in references. */
+  /** Replaces the row labels in a reference column with UUIDs. */
   #resolve(value: unknown, { key }: ColumnSchema): unknown {
     const { refTable } = key;
     if (refTable === null) return value;
@@ -173,8 +177,7 @@ export class FixtureDatabase<S extends OvsSchema> implements RowSource<S> {
   }
 
   /**
-   * Validates the edits on a copy.
-   *
+   * Validates the edits by applying them to a copy of the database.
    * @throws FixtureError if a constraint is violated.
    */
   #check(edits: readonly RowEdit[]): void {
@@ -189,7 +192,10 @@ export class FixtureDatabase<S extends OvsSchema> implements RowSource<S> {
     }
   }
 
-  /** Finds states that servers accept but that do not occur in practice. */
+  /**
+   * Returns an error message if a row is orphaned or has more than one parent. Servers accept such changes,
+   * but they do not occur in practice.
+   */
   #findOwnershipViolation(
     trial: MemoryDatabase<S>,
     edits: readonly RowEdit[],
@@ -198,9 +204,10 @@ export class FixtureDatabase<S extends OvsSchema> implements RowSource<S> {
     const lost = edits.find(
       ({ table, uuid, row }) => row !== null && !getUntypedTable(trial, table).get(uuid),
     );
-    if (lost !== undefined) return `${lost.table} ${uuidToLabel(lost.uuid)} is held by no row`;
-    // If a row had two parents, neither northd nor a reconciler could determine its switch or router. This
-    // check applies only to NB and IC-NB, because other zones may write such rows to the remaining databases.
+    if (lost !== undefined) return `${lost.table} row ${uuidToLabel(lost.uuid)} is not referenced by any row`;
+    // If a row had two parents, neither northd nor a reconciler could determine which switch or router the
+    // row belongs to. Check only NB and IC-NB, because other zones may cause such rows to appear in SB and
+    // IC-SB.
     if (this.name !== "nb" && this.name !== "icNb") return null;
     for (const { table, new: row } of changes) {
       for (const referring of this.#references.byTable.get(table) ?? []) {
@@ -213,7 +220,8 @@ export class FixtureDatabase<S extends OvsSchema> implements RowSource<S> {
             0,
           );
         const twice = getReferencedUuids(row, referring).find((uuid) => countReferrers(uuid) > 1);
-        if (twice !== undefined) return `${referring.to} ${uuidToLabel(String(twice))} is held by two rows`;
+        if (twice !== undefined)
+          return `${referring.to} row ${uuidToLabel(String(twice))} is referenced by more than one row`;
       }
     }
     return null;

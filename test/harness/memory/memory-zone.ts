@@ -90,7 +90,7 @@ export class MemoryZone {
   #database(name: string): FixtureDatabase<OvsSchema> {
     const found = Object.values(this.databases).find((database) => database.name === name);
     if (found === undefined) throw new Error(`unknown database ${name}`);
-    // Edits are validated at run time.
+    // The cast is safe because edits are validated at run time.
     return found as unknown as FixtureDatabase<OvsSchema>;
   }
 
@@ -102,7 +102,7 @@ export class MemoryZone {
   /** Like `change`, for untyped rows. */
   edit(database: DatabaseName, edits: readonly AnyEdit[]): AppliedChanges {
     const changes = this.#database(database).edit(edits);
-    // The engine does the same for each update.
+    // Track reassigned rows, as the real controller does for each database update.
     this.view.reassignedRows.handleChanges(database, changes, this.view.zone);
     const before = this.view.identity;
     const identityChanged =

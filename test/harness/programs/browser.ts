@@ -1,4 +1,7 @@
-/** Runs Debian's headless Chromium shell, which needs about a third less time than the full browser. */
+/**
+ * Runs Debian's headless Chromium shell, which takes about a third less time to run the tests than the full
+ * browser.
+ */
 import type { Browser, Page } from "playwright-core";
 import { chromium } from "playwright-core";
 

@@ -5,7 +5,8 @@ const ROOT = join(import.meta.dirname, "../../..");
 const EXCLUDED_NAMES = new Set(["node_modules", "dist", ".git", ".cache", "api"]);
 
 /**
- * Copies the repository for packaging and release tests. The copy links to the installed Node.js packages.
+ * Copies the repository for packaging and release tests. The installed Node.js packages are linked instead of
+ * copied.
  */
 export function copyCheckout(directory: string): void {
   cpSync(ROOT, directory, {

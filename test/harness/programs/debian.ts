@@ -32,7 +32,7 @@ export function ensureDebianOvn(
   root = join(REPOSITORY, ".cache", `${kind}-${suite}`),
 ): Promise<DebianInstallation> {
   mkdirSync(join(REPOSITORY, ".cache"), { recursive: true });
-  // Test files run in parallel: the first installs while the others wait.
+  // Test files run in parallel, so only the first caller runs the installation while the other callers wait.
   const command = [
     join(REPOSITORY, `.cache/${kind}-${suite}.lock`),
     join(REPOSITORY, "scripts/install-ovn.sh"),

@@ -38,8 +38,8 @@ export type CompletionShell = keyof typeof SHELL_RC_FILES | "fish";
 export interface CompletionOptions {
   readonly env?: Readonly<Record<string, string | undefined>>;
   /**
-   * Timeout for reading names from databases, raised for slow test machines. Null uses the production
-   * default.
+   * The timeout in seconds for reading completion candidates from the databases. Tests use a longer timeout
+   * than production to allow for slow machines. Null selects the production default.
    */
   readonly timeoutSeconds?: number | null;
 }
@@ -60,7 +60,8 @@ export async function getCompletions(
     shell === "fish" ? await completeWithFish(lines, env) : await completeInteractively(shell, lines, env);
   return lines.map((line, i) => {
     const partialWord = /\S*$/.exec(line)?.[0] ?? "";
-    // Bash keeps this prefix and appends the completions.
+    // Bash keeps the part of the word up to the last `=`, `:` or `@`, and appends each completion to that
+    // part.
     const stem = partialWord.slice(0, partialWord.search(/[^=:@]*$/));
     const words = outputs[i]?.split(" ").filter((word) => word !== "") ?? [];
     return words.map((word) => (word.startsWith(stem) ? word.slice(stem.length) : word)).sort();
@@ -68,8 +69,8 @@ export async function getCompletions(
 }
 
 /**
- * Returns the words that replace the partial word of each command line. The list is empty if the shell left
- * the command line unchanged.
+ * Returns, for each command line, the words that the shell substituted for the incomplete last word. A result
+ * is empty if the shell left the command line unchanged.
  */
 async function completeInteractively(
   shell: keyof typeof SHELL_RC_FILES,

@@ -9,8 +9,9 @@ import { nb } from "#core/schema/nb";
 import { sb } from "#core/schema/sb";
 
 /**
- * Writes the newest schemas to a directory for a sandbox. The IC schemas are this project's. The NB and SB
- * schemas are the installed ones plus any missing tables and columns, so the installed northd still works.
+ * Writes the newest schemas to a directory for use by a sandbox. The IC-NB and IC-SB schemas come from this
+ * project. The NB and SB schemas are the installed schemas with any missing tables and columns added, so that
+ * the installed northd still works.
  */
 export function writeNewestSchemas(): string {
   const directory = mkdtempSync(join(tmpdir(), "ovn-ic-schemas-"));

@@ -53,7 +53,10 @@ export async function createFakeRemoteZone(sandbox: Sandbox) {
         `nexthop="${nexthop}"`,
         "origin=static",
       ),
-    /** Deletes a row with `value` in `column`. If several zones have such a row, deletes az9's row. */
+    /**
+     * Deletes a row whose `column` equals `value`. If several zones have a matching row, only the row of az9
+     * is deleted.
+     */
     deleteRow: async (table: string, column: string, value: string) => {
       const found = await selectRows(sandbox, "ic.sb", table, `_uuid,availability_zone,${column}`);
       const matches = found.filter(([, , cell]) => cell === value);
@@ -64,7 +67,10 @@ export async function createFakeRemoteZone(sandbox: Sandbox) {
   };
 }
 
-/** Returns the reconcilers' current rejection reasons, omitting the reasons that occur in every zone. */
+/**
+ * Returns the reasons for which the reconcilers currently reject rows. Reasons that occur in every zone are
+ * omitted.
+ */
 export function listRejectionReasons(zone: TestController): string[] {
   const diagnostics: Diagnostic[] = [];
   planFullPass(zone.view, RECONCILERS, { explain: (diagnostic) => diagnostics.push(diagnostic) });

@@ -1,6 +1,6 @@
 /**
- * A zone that monitors its ports on behalf of other zones. Tests write those zones' monitor requests directly
- * to IC-SB.
+ * A zone that runs service monitors for its own ports at the request of other zones. Tests simulate these
+ * requests by writing Service_Monitor rows directly to IC-SB.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -28,8 +28,8 @@ export function writePermissiveSchemas(): string {
 }
 
 /**
- * Starts zone az2 with ports vm2 (10.0.2.5), vm3 (10.0.2.6) and vm4 (unknown address). northd does not run,
- * because the installed release deletes monitors that it did not create.
+ * Starts zone az2 with ports vm2 (10.0.2.5), vm3 (10.0.2.6) and vm4 (unknown address). northd is not started,
+ * because the installed version of northd deletes service monitors that it did not create.
  */
 export async function startServiceMonitorZone(schemas = writeNewestSchemas()) {
   const sandbox = await startTestSandbox({ azs: ["az2"], northd: false, schemas });
@@ -62,7 +62,7 @@ export async function startServiceMonitorZone(schemas = writeNewestSchemas()) {
       });
   });
   await settle(sandbox, az2);
-  /** Writes a zone's monitor requests, by default for vm2. */
+  /** Writes Service_Monitor rows to IC-SB on behalf of `zone`. The monitored port defaults to vm2. */
   const requestMonitors = (zone: string, ...monitors: Partial<Omit<ServiceMonitorRow, "_uuid">>[]) =>
     writeIcSb((transaction) => {
       for (const monitor of monitors)

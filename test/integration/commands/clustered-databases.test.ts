@@ -10,7 +10,7 @@ test("snapshot restore finds the leader when followers are listed first and afte
     startCluster({
       schema: icNb,
       seed: (txn) => {
-        // Larger than a typical Raft message.
+        // Add enough rows to exceed the size of a typical Raft message.
         for (let i = 0; i < 2000; i++)
           txn.insert("Transit_Switch", {
             name: `ts${i}`,
@@ -40,6 +40,7 @@ test("snapshot restore finds the leader when followers are listed first and afte
   await north.leader();
   expect(await snapshot("restore", file, "--yes")).toEqual({ status: 0, stderr: "" });
   expect(await count()).toBe(2000);
-  // Not even the row that the first writer has made since, with its sequence number.
+  // A second restore has nothing to change, not even the row with the sequence number that has been created
+  // in the meantime.
   expect(await snapshot("restore", file, "--dry-run")).toEqual({ status: 0, stderr: "" });
 });

@@ -82,7 +82,8 @@ describe("options", () => {
   test("an option has the same short form and placeholder in every subcommand", () => {
     const flags = [...new Set(OPTIONS.map(({ option }) => option.flags))];
     const names = flags.map((text) => /--[\w-]+/.exec(text)?.[0]);
-    // The one exception: `apply --check` tests for drift, and `doctor --check` selects checks.
+    // `--check` is the only option name with two meanings: `apply --check` tests for drift, and `doctor
+    // --check` selects checks.
     expect(names.filter((name, i) => names.indexOf(name) !== i)).toEqual(["--check"]);
   });
 
@@ -117,6 +118,7 @@ describe("exit status", () => {
       ["route list --zone azz1", "az1"],
       ["route explain 10.0.0.0/8 --to azz1", "az1"],
       ["route explain 10.0.0.0/8 --to az1/lrr1", "lr1"],
+      ["trace azz1/lr1 az2/lr1", "az1"],
       ["watch --zone azz1", "az1"],
       ["sync --zone azz1", "az1"],
       ["wait --all --except azz1", "az1"],

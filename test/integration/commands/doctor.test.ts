@@ -87,7 +87,7 @@ test("the suggested fixes give an unnamed zone its configured name", async () =>
   expect(await named("(no name)")).toBe("ovn-nbctl set NB_Global . name=NAME  # in '(no name)'");
 });
 
-/** Faults and the checks that detect them. */
+/** A misconfiguration and the doctor check that detects it. */
 type Misconfiguration = readonly [
   code: string,
   zone: string,
@@ -161,7 +161,7 @@ test("doctor reports an unreachable zone first and does not report success", asy
   expect(stdout).toContain(" in az9: NB: unix:/none/nb: No such file or directory\n");
 });
 
-/** Adds faults that controllers propagate. */
+/** Misconfigurations whose effects the controllers propagate. */
 const ROUTING_MISCONFIGURATIONS: readonly Misconfiguration[] = [
   [
     "IC0411",
@@ -177,13 +177,13 @@ const ROUTING_MISCONFIGURATIONS: readonly Misconfiguration[] = [
   ["IC0619", "az1", "ovn-nbctl", "lr-route-add lr1 10.9.0.0/16 169.254.100.2"],
 ];
 
-/** Adds faults that running controllers would remove. */
+/** Misconfigurations that running controllers would remove. */
 const LEFTOVER_MISCONFIGURATIONS: readonly Misconfiguration[] = [
   ["IC0707", "az2", "ovn-nbctl", "create Logical_Router name=tr9 options:interconn-tr=tr9"],
   ["IC0708", "az2", "ovn-ic-sbctl", "create Datapath_Binding transit_switch=ts9 tunnel_key=16711999"],
 ];
 
-/** Stops updates to the southbound database. */
+/** Misconfigurations that block updates to the southbound database. */
 const BLOCKING_MISCONFIGURATIONS: readonly Misconfiguration[] = [
   ["IC0806", "az1", "ovn-nbctl", "set Logical_Switch ls1 other_config:requested-tnl-key=99999999"],
 ];

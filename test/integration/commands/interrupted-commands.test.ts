@@ -24,11 +24,11 @@ const random = createRandom(SEED);
 
 const table: {
   readonly command: string;
-  /** Runs killed before they exited. */
+  /** The number of runs that were killed before they exited. */
   killed: number;
-  /** Runs killed after a write, and then repeated. */
+  /** The number of runs that were killed after writing to a database and were then repeated. */
   halfway: number;
-  /** Runs whose final state differed from an uninterrupted run. */
+  /** The number of runs whose final state differed from the final state of an uninterrupted run. */
   lost: number;
 }[] = [];
 afterAll(() => {
@@ -83,7 +83,7 @@ async function killAndRerun({
     const [, signal] = await ended;
     if (signal === "SIGKILL") row.killed++;
     await settled();
-    // A run that wrote nothing needs no reset.
+    // If the killed command wrote nothing, the databases do not need to be reset.
     if (isDeepStrictEqual(await rows(), before)) continue;
     row.halfway++;
     await finishAgain();
@@ -140,7 +140,8 @@ test(
     await az2.close();
     await nbctl("az2", "set", "NB_Global", ".", "name=rome");
     const sbctl = (...lines: string[]) => sandbox.run("ovn-ic-sbctl", joinCtlCommands(...lines));
-    // The zone has already registered again, next to its old row.
+    // Simulate a renamed zone that has already registered under its new name, while its old Availability_Zone
+    // row still exists.
     const register = "create Availability_Zone name=rome";
     await sbctl(register);
     const settled = () => settle(sandbox, az1);

@@ -76,7 +76,7 @@ test("--watch can write to a file and exits promptly while a server hangs", asyn
   const server = sandbox.processes.get("ic-sb");
   server?.kill("SIGSTOP");
   onTestFinished(() => void server?.kill("SIGCONT"));
-  // The command is now polling again and waiting for a reply.
+  // Wait until the command has sent its next poll request and is blocked on the stopped server.
   await delay(2500);
   watching.kill("SIGINT");
   expect(await ended).toEqual([0, null]);

@@ -8,10 +8,10 @@ test("draining, restoring and decommissioning a zone leaves no trace in other zo
   const az = (...args: string[]) => runOvnIc(sandbox, "az", ...args);
   expect(await az("safe-to-remove", "az2")).toMatchObject({
     status: 2,
-    stdout: expect.stringContaining("it advertises 1 route"),
+    stdout: expect.stringContaining("az2 advertises 1 route"),
   });
   expect((await az("decommission", "az2", "--yes")).stderr).toContain(
-    "az2: still in use: it advertises 1 route",
+    "az2: still in use: az2 advertises 1 route",
   );
   expect(await az("drain", "az2", "--yes")).toMatchObject({
     status: 0,

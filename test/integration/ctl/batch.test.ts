@@ -30,7 +30,7 @@ async function listSwitchNames(remote: string): Promise<string[]> {
     .map((line) => /\((.*)\)$/.exec(line)?.[1] ?? line);
 }
 
-/** Runs a batch whose lines are written to stdin; `writeInput` decides when. */
+/** Runs a batch that is read from stdin. The `writeInput` callback controls when the lines are written. */
 function batchFromStdin(
   remote: string,
   writeInput: (write: (text: string) => void, output: () => Promise<string>) => Promise<void>,
@@ -68,7 +68,7 @@ test("batch lines run in order, see earlier changes and print on commit", async 
       "--bare --columns=name find Transit_Switch name=ts1",
     ].join("\n"),
   );
-  // --bare is a global option, and so is refused within a line.
+  // --bare is a global option, so it is rejected inside a batch line.
   const { stdout, stderr, status } = await nbctl(remote, "--batch", path);
   expect(stdout).toBe('"#e"\n"b c"\n"ts 2"\n');
   expect(stderr).toBe(

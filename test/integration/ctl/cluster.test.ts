@@ -28,7 +28,7 @@ const LINES_PER_BATCH = 100;
 const { Transit_Switch } = icNb.tables;
 const schema = { ...icNb, tables: { ...icNb.tables, Transit_Switch: { ...Transit_Switch, indexes: [] } } };
 
-/** Final result of the command line that creates or refers to `id`. */
+/** The final result of a command line that creates or refers to the row named `id`. */
 interface ReportedOutcome {
   readonly id: string;
   readonly kind: CommandKind;
@@ -142,7 +142,10 @@ async function runBatchLoop(cluster: Cluster, number: number, progress: Progress
   }
 }
 
-/** Kills the leader, waits until lines succeed without it, and brings it back. */
+/**
+ * Kills the cluster leader, waits until commands succeed on the remaining servers, and restarts the killed
+ * server.
+ */
 async function replaceLeader(cluster: Cluster, progress: Progress): Promise<void> {
   const before = progress.done;
   const leader = await cluster.leader();

@@ -29,7 +29,10 @@ type Model = Map<string, Switch>;
 interface Line {
   readonly id: string;
   readonly words: readonly string[];
-  /** Applies the line to the model and returns whether it changed. Throws if the model rejects the line. */
+  /**
+   * Applies the command line to the model and returns whether the model changed. Throws if the model rejects
+   * the command line.
+   */
   run(model: Model): boolean;
 }
 
@@ -135,7 +138,7 @@ async function runCommandLoop(number: number, remote: string, outcomes: Reported
   }
 }
 
-/** Model state from `since` until the next entry. */
+/** The state of the model from the time `since` until the next snapshot. */
 interface ModelSnapshot {
   readonly since: number;
   readonly model: Model;
@@ -172,7 +175,9 @@ function replay(committed: readonly (readonly [date: number, line: Line])[], beg
   return snapshots;
 }
 
-/** Predicts a line's result for each state that existed while it ran. */
+/**
+ * Predicts the result of a command line for each database state that existed while the command was running.
+ */
 function listPossibleOutcomes(
   { line, started, ended }: ReportedOutcome,
   snapshots: readonly ModelSnapshot[],

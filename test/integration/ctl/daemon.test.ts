@@ -190,7 +190,8 @@ test.each(["exit", "SIGTERM", "SIGINT"] as const)("%s ends a ctl daemon, and its
 test("a ctl daemon releases its standard streams and working directory", async () => {
   const { remote } = await startServer();
   const { directory, env } = makeEnvironment();
-  // Command substitution waits for the end of the pipe, which the daemon must not hold.
+  // Shell command substitution reads until the pipe is closed, so it would hang if the daemon kept its stdout
+  // open.
   const script =
     'cd "$OVN_RUNDIR"; sock=$("$@" --db="$0" --detach --pidfile 2>&1) && echo "<$sock>" && cat *.pid';
   const { stdout, stderr } = await run(env, "sh", "-c", script, remote, ...program);
@@ -400,7 +401,7 @@ test("--monitor restarts a ctl daemon after a crash and exits with it otherwise"
   process.kill(pid, "SIGSEGV");
   const pidfile = join(directory, "ovn-ic-nbctl.pid");
   await waitUntil(() => parsePid(readFileSync(pidfile, "utf8")) !== pid, "the daemon has restarted");
-  // The pidfile comes before the socket.
+  // The daemon writes its pidfile before it opens its control socket, so also wait for the socket.
   await waitUntil(async () => (await appctl("version")).status === 0, "the daemon responds");
   expect(await run("get", "Transit_Switch", "ts1", "name")).toEqual(successResult("ts1\n"));
   const second = parsePid(readFileSync(pidfile, "utf8"));
@@ -412,7 +413,7 @@ test("--monitor restarts a ctl daemon after a crash and exits with it otherwise"
 
 test("a command sees earlier commits from other clients", async () => {
   const { remote } = await startServer();
-  // Delay updates until the next reply.
+  // The proxy delays update notifications until the server sends its next reply.
   const held: string[] = [];
   const toClient = (text: string) => {
     held.push(text);

@@ -25,7 +25,7 @@ describe.each(["ovn-ic-nbctl", "ovn-ic-sbctl"] as const)("%s(8)", (program) => {
 
   test("is valid mdoc", () => {
     const { stdout } = spawnSync("mandoc", ["-Tlint", page], { encoding: "utf8" });
-    // Referenced pages need not be installed.
+    // Ignore warnings about referenced manual pages, which may not be installed.
     expect(stdout.split("\n").filter((line) => line !== "" && !line.includes("referenced manual"))).toEqual(
       [],
     );
@@ -36,7 +36,8 @@ describe.each(["ovn-ic-nbctl", "ovn-ic-sbctl"] as const)("%s(8)", (program) => {
     return (
       output("mandoc", "-Tutf8", "-Owidth=900", page)
         .split("\b")
-        // Bold letters are printed twice, underlined ones over an underscore.
+        // Remove overstrike formatting: mandoc prints a bold letter twice, and an underlined letter on top of
+        // an underscore.
         .map((part, index, parts) => (index < parts.length - 1 ? part.slice(0, -1) : part))
         .join("")
         .split("\n")
@@ -76,7 +77,7 @@ describe.each(["ovn-ic-nbctl", "ovn-ic-sbctl"] as const)("%s(8)", (program) => {
     expect([...documented].sort()).toEqual([...listed].sort());
     const help = says("--help");
     const missing = listed.filter((option) => !new RegExp(`${option}(?![a-z-])`).test(help));
-    // OVN's programs also omit these from --help.
+    // OVN's programs also omit these options from --help.
     expect(missing.sort()).toEqual(["--commands", "--leader-only", "--max-column-width", "--options"]);
   });
 

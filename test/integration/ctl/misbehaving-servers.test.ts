@@ -75,7 +75,7 @@ const BAD_SERVERS: Readonly<Record<string, SocketHandler>> = {
           error: null,
         },
   ),
-  // The error must fit any invalid type on one line.
+  // The error message must fit on one line, whatever invalid column type the schema contains.
   ...Object.fromEntries(
     Object.entries({
       "an integer": "12345678901234567890",

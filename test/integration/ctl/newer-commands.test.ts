@@ -18,7 +18,7 @@ afterAll(() => server?.stop());
 
 const mac = "00:00:00:00:00:01";
 
-/** Runs lines in order and checks their output. Errors omit the program name. */
+/** Runs command lines in order and checks their output. The expected error messages omit the program name. */
 async function expectLines(lines: readonly (readonly [string, string])[]): Promise<void> {
   for (const [line, output] of lines) {
     const { stdout, stderr, status } = await nbctl(server.remote, ...splitCommandLine(line));

@@ -53,7 +53,8 @@ test("--version prints the program name, version and schema version", async () =
   expect(text).toMatch(/^ovn-ic-nbctl \d+\.\d+\.\d+ \(ovn-ic-tools\)\nDB Schema 1\.4\.0\n$/);
 });
 
-// By default, the executable's runtime loads variables and code from the working directory.
+// By default, Bun, the runtime of the standalone executable, loads environment variables and code from the
+// working directory.
 test("programs ignore configuration files in the working directory", () => {
   const directory = mkdtempSync(join(tmpdir(), "cwd-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
@@ -70,7 +71,8 @@ test("programs ignore configuration files in the working directory", () => {
   expect(stderr).toMatch(/^ovn-ic-nbctl: unix:\S+\/ovn_ic_nb_db\.sock: [^\n]+\n$/);
 });
 
-// The executable re-executes itself for long-running commands.
+// The standalone executable re-executes itself for long-running commands, and must keep inherited file
+// descriptors open when it does.
 test("a file argument can be a process substitution", () => {
   const line = `${programShellCommand("ovn-ic")} status --watch --config <(echo "no-such-key = 1")`;
   const { stderr } = spawnSync("bash", ["-c", line], { encoding: "utf8" });

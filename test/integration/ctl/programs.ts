@@ -14,7 +14,7 @@ export interface CtlProcess {
   readonly ended: Promise<CtlProcessResult>;
 }
 
-/** Starts a program on a database; it is killed after 25 s. */
+/** Starts a ctl program against a database. The process is killed after 25 seconds. */
 export function startCtl(
   program: "ovn-ic-nbctl" | "ovn-ic-sbctl",
   remote: string,

@@ -42,7 +42,7 @@ const commands: readonly (readonly string[])[] = [
   ["list", "Transit_Switch"],
   ["--format=csv", "list", "Transit_Switch"],
   ["--bare", "--columns=name", "list", "Transit_Switch"],
-  // Errors that quote their input.
+  // The following commands fail with error messages that quote their input.
   ["ts-add", NAME],
   ["ts-del", `${NAME}2`],
 ];
@@ -65,7 +65,8 @@ test("no command writes control sequences to a terminal", async () => {
       "Transit_Switch",
     ]),
   ).toBe(`${ESCAPED_NAME}\n`);
-  // Confirm that this is a terminal where OVN's program prints the sequences unescaped.
+  // As a control, confirm that OVN's program prints the control sequences unescaped on the same kind of
+  // terminal.
   expect(
     await runOnTerminal([
       ...UPSTREAM_NBCTL_COMMAND,

@@ -17,7 +17,10 @@ beforeAll(async () => {
 });
 afterAll(() => sandbox?.stop());
 
-/** Sends the signal in each process as soon as its handler is installed. */
+/**
+ * A preload script that sends SIGUSR1 to each process as soon as the process has installed its signal
+ * handler.
+ */
 const SIGNAL_AFTER_HANDLER_SCRIPT = `
   const { on } = process;
   process.on = function (name, listener) {
@@ -27,7 +30,10 @@ const SIGNAL_AFTER_HANDLER_SCRIPT = `
   };
 `;
 
-/** Sends it before the program's first line, and waits until the port is open. */
+/**
+ * A preload script that sends SIGUSR1 before the program starts to run, and waits until the inspector port is
+ * open.
+ */
 const SIGNAL_BEFORE_HANDLER_SCRIPT = `
   process.kill(process.pid, "SIGUSR1");
   const { url } = require("node:inspector");
@@ -125,7 +131,7 @@ function tryKill(pid: number): void {
   }
 }
 
-/** The Node.js processes that were started with the hook of a directory. */
+/** Returns the pids of the Node.js processes that were started with the preload script in `directory`. */
 function findProcesses(directory: string): number[] {
   return readdirSync("/proc")
     .filter((name) => /^\d+$/.test(name))
@@ -141,14 +147,14 @@ function readCommandLine(pid: number): string[] {
   }
 }
 
-/** The TCP sockets at which a process listens. */
+/** Lists the TCP sockets on which a process listens. */
 function listListeningPorts(pid: number): string[] {
   const own = new Set(
     readdirSync(`/proc/${pid}/fd`).flatMap((fd) => {
       try {
         return /^socket:\[(\d+)\]$/.exec(readlinkSync(`/proc/${pid}/fd/${fd}`))?.[1] ?? [];
       } catch {
-        return []; // closed meanwhile
+        return []; // The file descriptor was closed in the meantime.
       }
     }),
   );

@@ -16,7 +16,8 @@ let text = "";
 
 beforeAll(async () => {
   const { stdout } = await runProgram(["mandoc", "-Tutf8", "-Owidth=900", page]);
-  // Bold letters are printed twice, underlined ones over an underscore.
+  // Remove overstrike formatting: mandoc prints a bold letter twice, and an underlined letter on top of an
+  // underscore.
   text = stdout
     .split("\b")
     .map((part, index, parts) => (index < parts.length - 1 ? part.slice(0, -1) : part))
@@ -32,7 +33,7 @@ test("the ovn-ic pages match npm run man, are valid mdoc and are packaged", asyn
     const file = join(ROOT, "man", name);
     expect(readFileSync(file, "utf8"), name).toBe(expected);
     const { stdout } = spawnSync("mandoc", ["-Tlint", file], { encoding: "utf8" });
-    // Referenced pages need not be installed.
+    // Ignore warnings about referenced manual pages, which may not be installed.
     const problems = stdout
       .split("\n")
       .filter((line) => line !== "" && !/referenced manual|mandoc\.db/.test(line));

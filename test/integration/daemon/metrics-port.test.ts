@@ -84,7 +84,7 @@ test("the metrics server drops a client that never reads and still answers probe
   await deaf.connected;
   askOn();
   expect(await isAlive(port)).toBe(true);
-  // Drain the received data so that the close event fires.
+  // Wait until the server drops the connection, which the client sees as either an error or a close event.
   const ended = new Promise((resolve) => deaf.socket.once("error", resolve));
   await Promise.race([ended, deaf.closed]);
   deaf.socket.destroy();
@@ -157,7 +157,8 @@ test("scrapes share a cached response", async () => {
       async () => (await sendRequest(port, request("/metrics"))).received.split("\r\n\r\n")[1],
     ),
   );
-  // Each newly rendered response has a different CPU time.
+  // Each newly rendered response reports a different CPU time, so identical bodies show that a response was
+  // reused.
   expect(new Set(bodies).size).toBeLessThan(bodies.length);
   expect(bodies[0]).toContain("process_cpu_seconds_total");
 });
@@ -184,7 +185,7 @@ test("a metric is limited to 1000 series, and omitted series are counted", async
   const text = async () => (await sendRequest(port, request("/metrics"))).received;
   const leftOut = /^ovn_ic_series_left_out\{metric="ovn_ic_az_config_lag"\} 6$/m;
   await waitUntil(async () => leftOut.test(await text()), "six series are omitted");
-  // Lagging zones are included.
+  // The series that are not omitted must be those of the lagging zones.
   await waitUntil(
     async () => ((await text()).match(/^ovn_ic_az_config_lag\{.*\} 7$/gm) ?? []).length === 1000,
     "lags",

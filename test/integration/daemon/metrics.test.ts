@@ -44,7 +44,7 @@ async function get(address: string, path: string): Promise<readonly [status: num
   return [response.status, await response.text()];
 }
 
-/** The value of one series. */
+/** Returns the value of one metric series. */
 async function readMetric(address: string, series: string): Promise<number> {
   const [, body] = await get(address, "/metrics");
   const line = body.split("\n").find((one) => one.startsWith(`${series} `));
@@ -145,7 +145,7 @@ test("the Prometheus rules in contrib pass their tests", async () => {
   expect(await promtool("check", "config", join(directory, "prometheus.yml"))).toMatchObject({ status: 0 });
 });
 
-/** Every name of a metric in the rules and the dashboard. */
+/** Returns the names of all metrics that the Prometheus rules and the dashboard refer to. */
 function findReferencedMetrics(): Set<string> {
   const text = ["prometheus/ovn-ic.rules.yml", "grafana/ovn-ic.json"].map((name) =>
     readFileSync(join(contrib, name), "utf8"),

@@ -129,7 +129,7 @@ test("invalid TLS files cause an error at startup", async () => {
     ))
       expect(ended).toEqual({ stdout: "", stderr: `${name}: ${remote}: ${message}\n`, status: 1 });
   }
-  // The files are not required unless a remote uses TLS.
+  // The key and certificate files need not exist unless a remote uses TLS.
   const daemon = await DetachedDaemon.start(OVN_IC_COMMAND, { args: ["-vconsole:off", "-p", "/nix/key"] });
   expect(daemon.startResult).toMatchObject({ status: 0 });
 });

@@ -34,7 +34,7 @@ async function waitForExit(child: ChildProcess): Promise<void> {
   await ended;
 }
 
-/** The daemon in the foreground, as a unit starts it. */
+/** Starts the daemon in the foreground, as a systemd unit does. */
 function start(command: readonly string[], directory: string, env: NodeJS.ProcessEnv): ChildProcess {
   const [file = "", ...args] = [...command, "-vconsole:off", "--pidfile"];
   const child = spawn(file, args, { env: { ...buildDaemonEnv(directory), ...env }, stdio: "inherit" });

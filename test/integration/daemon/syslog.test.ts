@@ -58,7 +58,10 @@ async function startLibcReceiver(): Promise<Receiver> {
 }
 
 const TIME = "(time)";
-/** OVN's ovn-ic forks after its first lines, so their pid differs. */
+/**
+ * A placeholder for the pid. OVN's ovn-ic forks after logging its first lines, so those lines have a
+ * different pid.
+ */
 const PID = "(pid)";
 const SYSLOG_METHODS: Readonly<Record<string, readonly [() => Promise<Receiver>, (line: Line) => string]>> = {
   "the default libc method": [

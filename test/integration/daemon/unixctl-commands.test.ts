@@ -21,7 +21,7 @@ afterAll(() => sandbox?.stop());
 
 const start = (...args: string[]) => DetachedDaemon.start(OVN_IC_COMMAND, { args, databases });
 
-/** Waits for a line of its log. */
+/** Waits until a line appears in the daemon's log. */
 const waitForLogLine = (daemon: DetachedDaemon, line: string) =>
   waitUntil(() => daemon.log.includes(line), `the log says ${line}:\n${daemon.log.join("\n")}`);
 
@@ -87,7 +87,7 @@ test("a paused daemon releases both locks and writes nothing until resumed", asy
   await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", "name=az2"], "az1");
   expect(first.log).toContain("ovn_ic|INFO|This ovn-ic instance is now paused.");
 
-  // Both are connected, but neither is active.
+  // Both daemons are connected to the databases, but neither is active.
   await waitUntil(
     async () => (await runAppctl(second, "nb-connection-status")) === "connected\n",
     "the daemon is reading the databases",
@@ -103,7 +103,7 @@ test("a paused daemon releases both locks and writes nothing until resumed", asy
 });
 
 test("the control socket reports full passes, incremental runs and timings", async () => {
-  // Routes load later, which delays part of the first pass.
+  // Hold the initial sync lock so that the daemon loads the routes late, which delays part of its first pass.
   const ahead = await OvsdbClient.connect({ remotes: sandbox.icSb, database: "OVN_IC_Southbound" });
   onTestFinished(() => ahead.close());
   await ahead.lock("ovn_ic_dump").acquire();

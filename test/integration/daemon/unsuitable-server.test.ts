@@ -1,4 +1,5 @@
-// A relay as IC-SB is permanently unsuitable, like the local socket of a cluster follower.
+// Uses a relay as IC-SB. Like the local socket of a cluster follower, a relay is a server that the daemon can
+// reach but can never use.
 
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { startProxy, startRelay } from "#client/test/fixtures/index";

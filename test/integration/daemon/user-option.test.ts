@@ -101,7 +101,7 @@ test("--log-file follows a directory symlink only if root owns it", async () => 
   });
   expect(lstatSync(join(roots, "x.log"), { throwIfNoEntry: false })).toBeUndefined();
 
-  // /var/log can be such a symlink.
+  // A symlink that root owns is followed, because /var/log can be such a symlink.
   lchownSync(link, 0, 0);
   const under = [...OVN_IC_COMMAND, "--user=nobody", `--log-file=${log}`, "--unixctl=/nix/x.ctl"];
   expect(await runProgram(under, buildDaemonEnv(theirs))).toMatchObject({ status: 1 });

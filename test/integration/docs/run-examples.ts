@@ -14,7 +14,10 @@ import { waitForControllers } from "./wait-for-controllers.ts";
 /** A command block and its documented output. */
 const EXAMPLE_PATTERN = /^```sh\n(?<commands>.*?)^```\n(?:\n```text\n(?<output>.*?)^```\n)?/gms;
 
-/** Fixed server addresses in the pages. Each run substitutes its own to avoid port conflicts. */
+/**
+ * The prefix of the fixed server addresses in the documentation. Each run replaces it with a different prefix
+ * to avoid port conflicts.
+ */
 const NETWORK = "127.0.1.";
 const OWN_NETWORK = `127.${1 + (process.pid % 254)}.${(process.pid >> 8) & 255}.`;
 

@@ -1,4 +1,7 @@
-/** Unlike a human reader, a test can reach the next block before the controllers finish. */
+/**
+ * Waits for the controllers between the command blocks of a documentation page. Unlike a human reader, a test
+ * can reach the next block before the controllers have finished.
+ */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { DatabaseEndpoint } from "#commands/shared/databases/config-file";
@@ -45,7 +48,8 @@ export async function waitForControllers(sandbox: string, config: string): Promi
   };
   const databases = new DatabaseClients(new Map(azs.map(({ name, nb }) => [`${name}.nb`, nb])));
   try {
-    // A change passes through its own zone's northd first, then through those of the other zones.
+    // Wait twice, because a change is processed first by northd in its own zone and then by northd in the
+    // other zones.
     for (let round = 0; round < 2; round++) {
       await databases.waitForNorthd(azs.map(({ name }) => name));
       await expectEventually(undone, []);

@@ -174,7 +174,8 @@ test("sandbox --stop stops daemons started in a zone but no other processes", as
   const command = spawn("sleep", ["600"], { env: { OVN_RUNDIR: `${dir}/az1` }, stdio: "ignore" });
   onTestFinished(() => void command.kill());
   expect(daemons.map((pid) => identifyProcess(pid)?.pid)).toEqual(daemons);
-  // Four servers, a daemon, and another one with its monitor.
+  // The seven processes are four database servers, two daemons, and the monitor process of one of the
+  // daemons.
   expect((await runSandbox("--stop", dir)).stderr).toBe("ovn-icctl sandbox: stopped 7 processes\n");
   expect(daemons.map(identifyProcess)).toEqual([undefined, undefined]);
   expect(command.signalCode).toBeNull();
@@ -348,7 +349,7 @@ test("a signal during the start of a sandbox stops what has been started", async
     .poll(() => existsSync(join(dir, "processes.jsonl")), { interval: 1, timeout: 20_000 })
     .toBe(true);
   child.kill("SIGTERM");
-  // 143 if the signal arrived during startup, 0 if it arrived afterwards.
+  // The exit status is 143 if the signal arrived during startup, and 0 if it arrived afterwards.
   expect([143, 0]).toContain(await ended);
   expect(findProcessesUnder(dir)).toEqual([]);
   expect(readdirSync(dir)).toEqual([]);

@@ -1,4 +1,5 @@
-// A sandbox's files name processes to kill, paths to remove and shell code, so another user's are untrusted.
+// A sandbox's files contain pids to kill, paths to remove and shell code, so files that belong to another
+// user must not be trusted.
 
 import { execFileSync, spawn } from "node:child_process";
 import {
@@ -59,7 +60,7 @@ test.each(FOREIGN_FILE_CASES)("--stop, --env and --dir refuse another user's %s"
   change(path);
   const refused = `${path}: owned by uid ${NOBODY_UID}, not 0: only the user who started a sandbox can use it`;
   const all = [["--stop"], ["--env"], ["--no-northd", "--dir"]];
-  // A new sandbox does not read the old sandbox's description.
+  // Starting a new sandbox does not read the old sandbox.json, so only --stop and --env reject that file.
   for (const words of name === "sandbox.json" ? all.slice(0, 2) : all) {
     const { stdout, stderr, status } = await runSandbox(...words, dir);
     expect({ stdout, status }, words.join()).toEqual({ stdout: "", status: 1 });

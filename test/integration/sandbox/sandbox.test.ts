@@ -86,7 +86,7 @@ test("rejects a directory in use without disturbing its sandbox", async () => {
     `--dir ${sandbox.dir}: a sandbox is already running there\nhint: use another directory, or run ovn-icctl sandbox --stop ${sandbox.dir}`,
   );
   await sandbox.run("ovn-nbctl", ["show"], "az1");
-  // Both at the same moment: one of them wins.
+  // If two sandboxes start in the same directory at the same time, exactly one succeeds.
   const dir = join(createTestDirectory(), "new");
   const tries = await Promise.allSettled([1, 2].map(() => start({ dir, azs: ["az1"], northd: false })));
   expect(tries.map((result) => result.status).sort()).toEqual(["fulfilled", "rejected"]);

@@ -132,11 +132,12 @@ describe("address sets of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => 
     const { reason, text } = warned.find((diagnostic) => diagnostic.text.includes("pg1_ip4")) ?? {};
     expect(reason).toBe("address-set-name-taken");
     expect(text).toBe(
-      "address set pg1_ip4 of other zones is not learned: ovn-northd generates a set with this name for port group pg1",
+      "address set pg1_ip4 is not learned from other zones: ovn-northd generates a set with this name for port group pg1",
     );
     expect(dropped.counts.get("address-set-name-taken")).toBe(names.length);
 
-    // A new port group reclaims the name until it is deleted.
+    // A new port group takes over the name of a learned address set. The set is learned again after the port
+    // group is deleted.
     const addresses = async (name: string) =>
       (await selectRows(sandbox, "az2.sb", "Address_Set", "name,addresses")).find(
         ([one]) => one === name,
@@ -176,7 +177,7 @@ describe("address sets of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => 
     });
     await settle(sandbox, az2);
     expect([...az2.view.nb.Address_Set].map(({ name }) => name)).toEqual(["own"]);
-    // northd's copy in SB must not cause a withdrawal.
+    // northd copies a learned address set to SB. That copy must not cause the learned set to be deleted.
     await southbound((transaction) =>
       transaction.insert("Address_Set", { name: "own", addresses: ["10.9.9.9"] }),
     );
@@ -208,7 +209,9 @@ describe("address sets of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => 
   });
 });
 
-/** Sets up az2 to report dropped rows, with az1's rows written directly by the test. */
+/**
+ * Starts az2's controller with callbacks that record rejected rows. The test writes the rows of az1 directly.
+ */
 async function startWithRemoteAddressSets(warned: Diagnostic[], dropped: RejectionCounter) {
   const deployment = await startWithAddressSets({
     warn: (diagnostic) => warned.push(diagnostic),

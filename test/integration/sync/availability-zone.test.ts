@@ -89,7 +89,7 @@ describe("the availability zone", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     ];
     expect(await readIcRows(sandbox)).toEqual({ ...before, zones: renamed });
 
-    // Rename it back through a name that is now in use.
+    // Rename az1 to a name that the other zone now uses, then restore the original names of both zones.
     await nbctl("az1", "set", "NB_Global", ".", "name=oslo");
     await settled();
     await nbctl("az1", "set", "NB_Global", ".", "name=az1");
@@ -263,7 +263,8 @@ describe("two instances for one zone", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await standby.waitUntil(() => standby.state === "standby", AbortSignal.timeout(WAIT_TIMEOUT_MS));
     az2.start();
     await settle(sandbox, first, az2);
-    // Stop the leader. A standby queued ahead of az2 would hold the lock without writing.
+    // Stop the controller that holds the IC-SB lock. If the standby controller were ahead of az2 in the lock
+    // queue, it would acquire the lock but write nothing.
     await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", 'name=""'], "az1");
     await settle(sandbox, first, az2);
     await first.close();

@@ -1,4 +1,7 @@
-/** A zone with hundreds of transit switches monitors their routes in batches and starts on partial data. */
+/**
+ * In a zone with hundreds of transit switches, the controller requests the routes in batches and starts
+ * reconciling before all batches have arrived.
+ */
 import { describe, expect, it, onTestFinished } from "vitest";
 import { icNb } from "#core/schema/ic-nb";
 import { icSb } from "#core/schema/ic-sb";
@@ -20,7 +23,8 @@ const SWITCHES = Array.from({ length: 450 }, (_, n) => ({ n, name: `net${n}` }))
 async function startAttachedToAllSwitches() {
   const deployment = await startTwoZones();
   const { sandbox, az1, settled } = deployment;
-  // Link-local, so that the network of one switch is not advertised on the others.
+  // The addresses are link-local, so that the network of one transit switch is not advertised on the other
+  // switches.
   const address = (n: number, host: number) => `169.254.${n >> 5}.${(n & 31) * 8 + host}`;
   await writeDatabase(icNb, sandbox.icNb, (transaction) => {
     for (const { name } of SWITCHES) transaction.insert("Transit_Switch", { name });
@@ -92,11 +96,12 @@ describe("a controller of a zone on hundreds of transit switches", { timeout: 3 
     const limit = AbortSignal.timeout(WAIT_TIMEOUT_MS);
     const freshOf = (zone: TestController) =>
       [...zone.view.icSb.Route].filter(({ ip_prefix }) => ip_prefix.startsWith("172.20."));
-    /** Starts a controller, and stops the server when it has sent some of the routes. */
+    /** Starts a controller, and suspends the IC-SB server after the server has sent some of the routes. */
     const startWithPart = async (zone: TestController) => {
       zone.start();
       await zone.waitUntil(() => {
-        // All other requests to this server have completed. One more batch of five may be in flight.
+        // Suspend the IC-SB server only when Route is the last incomplete table. One more batch of routes may
+        // still be in flight.
         const missing = [...zone.view.incompleteTables].filter((table) => table.startsWith("icSb."));
         const begun = freshOf(zone).length > 0 && missing.join() === "icSb.Route";
         if (begun) server?.kill("SIGSTOP");
@@ -127,7 +132,7 @@ describe("a controller of a zone on hundreds of transit switches", { timeout: 3 
     await again.close();
     expect(written().filter((row) => row === null)).toHaveLength(1);
     expect(written().filter((row) => row !== null && "ip_prefix" in row)).toHaveLength(450);
-    // The recreated route.
+    // The only other write updates external_ids to refer to the recreated route.
     const others = written().filter((row) => row !== null && !("ip_prefix" in row));
     expect(others).toEqual([{ external_ids: expect.anything() }]);
   });

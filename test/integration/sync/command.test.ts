@@ -81,7 +81,7 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
       status: 3,
       stdout: "",
       stderr:
-        "ovn-icctl sync: another instance is active for this availability zone; restart it if it is unresponsive\n",
+        "ovn-icctl sync: another controller is active for this zone; restart that controller if it is unresponsive\n",
     });
     const ended = collectOutput(active);
     active.kill("SIGTERM");

@@ -65,10 +65,10 @@ describe("an IC-NB reset", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
     await Promise.all([held(az1), held(az2)]);
     expect([await readZoneState(sandbox, "az1"), await readZoneState(sandbox, "az2")]).toEqual(before);
     expect(warned[0]).toMatch(
-      /lacks this zone's transit switch ts1: all writes except gateway moves are suspended.*ovn-ic-nbctl ts-add ts1\./,
+      /lacks this zone's transit switch ts1: synchronization is suspended, except for gateway failover.*ovn-ic-nbctl ts-add ts1\./,
     );
 
-    // A newly started controller applies the same guard.
+    // A newly started controller also suspends its writes.
     await az1.close();
     const restarted = createTestController(sandbox, "az1");
     restarted.start();
@@ -80,7 +80,8 @@ describe("an IC-NB reset", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
     expect([await readZoneState(sandbox, "az1"), await readZoneState(sandbox, "az2")]).toEqual(before);
     expect(lost).toEqual([]);
 
-    // The switches now belong to the new database.
+    // The zones now accept the new IC-NB, so deleting a transit switch there deletes its logical switch
+    // again.
     await sandbox.run("ovn-ic-nbctl", ["ts-del", "ts1"]);
     await settle(sandbox, restarted, az2);
     expect((await readZoneState(sandbox, "az1")).switches).toEqual(["ls1"]);

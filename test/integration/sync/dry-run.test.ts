@@ -28,7 +28,10 @@ async function runDryRun(sandbox: Sandbox): Promise<readonly RowDescription[]> {
   return JSON.parse((await runSyncCommand(sandbox, "--dry-run", "--json")).stdout).rows;
 }
 
-/** Syncs az1, including northd's follow-up changes, checks the writes against the plan and returns it. */
+/**
+ * Syncs az1, including northd's follow-up changes. Asserts that the writes match the dry-run plan, and
+ * returns the plan.
+ */
 async function applyAndCompareWithPlan(sandbox: Sandbox): Promise<readonly RowDescription[]> {
   const plan = await runDryRun(sandbox);
   const done: RowDescription[] = [];

@@ -77,7 +77,7 @@ describe("multiple switches for one transit switch", { timeout: 3 * WAIT_TIMEOUT
     expect(notes.map(({ subject }) => subject.name)).toContain("other");
     expect(notes[0]?.text).toContain(`Logical_Switch other (${uuids["other"]})`);
     expect(notes[0]?.text).toContain(`ts1 (${uuids["ts1"]}) both have interconn-ts=ts1`);
-    // A duplicate is deleted only if no port is added concurrently.
+    // A duplicate logical switch is deleted only if no port is added to it concurrently.
     await az1.close();
     await nbctl(
       "az1",
@@ -101,7 +101,8 @@ describe("multiple switches for one transit switch", { timeout: 3 * WAIT_TIMEOUT
     again.start();
     const settled = () => settle(sandbox, again, az2);
     await settled();
-    // The switch with more ports becomes the primary.
+    // The logical switch with more ports is used for the transit switch, and the other switch is reported as
+    // the duplicate.
     await nbctl("az1", "lsp-add", "other", "vm2");
     await settled();
     expect(warned.filter(({ reason }) => reason === "duplicate-transit-marker").at(-1)?.subject.name).toBe(

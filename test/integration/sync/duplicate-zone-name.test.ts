@@ -1,4 +1,7 @@
-/** Two deployments with the same zone name share one row, so each treats the other's writes as its own. */
+/**
+ * Two deployments with the same zone name share one Availability_Zone row, so each deployment treats the
+ * other's rows as its own.
+ */
 import { describe, expect, it } from "vitest";
 import { CONTROLLER_RULES, RECONCILERS } from "#core/reconcilers/registry";
 import type { Sandbox } from "#sandbox/index";
@@ -21,7 +24,7 @@ const CONFLICT =
 
 interface ObservedController extends TestController {
   readonly messages: string[];
-  /** Timestamps of its IC-SB writes. */
+  /** The timestamps of the controller's IC-SB writes. */
   readonly times: number[];
 }
 
@@ -32,7 +35,7 @@ function createObservedController(sandbox: Sandbox, zone: string): ObservedContr
     if (database === "icSb") times.push(performance.now());
   };
   const onProblem = ({ text }: { readonly text: string }) => messages.push(text);
-  // The daemon wraps its reconcilers to count their runs.
+  // Pass copies of the reconcilers, as the daemon does when it wraps them to count their runs.
   const planners = RECONCILERS.map((planner) => ({ ...planner }));
   return Object.assign(
     createTestController(sandbox, zone, {
@@ -111,7 +114,8 @@ describe("two deployments with one name", { timeout: 4 * WAIT_TIMEOUT_MS }, () =
 
     await waitForPause(az1, 3000);
 
-    // Zone 3 and the uncontested rows of the conflicting zones keep syncing.
+    // The third zone keeps syncing. The two zones with the same name keep syncing the rows that are not in
+    // conflict.
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
     for (const one of [az1, az2, az3])
       await one.waitUntil(
@@ -170,7 +174,7 @@ describe("two deployments with one name", { timeout: 4 * WAIT_TIMEOUT_MS }, () =
     expect(await readRegistrations(sandbox)).toEqual(before);
     expect(standby.written).toEqual([]);
 
-    // An unrelated conflict does not revive the name conflict.
+    // An unrelated write conflict must not cause the zone name conflict to be reported again.
     const isContested = () =>
       az1.messages.some((text) => text.startsWith("write conflict: another client keeps reverting"));
     while (!isContested()) {
@@ -178,7 +182,7 @@ describe("two deployments with one name", { timeout: 4 * WAIT_TIMEOUT_MS }, () =
       await sandbox.run("ovn-ic-sbctl", ["--if-exists", "destroy", "Gateway", "gw1"]);
       await az1.waitUntil(() => az1.written.length > writes || isContested(), timeoutSignal());
     }
-    // With the conflict resolved, a rename keeps the row.
+    // Now that the name conflict is resolved, renaming the zone keeps its Availability_Zone row.
     await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", "name=az9"], "az1");
     await settle(sandbox, az1, standby);
     const after = await readRegistrations(sandbox);
@@ -263,7 +267,7 @@ describe("two deployments with one name", { timeout: 4 * WAIT_TIMEOUT_MS }, () =
     await az1.waitUntil(() => az1.messages.some((text) => CONFLICT.test(text)), timeoutSignal());
     await waitForPause(az1, 3000);
     await c.stop();
-    // The other deployment and its rows are gone.
+    // The other deployment has stopped, so this controller replaces that deployment's rows with its own.
     await az1.waitUntil(() => az1.settled && az1.view.icSbIndexes.gatewayByName.has("gw1"), timeoutSignal());
     await settle(sandbox, az1);
     expect((await selectRows(sandbox, "ic.sb", "Gateway", "name")).flat()).toEqual(["gw1"]);

@@ -40,7 +40,7 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await tell("ovsdb-server/connect-active-ovsdb-server");
     const { status, stderr } = await runSyncCommand(sandbox);
     expect(status).toBe(1);
-    // Reported when it occurs and in the final summary.
+    // The error is reported twice: when it occurs and in the final summary.
     expect(stderr.match(/read only mode/g)).toHaveLength(2);
     await tell("ovsdb-server/disconnect-active-ovsdb-server");
     expect(await runSyncCommand(sandbox)).toMatchObject({ status: 0 });
@@ -93,7 +93,7 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
       expect(done.stderr).toContain("Availability_Zone az1 still owns its gateway gw1 and port ts1-az1: ");
       expect(done.stderr).toMatch(/Another zone uses the name az2 \(Availability_Zone [0-9a-f-]{36}\)/);
     }
-    // The new name is the only write.
+    // Only az1's own NB and SB have changed, as a result of the rename.
     const after = countTransactions(sandbox);
     const changed = Object.keys(after).filter(
       (file) => after[file] !== before[file] && !/^az1.*(nb|sb)/.test(file),

@@ -59,7 +59,8 @@ it("a forged transit port binding does not affect routes", {
   expect(warned.map(({ reason }) => reason)).not.toContain("former-zone-owns-rows");
   await other.deleteRow("Port_Binding", "logical_port", "ls1-lr1");
 
-  // A forged binding owned by this zone is deleted, and its network stays advertised.
+  // If a forged Port_Binding belongs to the local zone, the controller deletes it and keeps advertising the
+  // port's network.
   const log = followTransactionLog(sandbox.icSb);
   await forge("az1");
   await settled();

@@ -1,5 +1,6 @@
 /**
- * Gateway moves reach the other zone during database outages, under load, and when the active instance dies.
+ * When a port moves to another gateway, the other zone must see the move even during database outages, under
+ * load, and when the active controller dies.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
@@ -68,7 +69,7 @@ function listWritingReconcilers({ written }: TestController): string[] {
   return written.flatMap(({ parts }) => parts.map(({ item: unit }) => unit.reconciler.name));
 }
 
-/** Two zones in sync. The port of az1 is on gw1 and can move to gw1b. */
+/** Starts two zones that are in sync. The transit port of az1 is bound to gw1 and can move to gw1b. */
 async function startZonesWithBackupGateways() {
   const problems: string[] = [];
   const options = { onProblem: ({ text }: { text: string }) => problems.push(text) };
@@ -95,7 +96,7 @@ async function startProxies(sandbox: Sandbox, zone: "az1" | "az2") {
   return zoneProxies;
 }
 
-/** Starts an instance behind proxies and waits until it reaches a state. */
+/** Starts a controller that connects through proxies, and waits until it reaches `state`. */
 async function startInstance(sandbox: Sandbox, zone: "az1" | "az2", state: "active" | "standby") {
   const zoneProxies = await startProxies(sandbox, zone);
   const instance = createTestController(sandbox, zone, { remotes: zoneProxies.remotes });
@@ -108,7 +109,7 @@ async function startInstance(sandbox: Sandbox, zone: "az1" | "az2", state: "acti
   return { instance, proxies: zoneProxies.proxies };
 }
 
-/** Starts a daemon for az1 behind proxies and waits until it reaches a state. */
+/** Starts a daemon for az1 that connects through proxies, and waits until it reaches the given state. */
 async function startDaemon(
   sandbox: Sandbox,
   command: string | readonly string[],
@@ -192,7 +193,7 @@ describe("while a northbound database is down", () => {
     let refusals = 0;
     const instance = createTestController(sandbox, "az1", { onRejected: () => refusals++ });
     instance.start();
-    // With the scheduler's backoff, this many attempts would outlast the deadline.
+    // If the retries used the scheduler's normal backoff, 11 attempts would not fit before the deadline.
     await instance.waitUntil(() => refusals >= 11, deadline());
     await appctl("ovsdb-server/disconnect-active-ovsdb-server");
     await waitForGatewayInAz2(sandbox, "gw1b");
@@ -304,7 +305,8 @@ describe("a standby", () => {
     paused.pause();
     for (const name of DATABASE_NAMES) proxies[name].stall();
     await moveGatewayPort(sandbox, "gw1b");
-    // This standby starts later, so the paused one would have written first.
+    // Start a second standby controller later. If the paused controller still wrote gateway moves, it would
+    // write before the second standby does.
     await startInstance(sandbox, "az1", "standby");
     await waitForGatewayInAz2(sandbox, "gw1b");
     expect(listWritingReconcilers(paused)).toEqual([]);
@@ -346,7 +348,8 @@ describe("a standby", () => {
     );
     proxies.sb.stall();
     await moveGatewayPort(sandbox, "gw1b");
-    // The second standby's delay elapses while the first one sees the reverted value.
+    // Start two standby controllers in turn. While the second waits out its delay, the first sees that its
+    // write was reverted.
     const standbys = [];
     for (let count = 0; count < 2; count++) {
       const standby = createTestController(sandbox, "az1");

@@ -61,7 +61,7 @@ describe("gateways of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
       ["::ffff:127.0.0.1", "encap-ip-invalid"],
       ["::127.0.0.1", "encap-ip-invalid"],
     ] as const) {
-      // One valid address is enough.
+      // A gateway is accepted if at least one of its encaps is valid.
       await az9.gateway("gw8", ["stt", ip], ["geneve", "10.255.0.8"]);
       await az9.gateway("gw9", ["vxlan", ip]);
       await zones.settled();
@@ -107,7 +107,8 @@ describe("gateways of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
   it("lose only the encap that conflicts with a local gateway, and regain it afterwards", async () => {
     const zones = await startTwoZones();
     const az9 = await createFakeRemoteZone(zones.sandbox);
-    // Without a tunnel to it here, the address is free in SB.
+    // The filter prevents a local tunnel to the remote gateway, so that gateway's address remains unused in
+    // SB.
     await zones.nbctl("az1", "set", "NB_Global", ".", "options:ic-encap-filter=10.255.0.2");
     await az9.gateway("gw9", ["geneve", "10.255.0.19"]);
     await zones.settled();
@@ -162,7 +163,8 @@ describe("gateways of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await settle(zones.sandbox, again, zones.az2);
     expect(await names()).toHaveLength(2);
     expect(await names()).toContain("gw7");
-    // A manually deleted chassis is recreated or replaced by the next candidate.
+    // If a remote chassis is deleted manually, the controller recreates it or creates the chassis of the next
+    // eligible gateway.
     await zones.sbctl("az1", "chassis-del", "gw7");
     await settle(zones.sandbox, again, zones.az2);
     expect(await names()).toHaveLength(2);
@@ -180,7 +182,7 @@ describe("gateways of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await az9.port("ts1-az9", 9, { gateway: "gw9" });
     await zones.settled();
     expect(await bound()).toMatch(/-/);
-    // A chassis of this zone, and then one of a third zone.
+    // Bind az9's port to a gateway of the local zone, and then to a gateway of a third zone.
     for (const gateway of ["gw1", "gw2"]) {
       await az9.sbctl("set", "Port_Binding", "ts1-az9", `gateway=${gateway}`);
       await zones.settled();

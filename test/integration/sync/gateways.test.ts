@@ -80,8 +80,8 @@ describe("gateways", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
       nbctl,
       az1,
     } = await startTwoZones({ onProblem: ({ item: unit, text }) => problems.push(`${unit.key}: ${text}`) });
-    // A third zone's gateway already uses the address. It has no local tunnel because a local chassis has the
-    // same address.
+    // A third zone's gateway already uses the encap address in IC-SB. The local zone has no tunnel to that
+    // gateway, because a local chassis has the same address.
     await sbctl("az1", "chassis-add", "bad", "geneve", "10.255.0.99");
     await sandbox.run(
       "ovn-ic-sbctl",

@@ -1,6 +1,6 @@
 /**
- * The cost of a change, in work items planned and rows read (including by watches), must not grow with the
- * database size.
+ * The cost of a change must not grow with the database size. The cost is the number of work items planned and
+ * the number of rows read, including the rows that watches read.
  *
  * `OVSDB_TEST_ROUTES` takes comma-separated route counts and enables printing of the measurements.
  */
@@ -14,7 +14,9 @@ import type { TestController } from "#test/harness/zones/zones";
 import { startTwoZones, writeDatabase } from "#test/harness/zones/zones";
 
 const ROUTE_COUNTS = (process.env.OVSDB_TEST_ROUTES ?? "100,2000").split(",").map(Number);
-/** Only guards against hangs, and allows for large custom sizes. */
+/**
+ * This timeout only detects hangs. It grows with the route counts, which OVSDB_TEST_ROUTES can make large.
+ */
 const TEST_TIMEOUT_MS = Math.max(4 * WAIT_TIMEOUT_MS, Math.max(...ROUTE_COUNTS) * 50);
 
 interface Cost {
@@ -27,7 +29,10 @@ type TwoZones = Awaited<ReturnType<typeof startTwoZones>>;
 interface ChangeKind {
   readonly name: string;
   readonly change: (deployment: TwoZones, round: number) => Promise<unknown>;
-  /** Operations that touch every route, either to plan it or to read its prefix. */
+  /**
+   * Set if the operation touches every route: "planned" if it plans each route, "read" if it only reads each
+   * prefix.
+   */
   readonly all?: "planned" | "read";
 }
 
@@ -183,7 +188,7 @@ async function measureCost(deployment: TwoZones, change: () => Promise<unknown>)
     zones.map((one) => ({ planned: one.scheduler.counters.planned, rows: one.view.reads.rows }));
   const before = read();
   await change();
-  // The full pass that ends `settled` reads everything, so the counters are read before it.
+  // `settled` ends with a full pass that reads every row, so read the counters before that pass.
   await settleWithoutFullPass(zones);
   return read().map(({ planned, rows }, i) => ({
     planned: planned - (before[i]?.planned ?? 0),
@@ -228,7 +233,7 @@ describe("the cost of a change", () => {
       const [small = []] = costs.get(name) ?? [];
       for (const [round, list] of (costs.get(name) ?? []).entries()) {
         for (const [i, cost] of list.entries()) {
-          // A filter change processes each route of its port once.
+          // Changing a port's route filter processes each route of that port once.
           const routes = all !== undefined && i === 1 ? (ROUTE_COUNTS[round] ?? 0) : 0;
           const text = `${name}, az${i + 1}, ${ROUTE_COUNTS[round]} routes\n${table}`;
           expect(cost.planned, text).toBeLessThanOrEqual(12 + (all === "planned" ? routes : 0));

@@ -1,4 +1,4 @@
-/** Controllers take turns to load all routes, and none can block another indefinitely. */
+/** Only one controller at a time loads all routes, and no controller can block another indefinitely. */
 import { OvsdbClient } from "ovsdb-client-ts";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { startProxy, startRelay, startStandalone } from "#client/test/fixtures/index";

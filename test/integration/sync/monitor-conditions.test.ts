@@ -136,7 +136,8 @@ describe("a controller", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
     expect(new Set(routes(az1))).toEqual(new Set(["ts1"]));
     expect(await listLearnedRoutes(sandbox, "az1")).toHaveLength(51);
 
-    // The first port on the other switch loads all its routes without any transient withdrawal.
+    // Attaching the zone's first port to ts2 loads all routes of ts2. No route may be deleted in the process,
+    // even temporarily.
     const [nbLog, icSbLog] = [sandbox.azs.get("az1")?.nb ?? "", sandbox.icSb].map(followTransactionLog);
     const rowsOf = (log: typeof nbLog, table: string) =>
       (log?.() ?? []).flatMap((one) => Object.values(one[table] ?? {}));
@@ -162,7 +163,8 @@ describe("a controller", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
     const server = sandbox.processes.get("az1/nb");
     await sandbox.processes.get("az1/northd")?.stop();
     server?.kill("SIGSTOP");
-    // The stalled server is queried for a local port with that name.
+    // A new remote port makes az1's controller query the stalled NB server for a local port with the same
+    // name.
     await writeDatabase(icSb, sandbox.icSb, (transaction) => {
       const availability_zone = transaction.insert("Availability_Zone", { name: "az3" });
       const port = { logical_port: "second", transit_switch: "ts1", tunnel_key: 1000 };
@@ -172,7 +174,8 @@ describe("a controller", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
     await az1.waitUntil(() => known(az1) && !az1.settled, AbortSignal.timeout(WAIT_TIMEOUT_MS));
     await az2.waitUntil(() => known(az2) && az2.settled, AbortSignal.timeout(WAIT_TIMEOUT_MS));
     expect(az1.connections.nb.replica.conditionsAcknowledged("Logical_Switch_Port")).toBe(false);
-    // Had the new port been sent to the silent server, this would wait for the answer.
+    // az1's new port address must still reach az2. It would be delayed if the controller had sent the new
+    // remote port to the stalled NB server and were waiting for the reply.
     const address = "aa:aa:aa:aa:cc:01 169.254.100.1/24";
     await sandbox.run("ovn-sbctl", ["set", "Port_Binding", "lr1-ts1", `mac="${address}"`], "az1");
     const isTold = () => az2.view.icSbIndexes.portByName.get("ts1-az1")?.address === address;
@@ -198,7 +201,8 @@ describe("a controller", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
 
   it("detects a local port that takes a former remote port's name", async () => {
     const { sandbox, az1, settled, nbctl } = await startTwoZones();
-    // The port was monitored by name before it existed. The next condition change drops that name.
+    // The controller monitored the port by name before the port existed. The next change of the monitor
+    // condition removes that name.
     await nbctl("az1", "lsp-add", "ts1", "extra");
     await settled();
     // The zones may have raced for a tunnel key during setup.

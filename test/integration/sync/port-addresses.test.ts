@@ -108,7 +108,8 @@ describe("addresses of ports of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, 
     await settled();
     expect(await remote()).toBeNull();
     expect(taken()).toBe(1);
-    // Give the router port a second address and the remote port's address.
+    // Change the local router port's address so that it no longer conflicts with the remote port, and then so
+    // that it conflicts again.
     const network = (prefix: string) => nbctl("set", "Logical_Router_Port", "lr1-ts1", `networks=${prefix}`);
     await network("169.254.100.7/24");
     await settled();
@@ -120,10 +121,10 @@ describe("addresses of ports of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, 
     await nbctl("set", "Logical_Router_Port", "lr1-ts1", 'mac="aa:aa:aa:aa:aa:01"');
     await settled();
     expect(await remote()).toBe(both);
-    // A VM conflicts only if it is on the transit switch.
+    // A VM's address conflicts with a remote port only if the VM is on the transit switch.
     await nbctl("lsp-add", "ts1", "vm1");
     const addresses = 'addresses="aa:aa:aa:00:00:01 169.254.100.2"';
-    // ovn-nbctl lsp-set-addresses would refuse to do that.
+    // Set the column directly, because `ovn-nbctl lsp-set-addresses` would reject these addresses.
     await nbctl("set", "Logical_Switch_Port", "vm1", addresses);
     await settled();
     expect(await remote()).toBeNull();

@@ -28,7 +28,7 @@ describe("ports of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     const zones = await startTwoZones();
     const az9 = await createFakeRemoteZone(zones.sandbox);
     await zones.nbctl("az1", "lrp-add", "lr1", "lr1-taken", "aa:aa:aa:aa:01:55", "10.55.0.1/24");
-    // Names that northd reserves for gateway ports, and existing SB ports.
+    // Try names that existing SB ports use, and names that northd reserves for gateway ports.
     for (const [n, name] of ["lr1-taken", "cr-lr1-ts1", "cr-lr1-taken", "cr-new", "fine"].entries())
       await az9.port(name, 20 + n);
     await zones.settled();
@@ -45,7 +45,8 @@ describe("ports of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await zones.nbctl("az1", "lrp-del", "lr1-taken");
     await zones.settled();
     expect(await listRemotePorts(zones)).toEqual(["cr-lr1-taken", "cr-new", "fine", "lr1-taken", "ts1-az2"]);
-    // A router port created later takes precedence.
+    // A local router port takes precedence over a remote port with the same name, even if the router port is
+    // created later.
     await zones.nbctl("az1", "lrp-add", "lr1", "fine", "aa:aa:aa:aa:01:56", "10.56.0.1/24");
     await zones.settled();
     expect(await listRemotePorts(zones)).toEqual(["cr-lr1-taken", "cr-new", "lr1-taken", "ts1-az2"]);
@@ -101,7 +102,8 @@ describe("ports of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await settle(zones.sandbox, again, zones.az2);
     expect(await theirs()).toHaveLength(2);
     expect(await theirs()).toContain("q");
-    // A manually deleted port is recreated or replaced by the next candidate.
+    // If a remote port is deleted manually, the controller recreates it or creates the next eligible remote
+    // port.
     await zones.nbctl("az1", "lsp-del", "q");
     await settle(zones.sandbox, again, zones.az2);
     expect(await theirs()).toHaveLength(2);

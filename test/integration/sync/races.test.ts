@@ -68,7 +68,8 @@ describe.each(schemas)("controllers that start at once, with %s", (_, options) =
     );
     await settle(sandbox, ...controllers);
 
-    // Start all controllers on empty databases while the leader stops.
+    // Delete all bindings and stop the leader, so that the remaining controllers allocate tunnel keys at the
+    // same time.
     await writeDatabase(icSb, sandbox.icSb, (transaction, replica) => {
       for (const row of replica.table("Datapath_Binding")) transaction.delete("Datapath_Binding", row._uuid);
       for (const row of replica.table("Port_Binding")) transaction.delete("Port_Binding", row._uuid);
@@ -103,8 +104,8 @@ it.each(["the server", "a relay"])(
     onTestFinished(() => relay.stop());
     let taken = 0;
     /**
-     * Claims the lowest key on ts1 just before the controller sends its transaction, so that its replica is
-     * stale. Repeats ten times and until the port on ts2 exists.
+     * Takes the lowest free tunnel key on ts1 just before the controller sends its transaction, so that the
+     * controller's replica is stale. Does so at least ten times, and continues until the port on ts2 exists.
      */
     const beFaster = ({ database, parts }: PlannedTransaction) => {
       const isRace = database === "icSb" && parts.some(({ item: unit }) => unit.key === "ts1-az1");
@@ -122,7 +123,7 @@ it.each(["the server", "a relay"])(
       readFrom: feed === "a relay" ? { icSb: relay.remote } : {},
     });
     az1.start();
-    // As `ovn-ic sync` does.
+    // Wait for the same condition as `ovn-icctl sync`.
     await az1.waitUntil(() => az1.settled || az1.stuck, AbortSignal.timeout(WAIT_TIMEOUT_MS));
     expect(problems.map(({ text }) => text)).toEqual([]);
     expect(taken).toBeGreaterThanOrEqual(10);
@@ -138,8 +139,9 @@ it("repairs duplicates written by an older controller", {
   az1.start();
   az2.start();
   for (const [round, name] of SWITCHES.entries()) {
-    // These schemas allow two rows per switch and one key for two switches. The rows start with distinct
-    // keys, which is required until they refer to an IC-NB switch.
+    // These schemas allow two Datapath_Binding rows for one switch, and the same tunnel key for two switches.
+    // The rows start with distinct keys, because the keys must be unique until the rows refer to an IC-NB
+    // switch.
     const key = 16711682 + round;
     await Promise.all([
       addSwitches(sandbox, [name]),

@@ -1,6 +1,6 @@
 /**
- * A relay grants its own locks but forwards lock assertions to its source. Two instances could therefore be
- * active at once, or an active instance could have every write rejected.
+ * An OVSDB relay grants locks itself but forwards lock assertions to its source server. With a relay, two
+ * controllers could therefore be active at once, or every write of the active controller could be rejected.
  */
 import type { Lock } from "ovsdb-client-ts";
 import { describe, expect, it, onTestFinished } from "vitest";
@@ -49,7 +49,7 @@ describe("a relay", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
       expect(az1.state).toBe("connecting");
       expect(locks.map(({ held }) => held)).toEqual([false]);
       expect(az1.written).toEqual([]);
-      // Same message as OVN's programs.
+      // OVN's programs log the same message.
       expect(lines.join("\n")).toMatch(/relay database server cannot be a leader/);
       expect(await selectRows(sandbox, "ic.sb", "Availability_Zone", "name")).toEqual([]);
     },

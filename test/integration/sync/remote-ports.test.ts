@@ -1,4 +1,7 @@
-/** Remote ports are batched because, before 26.09, northd recomputes fully for each transaction. */
+/**
+ * The controller creates remote ports in batches, because northd before 26.09 does a full recompute for each
+ * transaction.
+ */
 import { describe, expect, it } from "vitest";
 import { icSb } from "#core/schema/ic-sb";
 import { followTransactionLog } from "#test/harness/databases/transaction-log";
@@ -47,7 +50,7 @@ describe("remote ports", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
         .map((ports) => ports.length)
         .filter((count) => count > 0);
 
-    // Ports that exist at startup, then ports added later.
+    // Check batching first for ports that exist at startup, and then for ports that are added later.
     await add(0);
     az2.start();
     await settle(sandbox, az2);
@@ -55,7 +58,7 @@ describe("remote ports", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await add(PORTS);
     await settle(sandbox, az2);
     expect(made()).toEqual([PORTS, PORTS]);
-    // Their SB bindings are also updated in one transaction.
+    // The SB bindings of the remote ports are also updated in one transaction.
     const bound = az2.written.filter(({ database, parts }) => database === "sb" && parts.length > 1);
     expect(bound.map(({ parts }) => parts.length)).toEqual([PORTS, PORTS]);
   });

@@ -27,18 +27,24 @@ const REJECTED_ROUTE_CASES: [
   string,
   { route: string[]; steps: string[][]; reason: string; undo?: string[][] },
 ][] = [
-  ["loopback", { route: ["127.0.0.0/8"], steps: [STRICT_ON], undo: [STRICT_OFF], reason: "loopback-prefix" }],
   [
-    "a part of it",
+    "the loopback range",
+    { route: ["127.0.0.0/8"], steps: [STRICT_ON], undo: [STRICT_OFF], reason: "loopback-prefix" },
+  ],
+  [
+    "a loopback subnet",
     { route: ["127.5.0.0/16"], steps: [STRICT_ON], undo: [STRICT_OFF], reason: "loopback-prefix" },
   ],
-  ["groups", { route: ["224.0.0.0/4"], steps: [STRICT_ON], undo: [STRICT_OFF], reason: "multicast-prefix" }],
   [
-    "a group",
+    "the multicast range",
+    { route: ["224.0.0.0/4"], steps: [STRICT_ON], undo: [STRICT_OFF], reason: "multicast-prefix" },
+  ],
+  [
+    "a multicast subnet",
     { route: ["239.1.0.0/16"], steps: [STRICT_ON], undo: [STRICT_OFF], reason: "multicast-prefix" },
   ],
   [
-    "what is sent to the router itself",
+    "a next hop that is the router's own address",
     {
       route: ["10.9.0.0/16", "169.254.100.1"],
       steps: [STRICT_ON],
@@ -101,7 +107,7 @@ const REJECTED_ROUTE_CASES: [
     },
   ],
   [
-    "what is over a network that the router is connected to",
+    "a supernet of a connected network",
     {
       route: ["10.0.0.0/23"],
       steps: [["set", "Logical_Router", "lr1", "options:ic-route-learn-protect-connected=true"]],
@@ -158,7 +164,7 @@ describe("route validation", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
       if (undo.length > 0) {
         await perform(undo);
         expect(await listLearnedRoutes(sandbox, "az1"), name).toHaveLength(2);
-        // Enabling the guard later removes the learned route.
+        // Enabling the validation after the route was learned removes the route.
         await perform(steps);
         expect(await listLearnedRoutes(sandbox, "az1"), name).toEqual([ROUTE_FROM_AZ2]);
       }
@@ -244,7 +250,7 @@ describe("the per-zone route limit", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await settled();
     expect(await learned()).toEqual(["10.1", "10.3"]);
     expect(listRejectionReasons(az1)).toEqual(Array(3).fill("too-many-routes ic-max-routes"));
-    // One warning for all of them.
+    // A single warning covers all rejected routes.
     expect(listWarnings(az1)).toEqual([
       "zone az9 has more routes than NB_Global.options:ic-max-routes=2 allows: ignoring the newest routes",
     ]);
@@ -258,7 +264,7 @@ describe("the per-zone route limit", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await settle(sandbox, again, az2);
     expect(await learned()).toContain("10.3");
     expect(await learned()).toHaveLength(2);
-    // A route rejected for another reason also frees its slot.
+    // A route that is rejected for another reason also stops counting towards the route limit.
     const other = (await learned()).find((one) => one !== "10.3") ?? "";
     await nbctl("az1", "lr-route-add", "lr1", `${other}.0.0/16`, "10.0.1.9");
     await settle(sandbox, again, az2);

@@ -24,9 +24,12 @@ function listRejectionReasons(zone: TwoZones["az1"]): string[] {
 
 const CONNECTED = "10.0.1.1/24 169.254.100.1 connected";
 
-/** Cases with az1's configuration, its advertised routes and the reasons for dropped routes. */
+/**
+ * Test cases: a title, the commands that configure az1, the routes that az1 advertises, and the reasons for
+ * rejected routes.
+ */
 const ADVERTISE_CASES: [string, string[][], string[], string[]][] = [
-  ["nothing more", [], [CONNECTED], []],
+  ["only a connected network", [], [CONNECTED], []],
   [
     "a static route",
     [["lr-route-add", "lr1", "172.16.0.0/16", "10.0.1.9"]],
@@ -55,19 +58,19 @@ const ADVERTISE_CASES: [string, string[][], string[], string[]][] = [
     [],
   ],
   [
-    "a source route",
+    "a route with the src-ip policy",
     [["--policy=src-ip", "lr-route-add", "lr1", "172.16.0.0/16", "10.0.1.9"]],
     [CONNECTED],
     ["source-policy"],
   ],
   [
-    "a route of another table",
+    "a route in another route table",
     [["--route-table=t1", "lr-route-add", "lr1", "172.16.0.0/16", "10.0.1.9"]],
     [CONNECTED],
     ["route-table-mismatch route_table"],
   ],
   [
-    "an IPv6 route without an IPv6 address",
+    "an IPv6 route when the transit port has no IPv6 address",
     [["lr-route-add", "lr1", "fd01::/64", "fd00::9"]],
     [CONNECTED],
     ["no-ipv6-address-on-port"],
@@ -91,7 +94,7 @@ const ADVERTISE_CASES: [string, string[][], string[], string[]][] = [
     ["deny-list ic-route-blacklist", "deny-list ic-route-blacklist"],
   ],
   [
-    "the new name of the deny list, which wins",
+    "ic-route-denylist takes precedence over ic-route-blacklist",
     [
       [
         "set",
@@ -105,13 +108,13 @@ const ADVERTISE_CASES: [string, string[][], string[], string[]][] = [
     [],
   ],
   [
-    "a deny list of the port",
+    "a deny list on the port",
     [["set", "Logical_Router_Port", "lr1-ts1", "options:ic-route-deny-adv=10.0.1.0/24"]],
     [],
     ["deny-list ic-route-deny-adv"],
   ],
   [
-    "an allow list of the router",
+    "an allow list on the router",
     [
       ["set", "Logical_Router", "lr1", "options:ic-route-filter-adv=172.16.0.0/12"],
       ["lr-route-add", "lr1", "172.16.0.0/16", "10.0.1.9"],
@@ -146,7 +149,7 @@ const ADVERTISE_CASES: [string, string[][], string[], string[]][] = [
     ["invalid-prefix"],
   ],
   [
-    "advertising off",
+    "advertising disabled",
     [["set", "NB_Global", ".", "options:ic-route-adv=false"]],
     [],
     ["advertising-off ic-route-adv"],
@@ -185,7 +188,8 @@ describe("advertised routes", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     const { sandbox, settled } = await startTwoZones();
     const zones = await selectRows(sandbox, "ic.sb", "Availability_Zone", "name,_uuid");
     const uuid = String(zones.find(([name]) => name === "az1")?.[1]);
-    // The last two routes have a next hop that differs from the port's address, and a deleted switch.
+    // The third route's next hop differs from the port's address, and the fourth route is on a transit switch
+    // that does not exist.
     for (const [prefix, nexthop, transitSwitch] of [
       ["nonsense", "1.2.3.4", "ts1"],
       ["10.77.0.0/16", "1.2.3.4", "ts1"],
@@ -243,43 +247,47 @@ describe("advertised routes", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
   });
 });
 
-/** Cases with a configuration (az2's by default) and which of 10.0.1.1/24 and 172.16.0.0/16 az2 learns. */
+/**
+ * The two routes that az1 advertises in the learning tests. Each case configures az2 and lists which of the
+ * routes az2 learns.
+ */
 const BOTH_ROUTES = ["10.0.1.1/24 169.254.100.1", "172.16.0.0/16 169.254.100.1"];
 const LEARN_CASES: [string, string[][], string[], string[]][] = [
-  ["everything", [], BOTH_ROUTES, []],
+  ["all routes are learned by default", [], BOTH_ROUTES, []],
   [
-    "nothing when off",
+    "no routes are learned when learning is disabled",
     [["remove", "NB_Global", ".", "options", "ic-route-learn"]],
     [],
-    // This includes the zone's own route: filtered routes are not evaluated further.
+    // The third rejection is for az2's own route, because the learning option is checked before the route's
+    // owner.
     ["learning-off ic-route-learn", "learning-off ic-route-learn", "learning-off ic-route-learn"],
   ],
   [
-    "nothing that the port denies",
+    "routes on the port's deny list are not learned",
     [["set", "Logical_Router_Port", "lr1-ts1", "options:ic-route-deny-learn=172.16.0.0/12"]],
     BOTH_ROUTES.slice(0, 1),
     ["deny-list ic-route-deny-learn"],
   ],
   [
-    "only what the router allows",
+    "only routes on the router's allow list are learned",
     [["set", "Logical_Router", "lr1", "options:ic-route-filter-learn=172.16.0.0/12"]],
     BOTH_ROUTES.slice(1),
     ["allow-list ic-route-filter-learn"],
   ],
   [
-    "nothing that it has itself",
+    "a prefix with a local static route is not learned",
     [["lr-route-add", "lr1", "172.16.0.0/16", "10.0.2.9"]],
     BOTH_ROUTES.slice(0, 1),
     ["own-static-route-wins"],
   ],
   [
-    "nothing on a disabled router",
+    "a disabled router learns no routes",
     [["set", "Logical_Router", "lr1", "enabled=false"]],
     [],
     ["router-disabled", "router-disabled", "router-disabled"],
   ],
   [
-    "nothing via another network",
+    "routes with a next hop outside the port's network are not learned",
     [["set", "Logical_Router_Port", "lr1-ts1", "networks=169.254.200.2/24"]],
     [],
     ["nexthop-not-on-network", "nexthop-not-on-network"],

@@ -64,7 +64,8 @@ describe("a zone's rows", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(dropped.counts.get("zone-renamed")).toBe(0);
     expect(problems).toEqual([]);
 
-    // Local renames are not conflicts, and the new name is protected like the old one.
+    // Renaming the zone in its own NB is not reported as a conflict. The new name is protected against
+    // external changes, like the old name.
     warned.length = 0;
     await nbctl("az1", "set", "NB_Global", ".", "name=paris");
     await settled();
@@ -72,7 +73,8 @@ describe("a zone's rows", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await settled();
     expect(warned).toEqual([]);
 
-    // If another row takes the name after the rename, the name belongs to another zone.
+    // If another client renames the zone's row and a new row takes the old name, the controller treats the
+    // old name as another zone's.
     await global((transaction, replica) => {
       for (const row of replica.table("Availability_Zone"))
         if (row.name === "az1") transaction.update("Availability_Zone", row._uuid, { name: "az9" });
@@ -81,7 +83,7 @@ describe("a zone's rows", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await settled();
     expect(az1.view.zoneName).toBe("az9");
     expect(warnings("zone-name-taken")[0]).toMatch(
-      /^another client renamed this zone from az1 to az9 and reassigned its name; /,
+      /^another client renamed this zone from az1 to az9 and gave the old name to another zone; /,
     );
     await global((transaction, replica) => {
       for (const row of replica.table("Availability_Zone"))
@@ -108,7 +110,7 @@ describe("a zone's rows", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
           transaction.update("Port_Binding", row._uuid, { availability_zone: theirs });
     });
     await settled();
-    // az1 reclaims the rows in a race with az2, which deletes gateways that have no chassis.
+    // az1 takes its rows back. This races with az2, which deletes gateways that have no chassis.
     const after = await list();
     const named = ({ gateways, ports }: typeof after) => [
       gateways.map(([name, , zone]) => [name, zone]),

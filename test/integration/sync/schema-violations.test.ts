@@ -1,4 +1,7 @@
-/** Values that one database holds but another's schema forbids, due to corruption or a schema mismatch. */
+/**
+ * Tests values that are present in one database but violate the schema of another database, because of
+ * corruption or a schema mismatch.
+ */
 import { describe, expect, it } from "vitest";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import { startServiceMonitorZone, writePermissiveSchemas } from "#test/harness/zones/service-monitor-zone";

@@ -24,7 +24,7 @@ async function startZonesWithSequenceNumbers() {
     });
   const answered = async (number: number | bigint) => {
     await az1.waitUntil(() => north()?.sb_ic_cfg === number, AbortSignal.timeout(WAIT_TIMEOUT_MS));
-    // Earlier updates from the other IC database may arrive later.
+    // IC-NB and IC-SB use separate connections, so an earlier IC-SB update may not have arrived yet.
     await waitForReplicas(az1);
   };
   return { ...deployment, north, south, zones, ask, answered };

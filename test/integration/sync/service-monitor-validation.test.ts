@@ -15,7 +15,7 @@ describe("service monitors requested by other zones", { timeout: 2 * WAIT_TIMEOU
       { port: 84, src_ip: "[fd00:1::1]" },
       { port: 85, src_ip: "x" },
     );
-    // Missing data does not cause a rejection.
+    // A service monitor is accepted if the data that is needed to validate it is missing.
     await ask("az1", { logical_port: "vm4", port: 86, ip: "10.0.2.77" });
     await settled();
     expect(monitored()).toEqual(["vm2:80", "vm2:82", "vm2:84", "vm4:86"]);
@@ -30,7 +30,8 @@ describe("service monitors requested by other zones", { timeout: 2 * WAIT_TIMEOU
       ["monitor-source-not-remote", 2],
     ]);
 
-    // Add and remove the source address on a router, then an extra address on the port.
+    // Add the monitor's source address to a local router and remove it again. Then do the same with an extra
+    // address on the backend port.
     await nbctl("lr-add", "lr1");
     await nbctl("lrp-add", "lr1", "lr1-ls1", "0a:00:00:00:02:01", "10.0.1.1/24");
     await settled();
@@ -81,7 +82,7 @@ describe("service monitors requested by other zones", { timeout: 2 * WAIT_TIMEOU
     await nbctl("set", "NB_Global", ".", 'options:ic-svc-monitor-deny="az9, az3"');
     await settled();
     expect(monitored()).toEqual(["vm2:80"]);
-    // A rejected zone receives no health status.
+    // A zone whose service monitors are denied receives no health status.
     await southbound((transaction, replica) => {
       for (const row of replica.table("Service_Monitor"))
         transaction.update("Service_Monitor", row._uuid, { status: "online" });
@@ -106,11 +107,12 @@ describe("service monitors requested by other zones", { timeout: 2 * WAIT_TIMEOU
   it("are limited per zone, and running monitors are kept", async () => {
     const { sandbox, az2, global, southbound, ask, monitored, settled, nbctl, warnings, dropped } =
       await startServiceMonitorZone();
-    // Strict mode rejects a monitor below, which must not count towards the limit.
+    // Enable strict mode so that one of the service monitors below is rejected. A rejected monitor must not
+    // count towards the limit.
     await nbctl("set", "NB_Global", ".", "options:ic-strict=true");
     await nbctl("set", "NB_Global", ".", "options:ic-max-svc-monitors=2");
     await ask("az1", { port: 90 }, { port: 91 });
-    // A monitor that cannot run does not use a slot.
+    // A service monitor that cannot run does not count towards the limit.
     await ask("az3", { port: 10, logical_port: "vm9" }, { port: 11, ip: "10.0.2.9" }, { port: 95 });
     await settled();
     expect(monitored()).toEqual(["vm2:90", "vm2:91", "vm2:95"]);
@@ -123,14 +125,15 @@ describe("service monitors requested by other zones", { timeout: 2 * WAIT_TIMEOU
     ]);
     expect(dropped.counts.get("too-many-monitors")).toBe(2);
 
-    // Deleting a monitor frees a slot.
+    // Deleting a service monitor makes room for another one under the limit.
     await global((transaction, replica) => {
       for (const row of replica.table("Service_Monitor"))
         if (row.port === 90) transaction.delete("Service_Monitor", row._uuid);
     });
     await settled();
     expect(monitored()).toEqual(["vm2:80", "vm2:91", "vm2:95"]);
-    // Add the port that pending monitors need.
+    // Bring az3 to its limit, then create the backend port vm9, which an earlier service monitor of az3
+    // refers to.
     await ask("az3", { port: 96 });
     await settled();
     expect(monitored()).toEqual(["vm2:80", "vm2:91", "vm2:95", "vm2:96"]);
@@ -185,7 +188,7 @@ describe("service monitors requested by other zones", { timeout: 2 * WAIT_TIMEOU
     });
     await settled();
     expect(sources()).toEqual(["10.77.7.7"]);
-    // Two at once.
+    // Request two service monitors that differ only in their source address in the same transaction.
     await ask("az4", { port: 81, src_ip: "10.1.1.1" }, { port: 81, src_ip: "10.1.1.2" });
     await settled();
     expect(sources()).toHaveLength(2);

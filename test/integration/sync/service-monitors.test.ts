@@ -136,7 +136,8 @@ describe("service monitors", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await status("az2", "online");
     await settled();
     expect(listLocalMonitors(az1)[0]?.[4]).toBe("online");
-    // The other zone's northd has restarted, so the last known status applies.
+    // Simulate a restart of az2's northd, which clears the status. In strict mode, az1 keeps the last known
+    // status.
     await status("az2", null);
     await settled();
     expect(listLocalMonitors(az2)[0]?.[4]).toBeNull();

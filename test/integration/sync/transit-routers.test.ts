@@ -154,7 +154,7 @@ describe("transit routers", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(listPortBindings(az1)).toEqual([["trp1", "tr1", MAC, "az2"]]);
     expect((await port("az1"))?.[3]).toMatchObject({ "requested-chassis": "gw2" });
 
-    // A port created by the CMS keeps its name.
+    // A transit router port must not replace a port with the same name that the CMS created.
     await nbctl("az1", "lrp-add", "lr1", "taken", "aa:aa:aa:00:00:07", "10.97.0.1/24");
     await inb((transaction, replica) => {
       const [router] = [...replica.table("Transit_Router")];

@@ -138,7 +138,7 @@ describe("transit switch ports in IC-NB", { timeout: 2 * WAIT_TIMEOUT_MS }, () =
     await sandbox.run("ovn-ic-sbctl", ["--all", "destroy", "Port_Binding"]);
     await settled();
     expect(binding("p1")).toBeDefined();
-    // A port created by the CMS keeps its name.
+    // A transit switch port must not replace a port with the same name that the CMS created.
     await nbctl("az1", "lsp-add", "ls1", "mine");
     await add({ name: "mine" });
     await settled();

@@ -7,7 +7,7 @@ import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import { createTestController, settle, startTestSandbox, writeDatabase } from "#test/harness/zones/zones";
 
-/** Zone az1 without northd, which would take minutes for so many switches. */
+/** Starts zone az1 without northd, which would take minutes to process so many switches. */
 async function startZoneWithoutNorthd() {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false, schemas: writeNewestSchemas() });
   const warnings = new Set<string>();
@@ -60,7 +60,7 @@ describe("tunnel keys", { timeout: 4 * WAIT_TIMEOUT_MS }, () => {
     await settle(sandbox, az1);
     const binding = () => az1.view.icSbIndexes.portByName.get("trp1");
     expect(binding()?.tunnel_key).toBe(1);
-    // All other keys are those of ports of another zone.
+    // Assign all remaining tunnel keys to ports of another zone.
     await writeDatabase(icSb, sandbox.icSb, (transaction, replica) => {
       const [own] = replica.table("Port_Binding");
       const zone = transaction.insert("Availability_Zone", { name: "az9" });
@@ -108,7 +108,8 @@ describe("tunnel keys", { timeout: 4 * WAIT_TIMEOUT_MS }, () => {
           type: "transit-switch",
           nb_ic_uuid: randomUUID(),
         });
-      // The datapath with the lowest UUID keeps a shared key, and at least one of these has a lower UUID.
+      // If datapaths share a tunnel key, the datapath with the lowest UUID keeps it. Insert enough duplicates
+      // that at least one has a lower UUID than the original.
       for (let i = 0; i < 16; i++) for (const key of keys) for (const name of ["gone", "ts2"]) add(name, key);
       for (const name of ["ts1", "ts2"]) add(name, 16711681);
     });

@@ -14,7 +14,7 @@ const PORT = "ts1-az1";
 
 type PortMutation = (transaction: ReturnType<Replica<typeof icSb>["transaction"]>, port: PortBinding) => void;
 
-/** Corrupts a port in a different way each time that the controller restores it. */
+/** Corrupts a port in a different way each time the controller restores it. */
 async function keepOverwritingPort(remotes: string, mutations: readonly PortMutation[]): Promise<void> {
   const client = await OvsdbClient.connect({ remotes, schema: icSb });
   onTestFinished(() => client.close());
@@ -87,7 +87,7 @@ describe("a setting that an operator toggles", { timeout: 3 * WAIT_TIMEOUT_MS },
             ports: [transaction.insert("Transit_Switch_Port", { name: "p1", chassis })],
           });
       });
-    // To the other zone's gateway, and back.
+    // Move the port back and forth between the gateways of the two zones.
     for (let turn = 0; turn < 12; turn++) {
       const gateway = `gw${2 - (turn % 2)}`;
       await onPort(gateway);

@@ -58,7 +58,8 @@ async function openView(hash = "", options: BrowserContextOptions = {}, path = f
 async function navigate(page: Page, hash: string): Promise<void> {
   await page.evaluate(async (to) => {
     if (location.hash === to) return;
-    // The page registered its listener earlier, so it has rendered by the time this one runs.
+    // The page registered its hashchange listener first, so the view is already rendered when the test's
+    // listener runs.
     const heard = new Promise((resolve) => addEventListener("hashchange", resolve, { once: true }));
     location.hash = to;
     await heard;
@@ -89,7 +90,8 @@ test("shows all zones and transit switches without network requests", async () =
 
 test("blocks remote images and HTML injection with its content security policy", async () => {
   const page = await openView();
-  // The violations below are intentional.
+  // Stop failing on console messages and requests, because the test violates the Content Security Policy on
+  // purpose.
   for (const event of ["console", "request"] as const) page.removeAllListeners(event);
   const refused = await page.evaluate(
     () =>

@@ -20,7 +20,10 @@ export interface CtlCase {
   readonly environment?: Readonly<Record<string, string>>;
   /** Whether the command prints rows in an unspecified order. */
   readonly unordered?: boolean;
-  /** How 26.03.1 differs from 23.03.1. This project follows 26.03.1 with any server. See differences.md. */
+  /**
+   * How OVN 26.03.1 differs from 23.03.1 in this case. This project behaves like 26.03.1, whatever the
+   * server's release. See differences.md.
+   */
   readonly newer?: ExpectedDeviation;
   /** How this project differs from both releases. See differences.md. */
   readonly ours?: ExpectedDeviation;

@@ -1,5 +1,6 @@
-// Guarded deletion (`get … -- wait-until … -- destroy …`) with a concurrent writer. A row must be destroyed
-// only in the state that the command printed. OVSDB_TEST_ROWS sets the number of rows (default 20).
+// Tests conditional deletion (`get … -- wait-until … -- destroy …`) with a concurrent writer. A row may be
+// destroyed only if it still has the values that the command printed. OVSDB_TEST_ROWS sets the number of rows
+// (default 20).
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -16,7 +17,7 @@ import { RpcConnection } from "./rpc.ts";
 
 const ROWS = Number(process.env.OVSDB_TEST_ROWS ?? 20);
 
-/** For each database, a table with external_ids and its name column. */
+/** For each database, a table that has an external_ids column, and the column that holds the row's name. */
 const tables = {
   nb: { table: "Transit_Switch", name: "name", more: {} },
   sb: { table: "Datapath_Binding", name: "transit_switch", more: { tunnel_key: 1 } },
@@ -96,7 +97,7 @@ function owner(value: string) {
   return ["map", [["o", value]]];
 }
 
-/** Toggles `o` until the row is deleted, and returns its last value. */
+/** Toggles the external_ids key `o` until the row is deleted, and returns the key's last value. */
 async function flipOwner(rpc: RpcConnection, database: string, table: string, name: string): Promise<string> {
   for (let last = "B"; ; ) {
     const next = last === "A" ? "B" : "A";

@@ -7,7 +7,7 @@ type Operation = Readonly<Record<string, unknown>>;
 
 const uuid = (n: number) => `${String(n).padStart(8, "0")}-0000-4000-8000-${String(n).padStart(12, "0")}`;
 
-/** Uuids by name, for command lines. */
+/** The UUIDs of the fixture rows by name, for use in command lines. */
 export const FIXTURE_UUIDS = {
   ts1: uuid(11),
   ts2: uuid(12),

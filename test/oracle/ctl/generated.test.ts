@@ -101,11 +101,11 @@ function isKnownDifference(release: OvnRelease, args: readonly string[], status:
   // OVN prints a temporary UUID for references to a row that the same command line inserts.
   const refersToNew = args.some((word) => /^[^-].*=@s$/.test(word));
   if (refersToNew && ["show", "list", "find", "get"].some((word) => has(word))) return true;
-  // OVN substitutes a random UUID for an undefined `@name`. The result of the comparison is then random, and
-  // determines whether OVN parses the next condition.
+  // OVN substitutes a random UUID for an undefined `@name`. A comparison with that UUID has a random result,
+  // which determines whether OVN parses the next condition.
   if (has("find") && args.some((word) => /[<>]\}?=?\}?"?@/.test(word))) return true;
-  // OVN omits a port that the same command line adds to the transit router.
+  // OVN's output omits a transit router port that was added earlier in the same command line.
   if (has("trp-add") && ["list", "find", "get"].some((word) => has(word))) return true;
-  // OVN picks either of two SSL rows.
+  // If there are two SSL rows, OVN picks one arbitrarily.
   return has("get-ssl") && (has("ssl=@s") || has("create"));
 }

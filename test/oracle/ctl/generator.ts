@@ -204,7 +204,7 @@ class LineGenerator {
     const rest = [this.#create, this.#create, this.#destroy, this.#noun];
     const words = this.#pick([...generic, ...rest]).call(this);
     if (!this.#random(25)) return words;
-    // One argument too many or too few.
+    // Generate one argument too many or one too few.
     return this.#random(2) ? [...words, this.#draw(text)] : words.slice(0, -1);
   }
 
@@ -399,7 +399,8 @@ class LineGenerator {
   #set(): string[] {
     const table = this.#table();
     const columns = this.#draw(fc.array(fc.constant(null), SHORT_ARRAY)).map(() => this.#column(table));
-    // Set each column once. Setting both a key and the whole map differs from OVN; see differences.md.
+    // Set each column only once. If a command sets both a map key and the whole map, the result differs from
+    // OVN's; see differences.md.
     const settings = [...new Set(columns)].map((column) => this.#setting(column, "="));
     return [...this.#ifExists(), "set", this.#spell(table.name), this.#record(table), ...settings];
   }
@@ -492,7 +493,7 @@ class LineGenerator {
     return this.#random(2) ? [first, words] : [words, first];
   }
 
-  /** `COLUMN[:KEY]OPERATOR VALUE`. */
+  /** Returns an argument of the form `COLUMN[:KEY]OPERATOR VALUE`. */
   #setting(column: ColumnSchema, operator: string): string {
     const name = this.#spell(column.name);
     if (column.value !== null && this.#random(2)) {

@@ -183,7 +183,7 @@ function createSequentialSender(run: CtlRunner, which: IcDatabaseKind, environme
   };
 }
 
-/** Returns a sender for each mode in which this project's programs can run a command. */
+/** Returns a function that runs a command for each execution mode of this project's programs. */
 async function createSenders(
   which: IcDatabaseKind,
   environment: Environment,

@@ -1,4 +1,5 @@
-// OVN prints rows in hash order and this project in UUID order, so comparisons ignore the order.
+// OVN prints rows in hash order, whereas this project prints them in UUID order, so comparisons ignore the
+// order.
 
 /** Sorts the rows in a command's output. */
 export function normalizeRowOrder(text: string): unknown {

@@ -30,7 +30,7 @@ export class RpcConnection {
   }
 
   /**
-   * "transact" (RFC 7047 §4.1.3).
+   * Sends a "transact" request (RFC 7047 §4.1.3).
    *
    * @throws Error if an operation fails.
    */

@@ -1,4 +1,7 @@
-/** Runs a scenario with this controller and with OVN's ovn-ic in separate labs, and compares the rows. */
+/**
+ * Runs a scenario with this controller and with OVN's ovn-ic in separate test deployments (labs), and
+ * compares the resulting rows.
+ */
 import { expect } from "vitest";
 import { diffRows, normalizeContents } from "#test/harness/databases/normalize";
 import type { Lab } from "#test/harness/lab/lab";
@@ -26,8 +29,8 @@ export interface ComparedRows {
 }
 
 /**
- * Runs the commands in both labs, waits until they settle, and returns their rows. Asserts that this
- * controller has no pending writes.
+ * Runs the commands in both test deployments, waits until the controllers are idle, and returns the rows of
+ * both. Asserts that this controller has no pending writes.
  */
 export async function applyToBothLabs(
   { ours, upstream }: LabPair,
@@ -73,6 +76,7 @@ export async function expectDropIn(lab: Lab, commands: readonly string[]): Promi
   const planned = await lab.dryRun();
   const others = planned.filter((operation) => !MARKER_UPDATE.test(operation));
   expect(others, `dry run after:\n${commands.join("\n")}`).toEqual([]);
-  // OVN never writes the marker, so an empty plan means that the planners did not run.
+  // OVN's ovn-ic never records the UUIDs of the IC databases in NB_Global, so the plan must contain that
+  // update. An empty plan would mean that the reconcilers did not run.
   expect(planned).not.toEqual([]);
 }

@@ -214,8 +214,8 @@ function maskStaleIdentity(contents: DatabaseContents): void {
 }
 
 /**
- * Removes the learned routes of routers that have no local port with an address in IC-SB, or whose port was
- * deleted.
+ * Removes a router's learned routes if its transit port was deleted, or if IC-SB has no local port with an
+ * address for the router.
  */
 function maskLeftoverRoutes(contents: DatabaseContents): void {
   const bindings = getRows(contents, "ic.sb", "Port_Binding");

@@ -39,7 +39,7 @@ const STEPS: readonly (readonly string[])[] = [
   ["ic.sb --all destroy Datapath_Binding"],
   ["az1.sb chassis-del gw1", "az3.sb set Chassis gw3 hostname=host3"],
   ["ic ts-del ts3"],
-  // All zones request keys for the same switches and ports at once.
+  // All zones allocate tunnel keys for the same switches and ports at the same time.
   [
     ...[4, 5, 6, 7, 8, 9].map((k) => `ic ts-add ts${k}`),
     "ic.sb --all destroy Port_Binding",

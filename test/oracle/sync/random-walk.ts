@@ -13,7 +13,7 @@ import { createRandom, pickRandom } from "#test/harness/random";
 
 export interface RandomWalk {
   readonly seed: number;
-  /** Groups of commands. The lab settles after each group. */
+  /** Groups of commands. After each group, the test waits until the controllers are idle. */
   readonly rounds: readonly (readonly string[])[];
 }
 
@@ -59,7 +59,10 @@ class RandomWalkGenerator {
   readonly #random: () => number;
   readonly #zones: readonly string[];
   readonly #switches = new Set<number>();
-  /** Transit switches that existed before this round, and therefore exist in every zone's NB. */
+  /**
+   * Transit switches that existed before the current batch of commands, and therefore exist in every zone's
+   * NB.
+   */
   #joinable = new Set<number>();
   readonly #routers: Router[] = [];
   readonly #loadBalancers: LoadBalancer[] = [];
@@ -75,7 +78,7 @@ class RandomWalkGenerator {
   readonly #stopped = new Set<string>();
   /** Zones with a VM that other zones' load balancers can use as a backend. */
   readonly #backends = new Set<string>();
-  /** Zones that have ever had a load balancer with one of these VMs as a backend. */
+  /** Zones that have ever had a load balancer with a monitored VM as a backend. */
   readonly #watching = new Set<string>();
   /** Load balancer groups, at most one per zone. */
   readonly #groups = new Set<string>();
@@ -173,7 +176,7 @@ class RandomWalkGenerator {
       return;
     }
     // Deleting a transit switch also deletes its logical switch in each zone. Reusing the name in the same
-    // round would race with those deletions.
+    // batch of commands would race with those deletions.
     if (!this.#joinable.has(victim) || this.#commands.length > 0) return;
     this.#switches.delete(victim);
     this.#joinable.clear();
@@ -387,7 +390,8 @@ class RandomWalkGenerator {
   #enable(one: Router): void {
     const { zone, n, switches, bindable } = one;
     const value = this.#random() < 0.5;
-    // northd deletes these ports, so they cannot be bound.
+    // Disabling a router or port makes northd delete its chassisredirect ports, so skip this change if a
+    // command in the same batch binds such a port.
     if (this.#commands.some((line) => line.includes(`cr-lr${n}-`))) return;
     bindable.clear();
     const k = this.#random() < 0.5 ? [...switches][0] : undefined;
@@ -413,7 +417,7 @@ class RandomWalkGenerator {
     this.#do(`${zone} set Logical_Router_Port lr${n}-ts${k} networks=${networks}`);
   }
 
-  /** Adds or removes dynamic routes of a router that existed before this round. */
+  /** Adds or removes dynamic routes of a router that existed before the current batch of commands. */
   #toggleDynamic(one: Router): void {
     const { zone, n } = one;
     if (this.#disabled.has(one)) return;
@@ -432,7 +436,7 @@ class RandomWalkGenerator {
   /** Modifies or deletes the remote port that represents another zone's port. */
   #changeRemotePort(one: Router): void {
     const others = this.#zones.filter((zone) => zone !== one.zone);
-    // A port created in this round may not exist yet.
+    // A port that the current batch of commands creates may not exist in the other zones yet.
     if (one.switches.size === 0 || this.#commands.some((line) => line.includes(`-lr${one.n}`))) return;
     const port = `ts${this.#pick([...one.switches])}-lr${one.n}`;
     const set = `--if-exists set Logical_Switch_Port ${port}`;
@@ -477,7 +481,10 @@ class RandomWalkGenerator {
     else this.#do(`${zone}.sb set Chassis ${name} other_config:is-interconn=${this.#random() < 0.7}`);
   }
 
-  /** Binds a port to a gateway or unbinds it, at least one round after northd created the port. */
+  /**
+   * Binds a port to a gateway or unbinds it. Only ports from earlier batches of commands are used, because
+   * northd must create the port first.
+   */
   #moveGateway(): void {
     const settled = this.#routers.filter((one) =>
       this.#commands.every((line) => !line.includes(`lr${one.n}-ts`)),
@@ -496,9 +503,9 @@ class RandomWalkGenerator {
   }
 
   /**
-   * Renames a zone in a round that has no other changes. If a tunnel key conflict occurred at the same time,
+   * Renames a zone in a batch that has no other commands. If a tunnel key conflict occurred at the same time,
    * OVN's ovn-ic would retry the zone's registration forever. Zones with service monitors are not renamed,
-   * because OVN's ovn-ic keeps the old name in those rows.
+   * because OVN's ovn-ic keeps the old name in the Service_Monitor rows.
    */
   #rename(): void {
     const free = this.#zones.filter((zone) => !this.#watching.has(zone));
@@ -508,7 +515,8 @@ class RandomWalkGenerator {
   #toggleTransitRouter(): void {
     const [name] = this.#transitRouters.keys();
     const ports = name === undefined ? undefined : this.#transitRouters.get(name);
-    // Avoid chassis that are deleted in this round, because creating the port would race with the deletion.
+    // Avoid chassis that the current batch of commands deletes, because creating the port would race with the
+    // deletion.
     const chassis = [...this.#gateways.values()].filter(
       (one) => !this.#commands.some((line) => line.includes(one)),
     );
@@ -536,7 +544,8 @@ class RandomWalkGenerator {
 
   /** Deletes rows that the controllers created. */
   #deleteExternally(): void {
-    // Skip the deletion if this round modifies rows that it could remove, because the two would race.
+    // Skip the deletion if the current batch of commands modifies rows that could be deleted, because the
+    // update would race with the deletion.
     if (this.#commands.some((line) => line.includes("--if-exists set"))) return;
     const table = this.#pick(["Route", "Port_Binding", "Gateway", "Datapath_Binding"]);
     this.#do(`ic.sb --all destroy ${table}`);

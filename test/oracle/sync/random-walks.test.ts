@@ -1,11 +1,12 @@
 /**
- * Random configuration changes in two to four zones. After each round, this controller must have no pending
- * writes and the same rows as OVN's ovn-ic 26.03. At the end, a new controller must write nothing, the
- * `route` subcommand must agree with the databases, and its suggested fix must have the predicted effect.
+ * Applies random sequences of configuration changes (walks) to two to four zones. After each batch of
+ * changes, this controller must have no pending writes and the same rows as OVN's ovn-ic 26.03. At the end of
+ * a walk, a new controller must write nothing, the `route` subcommand must agree with the databases, and the
+ * fix that the subcommand suggests must have the predicted effect.
  *
- * `OVSDB_TEST_SEED` selects the walks, `OVSDB_TEST_WALKS` their number and `OVSDB_TEST_ROUNDS` their length.
- * A walk takes about a second, and many short walks find more bugs than a few long ones. In src/core, 60
- * walks reach 97% of the V8 coverage of 300.
+ * `OVSDB_TEST_SEED` selects the walks, `OVSDB_TEST_WALKS` sets their number and `OVSDB_TEST_ROUNDS` sets
+ * their length. A walk takes about a second, and many short walks find more bugs than a few long ones. In
+ * src/core, 60 walks reach 97% of the V8 coverage that 300 walks reach.
  */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { shellQuote } from "#core/util/printable";
@@ -35,7 +36,8 @@ const seeds = Array.from({ length: Number(process.env.OVSDB_TEST_WALKS ?? 60) },
 async function expectAccurateExplanations(lab: Lab, seed: number): Promise<void> {
   const evaluations = collectRouteEvaluations(await lab.readFleetState());
   expect(findInconsistentEvaluations(evaluations)).toEqual([]);
-  // A fix for a renamed zone cannot be run, because the lab uses the original name.
+  // Skip suggested fixes for renamed zones, because the test harness addresses each zone by its original
+  // name.
   const choices = findFixableEvaluations(evaluations).filter(({ evaluation }) =>
     ZONES.includes(evaluation.zone),
   );

@@ -7,7 +7,10 @@ export interface Scenario {
   /** The title of the scenario's test group. */
   readonly rule: string;
   readonly name: string;
-  /** Groups of commands for `Lab.run`. The labs settle and are compared after each group. */
+  /**
+   * Groups of commands for `Lab.run`. After each group, the test waits until both deployments are idle and
+   * compares their rows.
+   */
   readonly steps: readonly (readonly string[])[];
   /** The releases that support the scenario. Defaults to all. */
   readonly releases?: readonly OvnRelease[];

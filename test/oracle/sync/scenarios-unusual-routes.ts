@@ -179,7 +179,7 @@ const advertised: Omit<Scenario, "rule">[] = [
   },
   {
     name: "the same network on two ports",
-    releases: NEWER_RELEASES, // 23.03.1 fails an assertion
+    releases: NEWER_RELEASES, // OVN 23.03.1 fails an assertion in this scenario.
     steps: [
       ...ATTACHED_TOPOLOGY,
       [
@@ -254,7 +254,8 @@ const advertised: Omit<Scenario, "rule">[] = [
     releases: NEWER_RELEASES,
     steps: [
       ...ATTACHED_TOPOLOGY,
-      // Use separate steps. Otherwise OVN's ovn-ic inserts both routes, which violates the unique index.
+      // Add the two routes in separate steps. Otherwise OVN's ovn-ic inserts both routes, which violates the
+      // unique index.
       ["az1 lr-route-add lr1 10.77.0.0/16 10.0.1.9"],
       routesViaGateway("10.77.0.0/16"),
       ["az1 lr-route-del lr1 10.77.0.0/16"],

@@ -60,7 +60,8 @@ export function defineScenarioTests(release: OvnRelease): void {
       for (const commands of steps) {
         const { ours, upstream: theirs, forgiven } = await applyToBothLabs(labs, commands);
         if (expected === undefined) expect(diffWithUpstream(ours, forgiven), commands.join("\n")).toEqual([]);
-        // If a masked difference applies, OVN has left stale rows that this controller would delete.
+        // Check that this controller can replace OVN's ovn-ic only if no known difference was masked. A
+        // masked difference means that OVN has left stale rows, which this controller would delete.
         if (
           release === "26.03.1" &&
           expected === undefined &&

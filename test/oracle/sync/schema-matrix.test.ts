@@ -61,7 +61,7 @@ const supportsTransitRouters = (deployment: MixedSchemaDeployment) =>
 const supportsDynamicOrigin = (deployment: MixedSchemaDeployment) =>
   deployment.allows("icSb", "Route", "origin", "connected-dynamic");
 
-/** For each feature, its schema requirement and a check that it works. */
+/** For each feature, the schema that it requires and a check that the feature works. */
 const FEATURES: Readonly<Record<string, Expectation>> = {
   zones: { on: always, seen: (deployment) => deployment.found("icSb", "Availability_Zone", '"az1"') },
   "local gateways": { on: always, seen: (deployment) => deployment.found("icSb", "Gateway", '"gw1"') },
@@ -198,7 +198,7 @@ describe("schemas of different releases", { timeout: WAIT_TIMEOUT_MS }, () => {
   });
 });
 
-/** Waits until the controller has received its own writes and has none pending. */
+/** Waits until the controller has received the updates for its own writes and has no pending writes. */
 async function waitUntilSettled(controller: Controller): Promise<void> {
   for (let before = -1; before !== controller.scheduler.counters.committed; ) {
     before = controller.scheduler.counters.committed;

@@ -40,7 +40,10 @@ async function listen(
   return server;
 }
 
-/** Writes bytes to a socket, and returns the data received until it closes or `enough` has arrived. */
+/**
+ * Writes bytes to a socket, and returns the data received until the socket closes or `enough` bytes have
+ * arrived.
+ */
 function sendRaw(path: string, text: string | Buffer, enough = Number.POSITIVE_INFINITY): Promise<string> {
   return new Promise((resolve, reject) => {
     const socket = connect({ path });

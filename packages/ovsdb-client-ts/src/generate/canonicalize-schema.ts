@@ -6,7 +6,10 @@
 import type { JsonObject, JsonValue } from "../jsonrpc/json.ts";
 import { isJsonArray, isJsonObject } from "../jsonrpc/json.ts";
 
-/** Returns the canonical form. Invalid input passes through for `parseSchema` to report. */
+/**
+ * Returns the canonical form of a schema. Invalid input is passed through unchanged, so that `parseSchema`
+ * can report the error.
+ */
 export function canonicalizeSchema(schema: JsonValue): JsonValue {
   return mapMember(schema, "tables", (tables) =>
     mapSortedMembers(tables, (table) =>
@@ -43,7 +46,7 @@ function canonicalizeType(type: JsonValue): JsonValue {
 function canonicalizeBaseType(base: JsonValue): JsonValue {
   if (!isJsonObject(base) || base.type === undefined) return base;
   const { type, refTable, refType, enum: values, ...limits } = base;
-  // Reverse order puts `min*` before `max*`.
+  // Sort the limits in reverse alphabetical order, so that each `min*` limit comes before the `max*` limits.
   const ordered = Object.entries(limits).sort(([a], [b]) => (a < b ? 1 : -1));
   const members: JsonObject = {
     type,

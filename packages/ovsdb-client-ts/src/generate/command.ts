@@ -89,7 +89,7 @@ async function generate(argv: readonly string[]): Promise<CliResult> {
   if (output === undefined) return { status: 0, stdout: text };
   const isUpToDate = existsSync(output) && isSameModule(readFileSync(output, "utf8"), text);
   if (values.check !== true) {
-    // Skip the write to preserve the user's formatting.
+    // Do not rewrite a file that is up to date, because that would discard the user's formatting.
     if (!isUpToDate) writeFileSync(output, text);
     return { status: 0 };
   }

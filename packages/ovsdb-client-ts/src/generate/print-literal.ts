@@ -38,7 +38,7 @@ function printValue(value: Literal, context: PrintContext): string {
   if (typeof value !== "object") return JSON.stringify(value);
   const flat = printFlat(value);
   const isOpen = !Array.isArray(value) && depth < MULTILINE_DEPTH && flat !== "{}";
-  // The trailing comma needs one more column.
+  // The comparison is strict because the line must leave room for a trailing comma.
   if (!isOpen && startColumn + flat.length < MAX_LINE_WIDTH) return flat;
   const indent = "  ".repeat(depth + 1);
   const end = `\n${"  ".repeat(depth)}`;

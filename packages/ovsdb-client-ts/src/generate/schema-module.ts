@@ -12,7 +12,7 @@ export type SchemaSelection = ReadonlyMap<string, readonly string[] | null>;
 export interface SchemaModuleOptions {
   /** Name of the exported constant. Default: derived from the database name, e.g. `ovnNorthbound`. */
   readonly name?: string;
-  /** Default: all tables and columns. */
+  /** The tables and columns to include. Default: all tables and columns. */
   readonly tables?: SchemaSelection;
   readonly documentation?: SchemaDocumentation;
 }
@@ -26,7 +26,7 @@ export interface SchemaModuleOptions {
  */
 export function generateSchemaModule(json: JsonValue, options: SchemaModuleOptions = {}): string {
   const { name: database, version } = parseSchema(json);
-  // `parseSchema` has validated the shape.
+  // The cast is safe because `parseSchema` has already validated the schema.
   const schema = filterSchema(json as unknown as OvsSchema, options.tables);
   const name = options.name ?? toConstantName(database);
   const texts = options.documentation?.texts;
@@ -76,7 +76,10 @@ type FilteredSchema = {
   readonly tables: { [table: string]: Literal };
 };
 
-/** Returns the selected tables and columns, without `cksum` or members that have their default value. */
+/**
+ * Returns a schema that contains only the selected tables and columns. The result omits `cksum` and every
+ * member that has its default value.
+ */
 function filterSchema(schema: OvsSchema, selection: SchemaSelection | undefined): FilteredSchema {
   for (const table of selection?.keys() ?? []) {
     if (!Object.hasOwn(schema.tables, table))

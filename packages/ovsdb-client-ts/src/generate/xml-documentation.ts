@@ -50,7 +50,7 @@ export function parseDocumentation(xml: string): SchemaDocumentation {
   const texts = new Map<string, string>();
   let table = "";
   let column: { readonly name: string; readonly key: string | undefined } | null = null;
-  // A column group's introduction is not part of the table's description.
+  // Track column groups, because the text that introduces a group is not part of the table's description.
   let groups = 0;
   let text = "";
   const flushParagraph = () => {
@@ -113,7 +113,10 @@ function decodeEntities(text: string): string {
   return text.replace(/&(\w+);/g, (all, name: string) => ENTITIES[name] ?? all);
 }
 
-/** Formats `<ref table="T" column="c" key="k"/>` by its most specific name, as the manual pages do. */
+/**
+ * Formats a reference such as `<ref table="T" column="c" key="k"/>` as the manual pages do, by printing only
+ * its most specific name.
+ */
 function formatReference(attributes: Attributes): string {
   const [table, column, key, db] = ["table", "column", "key", "db"].map((name) => attributes.get(name));
   const inner = key === undefined ? (column ?? table) : `${column}:${key}`;

@@ -98,7 +98,10 @@ class BigIntJsonParser {
       : inner;
   }
 
-  /** Whether an odd number of backslashes precedes the quote at `at` in the string that begins at `start`. */
+  /**
+   * Checks whether the quote at offset `at` is escaped, that is, preceded by an odd number of backslashes.
+   * `start` is the offset at which the string begins.
+   */
   #isEscaped(at: number, start: number): boolean {
     let first = at;
     while (first - 1 > start && this.#text[first - 1] === "\\") first--;

@@ -33,7 +33,10 @@ export interface ConnectionHandlers {
   received?(): void;
   /** Called for each message sent or received, for logging. */
   message?(direction: "send" | "received", message: JsonObject): void;
-  /** Returns true if messages are being logged. Partial message readers are disabled during logging. */
+  /**
+   * Returns true if messages are being logged. While logging is enabled, large messages are not passed to
+   * `PartialMessageReader` callbacks.
+   */
   isLogging?(): boolean;
 }
 
@@ -58,7 +61,7 @@ export interface RequestOptions {
   onResult?: (result: JsonValue) => void;
 }
 
-/** Maximum total length of replies that the peer has not read yet. */
+/** Maximum total length, in characters, of the outgoing replies that the peer has not read yet. */
 const MAX_REPLY_BACKLOG_CHARS = 1024 * 1024;
 
 interface PendingRequest {
@@ -87,7 +90,7 @@ export class Connection {
   readonly #partialMessageReaders = new Set<PartialMessageReader>();
   #lastId = 0;
   #bytesReceived = 0;
-  /** Total length of unflushed replies. */
+  /** Total length of the replies that have been written to the stream but not yet flushed. */
   #replyBacklog = 0;
   #closed = false;
   #receivedValidMessage = false;
@@ -116,7 +119,7 @@ export class Connection {
     return this.#closed;
   }
 
-  /** ID of the most recent request; 0 before the first. */
+  /** ID of the most recent request, or 0 if no request has been sent yet. */
   get lastId(): number {
     return this.#lastId;
   }
@@ -159,8 +162,9 @@ export class Connection {
   }
 
   /**
-   * Sends all requests made by `send` in a single write. With separate writes, the second write would fail if
-   * the peer disconnected after the first request, and any data that the peer had already sent would be lost.
+   * Runs `send` and combines all requests that it makes into a single write. If the requests were written
+   * separately and the peer disconnected after the first, the second write would fail. That failure would
+   * discard any data that the peer had already sent.
    */
   sendBatch<R>(send: () => R): R {
     this.#stream.cork();
@@ -213,7 +217,7 @@ export class Connection {
       this.#handlers.received?.();
       this.#framer.push(chunk);
     } catch (error) {
-      // Errors from the framer do not include the remote.
+      // Errors from the message parser (`Framer`) do not name the remote, so the name is added here.
       const unnamed = error instanceof ProtocolError && error.remote === null;
       this.close(unnamed ? this.#protocolError(error.reason) : asOvsdbError(error));
     }

@@ -40,14 +40,14 @@ export interface FramerOptions {
   onPartialMessage?: PartialMessageReader;
 }
 
-/** Number of pending bytes that triggers incremental decoding. */
+/** Incremental decoding of a message starts when this many of its bytes are buffered but not yet decoded. */
 const DECODE_BATCH_BYTES = 256 * 1024;
 /** Maximum number of bytes appended and scanned at a time. */
 const MAX_SLICE_BYTES = 64 * 1024;
 /**
- * Ratio of `maxMessageSize` to the default `maxNodes`. A parsed value takes 10 to 100 bytes of memory
- * regardless of its text: 10 MB of `{},{},…` expands to 218 MB. OVN rows have at least 12 bytes of text per
- * value.
+ * The default `maxNodes` is `maxMessageSize` divided by this number. A parsed JSON value takes 10 to 100
+ * bytes of memory, however short its text is. For example, 10 MB of `{},{},…` expands to 218 MB. Real OVN
+ * rows stay within the limit, because they have at least 12 bytes of text per value.
  */
 const BYTES_PER_NODE = 8;
 
@@ -89,18 +89,21 @@ export class Framer {
   #end = 0;
   #scanned = 0;
   #start = 0;
-  /** Offset of the start of the message; negative once its first bytes have been dropped. */
+  /**
+   * Offset in the buffer at which the current message starts. The offset becomes negative once the first
+   * bytes of the message have been dropped from the buffer.
+   */
   #messageAt = 0;
   /** Number of opening brackets and commas in the current message. */
   #nodes = 0;
   #inString = false;
   #depth = 0;
-  /** End offset of the last number that may be too long for a double. */
+  /** Buffer offset of the end of the most recent number that may have too many digits to fit in a double. */
   #longNumberAt = -1;
   /**
-   * The state of the open container at each depth: its opening bracket, the offset of that bracket, and the
-   * offset of its last comma (or −1). These are plain arrays because offsets read from a Float64Array would
-   * make the scanning loops use floating-point arithmetic.
+   * These arrays are indexed by nesting depth. For each open JSON array or object, they hold its opening
+   * bracket, the offset of that bracket, and the offset of its last comma (or −1). They are plain arrays,
+   * because offsets read from a Float64Array would make the scanning loops use floating-point arithmetic.
    */
   readonly #kind = [0];
   readonly #openAt = [0];
@@ -110,7 +113,8 @@ export class Framer {
     this.#onMessage = onMessage;
     this.#builder = new PartialJsonBuilder(options.onPartialMessage);
     this.#maxMessageSize = options.maxMessageSize ?? 2 ** 30;
-    // The limit is checked only once per slice, so it must be at least the slice size.
+    // The number of JSON values is checked only after each slice of input, so its limit must be at least
+    // `MAX_SLICE_BYTES`.
     this.#maxNodes = Math.max(
       MAX_SLICE_BYTES,
       options.maxNodes ?? Math.floor(this.#maxMessageSize / BYTES_PER_NODE),
@@ -158,9 +162,10 @@ export class Framer {
   }
 
   /**
-   * Scans until the input ends, a bracket closes the message or the builder's innermost container, or a
-   * bracket exceeds the depth limit. This is the hot loop. It is kept small so that the JIT compiles it early
-   * and only once.
+   * Scans the bytes of the current message. Stops at the end of the input, at a bracket that exceeds the
+   * depth limit, or at a bracket that closes either the message or the innermost container in the
+   * `PartialJsonBuilder`. This is the hot loop, so it is kept small to let the JIT compile it early and only
+   * once.
    */
   #scanWithinMessage(): void {
     let depth = this.#depth;
@@ -197,7 +202,7 @@ export class Framer {
     const end = this.#end;
     let to = from + 1;
     while (to < end && BYTE_CLASSES[bytes[to] ?? 0] === DIGIT) to++;
-    // The number may have started in an earlier slice.
+    // The digits of this number may have started in an earlier slice of the input.
     let first = from;
     while (to - first < LONG_INTEGER_DIGITS && first > 0 && BYTE_CLASSES[bytes[first - 1] ?? 0] === DIGIT)
       first--;
@@ -246,7 +251,10 @@ export class Framer {
     this.#onMessage(message);
   }
 
-  /** Decodes all complete members of the message, down to the innermost open container. */
+  /**
+   * Decodes the part of the message that has arrived so far: the complete members of every array or object
+   * that is still open.
+   */
   #decodeBatch(): void {
     if (this.#depth === 0) return;
     if (this.#builder.depth === 0) this.#builder.enter(null, this.#kind[1] === OPEN_OBJECT);
@@ -261,7 +269,10 @@ export class Framer {
     }
   }
 
-  /** Opens the container at `depth` in the builder, as the last member of the innermost container. */
+  /**
+   * Opens the array or object at nesting level `depth` in the `PartialJsonBuilder`. The new container becomes
+   * the last member of the builder's innermost container.
+   */
   #enter(depth: number): void {
     const at = this.#openAt[depth] ?? 0;
     const from = this.#builder.fresh ? this.#start : this.#skipSpace(this.#start);
@@ -276,9 +287,10 @@ export class Framer {
   }
 
   /**
-   * Adds the members between `#start` and `to` to the builder's innermost container. `to` points at a comma,
-   * or at the closing bracket if `closing` is set. `#start` points just past the container's last decoded
-   * member, or at its opening bracket if no member has been decoded yet.
+   * Decodes the members between the offsets `#start` and `to`, and adds them to the innermost open container
+   * in the `PartialJsonBuilder`. `to` is the offset of a comma, or of the closing bracket if `closing` is
+   * set. `#start` is just past the container's last decoded member, or at the container's opening bracket if
+   * no member has been decoded yet.
    */
   #decodeMembers(depth: number, to: number, closing: boolean): void {
     const { fresh } = this.#builder;
@@ -364,7 +376,10 @@ export class Framer {
   }
 }
 
-/** Returns the offset of the closing quote or, if it has not arrived yet, the offset to resume at. */
+/**
+ * Returns the offset of a string's closing quote. If the quote has not arrived yet, returns the offset at
+ * which scanning must resume.
+ */
 function findStringEnd(bytes: Uint8Array, from: number, end: number): number {
   let at = from;
   for (; at < end; at++) {

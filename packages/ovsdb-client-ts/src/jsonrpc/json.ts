@@ -11,7 +11,7 @@ import { isJsonArray } from "./json-value.ts";
 
 export { isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "./json-value.ts";
 
-/** Minimum number of digits at which an integer can exceed 2^53−1 (9007199254740991). */
+/** Number of digits in 2^53−1 (9007199254740991). An integer with fewer digits always fits in a `number`. */
 export const LONG_INTEGER_DIGITS = 16;
 
 const LONG_DIGITS = new RegExp(`[0-9]{${LONG_INTEGER_DIGITS}}`);

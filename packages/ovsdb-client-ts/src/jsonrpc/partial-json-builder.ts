@@ -1,6 +1,7 @@
 /**
- * Builds a large message incrementally as a stack of open containers, outermost first. Each container holds
- * its complete members, followed by the next open container.
+ * Builds a large JSON message incrementally. The builder keeps a stack of the containers (arrays and objects)
+ * that are still open, outermost first. Each container holds the members that are complete so far, and its
+ * last member is the next container on the stack.
  */
 import type { JsonObject, JsonValue } from "./json-value.ts";
 import { isJsonArray, isJsonObject, setOwnProperty } from "./json-value.ts";
@@ -11,7 +12,10 @@ type Container = JsonValue[] | { [key: string]: JsonValue };
 export interface PartialMessage {
   /** The message as decoded so far. */
   readonly message: JsonObject;
-  /** Path of keys to the object. Array levels are omitted. */
+  /**
+   * The keys that lead from the top of the message to the object that the members belong to. Array indexes
+   * are omitted.
+   */
   readonly keys: readonly string[];
   /** The object that the members belong to. The final message contains this same instance. */
   readonly container: JsonObject;
@@ -33,7 +37,7 @@ export class PartialJsonBuilder {
     this.#reader = reader;
   }
 
-  /** Number of open containers. */
+  /** Number of JSON arrays and objects that are currently open. */
   get depth(): number {
     return this.#openContainers.length;
   }
@@ -43,7 +47,10 @@ export class PartialJsonBuilder {
     return this.#fresh;
   }
 
-  /** Opens a child of the innermost container: under `key` in an object, or appended to an array. */
+  /**
+   * Opens a new array or object inside the innermost open container. If that container is an object, the new
+   * value is stored under `key`. If it is an array, the new value is appended.
+   */
   enter(key: string | null, isObject: boolean): void {
     const child: Container = isObject ? {} : [];
     const parent = this.#openContainers.at(-1);

@@ -53,7 +53,7 @@ export function applyRowEdits(rows: MemoryState, edits: Iterable<RowEdit>): AnyC
 
 class EditBatch {
   readonly #state: MemoryState;
-  /** Original contents of the edited rows. */
+  /** The contents that the edited rows had before the edits. */
   readonly #before = new Map<Uuid, { readonly table: string; readonly old: AnyRow | null }>();
 
   constructor(rows: MemoryState) {
@@ -120,17 +120,17 @@ class EditBatch {
   }
 
   /**
-   * Checks that no deleted row is still strongly referenced. References from rows that are about to be
-   * garbage-collected also count.
+   * Checks that no row has a strong reference to a deleted row. The check includes references from rows that
+   * are about to be garbage-collected.
    *
-   * @throws TransactionError
+   * @throws TransactionError if such a reference exists.
    */
   checkDeletedRowsUnreferenced(): void {
     for (const [uuid, { table }] of this.#before)
       if (this.#currentRow(table, uuid) === null) this.#checkUnreferenced(table, uuid);
   }
 
-  /** @throws TransactionError */
+  /** @throws TransactionError if an edited row violates a database constraint. */
   checkConstraints(): void {
     for (const [uuid, { table, old }] of this.#before) {
       const now = this.#currentRow(table, uuid);
@@ -217,7 +217,10 @@ const NO_LIMITS: Pick<TableSchema, "indexes" | "maxRows"> = {
   maxRows: Number.POSITIVE_INFINITY,
 };
 
-/** Returns the references in a column that `first` has and `second` does not. */
+/**
+ * Compares a reference column in two rows, and returns the references that are in `first` but not in
+ * `second`.
+ */
 function findRemovedReferences(
   reference: ReferenceColumn,
   first: AnyRow | null,

@@ -16,7 +16,7 @@ export interface WritableTable extends ReplicaTable<AnyRow> {
 
 export class CopyOnWriteTable implements WritableTable {
   readonly #original: ReplicaTable<AnyRow>;
-  /** Rows of the original that have been replaced or deleted. */
+  /** Rows of the original table that have been replaced or deleted in this copy. */
   readonly #hiddenRows = new Map<Uuid, AnyRow>();
   readonly #writtenRows = new Map<Uuid, AnyRow>();
   readonly #indexes = new Map<string, CopyOnWriteIndex>();
@@ -104,7 +104,9 @@ class CopyOnWriteIndex implements Index<AnyRow> {
   readonly #original: Index<AnyRow>;
   readonly hidden: RowIndex<AnyRow>;
   readonly own: RowIndex<AnyRow>;
-  /** Returns the index on the first column of a multi-column index; null for a single-column index. */
+  /**
+   * If this index has several columns, returns an index on only the first column. Otherwise, returns null.
+   */
   readonly #byFirst: () => Index<AnyRow> | null;
 
   constructor(

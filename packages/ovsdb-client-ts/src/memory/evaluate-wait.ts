@@ -12,7 +12,8 @@ import { decodeDatum } from "../wire/datum.ts";
 /**
  * Evaluates a `wait` operation (RFC 7047 §5.2.6) against an in-memory table.
  *
- * @param operation as built by a transaction: all members are present and all columns exist
+ * @param operation a `wait` operation built by `Transaction`. All of its JSON members must be present, and
+ * all of its columns must exist.
  */
 export function isWaitSatisfied(
   operation: JsonObject,

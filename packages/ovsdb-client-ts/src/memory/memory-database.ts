@@ -45,13 +45,14 @@ export class MemoryDatabase<S extends OvsSchema = OvsSchema> {
   readonly #references: ReferenceColumns;
   readonly #tables: ReadonlyMap<string, WritableTable>;
   readonly #listeners = new Set<(changes: ChangeSet<S>) => void>();
-  /** Incremented by each `change`. */
+  /** Version of the database contents, incremented by each call to `change`. */
   #version = 0;
 
   /**
    * @param description the client schema
    * @param server the server's schema. Default: the client schema.
-   * @param original initial rows, shared copy-on-write. It must not change while this database is in use.
+   * @param original the source of the initial rows, which are shared copy-on-write. The source must not
+   * change while this database is in use.
    */
   constructor(description: S, server?: DatabaseSchema, original?: CopySource<S>) {
     this.#clientSchema = parseConstantSchema(description);
@@ -69,7 +70,7 @@ export class MemoryDatabase<S extends OvsSchema = OvsSchema> {
 
   /** Returns a table. @throws SchemaError if it is not in the client schema. */
   table<T extends TableName<S>>(name: T): ReplicaTable<Row<S, T>, ColumnName<S, T>> {
-    // The row layout guarantees that the rows match Row<S, T>.
+    // The cast is safe because `RowLayout` decodes the rows with the columns and types of Row<S, T>.
     return this.#table(name) as unknown as ReplicaTable<Row<S, T>, ColumnName<S, T>>;
   }
 
@@ -88,7 +89,7 @@ export class MemoryDatabase<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Removes rows without affecting any others. Unknown UUIDs are ignored.
+   * Removes the given rows without changing or garbage-collecting any other row. Unknown UUIDs are ignored.
    *
    * @throws SchemaError for an unknown table.
    */
@@ -112,7 +113,7 @@ export class MemoryDatabase<S extends OvsSchema = OvsSchema> {
     ];
     const made = createChangeSet(applyRowEdits({ tables, clientSchema, server, references }, edits), false);
     this.#version++;
-    // Each change's rows have the type of its table.
+    // The cast is safe because the rows in each change have the row type of their table.
     const changes = made as unknown as ChangeSet<S>;
     notifyListeners(this.#listeners, changes);
     return changes;
@@ -125,8 +126,8 @@ export class MemoryDatabase<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Creates a transaction that commits immediately to this database. After a commit, transactions created
-   * earlier fail with "tryAgain".
+   * Creates a transaction whose commit is applied directly to this in-memory database. When one transaction
+   * commits, any other transaction that was created before that commit fails with "tryAgain".
    *
    * @example
    * const trial = new MemoryDatabase(icNb, client.serverSchema, replica);
@@ -201,7 +202,10 @@ export class MemoryDatabase<S extends OvsSchema = OvsSchema> {
   }
 }
 
-/** Converts a pending row to edits. As on a server, updating or deleting a nonexistent row is a no-op. */
+/**
+ * Converts a transaction's uncommitted writes to one row into row edits. As on a server, updating or deleting
+ * a nonexistent row is a no-op.
+ */
 function toRowEdits({ table, uuid, kind, old, result }: PendingRow): RowEdit[] {
   if (kind !== "insert" && old === undefined) return [];
   return [{ table: table.name, uuid, row: result ?? null }];

@@ -14,13 +14,19 @@ export interface ReferenceColumn {
   readonly strong: boolean;
 }
 
-/** A database's reference columns, by owning table and by referenced table. */
+/**
+ * A database's reference columns, grouped both by the table that contains them and by the table that they
+ * reference.
+ */
 export interface ReferenceColumns {
   readonly byTable: ReadonlyMap<string, readonly ReferenceColumn[]>;
   readonly byTarget: ReadonlyMap<string, readonly ReferenceColumn[]>;
 }
 
-/** The cache is shared because a program may create many databases from one schema. */
+/**
+ * Reference columns are cached per schema, because a program may create many in-memory databases from one
+ * schema.
+ */
 const referenceColumnsCache = new WeakMap<DatabaseSchema, ReferenceColumns>();
 
 export function getReferenceColumns(clientSchema: DatabaseSchema): ReferenceColumns {
@@ -59,7 +65,10 @@ export function getReferrerIndex(table: ReplicaTable<AnyRow>, reference: Referen
   return table.indexBy(`references in ${name}`, (row) => getReferencedUuids(row, reference));
 }
 
-/** Returns the row with the given references removed, or null if that violates the column's minimum size. */
+/**
+ * Returns the row with the given references removed from a column. Returns null if the column would then have
+ * fewer elements than its schema requires.
+ */
 export function withoutReferences(
   row: AnyRow,
   { column }: ReferenceColumn,

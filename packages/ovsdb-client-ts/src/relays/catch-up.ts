@@ -1,10 +1,10 @@
 /**
- * Waits for a relay to catch up with its source, like ZooKeeper's `sync`.
+ * Waits for a relay to catch up with its source server, like ZooKeeper's `sync`.
  *
- * A cluster's members and relays share transaction IDs, so the client gets the source's last ID and polls the
- * relay until the relay has that transaction. A standalone source has no transaction IDs, so the client sends
- * a no-op write to the relay instead. The relay forwards the write to the source and replies only after it
- * has received all earlier updates.
+ * The members and relays of a cluster share transaction IDs. The client therefore fetches the source's last
+ * transaction ID and polls the relay until the relay has that transaction. A standalone source has no
+ * transaction IDs, so the client sends a no-op write to the relay instead. The relay forwards the write to
+ * the source, and replies only after receiving all earlier updates from the source.
  */
 import type { Connection } from "../jsonrpc/connection.ts";
 import { stringifyJson } from "../jsonrpc/json.ts";
@@ -23,9 +23,10 @@ const POLL_INTERVAL_MS = { min: 1, max: 50 };
 const standaloneConnections = new WeakSet<Connection>();
 
 /**
- * Number of times that the relay is polled for one transaction ID before a newer ID is fetched from the
- * source. A newer ID is needed because a server may drop an ID from its history after 100 more transactions.
- * The limit doubles with each new ID, so that the wait also ends for a relay with a constant lag.
+ * Initial number of times that the client polls the relay for one transaction ID before it fetches a newer ID
+ * from the source. The client cannot poll for the same ID forever, because a server may drop an ID from its
+ * history after 100 more transactions. The number of polls doubles with each new ID, so that the wait
+ * eventually succeeds even if the relay always lags behind the source.
  */
 const INITIAL_MAX_POLLS = 8;
 
@@ -57,7 +58,7 @@ export async function waitForRelayCatchUp(
     let pause = POLL_INTERVAL_MS.min;
     for (let poll = 0; poll < maxPolls; poll++) {
       if ((await queryTransactionHistory(relay, schema, last, remaining())).found) return;
-      // The next request checks the timeout and the abort signal.
+      // This short sleep ignores the timeout and the abort signal, because the next request checks both.
       await new Promise((resolve) => setTimeout(resolve, pause));
       pause = Math.min(2 * pause, POLL_INTERVAL_MS.max);
     }
@@ -65,8 +66,8 @@ export async function waitForRelayCatchUp(
 }
 
 /**
- * Checks whether two servers have the same database by comparing the row UUIDs of single-row tables.
- * Standalone servers have no transaction IDs to compare.
+ * Checks whether two servers serve the same database, by comparing the row UUIDs of single-row tables.
+ * Transaction IDs cannot be used for this check, because standalone servers do not have them.
  *
  * @throws ConnectionError if either connection is lost; `signal.reason`.
  */

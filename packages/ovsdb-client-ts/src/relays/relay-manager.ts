@@ -1,12 +1,16 @@
 /**
- * Replicates from relays (ovsdb(7), "Relay Service Model") while locks and transactions go to the source.
+ * Replicates from relays (ovsdb(7), "Relay Service Model") while locks and transactions go to the source
+ * server.
  *
  * States:
- * - relay: replicating from a relay, or trying the relays. All relays fail consecutively → source.
- * - source: replicating from the source. A relay is usable again (retried about once a minute) → relay.
+ * - relay: the client replicates from a relay or is trying to connect to one. If all relays fail in a row,
+ * the state changes to "source".
+ * - source: the client replicates from the source and retries the relays about once a minute. When a relay is
+ * usable again, the state changes to "relay".
  *
- * Invariant: replication runs only while both sessions are connected, and starts only after the relay has
- * caught up with the source. A relay that lags by more than one probe interval is dropped for the next one.
+ * Invariant: replication runs only while both the read session and the write session are connected, and
+ * starts only after the relay has caught up with the source. If a relay lags by more than one probe interval,
+ * the client switches to the next relay.
  */
 
 import { watchSchemaChanges } from "../replica/empty-monitor.ts";
@@ -26,19 +30,19 @@ function getMaxLagMs(probeInterval = 0): number {
 }
 
 /**
- * Minimum number of received bytes that counts as progress. A few bytes are not enough, because a relay that
- * has lost its source still sends short replies.
+ * Minimum number of bytes that must arrive from a relay between two checks for a transfer to count as still
+ * in progress. The threshold is high because a relay that has lost its source still sends short replies.
  */
 const MIN_PROGRESS_BYTES = 256 * 1024;
 
 /** Default for `ClientOptions.relayRetryInterval`. */
 const RETRY_INTERVAL_MS = 64_000;
 
-/** The server that replicas follow, and its lag. */
+/** The server that the replicas receive updates from, and how far that server lags behind the source. */
 export interface ReplicationSource {
   /** The server that the session is connected to, or last tried to connect to. */
   readonly remote: string | null;
-  /** False after falling back to the source. */
+  /** Whether the server is a relay. False after the client has fallen back to the source server. */
   readonly isRelay: boolean;
   /**
    * Milliseconds that the server took to catch up with the source at the last check; null before the first
@@ -53,13 +57,16 @@ export interface RelayManagerOptions {
   readonly timing: Pick<SessionOptions, "probeInterval"> & { readonly relayRetryInterval?: number };
   /** Session for transactions and locks. */
   readonly writeSession: Session;
-  /** Session for replication, initially pointed at the relays. */
+  /** Session for replication. It initially connects to the relays. */
   readonly readSession: Session;
   /** Creates a session that tries each relay once. */
   readonly createProbeSession: () => Session;
-  /** Returns the read (`from`) and write (`to`) servers' schemas, or null unless both are ready. */
+  /**
+   * Returns the schemas of the server used for reads (`from`) and the server used for writes (`to`). Returns
+   * null if either server is not ready.
+   */
   readonly ready: () => { readonly from: DatabaseSchema; readonly to: DatabaseSchema } | null;
-  /** Checks whether any replica has an outstanding request of this kind. */
+  /** Checks whether any replica is waiting for the reply to the given kind of request. */
   readonly isAwaiting: (what: OutstandingRequest) => boolean;
   /** Resumes or suspends replication. */
   readonly setReplicationEnabled: (enabled: boolean) => void;
@@ -78,8 +85,8 @@ export class RelayManager {
   #previousState: SessionState = "void";
   #lagMs: number | null = null;
   /**
-   * Controls the current period of replication. It is aborted when either server becomes unusable, and is
-   * then null until both servers are usable again.
+   * Cancels the work that runs while replication is active. The controller is aborted when the relay or the
+   * source becomes unusable, and the field is then null until both servers are usable again.
    */
   #run: AbortController | null = null;
   /** Timer for the next lag check; undefined during a check. */
@@ -101,7 +108,10 @@ export class RelayManager {
     return { remote: this.#options.readSession.remote, isRelay: this.#usingRelay, lagMs: this.#lagMs };
   }
 
-  /** Sets the read session's probe interval and, from the next check on, the maximum lag. */
+  /**
+   * Sets the probe interval of the session used for replication. The same value becomes the maximum allowed
+   * relay lag, starting with the next lag check.
+   */
   setProbeInterval(milliseconds: number): void {
     this.#options.readSession.setProbeInterval(milliseconds);
     const isSooner = getMaxLagMs(milliseconds) < this.#maxLagMs;
@@ -110,8 +120,8 @@ export class RelayManager {
   }
 
   /**
-   * Waits until the read server has every transaction that the source committed before this call. Disconnects
-   * from a server that exceeds the maximum lag, which ends the wait.
+   * Waits until the server used for replication has every transaction that the source committed before this
+   * call. If that server exceeds the maximum lag, the client disconnects from it, which ends the wait.
    *
    * @throws ConnectionError if either connection is lost; TimeoutError; `signal.reason`.
    */
@@ -143,9 +153,9 @@ export class RelayManager {
   }
 
   /**
-   * Calls `onTimeout` when the read server exceeds the maximum lag. The timer is extended while the source
-   * itself is unresponsive, while replicas load their initial contents, and while a condition change
-   * transfers many rows.
+   * Calls `onTimeout` when the server used for replication exceeds the maximum lag. The timer is extended
+   * while the source itself is unresponsive, while replicas load their initial contents, and while a
+   * condition change transfers many rows.
    *
    * @returns a function that cancels the timer
    */
@@ -177,7 +187,10 @@ export class RelayManager {
     };
   }
 
-  /** Starts or stops replication. Call this whenever either session's readiness may have changed. */
+  /**
+   * Starts or stops replication. Call this method whenever the read session or the write session may have
+   * become ready or stopped being ready.
+   */
   update(): void {
     const schemas = this.#options.ready();
     if (schemas === null) {
@@ -210,7 +223,7 @@ export class RelayManager {
         return;
       }
     } catch {
-      // `update` retries on the next connection.
+      // The error can be ignored, because `update` tries to start replication again on the next connection.
       return;
     }
     this.#failures = 0;
@@ -218,7 +231,10 @@ export class RelayManager {
     this.#scheduleLagCheck(signal);
   }
 
-  /** Periodically checks the relay's lag or, after a fallback, retries the relays. */
+  /**
+   * Periodically checks the relay's lag. If the client has fallen back to the source server, periodically
+   * retries the relays instead.
+   */
   #scheduleLagCheck(signal: AbortSignal): void {
     clearTimeout(this.#timer);
     this.#timer = setTimeout(
@@ -229,7 +245,7 @@ export class RelayManager {
           else if (monotonicNow() - this.#switchedAt >= this.#retryIntervalMs) await this.#tryRelays(signal);
           if (!signal.aborted) this.#scheduleLagCheck(signal);
         } catch {
-          // The connection was lost; `update` restarts the checks.
+          // The connection was lost. `update` restarts the lag checks after the session reconnects.
         }
       },
       Math.min(this.#maxLagMs, this.#retryIntervalMs, RETRY_INTERVAL_MS),
@@ -263,7 +279,8 @@ export class RelayManager {
     this.#previousState = state;
     if (!failed) return;
     this.#failures++;
-    // The switch is deferred because the session is about to select its next remote.
+    // The fallback to the source runs in a microtask, because the session is about to select its next remote
+    // and its remotes must not change before then.
     if (this.#usingRelay && this.#failures >= this.#options.relays.length)
       queueMicrotask(() => this.#usingRelay && this.#switchSource(false));
   }

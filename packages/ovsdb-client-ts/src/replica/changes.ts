@@ -11,14 +11,17 @@ export type Change<S extends OvsSchema = OvsSchema> = {
     readonly uuid: Uuid<T>;
     readonly old: Row<S, T> | null;
     readonly new: Row<S, T> | null;
-    /** Columns that differ, computed on access. Includes all columns for an insert or delete. */
+    /**
+     * The columns that differ between the old and the new row, computed on access. For an insert or a delete,
+     * the set includes all columns.
+     */
     readonly changed: ReadonlySet<ColumnName<S, T>>;
   };
 }[TableName<S>];
 
 /**
- * The changes in one batch: a server notification, or the difference between the cache and a new dump.
- * `initial` is true for the first dump, which reports every row.
+ * One batch of row changes. A batch comes either from one server notification or from comparing a new full
+ * dump with the cache. `initial` is true for the first dump, which reports every row.
  */
 export type ChangeSet<S extends OvsSchema = OvsSchema> = readonly Change<S>[] & { readonly initial: boolean };
 

@@ -5,8 +5,8 @@
  * Once a condition is acknowledged, the replica contains every matching row. Only one `monitor_cond_change`
  * is in flight at a time; later changes are sent in the next request.
  *
- * Invariant: a table is in `#acknowledged` only if the server cannot be using a different condition for that
- * table.
+ * Invariant: if a table has a condition in `#acknowledged`, the server is known to be using exactly that
+ * condition.
  */
 
 import type { JsonValue } from "../jsonrpc/json.ts";
@@ -20,8 +20,9 @@ import type { Condition } from "../wire/condition.ts";
 import { encodeCondition, findConditionColumn } from "../wire/condition.ts";
 
 /**
- * A monitor condition: rows that match any of the clauses, all rows (true) or none (false). A clause on a
- * column that the server lacks matches no rows, as in the Open vSwitch 4.0 C library.
+ * A monitor condition. A list selects the rows that match any of its clauses, `true` selects all rows, and
+ * `false` selects no rows. A clause on a column that the server lacks matches no rows, as in the Open vSwitch
+ * 4.0 C library.
  */
 export type Where<C extends string = string> = readonly Condition<C>[] | boolean;
 
@@ -29,10 +30,16 @@ interface Waiter extends Deferred<void> {
   readonly version: number;
 }
 
-/** Conditions in flight, with the state needed to acknowledge or roll them back. */
+/**
+ * Monitor conditions that were sent to the server and await a reply, with the state needed to acknowledge
+ * them or roll them back.
+ */
 export interface SentConditions {
   readonly conditions: readonly (readonly [string, Where])[];
-  /** The version of the latest `request` call that these conditions include. */
+  /**
+   * Sequence number of the last call to `ConditionSet.request` whose changes are included in these
+   * conditions.
+   */
   readonly version: number;
   /** The previously acknowledged conditions. */
   readonly previous: ReadonlyMap<string, Where>;
@@ -41,7 +48,7 @@ export interface SentConditions {
 export class ConditionSet {
   readonly #desired = new Map<string, Where>();
   readonly #acknowledged = new Map<string, Where>();
-  /** Conditions that the cache reflected when the connection was lost. */
+  /** The monitor conditions that applied to the cached rows when the connection was lost. */
   #cachedConditions: ReadonlyMap<string, Where> = new Map();
   #waiters: Waiter[] = [];
   #version = 0;
@@ -53,7 +60,8 @@ export class ConditionSet {
   /** Sets the desired conditions. Resolves when the server acknowledges them. */
   request(changes: Iterable<readonly [string, Where]>): Promise<void> {
     for (const [table, where] of changes) {
-      // Keep the existing object, because other methods compare by identity.
+      // If the condition is unchanged, keep the existing object, because other methods compare conditions by
+      // object identity.
       if (!isSameWhere(this.#desired.get(table), where)) this.#desired.set(table, where);
     }
     const version = ++this.#version;
@@ -68,7 +76,7 @@ export class ConditionSet {
     return this.#desired.get(table) ?? true;
   }
 
-  /** Marks all conditions as sent, for a monitor request. */
+  /** Marks the conditions of all tables as sent, because a new monitor request includes all of them. */
   sendAll(): SentConditions {
     return this.#send([...this.#desired]);
   }
@@ -102,9 +110,9 @@ export class ConditionSet {
   }
 
   /**
-   * Clears all acknowledgements after a disconnect.
+   * Marks all conditions as unacknowledged after a disconnect.
    *
-   * @param wasInSync whether the cache reflected the acknowledged conditions
+   * @param wasInSync whether the cached rows matched the acknowledged conditions when the connection was lost
    */
   resetAcknowledged(wasInSync: boolean): void {
     if (wasInSync) this.#cachedConditions = new Map(this.#acknowledged);
@@ -135,11 +143,13 @@ export class ConditionSet {
 }
 
 /**
- * Encodes a table's condition for `monitor_cond` (ovsdb-server(7) §4.1.12). Clauses on columns that the
- * server lacks are dropped, so that they do not unexpectedly select the whole table. If a column has a
- * different type on the server, the condition becomes "all rows", a safe superset.
+ * Encodes a table's condition for `monitor_cond` (ovsdb-server(7) §4.1.12). A clause on a column that the
+ * server lacks is omitted and matches no rows. It never causes the whole table to be selected. If a column
+ * has a different type on the server, the condition is replaced with "all rows", which includes every row
+ * that the caller wanted.
  *
- * @throws SchemaError if the condition is invalid for the client schema or, without one, the server's schema.
+ * @throws SchemaError if the condition is invalid for the client schema, or for the server's schema if there
+ * is no client schema.
  */
 export function encodeWhere(
   where: Where,

@@ -24,13 +24,15 @@ function buildEmptyMonitorParams(
 }
 
 /**
- * Creates an empty monitor so that the client is notified when the database is converted to a new schema. A
- * standalone server reports a conversion only by sending `monitor_canceled`, so the connection needs at least
- * one monitor. This function never rejects. A second call on the same connection has no effect.
+ * Creates a monitor that selects no rows, so that the client is notified when the database is converted to a
+ * new schema. A standalone server reports a conversion only by sending `monitor_canceled`, so the connection
+ * needs at least one monitor. This function never rejects. A second call on the same connection has no
+ * effect.
  */
 export async function watchSchemaChanges(server: Requester, schema: DatabaseSchema): Promise<void> {
-  // The server shares state between identical monitors. If this monitor were identical to the monitor in
-  // `queryTransactionHistory`, that query would find transactions that are no longer in the server's history.
+  // This monitor must differ from the monitor that `queryTransactionHistory` creates. The server shares state
+  // between identical monitors, which would make `queryTransactionHistory` find transactions that are no
+  // longer in the server's history.
   const params = buildEmptyMonitorParams(schema, "conversions", {
     insert: false,
     delete: false,
@@ -42,8 +44,9 @@ export async function watchSchemaChanges(server: Requester, schema: DatabaseSche
 let queryCount = 0;
 
 /**
- * Returns the server's last transaction ID and whether `since` is still in its history. If it is not, the
- * client needs a full dump (ovsdb-server(7) §4.1.15).
+ * Returns the server's last transaction ID, and whether the transaction `since` is still in the server's
+ * history. A client cannot resume from a transaction that is not in the history, and needs a full dump
+ * instead (ovsdb-server(7) §4.1.15).
  */
 export async function queryTransactionHistory(
   server: Requester,

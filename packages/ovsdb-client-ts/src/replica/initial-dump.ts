@@ -17,11 +17,14 @@ import { ProtocolError, RequestError } from "../support/errors.ts";
 export interface InitialDumpRequest {
   readonly monitor: string;
   readonly method: "monitor_cond_since" | "monitor_cond";
-  /** Parameters for `method`, with conditions that match no rows. */
+  /** Parameters of the monitor request, with conditions that match no rows. */
   readonly params: readonly JsonValue[];
-  /** The actual conditions, in `monitor_cond_change` format. */
+  /** The conditions that select the wanted rows, in `monitor_cond_change` format. */
   readonly conditions: JsonObject;
-  /** Called in stream order with the reply that `method` would have returned for the actual conditions. */
+  /**
+   * Receives the initial rows, formatted like the reply to an ordinary monitor request with the wanted
+   * conditions. The callback runs before any later message from the server is processed.
+   */
   readonly onReply: (reply: JsonValue) => void;
 }
 
@@ -33,14 +36,15 @@ export class InitialDump {
   readonly done: Promise<boolean>;
   #reply: JsonValue = null;
 
-  /** Sends the requests. */
+  /** Sends the monitor request and the condition change. */
   constructor(connection: Connection, { monitor, method, params, conditions, onReply }: InitialDumpRequest) {
     const onEmpty = (reply: JsonValue) => {
       const isSince = method === "monitor_cond_since";
       const rows = isSince ? isJsonArray(reply) && reply[2] : reply;
       if (!isJsonObject(rows)) throw new ProtocolError(`the reply to ${method} has no table updates`);
-      // Ignore the transaction ID in this reply, because other clients may commit before the condition
-      // change. The correct ID arrives with the update that contains the rows.
+      // Ignore the transaction ID in the reply to the monitor request, because other clients may commit
+      // before the server processes the condition change. The correct ID arrives with the update that
+      // contains the rows.
       this.#reply = isSince ? [false, ZERO_UUID, rows] : rows;
     };
     const onResult = (result: JsonValue) => {
@@ -59,8 +63,9 @@ export class InitialDump {
   }
 
   /**
-   * Stores the update that contains the initial rows. The server sends this update between the two replies,
-   * unless no rows match.
+   * Stores the update notification that contains the initial rows. The server sends this notification after
+   * its reply to the monitor request and before its reply to the condition change. If no rows match, the
+   * server sends no notification.
    */
   notification(method: string, [, ...params]: readonly JsonValue[]): void {
     this.#reply = method === "update3" ? [false, ...params] : (params[0] ?? null);

@@ -10,7 +10,10 @@ import type { AnyRow, RowLayout } from "./row-layout.ts";
 import type { ReplicaTable } from "./table.ts";
 import { TableStore } from "./table.ts";
 
-/** Per-row callbacks, invoked after the whole batch has been applied. */
+/**
+ * Callbacks for individual row changes. They are called after the whole batch of changes has been applied to
+ * the replica.
+ */
 export interface RowHandlers<R> {
   readonly insert?: (row: R) => void;
   /**
@@ -18,7 +21,7 @@ export interface RowHandlers<R> {
    * `old` are the same object.
    */
   readonly update?: (row: R, old: R) => void;
-  /** Receives the row's last contents. */
+  /** Called for a deleted row, with the contents that the row had before the deletion. */
   readonly delete?: (row: R) => void;
 }
 
@@ -62,7 +65,7 @@ export class LiveTableStore extends TableStore implements LiveTable {
   readonly #subscribe: Subscribe;
   readonly #ordered = new Map<string, OrderedRowIndex>();
 
-  /** @param subscribe registers a listener for the replica's batches */
+  /** @param subscribe registers a listener for each batch of changes to the replica */
   constructor(layout: RowLayout, subscribe: Subscribe) {
     super(layout);
     this.#subscribe = subscribe;
@@ -103,7 +106,10 @@ export class LiveTableStore extends TableStore implements LiveTable {
     });
   }
 
-  /** Reports unchanged rows that reference an inserted or deleted row. */
+  /**
+   * Reports a row as updated if the row itself is unchanged but references a row that was inserted or
+   * deleted.
+   */
   #notifyReferrers(
     name: string,
     changes: readonly AnyChange[],

@@ -3,17 +3,21 @@
  * changes since the last transaction, applies updates in order, and sends condition changes.
  *
  * States:
- * - idle: no monitor. `up` → loading.
- * - loading: request sent or deferred. Reply → live; error → idle, reported to the host.
- * - live: the cache follows the server. If a condition uses a new column, a second monitor is loaded and
- *   replaces this one.
- * `down` leads to idle from any state. If a batch cannot be decoded, the monitor clears the transaction ID
- * and requests a reconnect, so that a full dump replaces the possibly corrupt cache.
+ * - idle: there is no monitor. Calling `up` changes the state to loading.
+ * - loading: the monitor request has been sent or is deferred. A reply changes the state to live. An error is
+ * reported to the replica and changes the state to idle.
+ * - live: the cache receives updates from the server. If a condition uses a column that is not monitored, a
+ * second monitor is loaded and then replaces the first.
+ *
+ * Calling `down` changes any state to idle. If an update cannot be decoded, the monitor clears the
+ * transaction ID and requests a reconnect, so that a full dump replaces the possibly corrupt cache.
  *
  * Invariants:
- * - Each `up` creates an instance with a new ID, because `up` can follow `down` on the same connection with
- *   replies still in flight. Messages for an earlier instance are ignored, and its monitor is cancelled.
- * - Replies and notifications are processed in stream order (`onResult`), so no update precedes its dump.
+ * - Each call to `up` uses a new monitor ID, because `up` can follow `down` on the same connection while
+ * replies are still in flight. Messages for an earlier ID are ignored, and the monitor with that ID is
+ * cancelled.
+ * - Replies and notifications are processed in the order of their arrival (see `onResult`), so an update is
+ * never applied before the initial dump.
  */
 
 import { checkObjectReply } from "../jsonrpc/check-reply.ts";
@@ -41,7 +45,7 @@ const MONITOR_METHODS: readonly MonitorMethod[] = ["monitor_cond_since", "monito
 
 export type OutstandingRequest = "contents" | "change" | null;
 
-/** A pending reload of a replica after a reconnect. */
+/** A request to reload a replica after a reconnect. The reload starts when the caller calls `send`. */
 export interface ReloadRequest {
   /** Sends the monitor request. Does nothing if it was already sent or the connection is gone. */
   readonly send: () => void;
@@ -53,11 +57,11 @@ export interface MonitorHost {
   readonly database: string;
   readonly tables: ReadonlyMap<string, TableStore>;
   readonly conditions: ConditionSet;
-  /** Returns the table from the client schema, if any. */
+  /** Returns the table's definition in the client schema, or undefined if there is no such definition. */
   describedTable(table: string): TableSchema | undefined;
   /** Returns the columns that the table's future conditions may use. */
   conditionColumns(table: string): readonly string[];
-  /** `ReplicaOptions.onReload`. */
+  /** The callback that controls when the replica reloads after a reconnect. See `ReplicaOptions.onReload`. */
   readonly onReload: ((reload: ReloadRequest) => void) | undefined;
   apply(changes: AnyChange[]): void;
   /** Applies the initial dump, or the changes since the last connection, and marks the replica complete. */
@@ -66,16 +70,19 @@ export interface MonitorHost {
   failed(error: OvsdbError): void;
 }
 
-/** Monitor state between `up` and `down`. */
+/** The state of one server-side monitor, from the call to `Monitor.up` until the call to `Monitor.down`. */
 interface MonitorInstance {
   readonly id: string;
   readonly connection: Connection;
   readonly schema: DatabaseSchema;
-  /** Columns that are monitored only because conditions use them, by table. */
+  /** For each table, the columns that are monitored only because a monitor condition uses them. */
   readonly conditionOnlyColumns: ReadonlyMap<string, ReadonlySet<string>>;
   /** JSON-RPC ID of the initial dump request. */
   requestId?: number;
-  /** Set if the dump is fetched through a condition change. */
+  /**
+   * Set if the initial rows are fetched by creating a monitor that selects no rows and then changing its
+   * conditions.
+   */
   dump?: InitialDump;
   live: boolean;
   /** Whether a condition change is in flight. */
@@ -92,7 +99,7 @@ export class Monitor {
   #stopReading: (() => void) | undefined;
   #lastTransaction: string = ZERO_UUID;
 
-  /** @param best the first method to try */
+  /** @param best the monitor method to try first */
   constructor(host: MonitorHost, best: MonitorMethod = "monitor_cond_since") {
     this.#host = host;
     this.#methods = MONITOR_METHODS.slice(MONITOR_METHODS.indexOf(best));
@@ -103,7 +110,10 @@ export class Monitor {
     return this.#method;
   }
 
-  /** The request awaiting a reply, if any: the initial contents or a condition change. */
+  /**
+   * The kind of request that is waiting for a reply: the request for the initial contents, a condition
+   * change, or none.
+   */
   get outstanding(): OutstandingRequest {
     const instance = this.#instance;
     if (instance?.live === true) return instance.changing ? "change" : null;
@@ -115,7 +125,11 @@ export class Monitor {
     return this.#lastTransaction === ZERO_UUID ? null : this.#lastTransaction;
   }
 
-  /** @param resume whether the cache is still valid for this schema, which allows an incremental reload */
+  /**
+   * Starts monitoring on a connection.
+   * @param resume whether the cached rows are still valid for this schema, so that only the changes since the
+   * last connection are needed
+   */
   up(connection: Connection, schema: DatabaseSchema, resume: boolean): void {
     const instance = this.#createInstance(connection, schema, null);
     this.#instance = instance;
@@ -167,8 +181,8 @@ export class Monitor {
   }
 
   /**
-   * Sends the changed conditions. If another change is already in flight, they are sent after its reply
-   * arrives.
+   * Sends the changed monitor conditions. If an earlier condition change is still in flight, the new
+   * conditions are sent after the server replies to that change.
    */
   changeConditions(): void {
     const instance = this.#instance;
@@ -201,7 +215,8 @@ export class Monitor {
     };
     const params = [instance.id, instance.id, Object.fromEntries(requests)];
     instance.connection.request("monitor_cond_change", params, { onResult }).catch((error: unknown) => {
-      // After a disconnect, the next monitor request carries the conditions.
+      // A lost connection does not reject the condition change, because the monitor request on the next
+      // connection includes the new conditions.
       if (!(error instanceof ConnectionError)) finishChange(() => conditions.reject(sent, error));
     });
   }
@@ -276,8 +291,8 @@ export class Monitor {
   }
 
   /**
-   * @param before the instance that is being replaced. The new instance also monitors the columns that its
-   *   conditions needed.
+   * @param before the state of the monitor that is being replaced. The new monitor also includes the columns
+   * that the old monitor needed for its conditions.
    */
   #createInstance(
     connection: Connection,
@@ -335,8 +350,8 @@ export class Monitor {
   }
 
   /**
-   * Decodes rows from a partial message. This works only if the request ID or the monitor ID precedes the
-   * rows in the message, which is the order that ovsdb-server uses.
+   * Decodes rows from a message that has only partly arrived. This works only if the request ID or the
+   * monitor ID precedes the rows in the message, which is the order that ovsdb-server uses.
    */
   #readPartialMessage({ message: { id, params }, keys, container: of, members }: PartialMessage): boolean {
     const instance = this.#instance;
@@ -366,7 +381,8 @@ export class Monitor {
   #decodeReply(method: MonitorMethod, reply: JsonValue): AnyChange[] {
     const { tables } = this.#host;
     if (method !== "monitor_cond_since") {
-      // These methods have no transaction IDs, so an ID from a previous server becomes stale.
+      // `monitor` and `monitor_cond` do not report transaction IDs, so discard any ID received from a
+      // previous server.
       this.#lastTransaction = ZERO_UUID;
       const format: UpdateFormat = method === "monitor" ? "update" : "update2";
       return decodeDump(reply, format, tables);
@@ -380,7 +396,7 @@ export class Monitor {
     return changes;
   }
 
-  /** @param where overrides the conditions of all tables */
+  /** @param where a condition to use for every table instead of the table's own condition */
   #monitorParams(
     instance: MonitorInstance,
     method: MonitorMethod,

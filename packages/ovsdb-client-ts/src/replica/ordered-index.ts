@@ -1,6 +1,6 @@
 /**
- * A sorted index over a replica table. Rows are sorted on first use and then maintained incrementally. After
- * a large number of changes between queries, the index is rebuilt instead.
+ * A sorted index over a replica table. Rows are sorted on first use, and the order is then maintained
+ * incrementally. If many rows change between two queries, the index is rebuilt from scratch.
  */
 import type { Uuid } from "../schema/atom.ts";
 import { compareAtoms } from "../schema/atom.ts";
@@ -13,7 +13,9 @@ export interface IndexRange {
    * Lower bound: values for all of the index's columns, or for its first few columns. Default: the first row.
    */
   readonly from?: readonly IndexKey[];
-  /** Upper bound, in the same format. Default: the last row. */
+  /**
+   * Upper bound: values for all of the index's columns, or for its first few columns. Default: the last row.
+   */
   readonly to?: readonly IndexKey[];
 }
 
@@ -61,7 +63,7 @@ export class OrderedRowIndex implements OrderedIndex<AnyRow> {
     return entries.slice(first, end).flatMap(({ uuid }) => this.#rows.get(uuid) ?? []);
   }
 
-  /** Records an insert (no `old`), a delete (no `row`) or an update. */
+  /** Records a row change. `old` is undefined for an insert, and `row` is undefined for a delete. */
   replace(old: AnyRow | undefined, row: AnyRow | undefined): void {
     const entries = this.#entries;
     if (entries === null) return;
@@ -114,7 +116,7 @@ function compareEntries(a: Entry, b: Entry): number {
   return compareKeys(a.keys, b.keys) || compareAtoms(a.uuid, b.uuid);
 }
 
-/** Compares the keys up to the length of the shorter list. */
+/** Compares two lists of keys element by element, up to the length of the shorter list. */
 function compareKeys(a: readonly IndexKey[], b: readonly IndexKey[]): number {
   const length = Math.min(a.length, b.length);
   for (let i = 0; i < length; i++) {

@@ -5,13 +5,14 @@ import type { AnyChange } from "./changes.ts";
 import type { AnyRow } from "./row-layout.ts";
 
 /**
- * Returns the table that a column references, or null. For a map, the values take precedence over the keys.
+ * Returns the table that a column references, or null if the column is not a reference. If both the keys and
+ * the values of a map are references, returns the table that the values reference.
  */
 export function getReferencedTable(column: ColumnSchema): string | null {
   return column.value?.refTable ?? column.key.refTable;
 }
 
-/** Returns the UUIDs in a column that reference rows of `getReferencedTable`. */
+/** Returns the UUIDs in a column value that refer to the table returned by `getReferencedTable`. */
 export function extractReferences(value: Datum, column: ColumnSchema): Atom[] {
   if (value instanceof Map) {
     return [...((column.value?.refTable ?? null) === null ? value.keys() : value.values())];
@@ -22,7 +23,7 @@ export function extractReferences(value: Datum, column: ColumnSchema): Atom[] {
 
 const previousRowsCache = new WeakMap<readonly AnyChange[], ReadonlyMap<Uuid, AnyRow | null>>();
 
-/** Returns the previous contents of the rows in a batch; null for inserted rows. */
+/** Returns the contents that each changed row had before a batch of changes. An inserted row maps to null. */
 export function getPreviousRows(changes: readonly AnyChange[]): ReadonlyMap<Uuid, AnyRow | null> {
   const known = previousRowsCache.get(changes) ?? new Map(changes.map(({ uuid, old }) => [uuid, old]));
   previousRowsCache.set(changes, known);

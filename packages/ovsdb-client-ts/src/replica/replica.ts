@@ -2,8 +2,8 @@
  * A live in-memory cache of selected tables (RFC 7047 §4.1.5–4.1.7 and the ovsdb-server extensions).
  *
  * Invariants:
- * - Rows are immutable. Unchanged rows keep their identity, even across reconnects.
- * - A batch is applied in full, including indexes, and then emitted once.
+ * - Rows are immutable. An unchanged row remains the same object, even across reconnects.
+ * - Each batch of changes is applied to all tables and indexes first, and is then emitted once to listeners.
  * - Replaying all emitted changes yields the current contents.
  */
 
@@ -59,7 +59,10 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
   #loadedOnce = false;
   #closeError: OvsdbError | null = null;
 
-  /** Use `OvsdbClient.replica`, which returns the writable subclass in txn/writable-replica.ts. */
+  /**
+   * Do not call this constructor directly. Use `OvsdbClient.replica`, which returns the writable subclass in
+   * txn/writable-replica.ts.
+   */
   constructor(host: ReplicaHost, requests: TableRequests<S>, options: ReplicaOptions = {}) {
     this.#host = host;
     this.#requests = new Map(
@@ -70,7 +73,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
       [...this.#requests].map(([name, { where }]) => [name, where ?? true]),
     );
     const subscribe = (listener: (changes: readonly AnyChange[]) => void) => {
-      // The typed and untyped changes are the same objects.
+      // The cast is safe because typed and untyped changes are the same objects at run time.
       return this.subscribe(listener as unknown as (changes: ChangeSet<S>) => void);
     };
     for (const name of this.#requests.keys())
@@ -132,7 +135,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
    * @example for (const ts of replica.table("Transit_Switch")) console.log(ts.name);
    */
   table<T extends TableName<S>>(name: T): LiveTable<Row<S, T>, ColumnName<S, T>> {
-    // The row layout guarantees that the rows match Row<S, T>.
+    // The cast is safe because `RowLayout` decodes the rows with the columns and types of Row<S, T>.
     return this.#store(name) as unknown as LiveTable<Row<S, T>, ColumnName<S, T>>;
   }
 
@@ -157,16 +160,20 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
     return this.#tables.get(name);
   }
 
-  /** Returns the schema of a table's rows: the client's if there is one, otherwise the server's. */
+  /**
+   * Returns the schema of a table's rows. The client schema is used if there is one, and the server's schema
+   * otherwise.
+   */
   tableSchema(name: string): TableSchema {
     return this.#host.describedTable(name) ?? this.#schema?.tables.get(name) ?? emptyTableSchema(name);
   }
 
   /**
-   * Returns the rows that a reference column points to, in column order. For a map, follows the values if
-   * they are references, otherwise the keys. Rows that are not in the replica are omitted. With `before`,
-   * returns the rows as they were before that batch, so that an old row's references resolve even if their
-   * targets were deleted with it.
+   * Returns the rows that a reference column points to, in the order of the references. For a map, follows
+   * the values if they are references, and otherwise the keys. Rows that are not in the replica are omitted.
+   *
+   * If a batch of changes is passed as `before`, the rows are returned as they were before that batch. This
+   * allows the references of a deleted row to be resolved even if the same batch deleted the referenced rows.
    *
    * @throws SchemaError if the column is not a reference or the replica does not include the target table.
    * @example replica.deref("Gateway", gateway, "encaps"); // Row<…, "Encap">[]
@@ -186,7 +193,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
         `cannot dereference ${table}.${column}: ${target === null ? "not a reference column" : `the replica does not include table ${target}`}`,
       );
     }
-    // Every inferred column type is a Datum, and `store` is the referenced table.
+    // The casts are safe because every inferred column type is a Datum, and `store` is the referenced table.
     const uuids = extractReferences(row[column] as Datum, described);
     const earlier = before && getPreviousRows(before as unknown as readonly AnyChange[]);
     const rows = uuids.flatMap((uuid) => {
@@ -198,10 +205,10 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
   }
 
   /**
-   * Waits until the replica is complete.
+   * Waits until the replica is complete, that is, in sync with the server.
    *
    * @throws TimeoutError; ConnectionError if the client is closed; SchemaError if a condition is invalid for
-   *   the server's schema; `signal.reason`.
+   * the server's schema; `signal.reason`.
    * @example const replica = await client.replica({ Gateway: {} }).synced({ timeout: 5000 });
    */
   async synced(options: WaitOptions = {}): Promise<this> {
@@ -210,10 +217,11 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
   }
 
   /**
-   * Waits until `predicate` succeeds. It runs immediately if the replica is complete, and after each batch.
+   * Waits until `predicate` succeeds. The predicate is called immediately if the replica is in sync with the
+   * server, and again after each batch of changes.
    *
    * @returns the first result of `predicate` that is neither undefined nor false.
-   * @throws any error of `synced` or `predicate`.
+   * @throws any error thrown by `synced` or `predicate`.
    * @example await replica.when((r) => r.table("Transit_Switch").index(["name"]).get("ts1"), { timeout: 5000 });
    */
   when<R>(predicate: (replica: this) => R | undefined | false, options: WaitOptions = {}): Promise<R> {
@@ -230,8 +238,9 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
   }
 
   /**
-   * Calls a listener when `complete` changes. When a batch completes the replica, the batch is emitted before
-   * this listener is called. Returns a function that unsubscribes.
+   * Calls a listener when the `complete` property changes. If a batch of changes brings the replica into
+   * sync, subscribers receive that batch before this listener is called. Returns a function that
+   * unsubscribes.
    * @example replica.onStateChange((complete) => console.log(complete ? "up to date" : "disconnected"));
    */
   onStateChange(listener: (complete: boolean) => void): () => void {
@@ -240,7 +249,8 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
   }
 
   /**
-   * Iterates over batches, starting at the first call of `next`. Ends when the replica is closed.
+   * Iterates over batches of row changes, starting at the first call of `next`. The iteration ends when the
+   * replica is closed.
    *
    * @throws `signal.reason`.
    * @example for await (const changes of replica.changes({ signal })) console.log(changes.length);
@@ -309,7 +319,8 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
     try {
       for (const name of this.#tables.keys()) this.#checkWhere(name, this.#conditions.desired(name));
     } catch (error) {
-      // Without a client schema, this is the first chance to detect an invalid condition.
+      // Without a client schema, an invalid condition cannot be detected until the server's schema arrives
+      // here.
       this.#host.detach(this);
       this.end(error instanceof OvsdbError ? error : new SchemaError(String(error), { cause: error }));
       return;
@@ -356,7 +367,10 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
     );
   }
 
-  /** Validates a condition against whichever schema is available. @throws SchemaError */
+  /**
+   * Validates a condition against the client schema or the server's schema, whichever is available.
+   * @throws SchemaError if the condition is invalid.
+   */
   #checkWhere(name: string, where: Where): void {
     const described = this.#host.describedTable(name);
     const server = this.#schema?.tables.get(name);
@@ -385,7 +399,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
     const initial = !this.#loadedOnce;
     this.#loadedOnce = true;
     if (changes.length === 0 && !initial) return;
-    // The row layout guarantees that each change's rows have the type of its table.
+    // The cast is safe because `RowLayout` decodes the rows in each change with the row type of their table.
     const made = createChangeSet(changes, initial) as unknown as ChangeSet<S>;
     this.#host.updated(made as unknown as ChangeSet);
     notifyListeners(this.#listeners, made);

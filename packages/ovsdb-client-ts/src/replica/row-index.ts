@@ -1,10 +1,12 @@
 /**
  * Secondary indexes over a replica table.
  *
- * A multi-column index has one level of maps per column. A bucket becomes a Set of UUIDs only when it has
- * several rows, which saves one Set per row in a unique index. If a row has a single key that no other row
- * shares, the bucket holds the row itself, which saves a lookup. If a row has a key path or a list of keys,
- * the buckets hold its UUID, so that a change to one of 100,000 keys updates only one bucket.
+ * An index maps each key to a bucket of rows, with one level of maps per indexed column. A bucket has one of
+ * three forms:
+ * - A Set of UUIDs, used only when several rows share the key. A unique index therefore allocates no Sets.
+ * - The row object, if the row has a single key that no other row shares. This form saves a lookup by UUID.
+ * - The row's UUID, if the index has several columns or the row has a list of keys. A change to one of a
+ * row's 100,000 keys then updates only one bucket.
  */
 import type { Atom, Datum, Uuid } from "../schema/atom.ts";
 
@@ -28,8 +30,8 @@ type Bucket<R> = R | Uuid | Set<Uuid>;
 type IndexLevel<R> = Map<IndexKey, IndexLevel<R> | Bucket<R>>;
 
 /**
- * Extracts a row's keys: one key, a list of distinct keys, or undefined to skip the row. If `isPath` is set,
- * the list has one key per index level.
+ * Extracts a row's index keys. The result is one key, a list of distinct keys, or undefined if the row is not
+ * indexed. If `isPath` is set, the list instead has one key for each column of a multi-column index.
  */
 export interface KeyExtractor<R> {
   readonly isPath: boolean;
@@ -39,8 +41,8 @@ export interface KeyExtractor<R> {
 const EMPTY: readonly never[] = [];
 
 /**
- * An index over rows of type R. The owner calls `replace` for every change. The index is built on first use,
- * because short-lived readers rarely need all indexes.
+ * An index over rows of type R. The table that owns the index must call `replace` for every row change. The
+ * index is built on first use, because short-lived programs rarely need all indexes.
  */
 export class RowIndex<R extends HasUuid> implements Index<R> {
   readonly #keys: KeyExtractor<R>;
@@ -95,7 +97,7 @@ export class RowIndex<R extends HasUuid> implements Index<R> {
     return this.#root;
   }
 
-  /** Records an insert (no `old`), a delete (no `row`) or an update. */
+  /** Records a row change. `old` is undefined for an insert, and `row` is undefined for a delete. */
   replace(old: R | undefined, row: R | undefined): void {
     const uuid = (row ?? old)?._uuid;
     const root = this.#root;
@@ -104,8 +106,8 @@ export class RowIndex<R extends HasUuid> implements Index<R> {
     const after = row === undefined ? undefined : this.#keys.of(row);
     if (this.#keys.isPath) replacePath(root, toKeyList(before), toKeyList(after), uuid);
     else if (isList(before) || isList(after)) {
-      // The old key's bucket may hold the old row object. Replace that object with the UUID, because rows
-      // with a list of keys are stored by UUID.
+      // The row previously had a single key, so the index may store the old row object under that key.
+      // Replace the object with the row's UUID, because rows with a list of keys are stored by UUID.
       if (before !== undefined && !isList(before)) addKey(root, before, uuid);
       if (before !== after) replaceList(root, toKeyList(before), toKeyList(after), uuid);
     } else {
@@ -172,7 +174,10 @@ function addPath<R extends HasUuid>(root: IndexLevel<R>, path: readonly IndexKey
   addKey(level, path.at(-1) ?? null, uuid);
 }
 
-/** Removes a row below `level` and prunes empty levels. */
+/**
+ * Removes a row from the nested maps of a multi-column index, starting at `level`, and deletes any map that
+ * becomes empty.
+ */
 function removePath<R extends HasUuid>(
   level: IndexLevel<R>,
   path: readonly IndexKey[],
@@ -189,7 +194,10 @@ function removePath<R extends HasUuid>(
   }
 }
 
-/** Adds a row under a key. An existing entry keeps its position. */
+/**
+ * Adds a row to the index under a key. If the row is already stored under that key, its position is
+ * unchanged.
+ */
 function addKey<R extends HasUuid>(level: IndexLevel<R>, key: IndexKey, uuid: Uuid, row?: R): void {
   const bucket = level.get(key);
   if (bucket instanceof Set) bucket.add(uuid);

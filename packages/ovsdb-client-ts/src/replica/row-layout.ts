@@ -2,7 +2,7 @@
  * The in-memory layout of a table's rows, and their conversion from and to JSON.
  *
  * Invariants: rows are immutable, and all rows of a table have the same properties in the same order
- * (`_uuid`, then the client schema's columns), even if the server lacks some.
+ * (`_uuid`, then the client schema's columns), even if the server lacks some of those columns.
  */
 
 import type { JsonObject } from "../jsonrpc/json.ts";
@@ -38,11 +38,17 @@ export class RowLayout {
   readonly exists: boolean;
   readonly columns: readonly ColumnLayout[];
   readonly #byName: ReadonlyMap<string, ColumnLayout>;
-  /** Template row. Copying it gives a new row its final shape in one step. */
+  /**
+   * A row with default values. New rows are copied from it, so that they get all of their properties in one
+   * step.
+   */
   readonly #defaultRow: Record<string, Datum> = { _uuid: "" };
   /** Requested columns that the server has. */
   readonly monitored: readonly string[];
-  /** Layouts with equal signatures decode the same JSON to equal rows. */
+  /**
+   * A string that identifies the layout. Two layouts with the same signature decode the same JSON to equal
+   * rows.
+   */
   readonly signature: string;
 
   /**
@@ -78,7 +84,7 @@ export class RowLayout {
     return (this.#byName.get(column)?.server ?? null) !== null;
   }
 
-  /** Returns the client's schema for a column, if any. */
+  /** Returns a column's definition in the client schema, or undefined if there is no such column. */
   column(name: string): ColumnSchema | undefined {
     return this.#byName.get(name)?.column;
   }
@@ -103,7 +109,10 @@ export class RowLayout {
     return { _uuid: encodeUuid(row._uuid), ...Object.fromEntries(columns) };
   }
 
-  /** Returns a copy of `old` with the columns in `json` replaced (the "new" member of an `update`). */
+  /**
+   * Returns a copy of the row `old` in which the columns present in `json` have their new values. `json` is
+   * the "new" member of an `update` notification.
+   */
   replace(old: AnyRow, json: Readonly<Record<string, unknown>>): AnyRow {
     return this.#derive(old, json, (_laidOut, _oldValue, value) => value);
   }
@@ -119,7 +128,10 @@ export class RowLayout {
     );
   }
 
-  /** Compares row `a`, which may have an earlier layout, with row `b` of this layout. */
+  /**
+   * Checks whether two rows are equal. Row `b` must have this layout, but row `a` may have been decoded with
+   * an earlier layout.
+   */
   equals(a: AnyRow, b: AnyRow): boolean {
     if (Object.keys(a).length !== this.columns.length + 1) return false;
     return this.columns.every(({ column }) => {
@@ -148,8 +160,9 @@ export class RowLayout {
   }
 
   /**
-   * Decodes a column, reusing the previous row's value if it is equal. Consecutive rows often share values
-   * (zone, options), so this saves a third of the memory for 100,000 routes.
+   * Decodes a column value. If the value equals that of the previously decoded row, the two rows share one
+   * copy. Consecutive rows often have equal values, such as a route's zone and options, so sharing saves a
+   * third of the memory for 100,000 routes.
    */
   #decodeColumn(uuid: Uuid, value: unknown, columnLayout: ColumnLayout): Datum {
     if (jsonEqualsDatum(value, columnLayout.last, columnLayout.column)) return columnLayout.last;
@@ -164,7 +177,10 @@ export class RowLayout {
   }
 }
 
-/** Returns an own property. A column may have an inherited name such as "constructor". */
+/**
+ * Returns an object's own property and ignores inherited properties, because a column may have a name such as
+ * "constructor".
+ */
 function getOwnMember(json: Readonly<Record<string, unknown>>, name: string): unknown {
   return Object.hasOwn(json, name) ? json[name] : undefined;
 }

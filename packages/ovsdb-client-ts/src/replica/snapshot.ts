@@ -7,14 +7,15 @@ import type { ReplicaTable, TableStore } from "./table.ts";
 /** An immutable point-in-time copy of a replica. It can serve as the source of a `MemoryDatabase`. */
 export class Snapshot<S extends OvsSchema = OvsSchema> {
   /**
-   * ID of the last included transaction, which is the same on all cluster members. Null for standalone
-   * servers and Open vSwitch before 2.12. May also be null if the replica has never received a row.
+   * ID of the last transaction included in the snapshot. A transaction has the same ID on all cluster
+   * members. Null for standalone servers and Open vSwitch before 2.12. May also be null if the replica has
+   * never received a row.
    */
   readonly transaction: Uuid | null;
   readonly #database: string;
   readonly #tables: ReadonlyMap<string, TableStore>;
 
-  /** Use `Replica.snapshot`. */
+  /** Do not call this constructor directly. Use `Replica.snapshot`. */
   constructor(database: string, transaction: Uuid | null, tables: ReadonlyMap<string, TableStore>) {
     this.transaction = transaction;
     this.#database = database;
@@ -26,7 +27,7 @@ export class Snapshot<S extends OvsSchema = OvsSchema> {
     const table = this.#tables.get(name);
     if (table === undefined)
       throw new SchemaError(`the snapshot of database ${this.#database} does not include table ${name}`);
-    // The row layout guarantees that the rows match Row<S, T>.
+    // The cast is safe because `RowLayout` decodes the rows with the columns and types of Row<S, T>.
     return table as unknown as ReplicaTable<Row<S, T>, ColumnName<S, T>>;
   }
 }

@@ -1,4 +1,7 @@
-/** The cache of one table. Invariant: between batches, every built index covers exactly the table's rows. */
+/**
+ * The cached rows of one table. Invariant: after each batch of changes, every index that has been built
+ * reflects exactly the table's current rows.
+ */
 
 import type { JsonObject } from "../jsonrpc/json.ts";
 import type { Uuid } from "../schema/atom.ts";
@@ -35,12 +38,12 @@ export interface ReplicaTable<R extends { readonly _uuid: Uuid } = AnyRow, C ext
   encode(row: R): JsonObject;
 }
 
-/** The writable side of a table, used by its owner. */
+/** A replica table with write methods, which only the owner of the table calls. */
 export class TableStore implements ReplicaTable<AnyRow> {
   layout: RowLayout;
   readonly #rows: Map<Uuid, AnyRow>;
   readonly #indexes = new Map<string, RowIndex<AnyRow>>();
-  /** The values of `#indexes`, to avoid allocating an iterator for each row. */
+  /** The values of `#indexes` as an array, so that updating a row does not allocate a Map iterator. */
   #allIndexes: readonly RowIndex<AnyRow>[] = [];
 
   constructor(layout: RowLayout, rows: ReadonlyMap<Uuid, AnyRow> = new Map()) {

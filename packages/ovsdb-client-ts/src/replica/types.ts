@@ -29,43 +29,49 @@ export type WhereRequests<S extends OvsSchema> = { readonly [T in TableName<S>]?
 export interface ReplicaOptions {
   /** Preferred monitor method. Falls back to older methods if the server does not support it. */
   readonly monitorMethod?: MonitorMethod;
-  /** If true, `transaction` throws. */
+  /** If true, the replica's `transaction` method throws an error. */
   readonly readOnly?: boolean;
   /**
-   * Controls when the replica reloads after a reconnect. Default: immediately. Staggering reloads keeps many
-   * simultaneous dumps from making the server miss inactivity probes. Until `send` is called, the replica is
-   * not complete and `client.sync()` does not cover it.
+   * Controls when the replica reloads after a reconnect. By default, the replica reloads immediately. Use
+   * this callback to stagger reloads, because a server that produces many dumps at once can miss inactivity
+   * probes. Until the callback calls `reload.send()`, the replica is not complete and `client.sync()` does
+   * not wait for it.
    *
    * @example onReload: async ({ send, needsDump }) => setTimeout(send, (await needsDump()) ? Math.random() * 5000 : 0)
    */
   readonly onReload?: (reload: ReloadRequest) => void;
 }
 
-/** The client, as seen by its replicas. */
+/** The client functions that a replica calls. */
 export interface ReplicaHost {
   readonly database: string;
   /** Returns the server that the client is connected to, or last tried to connect to. */
   remote(): string | null;
-  /** Returns the table from the client schema, or undefined to use the server's. */
+  /**
+   * Returns the table's definition in the client schema, or undefined if the server's schema should be used.
+   */
   describedTable(table: string): TableSchema | undefined;
   /** Reconnects after the server sent unusable data. */
   reconnect(error: OvsdbError): void;
   /** Called when the replica becomes complete. */
   loaded(): void;
-  /** Called after each batch. */
+  /** Called after the replica applies a batch of changes. */
   updated(changes: ChangeSet): void;
   /** Unregisters a closed replica. */
   detach(replica: ReplicaLink): void;
 }
 
-/** A replica, as seen by its client. */
+/** The replica functions that the client calls. */
 export interface ReplicaLink {
   readonly complete: boolean;
   readonly outstanding: OutstandingRequest;
   readonly tables: Iterable<{ readonly name: string; readonly size: number }>;
   up(connection: Connection, schema: DatabaseSchema): void;
   down(): void;
-  /** Like `down`, but the connection is still open, so the monitor must be cancelled. */
+  /**
+   * Stops replication temporarily. Unlike in `down`, the connection is still open, so the server-side monitor
+   * must be cancelled.
+   */
   suspend(): void;
   notification(method: string, params: readonly JsonValue[]): void;
   /** Ends replication permanently. */

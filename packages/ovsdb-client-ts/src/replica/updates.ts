@@ -3,7 +3,8 @@
  * new rows. In a large message, new rows are decoded as they arrive, because their JSON is several times
  * larger than the decoded rows. The changes in a message are unordered.
  *
- * Invariant: decoding has no side effects, so an invalid batch throws before any of it is applied.
+ * Invariant: decoding has no side effects, so an invalid message causes an error before any of its changes
+ * are applied.
  */
 
 import type { Uuid } from "../schema/atom.ts";
@@ -19,16 +20,18 @@ type JsonObject = Readonly<Record<string, unknown>>;
 export type UpdateFormat = "update" | "update2";
 
 /**
- * Rows decoded from partial messages. The key is the JSON object that represents their table in the message.
+ * Rows that were decoded before their message had fully arrived. The key is the JSON object that represents
+ * the rows' table in the message.
  */
 const predecodedRows = new WeakMap<JsonObject, { readonly layout: RowLayout; readonly rows: AnyRow[] }>();
 
 /**
- * Decodes a batch of `<row-update2>` objects if they are all valid full rows. Otherwise, returns false and
- * leaves the batch in the message, so that any errors are reported when the complete message is decoded.
+ * Decodes a batch of `<row-update2>` objects before their message has fully arrived. If any object is not a
+ * valid full row, returns false and leaves the batch in the message, so that any errors are reported when the
+ * complete message is decoded.
  *
  * @param container the JSON object that represents the table in the message. Decoded rows are not added to
- *   it.
+ * this object.
  */
 export function predecodeRows(layout: RowLayout, container: JsonObject, updates: JsonObject): boolean {
   const rows: AnyRow[] = [];
@@ -50,9 +53,9 @@ export function predecodeRows(layout: RowLayout, container: JsonObject, updates:
 }
 
 /**
- * Decodes incremental updates against the cache.
+ * Decodes incremental updates into row changes, using the cached rows as the old values.
  *
- * @throws ProtocolError if they are malformed or modify an unknown row.
+ * @throws ProtocolError if an update is malformed or modifies an unknown row.
  */
 export function decodeUpdates(
   json: unknown,
@@ -68,8 +71,8 @@ export function decodeUpdates(
 }
 
 /**
- * Decodes a full dump as a diff against the cache. Rows missing from the dump are deleted, and unchanged rows
- * keep their identity.
+ * Decodes a full dump and returns how it differs from the cache. Cached rows that are missing from the dump
+ * are reported as deleted, and unchanged rows remain the same objects.
  */
 export function decodeDump(
   json: unknown,
@@ -95,7 +98,10 @@ export function decodeDump(
   return changes;
 }
 
-/** Returns the updated row: `old` itself if unchanged, null if deleted. */
+/**
+ * Applies an update to the row `old` and returns the new row. Returns `old` itself if the row is unchanged,
+ * or null if the row is deleted.
+ */
 type DecodeRow = (layout: RowLayout, uuid: Uuid, old: AnyRow | null, update: JsonObject) => AnyRow | null;
 
 function forEachRow(
@@ -129,7 +135,10 @@ function forEachRow(
   }
 }
 
-/** RFC 7047 §4.1.6: "new" holds all monitored columns, and is missing when the row was deleted. */
+/**
+ * Decodes a `<row-update>` (RFC 7047 §4.1.6). Its "new" member holds all monitored columns, and is missing if
+ * the row was deleted.
+ */
 function decodeRowUpdate(
   layout: RowLayout,
   uuid: Uuid,
@@ -143,8 +152,9 @@ function decodeRowUpdate(
 }
 
 /**
- * Decodes a `<row-update2>` (ovsdb-server(7) §4.1.14). Deleting an unknown row or inserting a known one is
- * harmless and happens around condition changes. Modifying an unknown row is an error.
+ * Decodes a `<row-update2>` (ovsdb-server(7) §4.1.14). A delete of a row that is not cached, or an insert of
+ * a row that is already cached, is harmless and can happen when monitor conditions change. A modification of
+ * a row that is not cached is an error.
  */
 function decodeRowUpdate2(
   layout: RowLayout,

@@ -13,7 +13,7 @@ export interface ObservableReplica<C> {
   onStateChange(listener: (complete: boolean) => void): () => void;
 }
 
-/** See `Replica.when`. */
+/** Waits until a predicate on the replica succeeds. Implements `Replica.when`. */
 export function waitForPredicate<R>(
   replica: ObservableReplica<unknown>,
   predicate: () => R | undefined | false,
@@ -46,7 +46,7 @@ export function waitForPredicate<R>(
   );
 }
 
-/** See `Replica.changes`. */
+/** Iterates over a replica's batches of changes. Implements `Replica.changes`. */
 export async function* iterateBatches<C>(
   replica: ObservableReplica<C>,
   signal: AbortSignal | undefined,

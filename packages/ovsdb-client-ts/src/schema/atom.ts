@@ -10,7 +10,10 @@
 
 declare const table: unique symbol;
 
-/** A lower-case row UUID, branded with its table. The UUID of an uncommitted row is provisional. */
+/**
+ * A lower-case row UUID, with the name of the row's table as a TypeScript brand. The UUID of an inserted row
+ * may change when its transaction commits.
+ */
 export type Uuid<T extends string = string> = string & { readonly [table]?: T };
 
 /** The table that a `Uuid` type references; `never` for other types. */
@@ -70,7 +73,10 @@ export function compareAtoms(a: Atom, b: Atom): number {
   return a < b ? -1 : 1;
 }
 
-/** Compares by code point. UTF-16 order differs only between surrogates and U+E000 to U+FFFF. */
+/**
+ * Compares two strings by code point. JavaScript's UTF-16 order differs from code point order only when a
+ * surrogate is compared with a character from U+E000 to U+FFFF.
+ */
 function compareStrings(a: string, b: string): number {
   const length = Math.min(a.length, b.length);
   for (let i = 0; i < length; i++) {

@@ -2,8 +2,8 @@
  * Infers row, insert and update types from a schema constant.
  *
  * The constant is a regular RFC 7047 §3.2 schema (`{…} as const satisfies OvsSchema`), so it can also be
- * saved as an `.ovsschema` file. Programs that work with any database use the general `OvsSchema` type
- * instead, for which names are plain strings and values are `Datum`.
+ * saved as an `.ovsschema` file. Programs that work with arbitrary databases use the general `OvsSchema` type
+ * instead. With that type, table and column names are plain strings and values are `Datum`.
  */
 import type { Atom, Datum, Integer, Uuid } from "./atom.ts";
 import type { OvsSchema, OvsType } from "./schema.ts";
@@ -57,7 +57,10 @@ export type ColumnValue<T> = OvsType extends T
           : readonly AtomOf<K>[]
         : never;
 
-/** The input type of a column: `ColumnValue`, or a Set for a set, or a plain object for a map. */
+/**
+ * The type accepted when writing a column. In addition to `ColumnValue`, a set column accepts a Set and a map
+ * column accepts a plain object.
+ */
 export type ColumnInput<T> = OvsType extends T
   ? DatumInput
   : T extends { readonly key: infer K; readonly value: infer V }

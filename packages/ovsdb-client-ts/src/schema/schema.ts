@@ -242,8 +242,8 @@ function parseColumn(name: string, json: unknown, where: string): ColumnSchema {
   }
   const kind = value !== null ? "map" : max > 1 ? "set" : min === 0 ? "optional" : "scalar";
   const [ephemeral, mutable] = [json.ephemeral === true, json.mutable !== false];
-  // The result is built as a single literal, because object spread is ten times slower and a schema has
-  // hundreds of columns.
+  // The result is built as a single object literal, because object spread is ten times slower and a schema
+  // has hundreds of columns.
   return { name, kind, key, value, min, max, ephemeral, mutable };
 }
 

@@ -88,7 +88,10 @@ export class JsonrpcSession {
     this.#step();
   }
 
-  /** Marks the server as suitable and clears the recorded failures. */
+  /**
+   * Marks the connected server as suitable for this session, and clears the errors recorded for earlier
+   * connection attempts.
+   */
   approve(): void {
     this.#failures.length = 0;
     this.#reconnect.approve();
@@ -97,7 +100,10 @@ export class JsonrpcSession {
     this.#approved = true;
   }
 
-  /** Marks the connection as in use, so that a deliberate disconnect skips the backoff. */
+  /**
+   * Marks the connection as in use. If the client later drops such a connection deliberately, it reconnects
+   * without a backoff delay.
+   */
   inUse(): void {
     this.#reconnect.inUse();
   }
@@ -118,14 +124,17 @@ export class JsonrpcSession {
     this.#connection?.close(error);
   }
 
-  /** Aborts the current connection or attempt, if any, and moves to the next remote. */
+  /** Aborts any current connection or connection attempt, and moves to the next remote. */
   forceReconnect(reason: string): void {
     this.#forceReconnectReason = reason;
     this.#reconnect.forceReconnect(monotonicNow());
     this.#step();
   }
 
-  /** Sets whether to retry indefinitely or to try each remote once more. */
+  /**
+   * Sets the retry policy. If `retry` is true, the session retries indefinitely. Otherwise, it tries each
+   * remote once more.
+   */
   setRetry(retry: boolean): void {
     this.#retry = retry;
     this.#failures.length = 0;
@@ -155,7 +164,9 @@ export class JsonrpcSession {
     const passive = remotes.find(isPassive);
     if (passive !== undefined && remotes.length > 1) {
       const text = formatRemote(passive);
-      throw new ConnectionError(`remote "${text}": a passive remote must be the only one`, { remote: text });
+      throw new ConnectionError(`remote "${text}": a passive remote cannot be combined with other remotes`, {
+        remote: text,
+      });
     }
     return (this.#options.shuffle ?? true) ? shuffled(remotes) : remotes;
   }
@@ -176,7 +187,10 @@ export class JsonrpcSession {
     await this.#listener?.close();
   }
 
-  /** Performs the state machine's pending actions and schedules its next deadline. */
+  /**
+   * Performs the actions that the reconnect state machine requests, and sets a timer for the state machine's
+   * next deadline.
+   */
   #step(): void {
     this.#cancelTimer?.();
     for (;;) {
@@ -296,7 +310,8 @@ export class JsonrpcSession {
 
   #probe(): void {
     this.#log("debug", "reconnect", `${this.#remote}: idle, sending inactivity probe`);
-    // Any reply, even an error, counts as activity. A lost connection is handled elsewhere.
+    // Errors are ignored here. Even an error reply shows that the server is alive, and a lost connection is
+    // handled elsewhere.
     this.#connection?.request("echo", [], { onResult: checkEchoReply }).catch(() => {});
   }
 
@@ -336,7 +351,7 @@ export class JsonrpcSession {
       return;
     }
     const { reason } = error;
-    // Both messages match Open vSwitch's.
+    // These log messages use the same wording as Open vSwitch.
     const text = reason === END_OF_FILE ? "connection closed by peer" : `${what} (${reason})`;
     this.logAttempt("reconnect", `${this.#remote}: ${text}`);
     if (!this.#retry) this.#failures.push(error);
@@ -351,7 +366,11 @@ export class JsonrpcSession {
     this.#step();
   }
 
-  /** @param wasAtMaxBackoff whether the "suppressing further logging" message was already logged */
+  /**
+   * Logs the delay before the next connection attempt.
+   *
+   * @param wasAtMaxBackoff whether the "suppressing further logging" message was already logged
+   */
   #logBackoff(wasAtMaxBackoff: boolean): void {
     const { backoffMs: pause, isAtMaxBackoff } = this.#reconnect;
     const what = !isAtMaxBackoff

@@ -4,8 +4,8 @@
  * States of a lock:
  * - idle: `request` or `steal` → requested.
  * - requested: a `locked: true` reply or a `locked` notification → held; `release` → idle.
- * - held: a `stolen` notification → requested; `release` → idle. The server requeues the client, unless the
- *   client had itself stolen the lock, in which case it sends a new request.
+ * - held: a `stolen` notification → requested; `release` → idle. After `stolen`, the server puts the
+ *   client back in the queue. A client that obtained the lock with `steal` must send a new request instead.
  * A disconnect turns held into requested, and the request is sent again on the next connection.
  *
  * Invariant: `held` reflects the latest server message that has been read. `#generation` changes with each
@@ -65,7 +65,7 @@ export interface Lock {
 class SessionLock implements Lock {
   readonly name: string;
   readonly #listeners = new Set<(held: boolean) => void>();
-  /** Reject callbacks of pending `acquire` calls. */
+  /** The functions that reject the promises of pending `acquire` calls. */
   readonly #waiting = new Set<(error: OvsdbError) => void>();
   #closeError: OvsdbError | null = null;
   #connection: Connection | null = null;
@@ -76,7 +76,7 @@ class SessionLock implements Lock {
   #unlocking = 0;
   /** Whether the server has an active request for this lock from this session. */
   #queued = false;
-  /** Whether that request was a `steal`. */
+  /** Whether this session's active request for the lock was a `steal` rather than a `lock`. */
   #stealing = false;
 
   constructor(name: string) {
@@ -171,7 +171,8 @@ class SessionLock implements Lock {
   onNotification(held: boolean): void {
     if (!this.#queued || this.#unlocking > 0) return;
     if (!held && this.#stealing && this.#connection !== null) {
-      // The server does not requeue a client that stole the lock, and requires `unlock` before a new request.
+      // If a client obtained the lock with `steal` and then loses it, the server does not put that client
+      // back in the queue. The client must send `unlock` before it can request the lock again.
       void this.#unlock(this.#connection);
       this.#sendLockRequest(this.#connection);
     }
@@ -218,8 +219,9 @@ class SessionLock implements Lock {
 }
 
 /**
- * Closes the connection after a failed lock request, which means that client and server disagree on the
- * lock's state. Disconnecting releases all locks, so both sides start from a known state.
+ * Closes the connection after a lock request has failed. Such a failure means that the client and the server
+ * disagree on the state of the lock. Disconnecting releases all locks, so both sides start again from a known
+ * state.
  */
 function closeOnLockError(connection: Connection, error: unknown): void {
   connection.close(asOvsdbError(error));

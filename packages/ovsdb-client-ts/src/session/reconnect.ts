@@ -13,9 +13,10 @@
  * - reconnect: `forceReconnect` was called. `run` returns "disconnect" immediately.
  * In any state, `disconnected` leads to backoff (void if no attempts are left), and `disable` leads to void.
  *
- * Backoff: each remote is tried once without delay. The delay between rounds starts at `min` and doubles up
- * to `max`. It resets after an approved connection stays active for as long as the current delay. It also
- * resets when a connection in use is dropped deliberately, and the next attempt then starts immediately.
+ * Backoff: each remote is tried once without delay. After all remotes have been tried, there is a delay that
+ * starts at `min` and doubles up to `max`. The delay is reset when a connection to a suitable server (see
+ * `approve`) stays active for as long as the current delay. It is also reset when the client deliberately
+ * drops a connection that is in use, and the next attempt then starts immediately.
  */
 
 export type ReconnectState =
@@ -28,8 +29,9 @@ export type ReconnectState =
   | "reconnect";
 
 /**
- * An action for the caller: connect or listen (then call `connecting` or `listening`), send an echo, or
- * disconnect.
+ * An action that the caller must perform. For "connect", the caller starts connecting or listening, and then
+ * calls `connecting` or `listening`. For "probe", it sends an echo request. For "disconnect", it closes the
+ * connection.
  */
 export type ReconnectAction = "connect" | "probe" | "disconnect";
 
@@ -44,28 +46,33 @@ export interface ReconnectOptions {
   maxTries?: number | null;
   /** See `SessionOptions.connectTimeout`. */
   connectTimeout?: number | null;
-  /** Whether servers initiate the connection. If so, there is no backoff after a disconnect. */
+  /**
+   * Whether the client listens for connections from servers. If so, there is no backoff after a disconnect.
+   */
   passive?: boolean;
 }
 
-/** The same minimum as in Open vSwitch. Shorter intervals cause spurious disconnects under load. */
+/**
+ * Minimum inactivity probe interval, the same as in Open vSwitch. Shorter intervals cause spurious
+ * disconnects under load.
+ */
 const MIN_PROBE_INTERVAL_MS = 1000;
 
 /**
- * The same minimum as in Open vSwitch. It is short enough that a client can try two unreachable hosts and
- * still reach a third before the caller's timeout.
+ * Lower limit of the default connection timeout, the same as in Open vSwitch. It is short enough that a
+ * client can try two unreachable hosts and still reach a third before the caller's timeout.
  */
 const MIN_CONNECT_TIMEOUT_MS = 1000;
 
 /**
- * Upper limit of the default connection timeout. It does not depend on the backoff, because TLS handshakes
- * can be slow.
+ * Upper limit of the default connection timeout. The limit is independent of the configured maximum backoff,
+ * because a short backoff must not cut off a slow TLS handshake.
  */
 const MAX_CONNECT_TIMEOUT_MS = 8000;
 
 /**
- * Maximum number of reconnects that may skip the backoff within a period as long as the maximum backoff. This
- * prevents a tight loop when a server keeps sending unusable data.
+ * Maximum number of reconnects per period that may skip the backoff. The length of the period equals the
+ * maximum backoff. The limit prevents a tight reconnect loop when a server keeps sending unusable data.
  */
 const MAX_IMMEDIATE_RECONNECTS = 3;
 
@@ -92,17 +99,20 @@ export class Reconnect {
   /** Duration of the current backoff. */
   #backoffMs = 0;
   /**
-   * Determines the backoff and the default connection timeout. It is 0 before the first round of attempts and
-   * doubles with each round.
+   * The value from which the backoff delay and the default connection timeout are derived. It starts at 0,
+   * and doubles each time all remotes have been tried.
    */
   #backoffLevel = 0;
-  /** Remaining attempts without backoff in this round. */
+  /** Number of remotes that can still be tried immediately, before the next backoff delay. */
   #backoffFreeTries: number;
   #triesLeft: number | null;
   /** Whether the connected server passed the suitability check. */
   #approved = false;
   #inUse = false;
-  /** Set when a connection in use is dropped deliberately. */
+  /**
+   * Whether to skip the next backoff. It is set when the client deliberately drops a connection that is in
+   * use.
+   */
   #skipBackoff = false;
   #immediateReconnects = 0;
   /** Start of the period in which `#immediateReconnects` is counted. */
@@ -171,7 +181,10 @@ export class Reconnect {
     this.#enter("void", now);
   }
 
-  /** Marks the server as suitable. Only time spent on an approved connection can reset the backoff. */
+  /**
+   * Marks the connected server as suitable. A long-lived connection resets the backoff only if its server was
+   * marked in this way.
+   */
   approve(): void {
     this.#approved = true;
   }
@@ -195,7 +208,7 @@ export class Reconnect {
     this.#skipBackoff = this.#immediateReconnects <= MAX_IMMEDIATE_RECONNECTS;
   }
 
-  /** Aborts the current connection or attempt, if any, and starts another. */
+  /** Aborts any current connection or connection attempt, and starts a new attempt. */
   forceReconnect(now: number): void {
     this.allowImmediateReconnect(now);
     if (this.#state === "connecting" || this.#state === "active" || this.#state === "idle") {
@@ -281,8 +294,9 @@ export class Reconnect {
   }
 
   /**
-   * Returns the action to perform now, or null. "probe" changes the state to idle; after the other actions,
-   * the caller must report the result.
+   * Returns the action that the caller must perform now, or null if there is none. When the action is
+   * "probe", the state changes to idle automatically. After "connect" or "disconnect", the caller must report
+   * the result to the state machine.
    */
   run(now: number): ReconnectAction | null {
     const deadline = this.deadline();

@@ -73,7 +73,7 @@ export function formatMissingDatabase(database: string, names: readonly string[]
 
 function findRejectionReason(status: DatabaseStatus, requirements: ServerRequirements): string | null {
   if (status.model === "clustered") return findClusterRejectionReason(status, requirements);
-  // A relay's locks are local and have no effect on its source.
+  // A lock taken on a relay is local to that relay and has no effect on the upstream server.
   if (status.model === "relay" && !requirements.allowRelays)
     return "relay database server cannot be a leader";
   if (!status.connected) {

@@ -97,7 +97,8 @@ export class ServerStatusMonitor {
       this.#rows.delete(uuid);
       return;
     }
-    // All `Database` columns are scalar or optional, so a diff is simply the new value.
+    // Every `Database` column holds at most one value, so the diff for a modified column is simply its new
+    // value.
     const before = modify === undefined ? null : (this.#rows.get(uuid) ?? null);
     const row = decodeDatabaseStatus(contents, before);
     if (row === null) throw new ProtocolError(`row ${uuid} of _Server.Database has no name`);

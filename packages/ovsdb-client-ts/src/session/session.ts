@@ -73,7 +73,10 @@ export class Session {
   #statusMonitor: ServerStatusMonitor | null = null;
   /** The database's most recent status; null if the server has no `_Server` database. */
   #status: DatabaseStatus | null = null;
-  /** Set after `monitor_canceled`, so that the schema change that follows does not cause a second resync. */
+  /**
+   * Set when a `monitor_canceled` notification has triggered a resync. The server reports a schema change
+   * next, and this flag prevents that report from triggering a second resync.
+   */
   #expectSchemaChange = false;
   #checkTimer: NodeJS.Timeout | undefined;
   /** Whether the echo sent by `#resync` is in flight. */
@@ -117,7 +120,10 @@ export class Session {
     return this.connected ? this.#connection : null;
   }
 
-  /** The most recent reason why the session is not up, if any; null while it is up. */
+  /**
+   * The most recent error that kept the session from being up. Null if the session is up or no error has
+   * occurred yet.
+   */
   get lastError(): OvsdbError | null {
     return this.#lastError;
   }
@@ -130,8 +136,8 @@ export class Session {
   }
 
   /**
-   * Registers a participant, and calls its `up` immediately if the session is up. Returns a function that
-   * detaches it.
+   * Registers a `SessionParticipant`. If the session is already up, the participant's `up` method is called
+   * immediately. Returns a function that unregisters the participant.
    */
   attach(participant: SessionParticipant): () => void {
     this.#participants.add(participant);
@@ -160,8 +166,8 @@ export class Session {
   }
 
   /**
-   * Marks the connection as in use. Dropping such a connection deliberately (leader change, `forceReconnect`)
-   * skips the backoff.
+   * Marks the connection as in use. If the session later drops such a connection deliberately, because of a
+   * leader change or `forceReconnect`, it reconnects without a backoff delay.
    *
    * @internal
    */
@@ -191,8 +197,8 @@ export class Session {
   }
 
   /**
-   * Aborts the current connection or attempt and moves to the next remote, without backoff if the connection
-   * was in use.
+   * Aborts the current connection or connection attempt, and moves to the next remote. If the connection was
+   * in use, there is no backoff delay.
    */
   forceReconnect(reason: string): void {
     this.#jsonrpc.forceReconnect(reason);
@@ -296,9 +302,9 @@ export class Session {
   }
 
   /**
-   * Calls `down` on the participants, and calls `up` again when the server answers an echo. The server
-   * cancels all of a database's monitors before it reads the next request, so the echo reply arrives after
-   * every notification for this change.
+   * Makes every `SessionParticipant` reload its state after a database change: calls `down`, sends an echo
+   * request, and calls `up` when the reply arrives. The server cancels all of a database's monitors before it
+   * reads the next request, so the echo reply arrives after every notification about the change.
    */
   #resync(reason: string): void {
     const connection = this.#connection;

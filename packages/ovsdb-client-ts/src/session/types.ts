@@ -8,8 +8,9 @@ export type LogModule = "reconnect" | "jsonrpc" | "stream_ssl" | "ovsdb_cs";
 export interface Log {
   (level: LogLevel, module: LogModule, text: string): void;
   /**
-   * Checks whether a level is enabled for a module. As in Open vSwitch, every JSON-RPC message can be logged
-   * at `debug` in module `jsonrpc`. This is expensive, so it happens only if this function returns true.
+   * Checks whether a log level is enabled for a module. As in Open vSwitch, the `jsonrpc` module can log
+   * every JSON-RPC message at `debug` level. Logging these messages is expensive, so the session does so only
+   * if this function returns true.
    */
   readonly isEnabled?: (level: LogLevel, module: LogModule) => boolean;
 }
@@ -20,8 +21,8 @@ export interface SessionOptions {
   /** Name of the database, for example "OVN_IC_Northbound". */
   database: string;
   /**
-   * Use only the leader of a clustered database. This also excludes relays, because a lock on a relay has no
-   * effect on its source. Default true.
+   * Connect only to the leader of a clustered database. This option also excludes relays, because a lock
+   * taken on a relay has no effect on the upstream server. Default true.
    */
   leaderOnly?: boolean;
   /** Allows connections to relay servers. Default `!leaderOnly`. */
@@ -42,7 +43,10 @@ export interface SessionOptions {
    * @default { min: 1000, max: 8000, jitter: 0 }
    */
   backoff?: { min: number; max: number; jitter?: number };
-  /** Milliseconds for one connection attempt. By default it grows from 1000 to 8000 while attempts fail. */
+  /**
+   * Timeout for one connection attempt, in milliseconds. By default, the timeout grows from 1000 to 8000 as
+   * attempts keep failing.
+   */
   connectTimeout?: number;
   tls?: TlsOptions;
   /**
@@ -68,9 +72,9 @@ export interface SessionParticipant {
   /** Called with a usable connection. State from earlier connections may be stale. */
   up(connection: Connection): void;
   /**
-   * Called when the connection becomes unusable, the schema changes, or the server cancels monitors. In the
-   * last two cases, `up` usually follows with the same connection, and the participant must reload the schema
-   * and contents.
+   * Called when the connection becomes unusable, the schema changes, or the server cancels monitors. After a
+   * schema change or cancelled monitors, `up` is usually called again with the same connection, and the
+   * participant must then reload the schema and the database contents.
    */
   down(error: OvsdbError): void;
   /** Called in stream order for each notification on the current connection. */

@@ -1,6 +1,6 @@
 /**
- * Shares one event listener per AbortSignal. A program may pass the same signal to hundreds of calls, and
- * Node.js warns about a leak above ten listeners.
+ * The callbacks for each AbortSignal, which share a single event listener. A program may pass the same signal
+ * to hundreds of calls, and Node.js prints a leak warning if a signal has more than ten listeners.
  */
 
 const listenersBySignal = new WeakMap<AbortSignal, Set<() => void>>();

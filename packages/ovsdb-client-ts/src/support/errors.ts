@@ -89,8 +89,9 @@ export class SchemaError extends OvsdbError {
 }
 
 /**
- * The client connected but rejected the server, e.g. because it lacks the database or is not the leader. Open
- * vSwitch tools print no reason in this case, so `reason` is this package's own text.
+ * The client connected but rejected the server, for example because the server lacks the database or is not
+ * the leader. Open vSwitch tools print no reason in this case, so the text in `reason` is specific to this
+ * package.
  *
  * @example if (error instanceof UnsuitableServerError) console.error(`skipped ${error.remote}: ${error.reason}`);
  */
@@ -180,8 +181,8 @@ export function formatServerError(serverError: ServerError): string {
 }
 
 /**
- * Converts an exception thrown while processing a message to an OvsdbError. Other errors are wrapped in a
- * ProtocolError.
+ * Converts an exception that was thrown while processing a message to an OvsdbError. An exception that is not
+ * already an OvsdbError is wrapped in a ProtocolError.
  * @example
  *   promise.catch((error) => connection.close(asOvsdbError(error)));
  */

@@ -24,8 +24,9 @@ export function withRemainingTimeout<O extends WaitOptions>(options: O, startedA
 export type TimeoutMessage = (milliseconds: number) => string;
 
 /**
- * Calls `onCancel` with a TimeoutError or `signal.reason`. The signal must not already be aborted. Returns a
- * function that stops the timer and removes the abort listener.
+ * Calls `onCancel` with a TimeoutError when the timeout expires, or with `signal.reason` when the signal is
+ * aborted. The signal must not already be aborted. Returns a function that stops the timer and removes the
+ * abort listener.
  *
  * @example const dispose = onTimeoutOrAbort(options, (reason) => cancel(id, reason));
  */

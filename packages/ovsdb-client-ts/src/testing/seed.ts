@@ -14,7 +14,10 @@ export type Seed<S extends OvsSchema = OvsSchema> = (txn: Transaction<S>) => unk
 
 const WAIT_OPTIONS = { timeout: 60_000 };
 
-/** Commits the seed. Returns false if a leader change requires a retry. */
+/**
+ * Commits the transaction that inserts the initial rows. Returns false if the cluster leader changed and the
+ * transaction must be retried.
+ */
 async function commitSeed<S extends OvsSchema>(client: OvsdbClient<S>, seed: Seed<S>): Promise<boolean> {
   await client.ready(WAIT_OPTIONS);
   const txn = client.transaction();
@@ -25,7 +28,10 @@ async function commitSeed<S extends OvsSchema>(client: OvsdbClient<S>, seed: See
   return result.status === "committed" || result.status === "unchanged";
 }
 
-/** Seeds a started server or cluster and returns it. Stops it if seeding fails. */
+/**
+ * Inserts the initial rows into a running server or cluster, and returns that server or cluster. If the rows
+ * cannot be inserted, the server or cluster is stopped.
+ */
 export async function seedDatabase<S extends OvsSchema, T extends { stop(): Promise<void> }>(
   started: T,
   { remote, database }: { readonly remote: string; readonly database: string },

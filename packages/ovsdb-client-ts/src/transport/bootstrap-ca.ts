@@ -1,9 +1,9 @@
 /**
  * Obtains the CA certificate from the first server that the client connects to (`--bootstrap-ca-cert`).
  *
- * Invariant: a server is trusted without verification only if the CA file does not exist and has never
- * existed when this process checked. An unreadable file, a dangling symlink or a file that has since been
- * deleted is an error.
+ * Invariant: a server is trusted without verification only if the CA file does not exist and this process has
+ * never seen it exist. It is an error if the file is unreadable, is a dangling symlink, or was deleted after
+ * this process saw it.
  */
 import { randomBytes } from "node:crypto";
 import {
@@ -23,7 +23,7 @@ import { ConnectionError } from "../support/errors.ts";
 import { getPeerCertificateChain } from "./certificate-chain.ts";
 import { describeSocketError } from "./socket-errors.ts";
 
-/** The CA file members of `TlsOptions`. */
+/** The members of `TlsOptions` that name a CA file. */
 export interface CaFiles {
   readonly caCert?: string;
   readonly bootstrapCaCert?: string;
@@ -33,7 +33,8 @@ export interface CaFiles {
 const existingCaFiles = new Set<string>();
 
 /**
- * Returns the CA file to bootstrap, or null if it exists or bootstrapping is not configured.
+ * Returns the path of the CA file that must be created from the server's certificate chain. Returns null if
+ * the file already exists or bootstrapping is not configured.
  *
  * @throws ConnectionError if the file's existence cannot be checked or its directory is not writable.
  * @example findCaFileToBootstrap("ssl:10.0.0.1:6640", { bootstrapCaCert: "/etc/ca.pem" });

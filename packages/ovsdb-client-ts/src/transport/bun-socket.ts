@@ -19,7 +19,10 @@ interface BunSockets {
 }
 
 interface BunSocket {
-  /** @returns the number of bytes accepted, or a negative number if closed. Write the rest after `drain`. */
+  /**
+   * Returns the number of bytes that the socket accepted, or a negative number if the socket is closed. The
+   * caller must write any remaining bytes after the `drain` event.
+   */
   write(bytes: Uint8Array): number;
   setNoDelay(noDelay: boolean): boolean;
   terminate(): void;
@@ -53,7 +56,7 @@ export async function connectWithBun(address: SocketAddress, signal?: AbortSigna
     {
       listen: (resolve, reject) => {
         connecting.then(() => resolve(stream), reject);
-        // Close a connection that completes after the abort.
+        // If the attempt was aborted, close the connection even if it is established later.
         return () => signal?.aborted === true && stream.destroy();
       },
     },

@@ -137,7 +137,11 @@ function findOffendingFile({ reason, cause }: ConnectionError, options: TlsOptio
 
 type TlsRemote = ActiveRemote & { readonly method: "tcp" | "ssl" };
 
-/** @throws ConnectionError */
+/**
+ * Opens a TLS connection to a remote.
+ *
+ * @throws ConnectionError
+ */
 function openTls(remote: TlsRemote, options: TlsOptions, credentials: Credentials): TLSSocket {
   try {
     return connectTls({
@@ -151,7 +155,8 @@ function openTls(remote: TlsRemote, options: TlsOptions, credentials: Credential
       ...credentials,
     });
   } catch (error) {
-    // The files were readable, but OpenSSL rejected their contents or the cipher list.
+    // The key and certificate files were readable, but OpenSSL rejected either their contents or the cipher
+    // list.
     const peer = formatRemote(remote);
     throw findKeyPairError(peer, options) ?? toConnectionError(peer, asError(error));
   }
@@ -160,20 +165,25 @@ function openTls(remote: TlsRemote, options: TlsOptions, credentials: Credential
 /** Emitted on a socket once the server appears to have accepted the client certificate. */
 const ACCEPTED_EVENT = "accepted";
 
-/** How long to wait for a certificate rejection from the few servers that send no session ticket. */
+/**
+ * How long to wait for the server to reject the client certificate. The timeout matters only for the few
+ * servers that do not confirm acceptance by sending a TLS session ticket.
+ */
 const CERT_REJECTION_WAIT_MS = 250;
 
 /**
  * Waits for the server to accept the client certificate. In TLS 1.3, the client finishes the handshake before
- * the server has checked it (RFC 8446 §2). Writing immediately would race with the rejection alert and could
- * report a broken pipe instead. Acceptance is signaled by a session ticket (§4.6.1).
+ * the server has checked the certificate (RFC 8446 §2). If the client wrote immediately, a rejected
+ * certificate could be reported as a broken pipe instead of as a TLS alert. A session ticket from the server
+ * (§4.6.1) indicates that the certificate was accepted.
  */
 async function waitForCertificateAccepted(
   socket: TLSSocket,
   peer: string,
   signal: AbortSignal | undefined,
 ): Promise<TLSSocket> {
-  // OpenSSL is still reading when it emits the ticket, and writing at that point corrupts the connection.
+  // Defer the event. OpenSSL is still reading when it reports the session ticket, and a write at that point
+  // would corrupt the connection.
   const onTicket = () => void setImmediate(() => socket.emit(ACCEPTED_EVENT));
   socket.once("session", onTicket);
   await waitForSocketEvent(socket, "secureConnect", peer, signal);
@@ -254,7 +264,8 @@ function asError(error: unknown): Error {
 }
 
 function toConnectionError(remote: string, error: Error): ConnectionError {
-  // If all addresses of a host name fail (RFC 8305), report the last error.
+  // If the host name has several addresses and connecting fails for all of them (RFC 8305), report the last
+  // error.
   const last: unknown = error instanceof AggregateError ? error.errors.at(-1) : error;
   const reason = describeSocketError(last instanceof Error ? last : error);
   return new ConnectionError(`${remote}: ${reason}`, { remote, reason, cause: error });

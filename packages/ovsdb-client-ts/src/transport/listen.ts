@@ -27,9 +27,10 @@ export interface Listener {
 }
 
 /**
- * Listens on a passive remote, replacing a stale punix socket. With TLS, peers must present a certificate
- * signed by the configured CA, and the files are reread for each connection. If `bootstrapCaCert` does not
- * exist yet, all peers are rejected, because an inbound connection must not choose the trusted CA.
+ * Listens on a passive remote. A stale punix socket is replaced. With TLS, each peer must present a
+ * certificate signed by the configured CA, and the key and certificate files are reread for each connection.
+ * If the `bootstrapCaCert` file does not exist yet, all peers are rejected, because an inbound peer must not
+ * be able to choose the trusted CA.
  *
  * @throws ConnectionError if listening fails.
  * @example
@@ -123,7 +124,8 @@ function acceptTls(
     const missing = findCaFileToBootstrap(peer, options);
     if (missing !== null)
       throw new Error(`cannot accept peers until the CA certificate file ${missing} exists`);
-    // One TLS server per connection, so that each uses the current certificate files.
+    // Create a new TLS server for each connection, so that every connection uses the current certificate
+    // files.
     const tls = createTlsServer({ ...loadCredentials(peer, options), requestCert: true });
     tls.on("secureConnection", (stream) => {
       const reason = findNameMismatch(options, "", stream.getPeerCertificate());

@@ -136,7 +136,11 @@ function parsePort(text: string, port: string, min: number): number {
   return number;
 }
 
-/** @param reason the text that Open vSwitch tools print for this error */
+/**
+ * Throws the error for an invalid remote.
+ *
+ * @param reason the text that Open vSwitch tools print for this error
+ */
 function throwInvalidRemote(
   text: string,
   problem: string,

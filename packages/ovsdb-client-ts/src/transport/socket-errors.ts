@@ -69,7 +69,8 @@ const UNTRUSTED_CERT_CODES = new Set([
 ]);
 
 /**
- * Describes a socket error, using Open vSwitch's wording where there is one.
+ * Describes a socket error. Uses the same wording as Open vSwitch if Open vSwitch has a message for that
+ * error.
  * @example
  *   describeSocketError(Object.assign(new Error("connect ECONNREFUSED"), { code: "ECONNREFUSED" })); // "Connection refused"
  */
@@ -78,8 +79,8 @@ export function describeSocketError(error: Error): string {
   const system = ERRNO_MESSAGES[code] ?? DNS_ERROR_MESSAGES[code];
   if (system !== undefined) return system;
   if (UNTRUSTED_CERT_CODES.has(code)) return `the server's certificate is not trusted: ${error.message}`;
-  // "40A7…:error:0A000418:SSL routines:ssl3_read_bytes:tlsv1 alert unknown ca:../ssl/record.c:1588:SSL alert
-  // number 48"
+  // Extract the reason from an OpenSSL error message such as "40A7…:error:0A000418:SSL
+  // routines:ssl3_read_bytes:tlsv1 alert unknown ca:../ssl/record.c:1588:SSL alert number 48".
   const tls = /error:[0-9A-F]+:SSL routines:[^:]*:([^:]+)/.exec(error.message)?.[1];
   if (tls === undefined) return error.message === "" ? code : error.message;
   const refused = CERT_ALERT_PATTERN.exec(tls)?.[1];

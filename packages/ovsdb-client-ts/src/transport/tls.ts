@@ -107,8 +107,8 @@ function loadOwnCredentials(peer: string, options: TlsOptions): SecureContextOpt
   if (options.certificate === undefined) throwTlsError(peer, "a certificate must be configured to use TLS");
   const key = readPem(peer, "private key", options.privateKey);
   const cert = readPem(peer, "certificate", options.certificate);
-  // Node.js treats an empty string as no credentials. Without this check, the only symptom would be that the
-  // server rejects the connection.
+  // Check for an empty key or certificate file, which Node.js treats as if no credentials were configured.
+  // Without this check, the only symptom would be that the server rejects the connection.
   if (key.trim() === "" || cert.trim() === "") checkKeyPair(peer, options);
   return {
     key,
@@ -194,8 +194,8 @@ function cipherOptions(options: TlsOptions): { ciphers?: string } {
 }
 
 /**
- * With `checkName`, checks a verified certificate against `serverName` or `host`. Returns the reason for a
- * mismatch, or null.
+ * If `checkName` is set, checks that a verified certificate matches `serverName` or `host`. Returns the
+ * reason for a mismatch, or null if there is no mismatch.
  * @example findNameMismatch({ checkName: true }, "10.0.0.1", socket.getPeerCertificate());
  */
 export function findNameMismatch(
@@ -211,7 +211,8 @@ export function findNameMismatch(
 }
 
 /**
- * Returns the SNI name. IP addresses are not allowed (RFC 6066 §3), so they yield an empty string.
+ * Returns the server name to send as SNI. Returns an empty string for an IP address, which SNI does not allow
+ * (RFC 6066 §3).
  * @example
  *   getSniName({}, "10.0.0.1"); // ""
  */

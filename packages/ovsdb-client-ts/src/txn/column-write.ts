@@ -1,9 +1,9 @@
 /**
- * A transaction's pending write to one column of one row: an overwrite or a sequence of mutations.
- * Consecutive writes are merged, and no-op writes are dropped.
+ * A transaction's uncommitted write to one column of one row. The write either overwrites the column or
+ * applies a sequence of mutations. Consecutive writes are merged, and no-op writes are dropped.
  *
- * Invariants: if the row has not changed since it was read, `result` equals the outcome of applying each
- * write separately. The encoded mutations touch only elements that the caller named.
+ * Invariants: if the row has not changed since it was read, the merged write has the same `result` as the
+ * individual writes. The mutations sent to the server affect only the elements that the caller specified.
  */
 import type { JsonValue } from "../jsonrpc/json.ts";
 import type { Datum } from "../schema/atom.ts";
@@ -21,16 +21,19 @@ interface Arithmetic {
   readonly operand: Datum;
 }
 
-/** Shared to avoid an allocation per column, since most columns are simply overwritten. */
+/**
+ * A shared empty list of mutations. It avoids an allocation per column, because most columns are overwritten
+ * and never mutated.
+ */
 const EMPTY: readonly never[] = [];
 
 export class ColumnWrite {
   readonly column: ColumnSchema;
-  /** The value that was read; undefined if unknown. */
+  /** The column's value when the row was read; undefined if the value is unknown. */
   readonly #old: Datum | undefined;
-  /** Set once the whole column is overwritten. */
+  /** The column's new value if the transaction overwrites the whole column; otherwise undefined. */
   #replacement: Datum | undefined;
-  /** Pending mutations in order, unless the column is overwritten. */
+  /** The mutations to send, in order. Unused if the column is overwritten. */
   #steps: readonly (ElementChanges | Arithmetic)[] = EMPTY;
 
   constructor(column: ColumnSchema, old: Datum | undefined) {
@@ -68,12 +71,15 @@ export class ColumnWrite {
     return this.#steps.some((step) => step instanceof ElementChanges && step.hasSkippedWrite);
   }
 
-  /** The new value; undefined if the column is mutated instead. */
+  /** The value that overwrites the column; undefined if the column is mutated rather than overwritten. */
   get replacement(): Datum | undefined {
     return this.#replacement;
   }
 
-  /** Elements or keys that the commit adds and removes; null if the write cannot be expressed that way. */
+  /**
+   * The set elements or map keys that the commit adds and removes; null if the write cannot be expressed as
+   * additions and removals.
+   */
   get delta(): ElementChanges["net"] | null {
     const [step] = this.#steps;
     return this.#steps.length === 1 && step instanceof ElementChanges ? step.net : null;

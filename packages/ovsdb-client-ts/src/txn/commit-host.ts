@@ -13,12 +13,18 @@ export interface CommitHost {
   closed(): OvsdbError | null;
   /** Checks whether the client is connected but the replica is still loading. */
   isSyncing?(): boolean;
-  /** Runs a read once the client is connected and the replica is in sync. Retries after a lost connection. */
+  /**
+   * Runs a read request once the client is connected and the replica is in sync. Retries after a lost
+   * connection.
+   */
   read<R>(
     options: WaitOptions,
     request: (connection: Connection, remaining: WaitOptions) => Promise<R>,
   ): Promise<R>;
-  /** Starts recording new rows, which may be the transaction's own inserts. */
+  /**
+   * Starts recording the rows that are added to the replica, because they may have been inserted by the
+   * transaction in flight.
+   */
   trackInserts(): InsertTracker;
   /** Called when a sent transaction completes. */
   ended(transaction: SentTransaction): void;
@@ -45,7 +51,7 @@ export type CommitStatus = "unchanged" | "committed" | "tryAgain" | "notLocked" 
 export interface SentTransaction {
   /** JSON-RPC request ID, which the server logs with `-vjsonrpc:dbg`. */
   readonly id: number;
-  /** RFC 7047 §5.2. */
+  /** The transaction's operations (RFC 7047 §5.2). */
   readonly operations: readonly JsonValue[];
   readonly status: CommitStatus;
   /** Time from sending the request to its completion. */
@@ -55,8 +61,8 @@ export interface SentTransaction {
 /** Records the rows that arrive while a commit is in flight. */
 export interface InsertTracker {
   /**
-   * Returns the rows of these tables that the replica had before the commit. Call this as soon as the reply
-   * is lost, before the replica reloads.
+   * Returns the UUIDs of the rows in the given tables that the replica contained before the commit. Call this
+   * method as soon as the reply to the commit is lost, before the replica reloads.
    */
   rowsBefore(tables: Iterable<string>): ReadonlySet<Uuid>;
   /** Stops recording. */
@@ -64,7 +70,10 @@ export interface InsertTracker {
 }
 
 export interface CommitOptions {
-  /** Aborts the wait and rejects with `signal.reason`. The transaction may still commit. */
+  /**
+   * Stops waiting for the reply and makes `commit` reject with `signal.reason`. The server may still commit
+   * the transaction.
+   */
   readonly signal?: AbortSignal;
   /**
    * Milliseconds to wait for the reply before resolving with "unknown". 0 or undefined waits indefinitely.

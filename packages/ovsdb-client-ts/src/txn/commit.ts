@@ -61,7 +61,8 @@ const connectionsWithoutInsertUuid = new WeakSet<Connection>();
 /**
  * Sends a transaction.
  *
- * @throws ConnectionError if the client or replica is closed, so that retry loops terminate.
+ * @throws ConnectionError if the client or replica is closed. Throwing prevents the caller from retrying
+ * forever.
  */
 export async function commit(
   host: CommitHost,
@@ -94,12 +95,14 @@ export async function commit(
   try {
     result = await pendingResult;
   } catch (error) {
-    // An aborted transaction may still commit.
+    // The outcome is unknown, because the server may still commit the transaction after the caller aborts the
+    // wait.
     ended("unknown");
     throw error;
   }
   if (uuids && isInsertUuidUnsupported(result)) {
-    // The server failed to parse the transaction, so it is safe to resend without UUIDs.
+    // The server failed to parse the transaction and executed none of it, so it is safe to resend the
+    // transaction without client-chosen UUIDs.
     connectionsWithoutInsertUuid.add(connection);
     return commit(host, payload, withRemainingTimeout(options, startedAt));
   }
@@ -130,7 +133,7 @@ async function sendTransaction(
     return parseTransactReply(reply, sent);
   } catch (error) {
     if (error instanceof RequestError) return { status: "error", error };
-    // Drop a peer that violates the protocol. The next connection may reach another server.
+    // Disconnect from a server that violates the protocol. The next connection may reach another server.
     if (error instanceof ProtocolError) connection.close(error);
     if (
       error instanceof ConnectionError ||
@@ -161,8 +164,9 @@ function isInsertWithUuid(operation: unknown): boolean {
 }
 
 /**
- * @throws TransactionError if the server had already committed the transaction and the results of that commit
- *   are lost.
+ * Converts the reply to a `transact` request into a commit result.
+ * @throws TransactionError if the reply shows that the server had already committed the transaction, and the
+ * results of that earlier commit are lost.
  */
 function parseTransactReply(reply: JsonValue, sent: CommitRequest): CommitResult {
   const { payload, operations, dryRun } = sent;
@@ -186,8 +190,9 @@ function parseTransactReply(reply: JsonValue, sent: CommitRequest): CommitResult
 
 /**
  * Checks whether a "duplicate uuid" error means that the transaction has already been committed. When a
- * leader loses quorum, it executes the transactions in flight again, even though the first execution may have
- * committed. Generated UUIDs are random, so a duplicate can only come from that first execution.
+ * cluster leader loses quorum, it executes its in-flight transactions again, even though the first execution
+ * may have committed. The client generates random UUIDs, so a duplicate can only come from that first
+ * execution.
  */
 function wasAlreadyCommitted(failure: CommitResult, { rows }: TransactionPayload): failure is Failure {
   if (failure.status !== "error" || failure.error.error !== "duplicate uuid") return false;
@@ -240,7 +245,10 @@ function parseInsertedUuid(result: JsonValue | undefined): Uuid {
   throw new ProtocolError("transact: the result of an insert has no uuid");
 }
 
-/** Reads the result of `increment`, the only `select` that a transaction generates. */
+/**
+ * Reads the result of `Transaction.increment` from the reply. The increment is the only reason for a
+ * transaction to generate a `select` operation.
+ */
 function parseIncrementResult(
   reply: readonly JsonValue[],
   operations: readonly JsonValue[],

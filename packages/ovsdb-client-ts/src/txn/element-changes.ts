@@ -1,9 +1,10 @@
 /**
- * Tracks a transaction's additions to and removals from a set or map column as mutations, which preserves
- * concurrent changes to other elements.
+ * Tracks a transaction's additions to and removals from a set or map column. The changes are sent as
+ * mutations, so that concurrent changes to other elements are preserved.
  *
- * For each element that the caller named, only the final desired state is kept: present (with its value, in a
- * map) or absent. Mutations whose effect depends on an unknown value are kept verbatim and sent first.
+ * For each element that the caller specified, only the final state is kept: present (with its value, in a
+ * map) or absent. If the effect of a mutation depends on a value that the client has not read, the mutation
+ * is kept as is and sent before all other mutations.
  */
 
 import type { JsonValue } from "../jsonrpc/json.ts";
@@ -27,19 +28,22 @@ interface ConditionalMutation {
 
 export class ElementChanges {
   readonly #column: ColumnSchema;
-  /** The original value; undefined if unknown. */
+  /** The column's value before the changes; undefined if the value is unknown. */
   readonly #base: Datum | undefined;
   readonly #desired = new Map<Atom, DesiredElement>();
   readonly #conditional: ConditionalMutation[] = [];
-  /** Map keys to delete regardless of their current value, even if they were absent when read. */
+  /**
+   * Map keys that the commit deletes regardless of their value on the server, even if the keys were absent
+   * when the row was read.
+   */
   readonly #overwritten = new Set<Atom>();
-  /** Whether a requested change had no effect on the known contents. */
+  /** Whether the caller requested a change that has no effect on the column's known value. */
   #hasNoOpChange = false;
-  /** Pairs to delete only if their value is unchanged. */
+  /** Map pairs to delete only if the key still has the given value on the server. */
   readonly #exactDeletes = new Map<Atom, Atom>();
   /**
-   * The cached result, and the keys that have changed since it was computed. The cache avoids a full
-   * recomputation when writes and reads alternate.
+   * The cached value of the column after the changes, and the keys that have changed since that value was
+   * computed. The cache avoids recomputing the whole value when writes and reads alternate.
    */
   #result: Datum | undefined;
   readonly #dirtyKeys = new Set<Atom>();
@@ -76,8 +80,8 @@ export class ElementChanges {
       if (now === undefined) this.#addConditional("delete", key, value);
       else if (now === value) {
         this.#setDesired(key, ABSENT);
-        // If this transaction wrote the value, the server never receives it, so there is no need to delete
-        // the exact pair.
+        // If this transaction wrote the value that is being removed, that value is never sent to the server,
+        // so no mutation is needed to delete the key-value pair.
         if (!this.#overwritten.has(key) && !this.#exactDeletes.has(key)) this.#exactDeletes.set(key, value);
       } else this.#hasNoOpChange = true;
     }
@@ -115,7 +119,10 @@ export class ElementChanges {
     return this.#datum(elements);
   }
 
-  /** The net unconditional changes. Removals apply before additions. */
+  /**
+   * The elements that are added and removed after all changes are merged, excluding changes that depend on
+   * the server's current value. Removals apply before additions.
+   */
   get net(): { readonly added: Elements; readonly removed: ReadonlySet<Atom> } {
     const added = new Map<Atom, Atom | null>();
     const removed = new Set<Atom>();

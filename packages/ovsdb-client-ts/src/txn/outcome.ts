@@ -1,5 +1,6 @@
 /**
- * Determines whether a transaction whose reply was lost was committed, by querying the rows that it wrote.
+ * Determines whether a transaction was committed after its reply was lost, by querying the rows that the
+ * transaction wrote.
  *
  * Transactions are atomic, so the state of any one row is evidence for the whole transaction. Only an
  * inserted row with a client-generated UUID is proof, since another client could have made or reverted any
@@ -28,7 +29,10 @@ export interface UnconfirmedCommit {
   readonly rows: readonly PendingRow[];
   /** Rows that existed before the commit was sent. */
   readonly before: ReadonlySet<Uuid>;
-  /** Whether the inserts specified their UUIDs, which makes the inserted rows proof of the commit. */
+  /**
+   * Whether the client chose the UUIDs of the inserted rows. If so, finding one of those rows on the server
+   * proves that the transaction was committed.
+   */
   readonly uuids: boolean;
 }
 
@@ -79,9 +83,9 @@ async function checkRowOutcome(
 }
 
 /**
- * Builds conditions that identify an inserted row. They use the columns of one of the table's indexes if all
- * of those columns were written, and otherwise every written column. UUID columns are skipped, since they may
- * reference rows inserted by the same transaction.
+ * Builds conditions that identify an inserted row. If the transaction wrote all columns of one of the table's
+ * indexes, the conditions use those columns. Otherwise, they use every written column. UUID columns are
+ * skipped, since they may reference rows inserted by the same transaction.
  */
 function buildInsertedRowWhere(row: PendingRow): JsonValue[] {
   const index = row.table.indexes.find((columns) =>
@@ -127,7 +131,10 @@ function checkWriteOutcome(write: ColumnWrite, now: Datum, old: Datum | undefine
   return isAsBefore ? "notApplied" : "undetermined";
 }
 
-/** Returns a map key's value, null for a set element that is present, or undefined if absent. */
+/**
+ * Looks up a key in a map or an element in a set. Returns the key's value for a map, null for an element of a
+ * set, or undefined if the key or element is absent.
+ */
 function getElement(value: Datum, key: Atom): Atom | null | undefined {
   if (value instanceof Map) return value.get(key);
   return hasElement(value, key, null) ? null : undefined;

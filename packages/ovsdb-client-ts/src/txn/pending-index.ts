@@ -1,6 +1,6 @@
 /**
- * Indexes a transaction's pending rows by one column. Touched rows are indexed lazily on the next search, so
- * alternating writes and searches take linear time.
+ * Indexes the rows that a transaction has written, by the value of one column. Each search first indexes the
+ * rows written since the previous search, so a sequence of alternating writes and searches takes linear time.
  */
 import type { IndexKey } from "../replica/row-index.ts";
 import type { Uuid } from "../schema/atom.ts";
@@ -11,10 +11,10 @@ const EMPTY: readonly never[] = [];
 export class PendingIndex {
   readonly #table: string;
   readonly #column: string;
-  /** A single row is stored without a Set, as in a replica's index. */
+  /** A key with only one row maps directly to that row instead of to a Set, as in a replica's index. */
   readonly #byKey = new Map<IndexKey, PendingRow | Set<PendingRow>>();
   readonly #keys = new Map<Uuid, IndexKey>();
-  /** Number of `touched` entries indexed so far. */
+  /** Number of entries in the transaction's list of written rows that have been indexed so far. */
   #indexedCount = 0;
 
   constructor(table: string, column: string) {

@@ -17,7 +17,7 @@ export type RowKind = "insert" | "update" | "delete";
 
 export interface PendingRowOptions {
   readonly table: TableSchema;
-  /** All columns of the client's rows, including those that the server lacks. */
+  /** The schema of the rows that the client exposes, including columns that the server lacks. */
   readonly rowSchema: TableSchema;
   readonly uuid: Uuid;
   /** The "uuid-name" by which other operations reference an inserted row (RFC 7047 §5.1 `<id>`). */
@@ -26,7 +26,10 @@ export interface PendingRowOptions {
   readonly old: AnyRow | undefined;
   /** Whether the caller specified the inserted row's UUID. */
   readonly hasExplicitUuid?: boolean;
-  /** Checks whether `old` has the server's value for a column. Writes to other columns are never skipped. */
+  /**
+   * Checks whether the replica monitors a column, so that its cached value is the server's value. A write to
+   * an unmonitored column is never skipped as a no-op.
+   */
   isMonitored(column: string): boolean;
 }
 
@@ -36,7 +39,7 @@ export class PendingRow {
   readonly name: string;
   readonly hasExplicitUuid: boolean;
   kind: RowKind;
-  /** The row as read; undefined if it is new or not in the replica. */
+  /** The row as it was read from the replica; undefined if the row is new or not in the replica. */
   readonly old: AnyRow | undefined;
   /** One entry per written column. A row has few such columns, so an array uses less memory than a Map. */
   readonly writes: ColumnWrite[] = [];
@@ -59,7 +62,10 @@ export class PendingRow {
     return undefined;
   }
 
-  /** Returns or creates a column's write. @throws SchemaError if the server has no such column. */
+  /**
+   * Returns the object that records the writes to a column, creating it if necessary.
+   * @throws SchemaError if the server has no such column.
+   */
   write(name: string): ColumnWrite {
     const known = this.findWrite(name);
     if (known !== undefined) return known;
@@ -84,14 +90,14 @@ export class PendingRow {
     return write;
   }
 
-  /** Whether the row needs no operation. */
+  /** Whether the transaction has nothing to send for this row. */
   get isEmpty(): boolean {
     if (this.kind !== "update") return false;
     for (const write of this.writes) if (!write.isEmpty) return false;
     return true;
   }
 
-  /** Columns with a write that was dropped because the row already had the value. */
+  /** The columns for which a write was skipped because the column already had the requested value. */
   get skippedColumns(): string[] {
     return this.writes.filter((write) => write.hasSkippedWrite).map(({ column }) => column.name);
   }
@@ -110,7 +116,7 @@ export class PendingRow {
     return row as AnyRow;
   }
 
-  /** Returns one column of `result` without building the whole row. */
+  /** Returns the value that one column has after the transaction, without building the whole row. */
   getResultColumn(name: string): Datum | undefined {
     if (this.kind === "delete" || (this.kind === "update" && this.old === undefined)) return undefined;
     const written = this.findWrite(name)?.result;

@@ -46,14 +46,17 @@ export interface TransactionHost {
    * @throws SchemaError if the server has no such table; ConnectionError before the first connection.
    */
   table(name: string): TableSchema;
-  /** Returns the schema of a table's rows: the client's if there is one, otherwise the server's. */
+  /**
+   * Returns the schema of a table's rows. The client schema is used if there is one, and the server's schema
+   * otherwise.
+   */
   rowSchema(name: string): TableSchema;
   /** Returns a row without this transaction's writes; undefined if it is not replicated. */
   row(table: string, uuid: Uuid): AnyRow | undefined;
   rows(table: string): Iterable<AnyRow>;
   /** Returns the replicated rows that have `value` in `column`. */
   find(table: string, column: string, value: IndexKey): Iterable<AnyRow>;
-  /** Checks whether replicated rows have the server's value for a column. */
+  /** Checks whether a column is monitored, so that its value in replicated rows is the server's value. */
   isMonitored(table: string, column: string): boolean;
 }
 
@@ -72,7 +75,10 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
   #increment: { table: string; uuid: Uuid; column: string; force: boolean } | null = null;
   #open = true;
 
-  /** Use `transaction()` on a replica, a client or an in-memory database. */
+  /**
+   * Do not call this constructor directly. Use `transaction()` on a replica, a client or an in-memory
+   * database.
+   */
   constructor(host: TransactionHost) {
     this.#host = host;
   }
@@ -103,10 +109,11 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Overwrites columns of a row (RFC 7047 §5.2.3), skipping those that already have the value. If the row is
-   * deleted before the commit, the update is silently lost; use `verify` to detect this.
+   * Overwrites columns of a row (RFC 7047 §5.2.3). Columns that already have the requested value are skipped.
+   * If another client deletes the row before the commit, the update is silently lost; use `verify` to detect
+   * the deletion.
    *
-   * @throws SchemaError as for `insert`.
+   * @throws SchemaError in the same cases as `insert`.
    * @example txn.update("Gateway", gw1, { hostname: "host1" });
    */
   update<T extends TableName<S>>(table: T, uuid: Uuid<T>, columns: Update<S, T>): void {
@@ -231,9 +238,9 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Calls `verify` for each column in which a write has been skipped so far. A write is skipped when the row
-   * already has the value. Without this call, the write is lost if another client changes the column before
-   * the commit.
+   * Calls `verify` for each column in which a write has been skipped so far. A transaction skips a write if
+   * the column already has the requested value. Without verification, another client could change the column
+   * before the commit, and the commit would succeed without restoring the requested value.
    * @example txn.update("Gateway", gw1, { hostname: "host1" }); txn.verifySkippedWrites();
    */
   verifySkippedWrites(): void {
@@ -245,8 +252,8 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
 
   /**
    * Makes the commit depend on the contents of the rows that match all conditions (`wait`, RFC 7047 §5.2.6).
-   * If the wait fails, the result is "tryAgain" for a `timeout` of 0 ms (the default), and otherwise a "timed
-   * out" error.
+   * If the wait fails and `timeout` is 0 ms (the default), the commit returns "tryAgain". With any other
+   * timeout, the commit returns a "timed out" error.
    *
    * @example txn.waitFor("Datapath_Binding", [["tunnel_key", "==", 16711682]], ["tunnel_key"], "==", []); // key is unused
    */
@@ -265,8 +272,8 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
 
   /**
    * Adds 1 to an integer column and returns the new value as `newValue` in the commit result. With `force:
-   * false`, this happens only if the transaction has other writes. A transaction supports one increment. If
-   * the row no longer exists, the commit succeeds without `newValue`.
+   * false`, the column is incremented only if the transaction has other writes. A transaction can have at
+   * most one increment. If the row no longer exists, the commit succeeds without `newValue`.
    *
    * @throws SchemaError for a table or column that the server lacks.
    * @example txn.increment("NB_Global", nbGlobal, "nb_cfg");
@@ -320,7 +327,7 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
     const pending = this.#rows.get(uuid);
     const row =
       pending === undefined || pending.table.name !== table ? this.#host.row(table, uuid) : pending.result;
-    // Both rows match Row<S, T>, as in Replica.table.
+    // The cast is safe because replicated rows and rows written by this transaction both match Row<S, T>.
     return row as unknown as Row<S, T> | undefined;
   }
 
@@ -373,8 +380,8 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Returns the operations that `commit` will send (RFC 7047 §5.2), or none if there is nothing to write.
-   * Inserts use "uuid-name" here, whereas `commit` sends UUIDs if the server supports them.
+   * Returns the operations that `commit` will send (RFC 7047 §5.2), or an empty list if there is nothing to
+   * write. The returned inserts use "uuid-name", whereas `commit` sends UUIDs if the server supports them.
    * @example console.log(stringifyJson(txn.operations()));
    */
   operations(): JsonValue[] {
@@ -404,11 +411,11 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
   /**
    * Sends the transaction. A failed commit is reported in the `CommitResult`, not thrown.
    *
-   * When the status is "committed", the transaction's replica already contains the changes. The exception is
-   * a replica that has just lost the connection to its relay, which receives the changes when it reloads.
+   * When the status is "committed", the transaction's replica already contains the changes. However, if the
+   * replica has just lost the connection to its relay, the replica receives the changes only when it reloads.
    *
-   * @throws ConnectionError if the client or replica is closed, so that retry loops terminate;
-   *   `signal.reason`.
+   * @throws ConnectionError if the client or replica is closed, which prevents the caller from retrying
+   * forever; `signal.reason`.
    * @example
    *     const result = await txn.commit({ timeout: 5000 });
    *     if (result.status === "error") throw result.error;

@@ -11,7 +11,7 @@ export interface WaitSpec {
   readonly columns: readonly string[];
   readonly until: "==" | "!=";
   readonly rows: readonly { readonly [column: string]: DatumInput | undefined }[];
-  /** Milliseconds. */
+  /** Timeout of the `wait` operation, in milliseconds. */
   readonly timeout: number;
 }
 

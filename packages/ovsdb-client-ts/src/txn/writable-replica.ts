@@ -25,7 +25,7 @@ export class Replica<S extends OvsSchema = OvsSchema> extends ReadReplica<S> {
   readonly #link: TransactionLink;
   readonly #readOnly: boolean;
 
-  /** Use `OvsdbClient.replica`. */
+  /** Do not call this constructor directly. Use `OvsdbClient.replica`. */
   constructor(
     host: ReplicaHost,
     link: TransactionLink,
@@ -38,11 +38,12 @@ export class Replica<S extends OvsSchema = OvsSchema> extends ReadReplica<S> {
   }
 
   /**
-   * Creates a transaction that reads this replica plus its own writes. It commits only while the replica is
-   * complete, to avoid acting on stale data.
+   * Creates a transaction that reads the rows of this replica, with the transaction's own writes applied. To
+   * avoid acting on stale data, the transaction commits only while the replica is in sync with the server.
    *
-   * With `closeReplica`, `commit` first closes the replica, regardless of the outcome. The server then does
-   * not send the changes back, which saves a fifth of the time of a large transaction.
+   * With `closeReplica`, `commit` closes the replica before sending the transaction, even if the commit later
+   * fails. The server then sends no update for the changes, which makes a large transaction take about 20%
+   * less time.
    *
    * @throws OvsdbError if the replica is `readOnly`.
    * @example
@@ -76,7 +77,8 @@ export class Replica<S extends OvsSchema = OvsSchema> extends ReadReplica<S> {
         const result = await commit(host, ...work);
         if (committed === undefined || result.status !== "committed") return result;
         const { signal, timeout } = withRemainingTimeout(work[1], startedAt);
-        // If this fails, the replica is incomplete and receives the commit when it reloads.
+        // If waiting for the relay fails, the replica is out of sync and receives the committed changes when
+        // it reloads.
         await committed({ signal, timeout }).catch(() => undefined);
         return result;
       },

@@ -61,7 +61,10 @@ export function encodeCondition(
 const EQUALITY_FUNCTIONS: ReadonlySet<string> = new Set(["==", "!=", "includes", "excludes"]);
 const ORDERING_FUNCTIONS: ReadonlySet<string> = new Set(["<", "<=", ">=", ">"]);
 
-/** Ordering functions require a number (RFC 7047 §5.1). ovsdb-server also accepts optional numbers. */
+/**
+ * The functions `<`, `<=`, `>` and `>=` require a numeric column (RFC 7047 §5.1). ovsdb-server also accepts
+ * an optional numeric column.
+ */
 function checkFunction(func: string, column: ColumnSchema, table: string): void {
   if (EQUALITY_FUNCTIONS.has(func)) return;
   const isNumber = column.key.type === "integer" || column.key.type === "real";

@@ -77,7 +77,10 @@ export function decodeDatum(json: unknown, column: ColumnSchema): Datum {
   throw invalidDatumError(json, column);
 }
 
-/** Checks whether JSON encodes a given atom or map, without decoding it. Always false for sets. */
+/**
+ * Checks whether a JSON value encodes the given atom or map, without decoding the JSON. Always returns false
+ * for sets.
+ */
 export function jsonEqualsDatum(json: unknown, datum: Datum, { key, value }: ColumnSchema): boolean {
   if (typeof datum !== "object") return jsonEqualsAtom(json, datum, key);
   const pairs = unwrapTaggedList(json, "map");
@@ -176,9 +179,9 @@ export function describeType(column: ColumnSchema): string {
 }
 
 /**
- * Applies a column diff from an `update2` or `update3` "modify". For a column with at most one element, the
- * diff is the new value. For a set, it lists the elements to toggle. For a map, it lists the pairs to add or
- * replace, and a pair equal to the existing one is removed.
+ * Applies a column diff from the "modify" member of an `update2` or `update3` notification. For a column with
+ * at most one element, the diff is the new value. For a set, the diff lists the elements to toggle. For a
+ * map, the diff lists the pairs to add or replace, except that a pair that is already in the map is removed.
  * @example applyDiff(ports, ["a", "b"], ["b", "c"]); // ["a", "c"]
  */
 export function applyDiff(column: ColumnSchema, old: Datum, diff: Datum): Datum {
@@ -196,11 +199,14 @@ export function applyDiff(column: ColumnSchema, old: Datum, diff: Datum): Datum 
 }
 
 /**
- * A diff is applied by binary search instead of a merge if the set's size divided by the diff's size exceeds
- * this ratio.
+ * If a set is more than this many times larger than a diff, the diff is applied by binary search instead of
+ * by merging the two lists.
  */
 const SPARSE_DIFF_RATIO = 16;
-/** Maximum diff size for the binary search path. */
+/**
+ * Maximum number of elements in a set diff that is applied by binary search. Larger diffs are merged with the
+ * set.
+ */
 const MAX_SPARSE_DIFF_ELEMENTS = 1000;
 
 /** Returns the symmetric difference of two sorted arrays, in one pass and without sorting. */
@@ -315,7 +321,7 @@ function checkAtom(value: unknown, base: BaseType, column: ColumnSchema): Atom {
       if (typeof value === "string" && isUuid(value)) return value;
       break;
     case "integer":
-      if (typeof value === "number" && Number.isSafeInteger(value)) return value + 0; // never -0
+      if (typeof value === "number" && Number.isSafeInteger(value)) return value + 0; // Adding 0 converts -0 to 0.
       if (typeof value === "bigint" && value >= INT64_MIN && value <= INT64_MAX)
         return normalizeInteger(value);
       break;

@@ -79,7 +79,7 @@ describe("connect", () => {
     await expect(OvsdbClient.connect({ ...nowhere, timeout: 50 })).rejects.toThrow(TimeoutError);
     const aborted = AbortSignal.abort(new Error("enough"));
     await expect(OvsdbClient.connect({ ...nowhere, signal: aborted })).rejects.toThrow("enough");
-    // The server stops responding at the schema request.
+    // The proxy stalls the connection when the client requests the schema, so the client never gets a reply.
     for (const how of ["timeout", "signal"] as const) {
       const mute = await proxy();
       const asked = new Promise<void>((resolve) =>
@@ -207,7 +207,8 @@ describe("listeners", () => {
       expect(client.session.connection).toBe(connection);
       await client.close();
       await new Promise((resolve) => setImmediate(resolve));
-      // The lock was acquired and released, and there were two batches.
+      // Listeners threw four times: when the lock was acquired, when it was released, and for each of two
+      // updates.
       expect(uncaught.map(String)).toEqual(Array.from({ length: 4 }, () => "Error: mistaken"));
     } finally {
       process.removeAllListeners("uncaughtException");
@@ -386,7 +387,8 @@ test("drops a relay that has no source, keeps the rows, and reconnects once it c
       resolve();
     });
   });
-  // A relay reports a lost source only after 30 s, but immediately if it never connected to it.
+  // A running relay takes 30 s to report that it has lost its source. Restart the relay, because a relay that
+  // has never connected to its source reports the problem immediately.
   await source.kill("SIGKILL");
   await relay.restart();
   await lost;

@@ -1,5 +1,6 @@
-// Combines every request with every kind of invalid reply. The client must drop the connection or, if the
-// server may reject the request, report the error. An unhandled rejection fails the run.
+// Tests every request with every kind of invalid reply. The client must drop the connection. If the reply is
+// an error that a server may legitimately return, the client must report the error instead. An unhandled
+// rejection fails the test run.
 
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { OvsdbClient } from "../../src/client.ts";
@@ -40,16 +41,19 @@ interface Client {
 }
 
 interface Request {
-  /** Matches the request whose first reply is replaced. */
+  /** Identifies the request under test. The proxy replaces the reply to the first matching request. */
   readonly is: (method: string, params: readonly JsonValue[]) => boolean;
   /** Makes the connected client send the request. Not needed for requests sent while connecting. */
   readonly send?: (client: Client) => Promise<unknown>;
-  /** Text to rewrite so that the server does not recognize it. */
+  /** Matches requests whose method the proxy renames, so that the server rejects the method as unknown. */
   readonly unknown?: (method: string, params: readonly JsonValue[]) => boolean;
   readonly monitor?: MonitorMethod;
-  /** Replies that do not close the connection. */
+  /** Names of the invalid replies after which the client must keep the connection open. */
   readonly goesOn?: readonly string[];
-  /** How tolerated error replies are reported. Default: they are ignored. */
+  /**
+   * Checks how the client reports an error reply that does not close the connection. By default, the client
+   * is expected to ignore the error.
+   */
   readonly reported?: (outcome: PromiseSettledResult<unknown>) => void;
 }
 
@@ -193,7 +197,8 @@ describe.each(Object.keys(INVALID_REPLIES))("reply %s:", (answer) => {
         remotes: filter.remote,
         database: "Test",
         maxMessageSize: MAX_MESSAGE_BYTES,
-        // Unix sockets are not probed by default.
+        // The probe interval is set explicitly, because inactivity probes are disabled by default on Unix
+        // sockets.
         backoff: { min: 20, max: 200 },
         probeInterval: 1000,
       });
@@ -207,7 +212,7 @@ describe.each(Object.keys(INVALID_REPLIES))("reply %s:", (answer) => {
       const goesOn = request.goesOn?.includes(answer) === true;
       if (!goesOn) await vi.waitFor(() => expect(counts.connections).toBe(2), TIMEOUT_MS);
       else if (outcome !== undefined) request.reported?.(outcome);
-      // The client works normally afterwards.
+      // The client must work normally after the invalid reply.
       await replica.synced({ timeout: TIMEOUT_MS });
       await client.session.request("echo", [], { wait: true, timeout: TIMEOUT_MS });
       expect(counts.connections).toBe(goesOn ? 1 : 2);

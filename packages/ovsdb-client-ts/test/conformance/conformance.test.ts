@@ -23,7 +23,7 @@ type Remotes = Readonly<Record<Transport, string>>;
 interface ConnectionSetup {
   readonly label: string;
   connect(): Promise<OvsdbClient<Zoo>>;
-  /** A second client's replica, which sees only the server's updates. */
+  /** Creates a replica for a second client, which receives changes only through the server's updates. */
   replicate(client: OvsdbClient<Zoo>): Promise<Replica<Zoo>>;
 }
 

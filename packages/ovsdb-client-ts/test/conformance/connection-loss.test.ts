@@ -17,7 +17,8 @@ beforeAll(async () => {
 afterAll(() => server.stop());
 
 /**
- * Inserts a row exactly once despite disconnects. Returns the number of unknown outcomes that it resolved.
+ * Inserts a row exactly once despite disconnects. Returns the number of commits that ended with status
+ * "unknown" and had to be resolved.
  */
 async function insertOnce(replica: Replica<Zoo>, label: string): Promise<number> {
   let unknown = 0;
@@ -36,7 +37,10 @@ async function insertOnce(replica: Replica<Zoo>, label: string): Promise<number>
   }
 }
 
-/** The scenario: initial dump, writes, a condition change, more writes. */
+/**
+ * Runs the test scenario: loads the initial dump, writes rows, changes a monitor condition, and writes more
+ * rows.
+ */
 async function runWorkload(
   proxy: CuttingProxy,
   name: string,
@@ -90,6 +94,6 @@ test("no write is lost or duplicated when the connection is cut after any messag
     const life = await throughProxy(`cut ${n}`, (proxy) => void proxy.cutAfter(n));
     unknown += life.unknown;
   }
-  // For each write, at least one cut leaves the outcome unknown.
+  // For each write, at least one of the tested disconnects must cause a commit with status "unknown".
   expect(unknown).toBeGreaterThanOrEqual(WRITES);
 });

@@ -15,7 +15,10 @@ import { zoo } from "../fixtures/zoo.ts";
 
 const MUTATED_MESSAGE_COUNT = Number(process.env.OVSDB_TEST_MESSAGES ?? 1500);
 const TARGETS = 20;
-/** Timeout, measured in replies that the server sends to another client. */
+/**
+ * Timeout for the client under test, measured as a number of round trips between the server and a second
+ * client.
+ */
 const MAX_WAIT_ROUND_TRIPS = 50;
 const seed = Number(process.env.OVSDB_TEST_SEED ?? Date.now() % 1_000_000);
 
@@ -91,7 +94,7 @@ function breakBytes(bytes: Buffer, random: (below: number) => number): Buffer {
   }
 }
 
-/** Starts a proxy that mutates the server's messages while enabled. */
+/** Starts a proxy that corrupts the server's messages. The corruption can be switched on and off. */
 async function startMutator(server: Server, random: (below: number) => number) {
   const dir = makeTempDirectory();
   const state = { mutated: 0, on: true, remote: `unix:${join(dir, "m")}` };
@@ -130,7 +133,10 @@ async function startMutator(server: Server, random: (below: number) => number) {
   return state;
 }
 
-/** Aborts after another client has received enough replies, so that the timeout scales with machine load. */
+/**
+ * Returns a signal that aborts after a second client has completed `MAX_WAIT_ROUND_TRIPS` round trips to the
+ * server, so that the timeout scales with machine load.
+ */
 function createRoundTripTimeout(other: OvsdbClient<Zoo>): AbortSignal {
   const controller = new AbortController();
   const answers = async () => {
@@ -141,13 +147,13 @@ function createRoundTripTimeout(other: OvsdbClient<Zoo>): AbortSignal {
   return controller.signal;
 }
 
-/** Writes and changes conditions, with occasional timeouts. */
+/** Writes rows and changes monitor conditions. Timeouts are expected occasionally and are tolerated. */
 async function runWorkload(
   { client, replica }: { client: OvsdbClient<Zoo>; replica: Replica<Zoo> },
   i: number,
   signal: AbortSignal,
 ): Promise<void> {
-  // The schema reply may have been mutated too.
+  // Check that the columns exist, because the proxy may also have corrupted the server's schema reply.
   if (client.has("Animal", "name") && client.has("Animal", "kind")) {
     const txn = replica.transaction();
     txn.insert("Animal", { name: `a${i}`, kind: "bird" });
@@ -156,7 +162,8 @@ async function runWorkload(
     });
   }
   if (i % 7 === 0) void replica.setConditions({ Cage: [["number", ">=", -i]] }).catch(() => undefined);
-  // A mutated reply can leave a request pending, and timing it out is the caller's job.
+  // A corrupted reply can leave a request unanswered. The client library has no timeout for this case, so the
+  // test forces a reconnect.
   if (!replica.complete)
     await replica.synced({ signal }).catch(() => client.session.forceReconnect("no progress"));
 }

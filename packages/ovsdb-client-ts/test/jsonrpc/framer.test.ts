@@ -27,7 +27,10 @@ const container = fc.oneof(
   fc.dictionary(fc.string({ unit: "binary" }), jsonArbitrary),
 );
 
-/** A large message, like a monitor reply, with every construct that is hard to split. */
+/**
+ * Builds a large message that resembles a monitor reply and contains every JSON construct that is hard to
+ * parse in chunks.
+ */
 function largeMessage(rows: number): JsonValue {
   const table: { [uuid: string]: JsonValue } = {};
   for (let i = 0; i < rows; i++) {
@@ -203,7 +206,9 @@ describe("limits", () => {
 
 describe("maxNodes", () => {
   const message = (count: number) => Buffer.from(`[[${"{},".repeat(count)}0]]`);
-  /** Number of opening brackets and commas. */
+  /**
+   * Returns the number of opening brackets and commas in the test message, which is what `maxNodes` limits.
+   */
   const nodes = (count: number) => 2 + 2 * count;
 
   test.each([7001, 65_536])("accepts the limit and rejects one more value, in chunks of %i", (size) => {

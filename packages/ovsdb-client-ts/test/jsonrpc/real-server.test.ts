@@ -43,7 +43,8 @@ test("aborting a waiting transaction cancels it on the server", async () => {
   await connection.request("echo", []);
   abort.abort();
   await outcome;
-  // If the transaction were still waiting, this row would unblock its insert.
+  // If the aborted transaction were still waiting on the server, inserting this row would satisfy its `wait`
+  // and let it insert a second row.
   await connection.request("transact", ["Test", { op: "insert", table: "T", row: { n: 1 } }]);
   const rows = await connection.request("transact", [
     "Test",

@@ -6,7 +6,10 @@ import type { JsonValue } from "../../src/jsonrpc/json.ts";
 import { parseJson, stringifyJson } from "../../src/jsonrpc/json.ts";
 import type { OvsdbError } from "../../src/support/errors.ts";
 
-/** Creates a connection whose peer is the test, and records its output and handler calls. */
+/**
+ * Creates a connection for which the test acts as the peer. Records the data that the connection sends and
+ * the handlers that it calls.
+ */
 export function createScriptedConnection(
   options: { stuck?: boolean; onNotification?: () => void; maxMessageSize?: number } = {},
 ) {

@@ -55,8 +55,9 @@ const TABLES = Object.keys(townSchema.tables);
 type Source = Pick<MemoryDatabase, "table">;
 
 /**
- * Removes dangling friend references. ovsdb-server 3.1 keeps a weak reference if its target is deleted while
- * the referencing row is modified (findings/weak-reference-kept.sh).
+ * Returns the rows of all tables, with dangling references removed from the `friends` column. ovsdb-server
+ * 3.1 fails to remove a weak reference if one transaction both deletes the referenced row and modifies the
+ * referencing row (findings/weak-reference-kept.sh).
  */
 function contents(source: Source) {
   const isThere = (uuid: unknown) => source.table("House").has(String(uuid));
@@ -67,7 +68,10 @@ function contents(source: Source) {
   );
 }
 
-/** A random operation. Its numbers select from the rows that exist when it runs. */
+/**
+ * A random database operation. The numbers in the tuple choose among the rows that exist when the operation
+ * runs.
+ */
 type Step = readonly [what: number, a: number, b: number, c: number];
 
 function fill(txn: Transaction, source: Source, steps: readonly Step[], uuids: readonly Uuid[]): void {
@@ -107,7 +111,7 @@ function fill(txn: Transaction, source: Source, steps: readonly Step[], uuids: r
   }
 }
 
-/** Reduces a commit result to the parts that both databases report. */
+/** Reduces a commit result to the fields that both a MemoryDatabase and a real server report. */
 function outcome(result: CommitResult): unknown {
   return result.status === "error" && "error" in result.error ? result.error.error : result.status;
 }

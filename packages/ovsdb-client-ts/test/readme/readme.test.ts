@@ -77,7 +77,7 @@ test("each example passes the type check", async () => {
 test.each(examples)("$heading", async ({ code, output }) => {
   const program = join(dir, "example.mjs");
   const { outputFiles } = await build({
-    // Imports are resolved as in a program of this repository.
+    // Resolve the example's imports from this directory, as for any other program in this repository.
     stdin: { contents: code, loader: "ts", resolveDir: resolvePath(".") },
     bundle: true,
     write: false,

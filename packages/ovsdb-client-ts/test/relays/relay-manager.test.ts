@@ -1,4 +1,4 @@
-// `readFrom`: replicas follow relays while writes go to the source.
+// Tests the `readFrom` option, with which replicas read from relays while writes go to the source server.
 import { once } from "node:events";
 import { rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
@@ -25,7 +25,10 @@ import { zoo } from "../fixtures/zoo.ts";
 const WAIT_OPTIONS = { timeout: 20_000 };
 const SOURCE_KINDS = ["a server that stands alone", "a follower of a cluster"] as const;
 
-/** Starts a source and its relays. In a cluster, the relays follow a follower, for maximum lag. */
+/**
+ * Starts a source server and its relays. If the source is a cluster, the relays connect to a Raft follower to
+ * maximize their lag.
+ */
 async function startSourceWithRelays(
   kind: (typeof SOURCE_KINDS)[number],
   { count = 1, electionTimer = NO_ELECTIONS } = {},
@@ -67,7 +70,7 @@ async function connect(
   return client;
 }
 
-/** The path of a later version of the schema. */
+/** Writes a later version of the schema to a file and returns the file's path. */
 function writeNewerSchema(): string {
   const directory = makeTempDirectory();
   onTestFinished(() => rmSync(directory, { recursive: true }));
@@ -79,7 +82,7 @@ function writeNewerSchema(): string {
 describe.each(SOURCE_KINDS)("relays of %s", (kind) => {
   test("the replica has its own commits immediately, and other clients' after sync()", async () => {
     const { leader, relays, remotes } = await startSourceWithRelays(kind);
-    // On a busy machine, one second of lag must not cause a failover.
+    // Use a long probe interval, so that one second of relay lag on a busy machine does not cause a failover.
     const client = await connect(remotes, relays, { probeInterval: 20_000 });
     const replica = await client.replica({ Keeper: {} }).synced(WAIT_OPTIONS);
     expect(client.replicationSource).toMatchObject({ remote: relays[0]?.remote, isRelay: true });
@@ -101,7 +104,7 @@ describe.each(SOURCE_KINDS)("relays of %s", (kind) => {
     const client = await connect(remotes, relays);
     const replica = await client.replica({ Keeper: {} }).synced(WAIT_OPTIONS);
     let count = 0;
-    /** Checks that the replica follows this server and receives a new write. */
+    /** Checks that the replica reads from the given server and receives a newly written row. */
     const feeds = async (server: Server | undefined, isRelay: boolean) => {
       await vi.waitFor(
         () => expect(client.replicationSource).toMatchObject({ remote: server?.remote, isRelay }),
@@ -151,7 +154,8 @@ describe.each(SOURCE_KINDS)("relays of %s", (kind) => {
     // The replica may have switched to another server.
     await replica.synced(WAIT_OPTIONS);
     expect(replica.table("Keeper").index(["name"]).get("new")).toBeDefined();
-    // A standalone server sends relays the old schema until it restarts.
+    // After a schema conversion, a standalone server keeps sending the old schema to relays until the server
+    // is restarted.
     if (kind === SOURCE_KINDS[0]) await leader.restart();
     await relay?.restart();
     await vi.waitFor(
@@ -336,7 +340,7 @@ describe("a relay", () => {
     const { relays, remotes } = await startSourceWithRelays(SOURCE_KINDS[0]);
     const proxy = await startProxy({ target: relays[0]?.remote ?? "" });
     onTestFinished(() => proxy.stop());
-    // This makes lag checks infrequent.
+    // Long intervals keep the periodic relay lag checks from running during the test.
     const rarely = { probeInterval: 600_000, relayRetryInterval: 600_000 };
     const client = await connect(remotes, [proxy], rarely);
     await client.replica({ Keeper: {} }).synced(WAIT_OPTIONS);

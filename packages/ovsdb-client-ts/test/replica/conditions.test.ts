@@ -82,7 +82,8 @@ describe("conditionsAcknowledged", () => {
     const proxy = await startProxy({ target: server.remote });
     onTestFinished(() => proxy.stop());
     const replica = await (await connect(proxy.remote)).replica({ Cage: { where: false } }).synced();
-    // Cut after each of: the first change's rows, its reply, the second change's rows, its reply.
+    // Two condition changes produce four server messages: an update and a reply for each change. Cut the
+    // connection after each message in turn.
     for (const messages of [1, 2, 3, 4]) {
       await replica.setConditions({ Cage: false });
       const cut = proxy.cutAfter(messages, "server");
@@ -176,7 +177,8 @@ describe("a condition on a column that the server lacks", () => {
     onTestFinished(() => client.close());
     const two = ["number", "==", 2] as const;
     for (const func of ["==", "!="] as const) {
-      // Rows show the default value, 0, for the missing column.
+      // The server lacks the `doors` column, so replicated rows show its default value, 0. A condition on
+      // that column must still match no rows.
       const doors = ["doors", func, 0] as const;
       const replica = await client.replica({ Cage: { where: [doors, two] } }).synced();
       expect([...replica.table("Cage")].map(({ number }) => number)).toEqual([2]);
@@ -231,7 +233,7 @@ describe("an invalid condition", () => {
 });
 
 describe("columns used by conditions are monitored", () => {
-  /** Creates a client and records the Cage columns of each monitor request. */
+  /** Creates a client and records which columns of the Cage table each monitor request includes. */
   async function watched() {
     const proxy = await startProxy({ target: server.remote });
     onTestFinished(() => proxy.stop());
@@ -262,7 +264,8 @@ describe("columns used by conditions are monitored", () => {
       expect(cages.size).toBe(3);
       expect([...cages].map(({ number }) => number)).toEqual([0, 0, 0]);
       expect(cages.has("number")).toBe(false);
-      // A change to that column is not reported, unless it makes the row stop matching.
+      // A change to a column that is monitored only for a condition is not reported, unless the row stops
+      // matching the condition.
       const changes: [string, unknown, unknown][] = [];
       replica.subscribe((batch) => {
         for (const change of batch)

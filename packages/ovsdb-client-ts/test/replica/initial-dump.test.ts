@@ -8,8 +8,8 @@ import { zoo } from "../fixtures/zoo.ts";
 const WAIT_OPTIONS = { timeout: 25_000 };
 
 /**
- * Connects to a server with a transaction history, which is limited by its row count. One keeper is named
- * Ann.
+ * Starts a server that keeps a transaction history, and connects to it. The server limits the history
+ * according to the database size, so the Keeper table is filled with rows. One of the rows is named Ann.
  */
 async function start(toServer = (text: string) => text) {
   const cluster = await startCluster({
@@ -19,7 +19,7 @@ async function start(toServer = (text: string) => text) {
   });
   onTestFinished(() => cluster.stop());
   const { remote } = await cluster.leader();
-  // The initial contents are not in the history.
+  // Commit one transaction, because the initial rows are not in the server's transaction history.
   await transact(remote, "Zoo", rename("0", "Bob"));
   const said: string[] = [];
   const toClient = (text: string) => {
@@ -68,7 +68,7 @@ test("a row that stops matching during the dump does not corrupt the replica aft
   const { client, remote } = await start();
   const { connection } = client.session;
   if (connection === null) return expect.unreachable();
-  // Another client writes between the two requests.
+  // Another client writes between the monitor request and the `monitor_cond_change` request.
   const request = connection.request.bind(connection);
   connection.request = async (method, ...rest) => {
     if (method === "monitor_cond_change") await transact(remote, "Zoo", rename("Ann", "Cy"));

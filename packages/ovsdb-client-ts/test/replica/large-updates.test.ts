@@ -1,4 +1,4 @@
-// Messages large enough to be decoded incrementally.
+// Tests messages that are large enough to be decoded incrementally.
 
 import type { ClientOptions, LogLevel } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";

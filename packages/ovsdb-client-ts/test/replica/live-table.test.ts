@@ -91,7 +91,7 @@ describe("on", () => {
     };
     const keeper = { op: "insert", table: "Keeper", row: { name: "Ann", animals: ["named-uuid", "iris"] } };
     await write(animal, keeper);
-    // Iris is in the replica only while its condition selects birds.
+    // The Animal row "Iris" is in the replica only while the monitor condition selects birds.
     const birds = await client.replica({ Keeper: {}, Animal: { where: false } }).synced();
     onTestFinished(() => birds.close());
     const told: number[] = [];

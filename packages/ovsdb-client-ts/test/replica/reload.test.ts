@@ -49,7 +49,7 @@ test("a replica keeps its rows until send() is called, and reloads once", async 
   const before = client.session.connection?.lastId ?? 0;
   ask();
   ask();
-  // One monitor request and one condition change.
+  // The reload must send only two requests: one monitor request and one condition change.
   expect(client.session.connection?.lastId).toBe(before + 2);
   await replica.synced(WAIT_OPTIONS);
   expect(names()).toEqual(["first", "second"]);

@@ -1,4 +1,5 @@
-// Reconnecting to a server with transaction history after one that provided no transaction IDs.
+// Tests reconnecting to a server that keeps a transaction history, when the previous server provided no
+// transaction IDs.
 
 import { OvsdbClient } from "ovsdb-client-ts";
 import { startCluster } from "ovsdb-client-ts/testing";

@@ -48,12 +48,12 @@ test("find the same rows as a table scan", async () => {
     nick: [table.index(["nick"]), (cage: Cage) => [cage.nick]],
     strings: [table.index(["strings"]), (cage: Cage) => cage.strings],
     options: [table.index(["options"]), (cage: Cage) => [...cage.options.keys()]],
-    // Duplicate and unsorted keys.
+    // This computed index returns unsorted keys that may contain duplicates.
     computed: [
       table.indexBy("computed", (cage) => [...cage.strings, cage.label, ...cage.options.values()].reverse()),
       (cage: Cage) => [...cage.strings, cage.label, ...cage.options.values()],
     ],
-    // Varies between one key, several and none.
+    // This computed index returns one key, several keys or no key, depending on the row.
     changing: [
       table.indexBy("changing", (cage) => (cage.open ? [cage.label, cage.nick] : (cage.nick ?? undefined))),
       (cage: Cage) => (cage.open ? [cage.label, cage.nick] : cage.nick === null ? [] : [cage.nick]),

@@ -1,4 +1,4 @@
-// Runs `ovsdb-client convert` under live replicas, with typed and untyped clients and each server type.
+// Runs `ovsdb-client convert` while replicas are active, with typed and untyped clients and each server type.
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -38,7 +38,7 @@ const schemaV2 = {
     Less: { columns: { name: text }, isRoot: true },
   },
 };
-/** The client schema of a program that supports both versions. */
+/** The client schema of a program that supports both the old and the new version of the server's schema. */
 const clientSchema = {
   name: "Farm",
   version: "2.0.0",
@@ -185,7 +185,8 @@ describe("requests in flight during a schema change", () => {
     expect([...live.table("Barn")].map((row) => row.name)).toEqual(["b", "b"]);
     expect(starting.table("Barn").size).toBe(3);
     expect(proxy.connections).toBe(1);
-    // Exactly one monitor per open replica, despite the superseded requests.
+    // The server must have exactly one monitor per open replica, even though some monitor requests were
+    // superseded by later requests.
     const more = client.transaction();
     const updates: string[] = [];
     proxy.onMessage(({ from, text }) => {

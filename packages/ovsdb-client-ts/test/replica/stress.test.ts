@@ -1,5 +1,6 @@
-// Opens and closes replicas, changes conditions, cuts connections and writes, all concurrently. In the end,
-// nothing may hang, each replica must match its condition, and its change events must add up to its contents.
+// Opens and closes replicas, changes conditions, drops connections and writes rows, all concurrently. At the
+// end, no operation may still be waiting, each replica must match its condition, and replaying a replica's
+// change events must reproduce its contents.
 
 import fc from "fast-check";
 import type { Replica, Row, Where } from "ovsdb-client-ts";
@@ -89,7 +90,7 @@ class StressRun {
     for (const { replica, told, where } of this.#followed) {
       await replica.synced({ timeout: 20_000 });
       expect(replica.conditionsAcknowledged("Cage")).toBe(true);
-      // The reply to this write means that every replica has received the earlier ones.
+      // Read the expected rows from the server, and wait until the replica contains the same rows.
       const conditions = where === true ? [] : where;
       const rows =
         conditions === false

@@ -13,7 +13,7 @@ export const schema = {
   tables: { T: { columns: { n: { type: "integer" } }, isRoot: true } },
 };
 
-/** The same schema with an additional column. */
+/** The test schema with an additional column. */
 export const newSchema = {
   ...schema,
   version: "2.0.0",
@@ -50,7 +50,7 @@ export function startSession(options: Partial<SessionOptions> & { remotes: strin
   return session;
 }
 
-/** A participant that records its calls. */
+/** A `SessionParticipant` that records the calls that the session makes to it. */
 export class RecordingParticipant implements SessionParticipant {
   readonly events: string[] = [];
   readonly connections: Connection[] = [];
@@ -71,14 +71,16 @@ export class RecordingParticipant implements SessionParticipant {
   }
 }
 
-/** Attaches a recording participant. */
+/** Attaches a new `RecordingParticipant` to a session and returns the participant. */
 export function attachRecorder(session: Session): RecordingParticipant {
   const it = new RecordingParticipant();
   session.attach(it);
   return it;
 }
 
-/** Waits until `condition` is true, checking now and after each state change. */
+/**
+ * Waits until the session is in one of the given states, and returns that state. Rejects after `TIMEOUT_MS`.
+ */
 export function waitForState(session: Session, ...wanted: SessionState[]): Promise<SessionState> {
   return new Promise((resolve, reject) => {
     const timer = setTimeout(() => {

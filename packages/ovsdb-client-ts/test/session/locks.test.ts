@@ -45,7 +45,7 @@ describe("a lock", () => {
     second.request();
     await b.request("echo", []);
     await second.release();
-    await a.request("echo", []); // flush earlier notifications
+    await a.request("echo", []); // The echo reply arrives after any earlier notifications.
     expect([first.held, seen]).toEqual([true, []]);
     await first.release();
     await b.request("echo", []);

@@ -11,7 +11,7 @@ import { startSession, startTestServer, TIMEOUT_MS } from "./helpers.ts";
 
 const LONG_TEXT = "y\n".repeat(50_000);
 
-/** The peer's replies to the first and later requests. */
+/** For each kind of non-OVSDB peer, the replies that it sends to successive requests. */
 const NON_OVSDB_PEERS: Readonly<Record<string, readonly string[]>> = {
   "a web server": [`HTTP/1.1 400 Bad Request\r\n\r\n<html>${"<p>".repeat(50_000)}`],
   "an SSH server": ["SSH-2.0-OpenSSH_9.2p1 Debian-2\r\n"],
@@ -62,7 +62,7 @@ async function startFakePeer(replies: readonly string[]): Promise<string> {
   return `tcp:127.0.0.1:${typeof address === "object" && address !== null ? address.port : 0}`;
 }
 
-/** Matches text that is safe for a single log line. */
+/** Asserts that the text fits on one log line and has no control characters. */
 function expectOneLine(text: string): void {
   expect(text.length).toBeLessThanOrEqual(2000);
   expect(text).not.toMatch(/\p{Cc}/u);

@@ -22,7 +22,7 @@ describe("passive", () => {
 
   test("must be the only remote", () => {
     expect(() => new Session({ remotes: "ptcp:1,unix:/s", database: "Test" })).toThrow(
-      'remote "ptcp:1": a passive remote must be the only one',
+      'remote "ptcp:1": a passive remote cannot be combined with other remotes',
     );
   });
 

@@ -2,7 +2,10 @@ import { describe, expect, test } from "vitest";
 import type { ReconnectOptions } from "../../src/session/reconnect.ts";
 import { Reconnect } from "../../src/session/reconnect.ts";
 
-/** Drives a Reconnect with a fake clock. `log` records its actions with timestamps. */
+/**
+ * Runs the `Reconnect` state machine with a fake clock. `log` records the state machine's actions with
+ * timestamps.
+ */
 class Script {
   now = 0;
   readonly log: string[] = [];
@@ -33,7 +36,10 @@ class Script {
     return this;
   }
 
-  /** Advances the clock to the next action for the caller. Logs that action and any probes. */
+  /**
+   * Advances the clock by the given time and logs each action that the state machine requests. Stops early at
+   * the first action that is not an inactivity probe.
+   */
   pass(milliseconds: number): this {
     const end = this.now + milliseconds;
     for (let deadline = this.machine.deadline(); deadline !== null && deadline <= end; ) {
@@ -48,7 +54,10 @@ class Script {
     return this;
   }
 
-  /** Makes `count` attempts that each fail after `milliseconds`. Returns their start times. */
+  /**
+   * Makes `count` connection attempts that each fail after `milliseconds`. Returns the start time of each
+   * attempt.
+   */
   failing(count: number, milliseconds = 0): number[] {
     const tries: number[] = [];
     for (let i = 0; i < count; i++) {

@@ -54,6 +54,8 @@ test("an invalid remote changes nothing", async () => {
   const session = startSession({ remotes: server.remote });
   await session.whenUp({ timeout: TIMEOUT_MS });
   expect(() => session.setRemotes("nowhere")).toThrow("nowhere");
-  expect(() => session.setRemotes(`${server.remote},ptcp:1`)).toThrow("must be the only one");
+  expect(() => session.setRemotes(`${server.remote},ptcp:1`)).toThrow(
+    "cannot be combined with other remotes",
+  );
   expect(session.connected).toBe(true);
 });

@@ -142,7 +142,8 @@ describe("a cluster", () => {
       },
     );
     expect(it.events).toEqual(["up", "down"]);
-    // A session that has not seen the newer data accepts the same server.
+    // A new session accepts the server with the outdated data, because that session has never received newer
+    // data.
     await startSession({ remotes: copy.remote }).whenUp({ timeout: TIMEOUT_MS });
   });
 

@@ -90,7 +90,10 @@ describe("up", () => {
   });
 });
 
-/** Simulates a server before Open vSwitch 2.9 with a proxy that breaks the newer requests. */
+/**
+ * Simulates a server older than Open vSwitch 2.9, using a proxy that makes `set_db_change_aware` and requests
+ * for the `_Server` database fail.
+ */
 async function withoutServerDatabase(target: string): Promise<string> {
   const spoil = (text: string) =>
     text.replaceAll("set_db_change_aware", "unheard_of").replaceAll('"_Server"', '"_None"');
@@ -99,7 +102,7 @@ async function withoutServerDatabase(target: string): Promise<string> {
   return filter.remote;
 }
 
-/** Longer than any test waits. */
+/** A reconnect backoff that is longer than any test timeout. */
 const LONG_BACKOFF = { min: 600_000, max: 600_000 };
 
 describe("waiting", () => {
@@ -225,7 +228,7 @@ describe("reconnecting", () => {
     });
     const failures: string[] = [];
     session.onStateChange(() => session.state === "backoff" && failures.push(String(session.lastError)));
-    // The timeout of `ovn-ic-nbctl -t 5`.
+    // Use the same timeout as `ovn-ic-nbctl -t 5`.
     await session.whenUp({ timeout: 5000 });
     expect(failures).toEqual([
       expect.stringMatching(/tcp:.*: Connection timed out$/),
@@ -302,7 +305,10 @@ describe("reconnecting", () => {
 describe("logs failed attempts only until the backoff reaches its maximum", () => {
   const backoff = { min: 10, max: 40 };
 
-  /** Records a session's log at info level and above, and its number of attempts. */
+  /**
+   * Starts a session and records its log messages at info level and above, as well as its number of
+   * connection attempts.
+   */
   function logged(remotes: string) {
     const lines: string[] = [];
     let tries = 0;
@@ -342,7 +348,7 @@ describe("logs failed attempts only until the backoff reaches its maximum", () =
     await server.restart();
     await session.whenUp({ timeout: TIMEOUT_MS });
     expect(lines.slice(expected.length)).toEqual([`reconnect ${remote}: connected`]);
-    // Logging resumes after a healthy connection.
+    // After a successful connection, connection failures are logged again.
     await server.kill("SIGKILL");
     await waitForState(session, "backoff", "connecting");
     expect(lines[expected.length + 1]).toMatch(/^reconnect unix:.*: connection (closed by peer|dropped)/);
@@ -381,7 +387,8 @@ test("a schema conversion causes one resync on the same connection and keeps the
   expect(it.errors[0]?.code).toBe("resync");
   expect(lock.held).toBe(true);
   expect(await session.request("get_schema", ["Test"])).toMatchObject({ version: "2.0.0" });
-  // No notifications from the old monitors remain.
+  // This write must cause no notification, because the monitors from before the schema conversion no longer
+  // exist.
   await session.request("transact", ["Test", { op: "insert", table: "T", row: { m: 1 } }]);
   expect(it.events).toEqual(["up", "down", "up"]);
 });
@@ -420,7 +427,7 @@ test("reports the correct disconnect reason whether or not a write is in progres
   }
   expect([...reasons]).toEqual([
     `ssl the server rejected the client certificate: unknown ca (${pki.otherClientCert})`,
-    // Matches Open vSwitch's message.
+    // The wording is the same as in Open vSwitch.
     "tcp End of file",
   ]);
 });

@@ -1,4 +1,4 @@
-// A wait settles exactly once and leaks no listeners or timers.
+// Tests that the promise for a wait settles exactly once and leaks no listeners or timers.
 
 import { TimeoutError } from "ovsdb-client-ts";
 import { expect, onTestFinished, test, vi } from "vitest";

@@ -53,7 +53,7 @@ test("a new database file contains the schema and the initial rows", async () =>
   const dir = makeTempDirectory();
   onTestFinished(() => rmSync(dir, { recursive: true }));
   const dbFile = join(dir, "zoo.db");
-  // Non-ASCII, so the byte length differs from the string length.
+  // The name contains a non-ASCII character, so that its length in bytes differs from its string length.
   writeFileSync(dbFile, formatDatabaseFile(JSON.stringify(zoo, null, 2), { Keeper: { name: "Änne" } }));
   expect((await runProgram("ovsdb-tool", ["db-name", dbFile])).trim()).toBe("Zoo");
   const server = await startStandalone({ schema: zoo, dbFile });

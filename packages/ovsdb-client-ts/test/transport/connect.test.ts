@@ -81,7 +81,7 @@ describe("connect", () => {
   ])("%s fails with Open vSwitch's message and names the remote", async (text, reason) => {
     const attempt = connect(parseActiveRemote(text));
     await expect(attempt).rejects.toBeInstanceOf(ConnectionError);
-    // Without a network, the resolver reports a temporary failure instead.
+    // Without a network, the DNS resolver reports a temporary failure instead of an unknown host name.
     const known =
       reason === "unknown host name" ? /unknown host name|temporary failure in name resolution/ : reason;
     await expect(attempt).rejects.toMatchObject({ remote: text, reason: expect.stringMatching(known) });

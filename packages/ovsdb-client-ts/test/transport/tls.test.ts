@@ -221,7 +221,7 @@ describe("bootstrap", () => {
 });
 
 describe("bootstrap does not trust a new CA", () => {
-  /** Starts a server that includes its CA in the chain. */
+  /** Tries to connect with the given path as the bootstrap CA certificate file. */
   const attempt = (bootstrapCaCert: string) =>
     listDatabases({ ...clientTls, caCert: undefined, bootstrapCaCert });
 

@@ -71,7 +71,8 @@ test("a transaction that the leader runs twice is applied once and reported corr
   onTestFinished(() => cluster.stop());
   for (let i = 0; i < 3; i++) {
     const leader = await cluster.leader();
-    // This client stays connected, and the former leader forwards its transaction.
+    // This client stays connected to the former leader, which forwards the client's transaction to the new
+    // leader.
     const client = await OvsdbClient.connect({
       remotes: leader.remote,
       schema: zoo,

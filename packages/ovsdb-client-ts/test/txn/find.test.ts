@@ -51,7 +51,7 @@ test("finds inserted and updated rows, but not deleted ones", () => {
   expect([found("n"), found("m")]).toEqual([[two], []]);
 });
 
-// Scanning all inserts for each search would take minutes and exceed the test timeout.
+// If each search scanned all inserted rows, this test would take minutes and exceed its timeout.
 test("scales to many searches among many inserts", () => {
   const txn = replica.transaction();
   for (let i = 0; i < 20_000; i++) {

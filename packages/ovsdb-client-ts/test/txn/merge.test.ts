@@ -1,5 +1,5 @@
-// Property: merged operations on a row have the same result as sending each one separately, and that result
-// matches the transaction's own prediction.
+// Property test: merging a transaction's operations on a row gives the same result as sending each operation
+// separately. The result must also match the row that the transaction returned before the commit.
 
 import fc from "fast-check";
 import type { Replica, Transaction, Uuid } from "ovsdb-client-ts";

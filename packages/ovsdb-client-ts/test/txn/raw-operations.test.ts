@@ -23,7 +23,7 @@ async function connectToOlderServer(): Promise<{ client: OvsdbClient<Zoo>; reque
   const requests: string[] = [];
   const toServer = (text: string) => {
     if (text.includes('"transact"')) requests.push(text);
-    // Rename the member to one that the server rejects in an insert.
+    // Rename the "uuid" member of each insert, so that the server rejects it as an unknown member.
     return text.replaceAll('"uuid":"', '"\'uuid\'":"');
   };
   const filter = await startRewritingProxy({ target: server.remote, toServer });
@@ -60,7 +60,7 @@ test("inserted rows have the UUIDs that insert returned", async () => {
   await txn.commit();
   const found = await client.select("Cage", { where: [["label", "==", "own uuid"]] });
   expect(found.map(({ _uuid }) => _uuid).sort()).toEqual([...uuids].sort());
-  // The first digits must be random, because users identify rows by them.
+  // The first digits of a UUID must be random, because users identify rows by a UUID prefix.
   expect(new Set(uuids.map((uuid) => uuid.slice(0, 8))).size).toBe(2);
 });
 
@@ -76,7 +76,8 @@ test("an older server assigns other UUIDs, and references still resolve", async 
     expect(found).toMatchObject({ _uuid: result.uuids.get(keeper), animals: [result.uuids.get(animal)] });
     expect(result.uuids.get(keeper)).not.toBe(keeper);
   }
-  // Only the first attempt was rejected; the client remembers that.
+  // Two commits take three requests. The server rejects the first request because it contains UUIDs, and the
+  // client omits UUIDs from then on.
   expect(requests).toHaveLength(3);
 });
 

@@ -106,8 +106,8 @@ describe("concurrently deleted rows", () => {
 
 describe("a concurrently written map key", () => {
   /**
-   * Builds a change to key `k` against the map `before`, and commits it after another client sets `k` to
-   * "theirs".
+   * Starts with the map `before` and builds a transaction that changes key `k`. Another client then sets `k`
+   * to "theirs" before the transaction commits. Returns the resulting map.
    */
   async function after(
     before: ReadonlyMap<string, string>,

@@ -257,7 +257,7 @@ describe("results", () => {
     const txn = replica.transaction();
     change(txn, uuid);
     txn.verifySkippedWrites();
-    // On its own, the skipped write needs no transaction.
+    // The only write was skipped as a no-op, so the transaction has no operations to send yet.
     expect(txn.operations()).toEqual([]);
     txn.update("Cage", uuid, { number: 5 });
     const where = [["_uuid", "==", ["uuid", uuid]]];
@@ -429,7 +429,7 @@ describe("a connection lost in flight", () => {
         expect(result.cause.message).toMatch(/connection|ECONNRESET/i);
         proxy.resume();
         if (outcome === "applied") {
-          // Wait until the server has processed everything sent before the cut.
+          // Wait until the server has processed everything that was sent before the connection was cut.
           await expect.poll(() => result.resolve({ timeout: 10_000 })).toBe("applied");
         }
         expect(await result.resolve({ timeout: 10_000 })).toBe(outcome);

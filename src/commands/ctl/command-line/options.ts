@@ -17,11 +17,14 @@ import type { InfoTopic, SettingsDraft } from "./settings.ts";
 export interface GlobalOption extends OptionSpec {
   /** If set, only the program for this database accepts the option. */
   readonly only?: DatabaseName;
-  /** Stores the option's value ("" if absent) in the settings. */
+  /** Stores the option's value in the settings. `value` is "" if the option was given without a value. */
   readonly apply: (draft: SettingsDraft, value: string) => unknown;
 }
 
-/** An option that belongs to a command. The first command's options may be mixed with the global options. */
+/**
+ * An option that belongs to a single command. On the command line, the options of the first command may be
+ * mixed with the global options.
+ */
 export interface CommandOption extends OptionSpec {
   readonly apply: null;
 }
@@ -47,7 +50,7 @@ const GLOBAL_OPTIONS: readonly GlobalOption[] = [
   infoOption("version", "V"),
   option("verbose", "optional", ({ logLevels }, value) => applyVerboseOption(logLevels, value), "v"),
   option("log-file", "optional", (draft, value) => draft.logFiles.push(value || null)),
-  // Syslog is not used, but invalid values are rejected as in OVN's utilities.
+  // This program does not log to syslog, but it rejects invalid values as OVN's utilities do.
   option("syslog-method", "required", (_, value) => checkSyslogMethod(value)),
   option("syslog-target", "required", () => undefined),
   ...TLS_OPTIONS.filter((spec) => !("isExtension" in spec)).map(tlsOption),
@@ -119,7 +122,10 @@ export const EXTENSION_OPTIONS: readonly GlobalOption[] = [
     .map(([spec]) => ({ ...spec, isExtension: true })),
 ];
 
-/** Options that apply to one command line, and are therefore forwarded to a daemon. */
+/**
+ * Options that affect only a single command line. In daemon mode, the client forwards these options to the
+ * daemon with each request.
+ */
 export const PER_REQUEST_OPTIONS: ReadonlySet<string> = new Set(
   "no-wait wait dry-run oneline format data no-headings pretty bare max-column-width".split(" "),
 );
@@ -195,7 +201,7 @@ function parseWait(text: string): boolean {
 }
 
 function applyVerboseOption(levels: LogLevels, spec: string): void {
-  // Patterns and facilities configure syslog, which is not used.
+  // Ignore `pattern:` and `facility:` specs. They configure syslog, which this program does not use.
   if (/^(pattern|facility):/i.test(spec)) return;
   applyLogLevelSpec(levels, spec);
 }

@@ -28,8 +28,8 @@ export function parseCommands(
     if (word === "--") parts.push([]);
     else parts.at(-1)?.push(word);
   }
-  // Ignore empty commands. If every command is empty, keep one of them to trigger the error for a missing
-  // command name.
+  // Ignore empty commands. If all commands are empty, parse one empty command so that the missing command
+  // name is reported as an error.
   const filled = parts.filter((part, index) => part.length > 0 || (index === 0 && first.size > 0));
   if (filled.length === 0) filled.push([]);
   return filled.map((part, index) => parseCommand(part, commands, index === 0 ? first : new Map()));

@@ -12,7 +12,7 @@ export type InfoTopic = "help" | "version" | "commands" | "options";
 /** Operating mode selected by the options. */
 export type CtlMode =
   | { readonly kind: "info"; readonly topic: InfoTopic }
-  /** `daemon` is the control socket given with -u, or null. */
+  /** `daemon` is the path of the control socket given with -u, or null if -u was not given. */
   | { readonly kind: "one-shot"; readonly daemon: string | null }
   | ({ readonly kind: "batch" } & Readonly<BatchSettings>)
   | ({ readonly kind: "daemon" } & Readonly<CtlDaemonSettings>);
@@ -57,7 +57,10 @@ interface ProcessSettings {
   leaderOnly: boolean;
   tls: TlsOptions;
   logLevels: LogLevels;
-  /** Log file paths, where null selects the default. The last file that can be opened is used. */
+  /**
+   * The log file paths from the command line. A null entry stands for the default path. The program logs to
+   * the last file that it can open.
+   */
   logFiles: (string | null)[];
 }
 
@@ -86,7 +89,7 @@ export function createDefaultSettings(database: DatabaseName, environment: Envir
     remote: getDefaultRemote(database, environment),
     hasDbOption: false,
     leaderOnly: true,
-    // Unlike an invalid --timeout, an invalid value here is ignored.
+    // An invalid value in OVS_CTL_TIMEOUT is ignored, whereas an invalid --timeout is an error.
     timeout: Number.parseInt(environment.OVS_CTL_TIMEOUT ?? "", 10) || 0,
     dryRun: false,
     oneline: false,
@@ -106,9 +109,9 @@ export function createDefaultSettings(database: DatabaseName, environment: Envir
 }
 
 /**
- * Validates a draft and selects the mode.
+ * Validates the parsed settings and selects the operating mode.
  *
- * @param word first command word, if any.
+ * @param word the first word after the global options, or undefined if no command was given.
  * @throws CommandError if options conflict with each other or with a command.
  */
 export function finalizeSettings(draft: SettingsDraft, word: string | undefined): CtlSettings {

@@ -26,10 +26,16 @@ export type AnyRow = Row<OvsSchema, string>;
 /** The transaction that a command line runs in. */
 export type LineTransaction = Transaction<OvsSchema>;
 
-/** A command's options, by name without dashes. The value is null if none was given. */
+/**
+ * A command's options, keyed by name without the leading dashes. An option that was given without a value
+ * maps to null.
+ */
 export type CommandOptions = ReadonlyMap<string, string | null>;
 
-/** The columns that can identify a record in addition to its UUID, by table (see `lookup/records.ts`). */
+/**
+ * Maps each table to the columns whose values can be used instead of a UUID to identify a record (see
+ * `lookup/records.ts`).
+ */
 export type RecordNames = Readonly<Record<string, readonly string[]>>;
 
 /** Context in which a command declares the rows and columns that it needs. */
@@ -68,7 +74,10 @@ export interface CommandContext {
   printTable(table: OutputTable): void;
   /** Logs a warning in OVS log format. `module` defaults to the program's log module. */
   warn(message: string, module?: string): void;
-  /** Increments nb_ic_cfg even if the transaction makes no other change. Returns false without --wait. */
+  /**
+   * Forces nb_ic_cfg to be incremented even if the transaction makes no other change. Returns false if --wait
+   * was not given.
+   */
   forceIncrement(): boolean;
   inform(message: string): void;
   /** Saves a value for the command's `after` method. */
@@ -93,7 +102,10 @@ export interface Command {
   readonly args: readonly [min: number, max: number];
   /** The arguments in the notation of `--commands`: `!REQUIRED ?OPTIONAL *ANY +SOME`. */
   readonly usage: string;
-  /** Accepted options, such as `--may-exist`. A trailing `=`, as in `--id=`, requires a value. */
+  /**
+   * The options that the command accepts, such as `--may-exist`. An option that ends in `=`, such as `--id=`,
+   * requires a value.
+   */
   readonly options?: readonly string[];
   /** Whether the command never writes. */
   readonly readOnly?: boolean;
@@ -120,7 +132,10 @@ export type HelpLine = string | readonly [synopsis: string, text: string, column
 export interface CommandGroup {
   readonly heading: string | null;
   readonly commands: readonly Command[];
-  /** Loads the handlers on demand, because they import the OVSDB client. */
+  /**
+   * Loads the command handlers. They are loaded on demand because they import the OVSDB client, which slows
+   * down startup.
+   */
   load(): Promise<CommandHandlers>;
 }
 
@@ -137,11 +152,17 @@ export interface Program {
   /** Version of the newest supported schema, which `loadSchema` returns. */
   readonly schemaVersion: string;
   readonly loadSchema: () => Promise<OvsSchema>;
-  /** Tables of that schema, for `--help`. A singleton table holds at most one row. */
+  /**
+   * The tables of the newest supported schema, for `--help`. `singleton` is true for a table that holds at
+   * most one row.
+   */
   readonly tables: readonly (readonly [table: string, singleton: boolean])[];
-  /** The singleton table, such as IC_NB_Global. Every command line creates its row if the row is missing. */
+  /**
+   * The name of the single-row global table, such as IC_NB_Global. Every command line creates this row if it
+   * is missing.
+   */
   readonly globalTable: string;
-  /** Log module for warnings, named as in OVN's utility. */
+  /** The module name under which warnings are logged. It is the same as in the corresponding OVN utility. */
   readonly logModule: string;
   readonly recordNames: RecordNames;
   readonly groups: readonly CommandGroup[];

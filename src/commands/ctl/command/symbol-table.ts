@@ -1,4 +1,7 @@
-/** Row ids (`@name`) defined by `--id` on `create` or `get`. A reference may precede the definition. */
+/**
+ * Symbolic row names (`@name`), which the `--id` option of `create` or `get` defines. A command line may use
+ * a name before defining it.
+ */
 import type { BaseType, Uuid } from "ovsdb-client-ts";
 import { ZERO_UUID } from "ovsdb-client-ts";
 import { CommandError } from "#commands/shared/index";
@@ -18,14 +21,17 @@ export class SymbolTable {
   readonly #insertForwardReference: (name: string) => Uuid | null;
 
   /**
-   * @param insertForwardReference inserts the row that a later `create` defines under `name`, or returns null
-   *   if no command does.
+   * @param insertForwardReference called when `name` is used before it is defined. It inserts the row for the
+   * later `create` command that defines the name, or returns null if there is no such command.
    */
   constructor(insertForwardReference: (name: string) => Uuid | null) {
     this.#insertForwardReference = insertForwardReference;
   }
 
-  /** Defines a name for an `--id` option. Returns the row if a forward reference has already inserted it. */
+  /**
+   * Defines the `@name` of an `--id` option. If an earlier use of the name already caused its row to be
+   * inserted, returns the UUID of that row.
+   */
   define(name: string): Uuid | null {
     if (!name.startsWith("@")) throw new CommandError(`row id "${name}" does not begin with "@"`);
     const symbol = this.#getOrCreateSymbol(name);
@@ -50,8 +56,8 @@ export class SymbolTable {
     const symbol = this.#getOrCreateSymbol(name);
     if (base.refType === "strong") symbol.strong = true;
     else if (base.refType === "weak") symbol.weak = true;
-    // An undefined name gets a placeholder UUID. `check` reports the name later, unless another error occurs
-    // first.
+    // If no command defines the name, use a placeholder UUID. The `check` method reports the undefined name
+    // later, unless another error occurs first.
     symbol.uuid ??= this.#insertForwardReference(name) ?? this.#createPlaceholderUuid();
     return symbol.uuid;
   };

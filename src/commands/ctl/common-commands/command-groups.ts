@@ -130,7 +130,8 @@ export const databaseCommands: CommandGroup = {
       readOnly: true,
       help: [["wait-until TBL REC [COL[:KEY]=VALUE]", "wait until condition is true", 40]],
     },
-    // Needs no handler: the whole command line becomes the transaction comment.
+    // The `comment` command needs no handler, because the whole command line is always recorded as the
+    // transaction comment.
     { name: "comment", args: [0, UNLIMITED_ARGS], usage: "*ARG", readOnly: true },
   ],
 };

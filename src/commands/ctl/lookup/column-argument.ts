@@ -48,7 +48,8 @@ export function parseColumnKeyValue<O extends string>(
   const rest = arg.slice(end);
   let operator: O | undefined;
   for (const candidate of operators) {
-    // An operator must be followed by a value, so `a<=` parses as `a`, `<`, `=`.
+    // An operator matches only if a value follows it. Therefore `a<=` parses as column `a`, operator `<` and
+    // value `=`.
     const fits = rest.startsWith(candidate) && rest.length > candidate.length;
     if (fits && candidate.length > (operator?.length ?? 0)) operator = candidate;
   }

@@ -24,11 +24,12 @@ type Operator = (typeof OPERATORS)[number];
 export type RowPredicate = (row: AnyRow) => boolean;
 
 /**
- * Creates a row predicate from a condition. If the row lacks the condition's key, operators in braces compare
- * against the empty set and other operators do not match. The condition is parsed on first use, because an
- * invalid condition is an error only when applied to a row.
+ * Creates a function that tests whether a row matches a condition. If the condition names a map key that the
+ * row lacks, set operators such as `{=}` treat the value as the empty set, and all other operators evaluate
+ * to false. The condition is not parsed until the first row is tested, because an invalid condition is not an
+ * error if there are no rows to test.
  *
- * @throws CommandError from the predicate, if the condition is invalid for this table.
+ * @throws CommandError from the returned function, if the condition is invalid for this table.
  * @example createRowPredicate("external_ids:subnet!=10.0.0.0/8", table, symbols.resolve)(row)
  */
 export function createRowPredicate(
@@ -79,7 +80,8 @@ export function buildWhereClause(conditions: readonly string[], table: TableSche
     const first = all.find((condition) => condition !== null);
     return first === undefined ? true : [first];
   } catch (error) {
-    // An invalid condition is reported only when it is applied to a row.
+    // If the condition is invalid, monitor all rows. The error is reported later, when the condition is
+    // applied to a row.
     if (error instanceof CommandError) return true;
     throw error;
   }

@@ -93,8 +93,8 @@ function openLog(
   const log = new Logger({ program: name, levels: logLevels });
   for (const file of logFiles) {
     const path = file ?? getDefaultLogFile(name, environment);
-    // As in OVN's utilities, failing to open the default log file is not fatal. For any other file, the error
-    // message is empty because `openFile` has already logged a warning.
+    // As in OVN's utilities, failing to open the default log file is not fatal, but failing to open any other
+    // log file is. The error has no message because `openFile` has already logged a warning.
     if (!log.openFile(path) && file !== null) throw new CommandError("");
   }
   warnIfPeerValidationDisabled(log, tls.caCert, tls.bootstrapCaCert);

@@ -39,7 +39,10 @@ export class FatalSignalHandler {
     process.kill(process.pid, signal);
   }
 
-  /** Runs blocking work with default signal handling, because JavaScript handlers cannot interrupt it. */
+  /**
+   * Runs synchronous `work` with the default signal dispositions restored, because JavaScript signal handlers
+   * cannot run while the event loop is blocked.
+   */
   runBlocking(work: () => void): void {
     this.stop();
     work();

@@ -74,7 +74,8 @@ function reportTransactionError(
   failure: TransactionError | RequestError,
 ): CommandError {
   const text = `transaction error: ${JSON.stringify(getServerErrorDetails(failure))}`;
-  // Errors from a backup server or a read-only remote are reported but not logged.
+  // Do not log "not allowed" errors, which come from a backup server or a read-only remote. They are still
+  // reported to the user.
   if (failure.error !== "not allowed") log.warn("ovsdb_idl", text);
   return new CommandError(text);
 }

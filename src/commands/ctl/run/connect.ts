@@ -29,7 +29,8 @@ export async function connectToDatabase(line: LoadedCommandLine): Promise<OvsdbC
     return client;
   } catch (error) {
     if (!(error instanceof OvsdbError)) throw error;
-    // OVN's utilities validate tables and columns before connecting, so report those errors first.
+    // The connection failed, but check the table and column names before reporting the failure. OVN's
+    // utilities check those names before they connect, so an invalid name takes precedence.
     collectPrerequisites(line, parseSchema(await program.loadSchema()));
     throw connectionFailedError(line, error);
   }
@@ -53,8 +54,8 @@ export function buildClientOptions({
 /** Forwards the OVSDB client's messages to the program's log. */
 function createClientLog(log: Logger): ClientLog {
   const logMessage = (level: keyof typeof LOG_LEVELS, module: string, text: string) => {
-    // Hide the client's warnings unless verbose logging is enabled. A fatal failure is already reported as
-    // the command's error.
+    // Hide the OVSDB client's warnings unless verbose logging is enabled. If a failure is fatal, the command
+    // reports it as an error anyway.
     if (level !== "warn" || log.isEnabled("INFO", module)) log.write(LOG_LEVELS[level], module, text);
   };
   const isEnabled = (level: keyof typeof LOG_LEVELS, module: string) =>

@@ -33,7 +33,10 @@ export async function loadHandlers(parsed: ParsedCommandLine): Promise<LoadedCom
   return { ...parsed, commands: loaded };
 }
 
-/** Caches handlers, because the bundle copies a module's exports on every dynamic import. */
+/**
+ * Handlers that are already loaded. Repeating a dynamic import is slow, because the bundled code copies the
+ * module's exports each time.
+ */
 const handlerCache = new WeakMap<Command, CommandHandler>();
 
 /** Loads the handler of a command. A command that has no handler does nothing. */

@@ -12,7 +12,7 @@ export function createReplicaLease(client: OvsdbClient, requests: Prerequisites)
 
 interface RefCountedReplica {
   readonly replica: Replica<OvsSchema>;
-  /** Number of leases. The cache holds one more reference while this is the newest replica. */
+  /** The number of leases on the replica, plus one while it is the newest replica in the cache. */
   refCount: number;
 }
 

@@ -40,8 +40,8 @@ export interface ReplicaLease {
 export type OutputWriter = (text: string) => void;
 
 /**
- * With at least this many commands, the replica is closed at commit, which is faster than receiving the
- * updates that the transaction causes.
+ * If a command line has at least this many commands, its replica is closed when the transaction is committed.
+ * This avoids the cost of receiving the updates that the transaction causes.
  */
 const BULK_COMMAND_THRESHOLD = 100;
 
@@ -73,7 +73,8 @@ export async function executeCommandLine(
 /**
  * Runs a command line on one replica.
  *
- * @param last whether to close the replica at the first commit. If so, a retry requires a new replica.
+ * @param last whether to close the replica when the transaction is first committed. If true, the caller must
+ * create a new replica in order to retry.
  */
 async function executeWithReplica(
   { replica, release }: ReplicaLease,
@@ -101,7 +102,8 @@ async function executeWithReplica(
         await change();
         continue;
       }
-      // Always allow reconnecting during the commit, so that its outcome can be determined.
+      // Always allow the client to reconnect during the commit, so that it can determine whether the
+      // transaction succeeded if the connection drops.
       client.session.setRetry(true);
       const result = await attempt.txn.commit({ dryRun: line.settings.dryRun });
       const next = await handleCommitResult(line, result, attempt, last || changes !== seen);

@@ -47,15 +47,18 @@ export class TransactionAttempt {
       if (error instanceof TryAgain) return "wait";
       throw error;
     }
-    // The transaction skips a write if the column already has the requested value. Verify those columns, so
-    // that a concurrent change causes a retry.
+    // The transaction omits a write if the column already has the requested value. Add a `verify` for each
+    // such column, so that the command line is retried if another client changes the column.
     this.txn.verifySkippedWrites();
     this.#incrementSequenceNumber();
     for (const warning of this.#symbols.check()) log.warn(logModule, warning);
     return "ran";
   }
 
-  /** Whether the output includes UUIDs that only the commit reply provides. */
+  /**
+   * Whether the output includes the UUIDs of inserted rows, which are not known until the server replies to
+   * the commit.
+   */
   get needsUuids(): boolean {
     return this.#outputs.some(({ remembered }) => remembered.length > 0);
   }

@@ -59,9 +59,9 @@ const TRANSIT_TABLES = { Transit_Switch: true, Transit_Router: true, Transit_Rou
 export const getReservationOwner = ({ zone, router }: AttachmentContext) => `${zone}/${router}`;
 
 /**
- * Builds the edit that reserves exactly `wanted` for the router on a transit switch.
+ * Builds the edit that sets the router's address reservations on a transit switch to exactly `wanted`.
  *
- * @param port its port on the switch, which may have some of them already
+ * @param port the router's existing port on the switch, which may already have some of the wanted addresses
  */
 export function buildReservationEdit(
   context: AttachmentContext,

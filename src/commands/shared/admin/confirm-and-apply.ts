@@ -1,7 +1,7 @@
-// The workflow of all commands that write: plan, print the plan, ask for confirmation, apply.
+// The workflow of all commands that write to a database: plan, print the plan, ask for confirmation, apply.
 //
-// A plan consists of the equivalent ctl command lines. Each is one transaction, so an interrupted command can
-// be run again and skips the completed steps.
+// A plan is a list of equivalent ctl command lines, and each command line is one transaction. If a command is
+// interrupted, it can be run again and skips the transactions that were already committed.
 
 import { OvsdbError } from "ovsdb-client-ts";
 import type { DatabaseEdit } from "#core/admin/index";
@@ -21,7 +21,7 @@ export interface ConfirmAndApplyOptions {
   readonly dryRun?: boolean;
   readonly yes?: boolean;
   readonly json?: boolean;
-  /** Only report drift. Prints nothing if the databases match. */
+  /** Whether to report only the differences from the desired state. Nothing is printed if there are none. */
   readonly quiet?: boolean;
   /** The server response timeout in seconds. */
   readonly timeout: number;
@@ -95,7 +95,7 @@ export async function withCommandErrors<T>(work: () => Promise<T>): Promise<T> {
   }
 }
 
-/** Limits replanning after concurrent changes. */
+/** Maximum number of times that a command builds its plan when concurrent changes keep invalidating it. */
 const MAX_PLAN_ATTEMPTS = 20;
 
 /**

@@ -55,7 +55,7 @@ class CtlCommandBuilder {
       const column = table === "Port_Binding" ? "logical_port" : "name";
       const name = old?.[column];
       if (row !== null || !isPlainName(name) || this.#countRows(table, column, name) > 0) continue;
-      // Rows with the same name must be identified by UUID.
+      // If several deleted rows have the same name, identify them by UUID instead.
       const other = seen.get(`${table} ${name}`);
       if (other === undefined) this.#deletedRows.set(uuid, { table, name });
       else this.#deletedRows.delete(other);
@@ -98,7 +98,8 @@ class CtlCommandBuilder {
       ([key, value]) => before?.has(key) !== true || before.get(key) !== value,
     );
     const isMap = column.kind === "map";
-    // References must be UUIDs, so look up each named row first.
+    // A reference column accepts only UUIDs, so add a `get --id` command to look up each row that is
+    // identified by name.
     const lookups = removed.flatMap((key, i) => {
       const gone = this.#deletedRows.get(key);
       if (gone === undefined) return [];
@@ -141,7 +142,10 @@ class CtlCommandBuilder {
   }
 }
 
-/** Returns whether the ctl programs can only interpret `name` as a record name. */
+/**
+ * Returns whether `name` is safe to pass to the ctl programs as a record name, meaning that they cannot
+ * mistake it for anything else.
+ */
 function isPlainName(name: Datum | undefined): name is string {
   return typeof name === "string" && /^[A-Za-z_][\w.-]*$/.test(name) && !isUuid(name);
 }

@@ -17,7 +17,8 @@ export function describeDrift(database: DatabaseName, changes: readonly Change[]
     if (old === null) return [`${name} is missing`];
     if (now === null) return [`${name} should not exist`];
     return [...(tables.get(table)?.columns.values() ?? [])].flatMap(({ name: column, key, kind }) => {
-      // Child rows are reported separately. Only references to shared rows need a line here.
+      // Among reference columns, compare only optional references, which point to shared rows. Sets of
+      // references point to child rows, whose differences are reported separately.
       if (key.type === "uuid")
         return kind === "optional" && !datumEquals(old[column] ?? null, now[column] ?? null)
           ? [`${name}: ${column} refers to the wrong row`]

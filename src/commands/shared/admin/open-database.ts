@@ -63,7 +63,10 @@ export const ATTACHMENT_TABLES = {
 /** The IC-SB tables that `findAttachedZone` reads. */
 export const ATTACHED_ZONE_TABLES = { Port_Binding: true, Availability_Zone: true } as const;
 
-/** Returns a zone outside `others` that has a port on a transit switch or router, or null. */
+/**
+ * Returns the name of a zone that has a port on the given transit switch or router, ignoring the zones in
+ * `others`. Returns null if there is no such zone.
+ */
 export function findAttachedZone(
   icSb: OpenDatabase<"icSb">,
   transit: string,

@@ -11,7 +11,8 @@ import { openDatabase } from "./open-database.ts";
  * Opens a zone's NB.
  *
  * @param name the zone, or null for the local zone
- * @param alternateName another accepted name, for a rename that may already be done
+ * @param alternateName a second zone name that the database may have, for use when the zone may already have
+ * been renamed
  * @throws CommandError if the zone is not configured or the database belongs to another zone
  */
 export async function openZoneNb(
@@ -22,7 +23,8 @@ export async function openZoneNb(
   timeout: number,
   alternateName: string | null = name,
 ): Promise<OpenDatabase<"nb">> {
-  // The local zone has no configured name.
+  // If no configured zone has this name, fall back to the local zone, whose name is null in the
+  // configuration.
   const endpoint = zones.find((zone) => zone.name === name) ?? zones.find((zone) => zone.name === null);
   if (endpoint?.nb == null) throw createUnconfiguredZoneError(name ?? "", zones);
   const rows = await openDatabase(clients, "nb", endpoint.nb, { ...tables, NB_Global: true }, timeout);
@@ -33,8 +35,9 @@ export async function openZoneNb(
 }
 
 /**
- * Selects the zone for a router given without one: the zone of `$OVN_NB_DB`, else the only configured zone,
- * else the only zone with a router or switch of that name.
+ * Determines a router's zone when the user did not specify the zone. The first of these that exists is used:
+ * the zone that `$OVN_NB_DB` points to, the only configured zone, or the only zone that has a router or
+ * switch with the given name.
  *
  * @throws CommandError if no zone or several zones match
  */
@@ -68,7 +71,9 @@ export async function inferZone(
 
 const NAME_COLUMNS = { Logical_Router: ["name"], Logical_Switch: ["name"] } as const;
 
-/** @throws CommandError if the zone is unreadable, because it could be the intended one */
+/**
+ * @throws CommandError if the zone's NB cannot be read, because the router or switch might be in that zone
+ */
 async function hasRouterOrSwitch(
   { nb }: ZoneEndpoints,
   name: string,

@@ -34,7 +34,10 @@ export function listTransitRouterPorts({ icNb }: AttachmentContext, tr: string):
   return (router?.ports ?? []).flatMap((uuid) => icNb.table("Transit_Router_Port").get(uuid) ?? []);
 }
 
-/** Returns the transit router port that a switch is connected to, or a globally unique name for a new one. */
+/**
+ * Returns the name of the transit router port that a switch is connected to. If there is no such port,
+ * returns a globally unique name for a new port.
+ */
 export function choosePortForSwitch(
   context: AttachmentContext,
   tr: string,
@@ -48,7 +51,10 @@ export function choosePortForSwitch(
   return routerPort ?? known ?? `trp-${tr}-${zone}-${name}`;
 }
 
-/** Returns the transit router port that a router peers with, or the name for a new one. */
+/**
+ * Returns the name of the transit router port that a router peers with. If there is no such port, returns the
+ * name for a new port.
+ */
 export function choosePeerPortName(context: AttachmentContext, tr: string): string {
   const { zone, router: name } = context;
   return findPeeredRouterPort(context, tr)?.peer ?? `trp-${tr}-${zone}-${name}`;

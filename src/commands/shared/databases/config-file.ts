@@ -33,8 +33,9 @@ export class ConfigError extends Error {}
 const SYSTEM_CONFIG_PATH = "/etc/ovn/ovn-ic.toml";
 
 /**
- * Returns the config file to use without `--config`: `$OVN_IC_CONFIG`, the user's file or the system-wide
- * file. If neither file exists, returns the user's path.
+ * Returns the path of the config file to use when `--config` is not given. In order of precedence, this is
+ * `$OVN_IC_CONFIG`, the user's config file or the system-wide config file. If neither of the last two exists,
+ * returns the path of the user's config file.
  */
 export function getDefaultConfigPath(environment: Environment, systemPath = SYSTEM_CONFIG_PATH): string {
   if (environment.OVN_IC_CONFIG) return environment.OVN_IC_CONFIG;

@@ -54,7 +54,10 @@ function splitTimeSuffix(name: string): { readonly file: string; readonly time: 
   return existsSync(name) || file === "" ? { file: name, time: null } : { file, time };
 }
 
-/** Falls back to rotated files for earlier times: FILE.1 precedes FILE. */
+/**
+ * Reads the recorded state at a given time. If that time is before the start of FILE, searches the rotated
+ * files FILE.1, FILE.2 and so on, from newest to oldest.
+ */
 async function readRecordingAt(file: string, last: Recording, text: string): Promise<FleetDumps> {
   const time = parseRecordingTime(text, last.end);
   let recording = last;
@@ -63,13 +66,17 @@ async function readRecordingAt(file: string, last: Recording, text: string): Pro
   return reconstructDumpsAt(recording, time);
 }
 
-/** How long a recording stays valid after its last entry. An idle recording has one entry per minute. */
+/**
+ * How long after its last entry a recording is still considered up to date. While nothing changes, the
+ * recorder writes one entry per minute.
+ */
 const RECORDING_END_GRACE_MS = 60_000;
 
 /**
- * Parses a timestamp or a time of day. A time of day means its last occurrence before the recording's `end`.
+ * Parses a timestamp or a time of day. A time of day refers to the last occurrence of that time before `end`,
+ * the end of the recording.
  *
- * @throws CommandError
+ * @throws CommandError if the time is invalid
  */
 export function parseRecordingTime(text: string, end: string): Date {
   const [, hours, minutes, seconds = "0"] = /^(\d{1,2}):(\d\d)(?::(\d\d))?$/.exec(text) ?? [];

@@ -95,7 +95,7 @@ export function createUnconfiguredZoneError(name: string, zones: readonly ZoneEn
 function parseAzOption(text: string): ZoneEndpoints & { readonly name: string } {
   const wrong = (reason: string) =>
     new CommandError(`invalid --az ${text}: ${reason}; expected NAME,nb=REMOTES,sb=REMOTES`);
-  // Remotes contain commas too, so split only before `nb=` and `sb=`.
+  // A list of remotes can itself contain commas, so split only at commas that precede `nb=` or `sb=`.
   const [name = "", ...parts] = text.split(/,(?=(?:nb|sb)=)/);
   if (name === "" || name.includes("=")) throw wrong("missing zone name");
   const endpoints = new Map<string, DatabaseEndpoint>();

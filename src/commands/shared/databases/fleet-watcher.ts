@@ -4,14 +4,14 @@ import type { ChangedRowIds, FleetClients, MonitoredDatabase } from "#core/state
 import { FleetMonitor } from "#core/state/fleet-monitor";
 import type { TableSelection } from "#core/state/table-selection";
 
-/** How long to collect follow-up changes into the same batch. */
+/** How long to wait after a change so that subsequent changes are delivered in the same batch. */
 const BATCH_WINDOW_MS = 300;
 
 /** How long to wait for a database at startup before continuing without it. */
 const INITIAL_LOAD_TIMEOUT_MS = 3000;
 
 export interface FleetChangeBatch {
-  /** ISO 8601, UTC. */
+  /** The time of the batch, in ISO 8601 format (UTC). */
   readonly at: string;
   readonly touched: ReadonlyMap<MonitoredDatabase, ChangedRowIds>;
   /** Databases whose initial load completed in this batch. */

@@ -3,7 +3,9 @@ import { SCHEMAS } from "#core/model/index";
 import type { MonitoredDatabase } from "#core/state/fleet-monitor";
 import type { FleetState } from "#core/state/fleet-state";
 
-/** Shorter outages, such as a leader election, are not reported. */
+/**
+ * Minimum duration of an outage before it is reported. This hides brief outages, such as a leader election.
+ */
 const OUTAGE_GRACE_MS = 3000;
 
 /** Generates events when a database has been unreachable for a while, and when it recovers. */
@@ -12,12 +14,12 @@ export class OutageEventSource {
   /** Current outages. `since` is in milliseconds since the epoch. */
   readonly #outages = new Map<MonitoredDatabase, { readonly since: number; reported: boolean }>();
 
-  /** @param databases those without a configured endpoint are ignored */
+  /** @param databases the databases to report on. Databases without a configured endpoint are ignored. */
   constructor(databases: readonly MonitoredDatabase[]) {
     this.#databases = databases.filter(({ isConfigured }) => isConfigured);
   }
 
-  /** Returns the events that are due. */
+  /** Returns the outage and recovery events that should be reported now. */
   poll(at: string, fleet: FleetState): ChangeEvent[] {
     return this.#databases.flatMap((database): ChangeEvent[] => {
       const { unavailableReason, zone, database: name } = database;
@@ -45,7 +47,7 @@ export class OutageEventSource {
     });
   }
 
-  /** When the next event is due, in milliseconds since the epoch. */
+  /** The time at which the next outage should be reported, in milliseconds since the epoch. */
   get nextDeadline(): number {
     const waiting = [...this.#outages.values()].filter(({ reported }) => !reported);
     return waiting.reduce(

@@ -19,7 +19,10 @@ export interface FleetOptions extends EndpointOptions {
   readonly timeout: number;
 }
 
-/** Adds the options that select the data source. With `live`, `--from` is omitted. */
+/**
+ * Adds the options that select the data source. If `live` is true, the command reads only live databases and
+ * has no `--from` option.
+ */
 export function addFleetOptions(command: Command, live = false): Command {
   if (!live)
     command.option(
@@ -79,7 +82,7 @@ export async function readDatabases(
 /**
  * Like `readDatabases`, but returns an indexed `FleetState` and releases the raw rows.
  *
- * @throws CommandError also if a database does not have an OVN schema
+ * @throws CommandError in the same cases as `readDatabases`, or if a database does not have an OVN schema
  */
 export async function readFleet(
   options: FleetOptions,

@@ -12,17 +12,24 @@ import type { FleetOptions } from "./read-fleet.ts";
 import { buildFleetState, readDatabases } from "./read-fleet.ts";
 
 export interface PrefixFleetState {
-  /** The fleet, with at least the routes that concern the prefix. */
+  /**
+   * The state of all zones. It includes the routes related to the requested prefix, but may omit other
+   * routes.
+   */
   readonly fleet: FleetState;
-  /** All prefixes as they are stored, for when `fleet` has only some of the routes. */
+  /**
+   * The prefixes of all routes, exactly as stored in the databases. Needed when `fleet` contains only some of
+   * the routes.
+   */
   readonly knownPrefixes?: ReadonlySet<string>;
 }
 
 /**
- * Reads only the routes that concern one prefix, unless a route limit makes all routes relevant.
+ * Reads the databases, but only the routes related to one prefix. If a route limit is configured, all routes
+ * are read, because they all count towards the limit.
  *
  * @param text a prefix or an IP address
- * @throws CommandError like `readDatabases`
+ * @throws CommandError in the same cases as `readDatabases`
  */
 export async function readFleetForPrefix(text: string, options: FleetOptions): Promise<PrefixFleetState> {
   const isStored = options.from !== undefined;

@@ -21,10 +21,10 @@ export function listUnreadableZoneDatabases({ zones }: ZoneList): string[] {
 }
 
 /**
- * Names the unreadable zone databases on standard error.
+ * Prints the names of the unreadable zone databases on standard error.
  *
- * @param status the exit status that the command's result alone would give
- * @returns `status`, or 1 instead of 0 if the result is incomplete
+ * @param status the exit status that the command would have if all databases were readable
+ * @returns 1 if `status` is 0 and a database is unreadable, otherwise `status`
  */
 export function reportUnreadableZones(command: string, dumps: ZoneList, status: number): number {
   const problems = new Set(listUnreadableZoneDatabases(dumps));

@@ -53,7 +53,8 @@ function parseUnicodeEscape(text: string, at: number): readonly [string, number]
   if (unit === 0) fail(`${text}: null bytes not supported in quoted strings`);
   if (unit < 0xd800 || unit > 0xdfff) return [String.fromCharCode(unit), 4];
   if (unit > 0xdbff) {
-    // OVN's utilities encode a lone trailing surrogate as UTF-8, and then reject the result.
+    // Produce the same error as OVN's utilities, which encode an unpaired low surrogate as UTF-8 and then
+    // reject the bytes as invalid.
     const byte = (0x80 | ((unit >> 6) & 0x3f)).toString(16);
     fail(`constraint violation: not a valid UTF-8 string: invalid UTF-8 sequence 0xed 0x${byte}`);
   }

@@ -76,8 +76,8 @@ function readElement(
   }
   const equals = skipSpaces(text, key.end);
   const found = text.charAt(equals);
-  // OVN's utilities insert the string's terminating NUL into this message, so the message ends at the opening
-  // quote.
+  // This message is truncated on purpose, to match OVN's utilities. They insert the input's terminating NUL
+  // character after the opening quote, which ends the message there.
   if (found === "") throw new CommandError(`${text.slice(start)}: syntax error at "`);
   if (found !== "=") throw new CommandError(`${text.slice(start)}: syntax error at "${found}" expecting "="`);
   const valueAt = skipSpaces(text, equals + 1);
@@ -141,7 +141,7 @@ function parseInteger(text: string): number | bigint | null {
   return value > INT64_MAX || value < -INT64_MAX - 1n ? null : normalizeInteger(value);
 }
 
-/** Prevents a mistyped range from exhausting memory. */
+/** Maximum number of integers in a range. The limit prevents a mistyped range from exhausting memory. */
 const MAX_RANGE_SIZE = 1_000_000;
 
 function parseIntegerOrRange(text: string, base: BaseType): Atom[] {

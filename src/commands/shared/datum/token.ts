@@ -15,8 +15,8 @@ export interface DatumToken {
 }
 
 /**
- * Reads up to the next unquoted delimiter. Quotes, and backslashes inside them, are preserved. Outside
- * quotes, a backslash escapes the next character.
+ * Reads a token that ends at the next unquoted delimiter. The token keeps its quotes and any backslashes
+ * between them. Outside quotes, a backslash escapes the next character.
  * @example readToken("a:b", 0); // { text: "a", end: 1 }
  */
 export function readToken(source: string, start: number): DatumToken {

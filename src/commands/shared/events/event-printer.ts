@@ -14,7 +14,7 @@ import { addEventFilterOptions, filterEvent } from "./filter.ts";
 export interface EventPrinterOptions extends EventFilterOptions {
   readonly verbose?: boolean;
   readonly json?: boolean;
-  /** Seconds. */
+  /** The half-life for flap dampening, in seconds. */
   readonly halfLife: number;
 }
 

@@ -5,7 +5,10 @@ import { RESOURCE_KIND_NAMES } from "#core/events/index";
 import type { Prefix } from "#core/net/prefix";
 import { parsePrefix, prefixContains } from "#core/net/prefix";
 
-/** A filter. A value must match `include`, unless that is empty, and must not match `exclude`. */
+/**
+ * A filter that accepts a value if it matches `include` and does not match `exclude`. An empty `include` list
+ * matches every value.
+ */
 interface IncludeExclude<T> {
   readonly include: readonly T[];
   readonly exclude: readonly T[];
@@ -72,7 +75,7 @@ function createFilterParser<T>(
   };
 }
 
-/** Removes the resources that do not match the filters. Returns null if none remain. */
+/** Removes from an event the resources that do not match the filters. Returns null if no resources remain. */
 export function filterEvent(
   event: ChangeEvent,
   { zone, kind, ...options }: EventFilterOptions,

@@ -2,7 +2,7 @@ import type { ChangeEvent } from "#core/events/index";
 import { formatChangedResource, formatDifference } from "./differences.ts";
 import { formatCause, formatTruncatedNames } from "./route-explanation.ts";
 
-/** One line of `watch` or `replay`. */
+/** One line of output from `watch` or `replay`. */
 export interface EventLine {
   readonly text: string;
   /** The cause, or "" if it is unknown. */
@@ -12,9 +12,9 @@ export interface EventLine {
 const MAX_INDIVIDUAL_LINES = 3;
 
 /**
- * Formats an event as one line per resource, or as a single summary line if there are many.
+ * Formats an event as one line per resource, or as a single summary line if the event affects many resources.
  *
- * @param all disables the summary
+ * @param all whether to list every resource, however many there are
  */
 export function formatEventLines(event: ChangeEvent, all = false): EventLine[] {
   const { resources } = event;

@@ -27,7 +27,10 @@ const CHANGE_LABELS: Readonly<Partial<Record<ResourceKindName, ChangeLabels>>> =
   database: { one: "database", added: "available again", removed: "unavailable" },
 };
 
-/** Describes a change: a single resource by name, several by count ("14 routes withdrawn"). */
+/**
+ * Describes a change. A single resource is identified by name, and several resources are counted ("14 routes
+ * withdrawn").
+ */
 export function formatDifference({ kind, zone, change, resources }: ResourceDiff): string {
   const words = CHANGE_LABELS[kind] ?? { one: kind, added: "added", removed: "removed" };
   const [first] = resources;

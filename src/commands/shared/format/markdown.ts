@@ -3,7 +3,10 @@ import { lexer } from "marked";
 import type { TerminalPalette } from "../colours.ts";
 import { wrapText } from "./wrap.ts";
 
-/** Longer lines of prose are hard to read. Also applies to files and pipes. */
+/**
+ * Maximum line width, because long lines of prose are hard to read. The limit also applies when the output is
+ * a file or a pipe.
+ */
 const MAX_PAGE_COLUMNS = 80;
 
 /** Renders Markdown as text in the manner of a manual page. Code is never wrapped. */

@@ -30,7 +30,7 @@ export function formatRouteVerdict(found: RouteExplanation): string {
   }
 }
 
-/** Names the routers that have learned the route but forward traffic differently. */
+/** Lists the routers that have learned the route but do not use it to forward traffic. */
 function formatUnusedRouteSuffix(routers: readonly RouterOutcome[]): string {
   const isUnused = ({ bestRoute }: RouterOutcome) => {
     const learned = bestRoute?.candidates.filter(({ kind }) => kind === "learned") ?? [];
@@ -47,13 +47,15 @@ function formatUnusedRouteSuffix(routers: readonly RouterOutcome[]): string {
 }
 
 function describeRejection({ paths, routers }: RouteExplanation): string {
-  // Ignore routers that learned the route over another transit switch.
+  // Consider only routers that have not learned the route at all. A router may reject the route on one
+  // transit switch but learn it on another.
   const missing = new Set(routers.filter(({ state }) => state === "rejected").map(formatRouterName));
   for (const path of paths)
     for (const learnResult of path.learnResults)
       if (learnResult.state === "rejected" && missing.has(formatRouterName(learnResult)))
         return `from ${formatRouterName(path)} is not learned by ${formatRouterName(learnResult)}: ${formatCause(listFailedRules(learnResult.checks)[0] ?? {})}`;
-  // The path that passed the most rules is probably the one that the user means.
+  // Report the path on which the route passed the most rules, because the user is most likely asking about
+  // that path.
   const stopped = paths.filter(({ advertised }) => advertised === null);
   const passed = ({ checks }: RoutePath) => checks.filter(({ state }) => state === "passed").length;
   const [furthest] = stopped.sort((a, b) => passed(b) - passed(a));
@@ -98,14 +100,20 @@ export function formatCause({ reason = "?", decidedBy }: ChangeCause): string {
   return `${reason} (${table} ${name || uuid}${set})`;
 }
 
-/** Prefix lists can be long. `--json` prints them in full. */
+/**
+ * Maximum displayed length of an option value, because values such as prefix lists can be long. `--json`
+ * prints values in full.
+ */
 const MAX_VALUE_LENGTH = 60;
 
 function truncateValue(text: string): string {
   return text.length > MAX_VALUE_LENGTH ? `${text.slice(0, MAX_VALUE_LENGTH)}...` : text;
 }
 
-/** Reasons that no single option fixes, but for which `doctor` suggests a command. */
+/**
+ * Rejection reasons that cannot be fixed by changing a single option. For these reasons, `doctor` suggests a
+ * fix.
+ */
 const DOCTOR_REASONS: ReadonlySet<string> = new Set([
   "nexthop-not-on-network",
   "nexthop-is-own-address",
@@ -118,7 +126,8 @@ const DOCTOR_REASONS: ReadonlySet<string> = new Set([
 /** Returns the "Next:" lines for a route explanation. */
 export function suggestRouteCommands({ paths, routers, verdict, prefix }: RouteExplanation): string[] {
   if (verdict === "not-found" || prefix === null) return ["Next: ovn-icctl route list"];
-  // IC0616 suggests a policy that exempts the traffic.
+  // If a routing policy overrides the learned route, refer the user to check IC0616, which suggests a policy
+  // that exempts the affected traffic.
   if (
     verdict === "learned" &&
     routers.some(({ overrides }) => overrides.some(({ kind }) => kind === "policy"))

@@ -4,12 +4,15 @@ import { shellQuote, toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../colours.ts";
 import { PLAIN_PALETTE } from "../colours.ts";
 
-/** Formats a command for pasting, with a comment that states where and when to run it. */
+/**
+ * Formats a command so that it can be pasted into a shell, with a shell comment that states where and when to
+ * run it.
+ */
 export function formatFix(fix: Fix, palette: TerminalPalette = PLAIN_PALETTE): string {
   return shellQuote(fix.argv) + formatComment(fix, palette);
 }
 
-/** Commands shown for each transaction. `--json` lists all of them. */
+/** Maximum number of commands shown for each transaction. `--json` lists all commands. */
 const MAX_DISPLAYED_COMMANDS = 20;
 
 /** Formats a ctl command line like `formatFix`, but with a continuation line for each `--`. */
@@ -33,7 +36,10 @@ function formatComment({ zone, host, condition }: Fix, palette: TerminalPalette)
   return parts.length === 0 ? "" : palette.dim(`  # ${parts.join(", ")}`);
 }
 
-/** Interactive zsh evaluates comments unless INTERACTIVE_COMMENTS is set, so names need quotes there too. */
+/**
+ * Quotes a name for use in a shell comment. Quoting is needed because interactive zsh treats a comment as
+ * part of the command unless INTERACTIVE_COMMENTS is set.
+ */
 function quoteInComment(name: string): string {
   return /^[\w .:-]+$/.test(name) ? name : shellQuote([toPrintable(name)]);
 }

@@ -12,7 +12,10 @@ const NO_BORDERS = Object.fromEntries(BORDERS.split(" ").map((name) => [name, ""
 /** cli-table3 takes quadratic time in the number of rows, so long tables are laid out in chunks. */
 const ROWS_PER_CHUNK = 50;
 
-/** If less space remains for the last column, its text moves below the row. */
+/**
+ * Minimum width of a table's last column. If less space is available, the text of that column is printed
+ * below the row.
+ */
 const MIN_WRAPPED_COLUMNS = 20;
 const CONTINUATION_INDENT = 4;
 
@@ -37,7 +40,8 @@ export function formatTextTable(
       return i === 0 ? cell : (styles.get(cell)?.(cell) ?? cell);
     }),
   );
-  // The last column is added here, because cli-table3 truncates words that are too long to wrap.
+  // Append the last column without using cli-table3, because that library truncates words that are wider than
+  // the column.
   const lines = alignColumns(leading, widths).map((start, i) => {
     const last = cells[i]?.[widths.length] ?? "";
     if (last === "" || palette.measure(last) <= available) return (start + last).trimEnd();

@@ -38,10 +38,16 @@ export async function renderHtml(topology: Topology, live?: string): Promise<str
 `;
 }
 
-/** Unless an element has this ID, Cytoscape injects a style sheet, which the policy forbids. */
+/**
+ * Cytoscape injects its own style sheet unless the page has an element with this ID. The page's Content
+ * Security Policy forbids injected style sheets.
+ */
 const CYTOSCAPE_STYLE_ID = "__________cytoscape_stylesheet";
 
-/** Allows only the embedded script and style sheet, and forbids creating elements from strings. */
+/**
+ * Builds a Content Security Policy that allows only the embedded script and style sheet, and forbids creating
+ * DOM elements from HTML strings.
+ */
 function buildContentSecurityPolicy(script: string, style: string, isLive: boolean): string {
   const hash = (text: string) => `'sha256-${createHash("sha256").update(text).digest("base64")}'`;
   return [

@@ -3,7 +3,10 @@ import wrapAnsi from "wrap-ansi";
 /** A code span, or a command that ends the line, as in "hint: ovn-nbctl show". */
 const COMMAND = /`[^`]+`|(?<=^|: |\b(?:run|see) )(?:ov[ns]-[a-z-]*ctl|ovsdb-client) .*/gm;
 
-/** Replaces the spaces of commands during wrapping. Printable text never contains this character. */
+/**
+ * A placeholder for the spaces inside a command, which keeps the command on one line during wrapping. Escaped
+ * text never contains this character.
+ */
 const PROTECTED_SPACE = "\u2028";
 
 /**

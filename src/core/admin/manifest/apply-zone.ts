@@ -98,7 +98,7 @@ function applyAttachment(
   );
   if (other !== undefined && !ports.some((port) => port.router.name === name))
     throw new PreconditionError(
-      `the port of ${router} on ${transitSwitch} is named ${other.router.name}, not ${name}; remove it with ovn-icctl detach`,
+      `router ${router} is already attached to ${transitSwitch} through port ${other.router.name}, but the manifest expects port ${name}; run ovn-icctl detach first`,
     );
   const port = ensureAttachment(txn, {
     router,
@@ -143,7 +143,10 @@ function pruneAttachments(txn: NbTransaction, kept: readonly DesiredAttachment[]
     if (!isKept) removeAttachment(txn, router, transitSwitch, port);
 }
 
-/** Finds a router that is still attached to a transit switch after pruning, or returns null. */
+/**
+ * Finds a router that will still be attached to a transit switch after pruning. Returns null if there is
+ * none.
+ */
 export function findRemainingRouter(
   txn: NbTransaction,
   manifest: ZoneManifest | null,
@@ -211,7 +214,8 @@ function applyChassisGroup(
 }
 
 function pruneChassisGroups(txn: NbTransaction, kept: NonNullable<ZoneManifest["ha_chassis_groups"]>): void {
-  // Start from the routers, because detached ports remain until the server garbage-collects them.
+  // Collect the ports from the routers instead of from the port table, because a removed port stays in that
+  // table until the server garbage-collects it.
   const ports = [...txn.rows("Logical_Router")].flatMap((router) => router.ports);
   const used = new Set(ports.map((uuid) => txn.get("Logical_Router_Port", uuid)?.ha_chassis_group));
   for (const { _uuid, name, external_ids } of [...txn.rows("HA_Chassis_Group")]) {

@@ -56,7 +56,10 @@ export interface ZoneManifest {
   readonly ha_chassis_groups?: Named<ChassisPriorities>;
   readonly routers?: Named<{
     readonly options?: StringMap;
-    /** An array if the router has several ports on one transit switch. */
+    /**
+     * The router's attachments, by transit switch name. The value is an array if the router has several ports
+     * on that switch.
+     */
     readonly transit_switches?: Named<AttachmentManifest | readonly AttachmentManifest[]>;
   }>;
 }

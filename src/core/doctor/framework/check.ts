@@ -3,7 +3,9 @@ import type { Severity } from "#core/diagnostics/severity";
 import type { FleetState, LoadedZone } from "#core/state/fleet-state";
 import type { ZoneDryRun } from "./zone-dry-run.ts";
 
-/** Check groups in code order: `IC01xx` is `gateways`, `IC02xx` is `zones`, and so on. */
+/**
+ * The groups of checks, in the order of their codes: `IC01xx` is `gateways`, `IC02xx` is `zones`, and so on.
+ */
 export const CHECK_GROUPS = [
   "gateways",
   "zones",
@@ -34,8 +36,8 @@ export interface CheckMetadata {
   /** One-line description of the problem. */
   readonly title: string;
   /**
-   * The lowest-numbered check that can report a symptom of this problem. Reports list the cause before the
-   * symptom.
+   * The code of another check that can report a symptom of this check's problem. If there are several such
+   * checks, use the lowest code. Reports use this field to list a cause before its symptom.
    */
   readonly leadsTo?: CheckCode;
 }
@@ -44,11 +46,14 @@ export interface CheckMetadata {
 export interface FleetCheck extends CheckMetadata {
   /** IC databases that the check needs. The check is skipped if any of them is unreachable. */
   readonly requires: readonly ("icNb" | "icSb")[];
-  /** Returns any other reason to skip the check, or null to run it. */
+  /**
+   * Returns a reason to skip the check, or null to run it. Use it for conditions that `requires` does not
+   * cover.
+   */
   readonly skipReason?: (fleet: FleetState) => string | null;
   /**
-   * Returns the findings. Inconsistent zones (see `findInconsistentZones`) are loaded in `rawFleet` but not
-   * in `fleet`.
+   * Returns the findings of the check. `fleet` omits the databases of inconsistent zones (see
+   * `findInconsistentZones`), and `rawFleet` includes them.
    */
   readonly find: (fleet: FleetState, rawFleet: FleetState) => Iterable<Finding>;
 }

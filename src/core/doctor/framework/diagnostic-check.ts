@@ -1,4 +1,7 @@
-/** Checks that add a severity and a fix to reconciler diagnostics. */
+/**
+ * Builds doctor checks from the diagnostics that reconcilers report. Each check adds a severity and a
+ * suggested fix.
+ */
 
 import type { Fix } from "#core/diagnostics/fixes";
 import type { Diagnostic, ReasonCode, RowRef } from "#core/model/index";
@@ -9,9 +12,15 @@ interface DiagnosticCheckSpec extends CheckMetadata {
   /** Diagnostic reasons that the check reports. */
   readonly reasons: readonly ReasonCode[];
   readonly fix: (diagnostic: Diagnostic, zone: LoadedZone, fleet: FleetState) => readonly Fix[];
-  /** Returns true for a diagnostic that is misleading or caused by another problem. Default: report all. */
+  /**
+   * Returns true if a diagnostic should not be reported, because it is misleading or caused by another
+   * problem. By default, all diagnostics are reported.
+   */
   readonly shouldIgnore?: (diagnostic: Diagnostic, zone: LoadedZone) => boolean;
-  /** Rewrites the message, which the reconciler phrases from its own zone's point of view. */
+  /**
+   * Rewrites the diagnostic's message for the doctor report. The original message is worded from the point of
+   * view of a single zone.
+   */
   readonly formatMessage?: (fact: string, diagnostic: Diagnostic, zone: LoadedZone) => string;
   /** See `Finding.key`. */
   readonly getKey?: (diagnostic: Diagnostic) => string;

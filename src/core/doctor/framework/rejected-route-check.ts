@@ -12,14 +12,18 @@ interface RejectedRouteCheckSpec extends CheckMetadata {
   /** Rejection reasons that the check reports. */
   readonly reasons: readonly ReasonCode[];
   /**
-   * Reports only routes that this option rejected. Needed when several options produce the same reason code.
+   * Restricts the check to routes that were rejected by the named option. Set it if several options produce
+   * the same reason code.
    */
   readonly option?: string;
   /** Returns whether the check applies to a zone. Default: always. */
   readonly appliesTo?: (zone: LoadedZone, fleet: FleetState) => boolean;
-  /** Returns whether the rejection is a misconfiguration rather than transient. Default: always. */
+  /**
+   * Returns true if the rejection is caused by a misconfiguration, and false if it is only temporary. By
+   * default, every rejection counts as a misconfiguration.
+   */
   readonly isPersistent?: (dropped: RejectionGroup, zone: LoadedZone) => boolean;
-  /** Returns the explanation that ends the message. */
+  /** Returns the reason why the routes were rejected, which is appended to the finding's message. */
   readonly because: (dropped: RejectionGroup) => string;
   readonly fix: (dropped: RejectionGroup, zone: LoadedZone) => readonly Fix[];
 }

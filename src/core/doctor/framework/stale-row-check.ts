@@ -23,11 +23,14 @@ interface StaleRowCheckSpec extends CheckMetadata {
   /** Singular noun for a row, e.g. `learned route`. */
   readonly what: string;
   /**
-   * Phrase that follows the noun and explains why the row is stale. It must work after both a singular and a
-   * plural noun.
+   * A phrase that explains why the row is stale. In the message it follows the noun in `what`, so it must be
+   * grammatical after both the singular and the plural.
    */
   readonly why: string;
-  /** True if the rows belong to no zone and the leader deletes them. */
+  /**
+   * True if the rows do not belong to any zone. Such rows are deleted by the controller that holds the IC-SB
+   * lock.
+   */
   readonly isShared?: boolean;
   /** Selects the rows to report. Default: all. */
   readonly filterRows?: (rows: readonly RowRef[], zone: LoadedZone, fleet: FleetState) => RowRef[];

@@ -28,7 +28,10 @@ export interface ZoneDryRun {
   readonly changes: readonly PlannedRowChange[];
 }
 
-/** Runs all reconcilers on a zone without writing. All checks of the zone share the result. */
+/**
+ * Runs all reconcilers on a zone without writing to the databases. The result is shared by all checks that
+ * run on that zone.
+ */
 export function dryRunZone(view: ZoneView): ZoneDryRun {
   const diagnostics = new Map<string, Diagnostic>();
   const keep = (diagnostic: Diagnostic) => diagnostics.set(diagnostic.text, diagnostic);
@@ -40,7 +43,8 @@ export function dryRunZone(view: ZoneView): ZoneDryRun {
     if (known === undefined) rejections.set(key, { reason, decidedBy, example: diagnostic, count: 1 });
     else known.count++;
   };
-  // Plan as the leader, so that leader-only changes are included.
+  // Plan as if this zone's controller held the IC-SB lock, so that the result includes the changes that only
+  // the leader makes.
   const transactions = planFullPass(view, RECONCILERS, { warn: keep, finding: keep, explain, leader: true });
   const changes = transactions.flatMap((transaction) =>
     describeRows([transaction]).map((row) => ({ ...row, database: transaction.database })),

@@ -11,7 +11,7 @@ export function formatDate(time: string): string {
 
 interface ObservedCertificate {
   readonly certificate: CertificateInfo;
-  /** Server remote or local file that contains the certificate. */
+  /** Where the certificate was found: the address of a server, or the path of a local file. */
   readonly source: string;
   /** Word that precedes "certificate" in the message. */
   readonly role: "server" | "client" | "CA";
@@ -62,7 +62,10 @@ export function* findCertificateProblems(
   }
 }
 
-/** Renews a certificate with `ovs-pki`. Other CAs have their own procedures. */
+/**
+ * Builds an `ovs-pki` command that renews a certificate. The command does not apply to certificates that
+ * another CA issued.
+ */
 function renewCertificateFix(): Fix {
   return {
     zone: null,

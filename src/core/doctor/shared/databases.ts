@@ -31,12 +31,12 @@ export function* listProbedDatabases(
   }
 }
 
-/** Returns a skip reason if no server was probed, otherwise null. */
+/** Returns a reason to skip a check if no database server was probed. Otherwise returns null. */
 export function skipUnlessProbed(fleet: FleetState): string | null {
   return listProbedDatabases(fleet).next().done === true ? "no server information was collected" : null;
 }
 
-/** Returns the remote and reported state of each server of a database. */
+/** Returns, for each server of a database, its address and the state that it reported. */
 export function listServerStates(
   dumpResult: DumpResult,
 ): { readonly remote: string; readonly state: ServerState }[] {

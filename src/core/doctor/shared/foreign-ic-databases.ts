@@ -31,18 +31,19 @@ export function detectForeignIcDatabases({ zones }: FleetState): ForeignIcDataba
 }
 
 /**
- * Detects that IC-NB is not the database that the zone last used and lacks the zone's transit switches or
- * routers.
+ * Detects a zone whose configured IC-NB is not the database that the zone last used, and lacks the zone's
+ * transit switches or routers.
  *
- * OVN's ovn-ic does not record which IC-NB it used. Without that record, a problem is reported only if all
- * transit switches are missing while the zone still has remote gateways or learned routes.
+ * The last used IC-NB is unknown for a zone that runs OVN's ovn-ic, which does not record it. For such a
+ * zone, a problem is reported only if all transit switches are missing from IC-NB while the zone still has
+ * remote gateways or learned routes.
  */
 function detectForeignIcNb(zone: LoadedZone): ForeignIcDatabase | null {
   const { name, view } = zone;
   const lacks = getRecordedIcNbUuid(view) === null ? findOrphansIfAllMissing(view) : findOrphans(view);
   if (lacks === null) return null;
   const { switches, routers, ports } = lacks;
-  const condition = "this is the right database and it was recreated";
+  const condition = "the configured IC database is correct and was recreated";
   const forget = nbctlFix(name, ["remove", "NB_Global", ".", "external_ids", IC_NB_UUID_KEY]);
   return {
     zone,
@@ -54,7 +55,7 @@ function detectForeignIcNb(zone: LoadedZone): ForeignIcDatabase | null {
       ...ports.flatMap((one) => addRouterPortFixes(view, one)).map((fix) => ({ ...fix, condition })),
       ...(getRecordedIcNbUuid(view) === null
         ? []
-        : [{ ...forget, condition: "the zone should delete its copies of the missing resources" }]),
+        : [{ ...forget, condition: "the missing resources should also be deleted from this zone" }]),
     ],
   };
 }
@@ -87,7 +88,7 @@ function detectForeignIcSb(zone: LoadedZone): ForeignIcDatabase | null {
     zone,
     database: "icSb",
     text: `it contains no zones, but zone ${name} has routes or gateways from other zones`,
-    fix: [{ ...syncOnceFix(name), condition: "this is the right database and it was recreated" }],
+    fix: [{ ...syncOnceFix(name), condition: "the configured IC database is correct and was recreated" }],
   };
 }
 

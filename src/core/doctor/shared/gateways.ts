@@ -11,7 +11,10 @@ export function insertZoneName(fact: string, { subject }: Diagnostic, { view }: 
   return zone === undefined ? fact : fact.replace(" of another zone:", ` of zone ${zone}:`);
 }
 
-/** Returns a registered zone's gateways if none of them is in IC-SB, otherwise an empty list. */
+/**
+ * Returns the gateway chassis of a zone if the zone is registered in IC-SB but none of its gateways are.
+ * Otherwise returns an empty list.
+ */
 export function listUnregisteredGateways({ row, view }: LoadedZone): Chassis[] {
   const isKnown = row === undefined || view.icSbIndexes.gatewayByZone.has(row._uuid);
   return isKnown ? [] : listGatewayChassis({ view });

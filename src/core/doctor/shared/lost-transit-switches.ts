@@ -11,7 +11,10 @@ export function isTransitSwitchMissingLocally(
   );
 }
 
-/** Omits routes and ports whose transit switch is missing from the zone's NB, which IC0212 reports. */
+/**
+ * Omits routes and ports whose transit switch is missing from the zone's NB. Check IC0212 reports the missing
+ * switch instead.
+ */
 export function excludeLostSwitchRows(rows: readonly RowRef[], { view }: LoadedZone): RowRef[] {
   const { Route: routes, Port_Binding: ports } = view.icSb;
   return rows.filter(

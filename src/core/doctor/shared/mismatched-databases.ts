@@ -18,7 +18,8 @@ export function detectDatabaseMismatches({ zones }: FleetState): DatabaseMismatc
       [...made].some((uuid) => nb.Logical_Switch.get(uuid) ?? nb.Logical_Router.get(uuid));
     if (made.size === 0 || isMadeOf(zone)) return [];
     const owner = read.find(isMadeOf)?.name ?? null;
-    // If the NB was just emptied, ovn-northd may not have cleaned up the SB yet.
+    // Do not report a mismatch for an empty NB unless the SB belongs to another zone. The NB may have just
+    // been emptied, and ovn-northd may not have cleaned up the SB yet.
     const { Logical_Switch: switches, Logical_Router: routers } = zone.view.nb;
     return owner === null && switches.size + routers.size === 0 ? [] : [{ zone, owner }];
   });

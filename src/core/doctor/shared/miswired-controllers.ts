@@ -21,7 +21,8 @@ export function detectMiswiredControllers(fleet: FleetState): MiswiredController
   return read.flatMap((zone) =>
     [...zone.view.listOwnGatewaysByZone()].flatMap(([uuid, [gateway = ""]]): MiswiredController[] => {
       const name = ic.icSb.Availability_Zone.get(uuid)?.name;
-      // A name that no other zone uses may be this zone's former name (IC0203).
+      // Report the gateway only if it is registered under the name of another loaded zone. Any other name may
+      // be this zone's former name, which check IC0203 reports.
       const other = read.find(({ view }) => view !== zone.view && view.identity.name === name);
       return other === undefined || zone.view.identity.name === name ? [] : [{ zone, other, gateway }];
     }),

@@ -33,7 +33,7 @@ export function listPendingNorthdRows(view: ZoneView): RowRef[] {
 export function isGatewayBindingPending(view: ZoneView, port: LogicalRouterPort): boolean {
   if (!hasGatewayChassis(port) || view.sbIndexes.portByName.has(`cr-${port.name}`)) return false;
   const router = view.nbIndexes.routerByPort.get(port._uuid);
-  // ovn-northd creates no such binding for disabled routers or gateway routers.
+  // ovn-northd does not create chassis-redirect bindings for disabled routers or gateway routers.
   return router !== undefined && router.enabled !== false && !router.options.has("chassis");
 }
 

@@ -21,7 +21,10 @@ export function getPortFilter(view: ZoneView, row: LogicalRouterPort, option: st
   return createPrefixFilter(view, routerPortRef(row), option, row.options.get(option));
 }
 
-/** Yields the filters that are set: `zoneWide` on NB_Global, and `options` on routers and router ports. */
+/**
+ * Yields the prefix filters that are set in a zone. The options named in `zoneWide` are looked up in
+ * NB_Global, and those named in `options` are looked up in routers and router ports.
+ */
 export function* listFilters(
   view: ZoneView,
   options: readonly string[],
@@ -39,7 +42,7 @@ export function* listFilters(
   for (const filter of all) if (filter.list.exists) yield filter;
 }
 
-/** Rewrites a filter with a placeholder for each invalid entry. */
+/** Builds a command that sets a prefix filter again, with a placeholder in place of each invalid entry. */
 export function replaceInvalidEntriesFix(
   zone: Pick<LoadedZone, "name" | "view">,
   { subject, option, value, list }: PrefixFilter,

@@ -21,9 +21,9 @@ function listIpv4Addresses(ports: readonly PortBinding[]): Prefix[] {
 }
 
 /**
- * Suggests a free IPv4 address in the network that most ports on the switch use, or returns null if there is
- * none. If several networks are equally common, they are ordered by prefix so that every zone gets the same
- * suggestion.
+ * Suggests a free IPv4 address in the network that most ports on a transit switch use. Returns null if there
+ * is no such address. If several networks are equally common, the tie is broken by sorting their prefixes, so
+ * that every zone gets the same suggestion.
  */
 export function suggestFreeAddress(view: ZoneView, transitSwitch: string, port: string): string | null {
   const taken = new Set(listIpv4Addresses(listOtherPorts(view, transitSwitch, port)).map(formatAddress));

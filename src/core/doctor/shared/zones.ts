@@ -5,7 +5,10 @@ import { findFormerZone } from "#core/reconcilers/index";
 import type { FleetState, LoadedZone } from "#core/state/fleet-state";
 import { configLag } from "#core/status/config-lag";
 
-/** Sets `NB_Global.name` to `name`, or to a placeholder if `name` is null or belongs to another zone. */
+/**
+ * Builds a command that sets `NB_Global.name` to `name`. If `name` is null or belongs to another zone, the
+ * command contains a placeholder instead.
+ */
 export function renameZoneFix({ name: zone, view }: LoadedZone, name: string | null): Fix {
   const owner = name === null ? undefined : view.icSbIndexes.zoneByName.get(name);
   const isFree = owner === undefined || view.listOwnGatewaysByZone().has(owner._uuid);
@@ -26,9 +29,9 @@ export function* listDuplicateNamePairs({ zones }: FleetState): Generator<readon
       zonesByName.set(nbGlobal.name, { ...zone, view });
       continue;
     }
-    // Both entries refer to the same database through different remotes.
+    // Skip two configured zones that are really the same NB database, reached through different remotes.
     if (first.view.nb.NB_Global.first()?._uuid === nbGlobal._uuid) continue;
-    // One of the zones was renamed, which IC0203 reports.
+    // Skip the pair if either zone was renamed, because check IC0203 reports the rename.
     if ([view, first.view].some((one) => findFormerZone(one) !== null)) continue;
     yield [first, { ...zone, view }];
   }

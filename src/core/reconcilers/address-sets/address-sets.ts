@@ -1,6 +1,6 @@
 /**
- * Advertises the SB address sets that have the `ic-adv` option in IC-SB, and learns the sets of other zones.
- * Learned sets with the same name are merged into one NB set. Work keys are set names.
+ * Advertises SB address sets to IC-SB if they have the `ic-adv` option, and learns the address sets of other
+ * zones. Learned sets with the same name are merged into one NB set. Work keys are set names.
  */
 import type { RowRef, ZoneView } from "#core/model/index";
 import {
@@ -126,7 +126,7 @@ function planLearned(view: ZoneView, plan: Plan, name: string, sources: readonly
     if (set !== undefined && !isLearnedSet(set)) {
       plan.explain?.({
         reason: "own-address-set-wins",
-        text: `address set ${name} of other zones is not learned`,
+        text: `address set ${name} is not learned from other zones`,
         subject: { database: "icSb", table: "Address_Set", uuid: sources[0]?._uuid ?? "", name },
         decidedBy: { database: "nb", table: "Address_Set", uuid: set._uuid, name },
       });
@@ -154,7 +154,8 @@ function planLearned(view: ZoneView, plan: Plan, name: string, sources: readonly
 
 /** Explains why a learned address set is removed. */
 function describeRemoval(view: ZoneView, name: string, sources: readonly IcAddressSet[]): string {
-  // Sets of other zones are not replicated while learning is off, so the option is checked first.
+  // Check `ic-as-learn` first, because the address sets of other zones are not replicated while that option
+  // is off.
   if (!isTrue(view.options.get("ic-as-learn"))) {
     const rejection: Rejection = {
       reason: "address-set-learning-off",
@@ -168,10 +169,12 @@ function describeRemoval(view: ZoneView, name: string, sources: readonly IcAddre
 }
 
 /**
- * Checks whether northd generates an SB set with this name, which a learned set would replace in every ACL.
+ * Checks whether northd generates an SB address set with this name. A learned set with the same name would
+ * replace the generated set in every ACL.
  *
- * northd also copies learned sets to SB, so an SB set indicates a conflict only while NB has no set with that
- * name. If the SB set is left over from a deleted NB set, northd deletes it, which requeues the work item.
+ * northd also copies learned sets from NB to SB, so an SB set indicates a conflict only while NB has no set
+ * with that name. If the SB set is left over from a deleted NB set, northd deletes the SB set, and that
+ * deletion requeues the work item.
  */
 function conflictsWithGeneratedSet(
   view: ZoneView,
@@ -183,14 +186,14 @@ function conflictsWithGeneratedSet(
   const reason = "address-set-name-taken";
   const from = describeGeneratedSet(view, name);
   if (from !== null) {
-    plan.reject({ reason, text: `address set ${name} of other zones is not learned: ${from}`, subject });
+    plan.reject({ reason, text: `address set ${name} is not learned from other zones: ${from}`, subject });
     return true;
   }
   const generated = view.sbIndexes.addressSetByName.get(name);
   if (generated === undefined || view.nbIndexes.addressSetByName.has(name)) return false;
   const diagnostic = {
     reason,
-    text: `address set ${name} of other zones is not learned: ovn-northd has generated an SB address set with this name`,
+    text: `address set ${name} is not learned from other zones: ovn-northd has generated an SB address set with this name`,
     subject,
     decidedBy: { database: "sb", table: "Address_Set", uuid: generated._uuid, name },
   } as const;

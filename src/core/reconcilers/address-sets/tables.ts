@@ -5,7 +5,7 @@ import { defineIndexes, isColumnChanged, isTrue, parsePortGroupSetName } from "#
 import type { MonitorCondition } from "#core/reconcile/index";
 import { identityWatches, listOwnZoneUuids, matchAnyOf } from "../shared/monitor-conditions.ts";
 
-/** Advertising and learning of address sets. */
+/** The schema feature for advertising and learning address sets. */
 export const ADDRESS_SETS_FEATURE: SchemaFeature = {
   name: "address sets",
   requires: [
@@ -50,7 +50,10 @@ const nbAddressSetCondition: MonitorCondition = {
   },
 };
 
-/** northd generates address sets that are named after port groups, which can conflict with learned sets. */
+/**
+ * Selects NB port groups. northd generates address sets that are named after port groups, and those names can
+ * conflict with the names of learned address sets.
+ */
 const nbPortGroupCondition: MonitorCondition = {
   database: "nb",
   table: "Port_Group",

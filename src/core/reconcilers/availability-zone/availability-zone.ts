@@ -18,7 +18,8 @@ export const availabilityZoneReconciler: Reconciler = {
     nb: { NB_Global: () => ALL_KEYS },
     icSb: {
       Availability_Zone: () => ALL_KEYS,
-      // These tables must be complete before the zone is deleted or renamed, but their changes need no action.
+      // Changes to these tables need no action. The empty watches make the reconciler wait until the tables
+      // are fully replicated before it deletes or renames the zone.
       ...Object.fromEntries(ZONE_OWNED_TABLES.map((table) => [table, () => []])),
     },
   },
@@ -50,7 +51,8 @@ export const availabilityZoneReconciler: Reconciler = {
       desired: [{ keys: [""], columns: { name }, why: `availability-zone: NB_Global.name is ${name}` }],
       deletionReason: () => "",
     });
-    // If another client renamed the zone's row, the service monitors still have the correct zone name.
+    // Rename the zone in service monitors only if NB_Global.name changed. If another client renamed the
+    // Availability_Zone row instead, the service monitors still have the correct zone name.
     if (row !== undefined && row.name !== name && !view.zoneRenamed)
       renameMonitors(view, plan, row.name, name);
   },
@@ -59,7 +61,7 @@ export const availabilityZoneReconciler: Reconciler = {
 /** Warns that the zone keeps its current name until the other zone releases the new name. */
 function warnNameTaken(view: ZoneView, plan: Plan, ownRow: AvailabilityZone, other: AvailabilityZone): void {
   const renamed = view.zoneRenamed
-    ? `another client renamed this zone from ${other.name} to ${ownRow.name} and reassigned its name; `
+    ? `another client renamed this zone from ${other.name} to ${ownRow.name} and gave the old name to another zone; `
     : "";
   plan.warn({
     reason: "zone-name-taken",
@@ -73,7 +75,9 @@ function warnNameTaken(view: ZoneView, plan: Plan, ownRow: AvailabilityZone, oth
   });
 }
 
-/** Warns that another client renamed the row although NB_Global.name is unchanged. */
+/**
+ * Warns that another client renamed this zone's Availability_Zone row although NB_Global.name is unchanged.
+ */
 function warnRenamed(plan: Plan, { _uuid: uuid, name: given }: AvailabilityZone, name: string): void {
   plan.reject({
     reason: "zone-renamed",

@@ -1,7 +1,8 @@
 /**
- * Detects a zone that was renamed while no controller was running. The new name gets a new IC-SB row, while
- * the old row still owns the gateways and ports, whose names must be unique. The old row could also be
- * another zone's, so an administrator must resolve the conflict. Learned routes are kept until then.
+ * Detects a zone that was renamed while no controller was running. The controller creates a new
+ * Availability_Zone row for the new name, but the old row still owns the zone's gateways and ports, whose
+ * names must be unique. The old row could also belong to a different zone, so an administrator must resolve
+ * the conflict. Learned routes are kept until then.
  */
 import type { Uuid } from "ovsdb-client-ts";
 import type { Diagnostic, TransitPort, ZoneView } from "#core/model/index";
@@ -26,7 +27,7 @@ export function describeUnnamedZone({ nb }: ZoneView): Diagnostic {
 /** Another Availability_Zone row that owns resources of this zone. */
 export interface FormerZone {
   readonly row: AvailabilityZone;
-  /** Sorted names. */
+  /** The sorted names of this zone's gateways that the other Availability_Zone row owns. */
   readonly gateways: readonly string[];
   readonly ports: readonly string[];
 }
@@ -61,7 +62,8 @@ export function findFormerZone(view: ZoneView): FormerZone | null {
 }
 
 /**
- * Returns a router's transit ports that another zone row owns. The router keeps learning routes through them.
+ * Returns the transit ports of a local router that are registered under another Availability_Zone row. The
+ * router keeps learning routes through these ports.
  */
 export const listFormerZonePorts = memoizePerPass(
   (view: ZoneView, router: LogicalRouter, transitSwitch: string): readonly TransitPort[] => {
@@ -72,7 +74,7 @@ export const listFormerZonePorts = memoizePerPass(
   },
 );
 
-/** Warns if another zone row owns resources of this zone. */
+/** Warns if gateways or ports of this zone are registered under another Availability_Zone row. */
 export function warnAboutFormerZone(view: ZoneView, plan: Plan): void {
   const former = findFormerZone(view);
   if (former !== null) plan.warn(describeFormerZone(view, former));

@@ -48,8 +48,9 @@ export function isRemoteChassis({ other_config: config }: Pick<Chassis, "other_c
 }
 
 /**
- * Checks an encap of a remote gateway and reports any problem with its IP. Returns null if allowed. Outside
- * strict mode an invalid or duplicate IP is accepted with a warning, unless SB would reject the row.
+ * Checks an encap of a remote gateway and reports any problem with its IP address. Returns null if the encap
+ * is allowed. When strict mode is off, an invalid or duplicate address causes only a warning, except that an
+ * encap that SB would reject is never allowed.
  */
 export function checkTunnelAddress(
   view: ZoneView,
@@ -80,7 +81,8 @@ type EncapProblem = Pick<Diagnostic, "reason" | "text" | "decidedBy">;
 
 function findEncapProblem(view: ZoneView, encap: TunnelEndpoint): EncapProblem | null {
   const address = parseAddress(encap.ip);
-  // Single-host labs run their tunnels over loopback addresses.
+  // Loopback addresses are allowed unless strict mode is on, because test setups on a single host use them
+  // for tunnels.
   if (address === null || !(isUnicast(address) || (isLoopback(address) && !isStrict(view))))
     return { reason: "encap-ip-invalid", text: "is not a valid unicast address" };
   const owner = indexLocalTunnelAddresses(view).get(addressKey(encap.ip));
@@ -94,12 +96,15 @@ function findEncapProblem(view: ZoneView, encap: TunnelEndpoint): EncapProblem |
   if (other === undefined) return null;
   return {
     reason: "encap-ip-taken",
-    text: `is already used by gateway ${other.gateway_name} in a different notation`,
+    text: `is already used by gateway ${other.gateway_name} (the same address, written differently)`,
     decidedBy: { database: "icSb", table: "Encap", uuid: other._uuid, name: other.ip },
   };
 }
 
-/** Returns whether a local chassis has the same type and IP, which violates the unique index of SB Encap. */
+/**
+ * Checks whether a local chassis has an encap with the same type and IP address. A second such encap would
+ * violate the unique index of the SB Encap table.
+ */
 function collidesWithLocalEncap(view: ZoneView, { type, ip }: TunnelEndpoint): boolean {
   return getGatewayIndexes(view)
     .sbEncapByAddress.find(addressKey(ip))
@@ -147,7 +152,10 @@ function passesEncapFilter(view: ZoneView, plan: Plan, address: Address | null):
   return prefixListMatches(filter.list, { ...plain, length: plain.family === 4 ? 32 : 128 });
 }
 
-/** Maps the canonical tunnel addresses of local chassis, of any type, to their chassis. */
+/**
+ * Maps each tunnel address of a local chassis, in canonical form, to that chassis. All encapsulation types
+ * are included.
+ */
 const indexLocalTunnelAddresses = memoizePerPass((view: ZoneView): ReadonlyMap<string, Chassis> => {
   const owners = new Map<string, Chassis>();
   for (const chassis of view.sb.Chassis) {

@@ -96,7 +96,8 @@ export const gatewayReconciler: Reconciler = {
 };
 
 /**
- * Checks whether a gateway was reassigned to another zone while its chassis is still local, and reports it.
+ * Checks whether an IC-SB gateway was reassigned to another zone although its chassis is still in this zone.
+ * If so, reports the reassignment.
  */
 function shouldReclaim(view: ZoneView, plan: Plan, gateway: Gateway): boolean {
   const chassis = view.sbIndexes.chassisByName.get(gateway.name);
@@ -107,8 +108,8 @@ function shouldReclaim(view: ZoneView, plan: Plan, gateway: Gateway): boolean {
 }
 
 /**
- * Returns the gateways that compete for the same zone's quota as the gateway of this chassis. Gateways that
- * already have an SB chassis have priority.
+ * Returns the gateways that count toward the same per-zone quota as the gateway that this chassis represents.
+ * Within the quota, gateways that already have an SB chassis have priority.
  */
 function listQuotaCompetitors(view: ZoneView, { name }: Chassis): readonly Gateway[] {
   const gateway = view.icSbIndexes.gatewayByName.get(name);
@@ -149,7 +150,8 @@ function planLocalGateway(
     (encap) =>
       current.some((one) => isSameEncap(one, encap)) || isTunnelEndpointFree(view, plan, encap, wanted),
   );
-  // If every endpoint conflicts, send them anyway, so that the server's rejection is reported as an error.
+  // If all tunnel endpoints of the chassis are already in use, write them anyway, so that the server rejects
+  // the transaction and the error is reported.
   const usable = free.length > 0 ? free : possible;
   const uuids = usable.map((encap) => {
     const same = current.find((candidate) => isSameEncap(candidate, encap));
@@ -182,7 +184,8 @@ function planLocalGateway(
 function planRemoteChassis(view: ZoneView, plan: Plan, gateway: Gateway, chassis: Chassis | undefined): void {
   const why = `gateways: IC-SB Gateway ${gateway.name} of another zone`;
   if (chassis !== undefined && !isRemoteChassis(chassis)) {
-    // The gateway is registered under the zone's former name, which the zone reconciler reports.
+    // The gateway is registered under this zone's former name. The availability zone reconciler reports that
+    // problem.
     if (view.isOwnGateway(gateway)) return;
     plan.warn({
       reason: "gateway-name-taken",

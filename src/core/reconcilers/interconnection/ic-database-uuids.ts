@@ -12,7 +12,8 @@ export const icNbUuidReconciler: Reconciler = {
   writes: ["nb"],
   dependsOnLeader: false,
   watches: {
-    // Orphan detection reads switch ports, so the empty watch makes the reconciler wait for that table.
+    // The check for orphaned NB rows reads Logical_Switch_Port. The empty watch makes the reconciler wait
+    // until that table is fully replicated.
     nb: { NB_Global: () => ALL_KEYS, Logical_Switch_Port: () => [] },
     icNb: { IC_NB_Global: () => ALL_KEYS },
   },

@@ -48,7 +48,8 @@ export const gatewayMoveReconciler: FailoverReconciler = {
     const location = locatePort(view, name);
     if (location?.kind === "local") {
       const columns = getGatewayColumns(view, location.redirect);
-      // OVN's controller never writes `encap`, so a difference in that column alone is not a move.
+      // OVN's ovn-ic never writes the `encap` column, so a difference in that column alone does not mean that
+      // the port moved to another gateway.
       if (columns.gateway === location.row.gateway) return;
       const why = `gateway-moves: port ${name} moved to gateway "${columns.gateway}"`;
       updateRow(view, plan, "icSb", "Port_Binding", location.row, { columns, why });
@@ -61,9 +62,9 @@ export const gatewayMoveReconciler: FailoverReconciler = {
 };
 
 /**
- * Creates missing IC-SB gateways and remote SB chassis, but never updates or deletes rows. A gateway deletes
- * its chassis when it restarts, and may claim a port again while a northbound database is down. Work keys are
- * chassis names.
+ * Creates missing IC-SB gateways and remote SB chassis, but never updates or deletes rows. This is needed
+ * because a restarting gateway deletes its SB chassis, and may claim a port again while NB or IC-NB is down.
+ * Work keys are chassis names.
  */
 export const newGatewayReconciler: FailoverReconciler = {
   ...gatewayReconciler,
@@ -99,7 +100,10 @@ type PortLocation =
   | { readonly kind: "local"; readonly row: IcPortBinding; readonly redirect: PortBinding }
   | { readonly kind: "remote"; readonly row: PortBinding; readonly chassis: Chassis | null };
 
-/** Returns null if SB and IC-SB do not determine the port's gateway. */
+/**
+ * Finds the rows that are involved when a port moves to another gateway. Returns null if the port's gateway
+ * cannot be determined from SB and IC-SB alone.
+ */
 function locatePort(view: ZoneView, name: string): PortLocation | null {
   const binding = view.icSbIndexes.portByName.get(name);
   const southbound = view.sbIndexes.portByName.get(name);
@@ -119,7 +123,8 @@ function locatePort(view: ZoneView, name: string): PortLocation | null {
     return chassis === undefined ? null : { kind: "remote", row: southbound, chassis };
   }
 
-  // The router's UUID identifies the row as this zone's even if the zone's name is unknown.
+  // The router UUID in the IC-SB binding shows whether the binding belongs to this zone, even if the zone's
+  // name is unknown.
   const routerId = findPeerRouterId(view, southbound);
   const isOwnRouter = routerId !== undefined && routerId === binding.external_ids.get("router-id");
   const redirect = view.sbIndexes.portByName.get(`cr-${southbound.options.get("peer")}`);
@@ -130,8 +135,8 @@ function locatePort(view: ZoneView, name: string): PortLocation | null {
 /**
  * Finds the SB chassis for the gateway of a remote port.
  *
- * @returns null if the port has no gateway or names one of a different zone; undefined if SB has no such
- *   chassis yet.
+ * @returns null if the port has no gateway, or if the gateway is not in the same zone as the port; undefined
+ * if SB has no chassis for the gateway yet.
  */
 export function findRemoteChassis(view: ZoneView, binding: IcPortBinding): Chassis | null | undefined {
   if (binding.gateway === "") return null;
@@ -158,7 +163,10 @@ export function getGatewayColumns(
   return { gateway, encap: encap?._uuid ?? null };
 }
 
-/** Returns the NB UUID of the router behind a switch port's SB binding, or undefined if SB has no peer. */
+/**
+ * Returns the NB UUID of the router that a switch port is connected to, given the port's SB binding. Returns
+ * undefined if SB has no binding for the port's peer.
+ */
 export function findPeerRouterId(view: ZoneView, southbound: PortBinding): string | undefined {
   const peerName = southbound.options.get("peer");
   const peer = peerName === undefined ? undefined : view.sbIndexes.portByName.get(peerName);
@@ -170,7 +178,10 @@ export function stripRedirectPrefix({ logical_port: name }: PortBinding): string
   return name.startsWith("cr-") ? name.slice(3) : name;
 }
 
-/** Returns the names of the ports that an SB binding affects: its own, and those of its peers. */
+/**
+ * Returns the names of the ports that an SB binding affects: the binding's own port and the peers of that
+ * port.
+ */
 export function listPortsAffectedByBinding(view: ZoneView, port: PortBinding): string[] {
   const peers = getPortIndexes(view).sbPortByPeer.find(stripRedirectPrefix(port));
   return [port.logical_port, ...peers.map((peer) => peer.logical_port)];

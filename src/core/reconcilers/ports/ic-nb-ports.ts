@@ -10,16 +10,16 @@ import type { PortBinding } from "#core/schema/ic-sb";
 export interface IcPortSpec {
   readonly type: "transit-switch-port" | "transit-router-port";
   readonly subject: RowRef;
-  /** The name and UUID of the port's transit switch or router. */
+  /** The name of the port's transit switch or router. `onUuid` is the UUID of the same switch or router. */
   readonly on: string;
   readonly onUuid: Uuid;
   readonly address: string;
-  /** Omitted if the column is not managed. */
+  /** The value for the `gateway` column of the IC-SB Port_Binding. If omitted, the column is not written. */
   readonly gateway?: string;
 }
 
 interface BindingOwnership {
-  /** Whether the leader writes the row, regardless of its `availability_zone`. */
+  /** Whether the holder of the IC-SB lock writes the row, regardless of which zone the row belongs to. */
   readonly leader: boolean;
 }
 
@@ -88,7 +88,10 @@ function getLocalPortOptions({ nbIndexes }: ZoneView, { type, subject: { name } 
   return index.get(name)?.options;
 }
 
-/** Returns `binding` if it has the expected parent and type, otherwise undefined. */
+/**
+ * Returns `binding` if it is on the expected transit switch or router and has the expected type. Otherwise
+ * returns undefined.
+ */
 export function getUsableBinding(
   binding: PortBinding | undefined,
   port: Pick<IcPortSpec, "type" | "on">,

@@ -1,5 +1,5 @@
 /**
- * Registers the ports that the CMS created on transit switches in IC-SB, and creates `remote` switch ports
+ * Registers ports in IC-SB when the CMS creates them on transit switches, and creates `remote` switch ports
  * for the ports of other zones. Work keys are port names, which are unique in each database.
  */
 import type { ChangeBatchContext, ReasonCode, RowChange, RowRef, ZoneView } from "#core/model/index";
@@ -83,9 +83,9 @@ export const portBindingReconciler: Reconciler = {
         ...findContendedTransitSwitch(view, change).flatMap((name) => keysForTransitSwitch(view, name)),
       ],
       Logical_Switch: keysForChangedSwitch,
-      // A port that is registered under the zone's former name is recognized by its router, so adding or
-      // deleting a router affects the port. Disabling a router suppresses the misconfiguration findings for
-      // its ports.
+      // Adding or deleting a router affects its ports, because the router is used to recognize a port that is
+      // registered under this zone's former name. Disabling a router also affects its ports, because
+      // misconfigurations are not reported for the ports of a disabled router.
       Logical_Router: (change, view) =>
         change.old === null || change.new === null || isColumnChanged(change, "enabled")
           ? oldAndNewRows(change).flatMap(({ _uuid }) =>
@@ -109,7 +109,7 @@ export const portBindingReconciler: Reconciler = {
           ),
         ),
       Chassis: (change, view) => {
-        // Misconfiguration findings depend on `other_config`.
+        // The checks for misconfigured ports read the `other_config` column of the chassis.
         if (!isColumnChanged(change, "name") && !isColumnChanged(change, "other_config")) return [];
         return oldAndNewRows(change).flatMap((chassis) => [
           ...listPortsOnGateway(view, chassis.name),
@@ -130,7 +130,8 @@ export const portBindingReconciler: Reconciler = {
         }),
     },
     icSb: {
-      // `gateway_name` is written by another zone and may not match the gateway that references the encap.
+      // Find the gateway both by name and by reference. Another zone writes `Encap.gateway_name`, so the name
+      // may not match the gateway that references the encap.
       Encap: (change, view) =>
         oldAndNewRows(change).flatMap((encap) => [
           ...listPortsOnGateway(view, encap.gateway_name),
@@ -164,7 +165,8 @@ export const portBindingReconciler: Reconciler = {
     const binding = view.icSbIndexes.portByName.get(name);
     if (isIcNbManagedPort(view, name, binding)) return;
     if (port?.options.has("interconn-tsp")) {
-      // The port was deleted from IC-NB; the transit-switch-ports reconciler deletes the switch port.
+      // The port was deleted from IC-NB. Delete only the IC-SB binding here, because the transit-switch-ports
+      // reconciler deletes the NB switch port.
       if (binding?.availability_zone === view.zone)
         deleteBinding(plan, binding, `port-bindings: no IC-NB Transit_Switch_Port ${name}`);
       return;
@@ -203,7 +205,10 @@ function findQuotaCompetitors(
   ];
 }
 
-/** Returns the added and removed ports of a switch, or all ports if its transit switch may have changed. */
+/**
+ * Returns the ports that were added to or removed from a logical switch. Returns all ports of the logical
+ * switch if it may now represent a different transit switch.
+ */
 function keysForChangedSwitch(
   change: RowChange<LogicalSwitch>,
   view: ZoneView,
@@ -235,14 +240,18 @@ function keysForSbBinding(view: ZoneView, port: PortBinding): string[] {
   return [...listPortsAffectedByBinding(view, port), ...keysForRouterPort(view, stripRedirectPrefix(port))];
 }
 
-/** Returns the peers of a router port according to NB, because northd may not have updated SB yet. */
+/**
+ * Returns the switch ports that are peers of a router port. The peers are read from NB, because northd may
+ * not have updated SB yet.
+ */
 function keysForRouterPort(view: ZoneView, routerPort: string): string[] {
   return view.nbIndexes.switchPortByRouterPort.find(routerPort).map(({ name }) => name);
 }
 
 /**
- * Checks whether a router port is attached to a transit switch. Only such ports can conflict with remote
- * addresses, and many other ports may share an address.
+ * Checks whether a router port is attached to a transit switch. Only such router ports can have an address
+ * conflict with a remote port. Other router ports are skipped, because many of them may have the same
+ * address.
  */
 function isOnTransitSwitch(view: ZoneView, routerPort: string): boolean {
   return view.nbIndexes.switchPortByRouterPort
@@ -272,7 +281,8 @@ function planLocalPort(
   binding: IcPortBinding | undefined,
 ): void {
   if (binding !== undefined && !view.isOwnRow(binding)) {
-    // The port is registered under the zone's former name, which the zone reconciler reports.
+    // The port is registered under this zone's former name. The availability zone reconciler reports that
+    // problem.
     if (findLocalRouterIds(view, binding).length > 0) return;
     warnPortNameTaken(
       plan,
@@ -312,7 +322,8 @@ function planLocalPort(
     ...(routerId === undefined ? {} : { mapKeys: { external_ids: { "router-id": routerId } } }),
     why,
   };
-  // A new port needs no `requireAbsent`: unlike datapaths, ports have unique indexes in every schema.
+  // Inserting a port does not need a `requireAbsent` assertion. Unlike datapaths, ports have unique indexes
+  // in every schema version, so the server rejects duplicates.
   const key = keptBinding === undefined ? plan.tunnelKeys.allocatePortKey(transitSwitch, port.options) : null;
   if (keptBinding === undefined && key === null) {
     warnNoKey(plan, switchPortRef(port), transitSwitch);

@@ -22,7 +22,10 @@ export const PORT_QUOTA = new Quota<PortBinding>({
 /** The prefix that northd uses for the chassisredirect port of a router port. */
 const CHASSIS_REDIRECT_PREFIX = "cr-";
 
-/** Returns the names that a router port occupies in SB: its own and that of its chassisredirect port. */
+/**
+ * Returns the SB port names that a router port uses: the name of the router port and the name of its
+ * chassisredirect port.
+ */
 export function namesReservedBy(routerPort: string): string[] {
   return [routerPort, CHASSIS_REDIRECT_PREFIX + routerPort];
 }

@@ -23,7 +23,10 @@ interface GatewayMisconfiguration extends Misconfiguration {
     | "gateway-not-interconn";
 }
 
-/** Reports only the first problem of a local port, because later problems may be its consequences. */
+/**
+ * Reports the first configuration problem of a local port. Further problems are not reported, because the
+ * first problem may be their cause.
+ */
 export function reportPortMisconfiguration(
   view: ZoneView,
   plan: Plan,

@@ -16,7 +16,7 @@ import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { Rejection } from "../shared/rejection.ts";
 import { getPortIndexes, listLocalPortAddresses } from "./tables.ts";
 
-/** Maximum length of a port's address string: enough for a few hundred IP addresses. */
+/** The maximum length of a port's address string. The limit allows a few hundred IP addresses. */
 const MAX_ADDRESS_CHARS = 4096;
 const MAX_LOGGED_ADDRESS_CHARS = 80;
 
@@ -24,8 +24,9 @@ const MAX_LOGGED_ADDRESS_CHARS = 80;
 export const ADDRESS_CHECK_OPTION = "ic-port-address-check";
 
 /**
- * Returns the `addresses` of the switch port for a remote port. Strict mode replaces anything but a MAC
- * followed by IP addresses with `unknown`, so that northd does not act on keywords such as `dynamic`.
+ * Returns the `addresses` column for the NB switch port that represents a remote port. In strict mode, the
+ * value must be a MAC address followed by IP addresses. Any other value is replaced with `unknown`, so that
+ * northd does not act on keywords such as `dynamic`.
  */
 export function sanitizeRemoteAddresses(view: ZoneView, plan: Plan, binding: IcPortBinding): string[] {
   const { address, logical_port: name, transit_switch: on } = binding;

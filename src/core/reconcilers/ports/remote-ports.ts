@@ -18,7 +18,7 @@ export interface SwitchPortLocation {
   readonly transitSwitch: string | undefined;
 }
 
-/** Plans the local switch port for a remote port. Deletes it if `binding` is undefined. */
+/** Plans the local switch port for a remote port. Deletes the switch port if `binding` is undefined. */
 export function planRemotePort(
   view: ZoneView,
   plan: Plan,
@@ -26,8 +26,8 @@ export function planRemotePort(
   binding: IcPortBinding | undefined,
 ): void {
   const { port, transitSwitch } = location;
-  // If the port is on a duplicate of the transit switch, it is moved to the logical switch that represents
-  // the transit switch.
+  // Several logical switches may be marked as the same transit switch. If the port is on one of the
+  // duplicates, it is moved to the logical switch that was selected to represent the transit switch.
   const claimed = port !== undefined && view.nbIndexes.switchByPort.has(port._uuid);
   const remote = claimed && port.type === "remote" ? port : undefined;
   const logicalSwitch =
@@ -94,7 +94,10 @@ function describeRemoval(
   return `IC-SB Port_Binding ${port.name} on ${transitSwitch} is ${verdict}`;
 }
 
-/** Applies the guards and the quota to another zone's port. Returns null if the port is allowed. */
+/**
+ * Checks a port of another zone for name and address conflicts, and against the port quota. Returns null if
+ * the port is allowed.
+ */
 function checkRemotePort(
   view: ZoneView,
   plan: Plan,
@@ -115,7 +118,7 @@ function checkRemotePort(
 }
 
 const REQUESTED_ENCAP_OPTION = "requested-encap-ip";
-/** Distinguishes the controller's `requested-encap-ip` from a value that the CMS set. */
+/** The key that marks a port's `requested-encap-ip` option as set by this controller and not by the CMS. */
 const ENCAP_MARKER_KEY = "ic-encap-ip";
 
 /**

@@ -11,7 +11,7 @@ import {
   listMonitoredPorts,
 } from "../shared/monitor-conditions.ts";
 
-/** Selection of a tunnel endpoint for each port. */
+/** The schema feature that allows each port to select a tunnel endpoint. */
 export const PORT_ENCAPS_FEATURE: SchemaFeature = {
   name: "port encapsulations",
   requires: [
@@ -25,7 +25,10 @@ export const getPortIndexes = defineIndexes(({ icNb, nb, sb, icSb }) => ({
   icNbTransitSwitchByPort: icNb.Transit_Switch.index("ports"),
   icNbTransitSwitchPortByChassis: icNb.Transit_Switch_Port.index("chassis"),
   icNbTransitRouterPortByChassis: icNb.Transit_Router_Port.index("chassis"),
-  /** Excludes remote ports. The addresses of router ports are in Logical_Router_Port. */
+  /**
+   * Indexes local switch ports by address. Remote ports are excluded. The addresses of router ports are not
+   * covered, because they are stored in Logical_Router_Port.
+   */
   nbLocalPortByAddress: nb.Logical_Switch_Port.indexBy("address of a local port", listLocalPortAddresses),
   sbPortByEncap: sb.Port_Binding.indexBy("encap", (row) => row.encap ?? undefined),
   sbPortByPeer: sb.Port_Binding.indexBy("peer", (row) => row.options.get("peer")),
@@ -44,7 +47,10 @@ export function listLocalPortAddresses({ type, addresses }: RowOf<"nb", "Logical
  */
 const remotePortSelector: RowSelector = { column: "type", value: "remote", port: null };
 
-/** Router-type ports are also selected by type, so that a new port arrives together with its switch. */
+/**
+ * Selects all switch ports of type `router`, so that a new port of this type is replicated in the same update
+ * as the change to its switch.
+ */
 const routerPortSelector: RowSelector = { ...remotePortSelector, value: "router" };
 
 const nbSwitchPortCondition: MonitorCondition = {
@@ -73,12 +79,15 @@ const nbSwitchPortCondition: MonitorCondition = {
     ...listLocalTransitPorts(view)
       .filter(({ row }) => row?.type !== "router")
       .map(({ uuid }) => ({ column: "_uuid", value: uuid, port: null })),
-    // A switch port with one of these names conflicts with the IC port, whichever switch it is on.
+    // Also select switch ports by the names of IC ports, because a switch port with the same name as an IC
+    // port is a conflict even if it is on an unrelated switch.
     ...listPendingIcPortNames(view).map((port) => ({ column: "name", value: port, port })),
   ],
 };
 
-/** Returns the names of IC ports that may conflict with an unrelated local port. */
+/**
+ * Returns the names of the IC ports that must be checked for a name conflict with an unrelated local port.
+ */
 const listPendingIcPortNames = memoizePerPass((view: ZoneView): readonly string[] => [
   ...iteratePendingIcPortNames(view),
 ]);
@@ -124,8 +133,9 @@ const sbPortBindingCondition: MonitorCondition = {
       row === undefined ? [] : selectPortBindings(view, row.name, row.options.get("router-port")),
     ),
     ...Array.from(listMonitoredPorts(view), (port) => selectBinding(port, port)),
-    // An existing binding with one of these names prevents the creation of the port. Until NB has been read,
-    // the list also includes the zone's own ports, whose peers are needed for gateway failover.
+    // Also select SB bindings by the names of IC ports, because an existing binding with the same name
+    // prevents the creation of the local port. Until NB has been read, these names include this zone's own
+    // ports, whose peers are needed for gateway failover.
     ...listPendingIcPortNames(view).flatMap((port) => selectPortBindings(view, port)),
   ],
 };

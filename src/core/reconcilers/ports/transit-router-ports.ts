@@ -108,7 +108,10 @@ function* listPortsOnChassis(view: ZoneView, chassis: string): Generator<string,
   for (const port of getPortIndexes(view).icNbTransitRouterPortByChassis.find(chassis)) yield port.name;
 }
 
-/** Returns the ports that moved, and all ports of a transit router whose logical router may have changed. */
+/**
+ * Returns the ports that were added to or removed from a logical router. Also returns all ports of a transit
+ * router if a different logical router may now represent it.
+ */
 function keysForChangedRouter(change: RowChange<LogicalRouter>, view: ZoneView): string[] {
   const names = oldAndNewRows(change).flatMap((row) => row.options.get("interconn-tr") ?? []);
   const moved = symmetricDifference(change.old?.ports, change.new?.ports).flatMap(

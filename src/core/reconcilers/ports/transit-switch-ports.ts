@@ -1,7 +1,7 @@
 /**
  * Reconciles IC-NB Transit_Switch_Port rows. The zone that has the port's chassis registers the port in
- * IC-SB; the leader registers ports without a chassis. Every zone then creates a switch port. Work keys are
- * port names.
+ * IC-SB. A port without a chassis is registered by the holder of the IC-SB lock. Every zone then creates a
+ * switch port. Work keys are port names.
  */
 import type { RowChange, ZoneView } from "#core/model/index";
 import {
@@ -107,7 +107,10 @@ function* listPortsOnChassis(view: ZoneView, chassis: string): Generator<string,
   for (const port of getPortIndexes(view).icNbTransitSwitchPortByChassis.find(chassis)) yield port.name;
 }
 
-/** Returns the ports that moved, and all ports of a transit switch whose logical switch may have changed. */
+/**
+ * Returns the ports that were added to or removed from a logical switch. Also returns all ports of a transit
+ * switch if a different logical switch may now represent it.
+ */
 function keysForChangedSwitch(change: RowChange<LogicalSwitch>, view: ZoneView): string[] {
   const names = oldAndNewRows(change).flatMap((row) => row.other_config.get("interconn-ts") ?? []);
   if (names.length === 0) return [];

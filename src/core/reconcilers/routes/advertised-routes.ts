@@ -1,6 +1,7 @@
 /**
- * Advertises the static routes, connected networks, VIPs and dynamic routes of attached routers in IC-SB. A
- * work key is a transit switch and a canonical prefix, and covers every router with that prefix.
+ * Advertises routes in IC-SB for the routers that are attached to transit switches: static routes, connected
+ * networks, VIPs and dynamic routes. A work key consists of a transit switch and a canonical prefix, and
+ * covers every router that has that prefix.
  */
 import type { Uuid } from "ovsdb-client-ts";
 import type { ChangeBatchContext, RowChange, ZoneView } from "#core/model/index";
@@ -98,13 +99,15 @@ export const advertisedRouteReconciler: Reconciler = {
           const router = view.nbIndexes.routerByPort.get(port._uuid);
           return [
             ...(router === undefined ? [] : keysForRouterPort(view, router, port)),
-            // IC-SB may still record a different router for the port.
+            // The port's IC-SB binding may still name a different router, so requeue the routes of that
+            // router too.
             ...findRouterIdsByRouterPort(view, port).map((uuid) => keysForRouter(view, uuid)),
           ];
         }),
       Logical_Router_Static_Route: (change, view) =>
         oldAndNewRowsIfUpdated(change).flatMap((route) => {
-          // Learned routes are never advertised, and may far outnumber the others.
+          // Skip learned routes. They are never advertised, and a router may have far more learned routes
+          // than other static routes.
           if (isLearnedRoute(route)) return [];
           return keysForStaticRoute(view, route);
         }),
@@ -171,7 +174,8 @@ export const advertisedRouteReconciler: Reconciler = {
     for (const route of view.icSbIndexes.routeByZone.find(view.zone)) yield keyForIcRoute(route);
     for (const router of view.nb.Logical_Router)
       yield* keysForPrefixes(view, router._uuid, listNonStaticPrefixes(view, router));
-    // Use the index, because nearly all static routes of a router may be learned routes.
+    // Use the index of locally configured routes instead of scanning each router, because nearly all static
+    // routes of a router may be learned routes.
     const { ownRouteByPrefix } = view.nbIndexes;
     for (const prefix of ownRouteByPrefix.keys())
       for (const route of ownRouteByPrefix.find(prefix)) yield* keysForStaticRoute(view, route);
@@ -198,7 +202,10 @@ export const advertisedRouteReconciler: Reconciler = {
   },
 };
 
-/** Explains why a route of this zone is withdrawn, given the candidates for its prefix. */
+/**
+ * Explains why a route of this zone is withdrawn, given the local routes that could be advertised for the
+ * same prefix.
+ */
 function describeWithdrawal(
   view: ZoneView,
   route: Route,
@@ -222,7 +229,7 @@ function describeWithdrawal(
     ofRouter[0];
   if (candidate === undefined) {
     const table = route.route_table === "" ? "" : ` in route table ${route.route_table}`;
-    return `the source of ${name}${table} is gone, has become a transit port, or its router is detached`;
+    return `the source of ${name}${table} was deleted, is now a transit port, or belongs to a detached router`;
   }
   const { source, port, kind } = candidate;
   const rejection = findFirstRejection(ADVERTISING_RULES[kind], {
@@ -269,7 +276,8 @@ export function* listAdvertisablePrefixes(
 function* listNonStaticPrefixes(view: ZoneView, router: LogicalRouter): Generator<string, void, void> {
   for (const uuid of router.ports) {
     const port = view.nb.Logical_Router_Port.get(uuid);
-    // Transit networks are never advertised. Skipping them avoids hundreds of work items per switch.
+    // Skip the networks of transit ports, because they are never advertised. This avoids hundreds of work
+    // items per transit switch.
     if (port !== undefined && !isTransitPort(view, router, port)) yield* port.networks.map(prefixKey);
   }
   for (const loadBalancer of listLoadBalancers(view, router)) yield* listVipPrefixes(loadBalancer);
@@ -284,7 +292,8 @@ function keysForPrefixes(view: ZoneView, router: Uuid, prefixes: Iterable<string
 }
 
 /**
- * Returns the work keys of all routes that a router advertises or could advertise. The router may be deleted.
+ * Returns the work keys of all routes that a router advertises or could advertise. Also works for a router
+ * that has been deleted.
  */
 const keysForRouter = memoizePerPass((view: ZoneView, uuid: Uuid) =>
   lazyKeys(function* () {
@@ -314,8 +323,8 @@ function keysForSwitch(view: ZoneView, transitSwitch: string): Iterable<string>[
 /** Returns the work keys that depend on an IC-SB Port_Binding. */
 function keysForBinding(view: ZoneView, binding: PortBinding): Iterable<string>[] {
   const peerKeys = keysForPeerNetworks(view, view.nbIndexes.switchPortByName.find(binding.logical_port));
-  // If another client reassigned the binding to a different zone, it still affects this zone's routes as long
-  // as its router is local.
+  // A binding whose router is in this zone affects this zone's routes, even if another client has reassigned
+  // the binding to a different zone.
   const routers = findLocalRouterIds(view, binding);
   if (binding.availability_zone !== view.zone && routers.length === 0) return [peerKeys];
   return [
@@ -326,8 +335,8 @@ function keysForBinding(view: ZoneView, binding: PortBinding): Iterable<string>[
 }
 
 /**
- * Returns the work keys for the networks of the router ports behind `switchPorts`, which may have become
- * transit ports or stopped being transit ports.
+ * Returns the work keys for the networks of the router ports that are peers of `switchPorts`. These router
+ * ports may have become transit ports or stopped being transit ports.
  */
 function keysForPeerNetworks(view: ZoneView, switchPorts: readonly LogicalSwitchPort[]): string[] {
   return switchPorts.flatMap(({ options }) => {
@@ -337,21 +346,23 @@ function keysForPeerNetworks(view: ZoneView, switchPorts: readonly LogicalSwitch
     if (port === undefined || router === undefined) return [];
     const prefixes = port.networks.map(prefixKey);
     if (!isTransitPort(view, router, port)) return keysForPrefixes(view, router._uuid, prefixes);
-    // Only existing routes can change, and the router may be on hundreds of transit switches.
+    // The networks of a transit port are never advertised, so only routes that already exist in IC-SB can be
+    // affected. Looking up those routes avoids a work item for each of the router's transit switches, which
+    // may number in the hundreds.
     return prefixes
       .flatMap((prefix) => view.icSbIndexes.routeByNetwork.find(networkKey(prefix)))
       .flatMap((route) => (route.availability_zone === view.zone ? [keyForIcRoute(route)] : []));
   });
 }
 
-/** Returns the ports of all logical switches that are marked as `transitSwitch`. */
+/** Returns the ports of all logical switches whose `interconn-ts` value is `transitSwitch`. */
 function listSwitchPorts(view: ZoneView, transitSwitch: string): LogicalSwitchPort[] {
   return view.nbIndexes.switchByTransitSwitch
     .find(transitSwitch)
     .flatMap(({ ports }) => ports.flatMap((uuid) => view.nb.Logical_Switch_Port.get(uuid) ?? []));
 }
 
-/** Returns the ports that a change of a logical switch may have put on a transit switch or taken off it. */
+/** Returns the ports that may have joined or left a transit switch because a logical switch changed. */
 function findPortsAffectedBySwitch(
   view: ZoneView,
   change: RowChange<LogicalSwitch>,

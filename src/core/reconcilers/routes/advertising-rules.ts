@@ -25,7 +25,7 @@ export interface RouteCandidate {
   readonly source: RowRef;
   readonly routeTable: string;
   readonly override: boolean;
-  /** The source row, for static routes only. */
+  /** The NB static route that would be advertised. Undefined for other kinds of route. */
   readonly route?: LogicalRouterStaticRoute;
 }
 
@@ -36,7 +36,7 @@ export interface AdvertiseContext extends PrefixRuleContext {
   readonly text: string;
 }
 
-/** The rules for every kind of source, in evaluation order. */
+/** The advertising rules that apply to all kinds of route source, in evaluation order. */
 const COMMON_RULES: readonly RejectionRule<AdvertiseContext>[] = [
   { name: "advertising-enabled", check: ({ view }) => checkAdvertisingEnabled(view) },
   { name: "prefix", check: checkPrefixValid },
@@ -68,7 +68,7 @@ const LOAD_BALANCER_RULES: readonly RejectionRule<AdvertiseContext>[] = [
   },
 ];
 
-/** The rules for each kind of source, in evaluation order. */
+/** The advertising rules for each kind of route source, in evaluation order. */
 export const ADVERTISING_RULES: Readonly<
   Record<RouteSourceKind, readonly RejectionRule<AdvertiseContext>[]>
 > = {
@@ -78,12 +78,12 @@ export const ADVERTISING_RULES: Readonly<
   dynamic: COMMON_RULES,
 };
 
-/** Checks whether a candidate passes all rules, and passes any rejection to `plan.explain`. */
+/** Checks whether a route satisfies all advertising rules. A rejection is reported to `plan.explain`. */
 export function isAdvertisable(plan: Plan, context: AdvertiseContext): boolean {
   const { candidate, text } = context;
   const rejection = findFirstRejection(ADVERTISING_RULES[candidate.kind], context);
   if (rejection === null) return true;
-  // The source row is the default for `decidedBy`.
+  // If the rejection does not set `decidedBy`, use the row that the route originates from.
   plan.explain?.({
     decidedBy: candidate.source,
     ...rejection,
@@ -130,7 +130,7 @@ function checkPrefixValid({ plan, candidate, text, prefix }: AdvertiseContext): 
   return { reason: "invalid-prefix" };
 }
 
-/** Reports a static route whose prefix is probably a typo, such as 10.0.300.0/24, which OVN accepts. */
+/** Reports a static route whose prefix is probably a typo. For example, OVN accepts 10.0.300.0/24. */
 function warnIfMalformed(
   plan: WarningSink,
   { route, source, port }: RouteCandidate,

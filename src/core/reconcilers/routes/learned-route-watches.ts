@@ -41,7 +41,8 @@ export const LEARNED_ROUTE_WATCHES: Reconciler["watches"] = {
   nb: {
     NB_Global: (change, view) =>
       keysForChangedOptions(change, (isAffected) => {
-        // With a quota, rejecting one route can make room for another.
+        // If a route quota is set, requeue all routes, because rejecting one route can bring another route
+        // within the quota.
         if (ROUTE_QUOTA.isSet(view)) return ALL_KEYS;
         const routes = [...view.icSb.Route].filter((route) => isAffected(route.ip_prefix));
         return routes.flatMap((route) => keysForIcRoute(view, route));
@@ -50,7 +51,8 @@ export const LEARNED_ROUTE_WATCHES: Reconciler["watches"] = {
     Logical_Router_Port: (change, view) =>
       oldAndNewRows(change).flatMap((port) => {
         const router = view.nbIndexes.routerByPort.get(port._uuid);
-        // IC-SB may still record a different router for the port.
+        // The port's IC-SB binding may still name a different router, so requeue the routes of that router
+        // too.
         const peerKeys = findRouterIdsByRouterPort(view, port).map((uuid) => keysForRouter(view, uuid));
         if (router === undefined) return peerKeys;
         const affectsAllRoutes = hasRegisteredPeer(view, port) || hasRouteGuard(view, router, "connected");
@@ -169,7 +171,10 @@ export function* keysForOrphanRoutes(view: ZoneView, uuid: Uuid): Generator<stri
   }
 }
 
-/** Checks whether a port change can affect the next hop guard. */
+/**
+ * Checks whether a change to an IC-SB port can affect the next hop check that `ic-route-learn-check-nexthop`
+ * enables.
+ */
 function affectsNexthopCheck(change: RowChange<PortBinding>): boolean {
   return (["address", "transit_switch", "availability_zone"] as const).some((column) =>
     isColumnChanged(change, column),
@@ -177,8 +182,8 @@ function affectsNexthopCheck(change: RowChange<PortBinding>): boolean {
 }
 
 /**
- * Returns the local routers on a port's transit switch that have the next hop guard enabled. The port can be
- * local, because routers of the same zone also learn from each other.
+ * Returns the local routers on a port's transit switch that have `ic-route-learn-check-nexthop` enabled. The
+ * port may belong to this zone, because routers in the same zone also learn routes from each other.
  */
 function findRoutersCheckingNexthops(view: ZoneView, binding: PortBinding): string[] {
   return listAttachedRouters(view, binding.transit_switch).filter((uuid) => {

@@ -1,6 +1,7 @@
 /**
- * Copies the routes that are advertised on a transit switch to the static routes of its attached routers. A
- * work key is a router and a network without host bits, because all routes to a network affect each other.
+ * Copies the routes that are advertised on a transit switch to the static routes of the attached routers. A
+ * work key consists of a router and a network address without host bits. All routes to the same network share
+ * a work item, because they affect each other.
  */
 import type { ReasonCode, TransitPort, ZoneView } from "#core/model/index";
 import {
@@ -55,7 +56,7 @@ export const learnedRouteReconciler: Reconciler = {
     const [uuid = "", network = ""] = splitKey(key);
     const router = view.nb.Logical_Router.get(uuid);
     if (router === undefined) return;
-    // The quota cannot rank a zone's routes until all have arrived.
+    // The route quota ranks all routes of a zone, so wait until the Route table is fully replicated.
     if (ROUTE_QUOTA.isSet(view) && view.incompleteTables.has("icSb.Route")) {
       plan.waitForRows();
       return;
@@ -103,7 +104,8 @@ function describeRemoval(
     return `no ${name}${table} on a transit switch that router ${router.name} is attached to`;
   }
   const rejection = findLearnRejection({ view, plan: DISCARD_WARNINGS, ...offer, own });
-  const verdict = rejection === null ? "represented by another static route" : describeRejection(rejection);
+  const verdict =
+    rejection === null ? "already learned as another static route" : describeRejection(rejection);
   return `${name} on ${offer.route.transit_switch} for router ${router.name} is ${verdict}`;
 }
 
@@ -184,8 +186,8 @@ export function listLearningPorts(
 }
 
 /**
- * Checks for the common case in which there is at most one route and it is already correct. This takes half
- * the time of `reconcileRows`.
+ * Checks for the common case in which there is at most one learned route and that route is already correct.
+ * This check takes half as long as calling `reconcileRows`.
  */
 function isUpToDate(
   view: ZoneView,

@@ -35,7 +35,7 @@ import {
   ROUTE_QUOTA,
 } from "./route-guards.ts";
 
-/** An offer: an IC-SB route that a router could learn through one of its ports. */
+/** A route offer, which is an IC-SB route that a router could learn through one of its ports. */
 export interface RouteOffer {
   readonly view: ZoneView;
   readonly plan: WarningSink;
@@ -45,13 +45,13 @@ export interface RouteOffer {
   readonly own: readonly LogicalRouterStaticRoute[];
 }
 
-/** An offer with a valid prefix and next hop. */
+/** An advertised route that a router could learn, after its prefix and next hop were parsed successfully. */
 interface ParsedOffer extends RouteOffer {
   readonly prefix: Prefix;
   readonly nexthop: Address;
 }
 
-/** The rules for a valid offer, in evaluation order. */
+/** The learning rules for an advertised route that has a valid prefix and next hop, in evaluation order. */
 const LEARNING_RULES: readonly RejectionRule<ParsedOffer>[] = [
   { name: "port-address", check: checkPortHasAddress },
   { name: "own-route", check: checkNotOwnRoute },
@@ -87,7 +87,10 @@ const LEARNING_RULES: readonly RejectionRule<ParsedOffer>[] = [
   { name: "route-limit", check: ({ view, plan, route }) => ROUTE_QUOTA.check(view, plan, route) },
 ];
 
-/** Returns the first rejection of an offer, or null if the route is learned. */
+/**
+ * Returns the first reason why a router does not learn an advertised route, or null if the router learns the
+ * route.
+ */
 export function findLearnRejection(offer: RouteOffer): Rejection | null {
   const off = checkLearningEnabled(offer);
   if (off !== null) return off;
@@ -95,7 +98,9 @@ export function findLearnRejection(offer: RouteOffer): Rejection | null {
   return "reason" in parsed ? parsed : findFirstRejection(LEARNING_RULES, parsed);
 }
 
-/** Evaluates every rule for an offer. */
+/**
+ * Evaluates every learning rule for an advertised route and the port through which a router could learn it.
+ */
 export function evaluateOffer(offer: RouteOffer): RuleEvaluation[] {
   const parsed = parseOffer(offer);
   const isParsed = !("reason" in parsed);
@@ -147,7 +152,8 @@ function checkNotOwnRoute({ view, port: { router }, route }: RouteOffer): Reject
 
 function checkTag({ port: { routerPort }, route }: RouteOffer): Rejection | null {
   const option = "ic-route-filter-tag";
-  // A port without a filter rejects the empty tag, as in OVN's ovn-ic.
+  // An unset `ic-route-filter-tag` is treated as the empty string, so the port rejects routes whose tag is
+  // empty. OVN's ovn-ic does the same.
   const value = routerPort.options.get(option) ?? "";
   if (value !== route.external_ids.get("ic-route-tag")) return null;
   return { reason: "tag", decidedBy: { ...routerPortRef(routerPort), option, value } };
@@ -168,8 +174,9 @@ function checkLoadBalancerLearning({ view, route }: RouteOffer): Rejection | nul
 }
 
 /**
- * Returns whether a local route suppresses an advertised route to the same network. OVN compares the prefixes
- * as strings, so 10.0.1.0/24 suppresses 10.0.1.1/24 in strict mode only.
+ * Checks whether a local static route prevents learning an advertised route to the same network. By default
+ * the prefixes are compared as strings, as in OVN. Only in strict mode does a local 10.0.1.0/24 also suppress
+ * an advertised 10.0.1.1/24.
  */
 function suppresses(view: ZoneView, local: { readonly ip_prefix: string }, advertised: Route): boolean {
   return local.ip_prefix === advertised.ip_prefix || isStrict(view);

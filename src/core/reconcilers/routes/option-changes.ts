@@ -33,7 +33,8 @@ export function keysForChangedOptions(
   if (changed.length === 0) return [];
   if (!changed.every((name) => DENY_LIST_OPTIONS.has(name))) return ALL_KEYS;
   const entries = parsePrefixList(diffDenyListEntries(old.options, now.options).join());
-  // Invalid entries are reported only when a route is planned.
+  // Requeue all routes if a deny list entry is invalid, because the warning about the entry is reported only
+  // while a route is being planned.
   if (entries.invalid.length > 0) return ALL_KEYS;
   return getKeys((text) => {
     const prefix = parseRoutePrefix(text);
@@ -49,8 +50,8 @@ function diffDenyListEntries(old: ZoneOptions, now: ZoneOptions): string[] {
     entries(now, getDenyListOptionName(now)),
   ];
   return [
-    // Diagnostics include the option's name, so moving the list to the option's other name affects every
-    // entry.
+    // The deny list option has an old and a new name. If the list moved from one name to the other, treat
+    // every entry as changed, because diagnostics include the option's name.
     ...(getDenyListOptionName(old) === getDenyListOptionName(now)
       ? symmetricDifference<string>(before, after)
       : [...before, ...after]),

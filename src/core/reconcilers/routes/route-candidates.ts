@@ -38,7 +38,9 @@ const getAttachedRouterSet = memoizePerPass(
   (view: ZoneView, transitSwitch: string) => new Set(listAttachedRouters(view, transitSwitch)),
 );
 
-/** Returns the candidates for a prefix on a transit switch, highest priority first. */
+/**
+ * Returns the local routes that could be advertised for a prefix on a transit switch, highest priority first.
+ */
 export function listRouteCandidates(view: ZoneView, transitSwitch: string, text: string): RouteCandidate[] {
   const found: RouteCandidate[][] = [];
   const routers = getAttachedRouterSet(view, transitSwitch);
@@ -55,8 +57,9 @@ export function listRouteCandidates(view: ZoneView, transitSwitch: string, text:
     if (prefixKey(row.ip_prefix) !== text) continue;
     for (const port of getPorts(router)) found.push(createDynamicCandidates(view, row, port));
   }
-  // Load balancers with the same VIP yield the same route. Prefer the load balancer that the IC-SB row
-  // already names, to avoid a write after taking over from OVN's ovn-ic, which may have chosen any of them.
+  // Load balancers with the same VIP yield the same route, and OVN's ovn-ic may have recorded any of them in
+  // the IC-SB row. Prefer the recorded load balancer, so that replacing ovn-ic with this controller does not
+  // cause a write.
   const isCurrent = ({ kind, source }: RouteCandidate) =>
     kind === "loadbalancer" &&
     findIcRoutesOnSwitch(view, transitSwitch, networkKey(text)).some(
@@ -72,7 +75,10 @@ export function listRouteCandidates(view: ZoneView, transitSwitch: string, text:
     );
 }
 
-/** Returns the key of a candidate's IC-SB row. Of several candidates with the same key, the first wins. */
+/**
+ * Returns a key that identifies the IC-SB row for a route that could be advertised. If several such routes
+ * have the same key, the first is advertised.
+ */
 export function getIcRouteKey({ routeTable }: RouteCandidate, nexthop: string): string {
   return joinKey(routeTable, nexthop);
 }
@@ -102,7 +108,8 @@ export function buildAdvertisement(view: ZoneView, candidate: RouteCandidate, te
 
 function compareSources(a: RouteCandidate, b: RouteCandidate): number {
   if (a.source.uuid !== b.source.uuid) return a.source.uuid < b.source.uuid ? -1 : 1;
-  // Keep the choice deterministic if several routers share the source.
+  // Several routers may share the same source row, such as a load balancer. Break the tie so that the order
+  // is deterministic.
   return Number(a.override) - Number(b.override) || compareAtoms(a.port.router._uuid, b.port.router._uuid);
 }
 
@@ -150,7 +157,10 @@ function createConnectedCandidates(
   return [main, ...copyToPortRouteTable(view, main)];
 }
 
-/** Copies a candidate to the transit port's route table, if the port has one. */
+/**
+ * Copies a candidate route into the route table of its transit port. Makes no copy if the port has no route
+ * table.
+ */
 function copyToPortRouteTable(view: ZoneView, main: RouteCandidate): RouteCandidate[] {
   const table = main.port.routerPort.options.get("route_table") ?? "";
   if (table === "" || !view.has("icSb", "Route", "options")) return [];

@@ -84,7 +84,7 @@ interface CompetingCandidate {
   readonly rejectionKeys: ReadonlySet<string>;
 }
 
-/** Returns a key for each rejection of a candidate. */
+/** Returns one identifying string for each rejection in the rule results of a candidate route. */
 function collectRejectionKeys(evaluations: readonly RuleEvaluation[]): ReadonlySet<string> {
   const rejections = evaluations.flatMap(({ rejection }) => rejection ?? []);
   return new Set(
@@ -95,8 +95,9 @@ function collectRejectionKeys(evaluations: readonly RuleEvaluation[]): ReadonlyS
 }
 
 /**
- * Checks whether an earlier candidate takes precedence for the same IC-SB row, either now or after the later
- * candidate's rejections are fixed.
+ * Checks whether the `earlier` candidate route is advertised instead of the `later` one when both map to the
+ * same IC-SB row. Also returns true if that would be the case once the reasons for rejecting `later` were
+ * fixed.
  */
 function takesPrecedence(earlier: CompetingCandidate, later: CompetingCandidate): boolean {
   const isFree = [...earlier.rejectionKeys].every((rejectionKey) => later.rejectionKeys.has(rejectionKey));
@@ -111,7 +112,8 @@ function findOrBuildIcRoute(view: ZoneView, candidate: RouteCandidate, text: str
       route.availability_zone === columns.availability_zone &&
       route.route_table === columns.route_table &&
       route.nexthop === nexthop &&
-      // The row may belong to a different candidate.
+      // Compare the origin and the source too, because the IC-SB row may have been written for a different
+      // local route with the same prefix.
       route.origin === columns.origin &&
       (route.external_ids.get("nb-id") ?? candidate.source.uuid) === candidate.source.uuid,
   );

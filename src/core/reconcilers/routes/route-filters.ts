@@ -27,7 +27,7 @@ export interface PrefixRuleContext {
   readonly view: ZoneView;
   readonly plan: WarningSink;
   readonly port: TransitPort;
-  /** Null if the prefix is invalid, which a different rule reports. */
+  /** The parsed prefix, or null if the prefix is invalid. A separate rule reports invalid prefixes. */
   readonly prefix: Prefix | null;
 }
 
@@ -44,7 +44,8 @@ export function createPrefixRules(direction: RouteDirection): readonly Rejection
           : null,
     },
     createPrefixRule("link-local-prefix", isLinkLocal),
-    // Strict mode validates input from other zones only.
+    // These rules apply only to learning, because strict mode validates only data that comes from other
+    // zones.
     ...(direction === "learn"
       ? [dropWhenStrict("loopback-prefix", isLoopback), dropWhenStrict("multicast-prefix", isMulticast)]
       : []),

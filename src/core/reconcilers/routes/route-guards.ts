@@ -1,6 +1,7 @@
 /**
- * Optional guards on learned routes. Each guard is enabled by an option of the router port, the router or
- * NB_Global, in that order of precedence. All guards are off by default, and OVN's ovn-ic does not have them.
+ * Optional safety checks, called guards, that restrict which routes a router learns. Each guard is enabled by
+ * an option of the router port, the router or NB_Global, in that order of precedence. All guards are off by
+ * default, and OVN's ovn-ic does not have them.
  */
 import type { OptionRef, RowRef, TransitPort, ZoneView } from "#core/model/index";
 import {
@@ -49,7 +50,10 @@ export const ROUTE_QUOTA = new Quota<Route>({
       .some((own) => networkKey(own.ip_prefix) === networkKey(route.ip_prefix)),
 });
 
-/** The guards of a transit port; null if disabled. */
+/**
+ * The optional safety checks on the routes that are learned through a transit port. A field is null if its
+ * check is disabled.
+ */
 interface RouteGuards {
   readonly protectConnected: OptionRef | null;
   readonly checkNexthop: OptionRef | null;
@@ -151,7 +155,10 @@ const indexSwitchAddresses = memoizePerPass((view: ZoneView, transitSwitch: stri
   return keys;
 });
 
-/** Rejects a next hop that is the router's own address, which means that two zones use the same address. */
+/**
+ * Rejects a route whose next hop is the learning router's own address. Such a route indicates that two zones
+ * use the same address.
+ */
 export function checkNexthopNotOwn(view: ZoneView, port: TransitPort, nexthop: Address): Rejection | null {
   const ports = listTransitPorts(view, port.router, port.transitSwitch);
   const owner = ports.find((own) =>
@@ -168,7 +175,9 @@ export function overridesConnected(view: ZoneView, port: TransitPort, route: Rou
   );
 }
 
-/** Checks whether a guard is enabled for a router or for any of its ports. */
+/**
+ * Checks whether the given safety check on learned routes is enabled for a router or for any of its ports.
+ */
 export function hasRouteGuard(
   view: ZoneView,
   router: LogicalRouter,

@@ -18,7 +18,10 @@ import {
 
 /** Returns the indexes that only this directory uses. */
 export const getRouteIndexes = defineIndexes(({ nb, icSb }) => ({
-  /** Router ports by guard option. Guards are rare, and each affects all routes of its router. */
+  /**
+   * Indexes router ports by the route safety checks that they enable. Few ports enable a check, but each
+   * check affects all routes of the port's router.
+   */
   nbRouterPortByGuard: nb.Logical_Router_Port.indexBy("guard", (row) =>
     [...row.options.keys()].filter((key) => key.startsWith("ic-route-learn-")),
   ),
@@ -27,8 +30,9 @@ export const getRouteIndexes = defineIndexes(({ nb, icSb }) => ({
 }));
 
 /**
- * Selects all static routes, but only after the initial NB dump. The condition for IC-SB routes depends on
- * that dump, so keeping it small lets both servers send their routes (up to 100,000 each) in parallel.
+ * Selects all static routes, but only after the initial NB dump has arrived. The monitor condition for IC-SB
+ * routes cannot be computed until that dump arrives. Leaving the static routes out keeps the dump small, so
+ * the NB and IC-SB servers can then send their routes (up to 100,000 each) in parallel.
  */
 const nbStaticRouteCondition: MonitorCondition = {
   database: "nb",
@@ -62,8 +66,9 @@ const icRouteCondition: MonitorCondition = {
 };
 
 /**
- * Returns the transit switches with a local router. Ports that are not registered yet are included, to avoid
- * a second condition change.
+ * Returns the transit switches that a local router is attached to. A switch is included even if the router's
+ * port is not yet registered in IC-SB, so that the monitor condition does not have to change again after
+ * registration.
  */
 function* listAttachedSwitchNames(view: ZoneView): Generator<string, void, void> {
   if (view.zone === null) return;
@@ -73,7 +78,8 @@ function* listAttachedSwitchNames(view: ZoneView): Generator<string, void, void>
 }
 
 /**
- * Above this limit all load balancers are monitored, because the server checks each row against each clause.
+ * The maximum number of clauses in the monitor condition for load balancers. If more would be needed, all
+ * load balancers are monitored instead, because the server checks each row against each clause.
  */
 const MAX_LOAD_BALANCER_CLAUSES = 500;
 

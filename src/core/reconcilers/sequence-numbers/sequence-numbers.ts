@@ -1,6 +1,7 @@
 /**
  * Implements `ovn-ic-nbctl --wait=sb`. Each zone acknowledges `nb_ic_cfg` after it has applied all earlier
- * changes, and `sb_ic_cfg` follows once every zone has done so. The single work item runs after all others.
+ * changes. When every zone has acknowledged the value, it is copied to `sb_ic_cfg`. This reconciler has one
+ * work item, which runs after all other work items.
  */
 
 import { SEQUENCE_NUMBERS_FEATURE } from "#core/model/index";

@@ -1,4 +1,7 @@
-/** Guards for service monitors of other zones. Any client that can write to IC-SB can request any monitor. */
+/**
+ * Validation and limits for the service monitors that other zones request. These checks are needed because
+ * any client that can write to IC-SB can request any monitor.
+ */
 import type { Diagnostic, RowRef, ZoneView } from "#core/model/index";
 import {
   getNumericZoneOption,
@@ -19,18 +22,20 @@ const LEARN_OPTION = "ic-svc-monitor-learn";
 const DENY_OPTION = "ic-svc-monitor-deny";
 const MAX_MONITORS_OPTION = "ic-max-svc-monitors";
 
-/** The implied type if the schema has no type column. */
+/** The only supported type of service monitor. This type is assumed if the schema has no `type` column. */
 export const SUPPORTED_MONITOR_TYPE = "load-balancer";
 
-/** The NB_Global options that affect all monitors. */
+/** The NB_Global options that affect all service monitors. */
 export const MONITOR_OPTIONS = [STRICT_OPTION, LEARN_OPTION, DENY_OPTION, MAX_MONITORS_OPTION] as const;
 
-/** Service_Monitor.options of ovn-sb(5). */
+/** The keys of Service_Monitor.options that ovn-sb(5) documents. */
 const KNOWN_OPTIONS = ["interval", "timeout", "success_count", "failure_count"];
 /** The option in which northd stores the name of the target zone. Controllers copy this option. */
 const ZONE_OPTION = "az-name";
 
-/** Returns the requested monitors that pass the guards, and reports the others. */
+/**
+ * Returns the service monitors requested by other zones that pass all checks. Reports the rejected monitors.
+ */
 export function filterAcceptedMonitors(
   view: ZoneView,
   plan: Plan,
@@ -47,7 +52,10 @@ export function filterAcceptedMonitors(
 
 interface MonitorRejection extends Rejection {
   readonly text: string;
-  /** Whether the rejection is configured policy and needs no warning. */
+  /**
+   * Whether the rejection results from a policy that the administrator configured. Such a rejection causes no
+   * warning.
+   */
   readonly quiet: boolean;
 }
 
@@ -74,7 +82,10 @@ function checkZonePolicy(
   return null;
 }
 
-/** Validates the addresses of a monitor in strict mode. A port with unknown addresses accepts any `ip`. */
+/**
+ * Validates the addresses of a service monitor in strict mode. If the addresses of the monitored port are
+ * unknown, any `ip` is accepted.
+ */
 function checkAddresses(
   view: ZoneView,
   { ip, src_ip, logical_port: name }: ServiceMonitor,
@@ -100,20 +111,24 @@ function listPortIps({ mac }: PortBinding): string[] {
 }
 
 /**
- * Checks whether a zone may exceed the monitor limit if `removedCount` deleted monitors are included. If so,
- * a change to one monitor can affect the others.
+ * Checks whether a zone may have requested more service monitors than the limit allows, counting
+ * `removedCount` monitors that were just deleted. If so, a change to one monitor can move other monitors of
+ * that zone above or below the limit.
  */
 export function exceedsMonitorLimit(view: ZoneView, zone: string, removedCount: number): boolean {
   const limit = getNumericZoneOption(view, MAX_MONITORS_OPTION);
   return limit !== null && getMonitorIndexes(view).icSbMonitorBySource.count(zone) + removedCount > limit;
 }
 
-/** Checks whether a monitor targets this zone and passes the guards. */
+/** Checks whether a service monitor targets this zone and passes all checks on requests from other zones. */
 export function isMonitorAccepted(view: ZoneView, monitor: ServiceMonitor): boolean {
   return monitor.target_availability_zone === view.zoneName && checkMonitorGuards(view, monitor) === null;
 }
 
-/** Returns the first guard that rejects a monitor requested by another zone, or null. Logs nothing. */
+/**
+ * Returns the first reason to reject a service monitor that another zone requests, or null if the monitor is
+ * accepted. Logs nothing.
+ */
 export function checkMonitorGuards(view: ZoneView, monitor: ServiceMonitor): Rejection | null {
   if (!isMonitorSupported(monitor)) return { reason: "monitor-not-supported" };
   const rejection = checkZonePolicy(view, monitor) ?? checkAddresses(view, monitor);
@@ -122,7 +137,10 @@ export function checkMonitorGuards(view: ZoneView, monitor: ServiceMonitor): Rej
   return { reason: "too-many-monitors", decidedBy: zoneOptionRef(view, MAX_MONITORS_OPTION) };
 }
 
-/** Returns a monitor's rank within its zone if the rank is beyond the limit, otherwise null. */
+/**
+ * Returns the position of a service monitor among all monitors that the same zone requests, if that position
+ * exceeds the limit. Otherwise returns null.
+ */
 function getRankOverLimit(view: ZoneView, monitor: ServiceMonitor): number | null {
   const limit = getNumericZoneOption(view, MAX_MONITORS_OPTION);
   const zone = monitor.source_availability_zone;
@@ -153,8 +171,8 @@ function isWithinLimit(view: ZoneView, plan: Plan, monitor: ServiceMonitor): boo
 }
 
 /**
- * Maps the key of each runnable monitor that a zone requests to its rank. Monitors that are already running
- * rank first.
+ * Ranks the service monitors that a zone requests, and returns the rank for each monitor key. Monitors that
+ * are already running come first. Monitors that cannot run are omitted.
  */
 const rankMonitors = memoizePerPass((view: ZoneView, zone: string): ReadonlyMap<string, number> => {
   const keys = new Set<string>();

@@ -65,7 +65,8 @@ export const serviceMonitorReconciler: Reconciler = {
       Service_Monitor: (change, view, { size }) => [
         ...oldAndNewRows(change).flatMap(keysForSbMonitor),
         ...oldAndNewRows(change).flatMap((row) => pullKeysForBackend(view, row)),
-        // Running monitors have priority under the limit.
+        // A change of `ic_learned` can affect other service monitors, because monitors that are already
+        // running have priority when a zone exceeds the monitor limit.
         ...(isColumnChanged(change, "ic_learned")
           ? oldAndNewRows(change)
               .flatMap((row) => getMonitorIndexes(view).icSbMonitorByKey.find(monitorKey(row)))
@@ -93,7 +94,7 @@ export const serviceMonitorReconciler: Reconciler = {
       },
       Service_Monitor: (change, view, { size }) => [
         ...oldAndNewRows(change).flatMap(keysForIcMonitor),
-        // The status is the only column that changes often.
+        // Skip the related monitors if only `status` changed. That column is the only one that changes often.
         ...(isSameMonitor(change)
           ? []
           : oldAndNewRows(change).flatMap((one) => [
@@ -119,8 +120,8 @@ export const serviceMonitorReconciler: Reconciler = {
 };
 
 /**
- * Checks whether a port's monitors must wait until the port's rows are replicated, or until the rows of other
- * ports that share the monitor limit are replicated.
+ * Checks whether the service monitors of a port must wait for rows to be replicated. They wait for the port's
+ * own rows. If the requesting zone exceeds the monitor limit, they also wait for the rows of all other ports.
  */
 function isWaitingForPorts(view: ZoneView, port: string): boolean {
   if (view.pendingPorts.size === 0) return false;
@@ -156,8 +157,8 @@ function keysForPort(
 }
 
 /**
- * Returns the pull key of a monitor. If the requesting zone exceeds the limit, also returns the pull keys of
- * its other monitors.
+ * Returns the work key for copying a service monitor from IC-SB to SB. If the requesting zone exceeds the
+ * monitor limit, also returns the work keys for that zone's other monitors.
  */
 function pullKeysForMonitor(
   view: ZoneView,
@@ -175,7 +176,10 @@ const pullKeysForZone = memoizePerPass((view: ZoneView, zone: string): readonly 
     .map((one) => makeWorkKey(PULL, "", monitorKey(one))),
 );
 
-/** Returns the pull keys of all monitors of the same backend, which share one SB row. */
+/**
+ * Returns the work keys for copying all service monitors of one backend from IC-SB to SB. These monitors
+ * share one SB row.
+ */
 function pullKeysForBackend(view: ZoneView, monitor: Parameters<typeof backendKey>[0]): string[] {
   return getMonitorIndexes(view)
     .icSbMonitorByBackend.find(backendKey(monitor))
@@ -231,7 +235,8 @@ function planPush(view: ZoneView, plan: Plan, target: string, key: string, mac: 
   });
   const [icMonitor] = existing;
   if (wanted === undefined || icMonitor === undefined) return;
-  // northd treats an empty status as available, so strict mode keeps "offline" until the first result.
+  // northd treats an empty status as available. In strict mode, the SB status therefore stays "offline" until
+  // the other zone reports the first health check result.
   if (icMonitor.status === null && isStrict(view)) return;
   const why = `service-monitors: IC-SB Service_Monitor of ${icMonitor.logical_port} in zone ${target}`;
   updateRow(view, plan, "sb", "Service_Monitor", wanted, { columns: { status: icMonitor.status }, why });
@@ -246,7 +251,8 @@ function planPull(view: ZoneView, plan: Plan, key: string, mac: string): void {
   const localMonitors = [...getMonitorIndexes(view).sbMonitorByKey.find(key)].filter(
     (monitor) => !monitor.remote,
   );
-  // A monitor that northd created for a local load balancer is reused and never modified.
+  // If northd has already created the same service monitor for a local load balancer, that SB row is reused
+  // and never modified.
   const own = localMonitors.find((monitor) => !monitor.ic_learned);
   const [first] = requests;
   const port = first && view.sbIndexes.portByName.get(first.logical_port);
@@ -291,7 +297,7 @@ function describeRemoval(
   { logical_port: port }: ServiceMonitor,
   request: IcServiceMonitor | undefined,
 ): string {
-  if (request === undefined) return `no other zone requests this monitor of ${port}`;
+  if (request === undefined) return `no other zone requests this service monitor for port ${port}`;
   const name = `IC-SB Service_Monitor of ${port} from zone ${request.source_availability_zone}`;
   const rejection = checkMonitorGuards(view, request);
   if (rejection !== null) return `${name} is ${describeRejection(rejection)}`;
@@ -300,10 +306,10 @@ function describeRemoval(
 }
 
 /**
- * Finds the SB monitor that serves a request for the same backend from a different source address.
+ * Finds an SB service monitor that already checks the requested backend, but from a different source address.
  *
- * @returns `row: undefined` if another work item is about to create it; null if this work item must create
- *   it.
+ * @returns `{ row: undefined }` if another work item is about to create the SB monitor; null if this work
+ * item must create the SB monitor.
  */
 function findSharedBackendMonitor(
   view: ZoneView,
@@ -323,7 +329,7 @@ function findSharedBackendMonitor(
   return others.some((one) => isBefore(one) && isMonitorAccepted(view, one)) ? { row: undefined } : null;
 }
 
-/** Returns the columns that SB and IC-SB have in common. */
+/** Returns the Service_Monitor columns that SB and IC-SB have in common. */
 function getCommonColumns(
   monitor: Pick<ServiceMonitor | IcServiceMonitor, keyof IcServiceMonitor & keyof ServiceMonitor>,
 ) {

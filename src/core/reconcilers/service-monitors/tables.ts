@@ -10,7 +10,7 @@ import {
   matchAnyOf,
 } from "../shared/monitor-conditions.ts";
 
-/** Health checks of load balancer backends in other zones. */
+/** The schema feature for health checks of load balancer backends in other zones. */
 export const SERVICE_MONITORS_FEATURE: SchemaFeature = {
   name: "service monitors",
   requires: [
@@ -53,7 +53,10 @@ export function monitorHostKey(text: string): string | null {
   return hostKey(text.replace(/^\[(.*)\]$/, "$1"));
 }
 
-/** Returns the key of a monitor's backend. SB has one row per backend, regardless of the source. */
+/**
+ * Returns the key that identifies the backend of a service monitor. SB has one Service_Monitor row per
+ * backend, regardless of the source address.
+ */
 export function backendKey(monitor: {
   readonly logical_port: string;
   readonly port: number | bigint;

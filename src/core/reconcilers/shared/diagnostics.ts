@@ -8,7 +8,10 @@ export function prefixWithZone(view: ZoneView, diagnostic: Diagnostic): Diagnost
   return { ...diagnostic, text: `zone ${view.zoneName || view.identity.name}: ${text}`, summary };
 }
 
-/** Reports that the controller reclaims a row which another client reassigned to a different zone. */
+/**
+ * Reports that another client reassigned a row of this zone to a different zone, and that the controller is
+ * reverting the change.
+ */
 export function reportReclaimedRow(
   view: ZoneView,
   plan: Plan,

@@ -16,7 +16,10 @@ export const identityWatches: Pick<ConditionWatches, "nb" | "icSb"> = {
   icSb: { Availability_Zone: () => true },
 };
 
-/** Returns the UUID of this zone's IC-SB row, including a retired row that is about to be deleted. */
+/**
+ * Returns a list with the UUID of this zone's Availability_Zone row. If the zone has no current row, the list
+ * contains the former row that is about to be deleted, or is empty.
+ */
 export function listOwnZoneUuids(view: ZoneView): string[] {
   const uuid = view.zone ?? view.identity.retired;
   return uuid === null ? [] : [uuid];

@@ -1,9 +1,9 @@
 /**
- * Configurable limits on the number of rows that are imported from each remote zone. A row is imported if it
- * has a counterpart in this zone's NB or SB.
+ * Configurable limits on the number of rows that are imported from each remote zone. A row counts as imported
+ * if it has a counterpart in this zone's NB or SB.
  *
- * Rows that are already imported have priority, followed by the others in order of arrival. A quota reads no
- * rows unless a zone exceeds it.
+ * Rows that are already imported have priority, followed by the other rows in order of arrival. The rows of a
+ * zone are read only if that zone exceeds the limit.
  */
 import type { Uuid } from "ovsdb-client-ts";
 import type { ChangeBatchContext, Diagnostic, RowChange, RowRef, ZoneView } from "#core/model/index";
@@ -35,8 +35,9 @@ export interface QuotaSpec<R extends ZoneRow> {
 }
 
 /**
- * Creates a function that maps a quota's row lists to lists of work keys. Many changes in one batch may yield
- * the same row list. They then share one key list, which is iterated only once.
+ * Creates a function that converts the row lists that a quota returns into lists of work keys. If many
+ * changes in one batch yield the same row list, the function returns the same key list for all of them, so
+ * that the list is iterated only once.
  */
 export function createKeyListMapper<R>(getKeys: (view: ZoneView, row: R) => readonly string[]) {
   const getKeyList = memoizePerPass((view: ZoneView, rows: readonly R[]) =>
@@ -87,7 +88,8 @@ export class Quota<R extends ZoneRow> {
       return this.#spec.identityColumns.some((column) => isColumnChanged(change, column))
         ? [this.listCompetingRows(view, zone)]
         : [];
-    // A row that moves in from another zone may already be imported, and then displaces another row.
+    // A row that was reassigned to a different zone may already be imported. It then has priority in its new
+    // zone and can push another row over that zone's limit.
     const displaced = now === null ? [] : this.listCompetingRows(view, now.availability_zone);
     return [displaced, this.#mayExceed(view, zone, size) ? this.#listRowsNearLimit(view, zone, size) : []];
   }
@@ -124,8 +126,8 @@ export class Quota<R extends ZoneRow> {
   }
 
   /**
-   * Checks, without reading rows, whether a remote zone may exceed the limit if `removedCount` deleted rows
-   * are included.
+   * Checks whether a remote zone may exceed the limit, counting `removedCount` rows that were just deleted.
+   * Uses only row counts and does not read the rows.
    */
   #mayExceed(view: ZoneView, zone: ZoneUuid, removedCount = 0): boolean {
     const limit = this.#limit(view);
@@ -133,10 +135,12 @@ export class Quota<R extends ZoneRow> {
   }
 
   /**
-   * Lists the rows that are not yet imported but fit within the limit, and the imported rows that a batch may
-   * have moved across the limit. Each change shifts a row by at most one position.
+   * Lists the rows that are not yet imported but fit within the limit, and the imported rows that a batch of
+   * changes may have moved across the limit. Each change moves a row by at most one position in the priority
+   * order.
    *
-   * Imported rows are included because a route that one router has learned may still be missing from another.
+   * Imported rows are included because a route that one router has learned may still be missing from another
+   * router.
    */
   readonly #listRowsNearLimit = memoizePerPass(
     (view: ZoneView, zone: ZoneUuid, batchSize: number): readonly R[] => {
@@ -179,7 +183,8 @@ export class Quota<R extends ZoneRow> {
     const subject: RowRef = { database: "icSb", table: "Availability_Zone", uuid: zone, name };
     return {
       reason: `too-many-${resource}`,
-      // The actual count is omitted, because a changing message would defeat log deduplication.
+      // The message omits the actual count, because the log suppresses repeated messages only if their text
+      // is identical.
       text: `zone ${name} has more ${resource} than NB_Global.options:${this.option}=${view.options.get(this.option)} allows: ignoring the newest ${resource}`,
       subject,
       decidedBy: zoneOptionRef(view, this.option),

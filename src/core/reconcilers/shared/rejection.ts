@@ -9,7 +9,10 @@ export interface Rejection {
   readonly decidedBy?: DecidingRow;
 }
 
-/** Longest option value that a deletion reason quotes: a prefix list may have thousands of entries. */
+/**
+ * The maximum length of an option value that is quoted in the reason for a deletion. The limit is needed
+ * because a prefix list may have thousands of entries.
+ */
 const MAX_VALUE_LENGTH = 80;
 
 /**
@@ -32,8 +35,8 @@ export type WarningSink = Pick<Plan, "warn">;
 export const DISCARD_WARNINGS: WarningSink = { warn: () => {} };
 
 /**
- * Limits the warnings per option: a list can have thousands of invalid entries and is checked for every
- * route.
+ * The maximum number of invalid entries to report for one option. A list can have thousands of invalid
+ * entries, and it is checked for every route.
  */
 const MAX_REPORTED_ENTRIES = 3;
 

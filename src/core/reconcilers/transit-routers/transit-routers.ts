@@ -1,8 +1,10 @@
 /**
- * Reconciles transit routers. Each has a logical router in NB, and an IC-SB datapath that the leader creates.
+ * Reconciles transit routers. Each transit router has a logical router in NB, and an IC-SB datapath that the
+ * holder of the IC-SB lock creates.
  *
- * A work key identifies either the logical router, by name, or the datapath, by the transit router's UUID,
- * because the datapath does not store the name.
+ * The logical router and the datapath have separate work keys. The key for the logical router contains its
+ * name. The key for the datapath contains the transit router's UUID, because the datapath does not store the
+ * name.
  */
 import type { Uuid } from "ovsdb-client-ts";
 import { isUuid } from "ovsdb-client-ts";
@@ -113,7 +115,8 @@ function keysForChangedDatapath(change: RowChange<DatapathBinding>, view: ZoneVi
 }
 
 /**
- * Returns the work keys of transit router datapaths that may be waiting for the tunnel keys of `datapaths`.
+ * Returns the work keys of the transit router datapaths that may be waiting for `datapaths` to release their
+ * tunnel keys.
  */
 function keysWaitingForTunnelKey(view: ZoneView, datapaths: readonly DatapathBinding[]): string[] {
   const routers = datapaths.flatMap((row) =>

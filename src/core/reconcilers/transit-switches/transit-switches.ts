@@ -1,6 +1,7 @@
 /**
- * Reconciles transit switches. Each has a logical switch in NB, and an IC-SB datapath that the leader
- * creates. Work keys are transit switch names; the empty key covers orphaned datapaths.
+ * Reconciles transit switches. Each transit switch has a logical switch in NB, and an IC-SB datapath that the
+ * holder of the IC-SB lock creates. Work keys are transit switch names; the empty key covers orphaned
+ * datapaths.
  */
 import type { ZoneView } from "#core/model/index";
 import {

@@ -23,7 +23,8 @@ test("writing follows symbolic links, preserves FIFOs, and leaves no file behind
   writeFileAtomically(at("link"), "new");
   expect(readFileSync(at("file"), "utf8")).toBe("new");
   expect(lstatSync(at("link")).isSymbolicLink()).toBe(true);
-  // The FIFO stands in for /dev/null, which root could otherwise replace.
+  // Use a FIFO in place of /dev/null, because a failing test that runs as root could replace the real
+  // /dev/null.
   execFileSync("mkfifo", [at("pipe")]);
   const reader = spawn("cat", [at("pipe")], { stdio: "ignore" });
   onTestFinished(() => void reader.kill());

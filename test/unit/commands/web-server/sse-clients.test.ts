@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { SseClients } from "#commands/web-server/sse-clients";
 import { waitUntil } from "#test/harness/wait";
 
-/** Both ends of a connection. */
+/** Returns both ends of a new connection. */
 async function createSocketPair(): Promise<{ serverSide: Socket; clientSide: Socket }> {
   const server = createServer().listen(0, "127.0.0.1");
   await once(server, "listening");

@@ -54,7 +54,7 @@ describe("missing or inconsistent data", () => {
     expect(problems.filter(({ zone }) => zone === "az1").map(({ code, text }) => [code, text])).toEqual([
       [
         "IC0210",
-        "the SB configured for zone az1 (unix:sb.sock) does not match its NB: it belongs to zone az2",
+        "the SB configured for zone az1 (unix:sb.sock) does not match its NB: the SB belongs to zone az2",
       ],
     ]);
     expect(skipped.map(({ zone, failed }) => [zone, failed])).toEqual([["az1", true]]);

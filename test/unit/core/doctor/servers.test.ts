@@ -39,7 +39,7 @@ const unreachableServer = (remote: string) => ({
 });
 const [a, b, c] = ["tcp:a:6646", "tcp:b:6646", "tcp:c:6646"];
 
-/** Configures several servers, of which the first was dumped. */
+/** Describes a cluster of servers. The database dump comes from the first server. */
 const cluster = (
   ...servers: readonly (ReturnType<typeof server> | ReturnType<typeof unreachableServer>)[]
 ) => ({

@@ -1,5 +1,6 @@
 /**
- * Checks on random fleets and changes that incremental differences equal a full comparison.
+ * Checks, for random fleets and random changes, that the incrementally computed differences equal those of a
+ * full comparison.
  *
  * `OVSDB_TEST_SEED` sets the seed, and `OVSDB_TEST_WORLDS` the number of fleets.
  */

@@ -55,7 +55,7 @@ class RandomFleet {
     }
   }
 
-  /** Runs the reconcilers, by default those for routes, until they converge. */
+  /** Runs the given reconcilers until they converge. The default is the two route reconcilers. */
   settle(planners: readonly Reconciler[] = [advertisedRouteReconciler, learnedRouteReconciler]): FleetState {
     for (let i = 0; i < 10; i++) {
       const fleet = toFleetState(this.#world);

@@ -2,7 +2,10 @@ import { describe, expect, it } from "vitest";
 import { formatPrefix } from "#core/net/prefix";
 import { listVipPrefixes, parseVip } from "#core/net/vips";
 
-/** Keys of Load_Balancer.vips and northd's interpretation, which is the same in 23.03.1 and 26.03.1. */
+/**
+ * Keys of Load_Balancer.vips, each with the way northd parses it. OVN 23.03.1 and 26.03.1 parse these keys
+ * identically.
+ */
 const KEYS: readonly (readonly [string, string | null])[] = [
   ["10.0.0.1", "10.0.0.1/32"],
   ["10.0.0.2:80", "10.0.0.2/32"],

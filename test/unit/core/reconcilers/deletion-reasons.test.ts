@@ -16,7 +16,10 @@ import { mergeRows, twoZones } from "./support/table-tests.ts";
 
 type Options = Readonly<Record<string, string>>;
 
-/** Returns the reasons for all deletions from `table`, which must not depend on `plan.explain`. */
+/**
+ * Returns the reasons for all deletions from `table`. The reasons must be the same with and without
+ * `plan.explain`.
+ */
 function deletionReasons(reconciler: Reconciler, table: string, ...fixtures: FixtureRows[]): string[] {
   const { view } = new MemoryZone(mergeRows(...fixtures));
   const collect = (explain: boolean) =>
@@ -133,7 +136,7 @@ describe("an advertised route", () => {
     [
       "the source is gone",
       [on, transitSwitch, router(), icRoute("az1", "169.254.1.1", "10.3.0.0/24")],
-      "the source of 10.3.0.0/24 via 169.254.1.1 on ts1 is gone, has become a transit port, or its router is detached",
+      "the source of 10.3.0.0/24 via 169.254.1.1 on ts1 was deleted, is now a transit port, or belongs to a detached router",
     ],
   ])("reports that %s", (_name, fixtures, reason) => {
     expect(deletionReasons(advertisedRouteReconciler, "Route", staticRoute("10.1.0.9"), ...fixtures)).toEqual(
@@ -255,7 +258,7 @@ describe("a service monitor that runs for another zone", () => {
 
   it("distinguishes a missing request from a missing backend", () => {
     expect(reasons(twoZones(), backend)).toEqual([
-      "service-monitors: no other zone requests this monitor of vm1",
+      "service-monitors: no other zone requests this service monitor for port vm1",
     ]);
     expect(reasons(twoZones(), request)).toEqual([
       "service-monitors: port vm1 is missing from SB or is not up",

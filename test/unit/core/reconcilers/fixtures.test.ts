@@ -51,7 +51,7 @@ describe("fixture rows", () => {
       "row lr1: column ports references nonexistent Logical_Router_Port row lrp1",
     );
     expect(() => createZoneView({ nb: { Logical_Router_Port: [{ name: "lrp1" }] } })).toThrow(
-      "lrp1 is held by no row",
+      "lrp1 is not referenced by any row",
     );
     expect(() =>
       createZoneView({

@@ -12,11 +12,17 @@ import type { RandomChange } from "./random/change-generator.ts";
 import type { MissedUpdate, WalkResult } from "./random/random-walk.ts";
 import { runDirectedWalk, runRandomWalk } from "./random/random-walk.ts";
 
-/** Seeds that together need every watch. If reconcilers change, a failing test lists the seeds to add. */
+/**
+ * Seeds whose random walks together exercise every watch. If the reconcilers change, a failing test lists the
+ * seeds to add.
+ */
 const COVERING_SEEDS = [31, 5, 464, 569, 19, 13, 85, 1002, 404, 755];
 /** Seeds that exposed missed updates under `ic-max-routes`. */
 const REGRESSION_SEEDS = [124, 776];
-/** Scenarios for the watches that random changes rarely need. They do not depend on the value generators. */
+/**
+ * Handwritten scenarios for the watches that random changes rarely exercise. The scenarios do not depend on
+ * the value generators.
+ */
 const DIRECTED_SCENARIOS: Readonly<Record<string, readonly RandomChange[]>> = {
   // The missing gateway chassis is reported only while the router is enabled.
   "port-bindings nb.Logical_Router": [
@@ -25,7 +31,7 @@ const DIRECTED_SCENARIOS: Readonly<Record<string, readonly RandomChange[]>> = {
     { database: "nb", edits: [{ update: "Logical_Router", uuid: "lr1", row: { enabled: true } }] },
   ],
 };
-/** The number of additional seeds to search for a missing watch. */
+/** The number of additional seeds to try when searching for a walk that exercises an uncovered watch. */
 const MAX_SEARCH_SEEDS = 1000;
 const RANDOM_SEED_COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 5);
 const first = SEED * 1000;
@@ -49,7 +55,8 @@ const PASSIVE_WATCHES = new Map([
 
 /** Diagnostics that may be delayed if the plan has no operations. */
 const DEFERRABLE_WARNINGS = [
-  // Rows under a former zone name are reported on a change of either zone row, and on each full pass.
+  // Rows that still belong to the zone's former name are reported when the old or new Availability_Zone row
+  // changes, and on each full pass.
   /^warn: former-zone-owns-rows /,
 ];
 

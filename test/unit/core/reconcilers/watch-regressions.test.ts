@@ -21,7 +21,7 @@ const attachedRouter: FixtureRows = {
   },
   icNb: { Transit_Switch: [{ name: "ts1" }] },
 };
-/** The IC-SB rows for that port, and a route that another zone advertises on the switch. */
+/** The IC-SB rows for lr1's port on ts1, and a route that another zone advertises on ts1. */
 const icRows: FixtureRows = {
   icSb: {
     Port_Binding: [

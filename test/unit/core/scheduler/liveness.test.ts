@@ -1,6 +1,6 @@
 /**
- * After any history and under any persistent fault, the scheduler commits all possible writes and becomes
- * idle.
+ * After any sequence of events, and under any persistent fault, the scheduler must commit every write that
+ * can succeed and then become idle.
  */
 import { expect, it } from "vitest";
 import type { DatabaseName, TableKey } from "#core/model/index";
@@ -57,7 +57,10 @@ class Scenario {
     }
   }
 
-  /** Runs two minutes with only the persistent fault, calling the scheduler only when a controller would. */
+  /**
+   * Simulates two minutes with no events other than the persistent fault. Calls the scheduler only at the
+   * times when a controller would call it.
+   */
   calm(): void {
     this.#lackRoutes(this.#fault === "routes never arrive");
     const end = this.#now + 120_000;
@@ -69,7 +72,7 @@ class Scenario {
     }
   }
 
-  /** Returns the missing writes that the fault does not explain. */
+  /** Returns the writes that were not committed although the fault does not prevent them. */
   get neglected(): string[] {
     const isExcused = ({ reconciler, key, database }: DesiredWrite) =>
       ({
@@ -149,7 +152,7 @@ it.each<Fault>(["none", "items are rejected", "nb is read-only", "routes never a
       play.storm();
       play.calm();
       expect(play.neglected, `seed ${seed}`).toEqual([]);
-      // `ovn-icctl sync` exits on either condition.
+      // `ovn-icctl sync` exits when the scheduler is either settled or stuck.
       if (fault !== "routes never arrive")
         expect(scheduler.settled || scheduler.stuck, `seed ${seed}`).toBe(true);
     }

@@ -5,14 +5,14 @@ import type { CommitOutcome, PlannedTransaction } from "#core/reconcile/work-ite
 import { Scheduler } from "#core/scheduler/scheduler";
 import { MemoryZone } from "#test/harness/memory/memory-zone";
 
-/** A reconciler whose work items each plan one write until it is committed. */
+/** A test reconciler. Each of its work items keeps planning one write until that write is committed. */
 export class ScriptedReconciler {
   /** Keys of the items with a pending IC-SB write. */
   readonly wanted = new Set<string>();
   readonly planned: string[] = [];
   /** Keys of the items whose write needs the IC-SB lock. */
   readonly leader = new Set<string>();
-  /** Changing this changes the desired state of all items. */
+  /** Changing the version changes the desired state of all work items. */
   version = 0;
   readonly reconciler: Reconciler = {
     name: "script",
@@ -38,7 +38,7 @@ export let scheduler: Scheduler;
 export let reported: string[];
 export let sent: PlannedTransaction[];
 
-/** Must be called before each test. */
+/** Resets the scheduler and the scripted reconciler. Must be called before each test. */
 export function resetScheduler(): void {
   script = new ScriptedReconciler();
   useScheduler([script.reconciler]);
@@ -86,8 +86,8 @@ export function start(...wanted: string[]): void {
 }
 
 /**
- * Completes transactions, rejecting those with certain items, until the scheduler is idle. Returns the
- * committed keys.
+ * Completes transactions until the scheduler is idle, and returns the keys of the committed work items. A
+ * transaction that contains a key in `bad` is rejected.
  */
 export function runUntilIdle(bad: ReadonlySet<string>, now = 0): string[] {
   const committed: string[] = [];

@@ -74,7 +74,7 @@ describe.each(descriptions)(
       const their = theirs.get(name);
       if (our === undefined || their === undefined) throw new Error("unreachable");
       expect(shape(our)).toEqual(shape(their));
-      expect(our.min).toBeLessThanOrEqual(their.min); // newer releases let Logical_Router_Port.networks be empty
+      expect(our.min).toBeLessThanOrEqual(their.min); // Newer releases allow Logical_Router_Port.networks to be empty.
       const values = their.key.enum?.filter((value) => !DROPPED.has(String(value))) ?? [];
       for (const value of values) expect(our.key.enum).toContain(value);
       expect(our.key.enum === null).toBe(their.key.enum === null);

@@ -158,7 +158,7 @@ test("filtering by zone keeps its transit switches and their other zones", () =>
 });
 
 test("orderMatrix groups similar rows and columns and puts empty rows last", () => {
-  // Two interleaved groups.
+  // The even rows and columns form one group, and the odd rows and columns form another.
   const marks = [0, 1, 2, 3].flatMap((row) =>
     [0, 1, 2, 3].filter((column) => column % 2 === row % 2).map((column) => [row, column] as const),
   );

@@ -53,7 +53,10 @@ export function runTrace(
   return found;
 }
 
-/** Formats the verdict and each path's obstacles. `-` means none, and `?` marks an uncertain one. */
+/**
+ * Formats the verdict and the obstacles on each path. `-` means that a path has no obstacle, and `?` marks an
+ * uncertain obstacle.
+ */
 export function summarizeVerdict({ verdict, paths }: TraceDirection): string {
   const causes = paths.map(({ obstacles }) =>
     obstacles.map(({ cause, certain }) => `${cause}${certain ? "" : "?"}`).join("+"),

@@ -4,7 +4,7 @@ import { toPrintable, toPrintableJson } from "#core/util/printable";
 
 const TERMINAL_CONTROL_CHARS = /[\p{Cc}\u061c\u200e\u200f\u2028\u2029\u202a-\u202e\u2066-\u2069]/u;
 
-/** Texts of all that is obeyed, and of some that is not. */
+/** Random strings that mix terminal control characters with ordinary characters. */
 const texts = fc
   .array(
     fc.oneof(

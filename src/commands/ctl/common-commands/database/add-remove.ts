@@ -28,7 +28,7 @@ export const add: CommandHandler = {
     checkMaxElements(table, column, datumToElements(row[column.name] ?? null), added);
     if (column.kind === "scalar") return;
     for (const [key, value] of added) {
-      // An existing map key keeps its value.
+      // If the map already contains the key, `add` keeps the existing value.
       const element = value === undefined ? [key] : new Map([[key, value]]);
       context.txn.mutate(table.name, row._uuid, column.name, "insert", element);
     }

@@ -25,7 +25,10 @@ export function selectOutputColumns(options: CommandOptions, table: TableSchema)
   return names.map((name) => (name.toLowerCase() === "_uuid" ? null : findColumn(table, name)));
 }
 
-/** Monitors the output columns without selecting any rows. */
+/**
+ * Adds the columns that will be printed to the monitor request. The rows to monitor must be requested
+ * separately.
+ */
 export function monitorOutputColumns(context: PrerequisiteContext, table: TableSchema): void {
   const columns = selectOutputColumns(context.options, table);
   context.monitor(

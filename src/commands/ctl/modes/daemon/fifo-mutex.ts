@@ -19,8 +19,8 @@ export class FifoMutex {
     try {
       await waitUnlessAborted(before, signal);
     } catch (error) {
-      // This caller has stopped waiting, but the next caller must still wait until the previous one has
-      // released the mutex.
+      // The aborted caller leaves the queue. Do not wake the caller behind it until the caller ahead of it
+      // has released the mutex.
       void before.then(end);
       throw error;
     }

@@ -129,12 +129,16 @@ export class DaemonRequestHandler {
     try {
       await this.#client.sync({ signal });
     } catch (error) {
-      // After a connection error, the replica is reloaded before the request runs.
+      // A connection error can be ignored here, because the replica is reloaded after the reconnect and
+      // before the request runs.
       if (!(error instanceof ConnectionError)) throw error;
     }
   }
 
-  /** Waits for a connection. Fails if the daemon has never connected, which suggests a wrong remote. */
+  /**
+   * Waits until the daemon is connected to the database. Fails if the daemon has never been connected,
+   * because the remote is then probably wrong.
+   */
   async #waitForConnection(line: LoadedCommandLine, signal: AbortSignal): Promise<void> {
     const { session } = this.#client;
     while (!this.#client.connected) {
@@ -164,7 +168,10 @@ export class DaemonRequestHandler {
   }
 }
 
-/** Returns a signal that also aborts after `seconds`. 0 disables the timeout. */
+/**
+ * Returns a signal that aborts when `disconnected` aborts or after `seconds`. If `seconds` is 0, there is no
+ * timeout.
+ */
 function withTimeout(disconnected: AbortSignal, seconds: number): { signal: AbortSignal; stop: () => void } {
   if (seconds === 0) return { signal: disconnected, stop: () => undefined };
   const timeout = new AbortController();

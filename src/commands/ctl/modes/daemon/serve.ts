@@ -57,7 +57,10 @@ export async function runCtlDaemon(context: CtlDaemonContext, ready: (path: stri
   }
 }
 
-/** Logs uncaught exceptions, because stderr is closed, and aborts so that the monitor restarts the daemon. */
+/**
+ * Installs a handler that writes uncaught exceptions to the log, because the daemon's stderr is closed. The
+ * handler then aborts the process so that the `--monitor` process restarts it.
+ */
 function abortOnUncaughtException(log: Logger): void {
   process.removeAllListeners("uncaughtException");
   process.on("uncaughtException", (error) => {

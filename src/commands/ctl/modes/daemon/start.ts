@@ -6,7 +6,8 @@ import { writeStdio } from "#daemon/stdio";
 import type { CtlDaemonContext } from "./request-handler.ts";
 
 /**
- * Starts the `--detach` daemon and prints its control socket path. In the detached child, runs the daemon.
+ * In the parent process, starts the `--detach` daemon and prints the path of its control socket. In the
+ * detached child process, runs the daemon itself.
  *
  * @returns the exit status.
  * @throws CommandError with the daemon's startup error.

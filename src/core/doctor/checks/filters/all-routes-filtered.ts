@@ -27,8 +27,8 @@ function isRemoteRoute({ subject }: Diagnostic): boolean {
 }
 
 /**
- * Returns whether the filter blocks every route. Skips allow lists that have no valid prefix, because IC0502
- * reports them.
+ * Returns whether a prefix filter blocks every route. An allow list that has no valid prefix is not counted,
+ * because check IC0502 already reports it.
  */
 function blocksAllRoutes({ reason, decidedBy, example }: RejectionGroup, { view }: LoadedZone): boolean {
   if (reason === "allow-list" && view.getPrefixList(decidedBy?.value).prefixes.length === 0) return false;

@@ -40,7 +40,9 @@ function* findDenyAllEntries({ name, view }: LoadedZone): Generator<Finding> {
         ? removeOptionFix({ name, view }, subject, option)
         : setOptionFix({ name, view }, subject, option, others.join(","));
     const text = `${describeFilter(filter)}: ${all} blocks all IPv${all.includes(":") ? 6 : 4} routes, not only the default route`;
-    yield createFilterFinding(name, filter, text, [{ ...fix, condition: "the other routes are needed" }]);
+    yield createFilterFinding(name, filter, text, [
+      { ...fix, condition: "only the default route should be blocked" },
+    ]);
   }
 }
 
@@ -61,15 +63,15 @@ function* findShortPrefixEntries({ name, view }: LoadedZone): Generator<Finding>
     yield createFilterFinding(name, filter, `${describeFilter(filter)}: ${stands}`, [
       {
         ...setOptionFix({ name, view }, filter.subject, filter.option, all),
-        condition: "this is the intended prefix length",
+        condition: "the prefix length is a typo",
       },
     ]);
   }
 }
 
 /**
- * Returns the likely intended prefix if the length is too short for the address, otherwise null. A host
- * address such as `10.0.1.1/24` is not treated as a mistake.
+ * Returns the prefix that was probably intended if a filter entry has too short a prefix length, as in
+ * `10.0.1.0/2`. Otherwise returns null. A host address such as `10.0.1.1/24` is not treated as a mistake.
  */
 function guessIntendedPrefix(entry: string): string | null {
   const prefix = parsePrefix(entry.trim());

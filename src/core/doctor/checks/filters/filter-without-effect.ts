@@ -11,8 +11,8 @@ import {
 import { isTrue } from "#core/model/index";
 
 /**
- * Runs only if both advertising and learning are enabled, because otherwise some deny lists are never
- * evaluated.
+ * Reports filters that have no effect. The check runs only if both route advertising and route learning are
+ * enabled, because otherwise some deny lists are never evaluated.
  */
 export const filterWithoutEffect: ZoneCheck = {
   code: "IC0504",
@@ -36,7 +36,7 @@ export const filterWithoutEffect: ZoneCheck = {
       const remove = removeOptionFix({ name, view }, subject, option);
       const text = `${describeFilter(filter)} currently matches no routes`;
       yield createFilterFinding(name, filter, text, [
-        { ...remove, condition: "the list is not needed for future routes" },
+        { ...remove, condition: "the deny list is no longer needed" },
       ]);
     }
   },

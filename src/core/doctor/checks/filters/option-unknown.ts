@@ -35,7 +35,7 @@ export const optionUnknown: ZoneCheck = {
               : [
                   {
                     ...setOptionFix({ name: zone, view }, subject, meant, value),
-                    condition: `you meant ${meant}`,
+                    condition: `the intended option is ${meant}`,
                   },
                 ]),
             {

@@ -3,7 +3,10 @@ import type { FleetCheck } from "#core/doctor/framework/check";
 import type { RowRef } from "#core/model/index";
 import type { Gateway } from "#core/schema/ic-sb";
 
-/** Only compares zones that share a transit switch. */
+/**
+ * Reports zones whose encapsulation types do not match. Two zones are compared only if they share a transit
+ * switch.
+ */
 export const encapTypeMismatch: FleetCheck = {
   code: "IC0105",
   name: "encap-type-mismatch",

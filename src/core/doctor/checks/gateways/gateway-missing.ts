@@ -12,9 +12,9 @@ export const gatewayMissing: FleetCheck = {
     const { gatewayByZone } = ic.icSbIndexes;
     for (const { name, row, view } of zones.values()) {
       if (row === undefined || gatewayByZone.has(row._uuid)) continue;
-      // IC0207 reports empty zones.
+      // Skip a zone that owns no rows in IC-SB, because check IC0207 reports it.
       if (view === null && !ic.zoneOwnsRows(row._uuid)) continue;
-      // IC0107 reports gateways that exist but are not registered.
+      // Skip a zone whose gateways exist but are not registered in IC-SB, because check IC0107 reports it.
       if (view !== null && listGatewayChassis({ view }).length > 0) continue;
       const chassis =
         view === null ? [] : [...view.sb.Chassis].filter((one) => isLocalChassis(view, one.name));

@@ -32,7 +32,7 @@ export const gatewayNotRegistered: ZoneCheck = {
           : [
               {
                 ...restartControllerFix(name),
-                condition: "you have set --ovnnb-db and --ovnsb-db to this zone's databases",
+                condition: "--ovnnb-db and --ovnsb-db now point to this zone's databases",
               },
             ],
     };

@@ -18,7 +18,8 @@ export const datapathKeyMismatch: ZoneCheck = {
       const key = keys.get(row?._uuid ?? "");
       if (row === undefined || datapath === undefined || key === undefined) continue;
       const wanted = Number(datapath.tunnel_key);
-      // If the controller has not requested the key yet, ovn-northd is not at fault.
+      // ovn-northd is not at fault if the controller has not yet written the tunnel key to
+      // `requested-tnl-key`.
       if (key === wanted || row.other_config.get("requested-tnl-key") !== String(wanted)) continue;
       const holder = findKeyRequester(view, String(wanted), row._uuid);
       yield {

@@ -8,28 +8,31 @@ const VXLAN_MODE_KEY = "ic-vxlan_mode";
 
 const VXLAN_DATAPATH_KEY_LIMIT = 4096;
 
-/** The limit is reported without `--verbose` once this fraction of the keys is in use. */
+/**
+ * The fraction of datapath tunnel keys that must be in use for the key limit to be reported without
+ * `--verbose`.
+ */
 const REPORTED_USAGE = 0.75;
 
 export const datapathKeysLimited: ZoneCheck = {
   code: "IC0801",
   name: "datapath-keys-limited",
-  // The limit applies to every zone on OVN 25.03, but few zones reach it. IC0802 reports an error when the
-  // keys run out.
+  // The severity is low because every zone on OVN 25.03 has this limit on datapath tunnel keys, but few zones
+  // reach it. Check IC0802 reports an error when the keys run out.
   severity: "info",
   title: "ovn-northd limits datapath tunnel keys although VXLAN is not in use",
   *findIn({ name, view }) {
     const keys = getMaxDatapathKeys(view);
     if (keys === null || keys >= VXLAN_DATAPATH_KEY_LIMIT || view.vxlanMode) return;
     const marked = [...view.nb.Logical_Switch].filter((row) => row.other_config.has(VXLAN_MODE_KEY));
-    // The limit is expected if the zone itself uses VXLAN.
+    // A lower limit on tunnel keys is expected if the zone uses VXLAN between its own chassis.
     if (marked.length === 0 || [...view.sb.Encap].some(({ type }) => type === "vxlan")) return;
     const used = view.sb.Datapath_Binding.size;
     yield {
       zone: name,
       text:
         `ovn-northd in zone ${name} is limited to ${keys} datapath tunnel keys (${used} in use) because transit switches have ` +
-        `other_config:${VXLAN_MODE_KEY}, regardless of its value`,
+        `other_config:${VXLAN_MODE_KEY} set (any value triggers the limit)`,
       rows: marked.map(switchRef),
       key: name,
       verboseOnly: used < keys * REPORTED_USAGE,

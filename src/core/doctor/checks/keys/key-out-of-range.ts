@@ -11,7 +11,10 @@ interface KeyRequest {
   readonly max: number;
 }
 
-/** ovn-northd does not validate the requested key, so the SB server rejects the whole transaction. */
+/**
+ * Reports requested tunnel keys that are out of range. ovn-northd writes such a key to the SB without
+ * validating it, and the SB server then rejects the whole transaction.
+ */
 export const keyOutOfRange: ZoneCheck = {
   code: "IC0806",
   leadsTo: "IC0209",

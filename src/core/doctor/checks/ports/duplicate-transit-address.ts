@@ -50,8 +50,8 @@ export const duplicateTransitAddress: FleetCheck = {
 };
 
 /**
- * Sorts ports by zone and name, except that a port whose zone reserved the address comes first. The first
- * port keeps the address.
+ * Sorts ports that have the same address, so that the first port is the one that should keep it. A port whose
+ * zone reserved the address comes first. The remaining ports are sorted by zone and name.
  */
 function sortByReservation(
   { ic }: FleetState,
@@ -69,7 +69,10 @@ function sortByReservation(
   return ports.length < 2 ? [...ports] : ports.toSorted((a, b) => (rank(a) < rank(b) ? -1 : 1));
 }
 
-/** Replaces a port's conflicting addresses with free ones, or with placeholders if its zone is not loaded. */
+/**
+ * Builds a command that replaces a port's conflicting addresses with free addresses. If the databases of the
+ * port's zone were not read, the command contains placeholders instead.
+ */
 function changeAddressFix(
   fleet: FleetState,
   port: PortBinding,
@@ -99,7 +102,7 @@ function suggestFreeMac(view: ZoneView, transitSwitch: string, port: string): st
   const used = hostKeys(listOtherPorts(view, transitSwitch, port).map(({ address }) => address)).filter(
     isMacKey,
   );
-  // Fall back to a locally administered prefix.
+  // If no other port has a MAC address, use a locally administered MAC prefix.
   const head = used[0]?.slice(0, -2) ?? "02:00:00:00:01:";
   for (let last = 1; last < 256; last++) {
     const mac = head + last.toString(16).padStart(2, "0");

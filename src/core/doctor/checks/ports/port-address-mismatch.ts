@@ -4,7 +4,8 @@ import { findTransitSwitchOfPort, routerPortRef, switchPortRef } from "#core/mod
 import { hostKey, parsePortAddresses } from "#core/net/port-addresses";
 
 /**
- * A mismatch matters because other routers in the zone send packets to the MAC address of the switch port.
+ * Reports switch ports whose address does not match their router port. A mismatch matters because other
+ * routers in the zone send packets to the MAC address of the switch port.
  */
 export const portAddressMismatch: ZoneCheck = {
   code: "IC0409",

@@ -23,7 +23,7 @@ export const portDisabled: ZoneCheck = {
         zone,
         text: `${what} is disabled: all traffic is dropped`,
         rows: [row],
-        fix: [{ ...nbctlFix(zone, argv), condition: "it was not disabled on purpose" }],
+        fix: [{ ...nbctlFix(zone, argv), condition: "the port or router was disabled by mistake" }],
       });
       if (port.enabled === false)
         yield off(`port ${port.name} on ${transitSwitch}`, switchPortRef(port), [

@@ -11,7 +11,7 @@ export const portNotBound = defineDiagnosticCheck({
     {
       ...setGatewayFix(zone, decidedBy),
       condition:
-        "the chassis is not yet assigned to the port (if it is, start ovn-controller on the chassis)",
+        "the chassis is not yet assigned to the port; otherwise, start ovn-controller on the chassis",
     },
   ],
 });

@@ -9,7 +9,8 @@ export const portOutsideNetwork = defineDiagnosticCheck({
   severity: "error",
   title: "a router port is not in the same subnet as the other zones' ports",
   reasons: ["nexthop-not-on-network"],
-  // Report once per port: thousands of routes can be affected.
+  // Report one finding per port instead of one per route, because a single port can affect thousands of
+  // routes.
   getKey: ({ decidedBy }) => decidedBy?.uuid ?? "",
   fix: ({ decidedBy }, { name, view }) => {
     const port = decidedBy?.name ?? "";
@@ -17,7 +18,8 @@ export const portOutsideNetwork = defineDiagnosticCheck({
     const binding = view.icSbIndexes.portByName.get(switchPort?.name ?? "");
     const address =
       binding === undefined ? null : suggestFreeAddress(view, binding.transit_switch, binding.logical_port);
-    // If this port is already in the subnet that most ports use, the fix belongs in another zone.
+    // If this port is already in the subnet that most ports on the transit switch use, the address that must
+    // be changed belongs to a port of another zone.
     const own = view.nbIndexes.routerPortByName.get(port)?.networks ?? [];
     if (address !== null && own.some((one) => networkKey(one) === networkKey(address))) return [];
     const argv = ["set", "Logical_Router_Port", port, `networks=${quoteCtlValue(address ?? "ADDRESS")}`];

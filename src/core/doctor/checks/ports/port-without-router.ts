@@ -14,8 +14,8 @@ export const portWithoutRouter = defineDiagnosticCheck({
 });
 
 /**
- * Suggests connecting the switch port to a router port. Uses a placeholder unless exactly one router port is
- * unconnected.
+ * Suggests a command that connects the switch port to a router port. If exactly one router port is
+ * unconnected, the command names that port. Otherwise it contains a placeholder.
  */
 function setRouterPortFixes({ subject }: Diagnostic, { name, view }: LoadedZone): Fix[] {
   const isFree = (port: string) => !view.nbIndexes.switchPortByRouterPort.has(port);

@@ -3,7 +3,7 @@ import type { ZoneCheck } from "#core/doctor/framework/check";
 import { hasGatewayChassis } from "#core/doctor/shared/northd-progress";
 import { findTransitSwitchOfPort, nbGlobalRef } from "#core/model/index";
 
-/** A zone usually gets into this state when its port on the transit switch is deleted. */
+/** Reports a zone that has no port on a transit switch. The usual cause is that the port was deleted. */
 export const zoneWithoutPort: ZoneCheck = {
   code: "IC0414",
   name: "zone-without-port",
@@ -19,7 +19,8 @@ export const zoneWithoutPort: ZoneCheck = {
         .some((port) => findTransitSwitchOfPort(view, port) !== undefined)
     )
       return;
-    // The router port survives the deletion of the switch port.
+    // Look for a leftover router port. Deleting a switch port does not delete the router port that it was
+    // connected to.
     const left = [...nb.Logical_Router_Port].find(
       (port) =>
         hasGatewayChassis(port) && port.peer === null && !nbIndexes.switchPortByRouterPort.has(port.name),
@@ -33,7 +34,7 @@ export const zoneWithoutPort: ZoneCheck = {
       zone,
       text: `zone ${zone} has no port on any transit switch, and port ${left.name} of router ${router.name} is not connected`,
       rows: [nbGlobalRef(view)],
-      fix: [{ zone, argv, condition: "the port belongs on this transit switch" }],
+      fix: [{ zone, argv, condition: "the router should be attached to this transit switch" }],
     };
   },
 };

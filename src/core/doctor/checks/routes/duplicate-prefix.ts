@@ -15,7 +15,8 @@ export const duplicatePrefix: FleetCheck = {
         getZoneName(fleet, a) < getZoneName(fleet, b) ? -1 : 1,
       );
       if (first === undefined || others.length === 0 || ++found > MAX_FINDINGS) continue;
-      // Show the origins: a static route to another zone's connected network is usually obsolete.
+      // Include the route origins in the message if they differ, because a static route to another zone's
+      // connected network is usually obsolete.
       const differ = others.some(({ origin }) => origin !== first.origin);
       const zones = [first, ...others].map(
         (route) => `${getZoneName(fleet, route)}${differ ? ` (${route.origin})` : ""}`,

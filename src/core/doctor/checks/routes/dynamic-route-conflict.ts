@@ -38,7 +38,7 @@ export const dynamicRouteConflict: ZoneCheck = {
  */
 function* findLearnedDuplicates(zone: LoadedZone): Generator<Finding> {
   const { name, view } = zone;
-  // In strict mode the controller suppresses these routes.
+  // In strict mode (`ic-strict`), the controller already suppresses the conflicting routes.
   if (isStrict(view)) return;
   for (const router of view.nb.Logical_Router) {
     const byPrefix = new Map(listDynamicRoutes(view, router).map((route) => [route.ip_prefix, route]));
@@ -58,8 +58,8 @@ function* findLearnedDuplicates(zone: LoadedZone): Generator<Finding> {
 }
 
 /**
- * Suggests a filter that stops the router from learning the prefix from other zones, so that it uses the
- * dynamic route.
+ * Suggests a filter that stops the router from learning the prefix from other zones. The router then uses the
+ * route that it learned from a routing protocol.
  */
 function preferDynamicRouteFixes(
   { name, view }: LoadedZone,

@@ -8,7 +8,8 @@ export const familyWithoutAddress = defineRejectedRouteCheck({
   severity: "warning",
   title: "a transit switch port has no address in a route's IP family to use as the next hop",
   reasons: ["no-ipv4-address-on-port", "no-ipv6-address-on-port"],
-  // If the router port already has a suitable address, the controller is about to copy that address to IC-SB.
+  // The rejection is only temporary if the router port already has a suitable address, because the controller
+  // is about to copy that address to IC-SB.
   isPersistent: ({ reason, decidedBy }, { view }) => {
     const port = view.nb.Logical_Router_Port.get(decidedBy?.uuid ?? "");
     const networks = port?.networks.flatMap((text) => parsePrefix(text) ?? []) ?? [];

@@ -29,7 +29,8 @@ export const learnedOverConnected: ZoneCheck = {
         if (route === undefined || !isLearnedRoute(route)) continue;
         const prefix = parseRoutePrefix(route.ip_prefix);
         const hit = prefix && connected.find(({ network }) => covers(network, prefix));
-        // For an identical prefix, ovn-northd usually prefers the connected route.
+        // If a learned route and a connected route have the same prefix, ovn-northd usually prefers the
+        // connected route.
         if (prefix === null || !hit || !isBestRoute(view, router, route)) continue;
         const subject: RowRef = {
           database: "nb",

@@ -15,7 +15,7 @@ export const prefixOverlaps: FleetCheck = {
     const sorted = [...getAdvertisedNetworks(fleet)].sort(([, a], [, b]) =>
       comparePrefixes(a.prefix, b.prefix),
     );
-    // Stack of enclosing networks, largest first.
+    // A stack of the networks that contain the current prefix, with the largest network at the bottom.
     const open: [string, AdvertisedNetwork][] = [];
     let found = 0;
     for (const [network, one] of sorted) {

@@ -6,7 +6,10 @@ import { clearHostBits, formatPrefix } from "#core/net/prefix";
 import { parseVip } from "#core/net/vips";
 import type { LogicalRouter } from "#core/schema/nb";
 
-/** Load balancing happens before routing. */
+/**
+ * Reports load balancer VIPs that are inside a learned network. Load balancing happens before routing, so
+ * traffic to such a VIP does not follow the learned route.
+ */
 export const vipShadowsLearnedRoute: ZoneCheck = {
   code: "IC0622",
   name: "vip-shadows-learned-route",
@@ -30,8 +33,8 @@ export const vipShadowsLearnedRoute: ZoneCheck = {
 };
 
 /**
- * Returns the learned network that contains a VIP. Ignores host routes, which indicate the same service in
- * another zone.
+ * Returns the learned network that contains a VIP. Learned host routes are ignored, because a host route to
+ * the VIP indicates that another zone offers the same service.
  */
 function findCoveringLearnedNetwork(view: ZoneView, router: LogicalRouter, key: string): string | undefined {
   const vip = parseVip(key);

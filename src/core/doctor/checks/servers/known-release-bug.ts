@@ -5,9 +5,12 @@ import type { LoadedZone } from "#core/state/fleet-state";
 import { compareNatural } from "#core/util/natural-order";
 
 interface KnownBug {
-  /** The first release with the fix on each branch, oldest first. Newer branches are not affected. */
+  /**
+   * The first release that contains the fix on each release branch, oldest first. Branches that are newer
+   * than all listed releases do not have the bug.
+   */
   readonly fixedIn: readonly string[];
-  /** Symptom, as a phrase that follows "ovn-ic". */
+  /** The symptom of the bug. In the message, this text follows the subject "ovn-ic". */
   readonly text: string;
   /** Returns the rows that trigger the bug. */
   readonly rows: (zone: LoadedZone) => readonly RowRef[];
@@ -73,7 +76,10 @@ export const knownReleaseBug: ZoneCheck = {
   },
 };
 
-/** Returns whether a release contains the fix, either on its own branch or because its branch is newer. */
+/**
+ * Returns whether a release contains a bug fix. It does if it is at least the fixed release of its own
+ * branch, or if its branch is newer than all branches in `fixedIn`.
+ */
 function isFixedIn(release: string, fixedIn: readonly string[]): boolean {
   const last = fixedIn.at(-1) ?? "";
   if (isAtLeast(release, last)) return true;

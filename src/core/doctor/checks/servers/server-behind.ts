@@ -14,7 +14,7 @@ export const serverBehind: FleetCheck = {
       const { servers, index } = database.probe;
       for (const { remote, state } of servers) {
         const lag = (index ?? 0) - (state?.index ?? index ?? 0);
-        // IC0903 reports disconnected servers.
+        // Skip disconnected servers, because check IC0903 reports them.
         if (lag <= 0 || state?.connected !== true) continue;
         yield {
           ...createServerFinding(

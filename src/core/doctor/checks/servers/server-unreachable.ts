@@ -37,20 +37,24 @@ export const serverUnreachable: FleetCheck = {
   },
 };
 
-/** Removes a permanently failed member, which otherwise still counts toward the quorum size. */
+/**
+ * Builds a command that removes a permanently failed server from its cluster. Until it is removed, the server
+ * still counts toward the cluster size that determines the quorum.
+ */
 function kickServerFix({ reading: { database } }: ConfiguredDatabase): Fix {
   return {
     zone: null,
     argv: ["ovs-appctl", "-t", "CONTROL_SOCKET", "cluster/kick", SCHEMAS[database].name, "SERVER_ID"],
     placeholders: ["CONTROL_SOCKET", "SERVER_ID"],
     host: "a remaining server",
-    condition: "the unreachable server is permanently gone",
+    condition: "the unreachable server cannot be recovered",
   };
 }
 
 /**
- * Members cannot be removed without a quorum, so a new cluster must be created from the database of a
- * remaining server.
+ * Builds a command that converts the database of a remaining server to a standalone database, from which a
+ * new cluster can be created. This is necessary because failed members cannot be removed from a cluster that
+ * has no quorum.
  */
 function convertToStandaloneFix(): Fix {
   return {
@@ -58,6 +62,6 @@ function convertToStandaloneFix(): Fix {
     argv: ["ovsdb-tool", "cluster-to-standalone", "NEW_FILE", "OLD_FILE"],
     placeholders: ["NEW_FILE", "OLD_FILE"],
     host: "a remaining server, after stopping it",
-    condition: "the other servers are permanently gone",
+    condition: "the other servers cannot be recovered",
   };
 }

@@ -1,7 +1,7 @@
 import type { FleetCheck } from "#core/doctor/framework/check";
 import { createServerFinding, listDatabases, listServerStates } from "#core/doctor/shared/databases";
 
-/** Also reports relays that are disconnected from their source. */
+/** Reports cluster members that have no quorum, and relay servers that are disconnected from their source. */
 export const serverWithoutQuorum: FleetCheck = {
   code: "IC0903",
   leadsTo: "IC0209",

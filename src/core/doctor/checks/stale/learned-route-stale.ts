@@ -24,8 +24,9 @@ export const learnedRouteStale = defineStaleRowCheck({
 });
 
 /**
- * Omits learned routes that another zone is about to advertise again. If that zone withdrew a network by
- * mistake, the stale route still carries traffic.
+ * Filters a list of stale learned routes, omitting those whose network another zone is about to advertise
+ * again. If that zone withdrew the network by mistake, the stale route still carries traffic and should not
+ * be deleted.
  */
 function excludePendingRoutes(
   rows: readonly RowRef[],
@@ -49,7 +50,9 @@ function excludePendingRoutes(
   return rows.filter(({ uuid }) => !pending.has(networkKey(networkOf(uuid))));
 }
 
-/** Returns whether a route is not advertised although no option suppresses it. */
+/**
+ * Returns whether a route is still waiting to be advertised: it is not in IC-SB, but no option suppresses it.
+ */
 function isAdvertisementPending({ transitSwitch, advertised, checks }: AdvertiseResult): boolean {
   return (
     transitSwitch !== null &&

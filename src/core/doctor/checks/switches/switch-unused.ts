@@ -9,7 +9,8 @@ export const switchUnused: FleetCheck = {
   title: "a transit switch connects fewer than two zones",
   requires: ["icNb", "icSb"],
   *find({ ic }, rawFleet) {
-    // The ports are probably registered in a different IC-SB (IC0211).
+    // If a zone appears to use a different IC-SB (check IC0211), its ports are probably registered there, and
+    // the transit switches only seem to be unused.
     if (detectForeignIcDatabases(rawFleet).length > 0) return;
     for (const { _uuid: uuid, name } of ic.icNb.Transit_Switch) {
       const ports = ic.icSbIndexes.portBySwitch.find(name);

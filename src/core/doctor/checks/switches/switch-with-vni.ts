@@ -2,7 +2,10 @@ import { nbctlFix, uniqueNameOrUuid } from "#core/diagnostics/fixes";
 import type { ZoneCheck } from "#core/doctor/framework/check";
 import { switchRef } from "#core/model/index";
 
-/** A VNI on a transit switch connects the zones twice: at layer 2 and at layer 3. */
+/**
+ * Reports transit switches that have a VNI. Such a switch connects the zones twice: at layer 2 and at layer
+ * 3.
+ */
 export const switchWithVni: ZoneCheck = {
   code: "IC0304",
   name: "switch-with-vni",

@@ -20,7 +20,7 @@ export const controllerMiswired: FleetCheck = {
         rows: [{ database: "icSb", table: "Gateway", uuid: row?._uuid ?? "", name: gateway }],
         fix: [zone, other].map(({ name }) => ({
           ...restartControllerFix(name),
-          condition: "you have set --ovnnb-db and --ovnsb-db to this zone's databases",
+          condition: "--ovnnb-db and --ovnsb-db now point to this zone's databases",
         })),
       };
     }

@@ -19,7 +19,7 @@ export const controllerNotResponding: FleetCheck = {
       if (backlog <= 0) continue;
       yield {
         zone: name,
-        text: `the controller of zone ${name} is not responding (nb_ic_cfg ${seen}, ${backlog} behind)`,
+        text: `the controller of zone ${name} is not responding (nb_ic_cfg ${seen}, expected ${Number(seen) + backlog})`,
         rows: [{ database: "icSb", table: "Availability_Zone", uuid, name }],
         fix: [syncOnceFix(name)],
       };

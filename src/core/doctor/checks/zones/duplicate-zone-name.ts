@@ -13,7 +13,7 @@ export const duplicateZoneName: FleetCheck = {
       if (nbGlobal === undefined || other === undefined) continue;
       yield {
         zone: zone.name,
-        text: `two deployments are named ${nbGlobal.name}: each deletes the other's rows in IC-SB`,
+        text: `two deployments are named ${nbGlobal.name}: their controllers delete each other's rows in IC-SB`,
         rows: [other, nbGlobal].map(({ _uuid: uuid, name }) => ({
           database: "nb",
           table: "NB_Global",

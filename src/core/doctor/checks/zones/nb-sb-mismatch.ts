@@ -17,8 +17,8 @@ export const nbSbMismatch: FleetCheck = {
       const where = dumps !== null && isDatabaseDump(dumps.sb) ? ` (${dumps.sb.remote})` : "";
       const whose =
         owner === null
-          ? "it belongs to another zone, or ovn-northd has been down for a long time"
-          : `it belongs to zone ${owner}`;
+          ? "the SB belongs to another zone, or ovn-northd has been down for a long time"
+          : `the SB belongs to zone ${owner}`;
       yield {
         zone: name,
         text: `the SB configured for zone ${name}${where} does not match its NB: ${whose}`,

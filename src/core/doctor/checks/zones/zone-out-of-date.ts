@@ -25,7 +25,7 @@ export const zoneOutOfDate: ZoneCheck = {
     );
     const [first] = pending;
     if (row === undefined || first === undefined || getControllerLag(fleet, name) > 0) return;
-    // IC0107 reports the same cause as an error.
+    // Skip a zone whose gateways are not registered, because check IC0107 reports that as an error.
     if (listUnregisteredGateways(zone).length > 0) return;
     const what = `${first.action} ${first.table} ${first.name} (${first.why})`;
     const more = pending.length === 1 ? "" : `, and ${pending.length - 1} more`;

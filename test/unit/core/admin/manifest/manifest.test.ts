@@ -55,7 +55,7 @@ const attachment = fc.record({
   mac: name,
   options: map,
   gateways: priorities,
-  /** Index of the HA chassis group; none if out of range. */
+  /** The index of the HA chassis group. An index that is out of range means no group. */
   group: fc.integer({ min: 0, max: 3 }),
   /** Whether the router has a second port on the switch. */
   isTwice: fc.boolean(),
@@ -166,7 +166,7 @@ function buildFleet(given: GeneratedManifest, isThere: boolean): MemoryZone {
         addresses: ["router"],
         options: { "router-port": port },
       })),
-      // The controller creates these.
+      // In a real deployment, the controller creates the logical switches for the transit switches.
       Logical_Switch: switches.map((ts) => ({
         name: ts,
         other_config: { "interconn-ts": ts },
@@ -212,7 +212,7 @@ test("applying an exported manifest recreates the configuration", async () => {
       expect(normalizeRows("nb", (table) => zone.rows.table(table))).toEqual(
         normalizeRows("nb", (table) => whole.nb.store(table)),
       );
-      // Applying it again changes nothing.
+      // Applying the manifest again changes nothing.
       expect((await simulateEdit(planIcApply(file), whole.icNb)).changes).toEqual([]);
       expect((await simulateEdit(edit, whole.nb)).changes).toEqual([]);
     }),

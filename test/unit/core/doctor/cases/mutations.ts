@@ -1,10 +1,13 @@
-/** Building blocks for cases. Each case mutates a healthy two-zone fleet. */
+/** Helpers for the doctor test cases. Each case mutates a healthy two-zone fleet. */
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import type { FleetFixture } from "../fleet-fixture.ts";
 
 export type FixtureMutation = (fixture: FleetFixture) => unknown;
 
-/** Check code, mutation that triggers it, expected fixes, and a similar mutation that must not trigger it. */
+/**
+ * A test case: the code of a check, a mutation that triggers the check, the expected fixes, and a similar
+ * mutation that must not trigger the check.
+ */
 export type CheckCase = readonly [
   code: string,
   wrong: FixtureMutation,

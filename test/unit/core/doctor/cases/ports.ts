@@ -153,7 +153,7 @@ export const PORT_CASES: readonly CheckCase[] = [
       }),
   ],
   [
-    // The port that reserved the address keeps it.
+    // If two ports have the same address, the port that reserved the address in IC-NB keeps it.
     "IC0408",
     (fixture) =>
       fixture

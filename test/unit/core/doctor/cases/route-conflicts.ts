@@ -131,7 +131,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
   ],
   [
     "IC0616",
-    // Whitespace is ignored.
+    // Whitespace in the policy's match expression is ignored.
     addPolicies([100, "ip4.src==10.0.1.0/24", "reroute"], [90, "ip4.dst == 10.0.2.0/24", "allow"]),
     ["az1: ovn-nbctl lr-policy-add lr1 101 ip4.dst == 10.0.2.0/24 allow ?"],
     addPolicies(

@@ -151,7 +151,8 @@ export const ROUTE_CASES: readonly CheckCase[] = [
     (fixture) =>
       fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.1.1/24", "fd01::1/64"] }),
     ["az1: ovn-nbctl add Logical_Router_Port lr1-ts1 networks ADDRESS ?"],
-    // Link-local networks are never advertised, and the port's address is about to be registered.
+    // No finding is expected: link-local networks are never advertised, and the transit port's address is
+    // empty only because it is not registered yet.
     (fixture) =>
       fixture
         .set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.1.1/24", "fe80::1/64"] })

@@ -5,13 +5,15 @@ import type { FleetFixture } from "../fleet-fixture.ts";
 import type { CheckCase } from "./mutations.ts";
 import { nbUuid, noChange, setZoneOptions } from "./mutations.ts";
 
-/** Sets the VXLAN mode key on the transit switch and the resulting key limit of ovn-northd. */
+/**
+ * Sets `ic-vxlan_mode` on the transit switch, and sets ovn-northd's tunnel key limit (`max_tunid`) to `keys`.
+ */
 const vxlanMode = (keys: string) => (fixture: FleetFixture) =>
   setZoneOptions({ max_tunid: keys })(
     fixture.set("az1.nb", "Logical_Switch", "ts1", { other_config: { "ic-vxlan_mode": "false" } }),
   );
 
-/** Enables VXLAN mode, allocates keys to some switches and adds one that still needs a key. */
+/** Enables VXLAN mode, allocates tunnel keys to some switches, and adds a switch that has no key yet. */
 const vxlanSwitches = (others: number) => (fixture: FleetFixture) =>
   fixture
     .set("ic.nb", "IC_NB_Global", "", { options: { vxlan_mode: "true" } })
@@ -50,7 +52,7 @@ export const STALE_ROW_CASES: readonly CheckCase[] = [
     [
       `az1: ovn-nbctl remove Logical_Router lr1 static_routes ${nbUuid("Logical_Router_Static_Route", "10.0.2.1/24")}`,
     ],
-    // az2 still has the network and withdrew it by mistake, so the route still works.
+    // az2 withdrew the route by mistake but still has the network, so the learned route still works.
     (fixture) =>
       fixture.drop("ic.sb", "Route", "az2").drop("ic.sb", "Gateway", "gw2").drop("ic.sb", "Encap", "gw2"),
   ],

@@ -95,7 +95,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
     (fixture) => fixture.set("ic.sb", "Port_Binding", "ts1-az1", { address: "", gateway: "" }),
   ],
   [
-    // State left by a controller that uses another zone's SB.
+    // This state results from running a controller against another zone's SB.
     "IC0107",
     (fixture) =>
       fixture
@@ -156,7 +156,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
     "IC0206",
     (fixture) => fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.7.1/24"] }),
     ["az1: ovn-icctl sync --once"],
-    // The same pending change in a zone whose controller is not responding.
+    // The check does not report the same pending change if the zone's controller is not responding.
     (fixture) =>
       fixture
         .set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.7.1/24"] })
@@ -192,7 +192,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
     "IC0210",
     addSbDatapath("lr2"),
     [],
-    // Only one row that ovn-northd has not processed yet.
+    // A single NB row that ovn-northd has not processed yet does not trigger the check.
     (fixture) => fixture.add("az1.nb", "Logical_Router", { name: "lr8" }),
   ],
   [
@@ -217,7 +217,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
         other_config: { "interconn-ts": "ts9" },
       }),
     ["ic: ovn-ic-nbctl ts-add ts9 ?", "az1: ovn-nbctl remove NB_Global . external_ids interconn-nb ?"],
-    // All transit switches were deleted from the recorded IC-NB.
+    // All transit switches were deleted, but IC-NB still has the UUID that the zones recorded.
     (fixture) => recordIcIdentity("IC_NB_Global")(fixture).drop("ic.nb", "Transit_Switch"),
   ],
   [
@@ -240,7 +240,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
       "ic: ovn-ic-nbctl trp-add tr1 trp1 aa:aa:aa:00:00:01 10.99.0.1/24 chassis=gw1 ?",
       "az1: ovn-nbctl remove NB_Global . external_ids interconn-nb ?",
     ],
-    // The ports were created by the administrator.
+    // Router ports that the administrator created do not trigger the check.
     (fixture) =>
       recordIcIdentity("another")(fixture)
         .add("ic.nb", "Transit_Router", { name: "tr1" })

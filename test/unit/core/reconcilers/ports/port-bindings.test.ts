@@ -19,7 +19,7 @@ function port(more: FixtureRow<"nb", "Logical_Switch_Port"> = {}): FixtureRows {
   };
 }
 
-/** The SB bindings of that port, bound to chassis gw1. */
+/** The SB bindings of lr1's port on ts1, bound to chassis gw1. */
 const sbBindings: FixtureRows = {
   sb: {
     Encap: [{ _uuid: "e1", type: "geneve", ip: "172.16.0.1", chassis_name: "gw1" }],
@@ -251,7 +251,7 @@ function remotePort(more: FixtureRow<"nb", "Logical_Switch_Port"> = {}): Fixture
   };
 }
 
-/** The SB binding of that port, and its gateway. */
+/** The SB binding of the remote port p2, and the port's gateway. */
 const bindable: FixtureRows = {
   sb: {
     Encap: [{ _uuid: "f2", type: "geneve", ip: "172.16.0.2" }],

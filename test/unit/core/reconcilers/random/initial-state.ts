@@ -22,7 +22,7 @@ export function generateInitialRows(rng: RandomSource): FixtureRows {
   return mergeRows(orderly, ...rng.pickSome(CONFLICTING_ROWS, 0.5));
 }
 
-/** Rows that conflict with IC ports or with their switch or router. */
+/** Rows that conflict with an IC port, or with the switch or router of an IC port. */
 const CONFLICTING_ROWS: readonly FixtureRows[] = [
   {
     nb: {
@@ -214,7 +214,10 @@ function generateSb(rng: RandomSource): NonNullable<FixtureRows["sb"]> {
   };
 }
 
-/** Older versions of northd use external_ids. */
+/**
+ * Generates a router's datapath, which refers to the router through either nb_uuid or, as in older versions
+ * of northd, external_ids.
+ */
 function generateDatapath(rng: RandomSource, router: string): FixtureRow<"sb", "Datapath_Binding"> {
   const uuid = fixtureUuid("nb", "Logical_Router", router);
   return rng.withProbability(0.5) ? { nb_uuid: uuid } : { external_ids: { "logical-router": uuid } };

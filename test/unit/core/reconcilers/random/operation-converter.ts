@@ -10,7 +10,7 @@ import type { FixtureDatabases } from "#test/harness/memory/memory-zone";
 export class OperationConverter {
   readonly #databases: FixtureDatabases;
   #insertCount = 0;
-  /** The row contents after the edits so far. */
+  /** A cache of the parent rows' child references that includes the edits converted so far. */
   readonly #children = new Map<string, readonly unknown[]>();
 
   constructor(databases: FixtureDatabases) {

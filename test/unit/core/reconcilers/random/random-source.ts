@@ -32,7 +32,7 @@ export class RandomSource {
     return values.filter(() => this.withProbability(probability));
   }
 
-  /** Returns a random subset that is empty only if the input is. */
+  /** Returns a random subset with at least one element, or an empty array if `values` is empty. */
   pickAtLeastOne<V>(values: readonly V[]): V[] {
     return values.length === 0 ? [] : [...this.pickSome(values, 0.3), this.pickOne(values)];
   }

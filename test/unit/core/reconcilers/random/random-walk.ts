@@ -29,7 +29,7 @@ export interface WalkResult {
   readonly view: ZoneView;
 }
 
-/** Maximum reconciliation rounds before the first change. */
+/** The maximum number of reconciliation passes before the first change. */
 const MAX_SETTLE_ROUNDS = 6;
 
 export function runRandomWalk(seed: number, steps: number, reconcilers: readonly Reconciler[]): WalkResult {
@@ -39,7 +39,10 @@ export function runRandomWalk(seed: number, steps: number, reconcilers: readonly
   return walker;
 }
 
-/** Applies fixed changes to the initial state of a seed, and lets the reconcilers settle before each change. */
+/**
+ * Generates the initial state for a seed and applies predefined changes to it. The reconcilers converge
+ * before each change.
+ */
 export function runDirectedWalk(
   seed: number,
   changes: readonly RandomChange[],

@@ -133,7 +133,7 @@ const PORT_OPTIONS = {
 };
 const key = (c: RandomSource) => c.pickOne([1, 2, 3, 4, 5, 16711682, 16711683, 1025]);
 const portKey = (c: RandomSource) => 1 + c.below(12);
-/** A row that a string column refers to. */
+/** Picks a router UUID for a string column that refers to a router. */
 const routerId = (c: RandomSource) =>
   c.pickUuid("nb", "Logical_Router") ?? fixtureUuid("nb", "Logical_Router", "gone");
 const learnedId = (c: RandomSource) => c.pickUuid("icSb", "Route") ?? fixtureUuid("icSb", "Route", "gone");
@@ -153,7 +153,8 @@ const monitor = {
 export const VALUE_GENERATORS: ValueGenerators = {
   nb: {
     NB_Global: {
-      // Options for individual rows are chosen as often as the more numerous route options.
+      // Pick the option group first, so that the many route options are not chosen more often than the other
+      // options.
       options: (c, now) => c.mutateMap(c.pickOne([ROUTE_OPTIONS, OTHER_OPTIONS]), now),
     },
     Logical_Switch: {

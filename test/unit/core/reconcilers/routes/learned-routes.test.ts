@@ -59,7 +59,7 @@ function route(more: FixtureRow<"icSb", "Route"> = {}): FixtureRows {
   };
 }
 
-/** The static route that was learned from it. */
+/** The static route that the local router has learned from the other zone's advertised route. */
 const learned: FixtureRow<"nb", "Logical_Router_Static_Route"> = {
   _uuid: "s1",
   ip_prefix: "10.2.0.0/24",

@@ -7,7 +7,10 @@ import { fixtureUuid, MemoryZone } from "#test/harness/memory/memory-zone";
 import { summarizePlans } from "../support/plan-summary.ts";
 import { itEnqueues, mergeRows, twoZones } from "../support/table-tests.ts";
 
-/** Router lr1 with a registered port on ts1, and port lrp2 on ts2 that IC-SB does not have. */
+/**
+ * Router lr1 with two transit ports: a port on ts1 that is registered in IC-SB, and lrp2 on ts2, which is not
+ * registered.
+ */
 function router(
   switchPort: FixtureRow<"nb", "Logical_Switch_Port"> = {},
   switches = ["ts1", "ts2"],

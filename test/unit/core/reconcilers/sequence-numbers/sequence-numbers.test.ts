@@ -3,7 +3,10 @@ import { sequenceNumberReconciler } from "#core/reconcilers/sequence-numbers/seq
 import type { FixtureRows } from "#test/harness/memory/memory-zone";
 import { itPlans, mergeRows } from "../support/table-tests.ts";
 
-/** The requested, acknowledged and agreed sequence numbers. */
+/**
+ * Builds rows with the sequence numbers that IC-NB requests, that each zone has acknowledged, and that
+ * IC_SB_Global holds.
+ */
 function sequenceRows(requested: number, az1: number, az2: number, agreed: number): FixtureRows {
   return {
     nb: { NB_Global: [{ name: "az1" }] },

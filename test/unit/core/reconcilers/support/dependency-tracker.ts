@@ -36,7 +36,8 @@ export class DependencyTracker {
   readonly #items = new Map<string, TrackedItem>();
   readonly #readers = new Map<string, Set<string>>();
   /**
-   * How often each watch, such as `advertised-routes icSb.Route`, was the only one to find a required item.
+   * For each watch, such as `advertised-routes icSb.Route`, the number of times that no other watch enqueued
+   * a work item that needed replanning.
    */
   readonly soleTriggerCounts = new Map<string, number>();
   /** The number of plans that changed. */
@@ -85,7 +86,8 @@ export class DependencyTracker {
         watchResults
           .get(before.reconciler)
           ?.filter((one) => one.keys === ALL_KEYS || one.keys.has(before.key)) ?? [];
-      // An item with operations is replanned after its commit, regardless of watches.
+      // A work item with planned operations is replanned after those operations are committed, even if no
+      // watch enqueues it.
       if (before.hasOperations) continue;
       if (isSameOutcome(before, after)) continue;
       this.differences++;
@@ -98,7 +100,10 @@ export class DependencyTracker {
     return missed;
   }
 
-  /** Checks that new items with operations were enqueued, and that unlisted items have no operations. */
+  /**
+   * Checks that each new work item with operations was enqueued, and that work items which the reconciler
+   * does not list have no operations.
+   */
   #checkNewItems(watchResults: ReadonlyMap<Reconciler, readonly WatchResult[]>): MissedItem[] {
     const missed: MissedItem[] = [];
     const listed = new Set<string>();
@@ -199,7 +204,10 @@ function getItemId(reconciler: Reconciler, key: string): string {
   return `${reconciler.name} ${key}`;
 }
 
-/** Checks for new operations or diagnostics. A diagnostic that disappears needs no replanning. */
+/**
+ * Returns whether replanning produced no new operations or diagnostics. A diagnostic that disappears does not
+ * count as a difference.
+ */
 function isSameOutcome(before: TrackedItem, after: TrackedItem): boolean {
   return (
     after.hasOperations === before.hasOperations &&

@@ -51,7 +51,7 @@ export interface PlanSummary {
   readonly waits: readonly string[];
 }
 
-/** Plans each work item of a reconciler once, as a single round. */
+/** Plans each work item of a reconciler once, in a single pass. */
 export function summarizePlans(reconciler: Reconciler, view: ZoneView): PlanSummary {
   const operations: string[] = [];
   const messages = new Set<string>();

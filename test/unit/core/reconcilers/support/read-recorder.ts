@@ -219,7 +219,7 @@ function joinIndexPath(values: readonly IndexKey[]): string {
   return values.map(String).join("\u0001");
 }
 
-/** Returns the changed keys of a map, and the marker for the whole map. */
+/** Returns the keys that differ between two maps, plus `*`, which stands for a read of the whole map. */
 function diffMapKeys(before: Datum, after: Datum): string[] {
   const [old, now] = [before instanceof Map ? before : new Map(), after instanceof Map ? after : new Map()];
   const keys = [...new Set([...old.keys(), ...now.keys()])].filter((key) => old.get(key) !== now.get(key));
