@@ -1,14 +1,12 @@
 import { Command } from "commander";
 import { withRouter } from "../shared/admin/attachment.ts";
-import { confirmAndApply } from "../shared/admin/confirm-and-apply.ts";
-import { waitForConvergence } from "../shared/admin/convergence.ts";
-import { addWriteOptions } from "../shared/admin/options.ts";
 import { isTransitRouter } from "../shared/admin/transit-router-ports.ts";
-import { addEndpointOptions } from "../shared/databases/endpoints.ts";
+import { addWriteOptions } from "../shared/change/options.ts";
+import { runChange } from "../shared/change/run-change.ts";
 import { EXIT_STATUS, runSubcommand } from "../shared/output.ts";
 import type { AttachOptions } from "./options.ts";
 import { parseAddresses, parseGateway, parseMac, parseRouteFilter } from "./options.ts";
-import { checkRoutePropagation } from "./route-propagation.ts";
+import { waitForRoutePropagation } from "./route-propagation.ts";
 import { planTransitRouterAttach } from "./transit-router.ts";
 import { planSwitchAttach } from "./transit-switch.ts";
 
@@ -41,22 +39,22 @@ export function attachCommand(): Command {
     .option("--router-port <NAME>", "Router port name (default: lrp-ROUTER-TS)")
     .option("--switch-port <NAME>", "Switch port name (default: lsp-TS-ROUTER)")
     .option("--no-routes", "Do not enable ic-route-adv and ic-route-learn in the zone")
-    .option("--wait", "Wait for the controllers, then report how the routes propagated");
-  return addEndpointOptions(addWriteOptions(command)).action(
-    (router: string, ts: string, options: AttachOptions) =>
-      runSubcommand("attach", () => attachRouter(router, ts, options)),
+    .option("--wait", "Also wait until the routes are usable, and report how each one propagated");
+  return addWriteOptions(command).action((router: string, ts: string, options: AttachOptions) =>
+    runSubcommand("attach", () => attachRouter(router, ts, options)),
   );
 }
 
 function attachRouter(target: string, ts: string, options: AttachOptions): Promise<number> {
   return withRouter(target, options, async (context) => {
-    const { zone, router } = context;
-    const isRouter = isTransitRouter(context, ts);
-    const steps = () => (isRouter ? planTransitRouterAttach : planSwitchAttach)(context, ts, options);
-    const status = await confirmAndApply("attach", steps, options);
-    if (status !== EXIT_STATUS.ok || options.dryRun === true || options.wait !== true) return status;
-    return waitForConvergence("attach", options, (fleet) =>
-      checkRoutePropagation(fleet, { zone, router }, ts),
+    const plan = isTransitRouter(context, ts) ? planTransitRouterAttach : planSwitchAttach;
+    const status = await runChange(
+      "attach",
+      context.session,
+      () => ({ edits: plan(context, ts, options) }),
+      options,
     );
+    if (status !== EXIT_STATUS.ok || options.dryRun === true || options.wait !== true) return status;
+    return waitForRoutePropagation(context, ts, options);
   });
 }

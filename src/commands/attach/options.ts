@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from "commander";
-import type { GatewayPriority } from "#core/admin/index";
+import type { GatewayPriority } from "#core/model/index";
 import { isTrue } from "#core/model/index";
 import { parsePrefix } from "#core/net/prefix";
 import { parsePrefixList } from "#core/net/prefix-list";

@@ -3,23 +3,57 @@ import { explainRoute, isPropagationPending, summarizeRoutes } from "#core/expla
 import type { FleetState } from "#core/state/fleet-state";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote, toPrintable } from "#core/util/printable";
-import type { ConvergenceResult } from "../shared/admin/convergence.ts";
+import type { AttachmentContext } from "../shared/admin/attachment.ts";
+import type { QueryOptions } from "../shared/change/options.ts";
 import {
   formatRouteVerdict,
   MAX_LISTED_NAMES,
   suggestRouteCommands,
 } from "../shared/format/route-explanation.ts";
-import { EXIT_STATUS } from "../shared/output.ts";
+import { writeEscaped } from "../shared/index.ts";
+import { EXIT_STATUS, print } from "../shared/output.ts";
+import { toTimeoutMs } from "../shared/seconds.ts";
+import { TerminationSignals } from "../shared/termination-signals.ts";
+
+/** Waits until none of the router's routes is pending, and prints their verdicts. Returns the exit status. */
+export async function waitForRoutePropagation(
+  { session, zone, router }: AttachmentContext,
+  transitSwitch: string,
+  { timeout, json = false }: QueryOptions,
+): Promise<number> {
+  const signals = new TerminationSignals();
+  const deadline = Date.now() + toTimeoutMs(timeout);
+  let lastReason: string | null = null;
+  try {
+    while (signals.firstSignal === undefined) {
+      const result = checkRoutePropagation(session.fleet(), { zone, router }, transitSwitch);
+      if (typeof result !== "string") {
+        if (!json) print(`${result.message}\n`);
+        return result.status;
+      }
+      if (Date.now() >= deadline) {
+        writeEscaped(2, `ovn-icctl attach: timed out after ${timeout} s: ${toPrintable(result)}\n`);
+        return EXIT_STATUS.timeout;
+      }
+      if (result !== lastReason) writeEscaped(2, `ovn-icctl attach: waiting: ${toPrintable(result)}\n`);
+      lastReason = result;
+      await session.watcher.next(deadline, signals.abortSignal);
+    }
+    return signals.exitStatus;
+  } finally {
+    signals.release();
+  }
+}
 
 /**
  * Checks whether the router's routes have propagated, for `attach --wait`. Returns the reason to keep waiting
  * while any route is still propagating, and the final result after that.
  */
-export function checkRoutePropagation(
+function checkRoutePropagation(
   fleet: FleetState,
   { zone, router }: RouterSelector,
   over: string,
-): string | ConvergenceResult {
+): string | { readonly message: string; readonly status: number } {
   const from = { zone, router };
   const found = summarizeRoutes(fleet, from, over);
   if (found.length === 0)

@@ -9,8 +9,6 @@ import {
 import { findLowestFreeAddress } from "#core/net/address-allocation";
 import { clearHostBits, formatPrefix, isSameAddress, parsePrefix } from "#core/net/prefix";
 import type { AttachmentContext } from "../shared/admin/attachment.ts";
-import type { EditStep } from "../shared/admin/confirm-and-apply.ts";
-import { createEditStep } from "../shared/admin/confirm-and-apply.ts";
 import {
   choosePeerPortName,
   choosePortForSwitch,
@@ -31,7 +29,7 @@ export function planTransitRouterAttach(
   context: AttachmentContext,
   tr: string,
   options: AttachOptions,
-): EditStep[] {
+): DatabaseEdit[] {
   const { advertise, learn, tag, wait, gateway = [] } = options;
   if ([advertise, learn, tag].some((candidate) => candidate !== undefined) || wait === true)
     throw new PreconditionError(
@@ -47,8 +45,8 @@ function normalizeAttachOptions({ address = [], mac = "", gateway = [] }: Attach
   return { address: address.length > 0 ? address : null, mac: mac === "" ? null : mac, gateway };
 }
 
-function planSwitchLink(context: AttachmentContext, tr: string, options: AttachOptions): EditStep[] {
-  const { zone, router: name, nb, icNb } = context;
+function planSwitchLink(context: AttachmentContext, tr: string, options: AttachOptions): DatabaseEdit[] {
+  const { zone, router: name, nb } = context;
   const { address, mac, gateway } = normalizeAttachOptions(options);
   const port = choosePortForSwitch(context, tr, options);
   const existing = [...nb.table("Logical_Switch_Port")].find(
@@ -74,11 +72,11 @@ function planSwitchLink(context: AttachmentContext, tr: string, options: AttachO
     zone,
     fill: (txn) => connectSwitch(txn, name, switchPort, port),
   };
-  return [createEditStep(icEdit, icNb), createEditStep(own, nb)];
+  return [icEdit, own];
 }
 
-function planRouterLink(context: AttachmentContext, tr: string, options: AttachOptions): EditStep[] {
-  const { zone, router, nb, icNb } = context;
+function planRouterLink(context: AttachmentContext, tr: string, options: AttachOptions): DatabaseEdit[] {
+  const { zone, router } = context;
   const { address, mac, gateway } = normalizeAttachOptions(options);
   const own = findPeeredRouterPort(context, tr);
   const peer = choosePeerPortName(context, tr);
@@ -126,7 +124,7 @@ function planRouterLink(context: AttachmentContext, tr: string, options: AttachO
     prerequisiteError: `the controller of ${zone} has not created port ${peer} yet; retry after the port is created`,
     fill: (txn) => connectRouter(txn, link),
   };
-  return [createEditStep(icEdit, icNb), createEditStep(edit, nb)];
+  return [icEdit, edit];
 }
 
 const DEFAULT_GATEWAY_PRIORITY = 20;

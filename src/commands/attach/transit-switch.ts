@@ -6,8 +6,6 @@ import type { Schemas } from "#core/model/index";
 import { requireAddressPool } from "../shared/admin/address-pool.ts";
 import type { AttachmentContext } from "../shared/admin/attachment.ts";
 import { buildReservationEdit } from "../shared/admin/attachment.ts";
-import type { EditStep } from "../shared/admin/confirm-and-apply.ts";
-import { createEditStep } from "../shared/admin/confirm-and-apply.ts";
 import { chooseAddresses, validateAttachOptions } from "./addresses.ts";
 import type { AttachOptions } from "./options.ts";
 import { suggestGateways } from "./options.ts";
@@ -17,8 +15,12 @@ import { suggestGateways } from "./options.ts";
  *
  * @throws PreconditionError if the options are invalid
  */
-export function planSwitchAttach(context: AttachmentContext, ts: string, options: AttachOptions): EditStep[] {
-  const { zone, router, nb, icNb } = context;
+export function planSwitchAttach(
+  context: AttachmentContext,
+  ts: string,
+  options: AttachOptions,
+): DatabaseEdit[] {
+  const { zone, router, nb } = context;
   const { pool } = requireAddressPool(context, ts);
   // The zone's controller normally creates the logical switch that represents the transit switch.
   const prerequisite = (txn: Transaction<Schemas["nb"]>): void => ensureLocalSwitch(txn, ts);
@@ -44,11 +46,11 @@ export function planSwitchAttach(context: AttachmentContext, ts: string, options
   const fill: DatabaseEdit<"nb">["fill"] = (txn) => {
     ensureAttachment(txn, desired);
   };
-  const attachStep = createEditStep({ database: "nb", zone, prerequisite, fill }, nb);
+  const attachEdit: DatabaseEdit<"nb"> = { database: "nb", zone, prerequisite, fill };
   if (networks === null || (ports !== null && datumEquals([...networks].sort(), ports.router.networks)))
-    return [attachStep];
+    return [attachEdit];
   // Reserve the addresses first, so that a concurrent command cannot allocate them.
-  return [createEditStep(buildReservationEdit(context, ts, networks, ports?.switch.name), icNb), attachStep];
+  return [buildReservationEdit(context, ts, networks, ports?.switch.name), attachEdit];
 }
 
 /** Returns the router port options to set. A null value removes the option. */

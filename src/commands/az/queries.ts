@@ -3,6 +3,7 @@
 import { isDrained } from "#core/model/index";
 import type { FleetState } from "#core/state/fleet-state";
 import { toPrintable } from "#core/util/printable";
+import type { QueryOptions } from "../shared/change/options.ts";
 import { selectPalette } from "../shared/colours.ts";
 import { readFleet } from "../shared/databases/read-fleet.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
@@ -11,17 +12,16 @@ import { CommandError } from "../shared/index.ts";
 import { requireKnownNames } from "../shared/names.ts";
 import { EXIT_STATUS, print, printJson } from "../shared/output.ts";
 import { describeDependents, findZoneDependents } from "./dependents.ts";
-import type { AzOptions } from "./lifecycle.ts";
 
 /** @throws CommandError if IC-SB is unavailable */
-async function readZones(options: AzOptions): Promise<FleetState> {
+async function readZones(options: QueryOptions): Promise<FleetState> {
   const fleet = await readFleet(options, process.env);
   if (!fleet.isAvailable("icSb"))
     throw new CommandError("cannot read OVN_IC_Southbound\nhint: ovn-icctl status");
   return fleet;
 }
 
-export async function listZones(options: AzOptions): Promise<number> {
+export async function listZones(options: QueryOptions): Promise<number> {
   const { ic, zones, dumps } = await readZones(options);
   const listed = [...zones.values()].map(({ name, row, view }) => {
     const count = (index: { readonly count: (uuid: string) => number }) =>
@@ -56,7 +56,7 @@ export async function listZones(options: AzOptions): Promise<number> {
   return reportUnreadableZones("az list", dumps, EXIT_STATUS.ok);
 }
 
-export async function checkSafeToRemove(name: string, options: AzOptions): Promise<number> {
+export async function checkSafeToRemove(name: string, options: QueryOptions): Promise<number> {
   const fleet = await readZones(options);
   requireKnownNames("zone", [name], fleet.zones.keys());
   const dependents = findZoneDependents(fleet, name);

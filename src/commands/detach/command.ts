@@ -8,16 +8,14 @@ import {
 } from "#core/admin/index";
 import type { AttachmentContext, AttachmentOptions } from "../shared/admin/attachment.ts";
 import { buildReservationEdit, withRouter } from "../shared/admin/attachment.ts";
-import type { EditStep } from "../shared/admin/confirm-and-apply.ts";
-import { confirmAndApply, createEditStep } from "../shared/admin/confirm-and-apply.ts";
-import { addWriteOptions } from "../shared/admin/options.ts";
 import {
   choosePeerPortName,
   choosePortForSwitch,
   isLogicalRouter,
   isTransitRouter,
 } from "../shared/admin/transit-router-ports.ts";
-import { addEndpointOptions } from "../shared/databases/endpoints.ts";
+import { addWriteOptions } from "../shared/change/options.ts";
+import { runChange } from "../shared/change/run-change.ts";
 import { runSubcommand } from "../shared/output.ts";
 
 export function detachCommand(): Command {
@@ -25,36 +23,34 @@ export function detachCommand(): Command {
     .argument("<[ZONE/]ROUTER>", "Logical router, or a logical switch if TS is a transit router")
     .argument("<TS>", "Transit switch or transit router")
     .option("--router-port <NAME>", "Transit router port name, if attach was run with --router-port");
-  return addEndpointOptions(addWriteOptions(command)).action(
-    (router: string, ts: string, options: AttachmentOptions) =>
-      runSubcommand("detach", () => detachRouter(router, ts, options)),
+  return addWriteOptions(command).action((router: string, ts: string, options: AttachmentOptions) =>
+    runSubcommand("detach", () => detachRouter(router, ts, options)),
   );
 }
 
 function detachRouter(target: string, ts: string, options: AttachmentOptions): Promise<number> {
-  return withRouter(target, options, async (context) => {
-    const { zone, router, nb, icNb } = context;
-    if (isTransitRouter(context, ts))
-      return confirmAndApply("detach", () => planTransitRouterDetach(context, ts, options), options);
-    const removal: DatabaseEdit<"nb"> = {
-      database: "nb",
-      zone,
-      fill: (txn) => removeAttachment(txn, router, ts),
-    };
-    const steps = () => [
-      createEditStep(removal, nb),
-      createEditStep(buildReservationEdit(context, ts, []), icNb),
-    ];
-    return confirmAndApply("detach", steps, options);
+  return withRouter(target, options, (context) => {
+    const plan = isTransitRouter(context, ts) ? planTransitRouterDetach : planSwitchDetach;
+    return runChange("detach", context.session, () => ({ edits: plan(context, ts, options) }), options);
   });
+}
+
+function planSwitchDetach(context: AttachmentContext, ts: string): DatabaseEdit[] {
+  const { zone, router } = context;
+  const removal: DatabaseEdit<"nb"> = {
+    database: "nb",
+    zone,
+    fill: (txn) => removeAttachment(txn, router, ts),
+  };
+  return [removal, buildReservationEdit(context, ts, [])];
 }
 
 function planTransitRouterDetach(
   context: AttachmentContext,
   tr: string,
   options: AttachmentOptions,
-): EditStep[] {
-  const { zone, router: name, nb, icNb } = context;
+): DatabaseEdit[] {
+  const { zone, router: name } = context;
   const isRouter = isLogicalRouter(context);
   const port = isRouter ? choosePeerPortName(context, tr) : choosePortForSwitch(context, tr, options);
   const disconnect = isRouter ? disconnectRouter : disconnectSwitch;
@@ -64,5 +60,5 @@ function planTransitRouterDetach(
     zone: null,
     fill: (txn) => removeTransitRouterPort(txn, tr, port),
   };
-  return [createEditStep(own, nb), createEditStep(icEdit, icNb)];
+  return [own, icEdit];
 }

@@ -1,29 +1,24 @@
 import { randomUUID } from "node:crypto";
 import { Command } from "commander";
 import type { AddressPool, DatabaseEdit } from "#core/admin/index";
-import { commitEdit, deriveMac, PreconditionError } from "#core/admin/index";
+import { deriveMac, PreconditionError } from "#core/admin/index";
 import { formatReservationKey } from "#core/model/index";
 import { clearHostBits, compareAddresses, formatPrefix, parsePrefix } from "#core/net/prefix";
 import { toPrintable } from "#core/util/printable";
-import type { OpenIcDatabases } from "../shared/admin/address-pool.ts";
 import { requireAddressPool } from "../shared/admin/address-pool.ts";
-import type { ConfirmAndApplyOptions } from "../shared/admin/confirm-and-apply.ts";
-import { confirmAndApply, createEditStep, withCommandErrors } from "../shared/admin/confirm-and-apply.ts";
-import { openDatabase } from "../shared/admin/open-database.ts";
-import { addQueryOptions, addWriteOptions } from "../shared/admin/options.ts";
-import { withClients } from "../shared/databases/client-pool.ts";
-import type { EndpointOptions } from "../shared/databases/endpoints.ts";
-import { addEndpointOptions } from "../shared/databases/endpoints.ts";
+import type { WriteOptions } from "../shared/change/options.ts";
+import { addQueryOptions, addWriteOptions } from "../shared/change/options.ts";
+import { runChange } from "../shared/change/run-change.ts";
+import type { ChangeSession } from "../shared/change/session.ts";
+import { withChangeSession } from "../shared/change/session.ts";
 import { formatTextTable } from "../shared/format/table.ts";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "../shared/output.ts";
-import { toTimeoutMs } from "../shared/seconds.ts";
 
-interface IpamOptions extends EndpointOptions, ConfirmAndApplyOptions {
+interface IpamOptions extends WriteOptions {
   readonly owner?: string;
 }
 
 export function ipamCommand(): Command {
-  const common = (command: Command) => addEndpointOptions(addQueryOptions(command));
   const next = new Command("next")
     .description("Reserve the next free address in each subnet and print it with a MAC")
     .argument("<TS>", "Transit switch")
@@ -38,33 +33,28 @@ export function ipamCommand(): Command {
     .argument("<ADDRESS|OWNER>", "Reserved address, or its owner");
   return new Command("ipam")
     .addCommand(
-      common(next).action((name: string, options: IpamOptions) =>
+      addQueryOptions(next).action((name: string, options: IpamOptions) =>
         runSubcommand("ipam next", () => reserveAddresses(name, options)),
       ),
     )
     .addCommand(
-      common(list).action((name: string, options: IpamOptions) =>
+      addQueryOptions(list).action((name: string, options: IpamOptions) =>
         runSubcommand("ipam list", () => listAllocations(name, options)),
       ),
     )
     .addCommand(
-      addEndpointOptions(addWriteOptions(free)).action((name: string, what: string, options: IpamOptions) =>
+      addWriteOptions(free).action((name: string, what: string, options: IpamOptions) =>
         runSubcommand("ipam free", () => releaseReservation(name, what, options)),
       ),
     );
 }
 
-async function withIcDatabases(
+/** Reservations do not affect forwarding, so no zone is read. */
+function withIcDatabases(
   options: IpamOptions,
-  work: (ic: OpenIcDatabases) => Promise<number>,
+  work: (ic: ChangeSession) => Promise<number>,
 ): Promise<number> {
-  return withClients(options, async (clients, endpoints) => {
-    const [icNb, icSb] = await Promise.all([
-      openDatabase(clients, "icNb", endpoints.icNb, { Transit_Switch: true }, options.timeout),
-      openDatabase(clients, "icSb", endpoints.icSb, { Port_Binding: true }, options.timeout),
-    ]);
-    return await withCommandErrors(() => work({ icNb, icSb }));
-  });
+  return withChangeSession(options, work, { icNb: { Transit_Switch: true }, icSb: { Port_Binding: true } });
 }
 
 function reserveAddresses(name: string, options: IpamOptions): Promise<number> {
@@ -82,9 +72,8 @@ function reserveAddresses(name: string, options: IpamOptions): Promise<number> {
         transaction.setKey("Transit_Switch", ts._uuid, "external_ids", formatReservationKey(address), owner);
     };
     const isDryRun = options.dryRun === true;
-    if (isDryRun) fill(ic.icNb.replica.transaction());
-    else
-      await commitEdit({ database: "icNb", zone: null, fill }, ic.icNb.replica, toTimeoutMs(options.timeout));
+    const edit: DatabaseEdit<"icNb"> = { database: "icNb", zone: null, fill };
+    await runChange("ipam next", ic, () => ({ edits: [edit] }), { ...options, yes: true, omit: "all" });
     const mac = deriveMac(addresses[0] ?? "");
     if (options.json === true) printJson("ipam next", { transitSwitch: name, addresses, mac });
     else print(`${[mac, ...addresses].join(" ")}\n`);
@@ -138,10 +127,7 @@ function releaseReservation(name: string, what: string, options: IpamOptions): P
         if (reserved && (owner === what || address === what || address.startsWith(`${what}/`)))
           transaction.removeKey("Transit_Switch", ts._uuid, "external_ids", formatReservationKey(address));
     };
-    return confirmAndApply(
-      "ipam free",
-      () => [createEditStep({ database: "icNb", zone: null, fill }, ic.icNb)],
-      options,
-    );
+    const edit: DatabaseEdit<"icNb"> = { database: "icNb", zone: null, fill };
+    return runChange("ipam free", ic, () => ({ edits: [edit] }), options);
   });
 }

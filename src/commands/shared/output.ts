@@ -49,6 +49,11 @@ export function print(text: string): boolean {
   return writeStdio(1, text);
 }
 
+/** Like `print`, but writes to standard error. */
+export function printError(text: string): boolean {
+  return writeStdio(2, text);
+}
+
 export function printJson(command: string, body: object): void {
   writeEscaped(1, formatJsonOutput(command, body));
 }

@@ -2,31 +2,27 @@ import { randomUUID } from "node:crypto";
 import { Command, InvalidArgumentError, Option } from "commander";
 import type { MemoryDatabase, OvsSchema, Transaction } from "ovsdb-client-ts";
 import type { DatabaseEdit, RestoreSource } from "#core/admin/index";
-import { isZoneOwnedTable, planSharedRestore, planZoneRestores } from "#core/admin/index";
+import { isZoneOwnedTable, planSharedRestore, planZoneRestores, simulateEdit } from "#core/admin/index";
+import type { ChangeProblem } from "#core/change/index";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
 import { loadDump } from "#core/state/database-dump";
 import type { FleetDumps } from "#core/state/fleet-state";
 import { iterateDumps } from "#core/state/fleet-state";
 import { formatCountedNoun } from "#core/util/counted-noun";
-import { shellQuote, toPrintable } from "#core/util/printable";
-import type { ConfirmAndApplyOptions, EditStep } from "../shared/admin/confirm-and-apply.ts";
-import { confirmAndApply, createEditStep } from "../shared/admin/confirm-and-apply.ts";
-import type { OpenDatabase } from "../shared/admin/open-database.ts";
-import { findAttachedZone, openDatabase, selectAllTables } from "../shared/admin/open-database.ts";
-import { addWriteOptions } from "../shared/admin/options.ts";
-import { withClients } from "../shared/databases/client-pool.ts";
+import { shellQuote } from "#core/util/printable";
+import type { WriteOptions } from "../shared/change/options.ts";
+import { addWriteOptions } from "../shared/change/options.ts";
+import { runChange } from "../shared/change/run-change.ts";
+import { withChangeSession } from "../shared/change/session.ts";
 import { readDumpFile } from "../shared/databases/dump-files.ts";
-import type { EndpointOptions } from "../shared/databases/endpoints.ts";
-import { addEndpointOptions } from "../shared/databases/endpoints.ts";
-import { CommandError, writeEscaped } from "../shared/index.ts";
+import { CommandError } from "../shared/index.ts";
 import { collectNames, requireKnownNames } from "../shared/names.ts";
 import { runSubcommand } from "../shared/output.ts";
 
-interface RestoreCommandOptions extends EndpointOptions, ConfirmAndApplyOptions {
+interface RestoreCommandOptions extends WriteOptions {
   readonly only?: readonly string[];
   readonly except?: readonly string[];
-  readonly force?: boolean;
 }
 
 const IC_DATABASES = ["icNb", "icSb"] as const satisfies readonly DatabaseName[];
@@ -47,64 +43,56 @@ export function restoreCommand(): Command {
         return text.split(",");
       }),
     )
-    .option("--except <ZONES>", "Do not restore these zones; repeatable, comma-separated", collectNames)
-    .option("--force", "Delete transit switches that are not in the snapshot even if they have ports");
-  return addEndpointOptions(addWriteOptions(command)).action((file: string, options: RestoreCommandOptions) =>
+    .option("--except <ZONES>", "Do not restore these zones; repeatable, comma-separated", collectNames);
+  return addWriteOptions(command).action((file: string, options: RestoreCommandOptions) =>
     runSubcommand("snapshot restore", () => runRestore(file, options)),
   );
 }
 
 async function runRestore(file: string, options: RestoreCommandOptions): Promise<number> {
   const dumps = await readDumpFile(file);
-  const { only, except = [], force = false, timeout } = options;
-  return withClients(options, async (clients, endpoints) => {
-    const [icNb, icSb] = await Promise.all([
-      openDatabase(clients, "icNb", endpoints.icNb, selectAllTables("icNb"), timeout),
-      openDatabase(clients, "icSb", endpoints.icSb, selectAllTables("icSb"), timeout),
-    ]);
-    const steps: EditStep[] = [];
+  const { only, except = [] } = options;
+  return withChangeSession(options, async (session) => {
+    const edits: DatabaseEdit[] = [];
+    const warnings: ChangeProblem[] = [];
     for (const database of IC_DATABASES) {
-      const rows = database === "icNb" ? icNb : icSb;
-      const toStep = (edit: DatabaseEdit) =>
-        createEditStep(edit, rows as unknown as OpenDatabase<DatabaseName>);
+      const target = session[database];
       const stored: RestoreSource = {
         database,
         rows: loadSnapshotRows(dumps, database),
-        server: rows.serverSchema,
-        findUser: (name) => (force ? null : findAttachedZone(icSb, name)),
+        server: target.serverSchema,
         isWanted: (table) => only === undefined || only.includes(table),
-        // The cast is safe, because the test transaction works with both the IC-NB and the IC-SB schema.
+        // The probe transaction works with either schema.
         keepUuids: await supportsClientUuids(
-          rows.replica.transaction() as unknown as Transaction<OvsSchema>,
+          target.replica.transaction() as unknown as Transaction<OvsSchema>,
           database,
         ),
       };
-      steps.push(toStep(planSharedRestore(stored)));
+      edits.push(planSharedRestore(stored));
       const zones = planZoneRestores(stored);
       if (database === "icSb") requireKnownNames("zone", except, zones.keys());
       for (const [name, edit] of zones) {
         if (except.includes(name)) continue;
-        const step = toStep(edit);
-        if ((await step.plan()).length > 0) warnZoneRestored(name, stored.rows);
-        steps.push(step);
+        if ((await simulateEdit(edit, session.openTarget(edit))).changes.length > 0)
+          warnings.push(describeRestoredZone(name, stored.rows));
+        edits.push(edit);
       }
     }
-    return await confirmAndApply("snapshot restore", () => steps, options);
+    return await runChange("snapshot restore", session, () => ({ edits, warnings }), options);
   });
 }
 
-/** Warns before a zone is recreated, because it may have been decommissioned on purpose. */
-function warnZoneRestored(name: string, rows: MemoryDatabase<OvsSchema>): void {
+/** Warns that a zone is recreated, because it may have been decommissioned on purpose. */
+function describeRestoredZone(name: string, rows: MemoryDatabase<OvsSchema>): ChangeProblem {
   const zone = rows.table("Availability_Zone").index(["name"]).get(name);
   const routes = [...rows.table("Route")].filter(
     (route) => route["availability_zone"] === zone?._uuid,
   ).length;
-  const what =
-    routes === 0 ? "" : ` with ${formatCountedNoun(routes, "route")}, which other zones will learn`;
-  writeEscaped(
-    2,
-    `ovn-icctl snapshot restore: deleted zone ${toPrintable(name)} will be recreated${what}; use ${shellQuote(["--except", name])} to skip it\n`,
-  );
+  return {
+    zone: name,
+    text: `the zone was deleted and will be recreated with ${formatCountedNoun(routes, "route")}`,
+    hint: `use ${shellQuote(["--except", name])} to skip it`,
+  };
 }
 
 /** @throws CommandError if the snapshot lacks the database */

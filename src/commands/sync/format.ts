@@ -2,13 +2,14 @@
 // one is added.
 
 import { writeSync } from "node:fs";
-import type { Diagnostic } from "#core/model/index";
-import type { JsonColumn, RowCounts, RowDescription, WorkItemProblem } from "#core/reconcile/index";
+import type { DatabaseName, Diagnostic } from "#core/model/index";
+import { DATABASE_NAMES, SCHEMAS } from "#core/model/index";
+import type { RowCounts, RowDescription, WorkItemProblem } from "#core/reconcile/index";
 import { countRows } from "#core/reconcile/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colours.ts";
-import { PLAIN_PALETTE } from "../shared/colours.ts";
+import { formatDatabaseDiff, formatPlanTotals } from "../shared/format/row-diff.ts";
 import { formatJsonOutput } from "../shared/json-output.ts";
 
 /** How a run ended. */
@@ -69,54 +70,24 @@ export function formatSyncSummary(report: SyncReport): string {
   return `${lines.join("\n")}\n`;
 }
 
-/** Formats the changes of a dry run, grouped by database and table. */
-export function formatSyncPlan(report: SyncReport, palette: TerminalPalette = PLAIN_PALETTE): string {
-  const zone = toPrintable(report.zone);
-  if (report.rows.length === 0) return `${zone}: in sync, no changes\n`;
-  const lines: string[] = [];
-  for (const [database, tables] of groupRowsByTable(report.rows)) {
-    lines.push(palette.heading(database));
-    for (const row of [...tables.values()].flat())
-      for (const line of formatRow(row, palette)) lines.push(line);
-  }
-  lines.push(`${zone}: planned changes: ${formatCounts(sumRowCounts(report.rows))}`);
-  return `${lines.join("\n")}\n`;
-}
-
-function groupRowsByTable(rows: readonly RowDescription[]): Map<string, Map<string, RowDescription[]>> {
-  const databases = new Map<string, Map<string, RowDescription[]>>();
-  for (const row of rows) {
-    const tables = databases.get(row.database) ?? new Map<string, RowDescription[]>();
-    databases.set(row.database, tables);
-    const list = tables.get(row.table) ?? [];
-    tables.set(row.table, list);
-    list.push(row);
-  }
-  return databases;
-}
-
-/** Formats a row change as `+ Logical_Switch ts1`. */
-export function formatRowName({ action, table, name }: RowDescription): string {
-  return `${ACTION_SIGNS[action]} ${table} ${toPrintable(name)}`;
-}
-
-const ACTION_SIGNS = { insert: "+", update: "~", delete: "-" } as const;
-
-function formatRow(row: RowDescription, palette: TerminalPalette): string[] {
-  const columns = Object.entries(row.columns).map(([column, { old, new: now, choice }]) => {
-    const before = row.action === "update" ? `${formatValue(old)} → ` : "";
-    const after = choice === undefined ? formatValue(now) : `(${choice}, ${formatValue(now)})`;
-    return `      ${toPrintable(column)}: ${before}${after}`;
+/** Formats the changes of a dry run, grouped by database. */
+export function formatSyncPlan(
+  { zone, rows }: SyncReport,
+  remotes: Readonly<Record<DatabaseName, string>>,
+  palette: TerminalPalette,
+): string {
+  if (rows.length === 0) return `${toPrintable(zone)}: in sync, no changes\n`;
+  const lines = DATABASE_NAMES.flatMap((name) => {
+    const database = SCHEMAS[name].name;
+    const diff = {
+      zone: name === "nb" || name === "sb" ? zone : null,
+      database,
+      endpoint: remotes[name],
+      rows: rows.filter((row) => row.database === database),
+    };
+    return diff.rows.length === 0 ? [] : [...formatDatabaseDiff(diff, palette), ""];
   });
-  if (row.after !== undefined) columns.push(`      after ${row.after}`);
-  const head = palette[row.action](formatRowName(row));
-  return [`  ${head}`, ...columns, palette.dim(`      (${toPrintable(row.why)})`)];
-}
-
-function formatValue(value: JsonColumn | undefined): string {
-  if (value === null || value === undefined) return "(none)";
-  if (typeof value === "string") return value === "" ? '""' : toPrintable(value);
-  return toPrintable(JSON.stringify(value));
+  return `${[...lines, formatPlanTotals(rows)].join("\n")}\n`;
 }
 
 function sumRowCounts(rows: readonly RowDescription[]): RowCounts {

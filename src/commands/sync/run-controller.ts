@@ -17,6 +17,7 @@ import type { TerminationSignals } from "../shared/termination-signals.ts";
 import type { SyncReport, SyncStatus } from "./format.ts";
 import { formatSyncJson, formatSyncPlan, formatSyncSummary, printSyncWarning } from "./format.ts";
 import type { SyncCommandOptions } from "./options.ts";
+import { buildConnectOptions } from "./options.ts";
 import type { SyncOutcome } from "./outcomes.ts";
 import {
   buildNotConvergedOutcome,
@@ -162,7 +163,11 @@ async function formatText(options: SyncCommandOptions, result: SyncReport): Prom
   if (!options.dryRun) return formatSyncSummary(result);
   // Do not print a failed dry run as an empty plan.
   if (result.message !== undefined && result.rows.length === 0) return "";
-  return formatSyncPlan(result, await selectPalette(process.stdout, process.env));
+  return formatSyncPlan(
+    result,
+    buildConnectOptions(options).remotes,
+    await selectPalette(process.stdout, process.env),
+  );
 }
 
 function describeProgress(controller: Controller, record: SyncRunLog): string {

@@ -4,9 +4,9 @@ import type { PlannedTransaction, RowDescription } from "#core/reconcile/index";
 import type { SavedPlan } from "#core/simulation/index";
 import { comparePlans, PlanAllowlist, PlanFileError, parsePlan, serializePlan } from "#core/simulation/index";
 import { readInputFile, writeFileAtomically } from "../shared/files.ts";
+import { formatRowName } from "../shared/format/row-diff.ts";
 import { CommandError } from "../shared/index.ts";
 import type { SyncReport } from "./format.ts";
-import { formatRowName } from "./format.ts";
 
 /**
  * Saves the plan of a dry run, unless the run failed.

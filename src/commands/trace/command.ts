@@ -88,12 +88,7 @@ function runOvnTraceComparison(
   options: TraceCommandOptions,
 ): Promise<OvnTraceComparison[]> {
   const { zones } = resolveFleetEndpoints(options, process.env);
-  // Find the zone's endpoint by its position in the list of zones, because the zone name in NB can differ
-  // from the name in the config file.
-  const findSbEndpoint = (name: string) => {
-    const dumps = fleet.zones.get(name)?.dumps ?? null;
-    return (dumps && zones[fleet.dumps.zones.indexOf(dumps)]?.sb) ?? null;
-  };
+  const findSbEndpoint = (name: string) => zones[fleet.getConfigIndex(name)]?.sb ?? null;
   return compareWithOvnTrace(found, { findSbEndpoint, timeout: toTimeoutMs(options.timeout) });
 }
 

@@ -4,12 +4,11 @@
  */
 import type { Transaction, Uuid } from "ovsdb-client-ts";
 import { setHas } from "ovsdb-client-ts";
-import type { Schemas } from "../model/index.ts";
+import type { GatewayPriority, Schemas } from "../model/index.ts";
 import { groupByKeys, memoizeByRow } from "../model/index.ts";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "../schema/nb.ts";
 import { deriveMac } from "./address-pool.ts";
 import { PreconditionError } from "./edit.ts";
-import type { GatewayPriority } from "./gateways.ts";
 import { diffGateways } from "./gateways.ts";
 
 type NbTransaction = Transaction<Schemas["nb"]>;

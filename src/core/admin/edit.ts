@@ -2,10 +2,9 @@
  * An administrative change to one database. The change is first simulated, so that it can be shown to the
  * user, and then committed. Both steps run the same function, each on the rows that are current at that time.
  */
-import type { Change, OvsSchema, Transaction } from "ovsdb-client-ts";
-import { MemoryDatabase } from "ovsdb-client-ts";
+import type { Change, MemoryDatabase, OvsSchema, Transaction } from "ovsdb-client-ts";
 import type { DatabaseName, RowSource, Schemas } from "../model/index.ts";
-import { SCHEMAS } from "../model/index.ts";
+import { copyDatabase } from "../simulation/index.ts";
 
 /** Thrown when an edit cannot be applied. Nothing was written, and the message is meant for the user. */
 export class PreconditionError extends Error {}
@@ -22,7 +21,7 @@ export interface DatabaseEdit<D extends DatabaseName = DatabaseName> {
    * briefly for the controller to make them. If the controller does not, the caller makes the changes itself,
    * or fails if `prerequisiteError` is set.
    */
-  readonly prerequisite?: (transaction: Transaction<Schemas[D]>) => void;
+  prerequisite?(transaction: Transaction<Schemas[D]>): void;
   /** The error to report if the prerequisite is not met and cannot be applied by the caller. */
   readonly prerequisiteError?: string;
   /**
@@ -31,7 +30,9 @@ export interface DatabaseEdit<D extends DatabaseName = DatabaseName> {
    *
    * @throws PreconditionError if the edit cannot be applied.
    */
-  readonly fill: (transaction: Transaction<Schemas[D]>) => void;
+  fill(transaction: Transaction<Schemas[D]>): void;
+  /** Reverts the edit if a later edit of the same change fails. Only provisional writes define it. */
+  rollback?(transaction: Transaction<Schemas[D]>): void;
 }
 
 export interface SimulatedEdit {
@@ -45,24 +46,32 @@ export interface SimulatedEdit {
  *
  * @throws PreconditionError if the edit cannot be applied or the server would reject it.
  */
-export async function simulateEdit<D extends DatabaseName>(
-  { database, prerequisite, fill }: DatabaseEdit<D>,
+export function simulateEdit<D extends DatabaseName>(
+  edit: DatabaseEdit<D>,
   source: RowSource<Schemas[D]>,
 ): Promise<SimulatedEdit> {
-  const copy = new MemoryDatabase<Schemas[D]>(SCHEMAS[database], source.serverSchema ?? undefined, source);
+  return applyEdit(edit, copyDatabase(edit.database, source));
+}
+
+/** Like `simulateEdit`, but modifies the caller's in-memory database. */
+export async function applyEdit<D extends DatabaseName>(
+  { prerequisite, fill }: DatabaseEdit<D>,
+  copy: MemoryDatabase<Schemas[D]>,
+): Promise<SimulatedEdit> {
   if (prerequisite !== undefined) {
     const before = copy.transaction();
     prerequisite(before);
     await before.commit();
   }
   const made: Change[] = [];
-  copy.subscribe((changes) => {
+  const unsubscribe = copy.subscribe((changes) => {
     // Cast away the schema-specific types, because callers access tables by name.
     for (const change of changes as unknown as readonly Change[]) made.push(change);
   });
   const transaction = copy.transaction();
   fill(transaction);
   const result = await transaction.commit();
+  unsubscribe();
   if (result.status === "error")
     throw new PreconditionError(`the server would reject the transaction: ${result.error.message}`);
   if (result.status !== "committed" && result.status !== "unchanged")

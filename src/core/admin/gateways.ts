@@ -1,10 +1,6 @@
 /** The gateway chassis of a router port. */
 import type { Uuid } from "ovsdb-client-ts";
-
-export interface GatewayPriority {
-  readonly chassis: string;
-  readonly priority: number;
-}
+import type { GatewayPriority } from "../model/index.ts";
 
 interface GatewayRow<T extends string> {
   readonly _uuid: Uuid<T>;

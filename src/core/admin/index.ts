@@ -5,8 +5,7 @@ export type { AttachmentPorts, AttachmentSpec } from "./attach.ts";
 export { ensureAttachment, ensureLocalSwitch, findAttachment, removeAttachment } from "./attach.ts";
 export { commitEdit } from "./commit-edit.ts";
 export type { DatabaseEdit, SimulatedEdit } from "./edit.ts";
-export { ConflictError, PreconditionError, simulateEdit } from "./edit.ts";
-export type { GatewayPriority } from "./gateways.ts";
+export { applyEdit, ConflictError, PreconditionError, simulateEdit } from "./edit.ts";
 export type { RestoreSource } from "./restore.ts";
 export { isZoneOwnedTable, planSharedRestore, planZoneRestores } from "./restore.ts";
 export {

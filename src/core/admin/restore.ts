@@ -18,7 +18,6 @@ import type {
 import { isUuid, parseConstantSchema } from "ovsdb-client-ts";
 import { isOwnedByZone, SCHEMAS, SERVER_CONFIG_TABLES, ZONE_OWNED_TABLES } from "../model/index.ts";
 import type { DatabaseEdit } from "./edit.ts";
-import { PreconditionError } from "./edit.ts";
 
 export interface RestoreSource {
   readonly database: "icNb" | "icSb";
@@ -30,11 +29,6 @@ export interface RestoreSource {
   readonly server: DatabaseSchema | null;
   /** Whether inserts can specify their UUID, which requires Open vSwitch 3.1 or later. */
   readonly keepUuids: boolean;
-  /**
-   * Returns a description of the zone that still has ports on a transit switch or router, or null if the
-   * switch or router can be deleted.
-   */
-  readonly findUser: (name: string) => string | null;
 }
 
 const ZONE_TABLE = "Availability_Zone";
@@ -90,7 +84,7 @@ class Restorer {
   }
 
   restore(tables: readonly string[]): void {
-    const { database, rows, findUser } = this.#source;
+    const { database, rows } = this.#source;
     for (const { name } of this.#schema.tables.values())
       if (!isZoneOwnedTable(name)) this.#matchExisting(name);
     for (const name of tables) this.#insertMissing(name, [...rows.table(name)]);
@@ -100,15 +94,8 @@ class Restorer {
       // Never delete the row of a single-row table such as IC_NB_Global, because its sequence number must not
       // decrease.
       if (this.#schema.tables.get(table)?.maxRows === 1) continue;
-      for (const { _uuid, name } of [...this.#txn.rows(table)]) {
-        if (kept.has(_uuid)) continue;
-        const user = table.endsWith("_Port") ? null : findUser(String(name));
-        if (user !== null)
-          throw new PreconditionError(
-            `${name} is not in the snapshot, but ${user} has ports on it; use --force to delete it`,
-          );
-        this.#txn.delete(table, _uuid);
-      }
+      for (const { _uuid } of [...this.#txn.rows(table)])
+        if (!kept.has(_uuid)) this.#txn.delete(table, _uuid);
     }
   }
 

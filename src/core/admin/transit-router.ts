@@ -3,12 +3,11 @@
  * controller syncs to its zone, and a peer port in the NB of the attached zone.
  */
 import type { Transaction } from "ovsdb-client-ts";
-import type { Schemas } from "../model/index.ts";
+import type { GatewayPriority, Schemas } from "../model/index.ts";
 import { parsePrefix, prefixesOverlap } from "../net/prefix.ts";
 import { deriveMac } from "./address-pool.ts";
 import { setPortGateways } from "./attach.ts";
 import { ConflictError, PreconditionError } from "./edit.ts";
-import type { GatewayPriority } from "./gateways.ts";
 
 type IcNbTransaction = Transaction<Schemas["icNb"]>;
 type NbTransaction = Transaction<Schemas["nb"]>;

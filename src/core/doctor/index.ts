@@ -1,6 +1,7 @@
 export type { Fix } from "../diagnostics/fixes.ts";
 export type { DoctorCheck } from "./framework/check.ts";
 export { CHECK_GROUPS, getCheckGroup } from "./framework/check.ts";
+export { findInconsistentZones } from "./inconsistent-zones.ts";
 export { buildJoinChecklist } from "./join-checklist.ts";
 export type { Mute, MuteState } from "./mutes.ts";
 export { applyMutes, matchesMute } from "./mutes.ts";

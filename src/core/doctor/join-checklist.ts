@@ -11,12 +11,12 @@ import {
   startNorthdFix,
   syncOnceFix,
 } from "../diagnostics/fixes.ts";
-import { isTrue, nbGlobalRef } from "../model/index.ts";
+import { hasGatewayChassis, isTrue, nbGlobalRef } from "../model/index.ts";
 import { describeUnreachable, isDatabaseDump } from "../state/database-dump.ts";
 import type { FleetState, LoadedZone, ZoneState } from "../state/fleet-state.ts";
 import { UNNAMED_ZONE } from "../state/fleet-state.ts";
 import { findInconsistentZones } from "./inconsistent-zones.ts";
-import { hasGatewayChassis, listPendingNorthdRows } from "./shared/northd-progress.ts";
+import { listPendingNorthdRows } from "./shared/northd-progress.ts";
 import { renameZoneFix } from "./shared/zones.ts";
 
 export interface ZoneJoinChecklistStep {

@@ -14,6 +14,14 @@ export {
 } from "./datapaths.ts";
 export type { DecidingRow, Diagnostic, RowRef } from "./diagnostic.ts";
 export { icPortRef, icRouteRef, routerPortRef, routerRef, switchPortRef, switchRef } from "./diagnostic.ts";
+export type { GatewayPriority } from "./gateway-ports.ts";
+export {
+  findTransitSwitchOfRouterPort,
+  hasGatewayChassis,
+  listNatPorts,
+  listPortGateways,
+  listRouterPorts,
+} from "./gateway-ports.ts";
 export {
   describeGeneratedSet,
   listPortGroupSetNames,

@@ -24,6 +24,10 @@ export interface ColumnChange {
    * from the planned value.
    */
   readonly choice?: "lowest free";
+  /** The names of the rows that a set of references gains. Such a column has no `old` and `new` values. */
+  readonly added?: JsonColumn;
+  /** The names of the rows that a set of references loses. */
+  readonly removed?: JsonColumn;
 }
 
 /** One row's change. */
@@ -38,8 +42,8 @@ export interface RowDescription {
   readonly name: string;
   /** The changed columns. A map key is written as `column:key`. */
   readonly columns: { readonly [column: string]: ColumnChange };
-  /** The reconciler and the reason for the change. */
-  readonly why: string;
+  /** The reconciler and the reason for the change. Absent if an administrator requested the change. */
+  readonly why?: string;
   /** An external event that must happen before the row is written. */
   readonly after?: string;
 }

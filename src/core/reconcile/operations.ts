@@ -77,7 +77,15 @@ export function isPlaceholder(atom: unknown): atom is Uuid {
   return typeof atom === "string" && atom.startsWith(PLACEHOLDER_PREFIX);
 }
 
-const NAME_COLUMNS = ["name", "logical_port", "ip_prefix", "ip", "transit_switch", "chassis_name"];
+const NAME_COLUMNS = [
+  "name",
+  "logical_port",
+  "ip_prefix",
+  "ip",
+  "transit_switch",
+  "chassis_name",
+  "external_ip",
+];
 
 /** Returns the display name of a row. */
 export function getRowName(columns: ColumnValues | UntypedRow): string {

@@ -49,7 +49,7 @@ export function simulate(
 }
 
 /** Like `simulate`, but modifies the caller's simulated zone. */
-async function simulateInPlace(
+export async function simulateInPlace(
   zone: SimulatedZone,
   reconcilers: readonly Reconciler[],
   options: SimulationOptions = {},

@@ -6,7 +6,7 @@ import { DATABASE_NAMES, SCHEMAS, ZoneView } from "../model/index.ts";
 import type { NewRow, WorkItemOperations } from "../reconcile/index.ts";
 import { applyOperations, getRowName } from "../reconcile/index.ts";
 
-type MemoryDatabases = { readonly [D in DatabaseName]: MemoryDatabase<Schemas[D]> };
+export type MemoryDatabases = { readonly [D in DatabaseName]: MemoryDatabase<Schemas[D]> };
 
 export class SimulatedZone {
   readonly databases: MemoryDatabases;
@@ -62,6 +62,10 @@ export function copyDatabases(sources: ZoneSources): MemoryDatabases {
   };
 }
 
-function copyDatabase<D extends DatabaseName>(name: D, source: ZoneSources[D]): MemoryDatabase<Schemas[D]> {
+/** Creates a copy-on-write copy. `source` must not change while the copy is in use. */
+export function copyDatabase<D extends DatabaseName>(
+  name: D,
+  source: ZoneSources[D],
+): MemoryDatabase<Schemas[D]> {
   return new MemoryDatabase<Schemas[D]>(SCHEMAS[name], source.serverSchema ?? undefined, source);
 }

@@ -11,7 +11,7 @@ import type {
   TableRequests,
   Uuid,
 } from "ovsdb-client-ts";
-import { isJsonObject, ProtocolError } from "ovsdb-client-ts";
+import { isJsonObject, OvsdbError, ProtocolError } from "ovsdb-client-ts";
 import type { DatabaseName, RowSource, Schemas } from "../model/index.ts";
 import { SCHEMAS, SERVER_CONFIG_TABLES } from "../model/index.ts";
 import type { DumpResult } from "./database-dump.ts";
@@ -91,13 +91,16 @@ export class FleetMonitor {
     ];
   }
 
+  /** @param zone an index into `zones`; null for an IC database */
+  find(database: DatabaseName, zone: number | null): MonitoredDatabase {
+    const found = this.databases.find((one) => one.database === database && one.zone === zone);
+    if (found === undefined) throw new Error(`database ${database} is not monitored`);
+    return found;
+  }
+
   /** Returns the current state, which is valid until the next batch of changes. */
   fleet(): FleetState {
-    const find = (database: DatabaseName, zone: number | null = null): MonitoredDatabase => {
-      const found = this.databases.find((one) => one.database === database && one.zone === zone);
-      if (found === undefined) throw new Error(`database ${database} is not monitored`);
-      return found;
-    };
+    const find = (database: DatabaseName, zone: number | null = null) => this.find(database, zone);
     const dumps: FleetDumps = {
       icNb: find("icNb").dumpResult,
       icSb: find("icSb").dumpResult,
@@ -145,6 +148,30 @@ export class MonitoredDatabase implements DatabaseId {
     });
   }
 
+  /**
+   * Waits for the initial contents, and then makes the client reconnect after failures. Returns without an
+   * error if the database is unreachable; see `unavailableReason`.
+   */
+  async load(timeoutMs: number): Promise<void> {
+    try {
+      await this.#replica?.synced({ timeout: timeoutMs });
+      this.#client?.session.setRetry(true);
+    } catch (error) {
+      if (!(error instanceof OvsdbError)) throw error;
+    }
+  }
+
+  /** Returns the replica, for transactions. Returns null if the database has never been loaded. */
+  getReplica<D extends DatabaseName>(_database: D): Replica<Schemas[D]> | null {
+    // The cast is safe because the replica was created from this database's schema.
+    return this.#wasLoaded ? (this.#replica as unknown as Replica<Schemas[D]>) : null;
+  }
+
+  /** The message of the most recent connection failure, or null. */
+  get connectionError(): string | null {
+    return this.#client?.session.lastError?.message ?? null;
+  }
+
   get isConfigured(): boolean {
     return this.#client !== null;
   }
@@ -153,13 +180,13 @@ export class MonitoredDatabase implements DatabaseId {
   get unavailableReason(): string | null {
     if (this.#replica === null) return "no remote configured";
     if (this.#replica.complete) return null;
-    return this.#client?.session.lastError?.message ?? "no response yet";
+    return this.connectionError ?? "no response yet";
   }
 
   /** The database as a dump without rows. Use `rows` for the contents. */
   get dumpResult(): DumpResult {
     const { database, unavailableReason: trouble } = this;
-    const remote = this.#client?.session.remote ?? null;
+    const remote = this.#client?.session.remote ?? (this.#client === null ? null : "");
     const probeField = this.#probe === null ? {} : { probe: this.#probe };
     if (!this.#wasLoaded) return { database, remote, reason: trouble ?? "no response yet", ...probeField };
     return {

@@ -101,6 +101,12 @@ export class FleetState {
     return isDatabaseDump(this.dumps[database]);
   }
 
+  /** @internal Returns the position of a zone in `dumps.zones`, or -1 if its databases are not configured. */
+  getConfigIndex(zone: string): number {
+    const dumps = this.zones.get(zone)?.dumps ?? null;
+    return dumps === null ? -1 : this.dumps.zones.indexOf(dumps);
+  }
+
   #findZones(excludedZones: ReadonlySet<string>): Map<string, ZoneState> {
     const { icNb, icSb, zones } = this.rows;
     const found = new Map<string, ZoneState>();

@@ -1,7 +1,7 @@
 import { AddressPool, PreconditionError } from "#core/admin/index";
 import type { TransitSwitch } from "#core/schema/ic-nb";
 import { shellQuote } from "#core/util/printable";
-import type { OpenDatabase } from "./open-database.ts";
+import type { OpenDatabase } from "../change/session.ts";
 
 export interface OpenIcDatabases {
   readonly icNb: OpenDatabase<"icNb">;

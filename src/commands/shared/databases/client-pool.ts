@@ -35,17 +35,17 @@ export class ClientPool {
     return client;
   }
 
-  openIc({ icNb, icSb }: FleetEndpoints): IcClients {
-    return { icNb: this.open("icNb", icNb), icSb: this.open("icSb", icSb) };
+  openIc({ icNb, icSb }: FleetEndpoints, retry = true): IcClients {
+    return { icNb: this.open("icNb", icNb, retry), icSb: this.open("icSb", icSb, retry) };
   }
 
-  openAll(endpoints: FleetEndpoints): FleetClients {
+  openAll(endpoints: FleetEndpoints, retry = true): FleetClients {
     const zones = endpoints.zones.map(({ name, nb, sb }) => ({
       name,
-      nb: nb && this.open("nb", nb),
-      sb: sb && this.open("sb", sb),
+      nb: nb && this.open("nb", nb, retry),
+      sb: sb && this.open("sb", sb, retry),
     }));
-    return { ...this.openIc(endpoints), zones };
+    return { ...this.openIc(endpoints, retry), zones };
   }
 
   async close(): Promise<void> {

@@ -66,6 +66,13 @@ export function readConfig(path: string, required: boolean): FleetConfig {
   }
 }
 
+/** Returns the number of the line with the header `[zones.LABEL]`, or null if the file has no such line. */
+export function findZoneHeaderLine(path: string, label: string): number | null {
+  const headers = [label, `"${label}"`, `'${label}'`].map((key) => `[zones.${key}]`);
+  const lines = existsSync(path) ? readFileSync(path, "utf8").split("\n") : [];
+  return lines.findIndex((line) => headers.some((header) => line.trim().startsWith(header))) + 1 || null;
+}
+
 function isFileNotFound(error: unknown): boolean {
   return error instanceof Error && "code" in error && error.code === "ENOENT";
 }

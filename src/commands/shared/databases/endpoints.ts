@@ -11,7 +11,7 @@ import { toPrintable } from "#core/util/printable";
 import { createEndpointOptions, extractTlsOptions } from "../connection-options.ts";
 import { CommandError } from "../index.ts";
 import type { DatabaseEndpoint, FleetConfig } from "./config-file.ts";
-import { ConfigError, getDefaultConfigPath, readConfig } from "./config-file.ts";
+import { ConfigError, findZoneHeaderLine, getDefaultConfigPath, readConfig } from "./config-file.ts";
 
 export interface EndpointOptions {
   readonly az?: readonly string[];
@@ -45,6 +45,8 @@ export interface FleetEndpoints {
   readonly icNb: DatabaseEndpoint;
   readonly icSb: DatabaseEndpoint;
   readonly zones: readonly ZoneEndpoints[];
+  /** The config file that the endpoints may come from. The file need not exist. */
+  readonly configPath?: string;
 }
 
 /**
@@ -77,6 +79,7 @@ export function resolveFleetEndpoints(options: EndpointOptions, environment: Env
     icNb: resolveIcEndpoint("icNb", options.icNbDb),
     icSb: resolveIcEndpoint("icSb", options.icSbDb),
     zones: all.map(({ name, nb, sb }) => ({ name, nb: nb && complete(nb), sb: sb && complete(sb) })),
+    configPath: options.config ?? getDefaultConfigPath(environment),
   };
 }
 
@@ -89,6 +92,14 @@ export function createUnconfiguredZoneError(name: string, zones: readonly ZoneEn
   const suggestion = closest === undefined ? "" : `did you mean "${closest}"? Otherwise `;
   const hint = `${suggestion}add it to the config file or pass --az ${name},nb=REMOTES`;
   return new CommandError(`unknown zone "${toPrintable(name)}"\nhint: ${toPrintable(hint)}`);
+}
+
+/** Describes the edit that changes a zone's label, with the file and line if the config file has the label. */
+export function describeRelabeling({ configPath }: FleetEndpoints, label: string, name: string): string {
+  const line = configPath === undefined ? null : findZoneHeaderLine(configPath, label);
+  return line === null
+    ? `change ${label} to ${name} in the config file or the --az option`
+    : `change ${label} to ${name} in the config file at ${configPath}:${line}`;
 }
 
 /** @throws CommandError */

@@ -1,5 +1,4 @@
 import type { Fix } from "#core/diagnostics/fixes";
-import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../colours.ts";
 import { PLAIN_PALETTE } from "../colours.ts";
@@ -12,19 +11,13 @@ export function formatFix(fix: Fix, palette: TerminalPalette = PLAIN_PALETTE): s
   return shellQuote(fix.argv) + formatComment(fix, palette);
 }
 
-/** Maximum number of commands shown for each transaction. `--json` lists all commands. */
-const MAX_DISPLAYED_COMMANDS = 20;
-
 /** Formats a ctl command line like `formatFix`, but with a continuation line for each `--`. */
 export function formatTransaction(fix: Fix): string {
   const commands: string[][] = [[]];
   for (const word of fix.argv)
     if (word === "--") commands.push([]);
     else commands.at(-1)?.push(word);
-  const lines = commands.slice(0, MAX_DISPLAYED_COMMANDS).map(shellQuote);
-  const omitted = commands.length - lines.length;
-  if (omitted > 0) lines.push(`... and ${formatCountedNoun(omitted, "more command")} (see --json)`);
-  return lines.join(" \\\n    -- ") + formatComment(fix, PLAIN_PALETTE);
+  return commands.map(shellQuote).join(" \\\n    -- ") + formatComment(fix, PLAIN_PALETTE);
 }
 
 function formatComment({ zone, host, condition }: Fix, palette: TerminalPalette): string {

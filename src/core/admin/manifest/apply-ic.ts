@@ -98,13 +98,8 @@ function toUuidList(value: unknown): unknown[] {
 /**
  * Plans the deletion of the managed rows that are no longer in the manifest. Apply this edit after detaching
  * the routers.
- *
- * @param findUser describes what still uses a transit switch or router, or returns null if it is unused
  */
-export function planIcPrune(
-  manifest: Manifest,
-  findUser: (name: string) => string | null,
-): DatabaseEdit<"icNb"> {
+export function planIcPrune(manifest: Manifest): DatabaseEdit<"icNb"> {
   return createIcNbEdit((txn) => {
     for (const { table, said, ports, mark } of TRANSIT_KINDS)
       for (const row of [...txn.rows(table)]) {
@@ -113,11 +108,10 @@ export function planIcPrune(
         if (kept === undefined && isManaged(row["external_ids"])) {
           const own = [...txn.rows(ports)].filter(({ _uuid }) => toUuidList(row["ports"]).includes(_uuid));
           const other = own.find((port) => !isManaged(port[mark]));
-          const user =
-            other === undefined
-              ? findUser(name)
-              : `its port ${String(other["name"])} was not created from a manifest`;
-          if (user !== null) throw new PreconditionError(`cannot prune ${name}: ${user}`);
+          if (other !== undefined)
+            throw new PreconditionError(
+              `cannot prune ${name}: its port ${String(other["name"])} was not created from a manifest`,
+            );
           txn.delete(table, row._uuid);
           continue;
         }

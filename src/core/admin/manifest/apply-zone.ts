@@ -143,20 +143,6 @@ function pruneAttachments(txn: NbTransaction, kept: readonly DesiredAttachment[]
     if (!isKept) removeAttachment(txn, router, transitSwitch, port);
 }
 
-/**
- * Finds a router that will still be attached to a transit switch after pruning. Returns null if there is
- * none.
- */
-export function findRemainingRouter(
-  txn: NbTransaction,
-  manifest: ZoneManifest | null,
-  transitSwitch: string,
-): string | null {
-  for (const found of listExistingAttachments(txn, listDesiredAttachments(manifest)))
-    if (found.isKept && found.transitSwitch === transitSwitch) return found.router;
-  return null;
-}
-
 interface ExistingAttachment {
   readonly router: string;
   readonly transitSwitch: string;

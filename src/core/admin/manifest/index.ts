@@ -2,7 +2,6 @@
 
 export { planIcApply, planIcPrune } from "./apply-ic.ts";
 export {
-  findRemainingRouter,
   listDesiredAttachments,
   planChassisGroupPrune,
   planZoneApply,

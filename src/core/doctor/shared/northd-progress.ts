@@ -1,7 +1,7 @@
 /** Detects NB rows that ovn-northd has not yet translated to the SB. */
 
 import type { RowRef, ZoneView } from "#core/model/index";
-import { routerPortRef, routerRef, switchRef } from "#core/model/index";
+import { hasGatewayChassis, routerPortRef, routerRef, switchRef } from "#core/model/index";
 import type { LogicalRouterPort } from "#core/schema/nb";
 
 /** Returns the NB UUIDs of the switches and routers that have an SB datapath. */
@@ -35,11 +35,4 @@ export function isGatewayBindingPending(view: ZoneView, port: LogicalRouterPort)
   const router = view.nbIndexes.routerByPort.get(port._uuid);
   // ovn-northd does not create chassis-redirect bindings for disabled routers or gateway routers.
   return router !== undefined && router.enabled !== false && !router.options.has("chassis");
-}
-
-export function hasGatewayChassis({
-  gateway_chassis: chassis,
-  ha_chassis_group: group,
-}: LogicalRouterPort): boolean {
-  return chassis.length > 0 || group !== null;
 }

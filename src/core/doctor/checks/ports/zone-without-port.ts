@@ -1,7 +1,6 @@
 import { uniqueNameOrUuid } from "#core/diagnostics/fixes";
 import type { ZoneCheck } from "#core/doctor/framework/check";
-import { hasGatewayChassis } from "#core/doctor/shared/northd-progress";
-import { findTransitSwitchOfPort, nbGlobalRef } from "#core/model/index";
+import { findTransitSwitchOfPort, hasGatewayChassis, nbGlobalRef } from "#core/model/index";
 
 /** Reports a zone that has no port on a transit switch. The usual cause is that the port was deleted. */
 export const zoneWithoutPort: ZoneCheck = {

@@ -10,6 +10,7 @@ import type {
 } from "ovsdb-client-ts";
 import { datumEquals, isUuid, parseConstantSchema } from "ovsdb-client-ts";
 import type { SimulatedEdit } from "#core/admin/index";
+import { isDefaultValue } from "#core/change/index";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
 import { datumToElements, formatAtom, formatDatum } from "../datum/index.ts";
@@ -80,7 +81,7 @@ class CtlCommandBuilder {
   #buildCreate(table: TableSchema, uuid: Uuid, row: AnyRow): string[] {
     const values = [...table.columns.values()].flatMap((column) => {
       const value = row[column.name] ?? null;
-      return isEmpty(value) ? [] : [`${column.name}=${this.#formatValue(value, column)}`];
+      return isDefaultValue(value) ? [] : [`${column.name}=${this.#formatValue(value, column)}`];
     });
     return [`--id=${this.#symbols.get(uuid)}`, "create", table.name, ...values];
   }
@@ -148,9 +149,4 @@ class CtlCommandBuilder {
  */
 function isPlainName(name: Datum | undefined): name is string {
   return typeof name === "string" && /^[A-Za-z_][\w.-]*$/.test(name) && !isUuid(name);
-}
-
-function isEmpty(value: Datum): boolean {
-  if (value === null || value === "" || value === 0 || value === false) return true;
-  return typeof value === "object" && datumToElements(value).length === 0;
 }

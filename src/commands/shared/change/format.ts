@@ -1,0 +1,111 @@
+// Text and JSON output of the commands that write.
+
+import type { ChangePlan, ChangeProblem, Impact, PlanStep } from "#core/change/index";
+import { SCHEMAS } from "#core/model/index";
+import { toPrintable } from "#core/util/printable";
+import type { TerminalPalette, TextStyle } from "../colours.ts";
+import type { DatabaseDiff } from "../format/row-diff.ts";
+import { formatDatabaseDiff, formatPlanTotals } from "../format/row-diff.ts";
+import { formatTransaction } from "../format/shell-command.ts";
+import { buildCtlCommandLine } from "./ctl-command-line.ts";
+import type { ChangeSession } from "./session.ts";
+import type { Verification } from "./wait-for-outcome.ts";
+
+/** Keeps the impact on the screen when a plan deletes or restores thousands of routes. */
+const MAX_ROWS_PER_TABLE = 50;
+const MAX_IMPACT_ITEMS = 3;
+
+/** A step of a plan, as it is shown and saved. */
+export interface StepReport extends DatabaseDiff {
+  /** The equivalent ctl command line. */
+  readonly argv: readonly string[];
+}
+
+/** @throws CommandError if the step's zone is configured under another name */
+export function describeStep(session: ChangeSession, { edit, rows, simulated }: PlanStep): StepReport {
+  const { database, zone } = edit;
+  const endpoint = session.openTarget(edit).remote;
+  return {
+    zone,
+    database: SCHEMAS[database].name,
+    endpoint,
+    rows,
+    argv: buildCtlCommandLine(database, simulated),
+  };
+}
+
+/** Formats the changed rows, their totals and the impact. With `asCommands`, shows commands instead of rows. */
+export function formatPlan(
+  { impact, unknownZones }: ChangePlan,
+  steps: readonly StepReport[],
+  palette: TerminalPalette,
+  asCommands: boolean,
+): string {
+  const lines = [
+    ...steps.flatMap((step) => [
+      ...(asCommands ? [formatTransaction(step)] : formatDatabaseDiff(step, palette, MAX_ROWS_PER_TABLE)),
+      "",
+    ]),
+    formatPlanTotals(steps.flatMap(({ rows }) => rows)),
+    ...(impact.length + unknownZones.length === 0
+      ? ["Impact: no routes, gateways or NAT rules change."]
+      : ["Impact:"]),
+    ...formatImpact(impact, palette),
+    ...unknownZones.map((zone) => `  ${palette.warning(`unknown in ${toPrintable(zone)}`)}`),
+  ];
+  return `${lines.join("\n")}\n`;
+}
+
+function formatImpact(impact: readonly Impact[], palette: TerminalPalette): string[] {
+  return impact.map(({ effect, text, items }) => {
+    const shown = items.length > MAX_IMPACT_ITEMS ? [...items.slice(0, MAX_IMPACT_ITEMS), "..."] : items;
+    const style = effect === "removed" ? palette.delete : palette.insert;
+    return `  ${palette.wrap(`${style(toPrintable(text))}: ${toPrintable(shown.join(", "))}`, 4)}`;
+  });
+}
+
+/** Formats problems as `error: az1: text (IC0408)`, each followed by its hint. */
+export function formatProblems(
+  label: "error" | "warning",
+  problems: readonly ChangeProblem[],
+  palette: TerminalPalette,
+): string {
+  const style: TextStyle = label === "error" ? palette.failed : palette.warning;
+  return problems.map((problem) => formatProblem(`${style(`${label}:`)} `, problem, palette)).join("");
+}
+
+function formatProblem(
+  prefix: string,
+  { zone, text, code, hint }: ChangeProblem,
+  palette: TerminalPalette,
+): string {
+  const line = `${zone === null ? "" : `${zone}: `}${text}${code === undefined ? "" : ` (${code})`}`;
+  const hintLine = hint === undefined ? "" : `    hint: ${toPrintable(hint)}\n`;
+  return `${palette.wrap(prefix + toPrintable(line, Number.POSITIVE_INFINITY), 4)}\n${hintLine}`;
+}
+
+const VERDICTS = {
+  verified: "Applied and verified",
+  unverified: "Applied, but not fully verified",
+  pending: "Applied, but not in effect yet",
+  failed: "Applied, but it caused errors",
+} as const;
+
+/** Formats the result of verification. The observed impact is listed only if it differs from the plan. */
+export function formatVerification(
+  { result, impact, problems }: Verification,
+  plan: ChangePlan,
+  palette: TerminalPalette,
+): string {
+  if (plan.steps.length === 0 && problems.length === 0) return "";
+  const verdict = plan.steps.length === 0 ? "An earlier change is not in effect yet" : VERDICTS[result];
+  const style =
+    result === "verified" ? palette.healthy : result === "unverified" ? palette.warning : palette.failed;
+  const isAsPlanned = JSON.stringify(impact) === JSON.stringify(plan.impact);
+  const observed = isAsPlanned || impact.length === 0 ? [] : ["Observed:", ...formatImpact(impact, palette)];
+  return [
+    `${style(`${verdict}${problems.length === 0 ? "." : ":"}`)}\n`,
+    ...problems.map((problem) => formatProblem("  ", problem, palette)),
+    ...observed.map((line) => `${line}\n`),
+  ].join("");
+}

@@ -1,0 +1,56 @@
+// Options shared by the commands that change the databases.
+
+import type { Command } from "commander";
+import { Option } from "commander";
+import type { EndpointOptions } from "../databases/endpoints.ts";
+import { addEndpointOptions } from "../databases/endpoints.ts";
+import { parseSeconds } from "../seconds.ts";
+
+export interface QueryOptions extends EndpointOptions {
+  readonly json?: boolean;
+  /** The time limit for each server response and for verification, in seconds. */
+  readonly timeout: number;
+}
+
+export interface WriteOptions extends QueryOptions {
+  readonly dryRun?: boolean;
+  readonly yes?: boolean;
+  readonly force?: boolean;
+  readonly commands?: boolean;
+  readonly out?: string;
+  readonly overwrite?: boolean;
+  readonly plan?: string;
+}
+
+/** Adds the options of `WriteOptions`. */
+export function addWriteOptions(command: Command): Command {
+  return addQueryOptions(
+    addPlanOptions(command)
+      .option("--dry-run", "Print the planned changes without writing; exit 2 if there are any")
+      .option("-y, --yes", "Do not ask for confirmation"),
+  );
+}
+
+/** Adds the options that review, save and force a plan. */
+export function addPlanOptions(command: Command): Command {
+  return command
+    .option("--force", "Apply the changes even if validation fails")
+    .option("--commands", "Show the planned changes as ovn-nbctl commands")
+    .option("--out <FILE>", "With --dry-run, save the plan to FILE")
+    .option("--overwrite", "With --out, replace an existing file")
+    .addOption(new Option("--plan <FILE>", "Apply a saved plan, unless it is out of date").conflicts("out"));
+}
+
+/** Adds the options of `QueryOptions`. */
+export function addQueryOptions(command: Command): Command {
+  return addEndpointOptions(
+    command
+      .option("--json", "Print JSON")
+      .option(
+        "--timeout <SECONDS>",
+        "Time limit for connecting and for changes to take effect; 0 disables it",
+        parseSeconds,
+        30,
+      ),
+  );
+}

@@ -1,0 +1,256 @@
+// The pipeline of all commands that write: plan, validate, show, confirm, apply and verify.
+//
+// Each step of a plan is one transaction, and a step that is already applied is omitted. An interrupted
+// command can therefore be run again.
+
+import { OvsdbError } from "ovsdb-client-ts";
+import { ConflictError, PreconditionError } from "#core/admin/index";
+import type { ChangePlan, ChangeRequest, PlanStep } from "#core/change/index";
+import { planChange } from "#core/change/index";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import { selectPalette } from "../colours.ts";
+import { promptConfirmation } from "../confirm.ts";
+import { checkOverwrite, writeFileAtomically } from "../files.ts";
+import { formatDatabaseName } from "../format/row-diff.ts";
+import { CommandError, writeEscaped } from "../index.ts";
+import { formatJsonOutput } from "../json-output.ts";
+import { EXIT_STATUS, print, printError, printJson } from "../output.ts";
+import { toTimeoutMs } from "../seconds.ts";
+import { StepCommitter } from "./commit-steps.ts";
+import type { StepReport } from "./format.ts";
+import { describeStep, formatPlan, formatProblems, formatVerification } from "./format.ts";
+import type { WriteOptions } from "./options.ts";
+import { computePlanDigest, readPlanDigest } from "./plan-file.ts";
+import type { ChangeSession } from "./session.ts";
+import type { Verification } from "./wait-for-outcome.ts";
+import { waitForOutcome } from "./wait-for-outcome.ts";
+
+/** Limits replanning after concurrent changes. */
+const MAX_PLAN_ATTEMPTS = 20;
+
+export interface RunChangeOptions extends WriteOptions {
+  /**
+   * Omits output, for commands that print their own: `unchanged` omits "No changes.", and `all` omits the plan
+   * and the result. Warnings and errors are always printed.
+   */
+  readonly omit?: "unchanged" | "all";
+}
+
+/** Builds the request from the current rows. It is called again whenever the databases have changed. */
+export type BuildRequest = () => ChangeRequest | Promise<ChangeRequest>;
+
+/** A plan with the data needed to show it. */
+interface PreparedPlan {
+  readonly request: ChangeRequest;
+  readonly plan: ChangePlan;
+  readonly steps: readonly StepReport[];
+  readonly digest: string;
+}
+
+/** The `status` member of the JSON output. */
+type ChangeStatus = "unchanged" | "planned" | "refused" | "applied" | "failed";
+
+/**
+ * Runs a change through the pipeline.
+ *
+ * @param command the subcommand's name, for messages and JSON output
+ * @returns the exit status
+ * @throws CommandError if the change is refused or a transaction fails
+ * @example runChange("az drain", session, () => ({ edits: [edit] }), options)
+ */
+export function runChange(
+  command: string,
+  session: ChangeSession,
+  buildRequest: BuildRequest,
+  options: RunChangeOptions,
+): Promise<number> {
+  return new ChangeRun(command, session, buildRequest, options).run();
+}
+
+class ChangeRun {
+  readonly #command: string;
+  readonly #session: ChangeSession;
+  readonly #buildRequest: BuildRequest;
+  readonly #options: RunChangeOptions;
+  readonly #committer: StepCommitter;
+  /** The most recent plan; null until planning has succeeded. */
+  #prepared: PreparedPlan | null = null;
+  /** Reports of the steps of all plans so far. */
+  readonly #reports = new Map<PlanStep, StepReport>();
+
+  constructor(
+    command: string,
+    session: ChangeSession,
+    buildRequest: BuildRequest,
+    options: RunChangeOptions,
+  ) {
+    this.#command = command;
+    this.#session = session;
+    this.#buildRequest = buildRequest;
+    this.#options = options;
+    this.#committer = new StepCommitter(session, toTimeoutMs(options.timeout));
+  }
+
+  async run(): Promise<number> {
+    const { out, overwrite = false, dryRun = false, plan: planFile } = this.#options;
+    if (out !== undefined && !dryRun) throw new CommandError("--out requires --dry-run");
+    if (out !== undefined) checkOverwrite(out, overwrite);
+    const savedDigest = planFile === undefined ? null : readPlanDigest(planFile, this.#command);
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await this.#attempt(savedDigest);
+      } catch (error) {
+        if (error instanceof ConflictError && savedDigest === null && attempt < MAX_PLAN_ATTEMPTS)
+          writeEscaped(2, `ovn-icctl ${this.#command}: the databases changed concurrently; replanning\n`);
+        else throw await this.#handleFailure(error);
+      }
+    }
+  }
+
+  async #attempt(savedDigest: string | null): Promise<number> {
+    const { force = false, dryRun = false, yes = false, out, plan: planFile, timeout } = this.#options;
+    const prepared = await this.#prepare();
+    const { request, plan, digest } = prepared;
+    this.#prepared = prepared;
+    await this.#show(prepared);
+    if (plan.steps.length > 0 && savedDigest !== null && savedDigest !== digest)
+      throw new RefusalError(`${planFile} does not match the current plan\nhint: review the plan again`);
+    if (plan.errors.length > 0 && !force) {
+      const hint = "correct the errors, or use --force to apply the changes anyway";
+      throw new RefusalError(
+        `refused because of ${formatCountedNoun(plan.errors.length, "error")}\nhint: ${hint}`,
+      );
+    }
+    if (dryRun) {
+      const status = plan.steps.length === 0 ? "unchanged" : "planned";
+      if (out !== undefined) writeFileAtomically(out, formatJsonOutput(this.#command, this.#toJson(status)));
+      return this.#finish(status, plan.steps.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.findings);
+    }
+    if (plan.steps.length > 0 && !yes && savedDigest === null) {
+      if (!(await promptConfirmation("Apply these changes?", "cannot prompt without a terminal; use --yes")))
+        return await this.#decline();
+      // The prompt may have been open for a long time.
+      if ((await this.#prepare()).digest !== digest)
+        throw new ConflictError("the databases changed after planning");
+    }
+    for (const step of plan.steps) await this.#committer.commit(step);
+
+    const verification = await waitForOutcome(this.#session, plan, request, toTimeoutMs(timeout));
+    await this.#showVerification(verification, plan);
+    const status = this.#committer.written.length === 0 ? "unchanged" : "applied";
+    return this.#finish(status, verification.exitStatus, verification);
+  }
+
+  async #prepare(): Promise<PreparedPlan> {
+    const request = await this.#buildRequest();
+    // Fail if a zone cannot be read. Otherwise the edit would be simulated on an empty database.
+    for (const { database, zone } of request.edits)
+      if (zone !== null) this.#session.openZone(database === "sb" ? "sb" : "nb", zone);
+    const fleet = this.#session.fleet();
+    const plan = await planChange(fleet, request);
+    const steps = plan.steps.map((step) => {
+      const report = describeStep(this.#session, step);
+      this.#reports.set(step, report);
+      return report;
+    });
+    return { request, plan, steps, digest: computePlanDigest(plan, fleet) };
+  }
+
+  async #show({ plan, steps }: PreparedPlan): Promise<void> {
+    const { json = false, omit, commands = false } = this.#options;
+    const [stdout, stderr] = await Promise.all([
+      selectPalette(process.stdout, process.env),
+      selectPalette(process.stderr, process.env),
+    ]);
+    if (!json && omit !== "all" && steps.length > 0) print(formatPlan(plan, steps, stdout, commands));
+    if (!json && omit === undefined && steps.length === 0) print("No changes.\n");
+    printError(
+      formatProblems("warning", plan.warnings, stderr) + formatProblems("error", plan.errors, stderr),
+    );
+  }
+
+  async #showVerification(verification: Verification, plan: ChangePlan): Promise<void> {
+    const { json = false, omit } = this.#options;
+    const isVerified = verification.result === "verified";
+    if (isVerified && (json || omit === "all")) return;
+    const palette = await selectPalette(isVerified ? process.stdout : process.stderr, process.env);
+    (isVerified ? print : printError)(formatVerification(verification, plan, palette));
+  }
+
+  async #decline(): Promise<number> {
+    // An earlier attempt may have written steps before it met a conflict.
+    await this.#committer.rollBack();
+    printError(`${this.#describeProgress()}\n`);
+    return this.#finish("planned", EXIT_STATUS.findings);
+  }
+
+  /** Rolls back what can be rolled back, and returns an error that states which databases were written. */
+  async #handleFailure(error: unknown): Promise<unknown> {
+    const isExpected = [CommandError, PreconditionError, OvsdbError].some((type) => error instanceof type);
+    if (!(error instanceof Error) || !isExpected || this.#prepared === null) return error;
+    await this.#committer.rollBack();
+    this.#finish(error instanceof RefusalError ? "refused" : "failed", EXIT_STATUS.unknown);
+    const [message, ...hints] = error.message.split("\nhint: ");
+    const { written, uncertain } = this.#committer;
+    if (written.length > 0 || uncertain !== null)
+      hints.push("run the command again to apply the remaining changes");
+    return new CommandError([`${message}\n${this.#describeProgress()}`, ...hints].join("\nhint: "));
+  }
+
+  #describeProgress(): string {
+    const { written, uncertain } = this.#committer;
+    if (written.length === 0 && uncertain === null) return "Nothing was written.";
+    const remaining = (this.#prepared?.plan.steps ?? []).filter(
+      (step) => step !== uncertain && !written.includes(step),
+    );
+    const groups = {
+      Written: written,
+      "Possibly written": uncertain === null ? [] : [uncertain],
+      "Not written": remaining,
+    };
+    return Object.entries(groups)
+      .filter(([, steps]) => steps.length > 0)
+      .map(([label, steps]) => {
+        const names = steps.flatMap((step) => this.#reports.get(step) ?? []).map(formatDatabaseName);
+        return `${label}: ${[...new Set(names)].join(", ")}`;
+      })
+      .join("\n");
+  }
+
+  #finish(status: ChangeStatus, exitStatus: number, verification?: Verification): number {
+    const { json = false, omit } = this.#options;
+    if (json && omit !== "all") printJson(this.#command, this.#toJson(status, verification));
+    return exitStatus;
+  }
+
+  #toJson(status: ChangeStatus, verification?: Verification): object {
+    const { written, uncertain } = this.#committer;
+    const {
+      steps = [],
+      impact = [],
+      unknownZones = [],
+      errors = [],
+      warnings = [],
+    } = this.#prepared?.plan ?? {};
+    return {
+      status,
+      digest: this.#prepared?.digest,
+      steps: [...new Set([...written, ...steps])].map((step) => ({
+        ...this.#reports.get(step),
+        written: step === uncertain ? null : written.includes(step),
+      })),
+      impact,
+      unknownZones,
+      errors,
+      warnings,
+      verification: verification && {
+        result: verification.result,
+        impact: verification.impact,
+        problems: verification.problems,
+      },
+    };
+  }
+}
+
+/** A change that is not applied because it failed validation or differs from the saved plan. */
+class RefusalError extends CommandError {}

@@ -1,0 +1,97 @@
+// Waits until the live databases show the predicted result of a change.
+
+import type { ChangePlan, ChangeProblem, ChangeRequest, Impact, Observation } from "#core/change/index";
+import { observeOutcome } from "#core/change/index";
+import { EXIT_STATUS } from "../output.ts";
+import { TerminationSignals } from "../termination-signals.ts";
+import type { ChangeSession } from "./session.ts";
+
+/** How long to wait for a gateway to claim a port. A running ovn-controller needs less than a second. */
+const GATEWAY_CLAIM_WAIT_MS = 2000;
+/** How long a zone may be without an active controller, for example during a failover, before the wait ends. */
+const CONTROLLER_START_WAIT_MS = 2000;
+/** How often the wait checks its time limits while no database changes. */
+const POLL_INTERVAL_MS = 250;
+
+/** The result of the wait. */
+export interface Verification {
+  /**
+   * - `verified`: every predicted change is visible, and there is no new error
+   * - `unverified`: part of the result cannot be observed, but no traffic is known to be affected
+   * - `pending`: a predicted change is still missing
+   * - `failed`: the change has caused an error that was not predicted
+   */
+  readonly result: "verified" | "unverified" | "pending" | "failed";
+  /** The observed effects of the change. */
+  readonly impact: readonly Impact[];
+  /** Why the result is not `verified`. */
+  readonly problems: readonly ChangeProblem[];
+  readonly exitStatus: number;
+}
+
+const NOTHING_OBSERVED: Observation = {
+  impact: [],
+  pending: [],
+  isTrafficPending: false,
+  errors: [],
+  unclaimed: [],
+};
+
+/** Waits for the controllers, and then checks for new errors until they clear or the time is up. */
+export async function waitForOutcome(
+  session: ChangeSession,
+  { outcome, unknownZones }: ChangePlan,
+  { findPendingReason }: ChangeRequest,
+  timeoutMs: number,
+): Promise<Verification> {
+  const signals = new TerminationSignals();
+  const start = Date.now();
+  let lastProgress = start;
+  let lastState = "";
+  try {
+    for (;;) {
+      const fleet = session.fleet();
+      const observed = outcome === null ? NOTHING_OBSERVED : observeOutcome(fleet, outcome);
+      const reason = findPendingReason?.(fleet) ?? null;
+      const { impact, errors, unclaimed } = observed;
+      const pending =
+        reason === null ? observed.pending : [{ zone: null, text: reason }, ...observed.pending];
+      const state = JSON.stringify([pending, errors, unclaimed]);
+      if (state !== lastState) [lastState, lastProgress] = [state, Date.now()];
+      const idleMs = Date.now() - lastProgress;
+      const isOver = Date.now() - start >= timeoutMs || signals.firstSignal !== undefined;
+      const finish = (result: Verification["result"], problems: readonly ChangeProblem[], status: number) => {
+        return { result, impact, problems, exitStatus: signals.firstSignal ? signals.exitStatus : status };
+      };
+
+      if (pending.length > 0) {
+        const stopped =
+          isOver || idleMs >= CONTROLLER_START_WAIT_MS ? await findStoppedControllers(session, pending) : [];
+        if (stopped.length > 0 && reason === null && !observed.isTrafficPending)
+          return finish("unverified", [...stopped, ...pending], EXIT_STATUS.ok);
+        if (stopped.length > 0 || isOver)
+          return finish("pending", [...stopped, ...pending], EXIT_STATUS.timeout);
+      } else if (errors.length > 0) {
+        if (isOver) return finish("failed", errors, EXIT_STATUS.findings);
+      } else if (unclaimed.length === 0 || isOver || idleMs >= GATEWAY_CLAIM_WAIT_MS) {
+        const unknown = unknownZones.map((zone) => ({ zone, text: "the zone's databases were not read" }));
+        const problems = [...unclaimed, ...unknown];
+        return finish(problems.length > 0 ? "unverified" : "verified", problems, EXIT_STATUS.ok);
+      }
+      await session.watcher.next(Date.now() + POLL_INTERVAL_MS, signals.abortSignal);
+    }
+  } finally {
+    signals.release();
+  }
+}
+
+/** Reports the zones with pending changes that have no active controller. */
+async function findStoppedControllers(
+  session: ChangeSession,
+  pending: readonly ChangeProblem[],
+): Promise<ChangeProblem[]> {
+  const zones = [...new Set(pending.flatMap(({ zone }) => zone ?? []))];
+  const running = await Promise.all(zones.map((zone) => session.isControllerRunning(zone)));
+  const [text, hint] = ["no controller is running", "start ovn-ic in the zone, or run ovn-icctl sync there"];
+  return zones.flatMap((zone, i) => (running[i] === false ? { zone, text, hint } : []));
+}

@@ -1,0 +1,84 @@
+// The `+ ~ -` diff that all commands use for planned row changes.
+
+import type { ColumnChange, JsonColumn, RowDescription } from "#core/reconcile/index";
+import { groupByKeys } from "#core/util/group-by";
+import { toPrintable } from "#core/util/printable";
+import type { TerminalPalette } from "../colours.ts";
+
+/** The changed rows of one database. */
+export interface DatabaseDiff {
+  /** Null for an IC database. */
+  readonly zone: string | null;
+  /** The name of the database in its schema, such as `OVN_Northbound`. */
+  readonly database: string;
+  /** The server, in OVSDB remote syntax. */
+  readonly endpoint: string;
+  readonly rows: readonly RowDescription[];
+}
+
+const ACTION_SIGNS = { insert: "+", update: "~", delete: "-" } as const;
+
+/**
+ * Formats the changes of one database under a heading, grouped by table.
+ *
+ * @param maxRowsPerTable the number of rows to show for each table; the remaining rows are only counted
+ */
+export function formatDatabaseDiff(
+  diff: DatabaseDiff,
+  palette: TerminalPalette,
+  maxRowsPerTable = Number.POSITIVE_INFINITY,
+): string[] {
+  const lines = [...groupByKeys(diff.rows, ({ table }) => [table])].flatMap(([table, rows]) => [
+    ...rows.slice(0, maxRowsPerTable).flatMap((row) => formatRow(row, palette)),
+    ...(rows.length > maxRowsPerTable
+      ? [`  ... and ${rows.length - maxRowsPerTable} more ${table} rows (see --json)`]
+      : []),
+  ]);
+  return [
+    `${palette.heading(formatDatabaseName(diff))} ${palette.dim(toPrintable(`(${diff.endpoint})`))}`,
+    ...lines,
+  ];
+}
+
+/** Returns a name such as `az1 OVN_Northbound` or `OVN_IC_Northbound`. */
+export function formatDatabaseName({ zone, database }: Pick<DatabaseDiff, "zone" | "database">): string {
+  return zone === null ? database : `${toPrintable(zone)} ${database}`;
+}
+
+/** Formats the number of rows as `Plan: 2 to add, 1 to change, 0 to delete.` */
+export function formatPlanTotals(rows: readonly RowDescription[]): string {
+  const count = (action: RowDescription["action"]) => rows.filter((row) => row.action === action).length;
+  return `Plan: ${count("insert")} to add, ${count("update")} to change, ${count("delete")} to delete.`;
+}
+
+/** Formats a row change as `+ Logical_Switch ts1`. */
+export function formatRowName({ action, table, name }: RowDescription): string {
+  return `${ACTION_SIGNS[action]} ${table} ${toPrintable(name)}`.trimEnd();
+}
+
+function formatRow(row: RowDescription, palette: TerminalPalette): string[] {
+  const details = Object.entries(row.columns)
+    .filter(([column]) => column !== "name" || row.action === "update")
+    .map(([column, change]) => `${toPrintable(column)}: ${formatColumnChange(row, change)}`);
+  if (row.after !== undefined) details.push(`after ${row.after}`);
+  if (row.why !== undefined) details.push(palette.dim(`(${toPrintable(row.why)})`));
+  return [`  ${palette[row.action](formatRowName(row))}`, ...details.map((line) => `      ${line}`)];
+}
+
+function formatColumnChange({ action }: RowDescription, change: ColumnChange): string {
+  const { old, new: now, choice, added, removed } = change;
+  if (added !== undefined || removed !== undefined) {
+    const list = (sign: string, names: JsonColumn = []) =>
+      [names].flat().map((name) => `${sign}${formatValue(name)}`);
+    return [...list("+", added), ...list("-", removed)].join(" ");
+  }
+  if (action === "delete") return formatValue(old);
+  const value = choice === undefined ? formatValue(now) : `(${choice}, ${formatValue(now)})`;
+  return action === "update" ? `${formatValue(old)} → ${value}` : value;
+}
+
+function formatValue(value: JsonColumn | undefined): string {
+  if (value === null || value === undefined) return "(none)";
+  if (typeof value === "string") return value === "" ? '""' : toPrintable(value);
+  return toPrintable(JSON.stringify(value));
+}

@@ -1,0 +1,55 @@
+/** The input and the output of the planner that all write commands share. */
+import type { DatabaseEdit, SimulatedEdit } from "../admin/index.ts";
+import type { RowDescription } from "../reconcile/index.ts";
+import type { FleetState } from "../state/fleet-state.ts";
+import type { Impact } from "./impact.ts";
+import type { PredictedOutcome } from "./verify.ts";
+
+/** The change that a command requests. */
+export interface ChangeRequest {
+  /** The transactions, in the order in which they are committed. */
+  readonly edits: readonly DatabaseEdit[];
+  /** Command-specific reasons to refuse the change. `--force` overrides them. */
+  readonly errors?: readonly ChangeProblem[];
+  readonly warnings?: readonly ChangeProblem[];
+  /** Zones whose controllers stay stopped. They are not simulated, and they need not be readable. */
+  readonly retiredZones?: readonly string[];
+  /**
+   * Returns why the command's goal has not been reached yet, or null once it has. It is evaluated even if
+   * nothing is written, because an earlier run may have been interrupted while it was waiting.
+   */
+  readonly findPendingReason?: (fleet: FleetState) => string | null;
+}
+
+/** A reason to refuse a change, or a warning about it. */
+export interface ChangeProblem {
+  /** The affected zone; null for the IC databases or for several zones. */
+  readonly zone: string | null;
+  readonly text: string;
+  /** The code of the doctor check that found the problem, if any. */
+  readonly code?: string;
+  /** What the operator can do about the problem. */
+  readonly hint?: string;
+}
+
+/** One transaction of a plan. */
+export interface PlanStep {
+  readonly edit: DatabaseEdit;
+  /** The changed rows, sorted by table and name. Never empty. */
+  readonly rows: readonly RowDescription[];
+  readonly simulated: SimulatedEdit;
+}
+
+/** A validated change and its predicted effects. */
+export interface ChangePlan {
+  /** Edits that change nothing are omitted. */
+  readonly steps: readonly PlanStep[];
+  readonly impact: readonly Impact[];
+  /** The zones that the change can affect but that could not be read, so that their impact is unknown. */
+  readonly unknownZones: readonly string[];
+  /** Reasons to refuse the change unless it is forced. */
+  readonly errors: readonly ChangeProblem[];
+  readonly warnings: readonly ChangeProblem[];
+  /** Null if there are no steps. */
+  readonly outcome: PredictedOutcome | null;
+}

@@ -1,0 +1,177 @@
+/**
+ * Reduces the databases to the entries that decide where traffic goes. The difference between two such
+ * summaries is the impact of a change, and also the condition that verification waits for.
+ */
+import type { ZoneView } from "../model/index.ts";
+import {
+  addressKey,
+  findTransitSwitchOfRouterPort,
+  isLearnedRoute,
+  joinKey,
+  listNatPorts,
+  listRouterPorts,
+  networkKey,
+} from "../model/index.ts";
+import { hostKeys } from "../net/port-addresses.ts";
+import { parseAddress, parsePrefix, prefixContains } from "../net/prefix.ts";
+import type { LogicalRouter } from "../schema/nb.ts";
+import type { FleetState } from "../state/fleet-state.ts";
+
+/**
+ * - `learned-route`, `static-route`, `policy`: a router sends traffic to a port on a transit switch
+ * - `advertisement`: IC-SB has a route
+ * - `nat`: a NAT rule applies at a router port
+ * - `gateway`: a transit port is bound to a gateway
+ * - `port`, `zone`: IC-SB has a transit port or a zone
+ * - `switch`, `remote-port`: a zone's NB has a transit switch, or a port of another zone
+ */
+export type ForwardingKind =
+  | "learned-route"
+  | "static-route"
+  | "policy"
+  | "advertisement"
+  | "nat"
+  | "gateway"
+  | "port"
+  | "zone"
+  | "switch"
+  | "remote-port";
+
+export interface ForwardingEntry {
+  readonly kind: ForwardingKind;
+  readonly zone: string;
+  /** The prefix of a route, the match of a policy, the description of a NAT rule, or the name of a row. */
+  readonly name: string;
+  readonly router?: string;
+  readonly transitSwitch?: string | undefined;
+  /** The router port of a NAT rule, or the gateway of a port. */
+  readonly location?: string;
+  /** The UUID of the static route, policy or NAT rule. */
+  readonly uuid?: string;
+}
+
+/** Entries by a key that does not depend on zone names or on the UUIDs that controllers generate. */
+export type ForwardingState = ReadonlyMap<string, ForwardingEntry>;
+
+/** The entries that only one of two states has, by key. */
+export interface ForwardingDiff {
+  readonly added: ForwardingState;
+  readonly removed: ForwardingState;
+}
+
+type AddEntry = (entry: ForwardingEntry, ...identity: readonly string[]) => void;
+
+/** Returns the name of the transit port that has an address. */
+type FindPort = (transitSwitch: string, address: string) => string | undefined;
+
+export function summarizeForwarding(fleet: FleetState): ForwardingState {
+  const entries = new Map<string, ForwardingEntry>();
+  const add: AddEntry = (entry, ...identity) =>
+    entries.set(joinKey(entry.kind, entry.name, entry.transitSwitch ?? "", ...identity), entry);
+  const { icSb } = fleet.ic;
+  const getZoneName = (uuid: string) => icSb.Availability_Zone.get(uuid)?.name ?? "";
+  const portsByAddress = new Map<string, string>();
+  const findPort: FindPort = (transitSwitch, address) =>
+    portsByAddress.get(joinKey(transitSwitch, addressKey(address)));
+
+  for (const { name } of icSb.Availability_Zone) add({ kind: "zone", zone: name, name });
+  for (const binding of icSb.Port_Binding) {
+    const { logical_port: name, transit_switch: transitSwitch, address, gateway } = binding;
+    const port = { zone: getZoneName(binding.availability_zone), name, transitSwitch };
+    const addresses = hostKeys([address]).sort();
+    add({ kind: "port", ...port }, ...addresses);
+    if (gateway !== "") add({ kind: "gateway", ...port, location: gateway }, gateway);
+    for (const key of addresses) portsByAddress.set(joinKey(transitSwitch, key), name);
+  }
+  for (const route of icSb.Route) {
+    const { transit_switch: transitSwitch, nexthop } = route;
+    const [zone, name] = [getZoneName(route.availability_zone), networkKey(route.ip_prefix)];
+    const port = findPort(transitSwitch, nexthop) ?? nexthop;
+    add({ kind: "advertisement", zone, name, transitSwitch }, route.route_table, port);
+  }
+  for (const { name: zone, view } of fleet.zones.values()) {
+    if (view === null) continue;
+    const zoneId = String(fleet.getConfigIndex(zone));
+    const addInZone: AddEntry = (entry, ...identity) => add(entry, zoneId, ...identity);
+    addTransitSwitches(zone, view, addInZone);
+    for (const router of view.nb.Logical_Router) addRouter(zone, view, router, findPort, addInZone);
+  }
+  return entries;
+}
+
+function addTransitSwitches(zone: string, { nb }: ZoneView, add: AddEntry): void {
+  for (const { other_config, ports } of nb.Logical_Switch) {
+    const transitSwitch = other_config.get("interconn-ts");
+    if (transitSwitch === undefined) continue;
+    add({ kind: "switch", zone, name: transitSwitch });
+    for (const { name, type, addresses } of ports.flatMap((uuid) => nb.Logical_Switch_Port.get(uuid) ?? []))
+      if (type === "remote")
+        add({ kind: "remote-port", zone, name, transitSwitch }, ...hostKeys(addresses).sort());
+  }
+}
+
+function addRouter(zone: string, view: ZoneView, router: LogicalRouter, findPort: FindPort, add: AddEntry) {
+  if (router.enabled === false) return;
+  const location = { zone, router: router.name };
+  const ports = listRouterPorts(view, router);
+  for (const rule of router.nat.flatMap((uuid) => view.nb.NAT.get(uuid) ?? [])) {
+    const name = `${rule.type} ${rule.external_ip} for ${rule.logical_ip}`;
+    for (const port of listNatPorts(router, ports, rule)) {
+      const transitSwitch = findTransitSwitchOfRouterPort(view, port);
+      const entry = { ...location, name, transitSwitch, location: port.name, uuid: rule._uuid };
+      add({ kind: "nat", ...entry }, router._uuid, port.name);
+    }
+  }
+
+  const links = ports.flatMap((port) => {
+    const transitSwitch = findTransitSwitchOfRouterPort(view, port);
+    const networks = port.networks.flatMap((network) => parsePrefix(network) ?? []);
+    return transitSwitch === undefined || port.enabled === false ? [] : [{ port, transitSwitch, networks }];
+  });
+  if (links.length === 0) return;
+  /** Returns the transit switch and the remote port of a next hop, or null if the router cannot reach it. */
+  const resolveNexthop = (nexthop: string, outputPort: string | null) => {
+    const address = parseAddress(nexthop);
+    const link = links.find(({ port, networks }) =>
+      outputPort === null
+        ? address !== null && networks.some((network) => prefixContains(network, address))
+        : port.name === outputPort,
+    );
+    const peer = link && findPort(link.transitSwitch, nexthop);
+    return link === undefined || peer === undefined ? null : { transitSwitch: link.transitSwitch, peer };
+  };
+  for (const route of router.static_routes.flatMap(
+    (uuid) => view.nb.Logical_Router_Static_Route.get(uuid) ?? [],
+  )) {
+    const path = resolveNexthop(route.nexthop, route.output_port);
+    if (path === null) continue;
+    const kind = isLearnedRoute(route) ? "learned-route" : "static-route";
+    const entry = { ...location, name: networkKey(route.ip_prefix), transitSwitch: path.transitSwitch };
+    add(
+      { kind, ...entry, uuid: route._uuid },
+      router._uuid,
+      route.route_table,
+      route.policy ?? "",
+      path.peer,
+    );
+  }
+  for (const policy of router.policies.flatMap((uuid) => view.nb.Logical_Router_Policy.get(uuid) ?? [])) {
+    if (policy.action !== "reroute") continue;
+    for (const nexthop of policy.nexthops.length > 0 ? policy.nexthops : [policy.nexthop ?? ""]) {
+      const path = resolveNexthop(nexthop, null);
+      if (path === null) continue;
+      const entry = {
+        ...location,
+        name: policy.match,
+        transitSwitch: path.transitSwitch,
+        uuid: policy._uuid,
+      };
+      add({ kind: "policy", ...entry }, policy._uuid, path.peer);
+    }
+  }
+}
+
+export function diffForwarding(before: ForwardingState, after: ForwardingState): ForwardingDiff {
+  const subtract = (a: ForwardingState, b: ForwardingState) => new Map([...a].filter(([key]) => !b.has(key)));
+  return { added: subtract(after, before), removed: subtract(before, after) };
+}

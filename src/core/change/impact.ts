@@ -1,0 +1,78 @@
+/** Summarizes how a change affects traffic, for example "az2 loses 14 routes via ts-prod". */
+import { groupByKeys, joinKey } from "../model/index.ts";
+import { formatCountedNoun } from "../util/counted-noun.ts";
+import type { ForwardingDiff, ForwardingEntry, ForwardingKind } from "./forwarding-state.ts";
+
+/** Entries of one kind that a zone gains or loses on one transit switch or port. */
+export interface Impact {
+  readonly kind: ForwardingKind;
+  readonly effect: "added" | "removed";
+  readonly zone: string;
+  readonly transitSwitch: string | null;
+  /** The routers that are affected; empty for rows of IC-SB. */
+  readonly routers: readonly string[];
+  /** The distinct names of the entries, sorted. */
+  readonly items: readonly string[];
+  readonly text: string;
+}
+
+type Describe = (entry: ForwardingEntry, count: number) => string;
+
+/** Builds a description such as "loses 2 routes via ts1". */
+const counted =
+  (verb: string, noun: string, preposition: string, plural?: string): Describe =>
+  ({ transitSwitch, location }, count) =>
+    `${verb} ${formatCountedNoun(count, noun, plural)} ${preposition} ${location ?? transitSwitch}`;
+
+/** The descriptions of the kinds that affect traffic directly, in display order. */
+const IMPACT_TEXTS: Partial<Record<ForwardingKind, Partial<Record<Impact["effect"], Describe>>>> = {
+  advertisement: {
+    added: counted("advertises", "route", "on"),
+    removed: counted("withdraws", "route", "from"),
+  },
+  "learned-route": { added: counted("learns", "route", "via"), removed: counted("loses", "route", "via") },
+  "static-route": {
+    added: counted("can reach the next hop of", "static route", "via"),
+    removed: counted("loses the next hop of", "static route", "via"),
+  },
+  policy: {
+    added: counted("can reach the next hop of", "policy", "via", "policies"),
+    removed: counted("loses the next hop of", "policy", "via", "policies"),
+  },
+  nat: {
+    added: counted("starts applying", "NAT rule", "at port"),
+    removed: counted("stops applying", "NAT rule", "at port"),
+  },
+  gateway: {
+    added: counted("binds", "port", "to gateway"),
+    removed: counted("unbinds", "port", "from gateway"),
+  },
+};
+
+/** Checks whether adding or removing an entry changes the path of traffic. */
+export function affectsTraffic({ kind }: ForwardingEntry): boolean {
+  return kind in IMPACT_TEXTS;
+}
+
+/** Groups the entries that affect traffic. The result is sorted by zone, with losses first. */
+export function summarizeImpact(diff: ForwardingDiff): Impact[] {
+  const impact = (["removed", "added"] as const).flatMap((effect) =>
+    Object.entries(IMPACT_TEXTS).flatMap(([kind, { [effect]: describe }]) => {
+      const groups = groupByKeys(diff[effect].values(), (entry) =>
+        entry.kind === kind ? [joinKey(entry.zone, entry.location ?? "", entry.transitSwitch ?? "")] : [],
+      );
+      return [...groups]
+        .sort(([a], [b]) => (a < b ? -1 : 1))
+        .flatMap(([, entries]): Impact[] => {
+          const [first] = entries;
+          if (first === undefined || describe === undefined) return [];
+          const items = [...new Set(entries.map(({ name }) => name))].sort();
+          const routers = [...new Set(entries.flatMap(({ router }) => router ?? []))].sort();
+          const { zone, transitSwitch = null } = first;
+          const text = `${zone} ${describe(first, items.length)}`;
+          return [{ kind: first.kind, effect, zone, transitSwitch, routers, items, text }];
+        });
+    }),
+  );
+  return impact.sort((a, b) => (a.zone === b.zone ? 0 : a.zone < b.zone ? -1 : 1));
+}

@@ -1,0 +1,90 @@
+import type { FleetState } from "../state/fleet-state.ts";
+import type { ChangePlan, ChangeProblem, ChangeRequest, PlanStep } from "./change.ts";
+import { describeEdit } from "./describe-edit.ts";
+import { diffForwarding, summarizeForwarding } from "./forwarding-state.ts";
+import { summarizeImpact } from "./impact.ts";
+import { findProblems, isBlocking, subtractProblems, toChangeProblem } from "./new-problems.ts";
+import { SimulatedFleet } from "./simulated-fleet.ts";
+import {
+  createUnreadableZoneError,
+  findDeletedInUseErrors,
+  findDependencyErrors,
+  findMismatchErrors,
+  listAffectedZones,
+} from "./validate.ts";
+
+const NOT_CONVERGING: ChangeProblem = {
+  zone: null,
+  text: "the effect of the change is unknown, because the simulated controllers do not converge",
+  hint: "ovn-icctl doctor",
+};
+
+/**
+ * Simulates a change in all zones and validates the result.
+ *
+ * The result is compared with a baseline: the state that the controllers would reach without the change. Work
+ * that a stopped controller has not done yet is therefore not attributed to the change.
+ *
+ * The function performs no I/O, so live replicas cannot change while it runs.
+ *
+ * @throws PreconditionError if an edit cannot be applied
+ */
+export async function planChange(fleet: FleetState, request: ChangeRequest): Promise<ChangePlan> {
+  const { edits, errors = [], warnings = [], retiredZones = [] } = request;
+  const simulation = new SimulatedFleet(fleet, retiredZones);
+  const steps: PlanStep[] = [];
+  for (const edit of edits) {
+    const simulated = await simulation.apply(edit);
+    const rows = describeEdit(edit.database, simulated);
+    if (rows.length > 0) steps.push({ edit, rows, simulated });
+  }
+  if (steps.length === 0) return { steps, impact: [], unknownZones: [], errors: [], warnings, outcome: null };
+
+  const edited = simulation.getState();
+  const editErrors = [...findMismatchErrors(edited), ...findDeletedInUseErrors(edited, steps)];
+  const current = { forwarding: summarizeForwarding(fleet), problems: findProblems(fleet) };
+  const directDiff = diffForwarding(current.forwarding, summarizeForwarding(edited));
+
+  const { converged } = await simulation.converge();
+  const after = simulation.getState();
+  const forwarding = summarizeForwarding(after);
+  const problems = findProblems(after);
+  const baseline = (await simulateBaseline(fleet, retiredZones)) ?? current;
+
+  const { added, removed } = diffForwarding(baseline.forwarding, forwarding);
+  // The baseline lacks stale entries, but they may carry traffic until the change deletes them.
+  const deletedDirectly = [...directDiff.removed].filter(([key]) => !forwarding.has(key));
+  const diff = { added, removed: new Map([...removed, ...deletedDirectly]) };
+  const newProblems = subtractProblems(problems, [...baseline.problems, ...current.problems]);
+  const unknown = listAffectedZones(fleet, steps, diff).filter(
+    ({ name, view }) => view === null && !retiredZones.includes(name),
+  );
+  return {
+    steps,
+    impact: summarizeImpact(diff),
+    unknownZones: unknown.map(({ name }) => name),
+    errors: [
+      ...errors,
+      ...editErrors,
+      ...(converged ? [] : [NOT_CONVERGING]),
+      ...findDependencyErrors(after, forwarding, diff),
+      ...newProblems.filter(isBlocking).map(toChangeProblem),
+      ...unknown.map(createUnreadableZoneError),
+    ],
+    warnings: [...warnings, ...newProblems.filter((problem) => !isBlocking(problem)).map(toChangeProblem)],
+    outcome: {
+      before: current.forwarding,
+      diff,
+      knownProblems: [...current.problems, ...problems],
+      retiredZones,
+    },
+  };
+}
+
+/** Returns the state that the controllers reach without the change, or null if it is the current state. */
+async function simulateBaseline(fleet: FleetState, retiredZones: readonly string[]) {
+  const simulation = new SimulatedFleet(fleet, retiredZones);
+  if (!(await simulation.converge()).changed && retiredZones.length === 0) return null;
+  const state = simulation.getState();
+  return { forwarding: summarizeForwarding(state), problems: findProblems(state) };
+}

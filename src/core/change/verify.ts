@@ -1,0 +1,111 @@
+/** Compares the live databases with the predicted result of a change. */
+import type { DoctorProblem } from "../doctor/index.ts";
+import { joinKey } from "../model/index.ts";
+import { FleetState } from "../state/fleet-state.ts";
+import type { ChangeProblem } from "./change.ts";
+import type { ForwardingDiff, ForwardingEntry, ForwardingState } from "./forwarding-state.ts";
+import { diffForwarding, summarizeForwarding } from "./forwarding-state.ts";
+import type { Impact } from "./impact.ts";
+import { affectsTraffic, summarizeImpact } from "./impact.ts";
+import type { KeyedProblem } from "./new-problems.ts";
+import { findProblems, subtractProblems, toChangeProblem } from "./new-problems.ts";
+
+/** The predicted result of a plan. */
+export interface PredictedOutcome {
+  /** The state before the change. */
+  readonly before: ForwardingState;
+  readonly diff: ForwardingDiff;
+  /** The problems that existed before the change or that the plan reported. */
+  readonly knownProblems: readonly KeyedProblem[];
+  readonly retiredZones: readonly string[];
+}
+
+/** The state of the live databases, relative to a predicted outcome. */
+export interface Observation {
+  /** The changes that are visible, whether or not they were predicted. */
+  readonly impact: readonly Impact[];
+  /** The predicted changes that the controllers have not made yet. */
+  readonly pending: readonly ChangeProblem[];
+  /** Whether any of the pending changes alters the path of traffic. */
+  readonly isTrafficPending: boolean;
+  /** Errors that were neither present before the change nor predicted. Empty while changes are pending. */
+  readonly errors: readonly ChangeProblem[];
+  /** Ports that their predicted gateway has not claimed, without any loss of existing traffic. */
+  readonly unclaimed: readonly ChangeProblem[];
+}
+
+/** Determines which parts of a predicted outcome are visible in the live databases. */
+export function observeOutcome(live: FleetState, outcome: PredictedOutcome): Observation {
+  const { before, diff, knownProblems, retiredZones } = outcome;
+  const fleet = new FleetState(live.dumps, live.rows, new Set(retiredZones));
+  const state = summarizeForwarding(fleet);
+  const missing = [...diff.added].flatMap(([key, entry]) => (state.has(key) ? [] : entry));
+  const remaining = [...diff.removed].flatMap(([key, entry]) => (state.has(key) ? entry : []));
+  // Gateways are bound by ovn-controller, which selects a standby if the preferred chassis is down.
+  const isGateway = ({ kind }: ForwardingEntry) => kind === "gateway";
+  const [notAdded, notRemoved] = [
+    missing.filter((e) => !isGateway(e)),
+    remaining.filter((e) => !isGateway(e)),
+  ];
+  const pending = [...describePending(notAdded, "added"), ...describePending(notRemoved, "removed")];
+
+  const unclaimed = missing.filter(isGateway);
+  const newErrors = pending.length > 0 ? [] : subtractProblems(findProblems(fleet), knownProblems);
+  const harmlessPorts = new Set(
+    unclaimed.filter((port) => !carriesExistingTraffic(port, outcome)).map(({ name }) => name),
+  );
+  const isHarmless = ({ name, rows }: DoctorProblem) =>
+    name === "port-not-bound" && rows.some((row) => harmlessPorts.has(row.name));
+  return {
+    impact: summarizeImpact(diffForwarding(before, state)),
+    pending,
+    isTrafficPending: [...notAdded, ...notRemoved].some(affectsTraffic),
+    errors: newErrors
+      .filter((problem) => problem.severity === "error" && !isHarmless(problem))
+      .map(toChangeProblem),
+    unclaimed: unclaimed.map(({ zone, name, location }) => ({
+      zone,
+      text: `gateway ${location} has not claimed port ${name}`,
+      hint: `check that ovn-controller is running on ${location}`,
+    })),
+  };
+}
+
+/**
+ * Checks whether traffic that worked before the change depends on a port. That is the case if the port was
+ * bound before, or if a new route on its transit switch shares a prefix with an existing route.
+ */
+function carriesExistingTraffic(port: ForwardingEntry, { before, diff }: PredictedOutcome): boolean {
+  const entries = [...before.values()];
+  if (entries.some(({ kind, name }) => kind === "gateway" && name === port.name)) return true;
+  const getRouteKeys = ({ kind, zone, router = "", name }: ForwardingEntry) =>
+    kind === "learned-route" || kind === "static-route" ? [joinKey(zone, router, name)] : [];
+  const existing = new Set(entries.flatMap(getRouteKeys));
+  return [...diff.added.values()].some(
+    (entry) =>
+      entry.transitSwitch === port.transitSwitch && getRouteKeys(entry).some((key) => existing.has(key)),
+  );
+}
+
+const PENDING_NOUNS: Readonly<Record<ForwardingEntry["kind"], string>> = {
+  "learned-route": "the learned route",
+  "static-route": "the next hop of static route",
+  policy: "the next hop of policy",
+  advertisement: "the advertised route",
+  nat: "NAT rule",
+  gateway: "the gateway of port",
+  port: "the IC-SB binding of port",
+  zone: "the registration of zone",
+  switch: "transit switch",
+  "remote-port": "remote port",
+};
+
+/** Describes the first pending entry of each zone. */
+function describePending(entries: readonly ForwardingEntry[], effect: Impact["effect"]): ChangeProblem[] {
+  return [...new Set(entries.map(({ zone }) => zone))].sort().flatMap((zone) => {
+    const [first, ...others] = entries.filter((entry) => entry.zone === zone);
+    if (first === undefined) return [];
+    const more = others.length === 0 ? "" : ` (and ${others.length} more)`;
+    return [{ zone, text: `${PENDING_NOUNS[first.kind]} ${first.name} has not been ${effect}${more}` }];
+  });
+}

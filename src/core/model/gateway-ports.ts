@@ -1,0 +1,69 @@
+/** Derives from NB alone how ovn-northd treats a router's gateway ports and NAT rules. */
+import { parseAddress, parsePrefix, prefixContains } from "../net/prefix.ts";
+import type { LogicalRouter, LogicalRouterPort, NAT } from "../schema/nb.ts";
+import type { ZoneView } from "./zone-view.ts";
+
+/** A chassis that can host a gateway port. The chassis with the highest priority is active. */
+export interface GatewayPriority {
+  readonly chassis: string;
+  readonly priority: number;
+}
+
+/** Returns the ports of a router. */
+export function listRouterPorts({ nb }: ZoneView, { ports }: LogicalRouter): LogicalRouterPort[] {
+  return ports.flatMap((uuid) => nb.Logical_Router_Port.get(uuid) ?? []);
+}
+
+/** Checks whether a router port has gateway chassis or an HA chassis group. */
+export function hasGatewayChassis(port: LogicalRouterPort): boolean {
+  return port.gateway_chassis.length > 0 || port.ha_chassis_group !== null;
+}
+
+/**
+ * Returns the chassis that can host a router port, highest priority first. ovn-northd ignores the
+ * Gateway_Chassis rows of a port that has an HA chassis group.
+ */
+export function listPortGateways({ nb }: ZoneView, port: LogicalRouterPort): GatewayPriority[] {
+  const group = nb.HA_Chassis_Group.get(port.ha_chassis_group ?? "");
+  const rows =
+    group === undefined
+      ? port.gateway_chassis.flatMap((uuid) => nb.Gateway_Chassis.get(uuid) ?? [])
+      : group.ha_chassis.flatMap((uuid) => nb.HA_Chassis.get(uuid) ?? []);
+  return rows
+    .map(({ chassis_name: chassis, priority }) => ({ chassis, priority }))
+    .sort((a, b) => b.priority - a.priority || (a.chassis < b.chassis ? -1 : 1));
+}
+
+/**
+ * Returns the ports at which ovn-northd applies a NAT rule; an empty list means that it ignores the rule.
+ *
+ * On a gateway router (`options:chassis`), a rule applies at every port. Otherwise it applies at one
+ * distributed gateway port: the port in `gateway_port`, else the router's only such port, else the port whose
+ * network contains the external address (ovn-nb(5), NAT table).
+ *
+ * @param ports all ports of the router
+ */
+export function listNatPorts(
+  router: LogicalRouter,
+  ports: readonly LogicalRouterPort[],
+  rule: NAT,
+): readonly LogicalRouterPort[] {
+  if (router.options.has("chassis")) return ports;
+  const gatewayPorts = ports.filter(hasGatewayChassis);
+  if (rule.gateway_port !== null) return gatewayPorts.filter(({ _uuid }) => _uuid === rule.gateway_port);
+  if (gatewayPorts.length <= 1) return gatewayPorts;
+  const address = parseAddress(rule.external_ip);
+  const containsAddress = (network: string) => {
+    const prefix = parsePrefix(network);
+    return prefix !== null && address !== null && prefixContains(prefix, address);
+  };
+  return gatewayPorts.filter(({ networks }) => networks.some(containsAddress)).slice(0, 1);
+}
+
+/** Returns the transit switch that NB connects a router port to, or undefined for any other port. */
+export function findTransitSwitchOfRouterPort(view: ZoneView, port: LogicalRouterPort): string | undefined {
+  return view.nbIndexes.switchPortByRouterPort
+    .find(port.name)
+    .map(({ _uuid }) => view.nbIndexes.switchByPort.get(_uuid)?.other_config.get("interconn-ts"))
+    .find((name) => name !== undefined);
+}
