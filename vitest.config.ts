@@ -9,8 +9,8 @@ const conditions = ["source", "node", "import", "module", "default"];
 
 const { version } = JSON.parse(readFileSync(new URL("./package.json", import.meta.url), "utf8"));
 
-// Keep the caller's database and run directory settings out of the tests. The locations of the schemas and of
-// Debian sid's OVN are passed through.
+// Remove the caller's database and run directory variables from the test environment. Keep the variables that
+// locate the schemas and the OVN build from Debian sid.
 const PASSED = new Set(["OVN_PKGDATADIR", "OVN_SID_ROOT"]);
 for (const name of Object.keys(process.env)) {
   if (/^OV[NS]_/.test(name) && !PASSED.has(name)) delete process.env[name];
@@ -20,8 +20,8 @@ for (const name of Object.keys(process.env)) {
 // processes that the tests start. Only the package tests need the certificates, to contact a registry.
 if (!process.argv.includes("package")) delete process.env.NODE_EXTRA_CA_CERTS;
 
-// Temporary directory that is removed after the run. The path is short because it holds sockets, and it must
-// be accessible to programs that run as other users.
+// A temporary directory that is removed after the run. The path is short because the directory contains Unix
+// sockets. The directory must be accessible to programs that run as other users.
 const directory = mkdtempSync("/tmp/t-");
 chmodSync(directory, 0o1777);
 process.env.TMPDIR = directory;
@@ -30,12 +30,12 @@ process.once("exit", () => rmSync(directory, { recursive: true, force: true }));
 // A fixed seed makes runs repeatable. Use `OVSDB_TEST_SEED=$RANDOM` to try other inputs.
 process.env.OVSDB_TEST_SEED ??= "1";
 
-/** Test files that mock modules, and therefore cannot share a process with other test files. */
+/** The test files that use module mocks. These files cannot share a process with other test files. */
 const REPLACING = ["test/oracle/ctl/differential-*.test.ts", "test/oracle/ctl/generated.test.ts"];
 
 /**
- * Defines a test project. Test files share worker processes to avoid reloading modules, except for files that
- * mock modules. If `startsPrograms` is true, the programs are built before the tests run.
+ * Defines a test project. Test files share worker processes to avoid reloading modules. Files that use module
+ * mocks run in separate processes. If `startsPrograms` is true, the programs are built before the tests run.
  */
 function kind(name: string, include: string | string[], startsPrograms: boolean, hookTimeout = 30_000) {
   return {
@@ -53,8 +53,8 @@ function kind(name: string, include: string | string[], startsPrograms: boolean,
 
 /**
  * Runs slow projects first, so that no CPU core is idle at the end of the run. Within a project, files run in
- * name order. Sorting by size would schedule the short files together, and those files mostly wait for
- * timers.
+ * name order. Sorting by size would run all the short files at the same time and waste CPU, because those
+ * files mostly wait for timers.
  */
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]) {
@@ -73,8 +73,8 @@ export default defineConfig({
     // Making V8 optimize less eagerly saves 2 to 3% of CPU time. Node.js versions after 20 do not have this
     // option.
     execArgv: process.versions.node.startsWith("20.") ? ["--interrupt-budget=800000"] : [],
-    // Use only slightly more workers than cores: a waiting test usually waits for its own child processes (up
-    // to twenty), which also need CPU.
+    // Use only slightly more workers than CPU cores. A test that is waiting usually has up to twenty child
+    // processes running, and those processes also need CPU time.
     maxWorkers: Math.min(Math.ceil(1.5 * availableParallelism()), 12),
     sequence: { sequencer: LongestFirst },
     // The timeout is meant only to detect hangs, so it is long enough for a busy machine.

@@ -1,12 +1,13 @@
 /**
- * Measures how abusive clients of `--metrics-listen` affect a controller: /healthz latency, route advertisement
- * latency, CPU and memory. Three phases alternate: `quiet` has no clients, `abusive` has 500, and `control`
- * connects the same 500 clients to another daemon, to show the effect of the machine load alone.
+ * Measures how abusive clients of `--metrics-listen` affect a controller's /healthz latency, route
+ * advertisement latency, CPU use and memory use. Three phases alternate. The `quiet` phase has no clients,
+ * and the `abusive` phase has 500. The `control` phase connects the same 500 clients to another daemon, which
+ * shows the effect of the machine load alone.
  *
  *     npm run bench -- abusive-clients [--clients=N] [--seconds=N] [--rounds=N] [--checkout=DIRECTORY]
  *       [--port-only]
  *
- * `--checkout` measures another built checkout. `--port-only` adds no routes.
+ * `--checkout` measures another built checkout. With `--port-only`, the benchmark does not add routes.
  */
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";

@@ -17,9 +17,9 @@ import { findUpstreamDirectories } from "./upstream.ts";
 const root = join(import.meta.dirname, "../..");
 
 /**
- * Runs a benchmark and returns its `--json` output. Exit status 1 means that some runs failed; it is not
- * treated as an error, because the output lists those runs. The output is also saved in dist, so that it is
- * not lost if a later benchmark crashes.
+ * Runs a benchmark and returns its `--json` output. Exit status 1 means that some runs failed. This status is
+ * not treated as an error, because the output lists the failed runs. A copy of the output is saved in the
+ * dist directory in case a later benchmark crashes.
  */
 function runBenchmark(part: string, name: string, ...options: readonly string[]): unknown {
   const script = [join(root, "scripts/run-ts.mjs"), join(root, `bench/${name}.ts`)];

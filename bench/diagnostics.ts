@@ -1,10 +1,12 @@
 /**
- * Measures the commands that read all zones: 50 zones on 200 transit switches, with 100,000 routes in IC-SB
- * and in one zone's NB. For comparison, it also runs OVN's `ovn-ic-sbctl show`, which reads only IC-SB.
+ * Measures the commands that read all zones. The test data has 50 zones on 200 transit switches, with 100,000
+ * routes in IC-SB and in one zone's NB. For comparison, the benchmark also runs OVN's `ovn-ic-sbctl show`,
+ * which reads only IC-SB.
  *
  *     npm run bench -- diagnostics [--routes=N] [--runs=N] [COMMAND...]
  *
- * A COMMAND is one argument, such as `"status -v"`. Each runs against the live databases and a snapshot.
+ * Each COMMAND is one argument, such as `"status -v"`. Each command runs against both the live databases and
+ * a snapshot.
  */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";

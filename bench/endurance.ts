@@ -1,10 +1,11 @@
 /**
- * Measures the daemon's idle CPU use, and its memory after a million changes and after a simulated day of
- * inactivity probes and reconnections.
+ * Measures the daemon's CPU use while idle. Also measures its memory use after a million changes, and after a
+ * simulated day of inactivity probes and reconnections.
  *
  *     npm run bench -- endurance [--seconds=N] [--changes=N] [--hours=N]
  *
- * OVSDB_TEST_CONTROLLER=c measures OVN's ovn-ic from Debian sid, and OVSDB_TEST_NATIVE=1 the single executable.
+ * Set OVSDB_TEST_CONTROLLER=c to measure OVN's ovn-ic from Debian sid. Set OVSDB_TEST_NATIVE=1 to measure the
+ * single-executable build.
  */
 import { readFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
@@ -24,7 +25,7 @@ const SECONDS = readOption("seconds", 30);
 const CHANGES = readOption("changes", 1_000_000);
 /** Simulated uptime. */
 const HOURS = readOption("hours", 24);
-/** Changes in one transaction. */
+/** The number of changes in one transaction. */
 const BATCH_SIZE = 1000;
 /** The simulated rates of inactivity probes and reconnections. */
 const PROBES_PER_HOUR = 720;

@@ -1,11 +1,12 @@
 /**
- * Measures the packet outage of a gateway failover with this controller and with OVN's ovn-ic. Needs root.
+ * Measures how long traffic is interrupted by a gateway failover, both with this project's controller and
+ * with OVN's ovn-ic. The benchmark must run as root.
  *
  *     npm run bench -- failover [--runs N] [--case NAME]... [--controller NAME]...
  *
- * Each controller gets an identical deployment, and the controllers take turns. Only ovn-ic differs:
- * ovsdb-server, ovn-northd, ovn-controller and ovs-vswitchd are the system's, and the schemas are those of
- * OVN 26.03. The table goes to stdout and each run to stderr.
+ * The controllers are measured in turn, in identical deployments. All deployments use the system's
+ * ovsdb-server, ovn-northd, ovn-controller and ovs-vswitchd, and the OVN 26.03 schemas. The summary table is
+ * written to stdout, and the result of each run is written to stderr.
  */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -51,7 +52,7 @@ function exitWithError(message: string): never {
   process.exit(1);
 }
 
-/** Returns the items with the given names, or all items if there are no names. */
+/** Returns the items that have the given names. Returns all items if no names are given. */
 function selectByName<T extends { name: string }>(kind: string, all: readonly T[], names: string[]): T[] {
   const known = all.map(({ name }) => name);
   for (const name of names)
@@ -132,8 +133,8 @@ const dataPlane = ["ovsdb-server", "ovn-northd", "ovn-controller", "ovs-vswitchd
   readVersion([name]),
 );
 
-// When this process exits, the kernel kills all child processes, which also removes their namespaces. Only
-// files are left behind after a signal, so keep all files in one directory.
+// When this process exits, the kernel kills all child processes and removes their namespaces. If a signal
+// terminates the benchmark, only its files are left behind, so keep all files in one directory.
 const directory = mkdtempSync(join(tmpdir(), "failover-"));
 process.env.TMPDIR = directory;
 process.once("exit", () => rmSync(directory, { recursive: true, force: true, maxRetries: 5 }));

@@ -4,12 +4,12 @@
  *     npm run bench -- sync [--routes=N | --scenario=NAME | NAME]... [--against=PATH]... [--alone]
  *       [--steps=NAME,...] [--runs=N] [--limit=SECONDS] [--profile=DIRECTORY] [--full] [--json]
  *
- * Runs are interleaved, and each starts from fresh copies of the same four databases. The benchmark exits
- * with status 1 if the controllers wrote different rows. Times run from the commit request for a change to
- * its effect in another database. CPU time and memory come from the kernel.
+ * Runs are interleaved, and each run starts from fresh copies of the same four databases. The benchmark exits
+ * with status 1 if the controllers wrote different rows. Each change is timed from its commit request until
+ * its effect appears in another database. CPU time and memory use are read from the kernel.
  *
- * By default only the small scenarios run; `--full` runs all. PATH is an ovn-ic executable (default: the
- * system's) or the root directory of a built checkout.
+ * By default, only the small scenarios are run. Use `--full` to run all scenarios. PATH is either an ovn-ic
+ * executable or the root directory of a built checkout. It defaults to the system's ovn-ic.
  */
 import { execFileSync } from "node:child_process";
 import { parseArgs } from "node:util";
@@ -65,7 +65,7 @@ function selectScenarios(): SyncScenario[] {
   return some.length > 0 ? some : SCENARIOS.filter(({ large }) => values.full || !large);
 }
 
-/** Whether the command line names the scenario. */
+/** Returns whether the scenario was selected on the command line. */
 function isSelected(scenario: SyncScenario): boolean {
   return scenarioNames.includes(scenario.name) || values.routes.length > 0;
 }

@@ -5,12 +5,13 @@ import { dirname, join, resolve } from "node:path";
 export interface Program {
   /** The argv prefix that starts the program. */
   readonly words: readonly string[];
-  /** The schema directory of its release. */
+  /** The directory that contains the schemas for the program's OVN release. */
   readonly schemas: string;
 }
 
 /**
- * Returns the program at `path`. A program from another Debian release runs through that release's loader.
+ * Returns the program at `path`. A program from another Debian release is started through that release's
+ * dynamic loader.
  */
 export function programAt(path: string): Program {
   const tree = dirname(dirname(dirname(resolve(path))));
@@ -23,7 +24,10 @@ export function programAt(path: string): Program {
   };
 }
 
-/** Returns the directories of the system's OVN programs and, if installed, those of Debian sid. */
+/**
+ * Returns the directories that contain OVN's programs: one for the system's installation, and one for Debian
+ * sid if it is installed.
+ */
 export function findUpstreamDirectories(): string[] {
   // The path is relative to dist/run, because the benchmark is bundled into that directory before it runs.
   const sid = join(process.env.OVN_SID_ROOT ?? join(import.meta.dirname, "../../.cache/ovn-sid"), "usr/bin");

@@ -1,11 +1,12 @@
 /**
- * Measures the page from `ovn-icctl topology --format html` in Chromium, for 50 zones on 200 transit switches with
- * 20,000 routes: its size, its load time, and the longest main-thread task during each interaction.
+ * Uses Chromium to measure the page that `ovn-icctl topology --format html` generates. The topology has 50
+ * zones, 200 transit switches and 20,000 routes. The benchmark reports the page size, the load time, and the
+ * longest main-thread task during each interaction.
  *
  *     npm run bench -- web-ui [--runs=N] [--page=FILE]
  *
- * FILE is an existing page to measure instead. On a busy machine, the CPU column approximates the elapsed time
- * on an idle one.
+ * FILE is an existing page to measure instead. If the machine is busy, use the CPU column as an estimate of
+ * the elapsed time on an idle machine.
  */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, statSync } from "node:fs";
@@ -82,7 +83,7 @@ async function writePage(): Promise<void> {
   }
 }
 
-/** Times in milliseconds. */
+/** All durations are in milliseconds. */
 interface Timing {
   readonly elapsed: number;
   readonly cpu: number;
@@ -124,7 +125,10 @@ async function measurePage(browser: Browser): Promise<PageTimings> {
   }
 }
 
-/** Measures from the start of the first task to the end of the last long task (50 ms or more). */
+/**
+ * Measures the time from the start of the first task to the end of the last long task. A long task takes 50
+ * ms or more.
+ */
 function totalTiming(tasks: readonly Task[]): Timing {
   const felt = tasks.filter(({ elapsed }) => elapsed >= 50);
   const [first, last] = [tasks[0], felt.at(-1)];
@@ -148,7 +152,7 @@ interface Task extends Timing {
   readonly start: number;
 }
 
-/** The fields of a Chromium trace event that this benchmark uses. Times are in microseconds. */
+/** A Chromium trace event, reduced to the fields that this benchmark uses. Times are in microseconds. */
 interface TraceEvent {
   readonly name: string;
   readonly pid: number;

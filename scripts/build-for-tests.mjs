@@ -1,4 +1,5 @@
-// vitest global setup that rebuilds stale programs for the projects that run them.
+// The vitest global setup for test projects that run the built programs. Rebuilds the programs if they are
+// out of date.
 import { isBuilt } from "./build/freshness.mjs";
 import { buildPrograms } from "./build/programs.mjs";
 

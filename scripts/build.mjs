@@ -3,8 +3,8 @@
 //   node scripts/build.mjs              libraries and programs
 //   node scripts/build.mjs --programs   only the programs
 //
-// - The libraries, by the TypeScript compiler: packages/ovsdb-client-ts/dist and dist/core.
-// - The programs: dist/NAME (build/programs.mjs).
+// - The TypeScript compiler writes the libraries to packages/ovsdb-client-ts/dist and dist/core.
+// - build/programs.mjs writes each program to dist/NAME.
 import { execFileSync } from "node:child_process";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -30,7 +30,7 @@ if (!process.argv.includes("--programs")) {
   // declarations.
   buildLibrary("packages/ovsdb-client-ts", "packages/ovsdb-client-ts/dist");
   buildLibrary("src/core", "dist/core");
-  // Redefine the `#core/*` alias, because the root package.json maps it to the sources, which are not
+  // Redefine the `#core/*` alias. The root package.json maps the alias to the source files, which are not
   // published.
   const scope = { type: "module", imports: { "#core/*": "./*.js" } };
   writeFileSync(join(root, "dist/core/package.json"), JSON.stringify(scope));

@@ -1,9 +1,10 @@
-// Prints the failures and a final `N passed, N failed` line from the report of outcome-reporter.mjs.
+// Reads the report that outcome-reporter.mjs wrote. Prints the failures and a final `N passed, N failed`
+// line.
 //
 //   node scripts/count-tests.mjs REPORT EXIT-STATUS [FAILED-CHECK...]
 //
-// Each failed check, file-level error, unexplained failure and missing report counts as one failure. Exits 1
-// on any failure.
+// Each of the following counts as one failure: a failed check, a file-level error, an unexplained nonzero
+// exit status, or a missing report. Exits with status 1 if there is any failure.
 import { existsSync, readFileSync } from "node:fs";
 
 const [path = "", status = "0", ...checks] = process.argv.slice(2);

@@ -1,5 +1,5 @@
-// vitest reporter that writes the input of scripts/count-tests.mjs to `--outputFile`. The built-in `json`
-// reporter omits diffs and errors outside tests.
+// A vitest reporter that writes a report to `--outputFile` for scripts/count-tests.mjs to read. The built-in
+// `json` reporter omits diffs, and it also omits errors that occur outside tests.
 import { writeFileSync } from "node:fs";
 import { stripVTControlCharacters } from "node:util";
 

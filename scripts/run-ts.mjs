@@ -1,5 +1,5 @@
-// Runs a TypeScript file of the repository: bundles it into dist/run, with `ovsdb-client-ts` from its
-// sources, and loads it in this process.
+// Runs a TypeScript file from this repository. The file is bundled into dist/run and then loaded in this
+// process. The bundle uses the source files of `ovsdb-client-ts`.
 //
 //   node scripts/run-ts.mjs FILE [ARGUMENT...]
 import { basename, join } from "node:path";
@@ -22,11 +22,11 @@ await build({
   format: "esm",
   conditions: ["source"],
   define: builtIn(),
-  // These packages load files relative to their own modules.
+  // These packages cannot be bundled, because they load files by paths relative to their own modules.
   external: ["playwright-core", "koffi"],
   sourcemap: "inline",
   logLevel: "warning",
-  // Bundled CommonJS code may require built-in modules.
+  // Bundled CommonJS code may call `require` to load built-in modules.
   banner: {
     js: 'import { createRequire } from "node:module"; const require = createRequire(import.meta.url);',
   },

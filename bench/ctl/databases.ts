@@ -4,7 +4,7 @@ import { startStandalone } from "ovsdb-client-ts/testing";
 
 export const SIZES = { routes: 100_000, switches: 100_000 } as const;
 
-/** The size of the deployment that `show` prints. There are always ten zones. */
+/** The size of the deployment that is used to measure the `show` command. There are always ten zones. */
 export interface ShowSize {
   readonly gatewaysPerZone: number;
   readonly portsPerZone: number;

@@ -1,4 +1,4 @@
-// Wall time and peak memory of programs.
+// Measures the elapsed time and peak memory use of programs.
 
 import { spawn, spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
@@ -42,8 +42,8 @@ function timeCommand({ name, command, input, environment: more }: CommandUnderTe
 }
 
 /**
- * Returns the times in milliseconds by command name. Runs are interleaved, so that noise affects all commands
- * equally.
+ * Returns the run times in milliseconds, keyed by command name. Runs are interleaved, so that noise affects
+ * all commands equally.
  */
 export function measureCommands(
   variants: readonly CommandUnderTest[],
@@ -68,7 +68,8 @@ export function summarize(values: readonly number[]): SampleSummary {
 }
 
 /**
- * Returns the peak resident memory in MiB, by polling the kernel's high-water mark until the program exits.
+ * Returns a program's peak resident memory in MiB. The value is polled from the kernel until the program
+ * exits.
  */
 export function measurePeakMemory({ name, command, environment: more }: CommandUnderTest): Promise<number> {
   const [program = "", ...args] = command;

@@ -13,14 +13,14 @@ import { measureCommands, measurePeakMemory, summarize } from "./measure.ts";
 
 const RUNS = 21;
 const SLOW_SCENARIO_RUNS = 3;
-/** The number of sequential invocations from a shell. */
+/** The number of times that a shell runs the command in sequence. */
 const CALLS = 200;
 
 export interface CtlBenchResult {
   readonly what: string;
   readonly unit: "ms" | "MiB";
   readonly nodejs: SampleSummary;
-  /** The single executable, if it was built and measured. */
+  /** The result for the single-executable build, if that build exists and was measured. */
   readonly native: SampleSummary | null;
   readonly upstream: SampleSummary;
   /** The run time of `node -e 0` as a baseline, or null if the scenario did not measure it. */
@@ -28,7 +28,8 @@ export interface CtlBenchResult {
 }
 
 /**
- * A benchmark task, with the command that performs it for each build of this project and for OVN's program.
+ * A benchmark task and the commands that perform it. There is one command for each build of this project and
+ * one for OVN's program.
  */
 interface CtlScenario {
   readonly what: string;

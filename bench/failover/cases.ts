@@ -9,8 +9,8 @@ import { ZONES } from "./deployment.ts";
 
 const RECOVERY_TIMEOUT_MS = 30_000;
 /**
- * The recovery timeout while a database is down. It is short because a controller that depends on that
- * database will not recover, however long the benchmark waits.
+ * The recovery timeout while a database is down. The timeout is short, because waiting longer does not help:
+ * a controller that depends on that database cannot recover.
  */
 const DATABASE_DOWN_TIMEOUT_MS = 3_000;
 const INACTIVITY_PROBE_MS = 5_000;
@@ -18,7 +18,7 @@ const MAX_RECONNECT_BACKOFF_MS = 8_000;
 const IC_SB_DOWNTIME_MS = 30_000;
 const ROUTE_COUNT = 50_000;
 /**
- * The transit switches over which the bulk routes are spread. Each switch has its own router in each zone.
+ * The transit switches that carry the routes of the bulk update. Each switch has its own router in each zone.
  */
 const BULK_SWITCHES = Array.from({ length: 50 }, (_, n) => `bulk${n}`);
 const BULK_NEXTHOP = "169.254.200.3";
@@ -29,9 +29,9 @@ interface FailoverRun {
   /** The active controller of az1. */
   readonly controller: ChildDaemon;
   /**
-   * A number between 0 and 1 whose values are evenly spaced over the runs. If the outage depends on a
-   * periodic timer, this number selects the point in the timer's period at which the fault is injected. With
-   * a fixed delay, every run would hit the same point.
+   * A number between 0 and 1 that increases in equal steps from run to run. If the outage depends on a
+   * periodic timer, this number determines when the fault is injected within the timer's period. With a fixed
+   * delay, the fault would occur at the same point in the period in every run.
    */
   readonly phase: number;
   readonly timeoutMs: number;
@@ -44,11 +44,14 @@ export interface FailoverCase {
   /** How long to wait for traffic to recover. */
   readonly timeoutMs: number;
   /**
-   * Whether the controllers under test are measured concurrently. This is used for cases that spend most of
-   * their time waiting.
+   * Whether the controllers under test are measured concurrently. Set this for benchmark cases that spend
+   * most of their time waiting.
    */
   readonly concurrent?: boolean;
-  /** Injects the fault. Returns the outage in milliseconds, or Infinity after the timeout. */
+  /**
+   * Injects the fault. Returns the outage duration in milliseconds, or Infinity if traffic does not recover
+   * before the timeout.
+   */
   measure(run: FailoverRun): Promise<number>;
 }
 
@@ -134,8 +137,8 @@ async function measureIcSbReturn({ deployment, phase, timeoutMs }: FailoverRun):
 }
 
 /**
- * Measures the outage of the 50th gateway change in a row. The first change occurs when gw1a comes back up at
- * the start of the run. The next 48 are triggered by changing the gateway priority.
+ * Measures the outage caused by the last of 50 consecutive gateway changes. The first change occurs when gw1a
+ * comes back up at the start of the run. The next 48 are triggered by changing the gateway priority.
  */
 async function measureFiftiethMove({ deployment, timeoutMs }: FailoverRun): Promise<number> {
   const setPriority = (priority: number) =>
@@ -146,17 +149,17 @@ async function measureFiftiethMove({ deployment, timeoutMs }: FailoverRun): Prom
     await deployment.waitForGateway("az2", "gw1b").finally(() => setPriority(10));
     await deployment.waitForGateway("az2", "gw1a");
   }
-  // Inject the fault as soon as traffic is steady. After a longer wait, a rate limit triggered by the
-  // previous gateway change could expire and would not show in the result.
+  // Inject the fault as soon as traffic is steady. The previous gateway change may have triggered a rate
+  // limit. If the benchmark waited longer, that limit could expire and would not affect the result.
   await deployment.waitForSteadyTraffic();
   if (performance.now() - start > 58_000) throw new Error("49 moves took about a minute or longer");
   return deployment.measureFailover(timeoutMs);
 }
 
 /**
- * Measures a failover while the controllers of both zones learn many routes, which a third zone advertises in
- * one transaction. To keep flow compilation out of the measurement, northd is stopped and the routes are
- * learned by routers that do not carry the test traffic.
+ * Measures a failover while the controllers of both zones are learning many routes. A third zone advertises
+ * these routes in one transaction. To keep flow compilation out of the measurement, northd is stopped, and
+ * the routes are learned by routers that do not carry the test traffic.
  */
 async function measureWhileLearning({ deployment, phase, timeoutMs }: FailoverRun): Promise<number> {
   const countRoutes = () => Promise.all(ZONES.map((zone) => countLearnedRoutes(deployment, zone)));

@@ -1,5 +1,6 @@
 /**
- * Two zones with real packets, reused for all runs of one controller. Gateway gw1a fails over to gw1b.
+ * A deployment of two zones that forward real packets. It is reused for all runs of one controller. Gateway
+ * gw1a fails over to gw1b.
  *
  *     vm1 -- hv1 == gw1a, gw1b ==(ts1)== gw2 -- vm2
  */
@@ -28,7 +29,7 @@ const PRECONDITION_TIMEOUT_MS = 20_000;
  * outage means that the traffic was not flowing through gw1a.
  */
 const MIN_DETECTION_MS = 180;
-/** For each zone, the SB port binding whose chassis is the active gateway of az1. */
+/** The port binding in each zone's SB that shows which gateway of az1 is active. */
 const GATEWAY_PORT = { az1: "cr-lr1-ts1", az2: "ts1-az1" };
 /** Controllers connect to these servers over TCP, because ovsdb-server does not probe unix sockets. */
 const TCP_SERVERS = ["az1/sb", "az2/sb", "ic-sb"];
@@ -99,8 +100,8 @@ export class Deployment {
 
   /**
    * Starts new controllers, so that no backoff or dampening carries over from the previous run. Then resumes
-   * gateway gw1a and starts the traffic. The change back to gw1a confirms that the controllers propagate
-   * gateway changes.
+   * gateway gw1a and starts the traffic. When the traffic returns to gw1a, this confirms that the controllers
+   * propagate gateway changes.
    * @returns the active controller of az1
    */
   async beginRun(): Promise<ChildDaemon> {
@@ -167,8 +168,8 @@ export class Deployment {
   }
 
   /**
-   * Returns the longest outage after `since` in milliseconds, or Infinity if traffic has not recovered after
-   * `timeoutMs`.
+   * Returns the duration in milliseconds of the longest outage after the time `since`. Returns Infinity if
+   * traffic has not recovered within `timeoutMs`.
    *
    * @throws Error if the run is invalid: az1 did not fail over, the traffic did not move, or BFD flapped.
    */
@@ -180,14 +181,14 @@ export class Deployment {
     return outage;
   }
 
-  /** Cuts the power of gw1a, and measures the outage as {@link measureOutage} does. */
+  /** Simulates a power failure on gw1a, and measures the outage in the same way as {@link measureOutage}. */
   async measureFailover(timeoutMs: number): Promise<number> {
     const outage = await this.measureOutage(this.cutPower(), timeoutMs);
     if (outage < MIN_DETECTION_MS) throw new Error("the outage was shorter than BFD's detection time");
     return outage;
   }
 
-  /** Waits until the SB of `zone` binds the transit port of az1 to `gateway`. */
+  /** Waits until az1's transit port is bound to `gateway` in the SB database of `zone`. */
   async waitForGateway(zone: ZoneName, gateway: string, timeout = PRECONDITION_TIMEOUT_MS): Promise<void> {
     const select = { op: "select", table: "Chassis", where: [["name", "==", gateway]], columns: ["_uuid"] };
     const [result] = await this.databases.transact(`${zone}.sb`, [select]);
@@ -207,18 +208,18 @@ export class Deployment {
     });
   }
 
-  /** Runs commands of ovn-nbctl in one transaction. */
+  /** Runs ovn-nbctl commands in one transaction. */
   nbctl(zone: ZoneName, ...lines: string[]): Promise<string> {
     return this.sandbox.run("ovn-nbctl", joinCtlCommands(...lines), zone);
   }
 
-  /** Kills a process of the sandbox, such as `ic-nb` or `az1/northd`. The next run restarts it. */
+  /** Kills a sandbox process, such as `ic-nb` or `az1/northd`. The process is restarted in the next run. */
   async kill(name: string): Promise<void> {
     this.#process(name).kill("SIGKILL");
     await this.#process(name).ended;
   }
 
-  /** Restarts a process of the sandbox, and resolves when it accepts connections. */
+  /** Restarts a sandbox process, and waits until the process accepts connections. */
   async restart(name: string): Promise<void> {
     await this.#process(name).start();
     if (TCP_SERVERS.includes(name)) await this.#listenOnTcp(name);
@@ -243,8 +244,8 @@ export class Deployment {
   }
 
   /**
-   * Returns whether both BFD sessions of each chassis in az1 are up with a 100 ms interval. The interval is
-   * checked because a session that has just come up still uses a longer one.
+   * Returns whether both BFD sessions of each chassis in az1 are up and use a 100 ms interval. The interval
+   * is checked because a new session initially uses a longer interval.
    */
   async #isBfdUp(): Promise<boolean> {
     const expected = [/Local Session State: up/g, /TX Interval: Approx 100ms/g, /RX Interval: Approx 100ms/g];

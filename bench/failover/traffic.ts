@@ -26,7 +26,10 @@ export interface TrafficEndpoint {
   readonly address: string;
 }
 
-/** Opens a UDP socket in another network namespace. A socket stays in the namespace that it was opened in. */
+/**
+ * Opens a UDP socket in another network namespace. A socket always stays in the namespace where it was
+ * opened.
+ */
 function openSocket(namespace: Namespace): Socket {
   const original = openSync("/proc/self/ns/net", "r");
   const target = openSync(`/proc/${namespace.pid}/ns/net`, "r");
@@ -48,7 +51,10 @@ function openSocket(namespace: Namespace): Socket {
   return createSocket("udp4").bind({ fd });
 }
 
-/** Sends 100 packets per second in each direction until it is stopped. Times are `performance.now()`. */
+/**
+ * Sends 100 packets per second in each direction until it is stopped. All timestamps come from
+ * `performance.now()`.
+ */
 export class Traffic {
   readonly #sockets: Socket[] = [];
   /** Arrival times for each direction. */

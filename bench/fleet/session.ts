@@ -1,6 +1,7 @@
 /**
- * Runs the same controller variant in every zone and measures changes. A change is complete when it has
- * reached all zones. The cost of a change is the CPU time used by all controllers and the IC-SB server.
+ * Runs the same controller variant in every zone and measures how database changes propagate. A change is
+ * complete when it has reached all zones. The cost of a change is the CPU time used by all controllers and
+ * the IC-SB server.
  */
 import { setPriority } from "node:os";
 import type { ControllerVariant } from "../sync/controller-process.ts";
@@ -130,8 +131,8 @@ class FleetSession {
   }
 
   /**
-   * Restarts the server, so that all controllers reconnect and reload. Inactivity probes are enabled, as on a
-   * real network.
+   * Restarts the server, so that all controllers reconnect and reload their data. Inactivity probes are
+   * enabled, as they would be on a real network.
    */
   async #restartServer(first: FleetZone, others: readonly FleetZone[]): Promise<void> {
     const prefix = "172.29.0.0/24";
@@ -153,7 +154,7 @@ class FleetSession {
   }
 
   /**
-   * Waits until each of `zones` has the routes of all zones, including its own.
+   * Waits until each zone in `zones` has its own routes and the routes of all other zones.
    *
    * @param more the number of routes added since the start
    */
@@ -180,8 +181,8 @@ class FleetSession {
 
   /**
    * Makes a change and measures the time until it takes effect.
-   * @param effect is called before the change to start monitoring, and returns a function that waits for the
-   * change to take effect.
+   * @param effect a callback that starts monitoring before the change is made. It returns a function that
+   * waits for the change to take effect.
    */
   async #measure(
     metric: string,

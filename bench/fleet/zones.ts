@@ -14,7 +14,7 @@ import { commit } from "../sync/databases.ts";
 
 const TRANSIT_SWITCH = "ts1";
 
-/** A database with a client that makes changes and observes their effects. */
+/** A database and its client. The client makes changes and observes their effects. */
 export interface ServedDatabase {
   readonly server: Server;
   readonly client: OvsdbClient<OvsSchema>;

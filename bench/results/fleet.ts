@@ -3,10 +3,10 @@ import type { MetricRow } from "../sync/report.ts";
 import { formatTable } from "../sync/report.ts";
 import { renderPlot } from "./plot.ts";
 
-/** The results for one number of zones. */
+/** The benchmark results for one fleet size (number of zones). */
 export interface FleetResult {
   readonly zones: number;
-  /** Routes per zone. */
+  /** The number of routes per zone. */
   readonly routes: number;
   readonly names: readonly string[];
   readonly rows: readonly MetricRow[];
@@ -30,7 +30,7 @@ export function formatFleetReport(results: readonly FleetResult[], machine: stri
     .concat("\n");
 }
 
-/** Returns an SVG plot of the time until all zones learn a route, by number of zones. */
+/** Returns an SVG plot that shows how the number of zones affects the time for all zones to learn a route. */
 export function renderFleetPlot(results: readonly FleetResult[]): string {
   const curves = (results[0]?.names ?? []).map((name) => ({
     name,

@@ -74,7 +74,7 @@ function spreadLabels(heights: readonly number[]): number[] {
   return moved;
 }
 
-/** Returns a scale between the powers of ten that enclose `values`. */
+/** Returns a logarithmic scale that covers all `values`. The scale starts and ends at a power of ten. */
 function createLogScale(values: readonly number[]): { powers: number[]; place: (value: number) => number } {
   if (values.length === 0) throw new Error("cannot plot: no data points");
   const first = Math.floor(Math.log10(Math.min(...values)));

@@ -1,10 +1,13 @@
-/** Formats a full run as RESULTS.md and its plot. */
+/** Formats the results of a full benchmark run as RESULTS.md and the accompanying plot. */
 import type { CtlBenchResult } from "../ctl/scenarios.ts";
 import type { MetricRow } from "../sync/report.ts";
 import { formatTable, isOwnVariant, NATIVE_VARIANT_NAME, NODE_VARIANT_NAME } from "../sync/report.ts";
 import { renderPlot } from "./plot.ts";
 
-/** The `--json` output of the sync benchmark, and of the ctl benchmark for each OVN release. */
+/**
+ * The `--json` output of the benchmarks: one result for the sync benchmark, and one ctl benchmark result per
+ * OVN release.
+ */
 export interface FullRun {
   readonly date: string;
   readonly sync: {
@@ -102,7 +105,7 @@ function findRow(sync: FullRun["sync"], scenario: string, metric: string): Metri
   return sync.results.find((one) => one.scenario === scenario)?.rows.find((row) => row.metric === metric);
 }
 
-/** Returns an SVG plot of the time to learn a route, by number of existing routes. */
+/** Returns an SVG plot that shows how the number of existing routes affects the time to learn a new route. */
 export function renderLatencyPlot({ sync }: FullRun): string {
   const curves = sync.names.map((name, i) => ({
     name,

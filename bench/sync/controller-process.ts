@@ -15,8 +15,8 @@ import { RuntimeProbe } from "./runtime-probe.ts";
 const root = join(import.meta.dirname, "../..");
 const IDLE_WINDOW_MS = 150;
 /**
- * The maximum CPU time per sampling interval at which a process counts as idle. The limit is above zero
- * because an idle Node.js process still runs occasional timers.
+ * A process is considered idle if it uses no more than this much CPU time per sampling interval. The limit is
+ * above zero because an idle Node.js process still runs occasional timers.
  */
 const MAX_IDLE_CPU_MS = 2;
 const IDLE_TIMEOUT_MS = 120_000;
@@ -25,7 +25,10 @@ const IDLE_TIMEOUT_MS = 120_000;
 export interface ControllerVariant {
   readonly name: string;
   readonly schemas: string;
-  /** The maximum CPU time per sampling interval, in milliseconds, at which the controller counts as idle. */
+  /**
+   * The controller is considered idle if it uses no more than this many milliseconds of CPU time per sampling
+   * interval.
+   */
   readonly quietCpu: number;
   /** The number of relays required. Defaults to 0. */
   readonly relays?: number;
@@ -35,9 +38,9 @@ export interface ControllerVariant {
 }
 
 /**
- * Returns the controller of a built checkout, as a daemon on Node.js.
+ * Returns a controller variant that runs the daemon from a built checkout on Node.js.
  *
- * @param profiles a directory to which each process writes a CPU profile
+ * @param profiles the directory where each process writes its CPU profile
  */
 export function nodeVariant(checkout = root, name = NODE_VARIANT_NAME, profiles?: string): ControllerVariant {
   const script = resolve(checkout, "bin/ovn-ic");
@@ -59,7 +62,9 @@ export function nodeVariant(checkout = root, name = NODE_VARIANT_NAME, profiles?
   };
 }
 
-/** Returns a variant whose zones each read IC-SB from one of `relays` relays. */
+/**
+ * Returns a controller variant in which each zone reads IC-SB from a relay. `relays` is the number of relays.
+ */
 export function withRelays(variant: ControllerVariant, relays: number): ControllerVariant {
   return {
     ...variant,
@@ -72,13 +77,16 @@ export function withRelays(variant: ControllerVariant, relays: number): Controll
   };
 }
 
-/** Returns the single executable of this checkout, if it has been built. */
+/** Returns the controller variant for this checkout's single-executable build, if that build exists. */
 export function findNativeVariants(): ControllerVariant[] {
   const path = join(root, "dist/native/ovn-ic");
   return existsSync(path) ? [executableVariant(path)] : [];
 }
 
-/** Returns the controller at `path`: the root directory of a built checkout, or an executable. */
+/**
+ * Returns the controller variant for `path`, which is either an executable or the root directory of a built
+ * checkout.
+ */
 export function variantFromPath(path: string): ControllerVariant {
   return statSync(path).isDirectory() ? nodeVariant(path, basename(resolve(path))) : executableVariant(path);
 }
@@ -128,7 +136,7 @@ export class ControllerProcess {
   readonly #quietCpu: number;
   readonly #child: ChildProcess;
   readonly #exited: Promise<void>;
-  /** Rejects if the process exits unexpectedly. */
+  /** A promise that is rejected if the process exits unexpectedly. */
   readonly ended: Promise<never>;
   #gone = false;
 

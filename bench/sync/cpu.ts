@@ -5,8 +5,8 @@ const getCpuClockId = libc.func("int clock_getcpuclockid(int pid, _Out_ int *clo
 const readClock = libc.func("int clock_gettime(int clock, _Out_ long *time)");
 
 /**
- * Returns a process's CPU time in milliseconds. Unlike a sum over /proc/PID/task, it includes exited threads,
- * such as Bun's idle compiler and garbage collector threads.
+ * Returns a process's CPU time in milliseconds. Unlike a sum over /proc/PID/task, the result includes threads
+ * that have exited. For example, Bun's compiler and garbage collector threads exit when they are idle.
  *
  * @throws Error if the process does not exist.
  */

@@ -14,7 +14,7 @@ import { generateRows } from "./dataset.ts";
 const ROWS_PER_TRANSACTION = 5000;
 
 export type Servers = Readonly<Record<DatabaseName, Server>> & {
-  /** An IC-SB relay, for variants that use one. */
+  /** An IC-SB relay. It is needed only by controller variants that read from a relay. */
   readonly icSbRelay?: Server;
 };
 export type Clients = Readonly<Record<DatabaseName, OvsdbClient>>;
@@ -101,8 +101,8 @@ async function populateDatabase(
 ) {
   let transaction = client.transaction();
   let count = 0;
-  // Referenced rows are generated before the rows that refer to them. A transaction must not end between a
-  // row and the row that refers to it.
+  // Each referenced row is generated before the row that refers to it. The two rows must be inserted in the
+  // same transaction.
   for (const { database: where, table, uuid, row } of rows) {
     if (where !== database) continue;
     transaction.insert(table, row as never, { uuid });

@@ -17,10 +17,10 @@ export interface Dataset {
   readonly samePrefixes: boolean;
   /** Whether the prefixes are IPv6. */
   readonly ipv6: boolean;
-  /** The number of advertised static routes per local router. */
+  /** The number of static routes that each local router advertises. */
   readonly ownRoutes: number;
   readonly otherZones: number;
-  /** The number of ports per remote zone and switch. */
+  /** The number of ports that each remote zone has on each switch. */
   readonly portsPerZone: number;
   /** The number of switch ports and port bindings unrelated to interconnection. */
   readonly unrelated: number;
@@ -69,7 +69,7 @@ const ROW_KINDS = [
   "ownRoute",
 ] as const;
 
-/** Returns the UUID of the n-th object of a kind. */
+/** Returns the UUID of the n-th object of the given kind. */
 export function makeUuid(kind: (typeof ROW_KINDS)[number], n: number): string {
   const hex = (value: number) => (value >>> 0).toString(16).padStart(8, "0");
   const code = ROW_KINDS.indexOf(kind);

@@ -4,7 +4,10 @@ import type { OvsSchema, Row } from "ovsdb-client-ts";
 import type { DatabaseName } from "#core/util/default-remotes";
 import type { Clients } from "./databases.ts";
 
-/** The compared columns. Tunnel keys and the UUIDs of controller-created rows may differ. */
+/**
+ * The columns to compare. Tunnel keys are allowed to differ, as are the UUIDs of rows that a controller
+ * creates.
+ */
 const COLUMNS: readonly (readonly [DatabaseName, string, readonly string[]])[] = [
   ["nb", "Logical_Router_Static_Route", ["ip_prefix", "nexthop", "route_table", "options", "external_ids"]],
   ["nb", "Logical_Switch_Port", ["name", "type", "addresses"]],

@@ -47,20 +47,23 @@ export function summarizeValues(values: readonly number[]): MetricSummary | null
   };
 }
 
-/** Divides the medians of two variants, given by index. */
+/** Returns the ratio between the medians of two controller variants. The variants are specified by index. */
 function ratio({ cells }: MetricRow, one: number, other: number): number | null {
   const [mine, theirs] = [cells[one], cells[other]];
   return mine == null || theirs == null ? null : mine.median / theirs.median;
 }
 
-/** The column names of the two builds of this checkout. */
+/** The table headings for this checkout's two builds. */
 export const [NODE_VARIANT_NAME, NATIVE_VARIANT_NAME] = ["Node.js", "executable"];
 
 export function isOwnVariant(name: string): boolean {
   return name === NODE_VARIANT_NAME || name === NATIVE_VARIANT_NAME;
 }
 
-/** Formats a Markdown table with a column per variant, and the ratios of this checkout to the others. */
+/**
+ * Formats a Markdown table with one column per controller variant. Additional columns show the ratios between
+ * this checkout's results and the results of the other variants.
+ */
 export function formatTable(names: readonly string[], rows: readonly MetricRow[]): string {
   const pairs = names.flatMap((own, i) =>
     isOwnVariant(own)

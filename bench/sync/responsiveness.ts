@@ -2,14 +2,16 @@ import { setTimeout as delay } from "node:timers/promises";
 
 const PROBE_INTERVAL_MS = 50;
 
-/** Measures how long a busy process takes to reply, by sending small requests repeatedly. */
+/** Repeatedly sends small requests to a busy process, and measures how long the process takes to reply. */
 export class ResponsivenessProbe {
   /** The longest reply time in milliseconds. */
   #maxLatency = 0;
   #ended = false;
   readonly #done: Promise<void>;
 
-  /** @param ask sends one request. It may fail if the process is not listening yet. */
+  /**
+   * @param ask a function that sends one request. The request may fail if the process is not listening yet.
+   */
   constructor(ask: () => Promise<unknown>) {
     this.#done = this.#repeat(ask);
   }
@@ -29,8 +31,8 @@ export class ResponsivenessProbe {
         await ask();
         this.#maxLatency = Math.max(this.#maxLatency, performance.now() - began);
       } catch {
-        // Ignore the error: the process is not listening yet or has exited. The current benchmark step
-        // detects an exit.
+        // Ignore the error, which means that the process is not listening yet or has exited. If the process
+        // has exited, the current benchmark step will detect that.
       }
     }
   }

@@ -1,4 +1,4 @@
-/** Counts the rows of a table through a separate monitor. */
+/** Uses a separate OVSDB monitor to count the rows in a table. */
 import type { OvsdbClient, Replica, Where } from "ovsdb-client-ts";
 import type { Clients } from "./databases.ts";
 import { OWN_ADDRESS, OWN_NEXTHOP } from "./dataset.ts";
@@ -11,7 +11,7 @@ export class RowCounter {
 
   constructor(client: OvsdbClient, table: string, where: Where) {
     this.#table = table;
-    // Monitor no columns, to minimize the benchmark's own load.
+    // Do not monitor any columns, so that the benchmark itself adds as little load as possible.
     this.#replica = client.replica({ [table]: { columns: [], where } });
   }
 

@@ -9,7 +9,7 @@ import { setTimeout as delay } from "node:timers/promises";
 export interface RuntimeProbeReport {
   /** The longest event loop iteration since the last report, in milliseconds. */
   readonly longestTurn: number;
-  /** Times in milliseconds from an IC-SB read to an NB transaction. */
+  /** The delays, in milliseconds, between reading from IC-SB and sending an NB transaction. */
   readonly reactions: readonly number[];
 }
 

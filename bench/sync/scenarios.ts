@@ -1,4 +1,4 @@
-/** The datasets of the sync benchmark, and the steps that run on each. */
+/** The datasets for the sync benchmark, and the steps to run on each dataset. */
 
 import type { Dataset } from "./dataset.ts";
 import type { StepName } from "./steps.ts";

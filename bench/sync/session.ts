@@ -41,7 +41,7 @@ export interface SessionResult {
   readonly samples: readonly Sample[];
   /** The digest of the final database contents. */
   readonly digest: string;
-  /** The reason that the session ended early, or null. */
+  /** The reason why the session ended early, or null if it ran to completion. */
   readonly failure: string | null;
 }
 

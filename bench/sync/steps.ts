@@ -1,4 +1,4 @@
-/** The changes that are applied to a converged controller. */
+/** The database changes that the benchmark makes after a controller has converged. */
 import type { Transaction } from "ovsdb-client-ts";
 import { commit } from "./databases.ts";
 import type { Dataset } from "./dataset.ts";
@@ -15,7 +15,7 @@ import type { BenchSession, BenchStep } from "./session.ts";
 const getRepeatCount = ({ routes }: Dataset) => (routes > 20_000 ? 5 : 10);
 const BURST_SIZE = 1000;
 
-/** Makes a change, and returns the time from the commit request to its effect. */
+/** Makes a change, and returns the time from the commit request until the change takes effect. */
 async function timeChange(
   session: BenchSession,
   change: () => Promise<unknown>,
@@ -55,7 +55,9 @@ async function measureRepeatedly(
   session.sample(`${metric}, CPU`, (session.running.cpu - before) / count);
 }
 
-/** Returns the n-th additional route, on a switch where it will be learned. */
+/**
+ * Returns the n-th additional route. The route is placed on a transit switch where the zone will learn it.
+ */
 function addedRoute(dataset: Dataset, n: number): { uuid: string; row: Record<string, unknown> } {
   const number =
     dataset.routes + Math.floor(n / dataset.attached) * dataset.switches + (n % dataset.attached);
@@ -200,10 +202,10 @@ const gateway: BenchStep = async (session) => {
 };
 
 /**
- * Restarts the controller on converged databases. A few routes are added while the controller is stopped, and
- * the restart is complete when it has learned them. These routes are spread across the transit switches,
- * because this project's controller learns the routes of some switches before it has read those of the other
- * switches.
+ * Restarts the controller after the databases have converged. A few routes are added while the controller is
+ * stopped. The restart is complete when the controller has learned these routes. The routes are spread across
+ * the transit switches, because this project's controller starts learning routes before it has read the
+ * routes of every switch.
  */
 const warmStart: BenchStep = async (session) => {
   const { dataset, clients, watches, limit } = session;
@@ -229,7 +231,7 @@ const warmStart: BenchStep = async (session) => {
   );
 };
 
-/** The steps by command-line name. */
+/** The benchmark steps, keyed by the name used on the command line. */
 export const STEPS = {
   route: oneRoute,
   network: oneNetwork,

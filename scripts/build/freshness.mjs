@@ -5,7 +5,7 @@ import { join } from "node:path";
 const root = join(import.meta.dirname, "../..");
 const list = join(root, "dist/built-of.json");
 
-/** Build inputs that no module imports. */
+/** Lists the build inputs that are not imported by any module. */
 function others() {
   const directories = ["scripts/build", "src/core/doctor/checks"];
   const files = directories.flatMap((one) =>

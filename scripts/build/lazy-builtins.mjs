@@ -1,5 +1,5 @@
-// An esbuild plugin that defers loading slow built-in modules until one of their exports is first used.
-// node:fs is listed because importing it as an ES module also loads its streams and promises API.
+// An esbuild plugin that defers loading each slow built-in module until one of the module's exports is used.
+// The list includes node:fs, because an ES module import of node:fs also loads the streams and promises APIs.
 const lazyBuiltins = [
   "node:child_process",
   "node:crypto",

@@ -1,7 +1,8 @@
-// `npm run build:native`: builds all programs as one executable, dist/native/ovn-ic, which needs neither
-// Node.js nor koffi. ovn-icctl, ovn-ic-nbctl and ovn-ic-sbctl are symbolic links to it.
+// `npm run build:native`: builds all programs as one executable, dist/native/ovn-ic. The executable needs
+// neither Node.js nor koffi. The other programs (ovn-icctl, ovn-ic-nbctl and ovn-ic-sbctl) are symbolic links
+// to the executable.
 //
-// ARCH=arm64 or ARCH=x64 selects the target architecture (default: the host's).
+// ARCH=arm64 or ARCH=x64 selects the target architecture. The default is the host architecture.
 //
 // `scripts/setup.sh --native` installs Bun into node_modules/.native.
 import { execFileSync } from "node:child_process";
@@ -31,7 +32,7 @@ const foreign =
 
 const page = await buildPage(builtIn());
 const define = { ...builtIn(), __OVN_IC_PAGE__: JSON.stringify(JSON.stringify(page.parts)) };
-// By default, Bun loads variables and code from the working directory.
+// By default, Bun loads environment variables and code from the working directory.
 const alone = { autoloadDotenv: false, autoloadBunfig: false };
 const compile = { outfile: join(out, "ovn-ic"), ...alone, ...foreign };
 // Split each program into chunks so that a command loads only the code it needs. Each program is bundled

@@ -4,7 +4,10 @@ import { build } from "esbuild";
 
 const root = join(import.meta.dirname, "../..");
 
-/** The oldest browsers with DecompressionStream, which the web UI needs to unpack its data. */
+/**
+ * The oldest browser versions that support DecompressionStream. The web UI uses that API to decompress its
+ * data.
+ */
 const BROWSERS = ["chrome111", "firefox113", "safari16.4"];
 
 /**

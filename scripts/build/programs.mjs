@@ -9,7 +9,7 @@ import { buildPage } from "./page.mjs";
 const root = join(import.meta.dirname, "../..");
 const dist = join(root, "dist");
 
-/** Maps each program name to its entry module, which starts the program when it is loaded. */
+/** Maps each program name to its entry module. Loading the entry module starts the program. */
 const programs = {
   "ovn-ic-nbctl": "src/commands/nbctl/main.ts",
   "ovn-ic-sbctl": "src/commands/sbctl/main.ts",
@@ -35,7 +35,8 @@ export function builtIn() {
 }
 
 /**
- * Writes a file atomically, so that a starting program never reads a partial file. Skips unchanged files.
+ * Writes a file atomically, so that a program never reads a partially written file at startup. Does nothing
+ * if the contents are unchanged.
  */
 function replaceFile(path, text) {
   if (existsSync(path) && readFileSync(path, "utf8") === text) return;
@@ -44,7 +45,7 @@ function replaceFile(path, text) {
   renameSync(next, path);
 }
 
-/** Components of a package that have their own license. */
+/** The separately licensed components that are included in each package. */
 const WITHIN = {
   "node_modules/@hpcc-js/wasm-graphviz": [
     { name: "Graphviz", license: "EPL-1.0", file: "graphviz.txt" },
@@ -52,7 +53,7 @@ const WITHIN = {
   ],
 };
 
-/** Collects the licenses of the bundled packages, which must be distributed with the code. */
+/** Collects the licenses of the bundled packages. These licenses must be distributed with the code. */
 function licensesOf(inputs) {
   const packages = new Set(inputs.map((path) => /^node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path)?.[0]));
   packages.delete(undefined);

@@ -1,6 +1,6 @@
 /**
- * Generates the bash completion of all programs from their command and option tables. Names are read from the
- * databases, with a short timeout. Completion never writes to a database.
+ * Generates the bash completion script for all programs from their command and option tables. The script
+ * reads row names from the databases, using a short timeout. The script never writes to a database.
  */
 import type { Command as CommanderCommand } from "commander";
 import type { Command as CtlCommand, Program } from "#commands/ctl/command/index";
@@ -62,7 +62,7 @@ function formatCtlWordLists(short: string, program: Program): string {
     .join("");
 }
 
-/** Maps the prefix of a command name to the table that the command operates on. */
+/** Maps each command name prefix to the corresponding database table. */
 const TABLES: Readonly<Record<string, string>> = {
   ts: "Transit_Switch",
   tsp: "Transit_Switch_Port",
@@ -70,7 +70,10 @@ const TABLES: Readonly<Record<string, string>> = {
   trp: "Transit_Router_Port",
 };
 
-/** Lists the arguments that name existing rows as COMMAND:POSITION:TABLE, e.g. `ts-del:1:Transit_Switch`. */
+/**
+ * Lists the arguments that refer to existing rows. Each entry has the form COMMAND:POSITION:TABLE, e.g.
+ * `ts-del:1:Transit_Switch`.
+ */
 function getArgumentTables({ name, usage }: CtlCommand): string[] {
   const [about = "", verb] = name.split("-");
   const own = TABLES[about] ?? "";
@@ -82,7 +85,7 @@ function getArgumentTables({ name, usage }: CtlCommand): string[] {
   };
   return usage.split(" ").flatMap((argument, i) => {
     const table = tables[argument.slice(1)];
-    // The name of a row that is being created cannot be completed.
+    // Offer no completions for the name of a new row.
     return table === undefined || (verb === "add" && table === own) ? [] : [`${name}:${i + 1}:${table}`];
   });
 }
@@ -222,7 +225,10 @@ _ovn_ic_print() {
 }
 `;
 
-/** Maps each placeholder of an option value or argument to the shell command that completes it. */
+/**
+ * Maps each placeholder to the shell command that lists its completions. A placeholder stands for an option
+ * value or an argument.
+ */
 const COMPLETERS_BY_PLACEHOLDER: Readonly<Record<string, string>> = {
   ZONE: "_ovn_ic_names zones",
   FORMER: "_ovn_ic_names zones",
@@ -281,14 +287,12 @@ ${[...new Map(named)].map(([option, offer]) => `    ${option}) ${offer} ;;`).joi
 `.replaceAll("\\$", "$");
 }
 
-/** Lists the daemon's options. An option that requires a value ends in `=`. */
+/** Lists the daemon's options. If an option requires a value, its name is followed by `=`. */
 function formatDaemonOptions(): string {
   return DAEMON_OPTIONS.map(({ name, value }) => `--${name}${value === "required" ? "=" : ""}`).join(" ");
 }
 
-/**
- * Generates the completion function of `ovn-icctl` and `ovn-ic`.
- */
+/** Generates the completion function for `ovn-icctl` and `ovn-ic`. */
 function formatOvnIcFunction(commands: readonly CommanderCommand[]): string {
   const cases = commands.map(
     (command) => `    ${command.name()}) _ovn_ic_value || { ${formatCandidates(command)}; } ;;`,

@@ -1,7 +1,7 @@
 import { formatBash } from "./bash.ts";
 import { formatFish, formatZsh } from "./zsh-fish.ts";
 
-/** Returns the contents of each completion file by path. */
+/** Returns the contents of each completion file, keyed by path. */
 export async function formatCompletions(): Promise<ReadonlyMap<string, string>> {
   const bash = await formatBash();
   return new Map([

@@ -1,11 +1,11 @@
 /**
- * Templates for manual pages. A source file consists of blocks, each starting with `@block NAME`. The block
- * `page` is the root.
+ * Templates for manual pages. A source file consists of blocks, each starting with `@block NAME`. The root
+ * block is named `page`.
  * - `@include NAME` inserts a block.
- * - Other lines that start with `@` call a directive of the page.
+ * - Any other line that starts with `@` calls a page-specific directive.
  * - `@WORD@` inserts a variable.
  *
- * Missing and unused blocks are errors.
+ * A missing or unused block is an error.
  */
 import { readFileSync } from "node:fs";
 
@@ -63,7 +63,7 @@ export class MdocTemplate {
     return notice + text.replace(/@([A-Z]+)@/g, (whole, word: string) => words[word] ?? whole);
   }
 
-  /** Formats an option as a list item, with its `option:NAME` block as the text. */
+  /** Formats an option as a list item. The text comes from the `option:NAME` block. */
   option(spec: {
     readonly name: string;
     readonly short?: string;

@@ -1,4 +1,4 @@
-/** Formats commander options and arguments as mdoc. */
+/** Formats options and arguments from the Commander library as mdoc. */
 import type { Command, Option } from "commander";
 import { EXIT_STATUS_HELP } from "#commands/shared/output";
 import { formatFlag } from "./blocks.ts";
@@ -7,7 +7,7 @@ export function formatTagList(items: readonly string[]): string[] {
   return [".Bl -tag -width Ds", ...items, ".El"];
 }
 
-/** Formats the exit status table of `ovn-icctl`. */
+/** Formats the `ovn-icctl` exit status table. */
 export function formatExitStatuses(): string[] {
   return formatTagList(EXIT_STATUS_HELP.flatMap(([status, text]) => [`.It ${status}`, `${text}.`]));
 }
@@ -28,7 +28,7 @@ export function formatOptionList(options: readonly Option[]): string[] {
 export function formatSynopsis(command: Command, parentCommand: string): string[] {
   const name = `${parentCommand} ${command.name()}`;
   const below = command.commands.flatMap((subcommand) => formatSynopsis(subcommand, name));
-  // A parent command with options, such as doctor, also runs without a subcommand.
+  // If a parent command has options, as `doctor` does, it can also be run without a subcommand.
   if (below.length > 0 && command.options.length === 0) return below;
   const args = command.registeredArguments.map((argument) => {
     const text = `Ar ${argument.name()}${argument.variadic ? " ..." : ""}`;

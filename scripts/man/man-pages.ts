@@ -1,11 +1,11 @@
 /**
- * Generates the manual pages. The pages of `ovn-ic-nbctl` and `ovn-ic-sbctl` combine their manual.mdoc (see
- * blocks.ts) with the programs' command tables. Directives:
- * - `@commands HEADING`: the commands of a group, each with its block `command:NAME`
- * - `@options`: the options, each with its block `option:NAME VALUE`
+ * Generates the manual pages. The pages for `ovn-ic-nbctl` and `ovn-ic-sbctl` are built from each program's
+ * manual.mdoc (see blocks.ts) and command table. Directives:
+ * - `@commands HEADING`: the commands in a group, each described by its `command:NAME` block
+ * - `@options`: the options, each described by its `option:NAME VALUE` block
  * - `@records`: the ways to identify records
  *
- * A `command:NAME` block can start with `@args` to override the arguments from the table.
+ * A `command:NAME` block can start with `@args` to override the arguments in the command table.
  */
 import { join } from "node:path";
 import type { Command, Program } from "#commands/ctl/command/index";
@@ -26,7 +26,7 @@ const PROGRAM_VARIABLES = {
 } as const;
 
 /**
- * Returns the pages by file name.
+ * Returns the manual pages, keyed by file name.
  *
  * @param root the repository's root directory
  * @throws RangeError if the sources do not match the programs' tables

@@ -1,6 +1,6 @@
 /**
- * Converts the usage notation of the command tables to manual page syntax. The notation is `!REQUIRED
- * ?OPTIONAL *ANY +SOME`, with `?:KEY` or `?KEY=` for an optional part of an argument.
+ * Converts the usage notation in the command tables to manual page syntax. The prefixes in the notation are
+ * `!REQUIRED ?OPTIONAL *ANY +SOME`. An optional part of an argument is written as `?:KEY` or `?KEY=`.
  */
 import type { Command } from "#commands/ctl/command/index";
 
@@ -27,8 +27,8 @@ export function formatArguments(usage: string): string {
       .replace(/\?:KEY/, "[:KEY]")
       .replace(/^\?KEY=/, "[KEY=]");
     if (kind === "?") {
-      // Later arguments can be given only together with this optional argument, so they are nested inside its
-      // brackets.
+      // The later arguments are allowed only if this optional argument is given, so they are nested inside
+      // this argument's brackets.
       text += ` [${name}`;
       open += 1;
     } else {

@@ -24,15 +24,18 @@ const { version, bin, man } = JSON.parse(readFileSync(join(root, "package.json")
 export { version };
 
 /**
- * The modification time of all packaged files, for reproducible builds: SOURCE_DATE_EPOCH or the commit time,
- * in seconds since the epoch.
+ * The modification time of all packaged files, in seconds since the epoch. To make builds reproducible, the
+ * time is SOURCE_DATE_EPOCH or the commit time.
  */
 export const epoch = Number(
   process.env.SOURCE_DATE_EPOCH ??
     execFileSync("git", ["log", "-1", "--format=%ct"], { cwd: root, encoding: "utf8" }),
 );
 
-/** Installs the executable, manual pages, completions and licenses under `prefix`, which is recreated. */
+/**
+ * Recreates the `prefix` directory and installs the executable, manual pages, completion scripts and licenses
+ * there.
+ */
 export function layOut(prefix) {
   rmSync(prefix, { recursive: true, force: true });
   const place = (path) => {
@@ -40,8 +43,8 @@ export function layOut(prefix) {
     return join(prefix, path);
   };
   const copy = (from, path) => copyFileSync(join(root, from), place(path));
-  // Installs a file under the first program name, and creates a symbolic link to it for each other program
-  // name.
+  // Installs a file under the first program name. Each of the other program names becomes a symbolic link to
+  // that file.
   const copyForEach = (put, nameOf) => {
     const [first, ...others] = Object.keys(bin).sort().map(nameOf);
     put(place(first));

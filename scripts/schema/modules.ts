@@ -1,7 +1,7 @@
 /**
- * Generates the modules in src/core/schema from the newest schemas that test/harness/schemas/reduce.ts has
- * imported. A generated module includes only the tables and columns that the existing module already
- * declares.
+ * Generates the modules in src/core/schema from the newest schemas imported by
+ * test/harness/schemas/reduce.ts. Each regenerated module includes only the tables and columns that its
+ * previous version declared.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

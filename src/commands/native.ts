@@ -1,11 +1,11 @@
 /**
- * Entry point of the executable. It selects the program by the name it was invoked with, like BusyBox, and
- * defaults to `ovn-ic`.
+ * The entry point of the executable. As in BusyBox, the name under which the executable is invoked selects
+ * the program. The default is `ovn-ic`.
  */
 import { basename } from "node:path";
 import { delayJit, reexecWithRuntimeOptions } from "#platform/bun-tuning";
 
-// Ignore SIGUSR1, like the entry points in bin/ and OVN's daemon.
+// Ignore SIGUSR1, as OVN's daemon and the entry points in bin/ do.
 process.on("SIGUSR1", () => undefined);
 
 const name = basename(process.argv0);

@@ -22,9 +22,9 @@ export function createController(options: ControllerOptions): Controller {
 
 /**
  * Computes the changes that a zone's controller would make, like `ovn-icctl sync --dry-run`. Reads the four
- * databases and reconciles copies of them in memory. Requests no lock and writes nothing.
+ * databases and reconciles copies of them in memory. Does not request a lock or write to any database.
  *
- * @param signal ends the wait for the databases; without it there is no timeout
+ * @param signal cancels waiting for the databases. Without a signal, the function waits indefinitely.
  * @throws `signal.reason` if the signal is aborted, and OvsdbError if a remote is invalid.
  * @example const { rows } = await simulateZone({ remotes: { nb, sb, icNb, icSb } }, AbortSignal.timeout(10_000));
  */

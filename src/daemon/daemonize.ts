@@ -8,8 +8,8 @@ export interface DaemonizeOptions {
   readonly detach: boolean;
   readonly monitor: boolean;
   /**
-   * Runs the daemon until it exits. The daemon calls `ready` after startup, which allows the `--detach`
-   * parent to exit.
+   * Runs the daemon until it exits. After startup, the daemon calls `ready` so that the `--detach` parent
+   * process can exit.
    *
    * @throws DaemonError if startup fails.
    */
@@ -19,11 +19,11 @@ export interface DaemonizeOptions {
 }
 
 /**
- * Runs a daemon in this process, or starts it in a child process.
+ * Runs a daemon in this process, or starts the daemon in a child process.
  *
- * @returns in the `--detach` parent, the startup result that the child reported. In the daemon and in the
- * `--monitor` process, the exit status.
- * @throws DaemonError if startup fails and there is no parent to report to.
+ * @returns the exit status if this process is the daemon or the `--monitor` process. If this process is the
+ * `--detach` parent, returns the child's startup result.
+ * @throws DaemonError if startup fails and there is no parent process to receive the error.
  */
 export async function daemonize(
   options: DaemonizeOptions,

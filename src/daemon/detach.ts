@@ -2,8 +2,8 @@
  * Implements `--detach` (ovn-nbctl(8), "Daemon Options"). Node.js cannot fork, so the program re-executes
  * itself in a new session and waits for the child to report success or failure on a pipe.
  *
- * The child inherits only stderr, for startup errors. It closes stderr before reporting, so that a caller
- * that captures the output sees EOF once the daemon is ready.
+ * The child inherits only stderr, which it uses to print startup errors. The child closes stderr before it
+ * reports its result. A caller that captures the output therefore sees EOF once the daemon is ready.
  */
 import { spawn } from "node:child_process";
 import { closeSync, openSync, writeSync } from "node:fs";
@@ -16,14 +16,17 @@ const READINESS_FD = 3;
 /** Startup result reported by the child. */
 export type DetachResult = { readonly ready: string } | { readonly failed: string };
 
-/** The detached child's end of the pipe on which it reports its startup result to the parent. */
+/**
+ * The detached child's end of the readiness pipe. The child uses this pipe to report its startup result to
+ * the parent process.
+ */
 export interface ReadinessPipe {
-  /** Reports successful startup, with text for the parent. */
+  /** Reports a successful startup and sends `text` to the parent process. */
   ready(text: string): void;
   failed(text: string): void;
   /**
-   * Allows a child process to report the startup result instead of this process. Spawn the child with
-   * `descriptor` and `env`, then call `passed` to close the pipe in this process.
+   * Delegates reporting of the startup result to a child process. Spawn the child with `descriptor` and
+   * `env`, and then call `passed` to close the pipe in this process.
    */
   readonly pass: {
     readonly descriptor: number;
@@ -85,7 +88,7 @@ export function takeReadinessPipe(): ReadinessPipe | null {
       if (text !== "") writeSync(READINESS_FD, text);
       closeSync(READINESS_FD);
     } catch {
-      // Ignore the error, which means that the parent process has already exited.
+      // Ignore the error. It occurs when the parent process has already exited.
     }
   };
   return {

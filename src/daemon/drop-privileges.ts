@@ -21,8 +21,8 @@ export function dropPrivileges(spec: string, log: Logger): void {
       : user === ""
         ? 0
         : lookUpId(["passwd", user], 3, `user ${user}`);
-  // Check the log file again before changing its owner, because a hard link to it may have been created since
-  // it was opened.
+  // Check the log file again before changing its owner, because another process may have created a hard link
+  // to the file after the file was opened.
   if (log.file !== null && isSingleLinkRegularFile(log.file)) fchownSync(log.file, uid, gid);
   process.setgroups?.(user === "" ? [gid] : [gid, ...lookUpGroupIds(user)]);
   process.setgid?.(gid);

@@ -7,7 +7,10 @@ export interface HttpRequest {
   readonly path: string;
   /** Query string without the "?", or "" if absent. */
   readonly query: string;
-  /** Host header in lower case without the port, or null if absent (allowed in HTTP/1.0). */
+  /**
+   * The value of the Host header, in lower case and without the port. The value is null if the header is
+   * absent, which HTTP/1.0 allows.
+   */
   readonly host: string | null;
   /** Header fields by lower-case name. For a repeated field, the last value wins. */
   readonly fields: ReadonlyMap<string, string>;

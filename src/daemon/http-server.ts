@@ -29,12 +29,15 @@ export interface HttpResponse {
 export type HttpRoutes = Readonly<Record<string, () => HttpResponse | Promise<HttpResponse>>>;
 
 export interface HttpServerOptions {
-  /** Accepted Host names, in addition to IP addresses, `localhost` and the machine's host name. */
+  /**
+   * Additional host names to accept in the Host header. IP addresses, `localhost` and the machine's host name
+   * are always accepted.
+   */
   readonly allowedHosts?: readonly string[];
-  /** Command-line option that adds an allowed host, for use in error messages. */
+  /** The name of the command-line option that adds an allowed host. The name is shown in error messages. */
   readonly allowedHostsFlag: string;
   /**
-   * Handles requests for paths that have no route. The handler returns null if it takes ownership of the
+   * Handles requests for paths that have no registered handler. Returns null if it takes ownership of the
    * connection.
    */
   readonly fallback?: (request: HttpRequest, socket: Socket) => HttpResponse | null;
@@ -44,8 +47,8 @@ export interface HttpServerOptions {
 const CONNECTION_TIMEOUT_MS = 5000;
 
 /**
- * Maximum number of open connections. It must be high enough that a flood of new connections does not evict a
- * legitimate client before that client has sent its request.
+ * The maximum number of open connections. If the limit is too low, a flood of new connections can evict a
+ * legitimate client before the client has sent its request.
  */
 const MAX_CONNECTIONS = 1024;
 
@@ -69,7 +72,7 @@ export interface HttpServer {
 }
 
 /**
- * Listens on ADDRESS:PORT, or on PORT of the loopback interface.
+ * Listens on ADDRESS:PORT. If only PORT is given, listens on the loopback interface.
  *
  * @throws DaemonError if the address is invalid or unavailable.
  * @example await listenHttp("9476", routes, { allowedHostsFlag: "--host" });

@@ -1,6 +1,6 @@
 /**
- * Token authentication for HTTP. Browsers send the token as the Basic password, with any user name. Programs
- * send `Authorization: Bearer TOKEN`.
+ * Token authentication for HTTP. Browsers use Basic authentication, with the token as the password and any
+ * user name. Programs send `Authorization: Bearer TOKEN`.
  */
 import { createHash, timingSafeEqual } from "node:crypto";
 import { readFileSync } from "node:fs";

@@ -1,6 +1,6 @@
 /**
- * Splits and parses the stream of JSON messages on a control socket. It is separate from the OVSDB client so
- * that a process that only forwards a command to a daemon starts quickly.
+ * Splits and parses the stream of JSON messages on a control socket. This parser is separate from the OVSDB
+ * client to reduce the startup time of processes that only forward a command to a daemon.
  *
  * Each byte is scanned once, regardless of chunk boundaries. The parser is unusable after an exception.
  */
@@ -24,9 +24,9 @@ export class JsonStreamParser {
   #escaped = false;
 
   /**
-   * Consumes a chunk and returns the messages that it completes.
+   * Consumes a chunk of input and returns all messages that are now complete.
    *
-   * @throws SyntaxError if a message is not a JSON object or array, or RangeError if it is too long.
+   * @throws SyntaxError if a message is not a JSON object or array, or RangeError if a message is too long.
    * @example new JsonStreamParser().push(Buffer.from('{"id":1}{"id"')); // [{ id: 1 }]
    */
   push(chunk: Buffer): unknown[] {

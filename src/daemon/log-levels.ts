@@ -1,4 +1,4 @@
-/** Log levels by destination and module, as set by `-vSPEC` and `vlog/set` (ovs-appctl(8)). */
+/** The log level for each destination and module, as set by `-vSPEC` and `vlog/set` (ovs-appctl(8)). */
 
 export type LogLevel = "EMER" | "ERR" | "WARN" | "INFO" | "DBG";
 export type LogDestination = "console" | "syslog" | "file";
@@ -7,7 +7,7 @@ export type LogDestination = "console" | "syslog" | "file";
 const LEVELS = ["OFF", "EMER", "ERR", "WARN", "INFO", "DBG"] as const;
 const DESTINATIONS: readonly LogDestination[] = ["console", "syslog", "file"];
 
-/** Log modules common to all OVSDB client programs. */
+/** The log modules that are common to all OVSDB client programs. */
 const COMMON_MODULES =
   "backtrace command_line coverage daemon daemon_unix dns_resolve fatal_signal hmap jsonrpc lockfile memory ovs_rcu ovs_thread ovsdb_cs " +
   "ovsdb_error ovsdb_idl poll_loop process reconnect signals socket_util socket_util_unix stopwatch stream stream_fd " +
@@ -23,7 +23,7 @@ export class LogSpecError extends Error {
 export interface LogLevelOptions {
   /** Program-specific modules, in addition to the common ones. */
   readonly modules: readonly string[];
-  /** Initial console level. The file and syslog start at INFO. */
+  /** The initial log level for the console. The initial level for the log file and for syslog is INFO. */
   readonly console: LogThreshold;
   /** Modules whose initial log level is WARN. */
   readonly quiet?: readonly string[];
@@ -57,7 +57,8 @@ export class LogLevels {
   }
 
   /**
-   * Applies a spec consisting of an optional destination, level and module.
+   * Applies a log level specification, which consists of a destination, a level and a module. Each part is
+   * optional.
    *
    * @throws LogSpecError for an unknown word.
    * @example levels.set("console:ic_nbctl:dbg");

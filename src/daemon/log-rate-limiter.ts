@@ -1,8 +1,8 @@
 /** Token bucket rate limiter for log messages, with suppression of duplicates. */
 
 /**
- * The rate limiter's decision: whether to log a message and, if earlier messages were dropped, a summary of
- * them to log first.
+ * The rate limiter's decision on whether to log a message. If earlier messages were dropped, the decision
+ * also includes a summary that must be logged first.
  */
 export type RateLimitDecision =
   | { readonly shown: false }

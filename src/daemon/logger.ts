@@ -1,7 +1,7 @@
 /**
  * A logger compatible with OVS's vlog. It writes to stderr ("console"), a file and syslog. All destinations
- * share one message sequence counter. As in OVS, a message that is enabled only for syslog increments the
- * counter even if no syslog target is configured.
+ * share one message sequence counter. As in OVS, the counter is incremented even if a message is enabled only
+ * for syslog and no syslog target is configured.
  */
 import { closeSync, fstatSync, openSync, statSync, writeSync } from "node:fs";
 import { escapeControlChars, toPrintable } from "#core/util/printable";
@@ -17,19 +17,19 @@ import type { SyslogTarget } from "./syslog.ts";
 export interface LoggerOptions {
   readonly program: string;
   readonly levels: LogLevels;
-  /** Writes JSON objects instead of using the patterns. */
+  /** Whether to write log records as JSON objects instead of formatting them with the log patterns. */
   readonly json?: boolean;
   readonly syslog?: readonly SyslogTarget[];
-  /** Whether the log file will be handed to another user (`--user`). */
+  /** Whether ownership of the log file will be transferred to another user (`--user`). */
   readonly willDropPrivileges?: boolean;
 }
 
 export class Logger {
   readonly levels: LogLevels;
-  /** Patterns by destination. */
+  /** The log pattern for each destination. */
   readonly patterns: Record<LogDestination, string> = { ...DEFAULT_PATTERNS };
   readonly #options: LoggerOptions;
-  /** Modules with rate limiting disabled. */
+  /** The modules for which rate limiting is disabled. */
   readonly #unlimited = new Set<string>();
   #path: string | null = null;
   #file: number | null = null;
@@ -147,7 +147,7 @@ export class Logger {
     this.#file = null;
   }
 
-  /** Descriptor of the log file, for changing its owner. */
+  /** The log file's descriptor, which is used to change the file's owner. */
   get file(): number | null {
     return this.#file;
   }
@@ -211,7 +211,7 @@ function writeIgnoringErrors(file: number, text: string): void {
   }
 }
 
-/** Describes a log file error in the words of strerror(3). */
+/** Describes a log file error with the same wording as strerror(3). */
 function describeFileError(error: unknown): string {
   if (error instanceof UnsafeFileError) return error.message;
   const code = error instanceof Error && "code" in error ? String(error.code) : "";

@@ -1,11 +1,13 @@
 /**
  * Implements `--pidfile` (ovn-nbctl(8), "Daemon Options").
  *
- * Like OVN's daemons, the process locks the file for its lifetime. `ovn-appctl -t NAME` and a second instance
- * use the lock to detect stale files. If locking is unavailable (see platform/system-calls-koffi.ts), the
- * owner is determined by inspecting the process named in the file.
+ * Like OVN's daemons, the process keeps the file locked until the process exits. Both `ovn-appctl -t NAME`
+ * and other instances of the daemon use the lock to detect stale files. If locking is unavailable (see
+ * platform/system-calls-koffi.ts), the owner is determined by inspecting the process whose pid is in the
+ * file.
  *
- * A process must never reopen a file that it has locked, because closing any descriptor releases the lock.
+ * A process must never reopen a file that it has locked, because closing any descriptor for the file releases
+ * the lock.
  */
 import {
   closeSync,
@@ -26,8 +28,8 @@ import type { Syscalls } from "#platform/system-calls";
 const { O_NOFOLLOW, O_NONBLOCK, O_RDWR } = constants;
 
 /**
- * Thrown if the pidfile belongs to another running daemon, or if an unexpected file exists at its path. The
- * message is user-facing.
+ * Thrown if the pidfile belongs to another running daemon, or if an unexpected file exists at the pidfile's
+ * path. The message is user-facing.
  */
 export class PidfileHeldError extends Error {
   override readonly name = "PidfileHeldError";
@@ -54,8 +56,8 @@ export class Pidfile {
   /**
    * Writes and locks a pidfile with mode 0644, minus the umask. A stale pidfile is replaced.
    *
-   * @param overwrite also replaces the pidfile of a running process. That file is not replaced until `commit`
-   * is called, because startup may still fail.
+   * @param overwrite whether to replace the pidfile even if it belongs to a running process. That file is not
+   * replaced until `commit` is called, because startup may still fail.
    * @throws PidfileHeldError, or a system error.
    * @example const pidfile = Pidfile.create("/var/run/ovn/ovn-ic.pid", false, await loadSyscalls());
    */
@@ -105,8 +107,8 @@ function tryInstall(tempPath: string, path: string, syscalls: Syscalls | null): 
   if (!tryIgnoringErrno("ENOENT", () => (old = openExisting(path)))) return false;
   try {
     if (!fstatSync(old).isFile()) throw notAPidfileError(path);
-    // A process must lock a stale pidfile before replacing it, so that two daemons that start at the same
-    // time cannot both succeed.
+    // A process must lock a stale pidfile before replacing it. Otherwise, two daemons that start at the same
+    // time could both succeed.
     const free = syscalls?.lockFile(old) ?? true;
     const holder = free ? findOwnerPid(old, syscalls !== null) : readPid(old);
     if (!isSameFile(old, path)) return false;
@@ -142,7 +144,7 @@ function notAPidfileError(path: string): PidfileHeldError {
   return new PidfileHeldError(`${path}: not a regular file; remove it or choose another pidfile`);
 }
 
-/** Runs `act`. Returns false if it fails with the `expected` error code. */
+/** Calls `act`. Returns false if the call fails with the `expected` error code. */
 function tryIgnoringErrno(expected: string, act: () => void): boolean {
   try {
     act();
@@ -153,7 +155,7 @@ function tryIgnoringErrno(expected: string, act: () => void): boolean {
   }
 }
 
-/** Returns whether `path` refers to the file open as `descriptor`. */
+/** Returns whether `path` and `descriptor` refer to the same file. */
 function isSameFile(descriptor: number, path: string): boolean {
   const there = lstatSync(path, { throwIfNoEntry: false });
   const open = fstatSync(descriptor);
@@ -166,8 +168,8 @@ const OWN_PROGRAM_NAMES = new Set(["ovn-ic", "ovn-icctl", "ovn-ic-nbctl", "ovn-i
  * Reads the pid from a pidfile that is not locked. Returns the pid if that process is alive and was started
  * with --pidfile. Otherwise, returns null.
  *
- * @param ownProgramsOnly accepts only this package's programs. OVN's daemons always lock their pidfiles, so
- * they cannot own an unlocked file.
+ * @param ownProgramsOnly whether the process must be one of this package's programs. OVN's daemons always
+ * lock their pidfiles, so they cannot own an unlocked file.
  */
 function findOwnerPid(descriptor: number, ownProgramsOnly: boolean): number | null {
   const pid = readPid(descriptor);

@@ -28,8 +28,8 @@ const CRASH_SIGNALS: ReadonlyMap<string, string> = new Map([
 const MIN_RESTART_INTERVAL_MS = 10_000;
 
 /**
- * Returns whether this process was started by a `--monitor` process. Call this function only once, because it
- * deletes the environment variable that it checks.
+ * Returns whether this process was started by a `--monitor` process. This function reads an environment
+ * variable and then deletes the variable, so it must be called only once.
  */
 export function isMonitored(): boolean {
   const monitored = process.env[MONITORED_ENV] !== undefined;
@@ -49,8 +49,9 @@ export async function runProcessMonitor(
   onCrash: (text: string) => Promise<void> | void,
 ): Promise<number> {
   const env = { ...process.env, [MONITORED_ENV]: "1" };
-  // Start the daemon in the original directory, because its arguments may be relative paths. The monitor
-  // itself changes to "/" so that it does not prevent unmounting.
+  // Start the daemon in the original working directory, because the daemon's arguments may be relative paths.
+  // The monitor changes its own working directory to "/" so that it does not prevent a file system from being
+  // unmounted.
   const cwd = process.cwd();
   process.chdir("/");
   closeInspector();
@@ -58,8 +59,8 @@ export async function runProcessMonitor(
   pass?.passed();
   for (const signal of ["SIGTERM", "SIGINT"] as const) {
     process.on(signal, () => {
-      // While the monitor is waiting to restart the daemon, there is no child to forward the signal to, so
-      // the monitor exits.
+      // If the signal arrives while the monitor is waiting to restart the daemon, no child process can
+      // receive the signal, so the monitor exits.
       if (!child.kill(signal)) process.exit(0);
     });
   }

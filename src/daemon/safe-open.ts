@@ -1,7 +1,7 @@
 /**
  * Opens a file as root on behalf of another user (`--user` with `--log-file`). If that user controls the
  * directory, the user could create a link to an arbitrary file. Without the checks in this module, root would
- * write to that file and then change its owner.
+ * write to the link's target and then change the target's owner.
  */
 import { closeSync, constants, fstatSync, lstatSync, openSync, readlinkSync } from "node:fs";
 import { resolve } from "node:path";
@@ -17,9 +17,9 @@ export class UnsafeFileError extends Error {
 }
 
 /**
- * Opens a file for appending. When the process runs as root, two restrictions apply. A symbolic link is
- * followed only if it is owned by root and points to a directory. The file must be a regular file with a
- * single hard link.
+ * Opens a file for appending. When the process runs as root, two restrictions apply. First, a symbolic link
+ * is followed only if it is owned by root and points to a directory. Second, the file must be a regular file
+ * with a single hard link.
  *
  * @returns the file descriptor.
  * @throws UnsafeFileError, or a system error.
@@ -51,13 +51,16 @@ function notRegularFileError(): UnsafeFileError {
   return new UnsafeFileError("--user requires a regular file with a single hard link");
 }
 
-/** Returns whether a file is safe to chown to another user. */
+/** Returns whether it is safe to transfer ownership of a file to another user. */
 export function isSingleLinkRegularFile(descriptor: number): boolean {
   const stats = fstatSync(descriptor);
   return stats.isFile() && stats.nlink === 1;
 }
 
-/** Opens a directory one component at a time, so that a checked component cannot be swapped for a link. */
+/**
+ * Opens a directory one path component at a time, so that a component cannot be replaced with a link after it
+ * has been checked.
+ */
 function openDirectory(path: readonly string[]): number {
   const names = [...path];
   let at = openSync("/", O_RDONLY | O_DIRECTORY);
@@ -86,7 +89,10 @@ function openDirectory(path: readonly string[]): number {
   }
 }
 
-/** Returns a path relative to an open directory. Substitutes for openat(2), which Node.js lacks. */
+/**
+ * Returns a path relative to an open directory. This is a replacement for openat(2), which Node.js does not
+ * provide.
+ */
 function pathInDirectory(directory: number, name: string): string {
   return `/proc/self/fd/${directory}/${name}`;
 }

@@ -1,4 +1,4 @@
-/** Startup steps shared by all daemons. Error messages follow those of OVN. */
+/** The startup steps that are shared by all daemons. The error messages are modeled on OVN's messages. */
 import { accessSync, constants, existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { KOFFI_INSTALL_HINT, loadSyscalls } from "#platform/system-calls-koffi";

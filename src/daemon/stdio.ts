@@ -4,7 +4,7 @@ import { writeSync } from "node:fs";
  * Writes to stdout or stderr synchronously, so that no output is lost on exit. As in OVN's utilities, a
  * closed pipe (`| head`) is not an error.
  *
- * @returns false if the reader has gone.
+ * @returns false if the reader has closed the pipe.
  */
 export function writeStdio(descriptor: 1 | 2, text: string): boolean {
   const bytes = Buffer.from(text);

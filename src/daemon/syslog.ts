@@ -1,6 +1,6 @@
 /**
- * Implements `--syslog-method` and `--syslog-target` (ovs-vswitchd(8), "Logging Options"), using the message
- * formats of OVS. Undeliverable messages are dropped, because logging must not block the daemon.
+ * Implements `--syslog-method` and `--syslog-target` (ovs-vswitchd(8), "Logging Options"), using the OVS
+ * message formats. Undeliverable messages are dropped, because logging must not block the daemon.
  */
 import { isIPv6 } from "node:net";
 import { KOFFI_INSTALL_HINT, loadSyscalls } from "#platform/system-calls-koffi";
@@ -15,7 +15,10 @@ export interface SyslogTarget {
   readonly send: (datagram: string) => void;
 }
 
-/** The syslog destinations that were opened, and any messages to log about opening them. */
+/**
+ * The result of opening the syslog destinations: the open destinations and any messages that should be
+ * logged.
+ */
 export interface SyslogSetup {
   readonly targets: SyslogTarget[];
   readonly startupMessages: { readonly level: LogLevel; readonly module: string; readonly text: string }[];
@@ -26,8 +29,8 @@ const LOCAL_SOCKET = "/dev/log";
 /** Maximum time to wait for the receiver to accept a message. */
 const SEND_TIMEOUT_MS = 500;
 /**
- * After a send times out, messages are sent without waiting for the syslog receiver for this many
- * milliseconds.
+ * The length of the backoff period after a send timeout, in milliseconds. During this period, messages are
+ * sent without waiting for the syslog receiver.
  */
 const NONBLOCKING_PERIOD_MS = 10_000;
 /** Default facility (RFC 5424 §6.2.1). */
@@ -82,8 +85,8 @@ async function addUnixTarget(syslog: SyslogSetup, path: string | null, method: s
 }
 
 /**
- * Creates a send function that waits for a slow receiver. After a timeout, the function temporarily stops
- * waiting.
+ * Creates a function that sends messages and waits if the receiver is slow. After a timeout, the function
+ * temporarily sends messages without waiting.
  */
 function createSender(send: (datagram: string, timeoutMs: number) => boolean): SyslogTarget["send"] {
   let stuckUntil = 0;

@@ -36,7 +36,7 @@ export function callUnixctl(path: string, method: string, args: readonly string[
     socket.once("connect", () => {
       connected = true;
     });
-    // The socket buffers the request until it is connected.
+    // The socket buffers the request until the connection is established.
     socket.write(JSON.stringify({ id: 0, method, params: args }));
     socket.on("data", (chunk) => {
       try {
@@ -61,7 +61,7 @@ function parseReply(reply: unknown): UnixctlReply {
   throw new SyntaxError("reply has neither a result nor an error");
 }
 
-/** Describes a system error like strerror(3). */
+/** Describes a system error with the same wording as strerror(3). */
 export function strerror(error: Error): string {
   if (!("code" in error)) return error.message;
   const text = [...getSystemErrorMap().values()].find(([name]) => name === error.code)?.[1];

@@ -18,7 +18,7 @@ export interface UnixctlCall {
   readonly signal: AbortSignal;
 }
 
-/** A command of a control socket. */
+/** A control socket command. */
 export interface UnixctlCommand {
   readonly name: string;
   /** Argument synopsis for `list-commands`. */
@@ -37,14 +37,14 @@ export class UnixctlError extends Error {
 
 export interface UnixctlServerOptions {
   readonly path: string;
-  /** Reply to `version`. */
+  /** The reply to the `version` command. */
   readonly version: string;
   readonly commands: readonly UnixctlCommand[];
   /** Logs requests and replies. */
   readonly debug?: (text: () => string) => void;
 }
 
-/** Commands that every control socket supports. */
+/** The commands that are available on every control socket. */
 export const BUILT_IN_COMMANDS = [
   { name: "list-commands", usage: "" },
   { name: "set-options", usage: "[--format text|json]" },
@@ -55,7 +55,9 @@ type Reply =
   | { readonly result: string; readonly json?: Readonly<Record<string, string>> }
   | { readonly error: string };
 
-/** State of one connection. `set-options --format json` changes its reply format. */
+/**
+ * The state of one connection. The command `set-options --format json` changes the connection's reply format.
+ */
 interface Peer {
   readonly socket: Socket;
   readonly abortController: AbortController;
@@ -186,7 +188,7 @@ export class UnixctlServer {
       return command.json === undefined ? { result } : { result, json: command.json() };
     } catch (error) {
       if (error instanceof UnixctlError) return { error: error.message };
-      // A bug in one command must not stop a daemon that other clients use.
+      // A bug in one command must not stop the daemon, because other clients also use the daemon.
       return { error: `internal error: ${error instanceof Error ? error.message : String(error)}` };
     }
   }
@@ -281,7 +283,7 @@ async function removeStaleSocket(path: string): Promise<boolean> {
   const before = lstatSync(path, { throwIfNoEntry: false });
   if (before === undefined) return true;
   if (!before.isSocket() || (await canConnect(path))) return false;
-  // Another process may have replaced the socket meanwhile.
+  // Another process may have replaced the socket in the meantime.
   if (lstatSync(path, { throwIfNoEntry: false })?.ino === before.ino) unlinkSync(path);
   return true;
 }

@@ -1,4 +1,4 @@
-/** The `vlog/` commands of a control socket (ovs-appctl(8), "Logging Commands"). */
+/** The `vlog/` control socket commands (ovs-appctl(8), "Logging Commands"). */
 
 import { LogSpecError } from "./log-levels.ts";
 import type { Logger } from "./logger.ts";

@@ -3,7 +3,7 @@
 /** A parameter or return type (https://bun.sh/docs/api/ffi). */
 type CType = "i32" | "i64" | "u32" | "u64" | "ptr";
 
-/** Calls a loaded function. Returns its result, or -1 for an unknown name. */
+/** Calls a loaded function. Returns the function's result, or -1 if no loaded function has the given name. */
 export type LibcCall = (name: string, ...values: readonly unknown[]) => number;
 
 /** The subset of `bun:ffi` that is used here. */

@@ -1,9 +1,10 @@
-/** Tunes JavaScriptCore, the JavaScript engine of Bun, for the standalone executable. */
+/** Tunes JavaScriptCore, Bun's JavaScript engine, for the standalone executable. */
 
 /**
- * Settings for long-running processes on few cores: no FTL compiler, later optimization, no concurrent
- * garbage collection, and slower heap growth. Without them, peak memory is about 30 % higher at 100,000
- * routes. Bun reads them only from the environment, at startup.
+ * The settings for long-running processes on machines with few cores. The settings disable the FTL compiler
+ * and concurrent garbage collection, delay optimization, and slow down heap growth. Without these settings,
+ * peak memory is about 30% higher with 100,000 routes. Bun reads the settings only from the environment, at
+ * startup.
  */
 const RUNTIME_OPTIONS = {
   BUN_JSC_useFTLJIT: "0",
@@ -20,7 +21,9 @@ const RUNTIME_OPTIONS = {
   BUN_GC_TIMER_INTERVAL: "10000",
 };
 
-/** Re-executes this process with {@link RUNTIME_OPTIONS}, unless any of them is already set. */
+/**
+ * Re-executes this process with {@link RUNTIME_OPTIONS}. Does nothing if any of these options is already set.
+ */
 export async function reexecWithRuntimeOptions(): Promise<void> {
   const { argv, argv0, env, execPath } = process;
   const names = Object.keys(RUNTIME_OPTIONS);

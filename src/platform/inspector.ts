@@ -6,7 +6,7 @@
  */
 import { close, url } from "node:inspector";
 
-/** Closes the debugger port, unless it was requested with --inspect. */
+/** Closes the debugger port, unless the process was started with --inspect. */
 export function closeInspector(): void {
   // Bun does not open a debugger port on SIGUSR1, so skip the check, which would take 8 ms.
   if (process.versions.bun !== undefined) return;

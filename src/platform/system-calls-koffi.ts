@@ -1,6 +1,6 @@
 /**
- * Provides system calls through the optional koffi package, or through the built-in FFI on Bun. Loading takes
- * about 10 ms, so only long-running processes should use it.
+ * Provides system calls through the optional koffi package, or through Bun's built-in FFI. Loading the system
+ * calls takes about 10 ms, so only long-running processes should use this module.
  */
 import { endianness } from "node:os";
 import { IS_STANDALONE_EXECUTABLE } from "./self-exec.ts";
@@ -22,8 +22,9 @@ const AF_UNIX = 1;
 const SOCK_DGRAM = 2;
 const MSG_DONTWAIT = 0x40;
 /**
- * These socket option constants are correct on the platforms that koffi ships binaries for. On other
- * platforms, the send timeout may not be set, so sending a datagram does not wait for the receiver.
+ * These socket option constants are correct on all platforms for which koffi provides binaries. On other
+ * platforms, setting the send timeout may fail. In that case, datagrams are sent without waiting for the
+ * receiver.
  */
 const [SOL_SOCKET, SO_SNDTIMEO] = [1, 20];
 

@@ -1,21 +1,25 @@
 /**
  * V8 tuning for controllers and for commands that load large databases (measurements: bench/NOTES.md).
  *
- * By default, V8 runs a full garbage collection only after the heap has grown to several times its size. With
- * 100,000 routes, this default doubles peak memory and saves only 5% of the run time.
+ * By default, V8 runs a full garbage collection only after the heap has grown to several times its previous
+ * size. With 100,000 routes, this default doubles peak memory and saves only 5% of the run time.
  *
  * The young generation grows to 48 MiB under load and rarely shrinks. The larger size saves 20% of CPU time
  * during the initial sync, but wastes memory afterwards.
  *
- * V8 optimizes functions early, on a background thread. On two cores that are shared with the database
- * servers, optimizing costs more than it saves. With 1000 routes, it takes almost half of all CPU time.
+ * V8 optimizes functions early, on a background thread. When the process shares two cores with the database
+ * servers, optimization costs more time than it saves. With 1000 routes, optimization takes almost half of
+ * all CPU time.
  */
 import { setFlagsFromString } from "node:v8";
 
 /** Heap growth between full collections, in percent. */
 const GROWTH = 60;
 
-/** Bytes of bytecode that a function executes before V8 considers optimizing it. V8's default is 67584. */
+/**
+ * The amount of bytecode, in bytes, that a function must execute before V8 considers optimizing the function.
+ * V8's default is 67584.
+ */
 const INTERRUPT_BUDGET = 400_000;
 
 /** V8 versions after 11.3 do not have the interrupt budget flag, and print a warning if it is set. */
@@ -23,7 +27,7 @@ const knowsBudget = process.versions.v8.startsWith("11.3.");
 
 let isSetUp = false;
 
-/** Reduces heap growth and JIT compilation. Call it before loading data. */
+/** Reduces heap growth and JIT compilation. Call this function before loading data. */
 export function setUpV8(): void {
   if (isSetUp) return;
   isSetUp = true;

@@ -27,7 +27,7 @@ import { assertOwnedByUser, readOwnedFile } from "./ownership.ts";
 import type { ProcessIdentity } from "./process-identity.ts";
 import { isProcessAlive } from "./process-identity.ts";
 
-/** One availability zone's run directory and databases (remotes, `unix:PATH`). */
+/** The run directory and database remotes of one availability zone. Each remote has the form `unix:PATH`. */
 export interface SandboxZone {
   readonly name: string;
   readonly dir: string;
@@ -51,8 +51,8 @@ export interface SandboxLayout {
 }
 
 /**
- * A line of processes.jsonl. The "owner" role identifies an `ovn-icctl sandbox` process that runs in the
- * foreground and stops the other processes when it exits.
+ * One line of processes.jsonl. The "owner" role identifies a foreground `ovn-icctl sandbox` process. When the
+ * owner exits, it stops the other processes.
  */
 export interface RecordedProcess extends ProcessIdentity {
   readonly name: string;
@@ -78,10 +78,10 @@ const MAX_SOCKET_PATH_BYTES = 107;
 const LONGEST_SOCKET_NAME = "ovn-northd.4194304.ctl";
 
 /**
- * Reserves a directory for a new sandbox. If `dir` is given, it must be missing or empty. Otherwise, a
- * temporary directory is created.
+ * Reserves a directory for a new sandbox. If `dir` is given, that directory must be empty or must not exist.
+ * If `dir` is omitted, a temporary directory is created.
  *
- * @throws SandboxError if the directory is in use or not empty, or its path is too long for unix sockets.
+ * @throws SandboxError if the directory is in use or not empty, or if its path is too long for unix sockets.
  */
 export function createSandboxDirectory(azs: readonly string[], dir?: string, hasBin = false): SandboxLayout {
   const path = dir === undefined ? mkdtempSync(join(tmpdir(), "ovn-ic-")) : resolve(dir);
@@ -207,7 +207,7 @@ const RESERVED_NAMES: ReadonlySet<string> = new Set([
   "processes.jsonl",
 ]);
 
-/** Appends a process to processes.jsonl. Call it as soon as the pid is known. */
+/** Records a process in processes.jsonl. Call this function as soon as the pid is known. */
 export function recordProcess(dir: string, process: RecordedProcess): void {
   appendFileSync(join(dir, "processes.jsonl"), `${JSON.stringify(process)}\n`);
 }
@@ -236,7 +236,10 @@ export function isSandboxBin(path: string): boolean {
   return existsSync(join(path, "../sandbox.json"));
 }
 
-/** Removes the sandbox's files. Also removes the directory if the sandbox created it and it is now empty. */
+/**
+ * Removes the sandbox's files. If the sandbox created its directory, the directory is also removed, provided
+ * that it is empty.
+ */
 export function removeSandboxDirectory(layout: SandboxLayout): void {
   const { dir } = layout;
   const made = [

@@ -10,7 +10,7 @@ export function toShellName(az: string): string {
   return az.replaceAll(/[^A-Za-z0-9_]/g, "_");
 }
 
-/** @throws SandboxError if two zones map to the same shell name. */
+/** @throws SandboxError if two zone names convert to the same shell identifier. */
 export function checkShellNames(azs: readonly string[]): void {
   const seen = new Map<string, string>();
   for (const az of azs) {
@@ -52,10 +52,14 @@ const UNSET_ZONE_ENV = { OVN_NB_DB: undefined, OVN_SB_DB: undefined, OVN_RUNDIR:
 
 /**
  * Returns the environment variables for a sandbox. The caller must unset each variable whose value is
- * undefined. The result contains `OVN_IC_NB_DB`, `OVN_IC_SB_DB`, and per-zone variables such as
- * `OVN_NB_DB_az1`, `OVN_SB_DB_az1` and `OVN_RUNDIR_az1`. If there is only one zone, the per-zone variables
- * are also set without the zone suffix. PATH starts with the directory of the `in_AZ` scripts, preceded by
- * OVN's programs if the sandbox does not use the system's OVN installation.
+ * undefined.
+ *
+ * The result contains `OVN_IC_NB_DB`, `OVN_IC_SB_DB`, and per-zone variables such as `OVN_NB_DB_az1`,
+ * `OVN_SB_DB_az1` and `OVN_RUNDIR_az1`. If there is only one zone, the per-zone variables are also set
+ * without the zone suffix.
+ *
+ * The directory of the `in_AZ` scripts is prepended to PATH. If the sandbox does not use the system's OVN
+ * installation, the directory of OVN's programs is prepended in front of that.
  */
 export function getSandboxEnv(layout: SandboxLayout): Record<string, string | undefined> {
   const env: Record<string, string | undefined> = {
@@ -78,8 +82,8 @@ export function getSandboxEnv(layout: SandboxLayout): Record<string, string | un
 }
 
 /**
- * Formats the environment for a POSIX shell. The output also defines one function per zone that runs a
- * command in that zone, as in `in_az1 ovn-nbctl show`.
+ * Formats the environment for a POSIX shell. The output also defines one shell function per zone. Each
+ * function runs a command in its zone, as in `in_az1 ovn-nbctl show`.
  */
 export function formatShellExports(layout: SandboxLayout): string {
   const { PATH: _, ...variables } = getSandboxEnv(layout);
@@ -100,7 +104,7 @@ function formatEnvAssignments(zone: SandboxZone): string {
 /**
  * Builds the `in_AZ COMMAND [ARG...]` scripts, for callers that cannot use shell functions.
  *
- * @returns script contents by name.
+ * @returns the contents of each script, keyed by script name.
  */
 export function buildZoneScripts(layout: SandboxLayout): Map<string, string> {
   return new Map(

@@ -14,14 +14,17 @@ export function findSandboxDaemons({ azs }: SandboxLayout): RecordedProcess[] {
     const status = Number.isInteger(pid) && isWithin(pid) ? readProcessStatus(pid) : undefined;
     if (status === undefined) return [];
     const { startTime, program, session, terminal } = status;
-    // Having no terminal does not prove that a process is a daemon, because a command run by a script may
-    // have no terminal either. Such a command belongs to the script's session, so check the session too.
+    // A process without a terminal is not necessarily a daemon. It could also be a command that was started
+    // by a script. Such a command belongs to the script's session, so check the session too.
     const isDaemon = terminal === 0 && (session === pid || isWithin(session));
     return isDaemon ? [{ pid, startTime, name: program, role: "client" }] : [];
   });
 }
 
-/** Returns a process's OVN_RUNDIR, or null if it is unset or unreadable. */
+/**
+ * Returns the value of OVN_RUNDIR in a process's environment, or null if the variable is unset or cannot be
+ * read.
+ */
 function readRunDirectory(pid: number): string | null {
   const variable = "OVN_RUNDIR=";
   try {

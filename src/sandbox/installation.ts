@@ -53,8 +53,8 @@ export type OvnSchemaFile = keyof typeof SCHEMA_PACKAGES;
 const PROGRAM_NAMES = Object.keys(PROGRAM_PACKAGES) as OvnProgram[];
 
 /**
- * OVN programs that this package also provides. This package's versions must take precedence in the user's
- * PATH.
+ * The OVN programs for which this package provides replacements. The replacements must take precedence in the
+ * user's PATH.
  */
 const IC_PROGRAMS: ReadonlySet<string> = new Set(["ovn-ic", "ovn-ic-nbctl", "ovn-ic-sbctl"]);
 
@@ -80,8 +80,9 @@ interface DynamicLoader {
 /**
  * Locates OVN's programs and schemas. Use `requirePrograms` to check that they were found.
  *
- * @param root prefix or root directory. Defaults to the system's installation.
- * @param schemas directory of the .ovsschema files. Defaults to the installation's.
+ * @param root an installation prefix or root directory. Defaults to the system's installation.
+ * @param schemas the directory that contains the .ovsschema files. Defaults to the installation's schema
+ * directory.
  * @throws SandboxError if `root` or `schemas` is not a directory.
  * @example const installation = findInstallation("/opt/ovn");
  */
@@ -113,10 +114,10 @@ function listPrefixedDirs(base: string, names: readonly string[]): string[] {
 }
 
 function systemProgramDirs(): string[] {
-  // Servers are installed in sbin directories, which an unprivileged user's PATH omits.
+  // The servers are installed in sbin directories, which are not in an unprivileged user's PATH.
   const dirs = [...(process.env.PATH ?? "").split(delimiter), "/usr/local/sbin", "/usr/sbin", "/sbin"];
-  // Skip PATH entries that belong to another sandbox, because its programs may not match the system's
-  // schemas.
+  // Skip PATH entries that belong to another sandbox, because that sandbox's programs may not match the
+  // system's schemas.
   return dirs.filter((path) => path !== "" && !isSandboxBin(path));
 }
 
@@ -132,7 +133,7 @@ function findFiles<Name extends string>(
 ): Map<Name, string> {
   const found = new Map<Name, string>();
   for (const name of names) {
-    // This project's Debian package diverts OVN's programs to NAME.distrib.
+    // This project's Debian package renames each of OVN's programs to NAME.distrib (a dpkg diversion).
     const files = IC_PROGRAMS.has(name) ? [name, `${name}.distrib`] : [name];
     const path = dirs
       .flatMap((dir) => files.map((file) => resolve(dir, file)))
@@ -210,9 +211,9 @@ export function requirePrograms(installation: OvnInstallation, programs: readonl
 }
 
 /**
- * Creates wrappers or symbolic links in `dir`/bin for the programs of an OVN installation other than the
- * system's. If this package has a program with the same name, OVN's program is placed in `dir`/c-bin instead,
- * which is not added to PATH.
+ * Creates wrappers or symbolic links in `dir`/bin for the programs of a non-system OVN installation. If this
+ * package has a program with the same name, OVN's program is placed in `dir`/c-bin instead. The c-bin
+ * directory is not added to PATH.
  *
  * @returns the path of each program.
  */

@@ -4,7 +4,7 @@ import { SandboxError } from "./error.ts";
 import type { OvnProgram } from "./installation.ts";
 import type { SandboxProcess } from "./processes.ts";
 
-/** A zone's controller: OVN's ovn-ic ("c") or this package's ("builtin"). */
+/** The controller that a zone runs: "c" for OVN's ovn-ic, or "builtin" for this package's controller. */
 export type ControllerKind = "c" | "builtin";
 
 export interface SandboxOptions {
@@ -12,28 +12,34 @@ export interface SandboxOptions {
   dir?: string;
   /** Names of the availability zones; default az1 and az2. */
   azs?: readonly string[];
-  /** Controllers to start, by AZ. */
+  /** The controllers to start, keyed by availability zone. */
   controllers?: ReadonlyMap<string, ControllerKind>;
   /** Whether each AZ has an ovn-northd; default true. */
   northd?: boolean;
-  /** Sets `ic-route-adv` and `ic-route-learn` in every AZ; default false. */
+  /** Whether to set `ic-route-adv` and `ic-route-learn` in every availability zone. Defaults to false. */
   routes?: boolean;
   /**
-   * Location of an OVN installation to use instead of the system's: a prefix, or the root directory of a
-   * Debian system.
+   * The location of an OVN installation to use instead of the system's installation. The location is either
+   * an installation prefix or the root directory of a Debian system.
    */
   ovnRoot?: string;
-  /** Directory of the .ovsschema files; default: the installation's. */
+  /**
+   * The directory that contains the .ovsschema files. Defaults to the OVN installation's schema directory.
+   */
   schemas?: string;
   /** Command that runs this package's `ovn-ic`. Required for "builtin" controllers. */
   ovnIc?: readonly string[];
   /**
-   * Whether the sandbox outlives this process. By default it stops when this process exits for any reason.
+   * Whether the sandbox keeps running after this process exits. By default, the sandbox stops when this
+   * process exits for any reason.
    */
   keep?: boolean;
-  /** Cancels startup: stops everything started so far and rejects the promise. */
+  /**
+   * A signal that cancels startup. Aborting it stops all processes that have been started and rejects the
+   * startup promise.
+   */
   signal?: AbortSignal;
-  /** Called when a process exits although the sandbox did not stop it. */
+  /** Called when a process exits without having been stopped by the sandbox. */
   onUnexpectedExit?: (process: SandboxProcess) => void;
 }
 
@@ -57,7 +63,7 @@ export function validateSandboxOptions(options: SandboxOptions, azs: readonly st
   }
 }
 
-/** Returns the programs that a sandbox with these options runs or provides. */
+/** Returns the programs that a sandbox runs or provides when it is started with the given options. */
 export function listRequiredPrograms(options: SandboxOptions): OvnProgram[] {
   const needed: OvnProgram[] = [
     "ovsdb-server",

@@ -11,9 +11,9 @@ export function assertOwnedByUser(path: string): void {
 }
 
 /**
- * Reads a file, or returns null if it does not exist.
+ * Reads a file. Returns null if the file does not exist.
  *
- * @throws SandboxError if it belongs to another user or is not a regular file.
+ * @throws SandboxError if the file belongs to another user or is not a regular file.
  */
 export function readOwnedFile(path: string): string | null {
   let file: number;

@@ -2,7 +2,10 @@
 
 import { readFileSync } from "node:fs";
 
-/** A pid and its start time in clock ticks since boot (proc(5), /proc/PID/stat, field 22). */
+/**
+ * A process's pid and start time. The start time is in clock ticks since boot (proc(5), /proc/PID/stat, field
+ * 22).
+ */
 export interface ProcessIdentity {
   readonly pid: number;
   readonly startTime: string;

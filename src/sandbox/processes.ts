@@ -3,9 +3,9 @@
 // Once the processes have been stopped, no new process can be started, so an aborted startup leaves nothing
 // running.
 //
-// Unless `keep` is set, the kernel terminates the children when this process dies, even by SIGKILL
-// (PDEATHSIG, prctl(2)). Each child has its own session, so Ctrl-C reaches only this process, which then
-// stops the children in order.
+// Unless `keep` is set, the kernel terminates the children when this process dies, even if it is killed with
+// SIGKILL (PDEATHSIG, prctl(2)). Each child has its own session, so Ctrl-C reaches only this process. This
+// process then stops the children in order.
 
 import type { ChildProcess, ExecFileException } from "node:child_process";
 import { execFile, spawn } from "node:child_process";
@@ -36,7 +36,7 @@ export interface ProcessSpec {
   readonly socket?: string;
 }
 
-/** One server, northd or controller of a sandbox. */
+/** A process in a sandbox: a database server, northd or a controller. */
 export class SandboxProcess {
   readonly name: string;
   readonly role: ProcessSpec["role"];
@@ -71,9 +71,10 @@ export class SandboxProcess {
   }
 
   /**
-   * Starts or restarts the process. For a server, waits until it is listening.
+   * Starts or restarts the process. If the process is a server, waits until it is listening.
    *
-   * @throws SandboxError with the log tail if the process exits or is not listening within 20 s.
+   * @throws SandboxError if the process exits or is not listening within 20 s. The message includes the last
+   * lines of the log.
    */
   async start(): Promise<void> {
     this.#spawn();
@@ -134,9 +135,9 @@ export class SandboxProcess {
   }
 
   /**
-   * Awaits `work`, but rejects as soon as the process exits.
+   * Waits for `work` to finish, but fails as soon as the process exits.
    *
-   * @throws SandboxError with the process's log tail appended.
+   * @throws SandboxError whose message includes the last lines of the process's log.
    */
   whileUp<T>(work: Promise<T>): Promise<T> {
     const end = this.#ended.then((): never => {
@@ -151,7 +152,7 @@ export class SandboxProcess {
     return Promise.race([explained, end]);
   }
 
-  /** Creates an error that describes the process's state and includes its log tail. */
+  /** Creates an error that describes the process's state and includes the last lines of its log. */
   errorWithLog(what: string): SandboxError {
     return new SandboxError(`${this.name} ${what}; last log lines:\n${this.#lastLines(8)}`);
   }
@@ -223,7 +224,8 @@ function canConnect(path: string): Promise<boolean> {
  * Runs a program and returns its standard output. Aborting `signal` cancels the program. The signal must not
  * already be aborted.
  *
- * @throws SandboxError with the program's standard error if it fails or runs longer than 60 s.
+ * @throws SandboxError if the program fails or runs for longer than 60 s. The message includes the program's
+ * standard error.
  */
 export function runToCompletion(
   file: string,
@@ -245,8 +247,8 @@ export function runToCompletion(
       else reject(failure);
     });
     child.stdin?.end();
-    // Do not use execFile's `signal` option, which would add a separate abort listener for each of dozens of
-    // concurrent programs.
+    // Do not use execFile's `signal` option. It adds one abort listener per program, and dozens of programs
+    // may run concurrently.
     const removeAbortListener = onAbort(signal, () => child.kill());
   });
 }

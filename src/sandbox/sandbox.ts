@@ -28,7 +28,7 @@ export interface Sandbox {
   /** Environment for child processes. See `getSandboxEnv`. */
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly layout: SandboxLayout;
-  /** Processes by name: `ic-nb`, `ic-sb`, `az1/nb`, `az1/sb`, `az1/northd`, `az1/ovn-ic`. */
+  /** The processes, keyed by name: `ic-nb`, `ic-sb`, `az1/nb`, `az1/sb`, `az1/northd`, `az1/ovn-ic`. */
   readonly processes: ReadonlyMap<string, SandboxProcess>;
   /**
    * Starts a controller for a zone, in addition to any controllers that are already running. Resolves when
@@ -36,10 +36,10 @@ export interface Sandbox {
    */
   startController(az: string, kind: ControllerKind): Promise<SandboxProcess>;
   /**
-   * Runs an OVN program and returns its output. The program gets the environment of zone `az` if `az` is
-   * given, and the sandbox's environment otherwise.
+   * Runs an OVN program and returns its output. If `az` is given, the program runs with that zone's
+   * environment. Otherwise, it runs with the sandbox's environment.
    *
-   * @throws SandboxError with the program's standard error if it fails.
+   * @throws SandboxError if the program fails. The message includes the program's standard error.
    */
   run(program: OvnProgram, args: readonly string[], az?: string): Promise<string>;
   /** Stops all processes and removes the directory. */
@@ -96,7 +96,7 @@ class RunningSandbox implements Sandbox {
   readonly #options: SandboxOptions;
   readonly #abortController = new AbortController();
   #commands: ReadonlyMap<OvnProgram, string> = new Map();
-  /** Programs started by `#run` that have not exited. */
+  /** The programs that were started by `#run` and are still running. */
   readonly #running = new Set<Promise<string>>();
 
   constructor(
@@ -255,7 +255,7 @@ class RunningSandbox implements Sandbox {
   async stop(): Promise<void> {
     this.abort();
     await this.#group.stop();
-    await Promise.allSettled(this.#running); // Running programs could still write to the directory.
+    await Promise.allSettled(this.#running); // A program that is still running could write to the directory.
     removeSandboxDirectory(this.layout);
   }
 

@@ -7,9 +7,9 @@ import { isProcessAlive } from "./process-identity.ts";
 import { STOP_TIMEOUT_MS } from "./processes.ts";
 
 /**
- * Stops the sandbox in `dir`, including daemons started in its zones, and removes its files. Processes are
- * signalled only if both their pid and start time match. A foreground `ovn-icctl sandbox` is stopped first,
- * so that it can clean up.
+ * Stops the sandbox in `dir`, including daemons started in its zones, and removes its files. A process is
+ * signalled only if its pid and start time match the recorded values. A foreground `ovn-icctl sandbox`
+ * process is stopped first, so that it can clean up.
  *
  * @returns the processes that were stopped.
  * @throws SandboxError if there is no sandbox, or a process cannot be stopped.

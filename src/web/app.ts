@@ -1,5 +1,5 @@
 /**
- * The web UI, which consists of a fixed header and the view that the URL fragment selects. The displayed
+ * The web UI, which consists of a fixed header and one view. The URL fragment selects the view. The displayed
  * topology can be replaced at any time.
  */
 
@@ -94,8 +94,8 @@ export class WebApp {
   }
 
   /**
-   * Re-renders only the sections that changed, so that the other sections keep their state, such as expanded
-   * groups and the position of the diagram.
+   * Re-renders only the sections that changed. The other sections keep their state, such as which groups are
+   * expanded and how the diagram is positioned.
    */
   update(topology: Topology): void {
     this.#setTopology(topology);
@@ -202,8 +202,8 @@ export class WebApp {
     };
     return [
       toSection(head),
-      // The HTML markup does not include what is drawn on the canvas, so also use the diagram's SVG to detect
-      // changes.
+      // The HTML markup does not include the contents of the canvas. To detect changes to the diagram, also
+      // compare its SVG version.
       ...(diagram === null ? [] : [toSection(diagram.element, () => diagram.toSvg())]),
       ...parts.flatMap((part) => (part instanceof Element ? [toSection(part)] : [])),
     ];

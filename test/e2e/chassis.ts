@@ -40,8 +40,8 @@ export class Chassis {
   }
 
   /**
-   * Starts a chassis. The `made` callback receives the chassis before any step that can fail, so that the
-   * caller can always clean it up.
+   * Starts a chassis. The chassis is passed to the `made` callback before any step that can fail, so that the
+   * caller can always clean up.
    */
   static async start(options: ChassisOptions, made: (chassis: Chassis) => void): Promise<Chassis> {
     const chassis = new Chassis(options, await Namespace.make());

@@ -22,7 +22,7 @@ const REQUIRED_PROGRAMS = new Map([
 /**
  * Checks the prerequisites of the packet tests. If a prerequisite is missing, the tests fail instead of being
  * skipped.
- * @throws Error that names the missing prerequisite.
+ * @throws Error with the name of the missing prerequisite.
  */
 export async function requireNetworking(): Promise<void> {
   if (process.getuid?.() !== 0) throw new Error("packet tests require root: run `npm run test:e2e` as root");
@@ -43,7 +43,7 @@ export class Namespace {
   }
 
   static async make(): Promise<Namespace> {
-    // The process that keeps the namespace alive prints a line once it has entered the namespace.
+    // The holder process keeps the namespace alive. The process prints a line after entering the namespace.
     const command = ["--pdeathsig", "KILL", "unshare", "--net", "sh", "-c", "echo made; exec sleep infinity"];
     const holder = spawn("setpriv", command, { stdio: ["ignore", "pipe", "inherit"] });
     const ended = once(holder, "exit").then(() => {

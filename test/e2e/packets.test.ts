@@ -75,7 +75,7 @@ it(
     const vm2 = await hv2.addVm("vm2", "aa:aa:aa:aa:02:10", "10.0.2.10", "10.0.2.1");
     cleanUp(() => vm2.remove());
 
-    // Check that each VM can reach its own router, which shows that only the interconnection is missing.
+    // Check that each VM can reach its own router. This shows that only the interconnection is missing.
     await waitForConvergence("vm1 reaches its router", () => isReachable(vm1, "10.0.1.1"));
     await waitForConvergence("vm2 reaches its router", () => isReachable(vm2, "10.0.2.1"));
     await waitForFlows(sandbox, chassis.values());

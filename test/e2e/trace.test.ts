@@ -116,12 +116,12 @@ async function runTrace(from: VmName, target: string, ...options: string[]): Pro
 
 interface TraceCase {
   /**
-   * The ovn-nbctl commands that introduce the fault, each with the zone in which it runs. `fixCommands`
-   * reverts the fault.
+   * The ovn-nbctl commands that introduce the fault. Each entry also specifies the zone in which the command
+   * runs. `fixCommands` reverts the fault.
    */
   readonly breakCommands: readonly (readonly [zone: string, command: string])[];
   readonly fixCommands: readonly (readonly [zone: string, command: string])[];
-  /** The expected drop causes from vm1 to vm2, and back. */
+  /** The expected drop causes in each direction: from vm1 to vm2, and from vm2 to vm1. */
   readonly causes: readonly [string | undefined, string | undefined];
   /** The destination for vm1. Defaults to the address of vm2. */
   readonly address?: string;
@@ -201,8 +201,8 @@ async function applyCommands(commands: TraceCase["breakCommands"]): Promise<void
 }
 
 /**
- * Sends packets in both directions until the delivery results match the expected results that `fateOf`
- * returns.
+ * Sends packets in both directions until the delivery results are as expected. `fateOf` returns the expected
+ * results.
  */
 async function sendPackets(
   fateOf: (from: VmName, target: string) => Promise<DeliveryResult>,
@@ -221,7 +221,7 @@ async function sendPackets(
   );
 }
 
-/** Waits until the trace reports `causes`, then checks that real packets agree. */
+/** Waits until the trace reports `causes`, then checks that real packets behave as the trace predicts. */
 async function compareTraceWithPackets(causes: TraceCase["causes"], address?: string): Promise<void> {
   await expectEventually(async () => (await runTrace("vm1", address ?? ADDRESSES.vm2)).causes, causes);
   await sendPackets((from, target) => runTrace(from, target, "--ovn-trace"), address);

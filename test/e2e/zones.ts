@@ -100,21 +100,23 @@ export async function addTopology(sandbox: Sandbox, n: number, gateways: readonl
 }
 
 /**
- * Starts both controllers, and waits until both zones use the IC-SB tunnel keys for ts1 and its ports. Before
- * that point, the zones use the keys that northd allocated, so {@link waitForFlows} would return too early.
+ * Starts both controllers, and waits until both zones use the IC-SB tunnel keys for ts1 and its ports. Until
+ * then, the zones use tunnel keys allocated by northd, so {@link waitForFlows} would return too early.
  */
 export async function startControllers(sandbox: Sandbox): Promise<void> {
   await Promise.all(ZONES.map((zone) => sandbox.startController(zone, "builtin")));
   await waitForTunnelKeys(sandbox);
 }
 
-/** Waits until ts1 and its ports have the tunnel keys of IC-SB in both zones. */
+/** Waits until both zones use the IC-SB tunnel keys for ts1 and its ports. */
 export async function waitForTunnelKeys(sandbox: Sandbox): Promise<void> {
   await waitForTunnelKey(sandbox, "Datapath_Binding", "transit_switch", "ts1");
   for (const zone of ZONES) await waitForTunnelKey(sandbox, "Port_Binding", "logical_port", `ts1-${zone}`);
 }
 
-/** Waits until the row whose `column` is `name` has the same tunnel key in IC-SB and in each SB. */
+/**
+ * Waits until a row has the same tunnel key in IC-SB and in each SB. The row is selected by `column=name`.
+ */
 async function waitForTunnelKey(
   sandbox: Sandbox,
   table: string,

@@ -1,4 +1,4 @@
-/** Faults of clustered databases, TLS connections and full disks. */
+/** Fault tests for clustered databases, TLS connections and full disks. */
 import { copyFileSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -21,8 +21,8 @@ import { HOUR_MS } from "../harness/wait.ts";
 const DATABASES = ["ic.sb", "ic.nb", "az1.nb", "az1.sb"] as const;
 
 /**
- * Returns the databases to test. A full run tests all of them. Other runs test one database, chosen from the
- * seed so that each `kind` of fault gets a different database.
+ * Returns the databases to test. A full run tests all databases. Any other run tests one database, which
+ * depends on the random seed. Each `kind` of fault is tested on a different database.
  */
 function selectDatabases(kind: number): FaultDatabaseId[] {
   const chosen = (SEED + kind) % DATABASES.length;
@@ -48,8 +48,8 @@ describe.each(selectDatabases(0))("%s as a cluster", (database) => {
   };
 
   /**
-   * Removes a member from the cluster. The request is retried, because a leader that is about to lose
-   * leadership rejects it.
+   * Removes a member from the cluster. The request is retried, because the leader rejects requests when it is
+   * about to lose leadership.
    */
   const kick = async (id: string) => {
     const attempt = async () => (await cluster.leader()).appctl("cluster/kick", cluster.database, id);
@@ -134,7 +134,7 @@ describe.each(selectDatabases(1))("%s over TLS", (database) => {
       await testbed.sleepRandom(1500);
       copyFileSync(`${tls.serverCert}.good`, tls.serverCert);
       // Restart the server to load the changed files. The server normally reloads them automatically, but it
-      // misses a second change within the same second.
+      // does not detect a change that occurs within the same second as the previous change.
       await server.restart();
       await testbed.deployment.restartNorthd(database);
     });

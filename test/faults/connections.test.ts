@@ -1,4 +1,4 @@
-/** Dropped and stalled connections between controllers and servers. */
+/** Tests dropped and stalled connections between controllers and servers. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { DATABASE_NAMES } from "#core/model/databases";
 import { ZONES } from "../harness/faults/fault-deployment.ts";

@@ -1,7 +1,7 @@
 /**
  * Tests failover between two controller instances in one zone. The standby takes over when the active
- * instance is killed, suspended or disconnected. After the failed instance recovers, it must not write until
- * it becomes active again.
+ * instance is killed, suspended or disconnected. After the failed instance recovers, it must not write to the
+ * databases until it becomes active again.
  */
 import { afterAll, beforeAll, beforeEach, expect, it } from "vitest";
 import { DATABASE_NAMES } from "#core/model/databases";
@@ -21,8 +21,8 @@ import { addProbedRemote, DEFAULT_PROBE_MS, setProbeInterval } from "./inactivit
 /** The databases in which controllers hold locks. The servers of these databases must detect dead clients. */
 const LOCK_DATABASES = ["az1.sb", "ic.sb"] as const;
 /**
- * The inactivity probe intervals to test on the servers that manage locks. The default interval is longer, so
- * it is tested only in a full run.
+ * The inactivity probe intervals to test. They apply to the servers that manage locks. The default interval
+ * is tested only in a full run, because it takes longer.
  */
 const PROBE_INTERVALS_MS = IS_FULL_RUN ? [1000, DEFAULT_PROBE_MS] : [1000];
 
@@ -114,8 +114,8 @@ async function measureTimeToServe(leading = true): Promise<number> {
 }
 
 /**
- * Writes made by a controller that was not active. Such writes fail the test, unless the controller is OVN's
- * ovn-ic, in which case they are only recorded.
+ * The writes that a controller made while it was not active. Such writes normally fail the test. For OVN's
+ * ovn-ic, they are only recorded.
  */
 let standbyWrites: string[] = [];
 
@@ -159,8 +159,8 @@ it("a paused instance writes nothing until it is resumed and active", {
   for (let round = 0; round < scaleRounds(2, 50); round++) {
     await active.process.pause();
     durations.push(await measureTimeToServe());
-    // Start counting transactions only now, because some may still have been in flight when the controller
-    // was paused.
+    // Do not start counting transactions until this point, because some transactions may have been in flight
+    // when the controller was paused.
     const before = active.sent;
     await active.process.resume();
     await active.process.waitForState("standby");
@@ -213,8 +213,8 @@ it.each(PROBE_INTERVALS_MS)(
       const everything = round % 2 === 1;
       for (const name of everything ? DATABASE_NAMES : (["sb"] as const)) proxies[name].stall();
       await taken;
-      // Start counting transactions only now, because transactions sent before the failover may still arrive
-      // through the stalled connections.
+      // Do not start counting transactions until this point, because transactions sent before the failover
+      // may still arrive through the stalled connections.
       let before = active.sent;
       await measureTimeToServe(everything);
       durations.push(performance.now() - began);

@@ -1,4 +1,7 @@
-/** TCP remotes with inactivity probes. ovsdb-server does not probe unix sockets. */
+/**
+ * Adds TCP remotes that use inactivity probes. TCP is needed because ovsdb-server does not probe unix
+ * sockets.
+ */
 import { runProgram } from "#client/src/testing/programs";
 import { GLOBAL_TABLES, getSchemaName, toDatabaseName } from "../harness/databases/names.ts";
 import type { FaultDatabaseId, FaultDeployment } from "../harness/faults/fault-deployment.ts";
@@ -9,7 +12,7 @@ import type { FaultDatabaseId, FaultDeployment } from "../harness/faults/fault-d
  */
 export const DEFAULT_PROBE_MS = 5000;
 
-/** Adds a TCP remote with a probe interval of one second, and returns it. */
+/** Adds a TCP remote with a probe interval of one second, and returns the remote. */
 export async function addProbedRemote(
   deployment: FaultDeployment,
   database: FaultDatabaseId,

@@ -1,6 +1,6 @@
 /**
- * Malformed values written by an authorized client. The controller must keep reconciling valid rows, make no
- * unrelated writes, and escape terminal control sequences in its diagnostics.
+ * Tests how the controller handles malformed values from an authorized client. The controller must keep
+ * reconciling valid rows, make no unrelated writes, and escape terminal control sequences in its diagnostics.
  */
 import { execFile } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -128,7 +128,10 @@ async function fillZone(deployment: FaultDeployment): Promise<void> {
   ]);
 }
 
-/** Deletes the malformed rows. The controller must delete the rows derived from them. */
+/**
+ * Deletes the malformed rows. The controller must then delete any rows that it derived from the malformed
+ * rows.
+ */
 async function removeMalformedRows(deployment: FaultDeployment): Promise<void> {
   const [zones] = await deployment.transact("ic.sb", [
     { op: "select", table: "Availability_Zone", where: [] },
@@ -200,8 +203,8 @@ it("skips and reports malformed rows, and keeps reconciling the others", {
   for (const instance of testbed.instances.values()) expect(instance).toMatchObject({ running: true });
   const printed = readFileSync(join(directory, "az1"), "utf8");
   expect(printed).not.toMatch(/[^\n\P{Cc}]|\u202e/u);
-  // Match any UUID, because the controller reports only a limited number of rows and the selection depends on
-  // their UUIDs.
+  // Match any UUID. The controller reports only a limited number of rows, and the UUIDs determine which rows
+  // are reported.
   expect(printed).toMatch(/Logical_Router_Static_Route [-0-9a-f]{36} of router bad\\x1b.*: invalid prefix "/);
   expect(printed).toMatch(/IC-SB Route .* via 169\.254\.100\.9 on ts1 is not learned: invalid-prefix/);
   // Only the first few invalid list entries are reported.

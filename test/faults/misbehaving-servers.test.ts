@@ -1,6 +1,6 @@
 /**
- * Tests servers that send garbage, invalid replies, too much data, or nothing at all. The controller must
- * wait without writing or busy-looping, and must resume once a real server responds.
+ * Tests how the controller handles servers that send garbage, invalid replies, too much data, or nothing at
+ * all. The controller must wait without writing or busy-looping, and must resume once a real server responds.
  */
 import { rmSync } from "node:fs";
 import type { Server, Socket } from "node:net";
@@ -62,7 +62,7 @@ const BAD_SERVERS: Readonly<Record<string, SocketHandler>> = {
   },
 };
 
-/** Sends `message` repeatedly, as fast as the peer reads. */
+/** Sends `message` repeatedly, as fast as the peer can read it. */
 function flood(socket: Socket, message: string): void {
   const many = message.repeat(100);
   const pour = () => {
@@ -72,7 +72,7 @@ function flood(socket: Socket, message: string): void {
   pour();
 }
 
-/** A unix socket server with a replaceable handler. It counts accepted connections. */
+/** A unix socket server that counts the connections it accepts. Its connection handler can be replaced. */
 class FakeServer {
   readonly remote: string;
   connections = 0;
@@ -115,7 +115,7 @@ class FakeServer {
   }
 }
 
-/** Forwards to a real server, and passes its output through `change`. */
+/** Forwards requests to a real server, and uses `change` to modify the server's output. */
 function forwardTo(remote: string, change: (text: string) => string = (text) => text): SocketHandler {
   return (socket) => {
     const server = connect({ path: remote.replace("unix:", "") });
@@ -155,7 +155,7 @@ afterAll(async () => {
   await deployment?.stop();
 });
 
-/** Runs a test with a controller for az1 whose IC-SB is a fake server. */
+/** Runs a test in which az1's controller connects to a fake IC-SB server. */
 async function withFakeServer(
   handler: SocketHandler,
   use: (peer: FakeServer, controller: Controller) => Promise<void>,
@@ -187,7 +187,7 @@ describe.concurrent("the controller waits without writing if the peer", () => {
       expect(controller.scheduler.counters).toMatchObject({ planned: 0, committed: 0, refused: 0 });
       // Connection attempts are at least 250 ms apart.
       expect(peer.connections).toBeLessThanOrEqual(2 + (performance.now() - began) / 250);
-      // The controller must connect once the peer is a real server.
+      // The controller must connect after the fake server is replaced with a real server.
       peer.become(forwardTo(deployment.remote("ic.sb")));
       await controller.waitUntil(() => controller.state !== "connecting", AbortSignal.timeout(20_000));
     });
@@ -209,7 +209,7 @@ describe("the controller recovers from a transaction reply with", () => {
       peer.become(lying);
       await peer.accepts(1);
       const began = performance.now();
-      // Force a write that the controller must complete despite the corrupted reply.
+      // Trigger a write. The controller must complete the write despite the corrupted reply.
       await deployment.transact("ic.sb", [{ op: "delete", table: "Gateway", where: [] }]);
       await new Promise((resolve) => setTimeout(resolve, 500));
       expect(lies).toBeLessThan(10 + (performance.now() - began) / 25);

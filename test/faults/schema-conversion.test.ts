@@ -1,4 +1,4 @@
-/** Online schema conversion while controllers run. */
+/** Tests online schema conversion while the controllers are running. */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -36,7 +36,7 @@ it("converges after the IC databases are converted to other releases and back", 
 }, async () => {
   await testbed.injectFault("database converted", scaleRounds(6, 60), async (round) => {
     const database = round % 2 === 0 ? "ic.sb" : "ic.nb";
-    // Use the newest schema often, so that features are both added and removed.
+    // Convert to the newest schema often, so that the conversions both add and remove schema features.
     const release = round % 4 < 2 ? "26.09-dev.json" : testbed.pick(RELEASES);
     await convertDatabase(database, join(directory, `${database}-${release}`));
   });

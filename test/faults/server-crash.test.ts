@@ -1,4 +1,4 @@
-/** Database servers that are killed, suspended or rolled back. */
+/** Tests recovery after database servers are killed, suspended or rolled back. */
 import { copyFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { afterAll, beforeAll, describe, it } from "vitest";
@@ -29,7 +29,7 @@ describe.each<FaultDatabaseId>(["ic.nb", "ic.sb", "az1.nb", "az1.sb"])("the serv
     await testbed.injectFault(`${database} stopped`, scaleRounds(1, 10), async (round) => {
       const server = testbed.deployment.server(database);
       server.kill("SIGSTOP");
-      // The full run includes one suspension of a minute.
+      // In a full run, one of the suspensions lasts a minute.
       if (IS_FULL_RUN && round === 0) await delay(60_000);
       else await testbed.sleepRandom(IS_FULL_RUN ? 5000 : 500);
       server.kill("SIGCONT");

@@ -6,7 +6,7 @@ export function splitCommandLine(line: string): string[] {
   return (line.match(/(?:'[^']*'|[^\s'])+/g) ?? []).map((word) => word.replaceAll("'", ""));
 }
 
-/** Joins ctl commands into the arguments of one transaction. */
+/** Combines ctl commands into one argument list, so that they run in a single transaction. */
 export function joinCtlCommands(...lines: readonly string[]): string[] {
   return lines.flatMap((line, i) => [...(i === 0 ? [] : ["--"]), ...splitCommandLine(line)]);
 }

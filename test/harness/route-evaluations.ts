@@ -19,8 +19,8 @@ export interface RouteEvaluation {
 }
 
 /**
- * Returns the rule evaluations of every route, both for its advertisement to IC-SB and for learning it on
- * each port.
+ * Returns the rule evaluations for every route. Each route has an evaluation for its advertisement to IC-SB,
+ * and an evaluation for each port that could learn the route.
  */
 export function collectRouteEvaluations(fleet: FleetState): RouteEvaluation[] {
   const prefixes = new Set(listRoutes(fleet).map(({ prefix }) => prefix));
@@ -49,11 +49,15 @@ export function collectRouteEvaluations(fleet: FleetState): RouteEvaluation[] {
   return evaluations.filter(({ results }) => results.length > 0);
 }
 
-/** Returns the evaluations that contradict the databases. The controllers must have settled. */
+/**
+ * Returns the rule evaluations that contradict the database contents. Call this function only when the
+ * controllers are idle.
+ */
 export function findInconsistentEvaluations(evaluations: readonly RouteEvaluation[]): string[] {
   return evaluations.flatMap(({ name, zone, results, isInstalled, isReached }) => {
     const stops = listFailedRules(results);
-    // The controller of an unregistered zone does not write, so its routes may not match the rules.
+    // A controller does not write to the databases while its zone is unregistered, so that zone's routes may
+    // not match the rules.
     if (!isReached || stops[0]?.reason === "zone-not-registered" || isInstalled === (stops.length === 0))
       return [];
     return [

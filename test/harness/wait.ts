@@ -13,7 +13,9 @@ export const WAIT_TIMEOUT_MS = 60_000;
  */
 export const HOUR_MS = 3_600_000;
 
-/** Polling interval for state without change notifications: files, processes and external programs. */
+/**
+ * The polling interval for files, processes and external programs, which do not send change notifications.
+ */
 const POLL_INTERVAL_MS = 10;
 
 /**
@@ -37,7 +39,7 @@ export async function waitUntil(
 /**
  * Polls until the result equals `expected`.
  *
- * @throws AssertionError with the last result on timeout.
+ * @throws AssertionError on timeout. The error includes the last result.
  */
 export async function expectEventually<T>(poll: () => Promise<T>, expected: T): Promise<void> {
   const deadline = performance.now() + WAIT_TIMEOUT_MS;

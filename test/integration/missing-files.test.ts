@@ -1,4 +1,4 @@
-/** A missing file must cause a one-line error that names the file once. */
+/** A missing file must cause a one-line error in which the file name appears once. */
 import { expect, test } from "vitest";
 import type { BuiltProgram } from "../harness/programs/built-programs.ts";
 import { programCommand } from "../harness/programs/built-programs.ts";

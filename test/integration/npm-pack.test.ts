@@ -91,7 +91,7 @@ describe("ovn-ic-tools", () => {
       }
       expect(files).toContain("dist/THIRD-PARTY-LICENSES.txt");
       const code = files.filter((path) => /^dist\/.*\.mjs$/.test(path));
-      // ovn-icctl runs the bundle of ovn-ic.
+      // ovn-icctl has no bundle of its own. It uses the ovn-ic bundle.
       const bundles = Object.keys(manifest.bin).filter((program) => program !== "ovn-icctl");
       for (const program of bundles) expect(code).toContain(`dist/${program}/main.mjs`);
       expect(files).toEqual(expect.arrayContaining(code.map((path) => `${path}.map`)));
@@ -103,7 +103,8 @@ describe("ovn-ic-tools", () => {
           link,
         ).toBe(true);
       const sources = /^(src|test|scripts)\/|^(packages|bench)\/.*\.m?[jt]s$/;
-      // The help pages of doctor's checks are the only files from src: docs/troubleshooting.md links to them.
+      // The only files packed from src are the help pages for the doctor checks. They are included because
+      // docs/troubleshooting.md links to them.
       const helpPages = DOCTOR_CHECKS.map(
         ({ code, name }) => `src/core/doctor/checks/${getCheckGroup(code)}/${name}.md`,
       );

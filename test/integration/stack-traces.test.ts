@@ -8,21 +8,21 @@ import { expect, onTestFinished, test } from "vitest";
 import { buildDaemonEnv, createTempDirectory, ROOT, runProgram } from "../harness/programs/ic-daemon.ts";
 import { waitUntil } from "../harness/wait.ts";
 
-/** Returns a module that breaks a `node:fs` function, immediately or on a signal. */
+/** Returns a module that makes a `node:fs` function fail, either immediately or after a signal arrives. */
 function injectFsFault(directory: string, code: string): NodeJS.ProcessEnv {
   const file = join(directory, "spoil.cjs");
   writeFileSync(file, `const fs = require("node:fs");\n${code}\n`);
   return { NODE_OPTIONS: `--enable-source-maps --require=${file}` };
 }
 
-/** Returns the program's topmost stack frame and the source line that it refers to. */
+/** Returns the program's topmost stack frame and the corresponding source line. */
 function parseTopFrame(stack: string): { name: string; line: string } {
   const [, name = "", path = "", line = ""] = / at (\S+) \((\/[^:)]+\.ts):(\d+):\d+\)/.exec(stack) ?? [];
   const lines = readFileSync(path, "utf8").split("\n");
   return { name, line: lines[Number(line) - 1] ?? "" };
 }
 
-/** An uncaught exception terminates the program and prints its stack. */
+/** An uncaught exception terminates the program with a stack trace. */
 const END = `
   const exit = process.exit;
   process.exit = () => undefined;

@@ -1,6 +1,6 @@
 /**
- * A Debian container in which systemd runs OVN's packaged databases, northd and ovn-ic. It has its own
- * network, and its changes are discarded when it stops.
+ * A Debian container in which systemd runs the databases, northd and ovn-ic from the OVN packages. The
+ * container has its own network. All changes are discarded when the container stops.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -51,8 +51,8 @@ export class DebianMachine {
     let machine = new DebianMachine(container, 0);
     const isUp = async () => {
       if (!container.running) throw new Error(`the container failed to start: ${readFileSync(log, "utf8")}`);
-      // Look up the PID on every attempt, because the first child process of systemd-nspawn only sets up the
-      // container and is not its init process.
+      // Look up the PID on every attempt. The first child of systemd-nspawn only sets up the container and is
+      // not the container's init process.
       const children = readFileSync(`/proc/${container.pid}/task/${container.pid}/children`, "utf8");
       machine = new DebianMachine(container, Number.parseInt(children, 10));
       return machine.run("sh", "-c", READY).then(
@@ -88,7 +88,7 @@ export class DebianMachine {
 
   /** Kills the container without a shutdown. */
   stop(): Promise<void> {
-    // Killing systemd-nspawn does not stop the container, but killing its init process does.
+    // Kill the container's init process, because killing systemd-nspawn does not stop the container.
     if (this.#init > 0) process.kill(this.#init, "SIGKILL");
     return this.#container.kill();
   }

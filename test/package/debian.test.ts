@@ -1,4 +1,4 @@
-// Tests the Debian package in containers that run a zone from Debian's OVN packages.
+// Tests the Debian package in containers. Each container uses Debian's OVN packages to run a zone.
 
 import { execFile } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -85,7 +85,9 @@ async function addTopology(machine: DebianMachine): Promise<void> {
   await machine.run("ovn-ic-sbctl", "create", "Availability_Zone", "name=az2");
 }
 
-/** Advertises another network from the remote zone, and waits until the local controller learns it. */
+/**
+ * Advertises another network from the remote zone, and waits until the local controller learns the network.
+ */
 async function waitForLearnedRoute(machine: DebianMachine, prefix: string): Promise<void> {
   const az2 = await machine.run(
     ...splitCommandLine("ovn-ic-sbctl --bare --columns=_uuid find Availability_Zone name=az2"),

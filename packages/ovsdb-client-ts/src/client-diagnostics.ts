@@ -10,7 +10,7 @@ import type { CommitStatus, SentTransaction } from "./txn/commit-host.ts";
 
 interface MessageOrigin {
   readonly database: string;
-  /** The server that the client is connected to, or last tried to connect to. */
+  /** The client's current server. While disconnected, this is the server of the last connection attempt. */
   readonly remote: string | null;
 }
 
@@ -30,19 +30,22 @@ export type StateMessage = MessageOrigin & {
 };
 
 /**
- * Message published on `ovsdb:schema-mismatch`, once per connection, when the server lacks tables or columns
- * of the client schema. See `OvsdbClient.missingFromServer`.
+ * Message published on `ovsdb:schema-mismatch` when the client schema has tables or columns that the server
+ * lacks. The message is published once per connection. See `OvsdbClient.missingFromServer`.
  */
 export type SchemaMismatchMessage = MessageOrigin & { readonly missing: readonly string[] };
 
-/** Cumulative counters and current row counts of a client. */
+/** A client's cumulative counters and current row counts. */
 export interface ClientStats extends MessageOrigin {
   readonly state: SessionState;
   /** Number of successful connections. */
   readonly connections: number;
   /** Number of transactions sent, by status. */
   readonly transactions: Readonly<Record<CommitStatus, number>>;
-  /** Number of update batches applied to replicas. `changes` counts the row changes in those batches. */
+  /**
+   * Number of update batches applied to replicas. The `changes` field is the number of row changes in those
+   * batches.
+   */
   readonly batches: number;
   readonly changes: number;
   /** Number of rows in all replicas, by table. */

@@ -1,6 +1,6 @@
 /**
- * The OVSDB client. Each time its session connects, the client fetches the server's schema before it starts
- * the replicas, so that the replicas request only tables and columns that exist.
+ * The OVSDB client. Each time the session connects, the client fetches the server's schema and then starts
+ * the replicas. This order ensures that the replicas request only tables and columns that exist.
  */
 
 import type { ClientStats } from "./client-diagnostics.ts";
@@ -35,9 +35,10 @@ import { encodeCondition } from "./wire/condition.ts";
 /** Connection options, plus either a client schema (`schema`) or a database name. */
 export type ClientOptions<S extends OvsSchema> = Omit<SessionOptions, "database"> & {
   /**
-   * Relays to replicate from (ovsdb(7), "Relay Service Model"). The servers at `remotes` then handle only
-   * locks, transactions and `select`. Committed changes are still visible in the replicas when `commit`
-   * resolves. Replication falls back to `remotes` while no relay is usable.
+   * The relays that send updates to the replicas (ovsdb(7), "Relay Service Model"). If this option is set,
+   * the servers at `remotes` handle only locks, transactions and `select`. Committed changes are still
+   * visible in the replicas when `commit` resolves. Replication falls back to `remotes` while no relay is
+   * usable.
    */
   readonly readFrom?: string | readonly string[];
   /**
@@ -81,11 +82,14 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
     remote: this.session.remote,
   }));
   /**
-   * The second client, which connects to the relays and owns the replicas, together with its relay manager.
-   * Null unless the `readFrom` option is set.
+   * A second client that connects to the relays and owns the replicas, and the `RelayManager` for that
+   * client. Null unless the `readFrom` option is set.
    */
   #relayReader: { readonly client: OvsdbClient<S>; readonly relays: RelayManager } | null = null;
-  /** False while the server is a relay that may not have caught up with its source. */
+  /**
+   * Whether replication is enabled. It is disabled while the server is a relay whose data may lag behind the
+   * source.
+   */
   #replicationEnabled = true;
   #connection: Connection | null = null;
   #serverSchema: DatabaseSchema | null = null;
@@ -167,10 +171,10 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Tables ("Table") and columns ("Table.column") of the client schema that are missing on the server or have
-   * an incompatible type there. These tables and columns read as empty. Once per connection, the list is also
-   * logged (module `ovsdb_cs`, level info) and published on `ovsdb:schema-mismatch`. The list is empty before
-   * the first connection.
+   * The tables ("Table") and columns ("Table.column") that are in the client schema but are missing or have
+   * an incompatible type on the server. The client treats these tables and columns as empty. Once per
+   * connection, the list is also logged (module `ovsdb_cs`, level info) and published on
+   * `ovsdb:schema-mismatch`. The list is empty before the first connection.
    * @example for (const name of client.missingFromServer) console.warn(`not in the server's schema: ${name}`);
    */
   get missingFromServer(): readonly string[] {
@@ -178,11 +182,12 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Starts replicating the given tables. Use `await replica.synced()` to wait for their contents. Tables and
-   * columns that the server lacks stay empty.
+   * Starts replicating the given tables. Use `await replica.synced()` to wait for their contents. If the
+   * server lacks a table or column, that table or column stays empty.
    *
    * @throws SchemaError if a condition is invalid for the client schema. Without a client schema, conditions
-   *   are validated after connecting: an invalid one closes the replica, and `synced` rejects.
+   * are validated after connecting. In that case, an invalid condition closes the replica, and `synced`
+   * rejects.
    * @example client.replica({ Gateway: {}, Route: { columns: ["ip_prefix"], where: [["transit_switch", "==", "ts1"]] } })
    */
   replica(tables: TableRequests<S>, options: ReplicaOptions = {}): Replica<S> {
@@ -238,9 +243,7 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
     return (this.#relayReader?.client ?? this).session;
   }
 
-  /**
-   * The server that the replicas currently receive updates from. Null if the `readFrom` option is not set.
-   */
+  /** The server that currently sends updates to the replicas. Null if the `readFrom` option is not set. */
   get replicationSource(): ReplicationSource | null {
     return this.#relayReader?.relays.replicationSource ?? null;
   }
@@ -292,7 +295,7 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Returns the named server lock (RFC 7047 §4.1.8).
+   * Returns the server lock with the given name (RFC 7047 §4.1.8).
    *
    * @example await client.lock("ovn_ic").acquire();
    */
@@ -301,7 +304,7 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Returns the client's counters and its replicas' row counts.
+   * Returns the client's counters and the row counts of the replicas.
    * @example console.log(client.stats().transactions.committed);
    */
   stats(): ClientStats {
@@ -322,7 +325,7 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
     this.#onSessionClosed();
   }
 
-  /** `await using` closes the client at the end of the block. */
+  /** Closes the client at the end of an `await using` block. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
@@ -412,8 +415,8 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Marks the connection as in use once every replica has its initial contents. When the client deliberately
-   * drops a connection that is in use, it reconnects without a backoff.
+   * Marks the connection as "in use" once every replica has its initial contents. If the client later closes
+   * such a connection deliberately, the client reconnects without a backoff delay.
    */
   #markInUseIfSynced(): void {
     if (this.#ready && [...this.#replicas].every(({ complete }) => complete)) this.session.inUse();
@@ -471,7 +474,10 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
     }
   }
 
-  /** Runs a read, retrying after a lost connection. This is safe because reads are idempotent. */
+  /**
+   * Runs a read request, and retries it if the connection is lost. Retrying is safe because reads are
+   * idempotent.
+   */
   async #readWithRetry<R>(
     options: WaitOptions,
     request: (connection: Connection, remaining: WaitOptions) => Promise<R>,

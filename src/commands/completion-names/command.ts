@@ -11,7 +11,8 @@ import { addEndpointOptions, resolveFleetEndpoints } from "../shared/databases/e
 import { print, runSubcommand } from "../shared/output.ts";
 
 /**
- * Prints names as soon as they are read, so that a slow server does not delay the names from other servers.
+ * Prints names as soon as they are read, so that a slow server does not delay the output for the other
+ * servers.
  */
 type EmitNames = (names: Iterable<string>) => void;
 
@@ -31,7 +32,7 @@ const NAME_SOURCES: Readonly<
 export function completionNamesCommand(): Command {
   const command = new Command("completion-names")
     .argument("<KINDS>")
-    // The arguments come from a partially typed command line. Ignore everything in it except the connection
+    // The arguments come from a partially typed command line. Ignore all arguments except the connection
     // options.
     .allowUnknownOption()
     .allowExcessArguments()

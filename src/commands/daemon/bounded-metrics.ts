@@ -1,4 +1,7 @@
-/** Metrics that are collected at scrape time, with limits on series count and label length. */
+/**
+ * Metrics that are collected when the server is scraped. The number of time series and the length of labels
+ * are limited.
+ */
 import type { Registry } from "prom-client";
 import { Counter, Gauge } from "prom-client";
 import { toPrintable } from "#core/util/printable";

@@ -1,4 +1,4 @@
-/** Runs the controller as a daemon, a drop-in replacement for OVN's ovn-ic. */
+/** Runs the controller as a daemon. The daemon is a drop-in replacement for OVN's ovn-ic. */
 import { resolve } from "node:path";
 import type { Environment } from "#core/util/default-remotes";
 import { daemonize } from "#daemon/daemonize";
@@ -90,7 +90,8 @@ async function openLog(settings: DaemonSettings, environment: Environment): Prom
 }
 
 /**
- * Applies a `-v` spec. Errors become DaemonErrors, which are forwarded to the parent of a detached daemon.
+ * Applies the value of a `-v` option. Errors are converted to DaemonError, because a detached daemon forwards
+ * errors of that type to its parent process.
  */
 function setDaemonLevels(log: Logger, spec: string): void {
   try {

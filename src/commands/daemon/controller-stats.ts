@@ -1,9 +1,9 @@
 /**
  * Controller statistics for the control socket and metrics.
  *
- * The statistics refer to each reconciler as a stage. Each run of a stage counts as either a recompute or an
- * incremental run. A recompute is the first iteration in which the stage plans work items after a full
- * reconciliation pass was requested. All other runs are incremental. If a stage is still waiting for rows
+ * In these statistics, a reconciler is called a stage. Each run of a stage is counted as either a recompute
+ * or an incremental run. After a full reconciliation pass is requested, the first iteration in which the
+ * stage plans work items is a recompute. All other runs are incremental. If a stage is still waiting for rows
  * from the server, its recompute is counted in a later iteration.
  */
 
@@ -23,8 +23,8 @@ export interface ReconcilerStats {
 export type TransactionCounts = Record<CommitOutcome["status"], number>;
 
 /**
- * Receives the time that a reconciler took in one iteration, and whether that iteration was part of a full
- * reconciliation pass.
+ * A callback that receives a reconciler's run time for one iteration. It also receives a flag that is true if
+ * the iteration was part of a full reconciliation pass.
  */
 export type IterationListener = (stage: ReconcilerStats, milliseconds: number, full: boolean) => void;
 
@@ -81,8 +81,8 @@ export class ControllerStats implements PlanObserver {
   };
 
   /**
-   * Records an iteration that planned work items. An iteration that is interrupted and later resumed is
-   * counted only once.
+   * Updates the statistics after an iteration in which work items were planned. An iteration that is
+   * interrupted and later resumed is counted only once.
    */
   recordIteration({ scheduler }: Controller): void {
     if (scheduler.interrupted) return;

@@ -14,7 +14,7 @@ import { toPrintable } from "#core/util/printable";
 import { LogRateLimiter } from "#daemon/log-rate-limiter";
 import type { Logger } from "#daemon/logger";
 
-/** Rate (messages per minute) and burst for warnings about invalid rows and servers. */
+/** The rate limit (messages per minute) and the burst size for warnings about invalid rows and servers. */
 const WARNING_RATE_LIMIT = [20, 20] as const;
 
 const LEVELS = { debug: "DBG", info: "INFO", warn: "WARN" } as const;
@@ -40,7 +40,8 @@ export type LoggingCallbacks = Required<
 /**
  * Creates the controller callbacks that write to `log`.
  *
- * @param controller returns the controller, which is created after its callbacks.
+ * @param controller a function that returns the controller. A function is needed because the callbacks are
+ * created before the controller.
  */
 export function createLoggingCallbacks(
   log: Logger,
@@ -54,7 +55,8 @@ export function createLoggingCallbacks(
     // Connection messages need no rate limit here, because the OVSDB client already backs off and suppresses
     // repeated messages.
     if (module === "reconnect") log.write(LEVELS[level], module, toPrintable(text));
-    // The user must enable protocol traces explicitly, so they are neither rate limited nor truncated.
+    // Protocol traces are neither rate limited nor truncated, because they are logged only if the user
+    // explicitly enables them.
     else if (module === "jsonrpc") log.write(LEVELS[level], module, text);
     else log.writeRateLimited(client, LEVELS[level], module, text);
   };
@@ -79,7 +81,7 @@ export function createLoggingCallbacks(
   };
 }
 
-/** Calls `listener` whenever a transaction sent to a database completes. */
+/** Calls `listener` each time a database transaction completes. */
 export function onTransaction(listener: (transaction: TransactMessage) => void): void {
   // The OVSDB client publishes only TransactMessages on this channel.
   subscribe("ovsdb:transact", (message) => listener(message as TransactMessage));

@@ -25,7 +25,7 @@ const METRICS_CACHE_TTL_MS = 1000;
 
 const DURATION_BUCKETS_SECONDS = [0.0001, 0.0005, 0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5, 10];
 
-/** Metric names and help texts. Also used to generate the manual page. */
+/** The name and help text of each metric. The manual page is also generated from these entries. */
 export const METRICS = {
   ovn_ic_status: "State of this controller: standby (0), active (1) or paused (2).",
   ovn_ic_nb_connection_status: "Whether the NB database is connected (1) or not (0).",
@@ -64,7 +64,7 @@ export function createMetricsHandlers(context: MetricsContext): HttpRoutes {
   registerWorkMetrics(series, registry, context);
   registerRouteMetrics(series, context);
   registerProcessMetrics(series);
-  // Register this gauge last, because it counts the series that the other metrics omitted.
+  // Register this gauge last, because it counts the time series that were omitted from the other metrics.
   series.gauge("ovn_ic_series_left_out", ["metric"], () =>
     [...series.omittedCounts].map(([metric, count]) => [{ metric }, count] as const),
   );

@@ -21,7 +21,7 @@ export interface DaemonSettings {
   /** Every action other than "run" prints its output and exits. */
   action: "run" | "help" | "version" | "options" | "graph";
   remotes: Record<DatabaseName, string>;
-  /** Relay remotes to read the IC databases from. */
+  /** The addresses of the relay servers from which the IC databases are read. */
   readFrom: { icNb?: string; icSb?: string };
   tls: TlsOptions;
   /** Control socket path. null selects the default, and "none" disables the socket. */
@@ -33,18 +33,18 @@ export interface DaemonSettings {
   /** Pidfile path. "" selects the default, and null disables the pidfile. */
   pidfile: string | null;
   overwritePidfile: boolean;
-  /** USER, USER:GROUP or :GROUP to run as. */
+  /** The user and group under which the daemon runs, in the form USER, USER:GROUP or :GROUP. */
   user: string | null;
   /** The `-v` and `--log-file` options, in command-line order. An empty file name selects the default. */
   logSteps: { readonly what: "levels" | "file"; readonly value: string }[];
   logJson: boolean;
   syslogMethod: string | null;
   syslogTarget: string | null;
-  /** Reconciler to show with `--dump-inc-proc-graph`, or "" for all. */
+  /** The reconciler that `--dump-inc-proc-graph` shows. An empty string selects all reconcilers. */
   graph: string;
   /** Maximum size of a server message, in bytes. undefined selects the default. */
   maxMessageSize?: number;
-  /** Listen address of the metrics server, as [ADDRESS:]PORT. */
+  /** The address on which the metrics server listens, in the form [ADDRESS:]PORT. */
   metricsListen: string | null;
   /** Additional names accepted in the HTTP Host header. */
   metricsHosts: string[];
@@ -116,8 +116,8 @@ export const DAEMON_OPTIONS: readonly DaemonOption[] = [
 /**
  * Parses the daemon's arguments.
  *
- * @throws CommandError for invalid options (worded as by getopt_long(3)), or if no zone is selected in a
- *   sandbox.
+ * @throws CommandError if an option is invalid, with the same message as getopt_long(3). Also thrown if the
+ * daemon runs in a sandbox and no zone is selected.
  */
 export function parseDaemonOptions(args: readonly string[], environment: Environment): DaemonSettings {
   const settings = createDefaultSettings(environment);

@@ -5,9 +5,9 @@ import { getWatchedTables } from "#core/reconcile/index";
 const DATABASE_PREFIXES = { nb: "NB", sb: "SB", icNb: "ICNB", icSb: "ICSB" } as const;
 
 /**
- * Formats the tables that each reconciler watches as a DOT graph, for `--dump-inc-proc-graph`.
+ * Formats a DOT graph for `--dump-inc-proc-graph`. The graph shows which tables each reconciler watches.
  *
- * @param name reconciler to show, or "" for all.
+ * @param name the reconciler to show. An empty string selects all reconcilers.
  */
 export function formatReconcilerGraph(reconcilers: readonly Reconciler[], name: string): string {
   const shown = reconcilers.filter((reconciler) => name === "" || reconciler.name === name);

@@ -1,5 +1,5 @@
 /**
- * Counts the candidates, such as routes, that the reconcilers currently reject. The counts are grouped by
+ * Counts the routes and other candidates that the reconcilers currently reject. The counts are grouped by
  * rejection reason.
  */
 
@@ -12,7 +12,7 @@ export class RejectionCounter implements PlanObserver {
   readonly #reasonsByItem = new Map<string, string[]>();
   #currentItem = "";
 
-  /** Selects the work item that the following `explain` calls refer to. */
+  /** Sets the current work item. Subsequent `explain` calls apply to that work item. */
   readonly beforePlan = ({ reconciler, key }: WorkItem): void => {
     this.#currentItem = `${reconciler.name}\0${key}`;
     for (const reason of this.#reasonsByItem.get(this.#currentItem) ?? []) this.#add(reason, -1);

@@ -244,7 +244,7 @@ function handleSignals(exit: () => void, log: Logger): void {
   process.on("SIGUSR2", () => undefined);
   process.on("uncaughtException", (error) => {
     log.write("EMER", "ovn_ic", `internal error: ${error.stack ?? error.message}`);
-    // Abort, as OVN's daemons do, so that the monitor or systemd restarts the process.
+    // Abort, as OVN's daemons do, so that systemd or the `--monitor` process restarts the daemon.
     process.kill(process.pid, "SIGABRT");
   });
 }

@@ -1,4 +1,4 @@
-/** Controller commands of the control socket (ovn-ic(8), "Runtime Management Commands"). */
+/** The controller's commands on the control socket (ovn-ic(8), "Runtime Management Commands"). */
 import { performance } from "node:perf_hooks";
 import type { Session } from "ovsdb-client-ts";
 import type { Controller } from "#core/controller/index";
@@ -13,7 +13,7 @@ import { UnixctlError } from "#daemon/unixctl-server";
 import type { ControllerStats, ReconcilerStats } from "./controller-stats.ts";
 import type { OutageMonitor } from "./outage-monitor.ts";
 
-/** Daemon state that the commands report on. */
+/** The daemon state that is reported by the commands. */
 export interface UnixctlContext {
   readonly controller: Controller;
   readonly stats: ControllerStats;
@@ -21,7 +21,7 @@ export interface UnixctlContext {
   readonly log: Logger;
 }
 
-/** The connection status command of each database. */
+/** For each database, the command that reports its connection status. */
 export const CONNECTION_STATUS_COMMANDS: readonly (readonly [command: string, database: DatabaseName])[] = [
   ["nb-connection-status", "nb"],
   ["sb-connection-status", "sb"],
@@ -92,7 +92,7 @@ function describeRelays({ connections }: Controller): string[] {
   });
 }
 
-/** Returns one line that lists the unreachable databases, or no lines if all are connected. */
+/** Returns one line that lists the unreachable databases. Returns no lines if all databases are connected. */
 export function describeOutages({ current }: Pick<OutageMonitor, "current">): string[] {
   return current.length === 0 ? [] : [`not connected: ${current.join("; ")}`];
 }
@@ -181,7 +181,10 @@ function getEventLoopMetrics(): { readonly loopCount: number; readonly eventsWai
   return nodeTiming?.uvMetricsInfo ?? { loopCount: 0, eventsWaiting: 0 };
 }
 
-/** Creates the coverage counters. Events that also exist in OVN's ovn-ic have the same counter names. */
+/**
+ * Creates the coverage counters. If OVN's ovn-ic counts the same event, the counter has the same name in both
+ * programs.
+ */
 export function createCoverageCounters({ controller, stats }: UnixctlContext): CoverageCounters {
   const { transactions } = stats;
   const { counters } = controller.scheduler;
@@ -201,13 +204,16 @@ export function createCoverageCounters({ controller, stats }: UnixctlContext): C
   });
 }
 
-/** Limits how long an unresponsive server delays `status`. 500 ms was too short on a busy machine. */
+/**
+ * The maximum time for which an unresponsive server can delay the `status` command. A limit of 500 ms was too
+ * short on a busy machine.
+ */
 const LOCK_REPLY_TIMEOUT_MS = 3000;
 
 /**
- * Waits until the server first replies to the lock request or the connection fails. Never rejects. Scripts
- * expect `status` to report the lock state right after startup, because OVN's ovn-ic connects to the database
- * before it answers that command.
+ * Waits for the server's first reply to the lock request, or until the connection fails. The returned promise
+ * never rejects. Scripts expect `status` to report the lock state right after startup, because OVN's ovn-ic
+ * answers `status` only after connecting to the database.
  */
 async function waitForInitialLockReply(session: Session): Promise<void> {
   const failed = new AbortController();

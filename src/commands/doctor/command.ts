@@ -97,7 +97,10 @@ async function diagnose(options: Options): Promise<MutedReport> {
   return { ...muted, dumps: fleet.dumps };
 }
 
-/** How long to wait for a fixed problem to disappear. ovn-northd and the controllers must react first. */
+/**
+ * How long to wait for a problem to disappear after its fix has run. The problem disappears only after
+ * ovn-northd and the controllers have processed the change.
+ */
 const FIX_TIMEOUT_MS = 10_000;
 const FIX_POLL_INTERVAL_MS = 250;
 
@@ -107,8 +110,8 @@ async function fix(options: Options, before: MutedReport): Promise<MutedReport> 
   const endpoints = resolveFleetEndpoints(options, process.env);
   const wanted = before.diagnosis.problems.filter(isFixable);
   if (wanted.length === 0 || !(await confirmFixes(wanted, options.yes === true))) return before;
-  // The databases may have changed while the prompt was waiting for input. Repeat the checks, and fix only
-  // the problems that are still exactly as they were shown to the user.
+  // The databases may have changed while the prompt was waiting for input. Repeat the checks, and fix a
+  // problem only if it has not changed since it was shown to the user.
   const now = await diagnose(options);
   const same = wanted.filter((problem) =>
     now.diagnosis.problems.some((one) => JSON.stringify(one) === JSON.stringify(problem)),

@@ -29,7 +29,10 @@ export async function confirmFixes(problems: readonly DoctorProblem[], yes: bool
   return yes || promptConfirmation("Run these commands?", "cannot prompt without a terminal; use --yes");
 }
 
-/** Runs a problem's fix commands until one fails. Returns whether all of them succeeded. */
+/**
+ * Runs the commands that fix a problem, and stops at the first failure. Returns whether all commands
+ * succeeded.
+ */
 export function runFixCommands({ fix }: DoctorProblem, endpoints: FleetEndpoints): boolean {
   for (const { zone, argv } of fix) {
     writeEscaped(1, `$ ${shellQuote(argv)}\n`);
@@ -54,7 +57,9 @@ export function runFixCommands({ fix }: DoctorProblem, endpoints: FleetEndpoints
   return true;
 }
 
-/** Returns the TLS arguments and environment variables that connect a program to a zone's databases. */
+/**
+ * Returns the TLS arguments and environment variables that a program needs to connect to a zone's databases.
+ */
 function buildConnectionSettings(endpoints: FleetEndpoints, name: string | null, program: string) {
   const zone =
     endpoints.zones.find((candidate) => candidate.name === name) ??

@@ -9,7 +9,10 @@ import { formatFix } from "../shared/format/shell-command.ts";
 /** Maximum number of problems shown for each check, unless `--verbose` is given. */
 const MAX_PROBLEMS_PER_CHECK = 10;
 
-/** Formats the verdict, the problems grouped by check, the skipped checks and the next step. */
+/**
+ * Formats the `doctor` report: the verdict, the problems (grouped by check), the skipped checks and the
+ * suggested next step.
+ */
 export function formatDiagnosis(
   diagnosis: DoctorReport,
   mutes: readonly MuteState[],
@@ -88,8 +91,8 @@ function formatCheckSummary(
   palette: TerminalPalette,
   verbose: boolean,
 ): string {
-  // Without --verbose, do not list the checks that were skipped because the OVN release does not support
-  // them, since they are skipped on every run. The summary line still counts them.
+  // Checks that the OVN release does not support are skipped on every run, so list them only with --verbose.
+  // The summary line still counts these checks.
   const shown = skipped.filter(
     (group) => verbose || group.failed || group.zone !== null || group.checks.length === checks.length,
   );

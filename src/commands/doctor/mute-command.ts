@@ -28,8 +28,8 @@ export function muteCommands(): readonly Command[] {
     .description("Show muted findings again")
     .argument("<CHECK[=ROW]>", "Check to unmute, exactly as it was passed to `doctor mute`", parseMuteTarget)
     .option("--config <FILE>", "Config file; mutes are stored in the same directory");
-  // Use `optsWithGlobals`, because Commander stores an option on the parent command if `doctor` also defines
-  // that option (for example, --config).
+  // Use `optsWithGlobals`. If this subcommand and its parent `doctor` both define an option, such as
+  // --config, Commander stores the value on the parent.
   return [
     addFleetOptions(mute).action((target: MuteTarget) =>
       runSubcommand("doctor mute", () => muteProblem(target, mute.optsWithGlobals<MuteOptions>())),

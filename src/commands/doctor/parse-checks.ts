@@ -1,13 +1,13 @@
-// Parses the arguments that select `doctor` checks. Each selector is a check code, a check name or a group
-// name.
+// Parses the arguments that select which checks `doctor` runs. Each argument is a check code, a check name or
+// a group name.
 
 import type { DoctorCheck } from "#core/doctor/index";
 import { CHECK_GROUPS, DOCTOR_CHECKS, getCheckGroup } from "#core/doctor/index";
 import { CommandError } from "../shared/index.ts";
 
 /**
- * Parses comma-separated check selectors. Returns the matching checks together with `before`, which holds the
- * checks from earlier uses of the option.
+ * Parses a comma-separated list of check selectors. `before` holds the checks selected by earlier uses of the
+ * option. The result contains those checks and the newly selected checks.
  *
  * @throws CommandError if a selector matches no check
  */

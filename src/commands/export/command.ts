@@ -19,8 +19,8 @@ export function exportCommand(): Command {
 
 async function runExport(options: ExportOptions): Promise<number> {
   const fleet = await readFleet(options, process.env);
-  // Refuse to export without IC-NB. The manifest would be incomplete, and `apply --prune` would later delete
-  // everything that is missing from it.
+  // Refuse to export if IC-NB is unavailable. The manifest would be incomplete, and `apply --prune` would
+  // later delete everything that is missing from the manifest.
   if (!fleet.isAvailable("icNb"))
     throw new CommandError("cannot read IC-NB\nhint: run `ovn-icctl status` for details");
   const manifest = exportManifest(fleet);

@@ -1,5 +1,5 @@
-// A support bundle is a snapshot plus doctor's findings, version information and the local controllers'
-// state.
+// A support bundle contains a snapshot, the findings of `doctor`, version information and the state of the
+// local controllers.
 
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
@@ -37,7 +37,7 @@ function collectVersions(): object {
   return { tools: __OVN_IC_TOOLS_VERSION__, node: node.node, platform, arch };
 }
 
-/** Read-only commands that both this controller and OVN's ovn-ic support. */
+/** The read-only commands that are supported by both this controller and OVN's ovn-ic. */
 const APPCTL_COMMANDS = [
   "version",
   "status",

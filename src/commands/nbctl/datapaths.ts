@@ -25,7 +25,7 @@ function createAddHandler(kind: DatapathKind): CommandHandler {
   };
 }
 
-/** The server garbage-collects the ports of a deleted row. */
+/** When the row is deleted, the server garbage-collects its ports. */
 function createDeleteHandler(kind: DatapathKind): CommandHandler {
   const table = TABLES[kind];
   return {

@@ -11,7 +11,7 @@ export function findByNameOrUuid({ txn }: CommandContext, table: string, id: str
   return row;
 }
 
-/** @param what row type for the message, such as "switch" or "router port". */
+/** @param what the row type to use in the error message, such as "switch" or "router port". */
 export function notFoundError(what: string, id: string): CommandError {
   return new CommandError(`${id}: ${what} ${isUuid(id.toLowerCase()) ? "UUID" : "name"} not found`);
 }
@@ -28,7 +28,7 @@ export function requireByNameOrUuid(
   return row;
 }
 
-/** OVN release that introduced each newer table. */
+/** The OVN release in which each of the newer tables was added. */
 const TABLE_MIN_OVN_VERSION = {
   Transit_Router: "26.03",
   Transit_Router_Port: "26.03",

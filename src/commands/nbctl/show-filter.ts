@@ -1,14 +1,14 @@
 /**
  * Implements `show --filter`, which takes a comma-separated list of filters. `TEXT|TEXT...` applies to all
- * tables, and `TABLE(TEXT|TEXT...)` applies to one table. A row is shown if its output line contains any of
- * the strings, ignoring case, or if no filter applies to its table.
+ * tables, and `TABLE(TEXT|TEXT...)` applies to one table. A row is shown if its output line contains any
+ * TEXT, ignoring case. If no filter applies to a table, all rows of that table are shown.
  */
 import type { DatabaseSchema } from "ovsdb-client-ts";
 import { findTable } from "../ctl/lookup/index.ts";
 import { CommandError } from "../shared/index.ts";
 
 interface Filter {
-  /** The table that the filter applies to, or null for all tables. */
+  /** The name of the table to filter, or null if the filter applies to all tables. */
   readonly table: string | null;
   readonly texts: readonly string[];
 }
@@ -19,7 +19,7 @@ export type ShowFilter = (table: string, line: string) => boolean;
 /**
  * Parses the value of `--filter`.
  *
- * @throws CommandError worded as in OVN 26.03.1.
+ * @throws CommandError with the same message as in OVN 26.03.1.
  * @example parseShowFilter("Transit_Switch(ts1|ts2)", schema)("Transit_Switch", "Transit_Switch ts1"); // true
  */
 export function parseShowFilter(text: string, schema: DatabaseSchema): ShowFilter {

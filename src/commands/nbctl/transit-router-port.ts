@@ -99,7 +99,9 @@ function parseNetworkSet(texts: readonly string[]): ReadonlySet<string> | null {
   return networks;
 }
 
-/** Normalizes a MAC address (`0:A:…` becomes `00:0a:…`), or returns null if it is invalid. */
+/**
+ * Normalizes a MAC address. For example, `0:A:…` becomes `00:0a:…`. Returns null if the address is invalid.
+ */
 function parseMac(text: string): string | null {
   if (!/^[0-9a-f]{1,2}(:[0-9a-f]{1,2}){5}$/i.test(text)) return null;
   const octets = text.split(":").map((octet) => octet.toLowerCase().padStart(2, "0"));

@@ -95,7 +95,7 @@ function isValidPortAddress(address: string): boolean {
   return parsePortAddresses(address) !== null;
 }
 
-/** Returns the IP addresses in `addresses`, in canonical form, with their families. */
+/** Returns each IP address in `addresses` in canonical form, together with its address family. */
 function extractIpAddresses(addresses: readonly string[]): Map<string, 4 | 6> {
   const found = new Map<string, 4 | 6>();
   for (const address of addresses) {
@@ -106,13 +106,13 @@ function extractIpAddresses(addresses: readonly string[]): Map<string, 4 | 6> {
   return found;
 }
 
-/** Rejects an IP address that another port on the same switch already has. */
+/** Rejects an IP address that is already used by another port on the same switch. */
 function checkDuplicateAddresses(context: CommandContext, port: AnyRow, addresses: readonly string[]): void {
   const transitSwitch = findParentSwitch(context, port);
   if (transitSwitch === undefined) return;
   const wanted = extractIpAddresses(addresses);
-  // Verify the rows that were checked, so that the transaction is retried if another client adds a port or an
-  // address.
+  // Add the rows that were just checked to the transaction's `verify` conditions. The transaction is then
+  // retried if another client adds a port or an address.
   if (wanted.size > 0) context.txn.verify(SWITCH, transitSwitch._uuid, ["ports"]);
   for (const uuid of getPortUuids(transitSwitch)) {
     const other = uuid === port._uuid ? undefined : context.txn.get(PORT, String(uuid));

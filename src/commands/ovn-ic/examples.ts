@@ -1,4 +1,4 @@
-/** The examples in `--help`, by command path, without the program name. */
+/** The examples in `--help`, keyed by the full subcommand name. The program name is omitted. */
 export const EXAMPLES: Readonly<Record<string, readonly [string, string]>> = {
   apply: ["apply interconnect.yaml --dry-run", "apply interconnect.yaml --prune --yes"],
   attach: ["attach az1/lr1 ts1", "attach az1/lr1 ts1 --gateway gw1 --advertise 10.1.0.0/16 --wait"],

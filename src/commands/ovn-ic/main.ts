@@ -1,6 +1,7 @@
 /**
- * Entry point of `ovn-ic` (the daemon) and `ovn-icctl` (the subcommands). They share one bundle and differ
- * by the name they are invoked with. Only the modules of the requested command are loaded.
+ * The entry point of `ovn-ic` (the daemon) and `ovn-icctl` (the subcommands). Both programs use the same
+ * bundle, and the name under which it is invoked selects the program. Only the modules for the requested
+ * command are loaded.
  */
 import { writeSync } from "node:fs";
 import { basename } from "node:path";
@@ -41,7 +42,8 @@ async function main(program: string, argv: readonly string[]): Promise<void> {
   if (program === "ovn-ic" && first.startsWith("-")) return runDaemon(words);
   const { installUncaughtExceptionHandler } = await import("../shared/index.ts");
   const subcommand = findSubcommand(first);
-  // nbctl and sbctl bypass commander, which cannot parse their `--` command separator.
+  // The nbctl and sbctl subcommands do not use Commander, because Commander cannot parse the `--` that
+  // separates their commands.
   if (subcommand?.loadProgram !== undefined) {
     const { runProgram } = await import("../ctl/main.ts");
     const ctl = await subcommand.loadProgram();

@@ -18,8 +18,8 @@ export async function createProgram(subcommand: Subcommand | undefined): Promise
 }
 
 /**
- * Configures help and error output for a command and, recursively, for its subcommands, because they do not
- * inherit these settings. `path` is the full name of the command, such as `az drain`.
+ * Configures help and error output for a command and all its subcommands. Subcommands do not inherit these
+ * settings, so each one must be configured. `path` is the full name of the command, such as `az drain`.
  */
 function configureSubcommand(command: Command, path: string): Command {
   for (const child of command.commands) configureSubcommand(child, `${path} ${child.name()}`);

@@ -5,7 +5,7 @@ import type { Program } from "../ctl/command/index.ts";
 export interface Subcommand {
   /** A one-line description for `--help` and the manual pages. */
   readonly description: string;
-  /** Loads a subcommand that commander parses. */
+  /** Loads a subcommand whose arguments are parsed by Commander. */
   readonly load?: () => Promise<Command>;
   /** Loads a subcommand that has its own parser. */
   readonly loadProgram?: () => Promise<Program>;
@@ -136,7 +136,7 @@ export async function loadCommand({ description, load }: Subcommand): Promise<Co
   return command?.description(description);
 }
 
-/** Loads all public commander subcommands. */
+/** Loads all public subcommands that are parsed by Commander. */
 export async function loadCommanderSubcommands(): Promise<Command[]> {
   const all = await Promise.all(Object.values(SUBCOMMANDS).map(loadCommand));
   return all.flatMap((command) => command ?? []);

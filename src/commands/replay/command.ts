@@ -44,8 +44,8 @@ async function runReplay(file: string, options: ReplayOptions): Promise<number> 
     const isInRange = Date.parse(at) >= since;
     if (isInRange && !(printer.printStabilized(at) && printer.printEvents(events))) return EXIT_STATUS.ok;
   }
-  // Validate the zone names only after the whole recording has been read, because a zone can first appear at
-  // any point in it.
+  // Validate the zone names only after the whole recording has been read, because a new zone can appear
+  // anywhere in the recording.
   if (tracker !== null) requireKnownNames("zone", options.zone?.include, zones);
   return EXIT_STATUS.ok;
 }

@@ -83,7 +83,7 @@ async function runRouteExplain(text: string, options: ExplainOptions): Promise<n
   );
 }
 
-/** @throws CommandError if the zone or router is known not to exist, judging by the readable databases */
+/** @throws CommandError if the readable databases show that the zone or router does not exist */
 function requireKnownLocation(fleet: FleetState, { zone, router }: RouterSelector): void {
   if (fleet.isAvailable("icSb")) requireKnownNames("zone", [zone], fleet.zones.keys());
   const view = fleet.zones.get(zone)?.view ?? null;

@@ -19,7 +19,10 @@ import {
 } from "../shared/format/route-explanation.ts";
 import { formatTextTable } from "../shared/format/table.ts";
 
-/** Formats the verdict, the rule evaluation of each path, the competing routes and the next steps. */
+/**
+ * Formats a route explanation: the verdict, the rule results for each path, the competing routes and the next
+ * steps.
+ */
 export function formatRouteExplanation(
   found: RouteExplanation,
   verbose: boolean,
@@ -55,7 +58,7 @@ export function formatRouteExplanation(
 /** Number of paths shown without `--verbose`. */
 const MAX_DISPLAYED_PATHS = 8;
 
-/** Selects the paths to display, preferring those on which a rule rejects the route. */
+/** Selects the paths to display. Paths on which the route is rejected are preferred. */
 function selectRelevantPaths(paths: readonly RoutePath[]): readonly RoutePath[] {
   const stops = (path: RoutePath) =>
     [path, ...path.learnResults].some(({ checks }) => checks.some(({ state }) => state === "rejected"));
@@ -124,8 +127,8 @@ const RULE_STATE_LABELS: Readonly<Record<RuleResult["state"], string>> = {
 };
 
 /**
- * @param first the first rule that rejects the route. It may be in `results` or at an earlier step of the
- * route's path.
+ * @param first the first rule that rejects the route. This rule may be in `results`, or it may belong to an
+ * earlier step of the route's path.
  */
 function formatRuleRows(
   results: readonly RuleResult[],

@@ -24,7 +24,7 @@ import { getSignalNumber, TerminationSignals } from "../shared/termination-signa
 import { createExampleTopology, MAX_EXAMPLE_ZONES } from "./example-topology.ts";
 
 interface ControllerChoice {
-  /** The zone that this choice applies to. If undefined, the choice is the default for all zones. */
+  /** The zone for which the controller is chosen. If undefined, the choice is the default for all zones. */
   readonly az: string | undefined;
   readonly kind: ControllerKind | "none";
 }
@@ -82,7 +82,7 @@ export function sandboxCommand(): Command {
 
 function parseController(value: string, previous: ControllerChoice[] = []): ControllerChoice[] {
   const equals = value.lastIndexOf("=");
-  // "ours" is the earlier spelling of "builtin", which existing scripts use.
+  // "ours" is the old name for "builtin". Existing scripts still use the old name.
   const kind = value.slice(equals + 1).replace(/^ours$/, "builtin");
   if (kind !== "none" && kind !== "c" && kind !== "builtin") {
     throw new InvalidArgumentError(`"${kind}": must be none, c or builtin`);
@@ -92,7 +92,7 @@ function parseController(value: string, previous: ControllerChoice[] = []): Cont
 
 /**
  * Determines which controller to run in each zone. A choice for a specific zone overrides a choice for all
- * zones. If several choices have the same scope, the last one is used.
+ * zones. Otherwise, a later choice overrides an earlier one.
  */
 function resolveControllerKinds(
   azs: readonly string[],
@@ -145,7 +145,7 @@ async function runSandbox(command: readonly string[], options: SandboxCommandOpt
 async function startWithExample(options: SandboxCommandOptions, signal: AbortSignal): Promise<Sandbox> {
   const sandbox = await startSandbox(buildSandboxOptions(options, signal));
   try {
-    // Put this program on the sandbox's PATH, so that suggested commands work there.
+    // Add this program to the sandbox's PATH, so that the user can run suggested commands in the sandbox.
     const { file, args } = selfExecCommand([]);
     symlinkSync(args.at(-1) ?? file, join(sandbox.layout.azBin, "ovn-icctl"));
     if (options.example) await createExampleTopology(sandbox, signal);
@@ -217,7 +217,8 @@ async function waitForSignal(
     `in another shell: eval "$(ovn-icctl sandbox --env ${sandbox.dir})", then e.g.: in_${az} ovn-nbctl show`,
   );
   printNotice("press Ctrl-C to stop");
-  // Use a timer to keep the event loop alive, because `unref()` was called on the child processes.
+  // The child processes do not keep the event loop alive, because `unref()` was called on them. Use a timer
+  // instead.
   const alive = setInterval(() => {}, 2 ** 30);
   await signals.received;
   clearInterval(alive);

@@ -25,7 +25,7 @@ export async function createExampleTopology(sandbox: Sandbox, signal: AbortSigna
   const set = joinCtlCommands("ts-add ts1", "set Transit_Switch ts1 other_config:subnet=169.254.100.0/24");
   await sandbox.run("ovn-ic-nbctl", set);
   await Promise.all(zones.map(({ name, n }) => addNetwork(sandbox, name, n)));
-  // Attach sequentially, so that addresses are allocated in zone order.
+  // Attach the routers one at a time, so that addresses are allocated in zone order.
   for (const { name, n } of zones) await ovnIc("attach", `${name}/lr${n}`, "ts1", "--yes");
   await Promise.all(zones.map(({ name, n }) => bindPorts(sandbox, name, n)));
   const learned = zones.flatMap(({ name, n }) =>

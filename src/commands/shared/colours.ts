@@ -15,7 +15,7 @@ export interface TerminalPalette {
   readonly dim: TextStyle;
   /** The width in columns. Infinite for files and pipes. */
   readonly columns: number;
-  /** Returns the number of columns that a text occupies. */
+  /** Returns the display width of a string, in columns. */
   readonly measure: (text: string) => number;
   /** Wraps a line at word boundaries, and indents the continuation lines by `indent` columns. */
   readonly wrap: (text: string, indent?: number) => string;
@@ -42,7 +42,7 @@ export const PLAIN_PALETTE: TerminalPalette = {
 const DEFAULT_COLUMNS = 80;
 
 /**
- * Returns the palette for an output stream. Only terminals get wrapping and colours. `NO_COLOR`
+ * Returns the palette for an output stream. Wrapping and colours are enabled only for terminals. `NO_COLOR`
  * (no-color.org) and `TERM=dumb` disable the colours.
  */
 export async function selectPalette(

@@ -4,7 +4,9 @@ import type { TlsOptionName } from "./index.ts";
 import { setTlsOption, TLS_OPTIONS } from "./index.ts";
 import { parseMebibytesToBytes } from "./mebibytes.ts";
 
-/** The placeholder and the description of each TLS option, in the order of the help. */
+/**
+ * The placeholder and the description of each TLS option, in the order in which `--help` lists the options.
+ */
 const TLS_HELP: Readonly<Record<TlsOptionName, readonly [argument: string, text: string]>> = {
   "private-key": ["FILE", "Private key for ssl: remotes"],
   certificate: ["FILE", "Client certificate for ssl: remotes"],
@@ -45,7 +47,7 @@ function tlsOption(spec: (typeof TLS_OPTIONS)[number]): Option {
   return new Option(`${short}--${spec.name}${argument === "" ? "" : ` <${argument}>`}`, text);
 }
 
-/** Returns the TLS settings among the options that commander parsed. */
+/** Extracts the TLS settings from the options parsed by Commander. */
 export function extractTlsOptions(options: object): TlsOptions {
   const tls: TlsOptions = {};
   const values: Readonly<Record<string, unknown>> = { ...options };

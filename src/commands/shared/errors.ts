@@ -2,8 +2,8 @@ import { toPrintable } from "#core/util/printable";
 import { writeStdio } from "#daemon/stdio";
 
 /**
- * An expected failure, printed as `PROGRAM: message` on standard error with exit status 1. An empty message
- * means that the error was already logged.
+ * An expected failure. The program prints `PROGRAM: message` on standard error and exits with status 1. An
+ * empty message means that the error was already logged.
  */
 export class CommandError extends Error {
   override readonly name = "CommandError";
@@ -20,7 +20,7 @@ export function formatInternalError(error: unknown): string {
   );
 }
 
-/** Reports uncaught exceptions and unhandled rejections in one line, and exits with status 1. */
+/** Prints a one-line message for an uncaught exception or an unhandled rejection, and exits with status 1. */
 export function installUncaughtExceptionHandler(program: string): void {
   process.on("uncaughtException", (error) => {
     writeStdio(2, `${program}: ${formatInternalError(error)}\n`);

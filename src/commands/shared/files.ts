@@ -1,5 +1,5 @@
-// Reads and writes the files named on the command line. Output files get mode 0600, because they may contain
-// database rows.
+// Reads and writes the files specified on the command line. Output files are created with mode 0600, because
+// they may contain database rows.
 
 import { existsSync, readFileSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { describeErrno } from "#core/util/system-error";

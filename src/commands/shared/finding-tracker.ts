@@ -2,9 +2,10 @@
  * Tracks findings (likely configuration mistakes) for each work item. Each time a work item is planned, its
  * new findings replace its previous findings.
  *
- * A new finding is reported only if it persists for a few seconds, so that the intermediate states of a
- * multi-step change are not reported. The same finding is reported again only if it disappears and then
- * recurs, and at most once a minute. Findings that exceed the rate limit are reported later if they persist.
+ * A new finding is reported only if it persists for a few seconds. This hides the intermediate states of a
+ * multi-step change. The same finding is reported again only if it disappears and then recurs, and at most
+ * once a minute. If the rate limit suppresses a finding, the finding is reported later, provided that it
+ * still exists.
  */
 import type { Diagnostic } from "#core/model/index";
 import type { PlanObserver, Reconciler, WorkItem } from "#core/reconcile/index";
@@ -26,8 +27,8 @@ export class FindingTracker implements PlanObserver {
   /** Findings that have not been reported yet. */
   readonly #pending = new Set<TrackedFinding>();
   /**
-   * The time at which each finding was reported, keyed by its text, oldest first. Covers only the current
-   * rate limit window.
+   * A map from the text of each finding to the time at which the finding was reported, oldest first. The map
+   * covers only the current rate limit window.
    */
   readonly #reportedAt = new Map<string, number>();
   #previous: FindingsByText | undefined;
@@ -39,7 +40,7 @@ export class FindingTracker implements PlanObserver {
     this.#report = report;
   }
 
-  /** Records a finding of the work item that is being planned. */
+  /** Records a finding for the work item that is being planned. */
   readonly finding = (diagnostic: Diagnostic): void => {
     if (this.#current?.has(diagnostic.text) === true) return;
     const known = this.#previous?.get(diagnostic.text);
@@ -58,7 +59,7 @@ export class FindingTracker implements PlanObserver {
     );
   }
 
-  /** Selects the work item that subsequent findings belong to. */
+  /** Sets the current work item. Subsequent findings are recorded for that work item. */
   readonly beforePlan = ({ reconciler, key }: WorkItem): void => {
     this.#previous = this.#findingsByItem.get(reconciler)?.get(key);
     this.#current = null;

@@ -1,21 +1,24 @@
 /**
- * Parses options like glibc's getopt_long(3), for compatibility with OVN's programs: unique prefixes
- * (`--no-head`), `--name=value`, `--name value`, combined short options (`-fcsv`) and the same error
- * messages. Parsing stops at `--` or at the first non-option.
+ * Parses options in the same way as glibc's getopt_long(3), for compatibility with OVN's programs. The parser
+ * accepts unique prefixes (`--no-head`), `--name=value`, `--name value` and combined short options (`-fcsv`),
+ * and produces the same error messages. Parsing stops at `--` or at the first argument that is not an option.
  *
- * Commander supports neither prefixes nor options before a command's name, and would add 5 ms to a 25 ms
- * startup.
+ * Commander is not used, because it does not support prefixes, and it does not support options before a
+ * command's name. It would also add 5 ms to the 25 ms startup time.
  */
 import { CommandError } from "./errors.ts";
 
-/** An option's syntax. An optional value must be attached: `--name=value` or `-nVALUE`. */
+/**
+ * The syntax of an option. If the option's value is optional, it must be part of the same argument:
+ * `--name=value` or `-nVALUE`.
+ */
 export interface OptionSpec {
   readonly name: string;
   readonly short?: string;
   readonly value: "none" | "required" | "optional";
   /**
-   * True if OVN's programs do not have this option. Such an option must be spelled in full, so that
-   * abbreviations that are valid in OVN's programs do not become ambiguous.
+   * True if OVN's programs do not have this option. Such an option cannot be abbreviated. Otherwise, an
+   * abbreviation that works in OVN's programs could become ambiguous.
    */
   readonly isExtension?: boolean;
 }
@@ -26,10 +29,10 @@ export interface ParsedOption<S extends OptionSpec = OptionSpec> {
 }
 
 /**
- * Yields the leading options of `args` and returns the index of the first non-option. Parsing is lazy, so
- * that `--help` takes effect before later errors.
+ * Yields the options at the start of `args`, and returns the index of the first argument that is not an
+ * option. Parsing is lazy, so that `--help` takes effect even if a later option is invalid.
  *
- * @throws CommandError with the messages of getopt_long(3)
+ * @throws CommandError with the same messages as getopt_long(3)
  * @example [...readOptions(["--time=5", "ts-list"], [{ name: "timeout", value: "required" }])]; // timeout, "5"
  */
 export function* readOptions<S extends OptionSpec>(

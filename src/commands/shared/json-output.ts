@@ -1,6 +1,9 @@
 import { toPrintableJson } from "#core/util/printable";
 
-/** The version of the `--json` format. Incompatible changes increment it; new properties do not. */
+/**
+ * The version of the `--json` format. The version is incremented for incompatible changes, but not when
+ * properties are added.
+ */
 const JSON_OUTPUT_VERSION = 1;
 
 /** Formats a command's result as one line of JSON. */

@@ -19,7 +19,7 @@ export function checkSyslogMethod(text: string): string {
   throw new CommandError(`unsupported syslog method '${text}'`);
 }
 
-/** Returns the path for `--log-file` without an argument. */
+/** Returns the path to use when `--log-file` is given without an argument. */
 export function getDefaultLogFile(program: string, environment: Environment): string {
   return `${environment.OVS_LOGDIR ?? "/var/log/openvswitch"}/${program}.log`;
 }

@@ -11,10 +11,10 @@ export function collectNames(text: string, previous: readonly string[] = []): st
 }
 
 /**
- * Validates names from the command line.
+ * Validates names that were given on the command line.
  *
- * @param kind a noun for the message, e.g. "zone"
- * @throws CommandError for the first requested name that is not known, with a suggestion
+ * @param kind a noun for the error message, e.g. "zone"
+ * @throws CommandError for the first unknown name. The error includes a suggestion.
  */
 export function requireKnownNames(
   kind: string,
@@ -28,7 +28,10 @@ export function requireKnownNames(
 
 const MAX_LISTED_NAMES = 10;
 
-/** Creates the error for an unknown name, with the closest match or the known names as a hint. */
+/**
+ * Creates the error for an unknown name. The error's hint suggests the closest match or lists the known
+ * names.
+ */
 export function createUnknownNameError(kind: string, name: string, known: readonly string[]): CommandError {
   const closest = findClosestMatch(name, known);
   const listed = known.length > MAX_LISTED_NAMES ? [...known.slice(0, MAX_LISTED_NAMES), "..."] : known;

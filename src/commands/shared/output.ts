@@ -1,4 +1,4 @@
-// Exit statuses, printing and error reporting for subcommands.
+// The exit statuses, output functions and error reporting that subcommands use.
 
 import { Option } from "commander";
 import type { Severity } from "#core/diagnostics/severity";
@@ -17,7 +17,7 @@ export const EXIT_STATUS = {
   unsatisfiable: 5,
 } as const;
 
-/** The exit status table of `--help` and the manual pages. */
+/** The table of exit statuses shown in `--help` and in the manual pages. */
 export const EXIT_STATUS_HELP: readonly (readonly [status: string, meaning: string])[] = [
   ["0", "Success"],
   ["1", "Error, or an incomplete result because a database could not be read"],

@@ -1,6 +1,6 @@
 import type { WriteStream } from "node:tty";
 
-/** Delay before the progress line first appears, so that short runs do not show it. */
+/** The delay before the progress line first appears. Commands that finish sooner show no progress line. */
 const INITIAL_DELAY_MS = 500;
 const REFRESH_INTERVAL_MS = 200;
 
@@ -20,7 +20,8 @@ export class ProgressLine {
 
   /**
    * @param text returns the current text
-   * @param when "manual" redraws only on `update`, for callers that read input from the same terminal
+   * @param when if "manual", the line is redrawn only when `update` is called. Use this mode if the caller
+   * reads input from the same terminal.
    */
   constructor(output: WriteStream, enabled: boolean, text: () => string, when: "timer" | "manual" = "timer") {
     this.#output = output;

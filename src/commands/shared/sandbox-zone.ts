@@ -2,8 +2,8 @@ import type { Environment } from "#core/util/default-remotes";
 import { CommandError } from "./index.ts";
 
 /**
- * Prevents a controller that is started in a sandbox shell from connecting to the host's real NB and SB. Such
- * a controller would use the sandbox's IC databases, and would therefore delete the routes that the real zone
+ * Ensures that a controller in a sandbox shell does not connect to the host's real NB and SB. Such a
+ * controller would use the sandbox's IC databases, and would therefore delete the routes that the real zone
  * has learned.
  *
  * @param nb the NB remotes given on the command line

@@ -9,7 +9,8 @@ export function parseSeconds(value: string): number {
 const MAX_TIMEOUT_MS = 24 * 86_400_000;
 
 /**
- * Converts `--timeout` to whole milliseconds. 0 becomes the longest supported timeout.
+ * Converts the value of `--timeout` to whole milliseconds. A value of 0 is converted to the longest supported
+ * timeout.
  * @example toTimeoutMs(2.01); // 2010
  */
 export function toTimeoutMs(seconds: number): number {

@@ -8,8 +8,8 @@ export function getSignalNumber(signal: NodeJS.Signals): number {
 }
 
 /**
- * Catches SIGINT, SIGTERM and SIGHUP until `release` is called. The first signal aborts `abortSignal` and
- * resolves `received`. Every signal is passed to `onSignal`.
+ * Catches SIGINT, SIGTERM and SIGHUP until `release` is called. When the first signal arrives, `abortSignal`
+ * is aborted and the `received` promise resolves. Every signal is passed to `onSignal`.
  */
 export class TerminationSignals {
   readonly #abort = new AbortController();
@@ -31,7 +31,7 @@ export class TerminationSignals {
     return this.#abort.signal;
   }
 
-  /** The status that a shell reports for a process killed by the first signal. */
+  /** The exit status that a shell would report if the first signal had killed the process. */
   get exitStatus(): number {
     return 128 + getSignalNumber(this.firstSignal ?? "SIGTERM");
   }

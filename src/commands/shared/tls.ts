@@ -8,7 +8,7 @@ interface TlsOption extends OptionSpec {
   readonly member: keyof TlsOptions;
 }
 
-/** The TLS options of all programs, in the order of `--options`. */
+/** The TLS options of all programs, in the order in which `--options` prints them. */
 export const TLS_OPTIONS = [
   { name: "private-key", short: "p", value: "required", member: "privateKey" },
   { name: "certificate", short: "c", value: "required", member: "certificate" },
@@ -29,7 +29,10 @@ export function setTlsOption(tls: TlsOptions, { member }: Pick<TlsOption, "membe
   else tls[member] = value;
 }
 
-/** Returns a copy with absolute paths. A CA certificate of "none" disables verification and is not a path. */
+/**
+ * Returns a copy of the TLS settings in which all paths are absolute. The CA certificate value "none" is left
+ * unchanged, because it disables verification and is not a path.
+ */
 export function resolveTlsPaths(tls: Readonly<TlsOptions>): TlsOptions {
   const absolute = { ...tls };
   for (const member of ["privateKey", "certificate", "caCert", "bootstrapCaCert"] as const) {

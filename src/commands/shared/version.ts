@@ -2,8 +2,8 @@
 export const PROGRAM_NAME = "ovn-ic";
 
 /**
- * The OVN release that the daemon is compatible with. OVN's scripts parse the last word of the first line of
- * `--version`.
+ * The OVN release with which the daemon is compatible. OVN's scripts parse the last word on the first line of
+ * the `--version` output.
  */
 export const COMPATIBLE_OVN_VERSION = "26.03.1";
 

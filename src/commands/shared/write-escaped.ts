@@ -13,7 +13,7 @@ export function writeEscaped(descriptor: 1 | 2, text: string): void {
   writeStdio(descriptor, isTerminal(descriptor) ? escapeMultiline(text) : text);
 }
 
-/** The Linux major number of memory devices such as /dev/null. See null(4). */
+/** The Linux major device number of /dev/null and the other memory devices. See null(4). */
 const MEMORY_DEVICE_MAJOR = 1;
 
 /**

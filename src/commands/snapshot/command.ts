@@ -93,7 +93,10 @@ function sha256(bytes: Buffer): string {
   return createHash("sha256").update(bytes).digest("hex");
 }
 
-/** Prints a table's rows from every database that has it, one JSON object per line. */
+/**
+ * Prints the rows of a table as one JSON object per line. The rows come from every database that contains the
+ * table.
+ */
 function showTable(dumps: FleetDumps, table: string): number {
   let found = false;
   for (const [zone, capture] of iterateDumps(dumps)) {

@@ -93,7 +93,7 @@ async function runRestore(file: string, options: RestoreCommandOptions): Promise
   });
 }
 
-/** Warns before a zone is recreated, because it may have been decommissioned on purpose. */
+/** Warns before a zone is recreated, because the zone may have been decommissioned on purpose. */
 function warnZoneRestored(name: string, rows: MemoryDatabase<OvsSchema>): void {
   const zone = rows.table("Availability_Zone").index(["name"]).get(name);
   const routes = [...rows.table("Route")].filter(
@@ -116,7 +116,10 @@ function loadSnapshotRows(dumps: FleetDumps, database: "icNb" | "icSb") {
   );
 }
 
-/** Tests with a dry run whether the server accepts client-chosen UUIDs (Open vSwitch 3.1 and later). */
+/**
+ * Uses a dry run to test whether the server lets the client choose row UUIDs. Open vSwitch 3.1 and later
+ * allow this.
+ */
 async function supportsClientUuids(
   transaction: Transaction<OvsSchema>,
   database: "icNb" | "icSb",

@@ -98,7 +98,10 @@ async function collectStatus(names: readonly string[], options: StatusCommandOpt
   };
 }
 
-/** The minimum polling interval. It grows if polls are slow, to limit the load on the servers. */
+/**
+ * The minimum polling interval. If polls are slow, a longer interval is used to limit the load on the
+ * servers.
+ */
 const WATCH_INTERVAL_SECONDS = 2;
 const MAX_POLL_DUTY_CYCLE = 0.1;
 /** Moves the cursor to the top left and clears the screen. */

@@ -112,8 +112,8 @@ function suggestCommands(
 ): string[] {
   if (unreachable.length > 0) {
     if (!live) return [];
-    // If both IC databases are unreachable at local Unix sockets, the user has probably not configured their
-    // remotes.
+    // If both IC databases are unreachable and their addresses are local Unix sockets, the user has probably
+    // not configured the addresses.
     const usesDefaultRemotes = unreachable.every(
       ({ remote }) => remote === null || remote.startsWith("unix:"),
     );
@@ -137,7 +137,7 @@ function suggestCommands(
     return fix === undefined ? [] : [`Next, in ${toPrintable(zone.zone)}: ${shellQuote(fix)}`];
   });
   if (fixes.length > 0) return fixes;
-  // Suggest adding a transit switch only if no zone has ports. Ports without any transit switch indicate that
+  // Suggest adding a transit switch only if no zone has ports. If there are ports but no transit switches,
   // the command is connected to the wrong IC-NB.
   const hasPorts = zones.some(({ steps }) =>
     steps.some(({ stage, state }) => stage === "ports" && state === "ok"),

@@ -44,7 +44,7 @@ async function runSync(options: SyncCommandOptions): Promise<void> {
   }
 }
 
-/** The report of a run that failed before it started. */
+/** The report for a run that failed to start. */
 const EMPTY_ERROR_REPORT: SyncReport = {
   zone: "",
   status: "error",
@@ -84,8 +84,8 @@ async function syncOnce(
   const controller = new Controller({
     ...buildConnectOptions(options),
     ...more,
-    // Disable the failover rules. A single `sync` run requires all four databases, and when it applies a
-    // saved plan, it must write exactly the rows in that plan.
+    // Disable the failover rules for two reasons. A single `sync` run requires all four databases. Also, a
+    // run that applies a saved plan must write exactly the rows in that plan.
     rules: { ...CONTROLLER_RULES, failover: undefined },
     observers: [findings],
     finding: findings.finding,

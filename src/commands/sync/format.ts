@@ -1,5 +1,5 @@
-// Text and JSON output of `sync`. The JSON version changes when a member is renamed or removed, but not when
-// one is added.
+// The text and JSON output of `sync`. The version of the JSON format changes when a property is renamed or
+// removed, but not when a property is added.
 
 import { writeSync } from "node:fs";
 import type { Diagnostic } from "#core/model/index";
@@ -11,7 +11,7 @@ import type { TerminalPalette } from "../shared/colours.ts";
 import { PLAIN_PALETTE } from "../shared/colours.ts";
 import { formatJsonOutput } from "../shared/json-output.ts";
 
-/** How a run ended. */
+/** The outcome of a run. */
 export type SyncStatus = "in-sync" | "changes" | "conflict" | "standby" | "not-converged" | "error";
 
 export interface SyncReport {

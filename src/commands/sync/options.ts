@@ -29,7 +29,7 @@ export interface SyncCommandOptions extends EndpointOptions {
   icSbRead?: string;
 }
 
-/** Defines the options of `sync`, without its action. */
+/** Defines the options of `sync`, but not its action handler. */
 export function defineSyncCommand(): Command {
   const command = new Command("sync")
     .option("--zone <ZONES>", "The configured zone to reconcile; one per run", collectNames)
@@ -63,8 +63,8 @@ export function defineSyncCommand(): Command {
 type SyncEndpoints = Pick<ControllerConnectOptions, "remotes" | "tls">;
 
 /**
- * Returns the controller's connection settings. The config file is read only with `--config`, `--zone` or
- * `--az`, so that a plain `sync` uses the same databases as the daemon.
+ * Returns the controller's connection settings. The config file is read only if `--config`, `--zone` or
+ * `--az` is given. Without these options, `sync` uses the same databases as the daemon.
  *
  * @throws CommandError if the options do not identify exactly one zone
  */

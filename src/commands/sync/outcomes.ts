@@ -7,8 +7,8 @@ import type { SyncReport } from "./format.ts";
 export type SyncOutcome = Pick<SyncReport, "status" | "message">;
 
 /**
- * Checks for a problem that keeps the zone out of the interconnection even though no changes are pending,
- * such as a missing zone name. Returns the error, or null if there is none.
+ * Checks whether the zone is unable to take part in the interconnection even though no changes are pending.
+ * For example, the zone may have no name. Returns the error, or null if there is no such problem.
  */
 export function checkZoneParticipation({ view }: Controller): SyncOutcome | null {
   if (view.identity.name === "") return { status: "error", message: describeUnnamedZone(view).text };
@@ -18,13 +18,13 @@ export function checkZoneParticipation({ view }: Controller): SyncOutcome | null
   return former === null ? null : { status: "error", message: describeFormerZone(view, former).text };
 }
 
-/** Builds the outcome of a run in which only permanently failing work items remain. */
+/** Builds the outcome of a run in which all remaining work items have failed permanently. */
 export function buildFailureOutcome(controller: Controller): SyncOutcome {
   const problems = controller.status.problems.map(describeProblem);
   return { status: "error", message: `cannot reconcile: ${problems.join("; ")}` };
 }
 
-/** Returns a signal that aborts when a database connection fails with an error that retrying cannot fix. */
+/** Returns a signal that aborts when a database connection fails with a non-retryable error. */
 export function signalOnPermanentFailure({ connections }: Controller): AbortSignal {
   const abort = new AbortController();
   for (const name of DATABASE_NAMES)
@@ -68,7 +68,10 @@ export function buildNotConvergedOutcome(
 
 type AnyConnection = Controller["connections"][(typeof DATABASE_NAMES)[number]];
 
-/** Lists the unavailable databases that match `which`, each with its last connection error. */
+/**
+ * Lists the unavailable databases that match the `which` argument. Each entry includes the last connection
+ * error.
+ */
 export function listUnavailableDatabases(
   { connections }: Controller,
   which = (_: AnyConnection) => true,
@@ -85,7 +88,7 @@ export function listUnavailableDatabases(
 /** The delay before unresponsive servers are reported. */
 export const CONNECT_WARNING_DELAY_MS = 2000;
 
-/** Reports the databases that the controller is waiting for, if any. */
+/** If the controller is waiting for any databases, reports those databases. */
 export function reportUnavailableDatabases(controller: Controller, report: (text: string) => void): void {
   const names = listUnavailableDatabases(controller);
   if (names.length > 0) report(`waiting for ${names.join("; ")}`);

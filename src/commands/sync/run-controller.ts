@@ -68,14 +68,14 @@ export class SyncRunLog {
   warn(diagnostic: Diagnostic): void {
     const known = this.diagnostics.has(diagnostic.text);
     this.diagnostics.set(diagnostic.text, diagnostic);
-    // Do not print warnings about a former zone name or a reset IC-NB, because those problems are reported as
-    // the result of the run.
+    // Do not print a warning if the zone was renamed or IC-NB was reset. Those problems are reported in the
+    // outcome of the run instead.
     if (!known && diagnostic.reason !== FORMER_ZONE_REASON && diagnostic.reason !== IC_NB_RESET_REASON)
       this.printWarning(diagnostic.text);
   }
 }
 
-/** Runs a controller until `done` returns true, then closes it. */
+/** Runs a controller until `done` returns true, and then closes the controller. */
 export async function runControllerUntil(
   options: SyncCommandOptions,
   signals: TerminationSignals,
@@ -141,12 +141,15 @@ export async function printSyncResult(
   process.exitCode = signals.firstSignal === undefined ? SYNC_EXIT_STATUS[result.status] : signals.exitStatus;
 }
 
-/** The number of findings printed for each reason. The rest are only counted. */
+/**
+ * The maximum number of findings printed for each reason. For the remaining findings, only a count is
+ * printed.
+ */
 const MAX_FINDINGS_PER_REASON = 10;
 
 function printFindings(findings: readonly Diagnostic[]): void {
   const kinds = new Map<string, Diagnostic[]>();
-  // Skip the finding about a missing zone name, because that problem was already reported as the result of
+  // Skip the finding about a missing zone name, because that problem was already reported in the outcome of
   // the run.
   for (const diagnostic of findings)
     if (diagnostic.reason !== UNNAMED_ZONE_REASON)

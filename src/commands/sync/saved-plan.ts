@@ -30,7 +30,7 @@ interface PlanRunner {
 /**
  * Applies a saved plan if it still matches the pending changes.
  *
- * @throws CommandError if the file is invalid or belongs to another zone
+ * @throws CommandError if the plan file is invalid or was saved for another zone
  */
 export async function applySavedPlan(file: string, { simulate, write }: PlanRunner): Promise<SyncReport> {
   const plan = readPlanFile(file);

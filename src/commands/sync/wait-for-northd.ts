@@ -1,5 +1,5 @@
-// A single `ovn-icctl sync` must wait for ovn-northd: the gateway of a new remote port can be set only after
-// ovn-northd has created its port binding.
+// A single `ovn-icctl sync` run must wait for ovn-northd. The gateway of a new remote port can be set only
+// after ovn-northd has created the binding for that port.
 
 import type { Controller } from "#core/controller/index";
 import type { PlannedTransaction } from "#core/reconcile/index";
@@ -7,7 +7,10 @@ import type { PlannedTransaction } from "#core/reconcile/index";
 /** How long to wait for ovn-northd. Any remaining work is left to the next run. */
 const NORTHD_TIMEOUT_MS = 5000;
 
-/** Waits until ovn-northd has bound the inserted remote ports and the resulting changes are written. */
+/**
+ * Waits until ovn-northd has created bindings for the new remote ports, and until the resulting changes have
+ * been written.
+ */
 export async function waitForPortBindings(
   controller: Controller,
   written: readonly PlannedTransaction[],

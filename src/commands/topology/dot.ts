@@ -35,7 +35,10 @@ export function formatDot({ zones, transits, edges }: RenderGraph): string {
   return `graph interconnection {\n${GRAPH_STYLE}\n${lines.join("\n")}\n}\n`;
 }
 
-/** Formats a router as a table with one row per port, so that each edge starts next to its address. */
+/**
+ * Formats a router as a table with one row per port, so that each edge starts next to the address of its
+ * port.
+ */
 function formatRouterNode(zone: GraphZoneNode, router: GraphRouterNode, ports: readonly string[]): string {
   return formatNode(
     router.id,
@@ -73,7 +76,7 @@ function formatEdge({ from, to, bound }: GraphEdge, i: number): string {
   return `  ${begin} -- ${to}${bound ? "" : ' [style=dashed, color="#b3321f"]'};`;
 }
 
-/** Escapes text for an HTML-like label, which must not be empty. */
+/** Escapes text for a Graphviz HTML-like label. Such a label must not be empty. */
 function escapeLabel(label: string): string {
   return label === "" ? "-" : label.replace(/[&<>"]/g, (character) => `&#${character.charCodeAt(0)};`);
 }

@@ -1,5 +1,5 @@
-// The graph from which the DOT and Mermaid output is rendered. Nodes get generated IDs instead of their
-// names, because the names are untrusted.
+// The graph from which the DOT and Mermaid output is rendered. Nodes are identified by generated IDs instead
+// of by name, because the names are untrusted.
 
 import type { Topology, TopologyPort, TransitDatapath } from "#core/topology/index";
 import { toPrintable } from "#core/util/printable";

@@ -5,8 +5,8 @@ import type { GraphEdge, RenderGraph } from "./graph.ts";
 import { buildRenderGraph } from "./graph.ts";
 
 /**
- * Maximum number of edges for which a graph is drawn in full detail. Larger graphs would be unreadable and
- * would take minutes to lay out.
+ * A graph is drawn in full detail only if it has at most this many edges. Larger graphs would be unreadable
+ * and would take minutes to lay out.
  */
 const MAX_DETAILED_EDGES = 300;
 

@@ -88,7 +88,7 @@ function runOvnTraceComparison(
   options: TraceCommandOptions,
 ): Promise<OvnTraceComparison[]> {
   const { zones } = resolveFleetEndpoints(options, process.env);
-  // Find the zone's endpoint by its position in the list of zones, because the zone name in NB can differ
+  // Look up the endpoint by the zone's position in the list of zones, because the zone name in NB can differ
   // from the name in the config file.
   const findSbEndpoint = (name: string) => {
     const dumps = fleet.zones.get(name)?.dumps ?? null;

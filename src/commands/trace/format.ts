@@ -42,7 +42,7 @@ export function formatTrace(
   ].join("\n");
 }
 
-/** Formats the result of `ovn-trace` in each zone next to the predicted result. */
+/** Formats a comparison of the `ovn-trace` result and the predicted result for each zone. */
 export function formatOvnTraceComparison(compared: readonly OvnTraceComparison[]): string {
   const rows = compared.map(({ zone, expected, found, agrees }) => {
     const actual = found.length === 0 ? "dropped" : `to ${found.join(", ")}`;
@@ -86,8 +86,8 @@ function formatEndpointName(text: string, address: string): string {
 }
 
 /**
- * Returns the first obstacle that definitely blocks the packet. If there is none, returns the first obstacle
- * that may block it.
+ * Returns the first problem that definitely blocks the packet. If there is no such problem, returns the first
+ * problem that may block the packet.
  */
 function findDecisiveObstacle(obstacles: readonly TraceObstacle[]): TraceObstacle | undefined {
   return obstacles.find(({ certain }) => certain) ?? obstacles[0];
@@ -110,7 +110,10 @@ function formatDirectionRows(
   ];
 }
 
-/** Keeps one path for each distinct sequence of obstacles. */
+/**
+ * Removes duplicate paths. Two paths are duplicates if the packet encounters the same sequence of problems on
+ * both.
+ */
 function selectDistinctPaths(paths: readonly PacketPath[]): PacketPath[] {
   const kinds = new Map<string, PacketPath>();
   for (const path of paths) {
@@ -121,8 +124,8 @@ function selectDistinctPaths(paths: readonly PacketPath[]): PacketPath[] {
 }
 
 /**
- * Formats a packet's path. After a step that definitely drops the packet, the output lists only the remaining
- * obstacles and omits the other steps, unless `verbose` is set.
+ * Formats a packet's path. If a step definitely drops the packet, later steps are listed only if they could
+ * also block the packet. If `verbose` is set, all steps are listed.
  */
 function formatPathRows({ steps, obstacles }: PacketPath, verbose: boolean): string[][] {
   const first = findDecisiveObstacle(obstacles);
@@ -186,7 +189,7 @@ function formatChassisSuffix(chassis: string | null): string {
   return chassis === null ? "" : ` at ${chassis}`;
 }
 
-/** Suggests fixes for the first obstacle of each path. */
+/** Suggests fixes for the first problem on each path. */
 function suggestCommands({ paths }: TraceDirection, palette: TerminalPalette): string[] {
   return selectDistinctPaths(paths).flatMap(({ obstacles }) => {
     const first = findDecisiveObstacle(obstacles);

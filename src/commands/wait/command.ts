@@ -129,8 +129,8 @@ function parseRouteOption(text: string): { prefix: string; zone: string; router:
 }
 
 /**
- * Checks whether the configuration blocks a route given with --route. Returns the reason, or null if no route
- * is blocked. Always returns null if --any was given.
+ * Checks whether the configuration blocks any route that was specified with --route. Returns the reason, or
+ * null if no route is blocked. Always returns null if --any was given.
  */
 async function findUnsatisfiableReason(options: WaitCommandOptions): Promise<string | null> {
   if (options.route.length === 0 || options.any === true) return null;
@@ -170,14 +170,17 @@ function requireNbEndpoint({ zones }: FleetEndpoints, zone: string): DatabaseEnd
 /** How long a database may take to respond before it is reported as unreachable. */
 const CONNECT_GRACE_MS = 1000;
 
-/** Maximum interval between two checks of whether the configuration blocks a requested route. */
+/**
+ * The command periodically checks whether the configuration blocks a requested route. This is the maximum
+ * interval between those checks.
+ */
 const MAX_RECHECK_INTERVAL_MS = 60_000;
 
 type WaitOutcome = "met" | "timeout" | "unsatisfiable";
 
 /**
- * Waits until the conditions are met, they become impossible to meet, or the timeout expires. Logs each unmet
- * condition whenever its status changes.
+ * Waits until the conditions are met or the timeout expires. Stops early if the conditions become impossible
+ * to meet. Logs each unmet condition whenever its status changes.
  */
 function waitForGoals(
   goals: readonly WaitCondition[],

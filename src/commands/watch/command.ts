@@ -45,7 +45,7 @@ function parsePositiveInteger(text: string): number {
   return value;
 }
 
-/** The interval between heartbeat entries in an idle recording. */
+/** The interval at which heartbeat entries are written to a recording while nothing changes. */
 const IDLE_INTERVAL_MS = 60_000;
 
 async function runWatch(options: WatchOptions): Promise<number> {
@@ -54,7 +54,7 @@ async function runWatch(options: WatchOptions): Promise<number> {
   try {
     const endpoints = resolveFleetEndpoints(options, process.env);
     const printer = new EventPrinter("watch", options, await selectPalette(process.stdout, process.env));
-    // A recording needs all tables, because any command may read it later.
+    // A recording must include all tables, because any command may read the recording later.
     const watcher = new FleetWatcher(
       clients.openAll(endpoints),
       options.record === undefined ? CHANGE_TABLES : undefined,

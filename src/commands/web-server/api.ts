@@ -1,4 +1,4 @@
-// The HTTP API. It serves the same JSON as the CLI commands, computed from the monitored rows.
+// The HTTP API. It serves the same JSON as the CLI commands, but computes the JSON from the monitored rows.
 
 import { applyMutes, DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
 import { explainRoute, listRoutes } from "#core/explain/index";
@@ -16,8 +16,8 @@ import { formatJsonOutput } from "../shared/json-output.ts";
 import { getMuteFilePath, readMutes } from "../shared/mute-file.ts";
 
 /**
- * A result is cached for MIN_CACHE_TTL_MS or for CACHE_TTL_FACTOR times as long as it took to compute,
- * whichever is longer.
+ * A result is cached for its computation time multiplied by CACHE_TTL_FACTOR, but for at least
+ * MIN_CACHE_TTL_MS.
  */
 const MIN_CACHE_TTL_MS = 1000;
 const CACHE_TTL_FACTOR = 4;
@@ -88,7 +88,7 @@ export class WebApi {
     }
     const fleet = this.#fleet();
     const found = explainRoute(fleet, { text, from: null, to: null });
-    // Like `route explain`, accept an invalid prefix if a row contains it.
+    // Accept an invalid prefix if a database row contains it, as `route explain` does.
     if (found.paths.length === 0 && parsePrefix(text) === null)
       return textResponse(400, `${toPrintable(text)} is not a valid prefix or address\n`);
     return jsonReply(formatJsonOutput("route explain", found));

@@ -1,7 +1,7 @@
-// The controller's side of the web UI. The controller only accepts connections and passes them to a child
-// process, which has its own replicas of all databases.
+// The part of the web UI that runs in the controller. The controller only accepts connections and passes them
+// to a child process. The child process has its own replicas of all databases.
 //
-// The child starts on the first request and exits after a few idle minutes.
+// The child process starts on the first request, and exits after it has been idle for a few minutes.
 
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
@@ -33,7 +33,7 @@ const MAX_PENDING_CONNECTIONS = 256;
 
 export interface WebServerOptions
   extends Pick<ControllerConnectOptions, "remotes" | "tls" | "maxMessageSize"> {
-  /** The controller's listen address. */
+  /** The address on which the controller listens. */
   readonly listenAddress: string;
   readonly tokenFile: string | null;
   /** Returns the name of the controller's zone, or "" if it is not known yet. */
@@ -46,8 +46,8 @@ export class WebServerProcess {
   #activity: ActivityEntry[] = [];
   #child: ChildProcess | null = null;
   /**
-   * The number of connections passed to the current child, and the number that the child has not received
-   * yet.
+   * Two connection counts: how many were passed to the current child process, and how many of those the child
+   * has not received yet.
    */
   #forwardedCount = 0;
   #pendingCount = 0;
@@ -117,8 +117,8 @@ export class WebServerProcess {
     child.once("exit", onExit);
     child.once("error", onExit);
     child.on("message", (message) => {
-      // Ignore the child's idle message if more requests were forwarded to the child after it sent the
-      // message.
+      // The child process has reported that it is idle. Ignore the report if requests were forwarded to the
+      // child in the meantime.
       if (!isIdleMessage(message) || message.requests !== this.#forwardedCount) return;
       onExit();
       child.disconnect();

@@ -1,5 +1,5 @@
-// The child process that serves the web UI. It monitors all databases, responds on the connections that the
-// controller passes to it, and exits when the controller disconnects.
+// The child process that serves the web UI. It monitors all databases and handles the connections that it
+// receives from the controller. It exits when the controller disconnects.
 
 import { writeFileSync } from "node:fs";
 import type { Socket } from "node:net";
@@ -27,11 +27,14 @@ import type { ForwardedRequest, IdleMessage, WebServerMessage } from "./ipc-mess
 import { isWebServerMessage } from "./ipc-messages.ts";
 import { SseClients } from "./sse-clients.ts";
 
-/** Time without requests after which the process reports that it is idle. */
+/** The process reports that it is idle if it receives no requests for this long. */
 const IDLE_TIMEOUT_MS = 300_000;
-/** How long the first requests wait for the databases before reporting them as unavailable. */
+/**
+ * How long the first requests wait for the databases to load. After this time, the databases are reported as
+ * unavailable.
+ */
 const INITIAL_LOAD_TIMEOUT_MS = 10_000;
-/** Interval between server probes, and timeout per server. */
+/** The interval between server probes, and the timeout for probing each server. */
 const PROBE_INTERVAL_MS = 60_000;
 const PROBE_TIMEOUT_MS = 5000;
 /** Time limit for sending a response. */
@@ -68,7 +71,8 @@ async function runWebServer(): Promise<number> {
 }
 
 /**
- * Gives the controller precedence for CPU time, and makes this process the first target of the OOM killer.
+ * Lowers the CPU priority of this process in favour of the controller, and makes this process the first
+ * target of the OOM killer.
  */
 function lowerProcessPriority(): void {
   for (const step of [
@@ -111,7 +115,7 @@ class WebServer {
   #requests = 0;
   #activeRequests = 0;
   #lastRequest = Date.now();
-  /** The last rendered page, and the event ID that it corresponds to. */
+  /** The most recently rendered page and its event ID. */
   #cachedHtml: { readonly id: string; readonly body: Promise<string> } | null = null;
 
   constructor(init: InitMessage) {
@@ -135,7 +139,7 @@ class WebServer {
     this.#requests++;
     this.#lastRequest = Date.now();
     if (socket === null) return;
-    // A client may shut down its sending side before it reads the response.
+    // A client may half-close the connection before reading the response.
     socket.allowHalfOpen = true;
     socket.on("error", () => socket.destroy());
     let surplus = 0;
@@ -181,7 +185,7 @@ class WebServer {
 
   #subscribe(socket: Socket, since: string): void {
     if (socket.destroyed) return;
-    // When the user closes the page, the connection is only half-closed, so close it fully.
+    // When the user closes the page, the connection is only half-closed. Close the connection completely.
     socket.once("end", () => socket.destroy());
     this.#refreshTopology();
     this.#sseClients.add(socket, this.#history.getEventsSince(since));
@@ -203,8 +207,8 @@ class WebServer {
   }
 
   /**
-   * Fetches the database schemas, which some checks need. If a database is not available yet, its schema is
-   * fetched when the database loads.
+   * Fetches the database schemas, because some checks need them. If a database is not available yet, its
+   * schema is fetched when the database loads.
    */
   async #readSchemas(): Promise<void> {
     await Promise.all(

@@ -1,4 +1,5 @@
-// Summarizes a committed transaction, with one entry per operation kind, table and reason.
+// Summarizes a committed transaction. The summary has one entry for each combination of operation kind, table
+// and reason.
 
 import { SCHEMAS } from "#core/model/index";
 import type { PlannedTransaction } from "#core/reconcile/index";
@@ -16,7 +17,7 @@ interface OperationGroup {
 }
 
 /**
- * Builds the event log entries. Each entry names only the first few rows, to limit the work done in the
+ * Builds the event log entries. Each entry lists only the first few rows, to limit the work done in the
  * controller process.
  */
 export function summarizeCommit({ database, parts }: PlannedTransaction, zone: string): ActivityEntry[] {

@@ -1,7 +1,8 @@
-// Keeps the current topology, recent patches and recent activity, so that a reconnecting client can catch up.
+// Stores the current topology, recent patches and recent activity, so that a reconnecting client can catch
+// up.
 //
-// An event ID has the form EPOCH-REVISION-ACTIVITY. The epoch identifies the server process, because patches
-// apply only to a topology that the same process sent.
+// An event ID has the form EPOCH-REVISION-ACTIVITY. The epoch identifies the server process. It is needed
+// because a patch is valid only if the client received the topology from the same process.
 
 import type { Topology } from "#core/topology/index";
 import type { PatchOperation } from "#core/topology/json-patch";
@@ -15,7 +16,7 @@ const MAX_HISTORY_ENTRIES = 100;
 export class EventHistory {
   readonly #epoch = Date.now().toString(36);
   #topology: Topology | null = null;
-  /** The most recent patches. The last one produces `#revision`. */
+  /** The most recent patches. Applying the last patch results in revision `#revision`. */
   #patches: (readonly PatchOperation[])[] = [];
   #revision = 0;
   #activity: ActivityEntry[] = [];
@@ -30,7 +31,10 @@ export class EventHistory {
     return `${this.#epoch}-${this.#revision}-0`;
   }
 
-  /** Stores a topology and returns its patch event, or null if only the timestamp changed. */
+  /**
+   * Stores a new topology, and returns an event that contains the patch from the previous topology. Returns
+   * null if only the timestamp changed.
+   */
   updateTopology(now: Topology): SseEvent | null {
     const before = this.#topology;
     const patch = before === null ? [] : createJsonPatch(before, now);

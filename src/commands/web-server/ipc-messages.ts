@@ -20,11 +20,14 @@ export type WebServerMessage =
       readonly zone: string;
       readonly maxMessageSize: number | null;
     }
-  /** Sent together with the client's socket. */
+  /** This message is sent together with the client's socket. */
   | { readonly kind: "request"; readonly request: ForwardedRequest }
   | { readonly kind: "activity"; readonly entries: readonly ActivityEntry[] };
 
-/** Reports that the web server is idle, with the number of requests that it has received. */
+/**
+ * A message that reports that the web server is idle. It includes the number of requests that the server has
+ * received.
+ */
 export interface IdleMessage {
   readonly kind: "idle";
   readonly requests: number;

@@ -1,5 +1,5 @@
-// Clients of the server-sent event stream (HTML Standard). Writes never block: unread data is buffered up to
-// a limit, and then the client is disconnected.
+// The clients of the server-sent event stream (see the HTML Standard). Writing to a client never blocks.
+// Unread data is buffered, and a client is disconnected if its buffer exceeds a limit.
 
 import type { Socket } from "node:net";
 import { formatResponseHead } from "#daemon/http-server";
@@ -35,7 +35,7 @@ export class SseClients {
     return this.size >= MAX_CLIENTS;
   }
 
-  /** @param missed the events to replay first */
+  /** @param missed the events that the client missed. They are sent first. */
   add(listener: Socket, missed: readonly SseEvent[]): void {
     this.#listeners.add(listener);
     listener.once("close", () => this.#listeners.delete(listener));

@@ -4,7 +4,7 @@ import { applyOperations } from "../reconcile/index.ts";
 import type { DatabaseConnections } from "./connections.ts";
 import type { ZoneLockLease } from "./zone-lock-lease.ts";
 
-/** The SB lock that the active instance of a zone holds. */
+/** The name of the SB lock that is held by a zone's active controller. */
 export const ZONE_LOCK = "ovn_ic";
 
 /**

@@ -1,9 +1,9 @@
 /**
  * Keeps the monitor conditions of the replicas up to date.
  *
- * A watched change marks a condition as stale. `update` recomputes the stale conditions and sends those that
- * changed. A table is incomplete until the server has acknowledged its whole condition, and the rows that
- * arrive may make other conditions stale. See `row-selector-tracker.ts` for single-row clauses.
+ * A change to a watched row marks a condition as stale. `update` recomputes the stale conditions and sends
+ * those that changed. A table is incomplete until the server has acknowledged the table's whole condition.
+ * The rows that arrive may make other conditions stale. See `row-selector-tracker.ts` for single-row clauses.
  *
  * Long conditions are extended in steps, because each reply is processed in one turn of the event loop.
  */
@@ -26,7 +26,7 @@ const MAX_STEPS = 5;
 interface ConditionRequest {
   readonly condition: MonitorCondition;
   readonly where: Where;
-  /** Called when the server has sent the rows, even if a newer request exists. */
+  /** Called when the server has sent the rows for this request, even if a newer request has been made. */
   readonly onAcknowledged?: () => void;
   /** The conditions to send, in order. Each condition contains all clauses of the previous condition. */
   readonly steps: readonly Where[];
@@ -42,8 +42,8 @@ export class ConditionManager {
   readonly #stale: Set<MonitorCondition>;
   readonly #requested = new Map<MonitorCondition, ConditionRequest>();
   /**
-   * The value of each monitor condition that the server acknowledged most recently. This value may be an
-   * intermediate step of a request; `#completed` holds the last request that was fully acknowledged.
+   * The most recently acknowledged value of each monitor condition. This value may be an intermediate step of
+   * a request. `#completed` holds the last request that the server fully acknowledged.
    */
   readonly #acknowledgedWhere = new Map<MonitorCondition, Where>();
   readonly #completed = new Map<MonitorCondition, ConditionRequest>();
@@ -63,7 +63,7 @@ export class ConditionManager {
     this.#onAcknowledged = onAcknowledged;
   }
 
-  /** Marks the conditions that the changes affect as stale. */
+  /** Marks a monitor condition as stale if any of the given changes affects it. */
   handleChanges<S extends OvsSchema>(database: DatabaseName, changes: ChangeSet<S>): void {
     for (const condition of this.#conditions) {
       const watches = condition.watches[database] as
@@ -135,8 +135,8 @@ export class ConditionManager {
   }
 
   /**
-   * The tables that may lack required rows. Missing rows that belong to a single port are reported by
-   * `pendingPorts` instead.
+   * The tables that may lack required rows. If the missing rows belong to a single port, `pendingPorts` lists
+   * the port instead.
    */
   get incompleteTables(): Set<TableKey> {
     const isMissingRows = (condition: MonitorCondition) =>
@@ -148,7 +148,7 @@ export class ConditionManager {
     );
   }
 
-  /** The names of the ports whose own rows may be missing. */
+  /** The names of the ports whose rows may not have been replicated yet. */
   get pendingPorts(): Set<string> {
     return new Set([...this.#selectorTrackers.values()].flatMap(({ pendingPorts }) => pendingPorts));
   }
@@ -207,8 +207,8 @@ export class ConditionManager {
 }
 
 /**
- * Splits a change of a monitor condition into steps. Every step keeps the clauses that the server has already
- * acknowledged and that are still required.
+ * Splits an update to a monitor condition into steps. Every step keeps the previously acknowledged clauses
+ * that are still required.
  */
 function splitIntoSteps(where: Where, known: Where): Where[] {
   if (typeof where === "boolean" || known === true) return [where];

@@ -23,8 +23,8 @@ import { InitialSyncLock } from "./initial-sync-lock.ts";
 import type { ControllerConnectOptions } from "./options.ts";
 
 /**
- * The maximum size of a message, which limits how much memory a faulty server can make this process use. A
- * message takes several times its size in memory once it is parsed.
+ * The maximum size of a message. This limit prevents a faulty server from making this process use too much
+ * memory. A parsed message occupies several times its original size.
  */
 export const MAX_MESSAGE_BYTES = 128 * 1024 * 1024;
 
@@ -36,14 +36,14 @@ export const MAX_MESSAGE_BYTES = 128 * 1024 * 1024;
 const RECONNECT_BACKOFF = { min: 250, max: 1000, jitter: 0.25 };
 
 /**
- * A dump with fewer rows than this does not take the initial sync lock, because sending such a dump is faster
- * than passing the lock to the next controller.
+ * The minimum number of rows for which a dump requires the initial sync lock. Sending a smaller dump is
+ * faster than passing the lock to the next controller.
  */
 const MIN_ROWS_FOR_SYNC_LOCK = 2000;
 
 /**
- * Checks whether an error means that retrying is pointless. That is the case if the peer is not an OVSDB
- * server, or if the peer is a relay, because a relay does not share its locks with other servers.
+ * Checks whether an error means that retrying is pointless. Retrying is pointless if the peer is a relay or
+ * is not an OVSDB server. A relay is unusable because it does not share its locks with other servers.
  */
 function isUnusableServerError(error: OvsdbError | null): boolean {
   if (error?.cause instanceof ProtocolError) return true;
@@ -61,11 +61,11 @@ export class DatabaseConnection<S extends OvsSchema> {
    * such a lock.
    */
   readonly syncLock: InitialSyncLock | null;
-  /** Remotes whose peer is not a usable server. */
+  /** The remotes that do not lead to a usable server. */
   readonly #unusableRemotes = new Set<string>();
   readonly #remoteCount: number;
   #schema: DatabaseSchema | null = null;
-  /** The server's tables and columns at the last call of `schemaChanged`. */
+  /** The tables and columns that the server had when `schemaChanged` was last called. */
   #columns = "";
 
   /** @param syncLockTables tables whose initial dump is large for every zone */
@@ -101,7 +101,7 @@ export class DatabaseConnection<S extends OvsSchema> {
     });
   }
 
-  /** Whether every remote leads to an unusable peer, so that waiting is pointless. */
+  /** Whether every remote leads to an unusable peer. If so, there is no point in waiting for a connection. */
   get allRemotesUnusable(): boolean {
     return this.#unusableRemotes.size >= this.#remoteCount;
   }
@@ -129,8 +129,8 @@ export class DatabaseConnection<S extends OvsSchema> {
   }
 
   /**
-   * Starts a transaction that has no schema types. The operations were already type-checked in the
-   * reconcilers that planned them.
+   * Starts an untyped transaction. The operations were already type-checked in the reconcilers that planned
+   * them.
    */
   transaction(): Transaction<OvsSchema> {
     return this.replica.transaction() as unknown as Transaction<OvsSchema>;
@@ -206,8 +206,8 @@ export function syncRelays(connections: DatabaseConnections): Promise<unknown> |
 }
 
 /**
- * Builds the initial monitor requests. They exclude data plane columns and server configuration. Tables with
- * a monitor condition start empty.
+ * Builds the initial monitor requests. The requests exclude data plane columns and server configuration.
+ * Tables that have a monitor condition are initially empty.
  */
 function buildTableRequests<S extends OvsSchema>(
   conditions: readonly MonitorCondition[],

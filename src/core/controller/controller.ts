@@ -21,9 +21,9 @@ import { SequenceBarrier } from "./sequence-barrier.ts";
 import type { ZoneLockLease } from "./zone-lock-lease.ts";
 
 /**
- * How long the controller waits for NB and IC-NB at startup before it requests the rows needed for gateway
- * failover anyway. Requesting these rows earlier would add a scan of the server's Port_Binding table to every
- * normal start.
+ * How long the controller waits for NB and IC-NB at startup. After this time, the controller stops waiting
+ * and requests the rows needed for gateway failover. Requesting these rows earlier would make the server scan
+ * its Port_Binding table one more time during every normal startup.
  */
 const NORTHBOUND_WAIT_MS = 1000;
 
@@ -127,7 +127,10 @@ export class Controller {
     };
   }
 
-  /** The current state. After `close()`, the state at the time of that call. */
+  /**
+   * The current state. After `close()` is called, this property keeps the value that it had at the time of
+   * the call.
+   */
   get state(): ControllerState {
     const phase = this.#phase;
     if (phase.name === "closed") return phase.lastState;
@@ -152,7 +155,10 @@ export class Controller {
     return this.state === "active" && !this.#tickScheduled && this.scheduler.stuck;
   }
 
-  /** Whether the replicas contain every write that preceded the current IC_NB_Global.nb_ic_cfg. */
+  /**
+   * Whether the replicas contain every write that was committed before IC_NB_Global.nb_ic_cfg was set to its
+   * current value.
+   */
   get caughtUp(): boolean {
     return this.#sequenceNumber === this.view.confirmedNbIcCfg;
   }
@@ -204,10 +210,10 @@ export class Controller {
   }
 
   /**
-   * Resolves when `condition` returns true. The controller evaluates it immediately, and again after it has
-   * processed each batch of updates, commits and state changes.
+   * Resolves when `condition` returns true. The controller calls `condition` immediately, and again after
+   * each batch of updates, commits and state changes.
    *
-   * @param signal ends the wait; without it there is no timeout
+   * @param signal cancels the wait; if omitted, the wait has no timeout
    * @throws `signal.reason` if the signal is aborted.
    */
   async waitUntil(condition: () => boolean, signal?: AbortSignal): Promise<void> {
@@ -232,7 +238,7 @@ export class Controller {
     });
   }
 
-  /** Closes the connections, which releases the locks. A closed controller cannot be restarted. */
+  /** Closes the connections and thereby releases the locks. A closed controller cannot be restarted. */
   async close(): Promise<void> {
     this.#phase = { name: "closed", lastState: this.state };
     this.scheduler.setEnabled(false);
@@ -347,8 +353,9 @@ export class Controller {
   }
 
   /**
-   * Passes the incomplete tables and the ports with missing rows to the scheduler. Ports that a failover
-   * queue is processing are added to the list, so that the scheduler does not plan them at the same time.
+   * Passes the list of incomplete tables and the list of ports with missing rows to the scheduler. The second
+   * list also includes any port that is being processed by a failover queue, so that the scheduler does not
+   * plan the same port concurrently.
    */
   #setIncomplete(tables: ReadonlySet<TableKey>, ports: ReadonlySet<string>): void {
     const busy = this.#failoverQueues.flatMap((queue) => [...queue.busy]);
@@ -401,8 +408,8 @@ export class Controller {
     const transactions = this.scheduler.planNext(began);
     if (this.scheduler.counters.planned > planned) this.#options.onPlanned?.(performance.now() - began);
     for (const transaction of transactions) void this.#commitScheduled(transaction);
-    // More work items may be ready before these transactions complete. Plan them in the next turn of the
-    // event loop, so that incoming messages are processed first.
+    // More work items may become ready before these transactions complete. Plan those items in the next turn
+    // of the event loop, so that incoming messages are processed first.
     if (transactions.length > 0 || this.scheduler.interrupted) this.#scheduleTick();
   }
 

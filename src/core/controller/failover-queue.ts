@@ -34,8 +34,8 @@ import { computeBackoffMs } from "../scheduler/index.ts";
 const STANDBY_DELAY_MS = 500;
 
 /**
- * The maximum delay between retries of a failed write. When a backup server is promoted, its connections stay
- * open, so retrying is the only way to detect that the server now accepts writes.
+ * The maximum delay between retries of a failed write. Connections to a backup server stay open when the
+ * server is promoted, so retrying is the only way to detect that the server now accepts writes.
  */
 const MAX_RETRY_DELAY_MS = 1000;
 
@@ -55,11 +55,11 @@ export interface FailoverHost {
   /** Resolves when the replica contains every earlier commit. Rejects if the connection is lost. */
   sync(database: DatabaseName): Promise<void>;
   /**
-   * Commits a transaction, provided that the columns it writes have not changed since planning. The promise
-   * never rejects.
+   * Commits a transaction, provided that the columns to be written have not changed since the transaction was
+   * planned. The promise never rejects.
    */
   commit(transaction: PlannedTransaction, role: FailoverRole): Promise<CommitOutcome>;
-  /** Schedules a call of {@link FailoverQueue.run}. */
+  /** Schedules a call to {@link FailoverQueue.run}. */
   wake(): void;
 }
 
@@ -68,12 +68,12 @@ interface TrackedKey {
   source: DatabaseName;
   /** The latest value that `FailoverReconciler.target` returned for this key. */
   value: string;
-  /** Whether this instance has committed a write for `value` in its current role. */
+  /** Whether this controller has committed a write for `value` since its role last changed. */
   written: boolean;
   failures: number;
   /**
-   * The timer for a standby's delay before writing, or for the backoff before a retry. The value is
-   * `"elapsed"` after the timer has fired, and null if no timer was started.
+   * The timer that delays a standby controller's write or a retry. The value is `"elapsed"` after the timer
+   * has fired, and null if no timer was started.
    */
   delay: NodeJS.Timeout | "elapsed" | null;
 }
@@ -96,7 +96,7 @@ export class FailoverQueue {
     this.#host = host;
   }
 
-  /** Queues the keys that a batch of changes affects. */
+  /** Queues the work keys that are affected by a batch of changes. */
   handleChanges<S extends OvsSchema>(database: DatabaseName, changes: ChangeSet<S>): void {
     if (this.#role === "off") return;
     const keys = collectAffectedKeys(this.#reconciler, this.#host.view, new ChangeBatch(database, changes));

@@ -13,15 +13,15 @@ import { isJsonObject } from "ovsdb-client-ts";
 export const INITIAL_SYNC_LOCK = "ovn_ic_dump";
 
 /**
- * The minimum duration of one poll while waiting for the initial sync lock. The timeout for the lock is a
- * number of polls. A poll does not end until the server has answered an echo request, so the timeout is
- * longer on a busy server, where an additional dump would increase the load.
+ * The minimum duration of one poll for the initial sync lock. The lock timeout is measured in polls. A poll
+ * does not end until the server has answered an echo request. The timeout is therefore longer on a busy
+ * server, where another dump would increase the load.
  */
 const POLL_INTERVAL_MS = 100;
 
 /**
- * Each controller waits for the lock for a random number of polls within this range, so that the controllers
- * do not all time out together.
+ * The range for the number of polls that a controller makes while waiting for the lock. Each controller picks
+ * a random number in this range, so that the controllers do not all time out together.
  */
 const MIN_WAIT_POLLS = 10;
 const MAX_WAIT_POLLS = 50;
@@ -47,7 +47,7 @@ export class InitialSyncLock {
     this.#session = session;
   }
 
-  /** Whether any call of `runExclusive` is waiting or running. */
+  /** Whether any call to `runExclusive` is waiting or running. */
   get busy(): boolean {
     return this.#users > 0;
   }
@@ -74,8 +74,8 @@ export class InitialSyncLock {
   }
 
   /**
-   * Requests the lock without using the `Lock` class. That class disconnects when the server rejects a lock
-   * request, and backup servers and read-only remotes reject such requests.
+   * Requests the lock without using the `Lock` class. `Lock` disconnects when the server rejects a lock
+   * request, and such requests are rejected by backup servers and read-only remotes.
    */
   #acquire(connection: Connection): Promise<void> {
     return new Promise((resolve) => {

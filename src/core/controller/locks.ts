@@ -1,10 +1,11 @@
 /**
- * The controller's two OVSDB locks. The zone lock, on the SB server, selects the active controller of a zone.
- * The IC-SB lock selects the controller that writes the rows that belong to no zone.
+ * The controller's two OVSDB locks. The zone lock is on the SB server and determines which controller of a
+ * zone is active. The IC-SB lock determines which controller writes the global rows, that is, the rows that
+ * do not belong to any zone.
  *
  * Both locks are requested at startup, so that the replies arrive before the initial dumps. A controller that
  * does not get the zone lock releases the IC-SB lock. If a standby kept the IC-SB lock, no controller would
- * write the rows that belong to no zone.
+ * write the global rows.
  */
 import type { Lock } from "ovsdb-client-ts";
 import { IC_SB_LOCK } from "../reconcile/index.ts";
@@ -15,7 +16,7 @@ import type { ControllerOptions } from "./options.ts";
 import { ZoneLockLease } from "./zone-lock-lease.ts";
 
 /**
- * How long an instance keeps the IC-SB lock while it cannot write. This is long enough for a server to
+ * How long a controller that is unable to write keeps the IC-SB lock. This is long enough for a server to
  * restart.
  */
 const IC_LOCK_GRACE_MS = 3000;
@@ -63,7 +64,10 @@ export class ControllerLocks {
     return this.#zoneLock.held;
   }
 
-  /** Whether the zone lock is held and the replicas contain all writes of its previous holder. */
+  /**
+   * Whether this controller holds the zone lock and the replicas contain all writes made by the previous lock
+   * holder.
+   */
   get ownsZone(): boolean {
     return this.#zoneLock.held && this.#takeoverComplete;
   }
@@ -80,9 +84,10 @@ export class ControllerLocks {
   }
 
   /**
-   * Requests or releases the IC-SB lock. All zones depend on the holder of this lock, so the controller
-   * requests it only while the controller holds the zone lock and can write. Otherwise the IC-SB lock is
-   * released after a grace period, or immediately if another controller of this zone may be active.
+   * Requests or releases the IC-SB lock. All zones depend on the holder of the IC-SB lock, so a controller
+   * requests this lock only if the controller holds the zone lock and can write. Otherwise the IC-SB lock is
+   * released after a grace period. The grace period is skipped if another controller in this zone may be
+   * active.
    */
   updateIcLock({ canWrite, isActive }: { canWrite: boolean; isActive: boolean }): void {
     if (this.#zoneLock.held && canWrite) {

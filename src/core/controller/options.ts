@@ -1,4 +1,4 @@
-/** The controller's options, and the types in which it reports its state. */
+/** Types for the controller's options and state. */
 import type { Log, TlsOptions } from "ovsdb-client-ts";
 import type { DatabaseName, Diagnostic } from "../model/index.ts";
 import type {
@@ -23,7 +23,9 @@ export type ControllerState = "connecting" | "standby" | "active" | "paused";
 export interface ControllerConnectOptions {
   /** Comma-separated remotes of each database, as in ovsdb(7), "Connection Methods". */
   readonly remotes: { readonly [D in DatabaseName]: string };
-  /** Relays to read each database from. Locks and transactions still go to `remotes`. */
+  /**
+   * The relays from which each database is read. Lock requests and transactions are still sent to `remotes`.
+   */
   readonly readFrom?: { readonly [D in DatabaseName]?: string };
   /** Credentials for `ssl:` remotes. */
   readonly tls?: TlsOptions;
@@ -31,7 +33,10 @@ export interface ControllerConnectOptions {
   readonly retry?: boolean;
   /** Receives the log messages of the four OVSDB clients. */
   readonly log?: Log;
-  /** Maximum size of a message from a server, in bytes. Default 128 MiB, which fits 400,000 routes. */
+  /**
+   * The maximum size of a message from a server, in bytes. The default is 128 MiB, which is enough for
+   * 400,000 routes.
+   */
   readonly maxMessageSize?: number;
   /** If true, the controller requests no lock and writes nothing. Default false. */
   readonly readOnly?: boolean;
@@ -65,22 +70,26 @@ export interface ControllerOptions extends ControllerConnectOptions {
     outcome: CommitOutcome,
     milliseconds: number,
   ) => void;
-  /** Called after each turn of the event loop in which work items were planned, with the planning time. */
+  /** Called with the time spent on planning, after each turn of the event loop that planned work items. */
   readonly onPlanned?: (milliseconds: number) => void;
   /** Called with the new state after each state change. */
   readonly onStateChange?: (state: ControllerState) => void;
   /** Called when the zone lock (`ovn_ic`) or the IC-SB lock (`ovn_ic_sb`) is acquired or lost. */
   readonly onLockChange?: (lock: "ovn_ic" | "ovn_ic_sb", held: boolean) => void;
-  /** Called with one line for each feature that the servers' schemas lack, whenever that list changes. */
+  /**
+   * Called whenever the list of disabled features changes. The callback receives one line of text for each
+   * feature that the servers' schemas do not support.
+   */
   readonly onFeaturesDisabled?: (features: readonly string[]) => void;
   /**
-   * Called before each commit. Returns null to allow the transaction, or the reason to reject it. If this
-   * option is set, each transaction also verifies that the rows it writes have not changed since planning.
+   * Called before each commit. Returns null to allow the transaction, or a reason for rejecting it. If this
+   * option is set, each transaction also verifies that the rows to be written have not changed since
+   * planning.
    */
   readonly vetoTransaction?: (transaction: PlannedTransaction) => string | null;
 }
 
-/** The options and the rules that the controller applies. */
+/** The controller's options, together with the rules to apply. */
 export interface ControllerConfig extends ControllerOptions {
   readonly rules: ControllerRules;
 }
@@ -95,6 +104,6 @@ export interface ControllerStatus {
   readonly locked: boolean;
   /** The number of work items that are not yet reconciled. */
   readonly queueLength: number;
-  /** The work items that keep failing. Reading this property scans the work queue. */
+  /** The work items that keep failing. Each access to this property scans the work queue. */
   readonly problems: readonly WorkItemProblem[];
 }

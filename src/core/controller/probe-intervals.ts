@@ -1,6 +1,6 @@
 /**
- * Applies `options:ic_probe_interval` of NB_Global and IC_NB_Global as the inactivity probe interval
- * (ovn-nb(5)).
+ * Sets the inactivity probe interval from `options:ic_probe_interval` in NB_Global and IC_NB_Global. See
+ * ovn-nb(5).
  */
 import type { DatabaseName, ZoneView } from "../model/index.ts";
 import { DATABASE_NAMES } from "../model/index.ts";

@@ -2,14 +2,17 @@
  * Tracks which clauses of a `RowSelector` condition the server has acknowledged.
  *
  * Other zones can add ports faster than the server applies condition changes, so the latest request may never
- * be acknowledged. Each clause is therefore tracked separately. Its rows are complete once the server
- * acknowledges the request that added the clause, or any later request.
+ * be acknowledged. Each clause is therefore tracked separately. The rows for a clause are complete once the
+ * server acknowledges the request that added the clause, or any later request.
  */
 import type { Condition } from "ovsdb-client-ts";
 import type { RowSelector } from "../reconcile/index.ts";
 
 export class RowSelectorTracker {
-  /** Maps each clause of the last request to the number of the request that introduced it. */
+  /**
+   * Maps each clause in the last request to the sequence number of the request that first included the
+   * clause.
+   */
   #firstRequestByClause = new Map<string, number>();
   #requests = 0;
   #acknowledged = 0;
@@ -38,20 +41,23 @@ export class RowSelectorTracker {
     return { where, number };
   }
 
-  /** Records that the server has sent the rows of a request. */
+  /** Records that the server has sent the requested rows. */
   acknowledge(number: number): void {
     this.#acknowledged = Math.max(this.#acknowledged, number);
     this.#pending = this.#pending.filter(({ since }) => since > number);
   }
 
-  /** Makes the next `update` request all clauses again, after the server has rejected a request. */
+  /**
+   * Forces the next call to `update` to resend all clauses. This is needed after the server has rejected a
+   * request.
+   */
   reset(): void {
     this.#firstRequestByClause.clear();
   }
 
   /**
-   * Whether the replica may lack a row whose selector is not tied to a port. `pendingPorts` covers the
-   * selectors that are tied to a port.
+   * Whether the replica may lack a required row that is not associated with a port. Missing rows that are
+   * associated with a port are reported by `pendingPorts`.
    */
   get isIncomplete(): boolean {
     return this.#pending.some(({ port }) => port === null);

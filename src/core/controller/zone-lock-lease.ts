@@ -1,11 +1,11 @@
 /**
- * Confirms that the controller still holds the zone lock before it writes to a database other than SB. The
- * lock is on the SB server, so only SB transactions can assert it.
+ * Confirms that the controller still holds the zone lock before the controller writes to a database other
+ * than SB. The lock is on the SB server, so only SB transactions can assert it.
  *
- * A suspended process, or a process with a half-open SB connection, may not have detected that it lost the
- * lock. The server revokes a lock only after two idle probe intervals of at least one second each (ovn-sb(5),
- * Connection:inactivity_probe). If the server answers an echo request, the lock is therefore valid for one
- * second from the time the request was sent.
+ * A process that was suspended or has a half-open SB connection may not have detected that it lost the lock.
+ * The server revokes a lock only after the connection has been idle for two probe intervals. Each interval is
+ * at least one second (ovn-sb(5), Connection:inactivity_probe). Therefore, if the server answers an echo
+ * request, the lock is valid for one second from the time the request was sent.
  */
 import type { Lock, Session } from "ovsdb-client-ts";
 

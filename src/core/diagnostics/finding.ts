@@ -12,10 +12,12 @@ export interface Finding {
   /** Commands to run, in order. */
   readonly fix: readonly Fix[];
   /**
-   * The key by which findings are deduplicated when the same problem is visible from several zones. By
-   * default, the key consists of the zone and the UUIDs of the rows involved.
+   * The deduplication key, which merges findings when the same problem is visible from several zones. By
+   * default, the key consists of the zone and the UUIDs of the affected rows.
    */
   readonly key?: string;
-  /** Whether the problem has no effect yet and is therefore reported only in verbose mode. */
+  /**
+   * Whether the problem is reported only in verbose mode. This is true for problems that have no effect yet.
+   */
   readonly verboseOnly?: boolean;
 }

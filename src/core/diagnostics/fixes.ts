@@ -20,8 +20,8 @@ export interface Fix {
    */
   readonly condition?: string;
   /**
-   * The host on which the command must be run, for a command that cannot run remotely. The text is printed
-   * after the word "on".
+   * The host where the command must be run, if the command cannot be run remotely. The text is printed after
+   * the word "on".
    */
   readonly host?: string;
 }
@@ -49,8 +49,8 @@ export function icSbctlFix(...argv: readonly string[]): Fix {
 }
 
 /**
- * Builds a command that sets an Open vSwitch `external_ids` key of a chassis. The command must be run on that
- * chassis.
+ * Builds a command that sets a key in the Open vSwitch `external_ids` column on a chassis. The command must
+ * be run on that chassis.
  */
 export function chassisSettingFix(
   zone: string,
@@ -136,7 +136,10 @@ export function uniqueNameOrUuid(
   return matches === 1 && isPlainName(name) ? name : uuid;
 }
 
-/** Returns whether a name cannot be mistaken for a UUID or a command-line option. */
+/**
+ * Returns true if a name is safe to use as an argument, because it looks like neither a UUID nor a
+ * command-line option.
+ */
 function isPlainName(name: string): boolean {
   return /^[A-Za-z_][\w.:-]*$/.test(name) && !isUuid(name);
 }
@@ -158,8 +161,8 @@ export function removeRouteFixes(
 }
 
 /**
- * Builds the commands that deny an IC-SB route. They append its prefix to the deny list of each router port
- * that is attached to the route's transit switch.
+ * Builds the commands that block an IC-SB route. The commands add the route's prefix to the deny list of each
+ * router port on the route's transit switch.
  */
 export function denyRouteFixes(
   direction: "adv" | "learn",
@@ -179,7 +182,10 @@ export function denyRouteFixes(
   });
 }
 
-/** Quotes a value for OVN's ctl programs unless it is a plain word. Does not apply shell quoting. */
+/**
+ * Quotes a value for OVN utilities such as `ovn-nbctl`. A plain word is left unquoted. This function does not
+ * apply shell quoting.
+ */
 export function quoteCtlValue(value: string): string {
   return /^[\w./-]+$/.test(value) ? value : JSON.stringify(value);
 }

@@ -4,8 +4,8 @@ import { detectDatabaseMismatches } from "./shared/mismatched-databases.ts";
 import { detectMiswiredControllers } from "./shared/miswired-controllers.ts";
 
 /**
- * Returns the zones whose configured databases do not belong together, with the reason for each zone. Checks
- * skip these zones, because a check would otherwise report valid rows as stale and suggest deleting them.
+ * Returns the zones that are configured with mismatched databases, and the reason for each mismatch. These
+ * zones are not checked, because the checks would report valid rows as stale and suggest deleting them.
  */
 export function findInconsistentZones(fleet: FleetState): ReadonlyMap<string, string> {
   return new Map([

@@ -24,7 +24,7 @@ export interface ZoneJoinChecklistStep {
   readonly state: "done" | "todo" | "unknown";
   /** Human-readable description. */
   readonly text: string;
-  /** Commands that complete the step; empty if it is done. */
+  /** The commands that complete the step. The list is empty if the step is already done. */
   readonly fix: readonly Fix[];
 }
 
@@ -40,8 +40,8 @@ interface JoinStepDefinition {
 }
 
 /**
- * Names of the transit switch, router and ports that connect the zone. If the switch or router does not exist
- * yet, a default name is used.
+ * The names of the transit switch, router and ports that connect the zone to other zones. If the switch or
+ * router does not exist yet, a default name is used.
  */
 interface JoinTarget {
   readonly transitSwitch: string;
@@ -123,8 +123,7 @@ const JOIN_STEPS: readonly JoinStepDefinition[] = [
     name: "port",
     text: "the router has a transit switch port with a gateway chassis",
     evaluate: ({ name, view }, { transitSwitch, router, ports }) => {
-      // Look for a leftover router port. Deleting a transit switch does not delete the router port that was
-      // attached to it.
+      // Look for a leftover router port. When a transit switch is deleted, the attached router port remains.
       const left = `${router}-${transitSwitch}`;
       const options =
         ports === null && view.nbIndexes.routerPortByName.has(left) ? ["--router-port", left] : [];
@@ -165,8 +164,8 @@ export function buildJoinChecklist(fleet: FleetState, zone: ZoneState): ZoneJoin
   const away = [fleet.dumps.icNb, fleet.dumps.icSb, dumps?.nb, dumps?.sb].find(
     (dumpResult) => dumpResult !== undefined && !isDatabaseDump(dumpResult),
   );
-  // If the zone's configured databases do not belong together, completed steps appear to be incomplete, and
-  // the fixes suggested for them would be destructive.
+  // If the zone is configured with mismatched databases, completed steps appear to be incomplete. The
+  // suggested fixes for those steps would be destructive.
   const isInconsistent = findInconsistentZones(fleet).has(zone.name);
   const reached: ZoneJoinChecklistStep = {
     name: "databases",

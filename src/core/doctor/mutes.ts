@@ -2,16 +2,16 @@
 
 import type { DoctorProblem, DoctorReport } from "./run-checks.ts";
 
-/** A rule that hides the problems of one check. */
+/** A rule that hides the problems reported by one check. */
 export interface Mute {
   readonly code: string;
   /** Row UUID or name; null matches any row. */
   readonly row: string | null;
-  /** Expiry time in ISO 8601 format, or null if the mute never expires. */
+  /** The expiry time in ISO 8601 format, or null if the mute rule never expires. */
   readonly until: string | null;
   /**
-   * The number of problems that matched when the mute was created. The mute stops hiding problems if more
-   * than this number match.
+   * The number of problems that matched the mute rule when the rule was created. If the number of matching
+   * problems grows beyond this value, the rule stops hiding them.
    */
   readonly problems: number;
 }
@@ -19,21 +19,21 @@ export interface Mute {
 export interface MuteState {
   readonly mute: Mute;
   /**
-   * The state of the mute. An `active` mute hides problems, an `idle` mute matches no problem, and an `ended`
-   * mute matches more problems than when it was created.
+   * The state of a mute rule. `active` means that the rule hides problems. `idle` means that no problem
+   * matches the rule. `ended` means that more problems match now than when the rule was created.
    */
   readonly state: "active" | "idle" | "ended";
   /** Current number of matching problems. */
   readonly problems: number;
 }
 
-/** Returns whether a mute applies to a problem. */
+/** Returns whether a mute rule applies to a problem. */
 export function matchesMute({ code, row }: Pick<Mute, "code" | "row">, problem: DoctorProblem): boolean {
   if (code !== problem.code) return false;
   return row === null || problem.rows.some(({ uuid, name }) => uuid === row || name === row);
 }
 
-/** Removes muted problems from a report and returns the state of each unexpired mute. */
+/** Removes muted problems from a report and returns the state of each mute rule that has not expired. */
 export function applyMutes(
   diagnosis: DoctorReport,
   mutes: readonly Mute[],

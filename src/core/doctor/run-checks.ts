@@ -18,7 +18,7 @@ export const DOCTOR_CHECKS: readonly DoctorCheck[] = Object.values(registry).sor
   a.code < b.code ? -1 : 1,
 );
 
-/** A finding, with the check that found it. */
+/** A finding, together with the check that reported it. */
 export interface DoctorProblem extends Omit<Finding, "key" | "verboseOnly"> {
   /** Identifier that is stable across runs and independent of the message text. */
   readonly id: string;
@@ -28,7 +28,7 @@ export interface DoctorProblem extends Omit<Finding, "key" | "verboseOnly"> {
   readonly severity: Severity;
 }
 
-/** Checks that were skipped for the same reason. */
+/** A group of checks that were skipped for the same reason. */
 export interface SkippedChecks {
   /** Affected zone; null for all zones. */
   readonly zone: string | null;
@@ -50,7 +50,7 @@ export interface DoctorReport {
 
 const IC_DATABASES = ["icNb", "icSb"] as const;
 
-/** Returns the first of the named IC databases that could not be read. */
+/** Returns the first of the given IC databases that is unavailable. */
 function findUnreachableIcDatabase(
   { dumps }: FleetState,
   names: readonly (typeof IC_DATABASES)[number][],
@@ -58,7 +58,7 @@ function findUnreachableIcDatabase(
   return names.map((name) => dumps[name]).find((one): one is UnreachableDatabase => !isDatabaseDump(one));
 }
 
-/** Runs `checks` on a fleet. A check that lacks the data it needs is reported as skipped. */
+/** Runs `checks` on a fleet. If the data for a check is unavailable, the check is reported as skipped. */
 export function runChecks(
   rawFleet: FleetState,
   checks: readonly DoctorCheck[],
@@ -81,11 +81,11 @@ export function runChecks(
     planned.set(zone, known);
     return known;
   };
-  // Skip zones that have the same name, because the checks of each zone would report the rows of the other
-  // zone as stale.
+  // Skip zones that have the same name. Otherwise, each zone's checks would report the other zone's rows as
+  // stale.
   const shared = new Set([...listDuplicateNamePairs(fleet)].flatMap((pair) => pair.map(({ name }) => name)));
   for (const check of checks) {
-    // Zone checks need both IC databases.
+    // Both IC databases are required for per-zone checks.
     const away = findUnreachableIcDatabase(fleet, isFleetCheck(check) ? check.requires : IC_DATABASES);
     if (away !== undefined) skip(check, null, describeUnreachable(away), true);
     else if (isFleetCheck(check)) {

@@ -57,8 +57,8 @@ function explainLearnedRouteRemoval(
 }
 
 /**
- * Finds the first rule that rejects a route. The `controller` rule is ignored: it fails only when the
- * controller has not written the route yet, which does not explain why the route was removed.
+ * Finds the first rule that rejects a route. The `controller` rule is ignored, because it cannot explain why
+ * a route was removed. That rule fails only when the controller has not written the route yet.
  */
 function findFirstRejection(
   results: readonly { readonly checks: readonly RuleResult[] }[],

@@ -2,9 +2,11 @@
  * Computes which resources (such as routes and gateways) were added, removed or changed. The cost is
  * proportional to the number of changed rows.
  *
- * A row that moves to a different parent row is not detected, but no OVN program makes such a change.
+ * The tracker does not detect that a row has moved to a different parent row, but no OVN program makes such a
+ * change.
  *
- * Invariant: after `takeDifferences`, `#resourcesByRow` holds the last reported resources of each row.
+ * Invariant: after `takeDifferences`, `#resourcesByRow` holds the most recently reported resources for each
+ * row.
  */
 import type { Uuid } from "ovsdb-client-ts";
 import type { ChangedRowIds, DatabaseId } from "../state/fleet-monitor.ts";
@@ -56,8 +58,8 @@ export class ChangeTracker {
 
   /** Returns the net differences since the previous call. */
   takeDifferences(fleet: FleetState): ResourceDiff[] {
-    // Resource names include zone and router names, so renaming a zone or router also changes the resources
-    // of rows that were not modified.
+    // Zone and router names are part of resource names. Renaming a zone or router therefore changes resources
+    // even if their rows were not modified.
     const names = computeNameFingerprint(fleet);
     const isRenamed = names !== this.#nameFingerprint;
     this.#nameFingerprint = names;

@@ -5,7 +5,9 @@ import type { Resource, ResourceKind, ResourceKindName } from "./resources.ts";
 import { findResourceTables, RESOURCE_KINDS } from "./resources.ts";
 
 export interface ResourceChange extends Pick<Resource, "name" | "transitSwitch" | "prefix" | "router"> {
-  /** The old and new values. `old` is absent for an added resource, and `new` for a removed one. */
+  /**
+   * The old and new values. An added resource has no `old` value, and a removed resource has no `new` value.
+   */
   readonly old?: string;
   readonly new?: string;
 }
@@ -23,7 +25,7 @@ export interface ResourceDiff {
 
 export interface FleetComparison {
   readonly differences: readonly ResourceDiff[];
-  /** Databases that are available in only one of the states and were not compared. */
+  /** The databases that were not compared because they are available in only one of the two states. */
   readonly unknown: readonly string[];
 }
 
@@ -63,7 +65,7 @@ function* listResources(
       for (const row of rows) yield* kind.toResources(row, fleet, zone);
 }
 
-/** Compares resources of one kind, sorted by zone and name. Names need not be unique. */
+/** Compares resources of one kind, in order of zone and name. The names do not have to be unique. */
 export function diffResources(
   kind: ResourceKindName,
   before: readonly Resource[],
@@ -93,8 +95,8 @@ const byName = (a: Resource, b: Resource) => compareStrings(a.name, b.name);
 const byNameAndValue = (a: Resource, b: Resource) => byName(a, b) || compareStrings(a.value, b.value);
 
 /**
- * Pairs old and new resources that are equal according to the comparator `by`. Returns the pairs and the
- * unpaired resources, all in sorted order.
+ * Matches each old resource with a new resource that is equal according to the comparator `by`. Returns the
+ * matched pairs and the unmatched resources, all in sorted order.
  */
 function pairResources(before: readonly Resource[], now: readonly Resource[], by: typeof byName) {
   const [gone, come, pairs]: [Resource[], Resource[], [Resource, Resource][]] = [[], [], []];

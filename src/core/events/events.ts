@@ -8,7 +8,7 @@ export interface ExplainedChange extends ResourceChange {
   readonly cause?: ChangeCause;
 }
 
-/** A change to resources of one kind and zone. */
+/** A change to one kind of resource in one zone. */
 export interface ChangeEvent extends ResourceDiff {
   /** ISO 8601, UTC. */
   readonly at: string;
@@ -16,7 +16,8 @@ export interface ChangeEvent extends ResourceDiff {
 }
 
 /**
- * The maximum number of changes per event for which a cause is computed. Larger events are only summarized.
+ * Causes are computed only for events that contain at most this many changes. Larger events are only
+ * summarized.
  */
 const MAX_EXPLAINED_CHANGES = 20;
 

@@ -36,8 +36,8 @@ export class FlapDampener<T> {
   recordChange(resource: string, last: T, at: number): FlapState {
     if (this.#halfLifeMs === 0) return "steady";
     const known = this.#histories.get(resource) ?? { last, penalty: 0, at, isFlapping: false };
-    // Changes that have the same name and time are counted as one change, because they may belong to
-    // different resources that share the name.
+    // If several changes have the same resource name and the same time, count them as one change. They may
+    // belong to different resources with the same name.
     const penalty = known.at === at ? Math.max(known.penalty, 1) : this.#penaltyAt(known, at) + 1;
     const isFlapping = known.isFlapping || penalty > SUPPRESS_THRESHOLD;
     this.#histories.set(resource, { last, penalty, at, isFlapping });

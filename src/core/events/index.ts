@@ -1,4 +1,4 @@
-/** Turns row changes into the differences and events that `watch`, `replay` and `snapshot diff` report. */
+/** Turns row changes into differences and events for the `watch`, `replay` and `snapshot diff` commands. */
 export type { ChangeCause } from "./causes.ts";
 export { ChangeTracker } from "./change-tracker.ts";
 export type { FleetComparison, ResourceDiff } from "./compare.ts";

@@ -24,8 +24,8 @@ export class RecordingPlayer {
   }
 
   /**
-   * Applies one entry of a recording. Returns true if the entry replaced a whole database, in which case the
-   * baseline of the `ChangeTracker` is no longer valid.
+   * Applies one entry of a recording. Returns true if the entry replaced a whole database. In that case, the
+   * `ChangeTracker` baseline is no longer valid.
    */
   applyEntry({ where, dump, rows = {} }: RecordingEntry, tracker: ChangeTracker | null): boolean {
     const key = databaseKey(where);

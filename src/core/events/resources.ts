@@ -10,13 +10,13 @@ import type { AnyRowSource, FleetState, ZoneState } from "../state/fleet-state.t
 import { getTable } from "../state/fleet-state.ts";
 import type { TableSelection } from "../state/table-selection.ts";
 
-/** An object whose addition, removal or change is reported. */
+/** An object that is reported when it is added, removed or changed. */
 export interface Resource {
   /** The owning zone; null for a global resource. */
   readonly zone: string | null;
   /** Identifies the resource within its zone and kind. */
   readonly name: string;
-  /** The part of the resource that can change while its name stays the same. */
+  /** The part of the resource that can change without affecting the resource's name. */
   readonly value: string;
   readonly transitSwitch?: string;
   readonly prefix?: string;
@@ -28,7 +28,10 @@ type ToWords<T extends string> = T extends `${infer First}_${infer Rest}`
   ? `${Lowercase<First>} ${ToWords<Rest>}`
   : Lowercase<T>;
 
-/** The `kind` of a difference or event. "database" reports that a database became reachable or unreachable. */
+/**
+ * The `kind` of a difference or event. The value "database" means that a database became reachable or
+ * unreachable.
+ */
 export type ResourceKindName =
   | "zone"
   | "transit switch"
@@ -56,8 +59,8 @@ export interface ResourceKind {
   /** Extracts the resources of a row. `zone` is null for a row of an IC database. */
   readonly toResources: (row: AnyRow, fleet: FleetState, zone: ZoneState | null) => readonly Resource[];
   /**
-   * A child table whose rows also affect these resources, with a function that finds the parent rows of a
-   * child row.
+   * A child table whose rows also affect these resources, together with a function that finds a child row's
+   * parent rows.
    */
   readonly children?: {
     readonly table: string;
@@ -107,8 +110,8 @@ function getOwnerName({ ic }: FleetState, row: ZoneOwnerColumn): string {
 }
 
 /**
- * Hand-written resource kinds for the zone-owned tables where `defineDefaultKind` would produce hard-to-read
- * output.
+ * The manually defined resource kinds. They cover the zone-owned tables for which the output of
+ * `defineDefaultKind` would be hard to read.
  */
 const CUSTOM_OWNED_KINDS: readonly ResourceKind[] = [
   {

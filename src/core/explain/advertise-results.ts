@@ -26,7 +26,7 @@ export interface AdvertiseResult {
   readonly prefix: string;
   /** `static`, `connected`, `loadbalancer` or `connected-dynamic`; null if no rule was evaluated. */
   readonly origin: string | null;
-  /** The row that the route originates from. */
+  /** The source row of the route. */
   readonly source: RowRef;
   readonly transitSwitch: string | null;
   /** Empty if the zone's databases are unavailable. */
@@ -36,8 +36,8 @@ export interface AdvertiseResult {
 }
 
 /**
- * An advertising result together with its IC-SB row, or with the row that would be written if the route were
- * advertised. `route` is null if no such row can be built.
+ * The result of the advertising rules, together with the route's IC-SB row. If the route is not advertised,
+ * `route` is the row that advertising would create, or null if no such row can be built.
  */
 export interface AdvertisedCandidate {
   readonly advertisement: AdvertiseResult;
@@ -45,7 +45,8 @@ export interface AdvertisedCandidate {
 }
 
 /**
- * Evaluates the zone's routes to a network, including IC-SB rows that no longer have a source.
+ * Evaluates the zone's routes to a network. The result includes IC-SB routes whose source row no longer
+ * exists.
  *
  * @param network null for all networks
  */
@@ -56,8 +57,8 @@ export function evaluateAdvertising(
 ): AdvertisedCandidate[] {
   const { routeByNetwork, routeByZone } = fleet.ic.icSbIndexes;
   const { view, row } = zone;
-  // If the zone was renamed or its name is a duplicate, the Availability_Zone row that owns its routes can
-  // differ from the row that has its name. Look up the routes of both rows.
+  // Look up the routes of two Availability_Zone rows: the row that owns the zone's routes and the row that
+  // has the zone's name. These rows can differ if the zone was renamed or its name is a duplicate.
   const owners = [...new Set([view?.zone, row?._uuid])].flatMap((owner) => owner ?? []);
   const rows =
     network === null
@@ -74,10 +75,7 @@ export function evaluateAdvertising(
   return [...found, ...listSourcelessRoutes(zone, view, rows, found)];
 }
 
-/**
- * Lists the IC-SB routes that do not originate from any row in the zone, or that belong to another
- * Availability_Zone row.
- */
+/** Lists the IC-SB routes that have no source row in the zone or belong to another Availability_Zone row. */
 function listSourcelessRoutes(
   zone: ZoneState,
   view: ZoneView,

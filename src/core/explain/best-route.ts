@@ -1,6 +1,7 @@
 /**
  * Models how ovn-northd selects among a router's routes to one network. The priority of a route's flow
- * depends on the prefix length and then, in a release-specific way, on the kind of route.
+ * depends first on the prefix length and then on the kind of route. The order of the kinds varies between OVN
+ * releases.
  */
 import type { RowRef, ZoneView } from "../model/index.ts";
 import {
@@ -18,7 +19,7 @@ import { findOutputPort } from "./output-port.ts";
 
 /** One of a router's routes to a prefix. */
 export interface CompetingRoute {
-  /** `learned`: from another zone. `dynamic`: from a routing protocol. */
+  /** A `learned` route comes from another zone. A `dynamic` route comes from a routing protocol. */
   readonly kind: "connected" | "static" | "learned" | "dynamic";
   readonly row: RowRef;
   readonly nexthop: string | null;
@@ -45,7 +46,7 @@ interface RankedRoute extends Omit<CompetingRoute, "best"> {
 
 /**
  * Lists a router's routes to a network and determines which of them ovn-northd selects.
- * @param table the route table to look in; defaults to all tables
+ * @param table the route table to search; defaults to all tables
  */
 export function selectBestRoute(
   view: ZoneView,
@@ -95,7 +96,7 @@ function rankConnectedRoutes(view: ZoneView, router: LogicalRouter, network: str
 
 /** The rank of each kind of route; a higher rank wins. Releases before 25.03 have no dynamic routes. */
 const [RANK_CONNECTED, RANK_STATIC, RANK_DYNAMIC] = [6, 4, 2];
-/** The ranks of routes that have options:override-connected, which was added in 26.09. */
+/** The ranks of routes that have options:override-connected. This option was added in OVN 26.09. */
 const [RANK_OVERRIDING_STATIC, RANK_OVERRIDING_CONNECTED] = [10, 8];
 
 function rankStaticRoutes(
@@ -131,7 +132,10 @@ function findStaticRoutes(
   return STATIC_ROUTES_BY_NETWORK.find(view, router, network).filter((route) => route.policy !== "src-ip");
 }
 
-/** Whether ovn-northd treats a static route as connected, which puts it in all route tables. */
+/**
+ * Whether ovn-northd treats a static route as a connected route. A connected route applies to all route
+ * tables.
+ */
 export function isInAllRouteTables(
   view: ZoneView,
   router: LogicalRouter,

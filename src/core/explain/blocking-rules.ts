@@ -7,8 +7,8 @@ import type { FailedRule } from "./rule-results.ts";
 import { listFailedRules } from "./rule-results.ts";
 
 /**
- * Returns the first failed rule if every propagation path of a route is blocked by a configuration option,
- * otherwise null. A route that is blocked in this way will not arrive until the configuration changes.
+ * Returns the first failed rule if configuration options block every propagation path of a route. Otherwise
+ * returns null. A blocked route cannot be learned until the configuration changes.
  */
 export function findBlockingOption({ verdict, paths }: RouteExplanation): FailedRule | null {
   if (verdict !== "rejected") return null;
@@ -19,7 +19,7 @@ export function findBlockingOption({ verdict, paths }: RouteExplanation): Failed
   return first.every((stop) => stop?.decidedBy?.option !== undefined) ? (first[0] ?? null) : null;
 }
 
-/** Rules that fail because of the state of the zone or its controller, not because of a filter. */
+/** The rules that fail because of the state of the zone or its controller, not because of a filter. */
 export const PARTICIPATION_RULES: readonly string[] = ["registered", "transit-port", "controller"];
 
 /** Whether the route is only waiting for a controller to act. */

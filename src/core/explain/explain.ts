@@ -1,6 +1,6 @@
 /**
- * Explains how a route propagates. Starting at the row that the route originates from, it evaluates the
- * advertising rules and then the learning rules of each router that could learn the route.
+ * Explains how a route propagates. The explanation starts at the route's source row and covers the
+ * advertising rules, followed by the learning rules of each router that could learn the route.
  */
 import { groupByKeys, joinKey, networkKey } from "../model/index.ts";
 import { parseAddress } from "../net/prefix.ts";
@@ -34,7 +34,10 @@ import { findRouteOverrides, findSubnets } from "./route-overrides.ts";
  */
 export type RouteVerdict = "learned" | "advertised" | "rejected" | "not-found" | "unknown";
 
-/** The prefix to explain, and optionally the routers that advertise (`from`) and learn (`to`) it. */
+/**
+ * The prefix to explain. The query can also specify the advertising routers (`from`) and the learning routers
+ * (`to`).
+ */
 export interface RouteQuery {
   /** A prefix or an address. */
   readonly text: string;
@@ -52,7 +55,7 @@ export interface RoutePath extends AdvertiseResult {
 /** The result of `explainRoute`. */
 export interface RouteExplanation {
   readonly query: string;
-  /** The explained network; null if no network contains the queried address. */
+  /** The network that is being explained; null if no network contains the queried address. */
   readonly prefix: string | null;
   readonly verdict: RouteVerdict;
   readonly paths: readonly RoutePath[];
@@ -66,25 +69,26 @@ export interface RouteExplanation {
    * itself.
    */
   readonly nearby: readonly NearbyPrefix[];
-  /** Unavailable databases, which may make the explanation incomplete. */
+  /** The databases that are unavailable. If there are any, the explanation may be incomplete. */
   readonly unavailable: readonly UnavailableDatabase[];
 }
 
-/** Whether one router learns a prefix, and which of its routes it uses. */
+/** Whether a router learns a prefix, and which route the router uses for that prefix. */
 export interface RouterOutcome {
   readonly zone: string;
   readonly router: string | null;
   readonly state: LearnState;
   /** The router's route selection for the network; null if the zone's databases are unavailable. */
   readonly bestRoute: BestRouteSelection | null;
-  /** Routes and policies that divert traffic from the learned route. */
+  /** The routes and policies that divert traffic from the learned route. */
   readonly overrides: readonly RouteOverride[];
   /** null if the router does not use dynamic routing. */
   readonly redistribution: Redistribution | null;
 }
 
 /**
- * Explains how a prefix is advertised and learned, and which rules reject it, like `ovn-icctl route explain`.
+ * Explains how a prefix is advertised and learned, and which rules reject the prefix. This is the equivalent
+ * of `ovn-icctl route explain`.
  *
  * @param written the prefixes of all routes, if `fleet` contains only the rows for this query
  * @example explainRoute(fleet, { text: "10.0.1.0/24", from: null, to: null }).verdict; // "learned"
@@ -130,8 +134,8 @@ export function explainRoute(
 export type RouteSummary = Pick<RouteExplanation, "query" | "verdict" | "paths">;
 
 /**
- * Summarizes the propagation of all networks that a router could advertise on one transit switch. Use this
- * function instead of calling `explainRoute` for each network, which would take quadratic time.
+ * Summarizes the propagation of all networks that a router could advertise on one transit switch. Calling
+ * `explainRoute` for each network would take quadratic time, so use this function instead.
  */
 export function summarizeRoutes(fleet: FleetState, from: RouterSelector, over: string): RouteSummary[] {
   const zone = fleet.zones.get(from.zone);

@@ -20,7 +20,8 @@ export interface ListedRoute {
   readonly state: RouteState;
   readonly prefix: string;
   /**
-   * The next hop in IC-SB, or the next hop that the route would have if it were advertised; null if unknown.
+   * The route's next hop in IC-SB; null if unknown. For a route that is not advertised, this is the next hop
+   * that would be advertised.
    */
   readonly nexthop: string | null;
   readonly origin: string | null;

@@ -10,7 +10,10 @@ export interface NorthdRelease {
   readonly certain: boolean;
 }
 
-/** The OVN releases that changed route selection, each with the first NB schema version of that release. */
+/**
+ * The OVN releases that changed how routes are selected. Each entry includes the first NB schema version of
+ * the release.
+ */
 const RELEASE_BY_SCHEMA: readonly (readonly [schema: string, release: string])[] = [
   ["7.19", "26.09"],
   ["7.11", "25.03"],

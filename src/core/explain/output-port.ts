@@ -5,7 +5,7 @@ import type { LogicalRouter, LogicalRouterPort, LogicalRouterStaticRoute } from 
 
 /**
  * Finds a static route's output port. Returns undefined if no port matches or the route's BFD session is
- * down, in which case ovn-northd ignores the route.
+ * down. In both cases, ovn-northd ignores the route.
  */
 export function findOutputPort(
   view: ZoneView,

@@ -5,7 +5,7 @@ import { clearHostBits, formatPrefix, parseAddress, parsePrefix, prefixContains 
 import { listAdvertisablePrefixes } from "../reconcilers/index.ts";
 import type { FleetState } from "../state/fleet-state.ts";
 
-/** A known prefix that contains the queried prefix or is contained in it. */
+/** A known prefix that is a supernet or subnet of the queried prefix. */
 export interface NearbyPrefix {
   readonly prefix: string;
   /** How this prefix relates to the queried prefix. */
@@ -13,8 +13,8 @@ export interface NearbyPrefix {
 }
 
 /**
- * Resolves a query to a network. An address resolves to its longest matching prefix, or null if there is
- * none. An invalid prefix is returned unchanged, because the databases can contain one.
+ * Resolves a query to a network. For an address, returns the longest matching prefix, or null if no prefix
+ * matches. An invalid prefix is returned unchanged, because the databases can contain invalid prefixes.
  */
 export function resolveQueryNetwork(networks: LazyNetworks, text: string): string | null {
   const address = parseAddress(text);
@@ -22,7 +22,8 @@ export function resolveQueryNetwork(networks: LazyNetworks, text: string): strin
 }
 
 /**
- * The maximum number of less specific prefixes to report. The same limit applies to more specific prefixes.
+ * The maximum number of overlapping prefixes to report. The limit applies separately to less specific
+ * prefixes and to more specific prefixes.
  */
 const MAX_NEARBY_PREFIXES = 3;
 
@@ -72,7 +73,10 @@ export function createLazyNetworks(fleet: FleetState, written?: ReadonlySet<stri
   };
 }
 
-/** Yields the prefixes of all routes. Uses the rows of `fleet`, which can differ from its dumps. */
+/**
+ * Yields the prefixes of all routes. Reads the rows in `fleet` rather than the database dumps, because the
+ * two can differ.
+ */
 export function* listRoutePrefixes(fleet: FleetState): Generator<string, void, void> {
   const { ic, zones } = fleet;
   for (const route of ic.icSb.Route) yield route.ip_prefix;

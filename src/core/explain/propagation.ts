@@ -10,8 +10,8 @@ export interface RoutePropagation {
   readonly advertisement: AdvertiseResult;
   readonly transitSwitch: string;
   /**
-   * The route's IC-SB row, or the row that would be written if it were advertised; null if no such row can be
-   * built.
+   * The route's IC-SB row. If the route is not advertised, this is the row that advertising would create, or
+   * null if no such row can be built.
    */
   readonly route: Route | null;
   /** The result at each router, in the zones whose databases are available. */
@@ -19,8 +19,8 @@ export interface RoutePropagation {
 }
 
 /**
- * Yields the propagation of every route. Iterate inside `withMemoization`, because most intermediate results
- * are the same for many routes.
+ * Yields the propagation of every route. The caller should iterate inside `withMemoization`, because many
+ * routes share the same intermediate results.
  */
 export function* listRoutePropagations(fleet: FleetState): Generator<RoutePropagation> {
   const zones = [...fleet.zones.values()];

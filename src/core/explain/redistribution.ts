@@ -9,8 +9,8 @@ export interface Redistribution {
   /** The `dynamic-routing-redistribute` value that applies to the route. */
   readonly token: "connected" | "static" | "hub-spoke";
   /**
-   * The router ports whose `dynamic-routing-redistribute` option includes `token`, and which therefore
-   * announce the route.
+   * The router ports that announce the route. A port announces the route if its
+   * `dynamic-routing-redistribute` option includes `token`.
    */
   readonly ports: readonly string[];
 }
@@ -40,8 +40,8 @@ export function findRedistribution(
 }
 
 /**
- * Maps a route's origin to its `dynamic-routing-redistribute` value. Like ovn-northd, it treats an unknown
- * origin as static.
+ * Maps a route's origin to a `dynamic-routing-redistribute` value. An unknown origin is treated as static, as
+ * in ovn-northd.
  */
 function getRedistributeToken(origin: string | undefined, release: string): Redistribution["token"] {
   if (origin === "connected") return "connected";

@@ -1,4 +1,4 @@
-/** Suggests a fix for a rejected route if changing a single column is enough. */
+/** Suggests a fix for a rejected route, provided that the fix requires changing only one column. */
 
 import { quoteCtlValue, undrainFix, uniqueNameOrUuid } from "../diagnostics/fixes.ts";
 import type { DecidingRow, ZoneView } from "../model/index.ts";
@@ -52,8 +52,8 @@ const FIXES_BY_REASON: Readonly<
   "allow-list": ({ option: name, value }, prefix) =>
     optionChange(name, [...splitEntries(value), formatPrefix(clearHostBits(prefix))].join()),
   "prefix-too-short": ({ option: name }, prefix) => optionChange(name, String(prefix.length)),
-  // Set the route limit to one more than the current number of routes, because the rejected route may not be
-  // included in that number yet.
+  // Set the route limit to the current number of routes plus one, because the current number may not include
+  // the rejected route yet.
   "too-many-routes": ({ option: name }, _, routes) => optionChange(name, String(routes + 1)),
 };
 

@@ -17,7 +17,7 @@ export interface RouteOverride {
 
 /**
  * The maximum number of subnets to report. A network with more subnets is assumed to be an aggregate such as
- * 10.0.0.0/8, for which more specific routes are expected.
+ * 10.0.0.0/8. It is normal for an aggregate to have more specific routes.
  */
 const MAX_SUBNETS = 20;
 

@@ -1,4 +1,7 @@
-/** Router policies (ovn-nb(5), Logical_Router_Policy), which run after routing and can override it. */
+/**
+ * Router policies (ovn-nb(5), Logical_Router_Policy). Policies are applied after the route lookup and can
+ * override its result.
+ */
 import type { ZoneView } from "../model/index.ts";
 import type { Prefix } from "../net/prefix.ts";
 import { parsePrefix, prefixContains } from "../net/prefix.ts";
@@ -13,12 +16,15 @@ interface PolicyScope {
   readonly isNarrow: boolean;
 }
 
-/** A policy whose match could be parsed. */
+/** A policy whose match expression was parsed successfully. */
 export interface ParsedPolicy extends PolicyScope {
   readonly policy: LogicalRouterPolicy;
 }
 
-/** Parses a router's policies, highest priority first. Skips unsupported matches and policies in chains. */
+/**
+ * Parses a router's policies and returns them with the highest priority first. Skips policies that are in a
+ * chain or have an unsupported match expression.
+ */
 export function parseRouterPolicies(view: ZoneView, router: LogicalRouter): ParsedPolicy[] {
   return router.policies
     .flatMap((uuid) => view.nb.Logical_Router_Policy.get(uuid) ?? [])

@@ -11,11 +11,17 @@ export interface RuleResult {
   /** Rule name, unique within one evaluation. */
   readonly rule: string;
   readonly state: "passed" | "rejected" | "not-reached";
-  /** Why the rule rejects the route. For a rule that was not reached, why it would reject the route. */
+  /**
+   * The reason why the rule rejects the route. If the rule was not reached, this is the reason why it would
+   * have rejected the route.
+   */
   readonly reason?: ReasonCode;
   /** The row, and possibly the option, that caused the rejection. */
   readonly decidedBy?: DecidingRow;
-  /** Allow list entries that cover only part of the prefix, which usually indicates a wrong prefix length. */
+  /**
+   * The allow list entries that cover only part of the prefix. Such an entry usually has the wrong prefix
+   * length.
+   */
   readonly moreSpecific?: readonly string[];
   /** A single change that would satisfy the rule. */
   readonly fix?: RouteFix;
@@ -94,8 +100,8 @@ export function listFailedRules(checks: readonly RuleResult[]): FailedRule[] {
 }
 
 /**
- * Finds the next rule that would still fail after the first failed rule is fixed. A rule is skipped if the
- * fix for the first rule also satisfies it.
+ * Finds the next rule that would still fail after the first failure is fixed. Skips failures that the same
+ * fix would resolve.
  */
 export function findNextFailedRule(checks: readonly RuleResult[], first: FailedRule): FailedRule | undefined {
   const { fix } = first;

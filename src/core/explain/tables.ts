@@ -1,6 +1,7 @@
 /**
- * The tables that route commands read. A query for one network takes two passes: the first finds how prefixes
- * are spelled in the databases, and the second reads only the matching rows.
+ * The tables that are read by the route commands. A query for one network takes two passes. The first pass
+ * collects the prefixes exactly as they are stored in the databases, and the second pass reads only the
+ * matching rows.
  */
 import { networkKey } from "../model/index.ts";
 import { parseAddress, parsePrefix, prefixContains } from "../net/prefix.ts";
@@ -41,7 +42,7 @@ const LARGE_TABLES = { icSb: "Route", nb: "Logical_Router_Static_Route" } as con
 
 const DISTINCT_PREFIXES: RowSelection = { columns: ["ip_prefix"], distinct: true };
 
-/** The tables to read in the first pass, whose result is passed to `collectStoredPrefixes`. */
+/** The tables to read in the first pass. Their contents are the input to `collectStoredPrefixes`. */
 export const PREFIX_TABLES: TableSelection = {
   icNb: {},
   icSb: { [LARGE_TABLES.icSb]: DISTINCT_PREFIXES },
@@ -59,8 +60,8 @@ export function collectStoredPrefixes(dumps: FleetDumps): ReadonlySet<string> {
 }
 
 /**
- * The maximum number of `select` operations for individual prefixes. Beyond that, reading the whole table is
- * faster.
+ * The maximum number of `select` operations for individual prefixes. If more operations would be needed, it
+ * is faster to read the whole table.
  */
 const MAX_PREFIX_SELECTS = 50;
 
@@ -88,7 +89,10 @@ export function selectTablesForNetwork(written: ReadonlySet<string>, asked: stri
   };
 }
 
-/** Whether any zone limits its learned routes. Evaluating the limit requires all routes. */
+/**
+ * Whether any zone has a limit on the number of learned routes. All routes must be read to evaluate such a
+ * limit.
+ */
 export function hasRouteLimit({ zones }: FleetState): boolean {
   return [...zones.values()].some(({ view }) => view !== null && ROUTE_QUOTA.isSet(view));
 }

@@ -1,4 +1,7 @@
-/** Checks the precondition of all route rules: the router has a transit switch port registered in IC-SB. */
+/**
+ * Checks that a router has a transit switch port that is registered in IC-SB. This is a precondition of all
+ * route rules.
+ */
 import type { ZoneView } from "../model/index.ts";
 import {
   icPortRef,

@@ -1,4 +1,7 @@
-/** Addresses on a transit switch that are reserved in its IC-NB `external_ids`. */
+/**
+ * Address reservations on a transit switch. The reservations are stored in the switch's `external_ids` column
+ * in IC-NB.
+ */
 
 /**
  * The prefix of the `external_ids` keys that reserve addresses on a transit switch, as in

@@ -1,6 +1,6 @@
 /**
- * Table wrappers that count the rows which reconcilers read. Tests use the counts to measure the cost of a
- * change.
+ * Wrappers for tables that count how many rows the reconcilers read. Tests use the counts to measure the cost
+ * of a change.
  */
 import type {
   ColumnName,

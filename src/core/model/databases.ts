@@ -1,4 +1,4 @@
-/** Names and schema types of the four databases that a controller connects to. */
+/** The names and schema types of the four databases used by a controller. */
 import type { Row, TableName } from "ovsdb-client-ts";
 import { icNb } from "../schema/ic-nb.ts";
 import { icSb } from "../schema/ic-sb.ts";
@@ -49,12 +49,15 @@ export const DATABASE_NAMES: readonly DatabaseName[] = ["nb", "sb", "icNb", "icS
 /** A table qualified by its database, such as `icSb.Route`. */
 export type TableKey = `${DatabaseName}.${string}`;
 
-/** Tables with the server's own configuration, such as key paths. They are never read. */
+/**
+ * The tables that contain the server's own configuration, such as paths to key files. These tables are never
+ * read.
+ */
 export const SERVER_CONFIG_TABLES: ReadonlySet<string> = new Set(["Connection", "SSL"]);
 
 /**
- * Tables and columns that affect only packet forwarding. Controllers do not monitor them, because no
- * reconciler reads them, and because port groups and ACLs change whenever a VM is added or removed.
+ * The tables and columns that affect only packet forwarding. Controllers do not monitor them, because no
+ * reconciler needs them. In addition, port groups and ACLs change whenever a VM is added or removed.
  */
 export const DATA_PLANE_COLUMNS: Readonly<Record<TableKey, readonly string[] | "all">> = {
   "nb.ACL": "all",

@@ -11,10 +11,7 @@ export function findRouterIdByDatapath(view: ZoneView, uuid: Uuid): Uuid | undef
   return datapath === undefined ? undefined : getDatapathRouterId(datapath);
 }
 
-/**
- * Returns the UUIDs of the router that a datapath represents now and of the router that it represented before
- * a batch of changes.
- */
+/** Returns the UUIDs of a datapath's router before and after a batch of changes. */
 export function findOldAndNewRouterIds(view: ZoneView, batch: ChangeBatchContext, uuid: Uuid): Uuid[] {
   const rows = [view.sb.Datapath_Binding.get(uuid), batch.getOldRow("sb", "Datapath_Binding", uuid)];
   return [...new Set(rows.flatMap((row) => (row === undefined ? [] : (getDatapathRouterId(row) ?? []))))];
@@ -25,8 +22,8 @@ function getDatapathRouterId({ nb_uuid, external_ids }: DatapathBinding): Uuid |
 }
 
 /**
- * Returns the dynamic routes of a datapath that now represents a different router. Each route is returned
- * twice: once with the old router and once with the new router.
+ * Returns a datapath's dynamic routes if the datapath now represents a different router than before. Each
+ * route is returned twice: once with the old router and once with the new router.
  */
 export function findRoutesAffectedByDatapath(
   view: ZoneView,

@@ -12,7 +12,7 @@ export interface RowRef {
   readonly name: string;
 }
 
-/** The row, and optionally its option, that caused a decision. */
+/** The row that caused a decision and, optionally, the relevant option in that row. */
 export type DecidingRow = RowRef & { readonly option?: string; readonly value?: string };
 
 /** A message about a row that is invalid, suspicious or rejected by a rule. */
@@ -21,7 +21,10 @@ export interface Diagnostic {
   readonly reason: ReasonCode;
   /** The human-readable message. */
   readonly text: string;
-  /** The message without the zone prefix and the suggested fix, if `text` has either. */
+  /**
+   * The message without its zone prefix and suggested fix. Set only if `text` contains a zone prefix or a
+   * suggested fix.
+   */
   readonly summary?: string;
   readonly subject: RowRef;
   /** The row and option that caused the decision. */

@@ -4,8 +4,8 @@ import type { ZoneView } from "./zone-view.ts";
 const PORT_GROUP_SET_SUFFIXES = ["_ip4", "_ip6"] as const;
 
 /**
- * Returns the name of the port group for which northd would generate an address set with the given name.
- * Returns undefined if the name does not have that form.
+ * Returns the port group name that corresponds to the name of a northd-generated address set. Returns
+ * undefined if the given name does not follow northd's naming pattern.
  */
 export function parsePortGroupSetName(set: string): string | undefined {
   const suffix = PORT_GROUP_SET_SUFFIXES.find((one) => set.endsWith(one));

@@ -12,14 +12,11 @@ import { TRANSIT_ROUTERS_FEATURE, TRANSIT_SWITCH_PORTS_FEATURE } from "./schema-
 import { nbGlobalRef } from "./zone-options.ts";
 import type { ZoneView } from "./zone-view.ts";
 
-/**
- * The keys of `NB_Global.external_ids` in which the controller records the UUIDs of IC_NB_Global and
- * IC_SB_Global.
- */
+/** The `NB_Global.external_ids` keys that store the UUIDs of IC_NB_Global and IC_SB_Global. */
 export const IC_NB_UUID_KEY = "interconn-nb";
 export const IC_SB_UUID_KEY = "interconn-sb";
 
-/** Names of local resources that are missing from a replaced IC-NB. */
+/** The names of local resources that are missing from IC-NB after the database was replaced. */
 export interface OrphanedResources {
   readonly switches: readonly string[];
   readonly routers: readonly string[];
@@ -36,8 +33,8 @@ export const findOrphans = memoizePerPass((view: ZoneView): OrphanedResources | 
   if (!isIcNbReplaced(view)) return null;
   const { icNbIndexes: ic, nbIndexes: local } = view;
   const switches = findMissingNames(local.switchByTransitSwitch, ic.transitSwitchByName);
-  // Ignore the kinds of resources that the IC-NB schema does not support, because the controller never
-  // deletes them.
+  // Ignore resource types that are not in the IC-NB schema, because the controller never deletes resources of
+  // those types.
   const hasRouters = view.supports(TRANSIT_ROUTERS_FEATURE);
   const routers = hasRouters ? findMissingNames(local.routerByTransitRouter, ic.transitRouterByName) : [];
   const ports = [
@@ -101,7 +98,7 @@ export function formatOrphans({ switches, routers, ports }: OrphanedResources): 
 
 const MAX_SUGGESTED_COMMANDS = 5;
 
-/** Explains why writes are suspended. Returns null if they are not. */
+/** Returns the reason why writes are suspended, or null if writes are allowed. */
 export function describeOrphans(view: ZoneView): Diagnostic | null {
   const found = findOrphans(view);
   if (found === null) return null;

@@ -1,4 +1,7 @@
-/** The read-only view of a zone's NB and SB and the IC databases, and the queries that several features share. */
+/**
+ * A read-only view of the IC databases and a zone's NB and SB. This module also contains queries that are
+ * shared by several features.
+ */
 
 export { groupByKeys } from "../util/group-by.ts";
 export { summarizeNames } from "../util/summarize-names.ts";

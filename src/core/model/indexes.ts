@@ -1,4 +1,7 @@
-/** Indexes that several features share. A reconciler declares its own with `defineIndexes`. */
+/**
+ * The indexes that are shared by several features. A reconciler can declare additional indexes with
+ * `defineIndexes`.
+ */
 
 import { hostKeys } from "../net/port-addresses.ts";
 import { listVipPrefixes } from "../net/vips.ts";

@@ -15,14 +15,14 @@ import {
 
 const SEPARATOR = "\u0000";
 
-/** Joins names into one key. No name can contain the separator. */
+/** Joins several names into one key. The separator character never occurs in a name. */
 export function joinKey(first: string, ...parts: readonly string[]): string {
   let key = first;
   for (const part of parts) key += SEPARATOR + part;
   return key;
 }
 
-/** Splits a key that `joinKey` returned. */
+/** Splits a key created by `joinKey` into its parts. */
 export function splitKey(key: string): string[] {
   // The key is split by hand, because `String.split` is three times slower for a typical key with two parts.
   const parts: string[] = [];
@@ -59,8 +59,8 @@ export function addressKey(text: string): string {
 }
 
 /**
- * Returns the UUID of the IC-SB route that a static route was learned from; undefined if `ic-learned-route`
- * is missing or not a UUID.
+ * Returns the UUID of the IC-SB route from which a static route was learned. Returns undefined if
+ * `ic-learned-route` is missing or is not a UUID.
  */
 export function getLearnedRouteSource(route: {
   readonly external_ids: ReadonlyMap<string, string>;

@@ -1,4 +1,4 @@
-/** Queries for the load balancers of routers and their VIPs. */
+/** Functions that look up a router's load balancers and the VIPs of those load balancers. */
 
 import type { Uuid } from "ovsdb-client-ts";
 import type { Prefix } from "../net/prefix.ts";
@@ -35,7 +35,10 @@ export function findRoutersByChangedGroup(
 /** A logical router or switch. */
 type LoadBalancerOwner = Pick<LogicalRouter, "load_balancer" | "load_balancer_group">;
 
-/** Returns the rows that reference a router's load balancers: the router and its groups. */
+/**
+ * Returns a router and its load balancer groups. These are the rows that reference the router's load
+ * balancers.
+ */
 export function listOwnerAndGroups(
   view: ZoneView,
   router: LoadBalancerOwner,
@@ -54,12 +57,15 @@ export function listLoadBalancers(view: ZoneView, router: LoadBalancerOwner): Lo
   return listLoadBalancerUuids(view, router).flatMap((uuid) => view.nb.Load_Balancer.get(uuid) ?? []);
 }
 
-/** The networks of a load balancer's VIPs by prefix length, filled on demand. */
+/**
+ * A cache of the networks that contain a load balancer's VIPs. The cache is keyed by prefix length and is
+ * filled on demand.
+ */
 const getVipNetworkCache = memoizeByRow((_: LoadBalancer) => new Map<number, ReadonlySet<string>>());
 
 /**
- * Returns the first load balancer of a router that has a VIP in the given network. `text` is the same network
- * in canonical text form.
+ * Searches a router's load balancers and returns the first one that has a VIP in the given network. `text` is
+ * the canonical text form of that network.
  */
 export function findCoveredLoadBalancer(
   view: ZoneView,
@@ -136,7 +142,7 @@ export function findChangedLoadBalancers(
   );
 }
 
-/** Returns the load balancers of the groups that were added to or removed from a router. */
+/** Returns the load balancers in every group that was added to or removed from a router. */
 export function findLoadBalancersOfChangedGroups(
   change: RowChange<LogicalRouter>,
   view: ZoneView,
@@ -156,8 +162,8 @@ export function findLoadBalancersOfChangedGroups(
 }
 
 /**
- * Returns a copy of a changed load balancer that contains only the VIPs that were added or removed. Changes
- * to backends are ignored, because they are frequent and do not affect routes.
+ * Returns a copy of a changed load balancer. The copy contains only the VIPs that were added or removed.
+ * Changes to backends are ignored, because they are frequent and do not affect routes.
  */
 export function diffVips(change: RowChange<LoadBalancer>): readonly LoadBalancer[] {
   const { old, new: now } = change;

@@ -43,8 +43,8 @@ function getOrCreateMap<K>(map: Map<K, unknown>, key: K): Map<CacheKey, unknown>
 const NO_ARGUMENT = "";
 
 /**
- * Memoizes `compute` for the duration of one reconciliation pass. Results are cached by up to two arguments
- * in addition to the view. Outside a pass, nothing is cached.
+ * Memoizes `compute` for the duration of one reconciliation pass. The cache key consists of the view and up
+ * to two other arguments. Outside a pass, nothing is cached.
  *
  * @example const listPorts = memoizePerPass((view: ZoneView, router: LogicalRouter) => ...);
  */
@@ -72,7 +72,8 @@ export function memoizePerPass<V>(
 }
 
 /**
- * Memoizes `compute` for the lifetime of its immutable argument.
+ * Memoizes `compute`, which must take an immutable argument. Each result stays cached for as long as the
+ * argument exists.
  *
  * @example const getNetworks = memoizeByRow((port: LogicalRouterPort) => port.networks.map(parsePrefix));
  */

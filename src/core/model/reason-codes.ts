@@ -1,7 +1,7 @@
 /**
- * Machine-readable reasons why an object is rejected, filtered or not written, with their descriptions. The
- * codes appear as labels of the metric `ovn_ic_dropped_candidates` and in JSON output such as that of `route
- * explain`.
+ * The reason codes and their descriptions. A code explains why an object was rejected, filtered or not
+ * written. The codes appear as labels on the `ovn_ic_dropped_candidates` metric and in the JSON output of
+ * commands such as `route explain`.
  */
 export const REASON_CODES = {
   // Zones, gateways, names

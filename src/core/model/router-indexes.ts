@@ -1,4 +1,6 @@
-/** Lookups of a router's rows by network, and of the IC-SB routes on its transit switches. */
+/**
+ * Functions that look up a router's rows by network, and the IC-SB routes on the router's transit switches.
+ */
 import { setHas } from "ovsdb-client-ts";
 import { listVipPrefixes } from "../net/vips.ts";
 import type { Route } from "../schema/ic-sb.ts";
@@ -57,7 +59,8 @@ export const PORTS_BY_PREFIX = new RouterRowIndex<LogicalRouterPort>({
   index: (view) => view.nbIndexes.routerPortByNetwork,
   getKeys: (port) => [...new Set(port.networks.map(prefixKey))],
   getRouters: (view, port) => view.nbIndexes.routerByPort.find(port._uuid).slice(0, 1),
-  // As in northd, a port that two routers reference belongs to only one of them.
+  // If two routers reference the same port, the port belongs to only one of them. This matches northd's
+  // behavior.
   getRows: (view, router) =>
     router.ports
       .filter((uuid) => view.nbIndexes.routerByPort.get(uuid) === router)
@@ -88,21 +91,24 @@ export const DYNAMIC_ROUTES_BY_NETWORK = new RouterRowIndex<LearnedRoute>({
     sbIndexes.learnedRouteByDatapath.count(sbIndexes.datapathByRouter.get(router._uuid)?._uuid ?? null),
 });
 
-/** Returns the routes of all zones to a network on a transit switch. */
+/** Returns all routes on a transit switch that have the given destination network, regardless of zone. */
 export function findIcRoutesOnSwitch(
   view: ZoneView,
   transitSwitch: string,
   network: string,
 ): readonly Route[] {
   const { routeByNetwork, routeBySwitchAndNetwork } = view.icSbIndexes;
-  // Use the index by switch and network only if the network has many routes. An index is built on first use
-  // and covers all routes, so most zones avoid the cost of building this one.
+  // Use the (switch, network) index only if there are many routes to this network. The index covers all
+  // routes and is built on first use, so most zones avoid the cost of building it.
   if (routeByNetwork.count(network) > MAX_LINEAR_SCAN_ROWS)
     return routeBySwitchAndNetwork.find(joinKey(transitSwitch, network));
   return routeByNetwork.find(network).filter((route) => route.transit_switch === transitSwitch);
 }
 
-/** Returns the routes to a network on a router's transit switches. May include routes on other switches. */
+/**
+ * Returns the routes on a router's transit switches that have the given destination network. The result may
+ * also include routes on other switches.
+ */
 export function findIcRoutesForRouter(
   view: ZoneView,
   { _uuid }: LogicalRouter,

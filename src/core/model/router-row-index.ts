@@ -1,7 +1,7 @@
 /**
  * Looks up rows by router and key. A plain index cannot do this, because the router and the key are in
- * different tables. Either side can be large: one router with 50,000 routes, or 1000 tenant routers with a
- * route to the same network.
+ * different tables. A single router can have many rows (for example, 50,000 routes). A single key can also
+ * have many rows (for example, when 1000 tenant routers each have a route to the same network).
  */
 import type { Uuid } from "ovsdb-client-ts";
 import type { LogicalRouter } from "../schema/nb.ts";
@@ -13,7 +13,7 @@ import type { ZoneView } from "./zone-view.ts";
 /** Maximum number of rows or routers that are scanned without an index. */
 export const MAX_LINEAR_SCAN_ROWS = 4;
 
-/** Access to one kind of row, by key and by router. */
+/** The functions that look up one kind of row by key and by router. */
 export interface RouterRowAccessors<R> {
   /** The rows of all routers, by key. */
   index(view: ZoneView): CountedIndex<R>;
@@ -34,7 +34,7 @@ export class RouterRowIndex<R extends { readonly _uuid: Uuid }> {
     this.#accessors = accessors;
   }
 
-  /** Returns a router's rows with a key, sorted by UUID. */
+  /** Returns the router's rows that have the given key, sorted by UUID. */
   find(view: ZoneView, router: LogicalRouter, key: string): readonly R[] {
     const rows = this.#find(view, router, key);
     return rows.length < 2 ? rows : rows.toSorted((a, b) => (a._uuid < b._uuid ? -1 : 1));
@@ -60,7 +60,10 @@ export class RouterRowIndex<R extends { readonly _uuid: Uuid }> {
     );
   }
 
-  /** Returns the rows with a key for several routers. Deleted routers are skipped. */
+  /**
+   * Returns the rows that have the given key and belong to any of the given routers. Deleted routers are
+   * skipped.
+   */
   findForRouters(
     view: ZoneView,
     routers: ReadonlySet<Uuid>,

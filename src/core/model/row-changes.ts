@@ -8,11 +8,11 @@ export interface RowChange<R> {
   readonly new: R | null;
 }
 
-/** The batch that a change arrived in. */
+/** The batch that contains a row change. */
 export interface ChangeBatchContext {
   /** The number of changes in the batch. */
   readonly size: number;
-  /** Returns a changed row as it was before the batch, or undefined. */
+  /** Returns the version of a changed row from before the batch, or undefined if there is none. */
   getOldRow<D extends DatabaseName, T extends TableOf<D>>(
     database: D,
     table: T,
@@ -20,16 +20,16 @@ export interface ChangeBatchContext {
   ): RowOf<D, T> | undefined;
 }
 
-/** Returns the old and the new row of a change, where they exist. */
+/** Returns the old and new versions of a changed row. A version that does not exist is omitted. */
 export function oldAndNewRows<R>({ old, new: now }: RowChange<R>): readonly R[] {
   if (old === null) return now === null ? [] : [now];
   return now === null ? [old] : [old, now];
 }
 
 /**
- * Returns the old and the new row of an update, or an empty list for an insertion or deletion. Use it for
- * non-root tables, because inserting or deleting such a row also changes its parent row and is handled by the
- * watch on the parent table.
+ * Returns the old and new versions of an updated row. Returns an empty list for an insertion or deletion. Use
+ * this function for non-root tables. Inserting or deleting a non-root row also changes the parent row, so the
+ * watch on the parent table handles those changes.
  */
 export function oldAndNewRowsIfUpdated<R>({ old, new: now }: RowChange<R>): readonly R[] {
   return old === null || now === null ? [] : [old, now];

@@ -36,7 +36,7 @@ export const TRANSIT_SWITCH_PORTS_FEATURE: SchemaFeature = {
   requires: [{ database: "icNb", table: "Transit_Switch_Port" }],
 };
 
-/** The `nb_ic_cfg` counters behind `ovn-ic-nbctl --wait=sb`. */
+/** The `nb_ic_cfg` counters that are used to implement `ovn-ic-nbctl --wait=sb`. */
 export const SEQUENCE_NUMBERS_FEATURE: SchemaFeature = {
   name: "sequence numbers",
   requires: [
@@ -46,7 +46,7 @@ export const SEQUENCE_NUMBERS_FEATURE: SchemaFeature = {
   ],
 };
 
-/** Queries on the schemas that the servers report. */
+/** Methods for inspecting the servers' schemas. */
 export interface ServerSchemas {
   /** Returns the schema version, or null if it is not known yet. */
   version(database: DatabaseName): string | null;
@@ -54,7 +54,10 @@ export interface ServerSchemas {
   columnOf(database: DatabaseName, table: string, column: string): ColumnSchema | undefined;
 }
 
-/** Returns the first table or column of a feature that the servers lack; undefined if the feature is supported. */
+/**
+ * Returns the first table or column that is required by a feature but is missing from the servers' schemas.
+ * Returns undefined if the feature is supported.
+ */
 export function findUnmetRequirement(
   schemas: ServerSchemas,
   feature: SchemaFeature,
@@ -70,7 +73,7 @@ export interface MissingFeature {
   readonly text: string;
 }
 
-/** Returns the features of `reconcilers` that the servers' schemas do not support. */
+/** Returns the features that are used by `reconcilers` but are not supported by the servers' schemas. */
 export function findMissingFeatures(
   schemas: ServerSchemas,
   reconcilers: readonly { readonly features?: readonly SchemaFeature[] }[],

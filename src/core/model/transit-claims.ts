@@ -7,22 +7,22 @@ import type { RowChange } from "./row-changes.ts";
 import type { ZoneView } from "./zone-view.ts";
 
 /**
- * The choice among NB rows that are marked as the same transit switch or router. Duplicates result from a
- * race between controllers or from manual changes.
+ * The result of choosing one of several NB rows that all claim to represent the same transit switch or
+ * router. Such duplicates are caused by a race between controllers or by manual changes.
  */
 export interface ClaimResolution<R> {
   /** The row that represents the transit switch or router. */
   readonly chosen: R | undefined;
   /** Duplicates that can be deleted. */
   readonly redundant: readonly R[];
-  /** Duplicates that are kept because they have ports which the controller does not manage. */
+  /** The duplicates that are kept because some of their ports are not managed by the controller. */
   readonly foreign: readonly R[];
 }
 
 /**
- * Chooses one of several NB rows that are marked as the same transit switch or router. The row with the most
- * ports that the controller does not manage is preferred, because the controller could not recreate those
- * ports. Ties are broken by the lowest tunnel key and then by the lowest UUID.
+ * Chooses one of several NB rows that all claim to represent the same transit switch or router. The row with
+ * the most unmanaged ports is preferred, because the controller could not recreate those ports. Ties are
+ * broken by the lowest tunnel key and then by the lowest UUID.
  */
 function resolveClaims<R extends { readonly _uuid: Uuid }>(
   rows: Iterable<R>,
@@ -40,7 +40,7 @@ function resolveClaims<R extends { readonly _uuid: Uuid }>(
   };
 }
 
-/** Chooses among the logical switches that are marked as a transit switch. */
+/** Chooses which logical switch represents a transit switch. */
 export const resolveSwitchClaims = memoizePerPass(
   (view: ZoneView, transitSwitch: string): ClaimResolution<LogicalSwitch> => {
     const isOwned = (port: LogicalSwitchPort | undefined) => port !== undefined && isManagedSwitchPort(port);
@@ -58,9 +58,8 @@ export function findSwitchForTransitSwitch(view: ZoneView, transitSwitch: string
 }
 
 /**
- * Returns the name of a transit switch if a port change may affect which of several duplicate logical
- * switches represents it. This is the case when the port changes between being managed by the controller and
- * being unmanaged.
+ * Returns the name of a changed port's transit switch if the change may affect the choice among duplicate
+ * logical switches. The choice may be affected when the controller starts or stops managing the port.
  */
 export function findContendedTransitSwitch(
   view: ZoneView,
@@ -77,7 +76,7 @@ function isManagedSwitchPort(port: LogicalSwitchPort): boolean {
   return port.type === "remote" || port.options.has("interconn-tsp");
 }
 
-/** Chooses among the logical routers that are marked as a transit router. */
+/** Chooses which logical router represents a transit router. */
 export const resolveRouterClaims = memoizePerPass(
   (view: ZoneView, transitRouter: string): ClaimResolution<LogicalRouter> => {
     const isOwned = (port: LogicalRouterPort | undefined) => port?.options.has("interconn-tr") === true;
@@ -119,8 +118,8 @@ function getRequestedTunnelKey(options: ReadonlyMap<string, string>): number {
 }
 
 /**
- * Returns the name of the transit switch that a port is on. Returns undefined if the transit switch does not
- * exist in IC-NB, or if the port's logical switch is not the switch that represents it.
+ * Returns the name of a port's transit switch. Returns undefined if the transit switch does not exist in
+ * IC-NB, or if the transit switch is represented by a different logical switch than the port's.
  */
 export function findTransitSwitchOfPort(view: ZoneView, port: LogicalSwitchPort): string | undefined {
   const ls = view.nbIndexes.switchByPort.get(port._uuid);
@@ -130,7 +129,10 @@ export function findTransitSwitchOfPort(view: ZoneView, port: LogicalSwitchPort)
   return findSwitchForTransitSwitch(view, name)?._uuid === ls._uuid ? name : undefined;
 }
 
-/** Describes a switch or router that has the same transit marker as the chosen row. */
+/**
+ * Describes a duplicate logical switch or router. A duplicate claims to represent the same transit switch or
+ * router as the chosen row.
+ */
 export function describeDuplicateTransitMarker(mark: string, row: RowRef, chosen: RowRef): Diagnostic {
   const summary =
     `${row.table} ${row.name} (${row.uuid}) and ${chosen.name} (${chosen.uuid}) both have ${mark}: using ${chosen.name}; ` +

@@ -19,7 +19,7 @@ export function isLocalChassis(view: ZoneView, name: string): boolean {
   return chassis !== undefined && !isTrue(chassis.other_config.get("is-remote"));
 }
 
-/** Checks whether SB has a chassis for a gateway of another zone. */
+/** Checks whether SB has a chassis that represents a gateway in another zone. */
 export function hasRemoteChassis(view: ZoneView): boolean {
   return [...view.sb.Chassis].some(({ name }) => !isLocalChassis(view, name));
 }
@@ -43,9 +43,9 @@ export function resolveOwnTransitPort(view: ZoneView, binding: IcPortBinding): T
 }
 
 /**
- * Resolves an IC-SB port of any zone to a local router port. The local port must be on the same transit
- * switch in NB as the IC-SB row specifies. This is checked because any zone can write an IC-SB row with the
- * name of a local port, which could make the router learn routes through an unrelated port.
+ * Resolves an IC-SB port from any zone to a local router port. In NB, the local port must be on the transit
+ * switch that the IC-SB row specifies. This check is needed because any zone can write an IC-SB row with the
+ * name of a local port. Such a row could otherwise make the router learn routes through an unrelated port.
  */
 export function resolveTransitPort(view: ZoneView, binding: IcPortBinding): TransitPort | undefined {
   if (binding.type === "transit-router-port") return undefined;
@@ -62,7 +62,7 @@ export function resolveTransitPort(view: ZoneView, binding: IcPortBinding): Tran
 }
 
 /**
- * Returns the addresses of a transit port as prefixes that keep their host bits, such as `169.254.100.1/24`.
+ * Returns a transit port's addresses in CIDR notation, including the host bits, such as `169.254.100.1/24`.
  */
 export const getTransitPortNetworks = memoizeByRow(({ routerPort }: TransitPort): readonly Prefix[] =>
   routerPort.networks.flatMap((network) => parsePrefix(network) ?? []),
@@ -91,9 +91,9 @@ export const listTransitPorts = memoizePerPass(
 );
 
 /**
- * Checks whether a router port connects its router to a transit switch. A port also counts while it is waiting
- * for its IC-SB Port_Binding; otherwise its networks would be advertised on the router's other transit
- * switches and withdrawn a moment later.
+ * Checks whether a router port connects its router to a transit switch. The result is also true if the port's
+ * IC-SB Port_Binding has not been created yet. Otherwise, the port's networks would be advertised on the
+ * router's other transit switches and withdrawn a moment later.
  */
 export function isTransitPort(view: ZoneView, router: LogicalRouter, port: LogicalRouterPort): boolean {
   return [...view.nbIndexes.switchPortByRouterPort.find(port.name)].some((switchPort) => {
@@ -105,8 +105,8 @@ export function isTransitPort(view: ZoneView, router: LogicalRouter, port: Logic
 
 /**
  * Checks whether a switch port is about to be registered in IC-SB together with its router. The result must
- * be false for a port that will never be registered with its router. OVN's ovn-ic advertises the networks of
- * the router port behind such a switch port, and this controller must advertise the same routes.
+ * be false if the port will never be registered with its router. In that case, OVN's ovn-ic advertises the
+ * networks of the connected router port, and this controller must advertise the same routes.
  */
 function isRegistrationPending(
   view: ZoneView,
@@ -154,8 +154,9 @@ export const listAttachedRouters = memoizePerPass(
 );
 
 /**
- * Returns a list with the UUID of an IC-SB port's router if that router belongs to this zone, and otherwise
- * an empty list. The router is also found if the port is still registered under the zone's former name.
+ * Looks up the router of an IC-SB port. Returns a list that contains the router's UUID, or an empty list if
+ * the router is not in this zone. The lookup also succeeds if the port is still registered under the zone's
+ * former name.
  */
 export function findLocalRouterIds(view: ZoneView, binding: IcPortBinding): string[] {
   const id = binding.external_ids.get("router-id");
@@ -180,8 +181,8 @@ function findPeerRouterIds(view: ZoneView, port: LogicalSwitchPort): string[] {
 }
 
 /**
- * Returns the peer routers of a switch port for which `isPortLinkChanged` is true. Changes to the port's
- * tunnel key or state do not affect routes.
+ * Returns the peer routers of a changed switch port if `isPortLinkChanged` is true for the change. Changes to
+ * the port's tunnel key or state do not affect routes.
  */
 export function findRoutersAffectedByPort(view: ZoneView, change: RowChange<LogicalSwitchPort>): string[] {
   return isPortLinkChanged(change)
@@ -190,8 +191,8 @@ export function findRoutersAffectedByPort(view: ZoneView, change: RowChange<Logi
 }
 
 /**
- * Returns the routers that are connected to the ports that were added to or removed from a transit switch. If
- * the switch's `interconn-ts` key changed, returns the routers that are connected to any of its ports.
+ * Finds the ports that were added to or removed from a transit switch, and returns the routers connected to
+ * those ports. If the switch's `interconn-ts` key changed, returns all routers connected to the switch.
  */
 export function findRoutersAffectedBySwitch(
   view: ZoneView,

@@ -3,12 +3,12 @@
  *
  * Initially, the zone uses the row whose name equals NB_Global.name. The zone then keeps that row for as long
  * as the row exists. As a result, renaming the zone preserves its gateways, ports and routes, and never makes
- * the zone adopt the row of another zone. If NB_Global.name is cleared, the row is marked as retired and is
- * then deleted.
+ * the zone adopt another zone's row. If NB_Global.name is cleared, the row is marked as retired and is then
+ * deleted.
  *
- * The choice of row is not persisted. After a restart, a row is considered to belong to another zone if it
- * owns none of this zone's resources and this zone's gateways belong to a different row. If that is true of
- * the row with this zone's name, this zone stays unregistered.
+ * The choice of row is not persisted. After a restart, a row is considered to belong to another zone if two
+ * conditions hold: the row owns none of this zone's resources, and this zone's gateways belong to a different
+ * row. If the row with this zone's name meets both conditions, this zone stays unregistered.
  */
 import type { Uuid } from "ovsdb-client-ts";
 import type { AvailabilityZone } from "../schema/ic-sb.ts";
@@ -20,7 +20,7 @@ export interface ZoneIdentity {
   readonly zone: Uuid<"Availability_Zone"> | null;
   /** The Availability_Zone row that the zone used before NB_Global.name was cleared. */
   readonly retired: Uuid<"Availability_Zone"> | null;
-  /** Whether the row has the zone's name, or had it until another client renamed the row. */
+  /** Whether the row's name matches the zone's name, or matched it until another client renamed the row. */
   readonly nameConfirmed: boolean;
 }
 
@@ -29,9 +29,9 @@ export const NO_IDENTITY: ZoneIdentity = { name: "", zone: null, retired: null, 
 interface ZoneLookup {
   get(uuid: Uuid<"Availability_Zone">): AvailabilityZone | undefined;
   findByName(name: string): AvailabilityZone | undefined;
-  /** Checks whether a row certainly belongs to another zone. */
+  /** Checks whether a row definitely belongs to another zone. */
   isForeign(row: AvailabilityZone): boolean;
-  /** Checks whether a row owns gateways of this zone. */
+  /** Checks whether an Availability_Zone row owns any of this zone's gateways. */
   hasOwnGateways(row: AvailabilityZone): boolean;
 }
 

@@ -13,7 +13,7 @@ export interface PrefixFilter {
   readonly list: PrefixList;
 }
 
-/** An option and the row that sets it. */
+/** An option, together with the row in which it is set. */
 export type OptionRef = RowRef & { readonly option: string; readonly value: string };
 
 /** Returns the prefix filter in an NB_Global option. */
@@ -42,7 +42,7 @@ export function isDrained(options: ReadonlyMap<string, string>): boolean {
 }
 
 /**
- * The NB_Global option that enables stricter validation than OVN's ovn-ic performs. See the GUARDS section of
+ * The NB_Global option that makes validation stricter than in OVN's ovn-ic. See the GUARDS section of
  * ovn-ic(8).
  */
 export const STRICT_OPTION = "ic-strict";

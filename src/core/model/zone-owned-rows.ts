@@ -6,7 +6,10 @@ import type { Uuid } from "ovsdb-client-ts";
 import type { RowOf, TableOf } from "./databases.ts";
 import { SCHEMAS } from "./databases.ts";
 
-/** The column that identifies a row's zone: a reference, or for service monitors the zone's name. */
+/**
+ * The column that identifies a row's zone. For service monitors, the column contains the zone's name. In
+ * other tables, it contains a reference.
+ */
 export type ZoneOwnerColumn =
   | { readonly availability_zone: Uuid<"Availability_Zone"> }
   | { readonly source_availability_zone: string };
@@ -16,13 +19,16 @@ export type ZoneOwnedTable = {
   [T in TableOf<"icSb">]: RowOf<"icSb", T> extends ZoneOwnerColumn ? T : never;
 }[TableOf<"icSb">];
 
-/** All zone-owned tables, in schema order. Encap is not listed: the server deletes its rows with their gateway. */
+/**
+ * All tables whose rows belong to a zone, in schema order. Encap is not listed, because the server deletes an
+ * Encap row when the row's gateway is deleted.
+ */
 export const ZONE_OWNED_TABLES: readonly ZoneOwnedTable[] = Object.entries(SCHEMAS.icSb.tables).flatMap(
   ([table, { columns }]) =>
     "availability_zone" in columns || "source_availability_zone" in columns ? [table as ZoneOwnedTable] : [],
 );
 
-/** Checks whether a row belongs to the zone with the given Availability_Zone row. */
+/** Checks whether a row belongs to the given zone. */
 export function isOwnedByZone(row: object, zone: { readonly _uuid: Uuid; readonly name: string }): boolean {
   if ("availability_zone" in row) return row.availability_zone === zone._uuid;
   return "source_availability_zone" in row && row.source_availability_zone === zone.name;

@@ -1,6 +1,6 @@
 /**
- * The read-only input of reconcilers: the indexed rows of the four databases, the zone's identity and the
- * servers' schemas.
+ * The read-only input to reconcilers. It consists of the indexed rows of the four databases, the zone's
+ * identity and the servers' schemas.
  */
 import type { Uuid } from "ovsdb-client-ts";
 import type { PrefixList } from "../net/prefix-list.ts";
@@ -35,7 +35,10 @@ export interface ReconcileContext {
   readonly confirmedNbIcCfg: number | bigint | null;
   /** The tables whose local replicas may not contain all of the rows that reconcilers need. */
   readonly incompleteTables: ReadonlySet<TableKey>;
-  /** Names of ports whose switch port or binding may not be replicated yet. Default: none. */
+  /**
+   * The names of the ports whose switch port row or binding may not have been replicated yet. Empty by
+   * default.
+   */
   readonly pendingPorts?: ReadonlySet<string>;
 }
 
@@ -156,7 +159,10 @@ export class ZoneView {
     return named && this.#rowName !== name;
   }
 
-  /** Checks whether an IC-SB row belongs to this zone, including a reassigned row that is being reclaimed. */
+  /**
+   * Checks whether an IC-SB row belongs to this zone. The result is also true for a row that was reassigned
+   * to another zone and is being reclaimed.
+   */
   isOwnRow(row: ZoneOwnedRow): boolean {
     return row.availability_zone === this.zone || this.isReassigned(row);
   }
@@ -166,7 +172,7 @@ export class ZoneView {
     return this.reassignedRows.has(_uuid, this.zone);
   }
 
-  /** Recomputes the zone's identity. Call it after NB_Global or Availability_Zone changes. */
+  /** Recomputes the zone's identity. Call this method after any change to NB_Global or Availability_Zone. */
   refreshIdentity(): ZoneIdentity {
     const named = this.icSbIndexes.zoneByName;
     this.#identity = resolveIdentity(this.#identity, this.nb.NB_Global.first()?.name ?? "", {
@@ -218,8 +224,9 @@ export class ZoneView {
   }
 
   /**
-   * Checks whether an Availability_Zone row belongs to another deployment. It does if it owns resources, none
-   * of which are this zone's, and this zone's gateways belong to a different row.
+   * Checks whether an Availability_Zone row belongs to another deployment. Three conditions must hold: the
+   * row owns resources, none of those resources belong to this zone, and this zone's gateways belong to a
+   * different row.
    */
   #isForeignZone(zone: Uuid<"Availability_Zone">): boolean {
     if (!this.zoneOwnsRows(zone)) return false;
@@ -244,7 +251,10 @@ export class ZoneView {
       .join();
   }
 
-  /** Forgets the zone's row, for example after the server has rejected its insertion. */
+  /**
+   * Clears the stored reference to the zone's Availability_Zone row, for example after the server has refused
+   * to insert the row.
+   */
   resetIdentity(): void {
     this.#identity = NO_IDENTITY;
   }
@@ -281,7 +291,7 @@ export class ZoneView {
     return wanted && this.icSbIndexes.encapByType.has("vxlan");
   }
 
-  /** Parses a prefix list and caches the result by its text. */
+  /** Parses a prefix list. The result is cached, with the input text as the key. */
   getPrefixList(text: string | undefined): PrefixList {
     if (text === undefined || text === "") return parsePrefixList(text);
     const known = this.#prefixLists.get(text);
@@ -294,8 +304,8 @@ export class ZoneView {
 }
 
 /**
- * Declares indexes for code outside the `model` directory. Returns a function that returns the indexes of a
- * view and creates them only once for each view.
+ * Declares indexes for code outside the `model` directory. The returned function takes a view and returns the
+ * indexes for that view. The indexes are created only once per view.
  *
  * @example const getIndexes = defineIndexes(({ icSb }) => ({ setByName: icSb.Address_Set.index("name") }));
  */

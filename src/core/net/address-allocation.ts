@@ -3,8 +3,8 @@ import type { Prefix } from "./prefix.ts";
 import { clearHostBits, formatPrefix, parsePrefix, prefixContains } from "./prefix.ts";
 
 /**
- * Returns the networks that the addresses belong to, starting with the network that has the most addresses.
- * Networks with equal counts are sorted as text, so that every caller gets the same order.
+ * Returns the networks of the given addresses. The network that contains the most addresses comes first. Ties
+ * are sorted as text, so that every caller gets the same order.
  */
 export function rankNetworksByUsage(addresses: readonly Prefix[]): Prefix[] {
   const counts = new Map<string, number>();

@@ -46,9 +46,10 @@ export function parsePortAddressesStrict(text: string): PortAddresses | null {
 }
 
 /**
- * Returns the index key of a MAC or IP address: its canonical form without a prefix length.
+ * Returns the index key of a MAC or IP address. The key is the address in canonical form, without a prefix
+ * length.
  *
- * @returns null if the text is neither.
+ * @returns null if the text is not a MAC or IP address.
  * @example hostKey("FD00:0::1/64"); // "fd00::1"
  */
 export function hostKey(text: string): string | null {
@@ -60,13 +61,14 @@ export function hostKey(text: string): string | null {
   return prefix === null ? null : formatAddress(prefix);
 }
 
-/** Checks whether a host key is a MAC address. */
+/** Checks whether the index key of an address represents a MAC address. */
 export function isMacKey(key: string): boolean {
   return MAC_PATTERN.test(key);
 }
 
 /**
- * Returns the distinct host keys in port address strings. Each string is read up to its first invalid word.
+ * Returns the distinct index keys of the MAC and IP addresses in port address strings. Each string is read up
+ * to its first invalid word.
  */
 export function hostKeys(texts: readonly string[]): string[] {
   const keys = new Set<string>();
@@ -82,8 +84,8 @@ export function hostKeys(texts: readonly string[]): string[] {
 }
 
 /**
- * Checks whether a string is a valid address set element: a MAC, IPv4 or IPv6 address with an optional mask
- * or, for IP addresses, prefix length (ovn-nb(5), Address_Set).
+ * Checks whether a string is a valid address set element (ovn-nb(5), Address_Set). A valid element is a MAC,
+ * IPv4 or IPv6 address with an optional mask. An IP address may have a prefix length instead of a mask.
  * @example isAddressSetElement("10.0.0.0/8"); // true
  */
 export function isAddressSetElement(text: string): boolean {

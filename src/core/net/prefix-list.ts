@@ -4,13 +4,13 @@ import { clearHostBits, compareAddresses, parseRoutePrefix, prefixContains } fro
 
 export interface PrefixList {
   readonly prefixes: readonly Prefix[];
-  /** The entries of the list that are not contained in another entry, sorted for binary search. */
+  /** The list entries, sorted for binary search. An entry is omitted if another entry contains it. */
   readonly outermost: readonly Prefix[];
   /** Invalid entries, which match nothing. */
   readonly invalid: readonly string[];
   /**
-   * Whether the list has at least one entry, valid or not. An allow list that has entries rejects every
-   * prefix that matches none of them.
+   * Whether the list has at least one entry, valid or not. A non-empty allow list rejects every prefix that
+   * does not match an entry.
    */
   readonly exists: boolean;
 }
@@ -52,7 +52,10 @@ function findOutermostPrefixes(prefixes: readonly Prefix[]): Prefix[] {
   return outermost;
 }
 
-/** Checks whether a prefix equals or is more specific than an entry of the list. */
+/**
+ * Checks whether a prefix matches the list. A prefix matches if it equals an entry or is a subnet of an
+ * entry.
+ */
 export function prefixListMatches({ outermost }: PrefixList, prefix: Prefix): boolean {
   for (let low = 0, high = outermost.length; low < high; ) {
     const middle = (low + high) >>> 1;

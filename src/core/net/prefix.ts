@@ -37,10 +37,10 @@ const LAX_IPV4 = new RegExp(`^${Array(4).fill(LAX_NUMBER).join("\\.")}$`);
 const LAX_LENGTH = new RegExp(`^${LAX_NUMBER}$`);
 
 /**
- * Parses the prefix of a route or of a route filter as OVN does. In addition to the syntax of `parsePrefix`,
- * a number may be preceded by white space and a sign, and IPv4 octets are taken modulo 256.
+ * Parses the prefix of a route or route filter in the same way as OVN. The syntax is more lenient than that
+ * of `parsePrefix`: a number may be preceded by white space and a sign, and IPv4 octets are taken modulo 256.
  *
- * @returns null if OVN rejects the text too.
+ * @returns null if OVN would reject the text.
  * @example formatPrefix(parseRoutePrefix(" 10.300.0.0/+16")); // "10.44.0.0/16"
  */
 export function parseRoutePrefix(text: string): Prefix | null {
@@ -58,8 +58,8 @@ function normalizeNumbers(text: string): string {
 }
 
 /**
- * Parses a prefix: `ADDRESS/LENGTH`, `ADDRESS/MASK` with a contiguous mask, or an address alone, which has
- * full length.
+ * Parses a prefix of the form `ADDRESS/LENGTH`, `ADDRESS/MASK` or `ADDRESS`. A mask must be contiguous. An
+ * address alone is treated as a /32 or /128 prefix.
  *
  * @returns null if the text is not exactly one prefix.
  * @example formatPrefix(parsePrefix("10.0.1.1/255.255.255.0")); // "10.0.1.1/24"
@@ -99,8 +99,8 @@ const PLAIN_IPV4 =
   /^(?:(?:[1-9]?[0-9]|1[0-9][0-9]|2[0-4][0-9]|25[0-5])\.){3}(?:[1-9]?[0-9]|1[0-9][0-9]|2[0-4][0-9]|25[0-5])\/(?:[12]?[0-9]|3[0-2])$/;
 
 /**
- * Checks whether a string is an IPv4 prefix in canonical form. Most prefixes are, and this check is faster
- * than parsing the string.
+ * Checks whether a string is an IPv4 prefix in canonical form. This is the common case, and the check is
+ * faster than parsing the string.
  */
 export function isPlainIpv4Prefix(text: string): boolean {
   return PLAIN_IPV4.test(text);
@@ -131,7 +131,10 @@ export function isPlainIpv4Network(text: string): boolean {
   return octet === 0 ? word === 0 : (word & (0xffffffff << (32 - octet))) >>> 0 === word;
 }
 
-/** Checks whether `inner` equals or lies within the network of `outer`. False if the families differ. */
+/**
+ * Checks whether `inner` is the same network as `outer` or a subnet of `outer`. Returns false if the address
+ * families differ.
+ */
 export function prefixContains(outer: Prefix, inner: Address | Prefix): boolean {
   if (outer.family !== inner.family) return false;
   if ("length" in inner && inner.length < outer.length) return false;
@@ -177,7 +180,10 @@ export function isLinkLocalNexthop(address: Address): boolean {
   return address.family === 6 && address.words[0] === 0xfe800000 && address.words[1] === 0;
 }
 
-/** Converts an IPv4-mapped address or prefix (::ffff:0:0/96) to IPv4. Returns other values unchanged. */
+/**
+ * Converts an IPv4-mapped address or prefix (::ffff:0:0/96) to IPv4. If the input is not IPv4-mapped, it is
+ * returned unchanged.
+ */
 export function unmapIpv4(address: Address | Prefix): Address | Prefix {
   if (address.family === 4) return address;
   const [first, second, third, last = 0] = address.words;

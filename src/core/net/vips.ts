@@ -12,8 +12,8 @@ const VIP_WITH_PORT = /^([^:]*):([ \t\n\v\f\r]*\+?[0-9]+)?$/;
 /**
  * Parses a key of Load_Balancer.vips (`IP`, `IP:PORT` or `[IP6]:PORT`) as a host prefix.
  *
- * The syntax is as strict as northd's (observed in 23.03.1 and 26.03.1), because a VIP that northd rejects
- * has no flows and must not attract traffic. For example, `10.0.0.05` is valid in a route but not as a VIP.
+ * This parser is as strict as northd (observed in 23.03.1 and 26.03.1). If northd rejects a VIP, the VIP has
+ * no flows and must not attract traffic. For example, `10.0.0.05` is valid in a route but not as a VIP.
  *
  * @returns null if the key is invalid.
  * @example formatPrefix(parseVip("[fd00::1]:80")); // "fd00::1/128"
@@ -31,7 +31,7 @@ export function parseVipPort(key: string): number | null {
   return Number(port) || null;
 }
 
-/** Checks for an IPv4 octet with a leading zero, which inet_pton(3) rejects. */
+/** Checks whether an IPv4 octet has a leading zero. inet_pton(3) rejects such octets. */
 function hasLeadingZeros(text: string): boolean {
   const dotted = text.slice(text.lastIndexOf(":") + 1);
   return dotted.includes(".") && dotted.split(".").some((octet) => octet.length > 1 && octet.startsWith("0"));

@@ -11,12 +11,12 @@ import type {
 import { isPlaceholder } from "./operations.ts";
 import type { WorkItemOperations } from "./work-item.ts";
 
-/** The IC-SB lock, whose holder writes the rows that belong to no zone. */
+/** The name of the IC-SB lock. The holder of this lock writes the rows that do not belong to any zone. */
 export const IC_SB_LOCK = "ovn_ic_sb";
 
 /**
- * Adds the operations of work items to a transaction. Operations on a row that the same transaction deletes
- * are skipped.
+ * Adds the operations of the given work items to a transaction. An operation is skipped if the same
+ * transaction deletes the operation's target row.
  *
  * @param verifyRows whether the transaction fails if an updated or deleted row has changed since planning
  */
@@ -49,7 +49,7 @@ class TransactionBuilder {
   readonly #inserted = new Map<string, Uuid>();
   /**
    * The references to add to and remove from each parent row. The changes are merged per row, because one row
-   * may have thousands of them.
+   * may have thousands of changes.
    */
   readonly #referenceChanges = new Map<Uuid, ReferenceChanges[]>();
 
@@ -143,7 +143,7 @@ class TransactionBuilder {
   }
 
   #resolveAll(columns: ColumnValues): ColumnValues {
-    // A placeholder can refer only to an earlier insertion of the same work item.
+    // A placeholder can refer only to a row that was inserted earlier by the same work item.
     if (this.#inserted.size === 0) return columns;
     const resolved: Record<string, DatumInput> = {};
     for (const column in columns) resolved[column] = this.#resolve(columns[column] ?? null);

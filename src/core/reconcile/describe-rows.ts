@@ -19,16 +19,13 @@ export type JsonColumn =
 export interface ColumnChange {
   readonly old?: JsonColumn;
   readonly new?: JsonColumn;
-  /**
-   * The method that allocated the new value. Set only if the value that is eventually committed may differ
-   * from the planned value.
-   */
+  /** How the new value was allocated. Set only if the committed value may differ from the planned value. */
   readonly choice?: "lowest free";
 }
 
-/** One row's change. */
+/** A change to one row. */
 export interface RowDescription {
-  /** Name of the database in its schema: `OVN_IC_Southbound`. */
+  /** The database name as it appears in the schema, such as `OVN_IC_Southbound`. */
   readonly database: string;
   readonly table: string;
   readonly action: "insert" | "update" | "delete";
@@ -57,7 +54,7 @@ export type NewRows = ReadonlyMap<string, NewRow>;
 
 const NO_NEW_ROWS: NewRows = new Map();
 
-/** Counts of rows in one table. */
+/** The numbers of inserted, updated and deleted rows in one table. */
 export interface RowCounts {
   inserted: number;
   updated: number;
@@ -65,7 +62,7 @@ export interface RowCounts {
 }
 
 /**
- * Lists the rows that transactions insert, update or delete.
+ * Lists the rows that are inserted, updated or deleted by the given transactions.
  *
  * @example for (const { action, table } of describeRows([transaction])) console.log(action, table);
  */
@@ -83,12 +80,12 @@ export function describeSimulatedRows(
   );
 }
 
-/** Describes the operations of one work item on one database. */
+/** Describes the operations that one work item performs on one database. */
 class OperationDescriber {
   readonly #database: DatabaseName;
   readonly #operations: readonly PlannedOperation[];
   readonly #newRows: NewRows;
-  /** Inserted rows by placeholder. */
+  /** The inserted rows, keyed by UUID placeholder. */
   readonly #inserted = new Map<string, NewRow>();
 
   constructor(database: DatabaseName, operations: readonly PlannedOperation[], newRows: NewRows) {
@@ -179,7 +176,9 @@ class OperationDescriber {
   }
 }
 
-/** Counts rows by database and table, in the order of their first occurrence. */
+/**
+ * Counts rows by database and table. Databases and tables are listed in the order in which they first appear.
+ */
 export function countRows(rows: Iterable<RowDescription>): Map<string, Map<string, RowCounts>> {
   const counts = new Map<string, Map<string, RowCounts>>();
   for (const row of rows) {

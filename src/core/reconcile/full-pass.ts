@@ -18,10 +18,11 @@ export interface FullPassOptions {
 }
 
 /**
- * Plans every work item once. The result omits follow-up changes that can be planned only after the first
- * writes are committed, such as changes that need new UUIDs, new tunnel keys or rows that northd creates.
+ * Plans every work item once. The result omits follow-up changes, which can be planned only after the first
+ * writes are committed. For example, a follow-up change may depend on a new UUID, a new tunnel key or a row
+ * created by northd.
  *
- * @returns one transaction for each database with changes.
+ * @returns one transaction for each database that has changes.
  */
 export function planFullPass(
   view: ZoneView,

@@ -1,4 +1,4 @@
-/** The reconciler interface, and the operations and transactions that reconcilers plan. */
+/** The reconciler interface, and the types for planned operations and transactions. */
 export { applyOperations, IC_SB_LOCK } from "./apply-operations.ts";
 export type { ColumnChange, JsonColumn, NewRow, RowCounts, RowDescription } from "./describe-rows.ts";
 export { countRows, describeRows, describeSimulatedRows } from "./describe-rows.ts";

@@ -1,10 +1,11 @@
 /**
- * Monitor conditions select the rows of large tables that reconcilers need: a zone may have 100,000 ports
- * that are unrelated to interconnection.
+ * Monitor conditions restrict the replication of large tables to the rows that reconcilers need. This matters
+ * because a zone may have 100,000 ports that are unrelated to interconnection.
  *
- * Conditions are computed in steps from the rows replicated so far. Transit switches determine the switch
- * ports to select, switch ports determine the bindings, and bindings determine their peers. A plan must not
- * depend on unselected rows, because a row that stops matching looks like a deleted row.
+ * Conditions are computed in steps from the rows replicated so far. The transit switches determine which
+ * switch ports are selected, the switch ports determine which bindings are selected, and the bindings
+ * determine which peers are selected. A plan must not depend on unselected rows, because a row that stops
+ * matching a condition looks like a deleted row.
  */
 import type { Where } from "ovsdb-client-ts";
 import type { DatabaseName, RowChange, RowOf, TableKey, TableOf, ZoneView } from "../model/index.ts";
@@ -18,13 +19,13 @@ export type MonitorCondition = MonitoredTable &
     | { readonly rows: (view: ZoneView) => readonly RowSelector[] }
   );
 
-/** A clause that selects a row, usually exactly one, by a column value. */
+/** A clause that selects rows by a column value. A clause usually matches exactly one row. */
 export interface RowSelector {
   readonly column: string;
   readonly value: string;
   /**
-   * The port whose work items wait for this row (see `ZoneView.pendingPorts`). If null, every reconciler that
-   * reads the table waits.
+   * The port that needs this row. The port's work items wait until the row arrives (see
+   * `ZoneView.pendingPorts`). If the value is null, every reconciler that reads the table must wait.
    */
   readonly port: string | null;
 }
@@ -38,7 +39,8 @@ interface MonitoredTable {
    */
   readonly byUuid?: boolean;
   /**
-   * Whether the initial dump is so large that zones should request it one at a time, using `InitialSyncLock`.
+   * Whether the initial dump is so large that only one zone at a time should request it. See
+   * `InitialSyncLock`.
    */
   readonly needsSyncLock?: boolean;
   /** The changes that invalidate the condition. */
@@ -55,8 +57,8 @@ export function getTableKey(condition: MonitorCondition): TableKey {
 }
 
 /**
- * Returns the tables of a database that have a monitor condition, each mapped to the `byUuid` setting of its
- * condition.
+ * Returns a map with one entry for each table in the database that has a monitor condition. The key is the
+ * table name, and the value is the condition's `byUuid` setting.
  */
 export function listConditionalTables(
   conditions: readonly MonitorCondition[],

@@ -1,8 +1,8 @@
 /**
- * Planned operations as plain data. `apply-operations.ts` converts them to transactions.
+ * Planned operations, represented as plain data. `apply-operations.ts` converts them to transactions.
  *
- * An inserted row has a placeholder instead of a UUID. Other operations of the same work item can refer to
- * it.
+ * An inserted row has a placeholder instead of a UUID. Other operations of the same work item can use the
+ * placeholder to refer to the row.
  */
 import type { DatumInput, OvsSchema, Row, Uuid } from "ovsdb-client-ts";
 
@@ -10,12 +10,15 @@ export type UntypedRow = Row<OvsSchema, string>;
 export type ColumnValues = { readonly [column: string]: DatumInput };
 
 /**
- * Changes to individual keys of map columns. A string value sets the key, and null removes the key. Keys that
- * are not listed are not modified.
+ * The changes to individual keys in map columns. A string value sets the key, and null removes the key. Keys
+ * that are not listed are not modified.
  */
 export type MapKeyChanges = { readonly [column: string]: { readonly [key: string]: string | null } };
 
-/** The parent row and set column that hold the only reference to a row of a non-root table. */
+/**
+ * The parent of a row in a non-root table. This type identifies the parent row and the set-valued column that
+ * holds the only reference to the child row.
+ */
 export interface ParentRef {
   readonly table: string;
   readonly uuid: Uuid;

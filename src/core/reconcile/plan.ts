@@ -17,7 +17,7 @@ export interface PlanOptions {
   /** Called for valid configuration that is probably a mistake, on every pass. Null disables these checks. */
   readonly finding: ((diagnostic: Diagnostic) => void) | null;
   readonly tunnelKeys: TunnelKeyAllocator;
-  /** Returns the server's schema of a column. */
+  /** Returns a column's definition from the server's schema. */
   readonly columnOf: (database: DatabaseName, table: string, column: string) => ColumnSchema | undefined;
 }
 
@@ -38,7 +38,7 @@ export class Plan {
   readonly finding: ((diagnostic: Diagnostic) => void) | null;
   readonly tunnelKeys: TunnelKeyAllocator;
   readonly #columnOf: PlanOptions["columnOf"];
-  /** Placeholders of insertions that failed validation. */
+  /** The UUID placeholders of new rows that failed validation. */
   readonly #invalidPlaceholders = new Set<string>();
   #inserted = 0;
   #waitsForRows = false;
@@ -51,7 +51,7 @@ export class Plan {
     this.#columnOf = options.columnOf;
   }
 
-  /** Reports a rejected object through both `warn` and `explain`. */
+  /** Reports a rejected object by calling both `warn` and `explain`. */
   reject(diagnostic: Diagnostic): void {
     this.warn(diagnostic);
     this.explain?.(diagnostic);
@@ -119,7 +119,10 @@ export class Plan {
     });
   }
 
-  /** Plans a deletion. A row of a non-root table is removed from its parent instead. */
+  /**
+   * Plans the deletion of a row. If the row is in a non-root table, the planned operation removes the
+   * parent's reference to the row instead.
+   */
   delete<D extends DatabaseName, T extends TableOf<D>>(
     database: D,
     table: T,
@@ -145,7 +148,7 @@ export class Plan {
     metadata: OperationMetadata,
   ): void {
     // If the values violate the schema, no existing row can have them, so the assertion is unnecessary. The
-    // insertion that the assertion protects is skipped too.
+    // corresponding insertion is skipped too.
     if (this.#findInvalidColumn(database, table, values as ColumnValues, {}) !== null) return;
     this.operations[database].push({
       kind: "absent",
@@ -155,7 +158,7 @@ export class Plan {
     });
   }
 
-  /** Validates values against the server's schema, and reports a violation. */
+  /** Validates values against the server's schema and reports any violation. */
   #validate(
     database: DatabaseName,
     table: string,

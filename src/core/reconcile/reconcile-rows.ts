@@ -15,11 +15,11 @@ import type { Plan } from "./plan.ts";
 
 /** The desired state of a row. */
 export interface DesiredRow<D extends DatabaseName, T extends TableOf<D>> {
-  /** The match keys, in the same order as those of `matchKeys`. */
+  /** The keys used to match this row to an existing row, in the same order as in `matchKeys`. */
   readonly keys: readonly string[];
-  /** Columns that the work item owns entirely. */
+  /** The columns whose entire value is managed by the work item. */
   readonly columns: Insert<Schemas[D], T>;
-  /** Individual map keys that the work item owns. */
+  /** The individual map keys that are managed by the work item. */
   readonly mapKeys?: MapKeyChanges;
   /** Columns that are set only on insertion. */
   readonly initial?: () => Insert<Schemas[D], T>;
@@ -33,8 +33,8 @@ export interface RowReconciliation<D extends DatabaseName, T extends TableOf<D>>
   /** All rows that the work item owns. */
   readonly existing: Iterable<RowOf<D, T>>;
   /**
-   * Returns the match keys of an existing row, most specific first. Return a shorter list to prevent matches
-   * on the less specific keys. If the list is empty, the row is deleted.
+   * Returns the keys used to match an existing row to a desired row, with the most specific key first.
+   * Omitting the less specific keys prevents matches on those keys. If the list is empty, the row is deleted.
    */
   readonly matchKeys: (row: RowOf<D, T>) => readonly string[];
   /** Explains why a row is deleted. */
@@ -42,7 +42,10 @@ export interface RowReconciliation<D extends DatabaseName, T extends TableOf<D>>
   readonly leader?: boolean;
   /** Columns that must be unchanged for a deletion to succeed. */
   readonly verify?: readonly string[];
-  /** For non-root tables: returns the parent of an existing row, or of a new row if called with null. */
+  /**
+   * Returns the parent of an existing row. If the argument is null, returns the parent to use for a new row.
+   * Applies only to non-root tables.
+   */
   readonly parent?: (row: RowOf<D, T> | null) => ParentRef | null;
 }
 
@@ -68,7 +71,10 @@ export function reconcileRows<D extends DatabaseName, T extends TableOf<D>>(
   }
 }
 
-/** Plans an update of the values that differ. Columns that the server's schema lacks are skipped. */
+/**
+ * Plans an update for the values that differ from the desired values. Columns that are missing from the
+ * server's schema are skipped.
+ */
 export function updateRow<D extends DatabaseName, T extends TableOf<D>>(
   view: ZoneView,
   plan: Plan,
@@ -140,7 +146,7 @@ function matchRows<D extends DatabaseName, T extends TableOf<D>>(
   return { pairs, missing, unmatched };
 }
 
-/** Removes the columns that the server's schema lacks. */
+/** Removes the columns that are missing from the server's schema. */
 function omitUnknownColumns<D extends DatabaseName, T extends TableOf<D>, V extends object>(
   view: ZoneView,
   database: D,

@@ -3,10 +3,10 @@
  * work keys, and plans one work item at a time. Reconcilers are stateless: they read the view and write to
  * the plan.
  *
- * To find every affected key, a watch must start from both the old and the new version of the changed row and
- * follow the current references. The same batch of changes may have removed one of the references on that
- * path. In that case the row that held the reference is also in the batch, and the watch for that row finds
- * the key. `batch.getOldRow` provides the rows that are no longer reachable.
+ * To find every affected key, a watch must follow the current references from both the old and the new
+ * version of the changed row. Another change in the same batch may have removed one of those references. In
+ * that case, the row that held the reference is also in the batch, and the watch for that row finds the key.
+ * `batch.getOldRow` returns the rows that are no longer reachable.
  */
 import type {
   ChangeBatchContext,
@@ -26,16 +26,16 @@ import type { Plan } from "./plan.ts";
 export const ALL_KEYS: unique symbol = Symbol("all keys");
 
 /**
- * The work keys that a watch returns. An element can be a nested list of keys. Each nested list is iterated
+ * The work keys returned by a watch. An element can be a nested list of keys. Each nested list is iterated
  * only once per batch of changes, even if the watch returns the same list for many changes. Use `lazyKeys`
  * for long lists.
  */
 export type WorkKeys = readonly (string | Iterable<string>)[] | typeof ALL_KEYS;
 
 /**
- * Creates a list of work keys that is computed only when it is iterated, possibly in a later turn of the
- * event loop. If a row change removes a key from the list before then, the key is not lost, because the watch
- * for that change enqueues it.
+ * Creates a lazy list of work keys. The list is computed only when it is iterated, possibly in a later turn
+ * of the event loop. A row change may remove a key from the list before then. Such a key is not lost, because
+ * the watch that handles the change enqueues the key.
  */
 export function lazyKeys(find: () => Iterable<string>): Iterable<string> {
   return { [Symbol.iterator]: () => find()[Symbol.iterator]() };
@@ -51,22 +51,26 @@ export type Watches = {
 export interface Reconciler {
   readonly name: string;
   /**
-   * The databases that the reconciler writes. The reconciler is not planned while any of these databases has
-   * a transaction in flight, unless `independent` is true.
+   * The databases to which the reconciler writes. The reconciler's work items are not planned while any of
+   * these databases has a transaction in flight, unless `independent` is true.
    */
   readonly writes: readonly DatabaseName[];
-  /** Whether the plans depend on holding the IC-SB lock. */
+  /** Whether the reconciler's plans depend on this controller holding the IC-SB lock. */
   readonly dependsOnLeader: boolean;
   readonly watches: Watches;
   /**
-   * Monitor conditions for large tables; a table without one is replicated in full. A table can have only one
-   * condition, which must select the rows that every reconciler needs.
+   * The monitor conditions for large tables. A table without a condition is replicated in full. A table can
+   * have only one condition, so that condition must cover the needs of all reconcilers.
    */
   readonly conditions?: readonly MonitorCondition[];
-  /** Schema features that the reconciler checks with `view.supports`. Unsupported ones are reported to the user. */
+  /**
+   * The schema features that the reconciler checks with `view.supports`. Unsupported features are reported to
+   * the user.
+   */
   readonly features?: readonly SchemaFeature[];
   /**
-   * Whether the work items do not depend on each other's writes, so that their transactions can be pipelined.
+   * Whether the work items are independent of each other's writes. If so, their transactions can be
+   * pipelined.
    */
   readonly independent?: boolean;
   /**
@@ -89,9 +93,9 @@ export interface Reconciler {
    */
   keys(view: ZoneView): Iterable<string>;
   /**
-   * Yields the keys of orphans, which are existing objects that no row in `partialTables` refers to. Called
-   * only after those tables are fully replicated, because until then nearly every object appears to be an
-   * orphan.
+   * Yields the keys of orphans. An orphan is an existing object that is not referenced by any row in
+   * `partialTables`. This function is called only after those tables are fully replicated, because until then
+   * nearly every object appears to be an orphan.
    *
    * Yields null for each row that is not an orphan, so that the caller can interrupt the scan.
    */
@@ -99,7 +103,7 @@ export interface Reconciler {
   plan(key: string, view: ZoneView, plan: Plan): void;
 }
 
-/** Returns the distinct keys of a reconciler, including orphans. */
+/** Returns a reconciler's work keys without duplicates. The result includes the keys of orphaned objects. */
 export function listAllKeys(reconciler: Reconciler, view: ZoneView): Set<string> {
   const keys = new Set(reconciler.keys(view));
   for (const key of reconciler.orphanKeys?.(view) ?? []) if (key !== null) keys.add(key);
@@ -111,8 +115,8 @@ export function listAllKeys(reconciler: Reconciler, view: ZoneView): Set<string>
  */
 export interface FailoverReconciler extends Reconciler {
   /**
-   * Returns the database that determines a key's desired state, and a value that changes whenever that state
-   * changes. Returns null if the key has no desired state.
+   * Returns the source database for a work key's desired state, together with a value that changes whenever
+   * the desired state changes. Returns null if the key has no desired state.
    */
   target(key: string, view: ZoneView): { readonly source: DatabaseName; readonly value: string } | null;
 }
@@ -126,13 +130,13 @@ export interface ControllerRules {
    */
   readonly conditions: readonly MonitorCondition[];
   /**
-   * Reconcilers for gateway failover. If omitted, a port's move to another gateway is handled by the
-   * scheduler, which needs all four databases.
+   * The reconcilers for gateway failover. If this property is omitted, the scheduler handles gateway
+   * failover. Unlike these reconcilers, the scheduler needs all four databases.
    */
   readonly failover?: {
     /**
-     * The reconciler that propagates the move of a port to another gateway. It runs on both active and
-     * standby controllers, unless they are paused.
+     * The reconciler that propagates the change when a port moves to another gateway. This reconciler runs on
+     * both active and standby controllers, unless they are paused.
      */
     readonly moves: FailoverReconciler;
     /**
@@ -143,7 +147,7 @@ export interface ControllerRules {
   };
 }
 
-/** Returns the tables that a reconciler watches, which are also the tables that it reads. */
+/** Returns the tables watched by a reconciler. A reconciler reads the same tables that it watches. */
 export const getWatchedTables = memoizeByRow((reconciler: Reconciler): readonly TableKey[] =>
   DATABASE_NAMES.flatMap((database) =>
     Object.keys(reconciler.watches[database] ?? {}).map((table): TableKey => `${database}.${table}`),

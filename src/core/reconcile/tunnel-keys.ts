@@ -1,10 +1,10 @@
 /**
  * Allocates tunnel keys for datapaths and ports.
  *
- * The key that the NB row already uses is preferred if it is free, so that traffic continues after IC-SB is
- * recreated. Otherwise the lowest free key is allocated, so that racing controllers choose the same key and
- * the server accepts only one of their transactions. An allocator must not be reused after its set of
- * transactions has been planned.
+ * The allocator prefers the NB row's current key if that key is free, so that traffic continues after IC-SB
+ * is recreated. Otherwise it allocates the lowest free key. As a result, racing controllers choose the same
+ * key, and the server accepts only one of their transactions. Each allocator must be used to plan only one
+ * set of transactions.
  */
 import type { ZoneView } from "../model/index.ts";
 import { sortByTunnelKey } from "../model/index.ts";
@@ -22,7 +22,7 @@ const DATAPATH_KEY_RANGE: KeyRange = { min: 16711681, max: 16777215, start: 1671
 const VXLAN_DATAPATH_KEY_RANGE: KeyRange = { min: 1024, max: 4095, start: 1025 };
 const PORT_KEY_RANGE: KeyRange = { min: 1, max: 32767, start: 1 };
 
-/** The NB option with the current tunnel key of a switch, router or port. */
+/** The NB option that stores the current tunnel key of a switch, router or port. */
 const REQUESTED_KEY_OPTION = "requested-tnl-key";
 
 /** The options of the NB switch, router or port; undefined if the row does not exist. */
@@ -45,7 +45,10 @@ export class TunnelKeyAllocator {
     return this.#allocate(`datapath ${range.min}`, range, used, options);
   }
 
-  /** Allocates a port key that no zone uses on the transit switch. Returns null if all keys are in use. */
+  /**
+   * Allocates a port tunnel key that is not used by any zone on the transit switch. Returns null if all keys
+   * are in use.
+   */
   allocatePortKey(transitSwitch: string, options: RowOptions): number | null {
     const { portBySwitchAndKey } = this.#view.icSbIndexes;
     const used = (key: number) => portBySwitchAndKey.has(transitSwitch, key);
@@ -91,9 +94,9 @@ export function hasTunnelKeyConflict(view: ZoneView, operation: PlannedOperation
 }
 
 /**
- * Selects the tunnel key of a datapath. The current key is kept unless it is out of range or a duplicate,
- * which can happen if a controller ignores the IC-SB lock. Returns null if a new key is needed and none is
- * free.
+ * Selects a datapath's tunnel key. The current key is kept unless it is out of range or is a duplicate.
+ * Duplicates can occur if a controller ignores the IC-SB lock. Returns null if a new key is needed and none
+ * is free.
  */
 export function selectDatapathKey(
   view: ZoneView,
@@ -129,8 +132,8 @@ function isDatapathKey(key: number, vxlanMode: boolean): boolean {
 }
 
 /**
- * Returns the number of valid datapath tunnel keys, which depends on VXLAN mode, and the number of keys in
- * use.
+ * Returns the number of valid datapath tunnel keys and the number of keys in use. The number of valid keys
+ * depends on whether VXLAN mode is enabled.
  */
 export function getDatapathKeyUsage({ icSb, vxlanMode }: ZoneView): {
   readonly size: number;
@@ -143,8 +146,9 @@ export function getDatapathKeyUsage({ icSb, vxlanMode }: ZoneView): {
 }
 
 /**
- * Sorts the datapaths of one transit switch or router so that the datapath to keep comes first. Any zone can
- * insert a duplicate datapath, so the datapath whose tunnel key this zone already uses is preferred.
+ * Sorts the datapaths of one transit switch or router. The first datapath in the result is the one to keep.
+ * Any zone can insert a duplicate datapath, so a datapath is preferred if this zone already uses its tunnel
+ * key.
  *
  * @param options returns the options of the NB row; called only if there are duplicates
  */
@@ -159,7 +163,7 @@ export function sortDatapathsByPreference(
 
 /**
  * Checks whether another datapath with a lower UUID has the same tunnel key. Orphaned and duplicate datapaths
- * are ignored. Each of those is either deleted soon or modified, and a modification causes this check to run
+ * are ignored, because they will soon be deleted or modified. If such a datapath is modified, this check runs
  * again.
  */
 function losesKeyConflict(view: ZoneView, datapath: DatapathBinding | undefined): boolean {
@@ -182,10 +186,7 @@ function hasTransitOwner(
     : view.icNbIndexes.transitSwitchByName.has(name);
 }
 
-/**
- * Returns all datapaths that belong to the same transit switch or router as the given datapath, including the
- * given datapath.
- */
+/** Returns the given datapath and all other datapaths that belong to the same transit switch or router. */
 function listSiblingDatapaths(
   view: ZoneView,
   { type, transit_switch: name, nb_ic_uuid: uuid }: DatapathBinding,
@@ -201,8 +202,8 @@ export function listSwitchDatapaths(view: ZoneView, name: string): DatapathBindi
 }
 
 /**
- * Returns the given datapaths, the other datapaths of the same transit switches or routers, and all datapaths
- * that share a tunnel key with any of those.
+ * Returns the given datapaths and the other datapaths of the same transit switches or routers. The result
+ * also includes every datapath that shares a tunnel key with one of these datapaths.
  */
 export function findDatapathsSharingKeys(
   view: ZoneView,

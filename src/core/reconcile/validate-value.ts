@@ -50,8 +50,8 @@ function validateAtoms(elements: Iterable<Atom>, base: BaseType): string | null 
 
 const PRINTABLE_ASCII = /^[ -~]*$/;
 /**
- * Characters that the server's JSON parser rejects. The server then closes the connection, which fails all
- * pending requests.
+ * The characters that are rejected by the server's JSON parser. If the server receives such a character, it
+ * closes the connection, and all pending requests fail.
  */
 const UNSENDABLE = /\0|\p{Surrogate}/u;
 

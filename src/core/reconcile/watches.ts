@@ -13,8 +13,8 @@ import type { Reconciler, Watch } from "./reconciler.ts";
 import { ALL_KEYS } from "./reconciler.ts";
 
 /**
- * Returns the work keys that a batch affects, or `ALL_KEYS`. Keys may repeat. Nested lists are iterated
- * lazily.
+ * Returns the work keys affected by a batch of changes, or `ALL_KEYS`. The result may contain duplicates.
+ * Nested lists are iterated lazily.
  */
 export function collectAffectedKeys<S extends OvsSchema>(
   reconciler: Reconciler,
@@ -34,9 +34,9 @@ export function collectAffectedKeys<S extends OvsSchema>(
       }
     }
   }
-  // Row updates arrive in no particular order. Sorting the work keys puts the routes of one router into the
-  // same transaction, so that each transaction makes the server rewrite and broadcast a few router rows
-  // instead of hundreds.
+  // Row updates arrive in no particular order. Sorting the work keys puts each router's routes into the same
+  // transaction. The server then rewrites and broadcasts only a few router rows per transaction instead of
+  // hundreds.
   return concatIterables([reconciler.independent === true ? [...keys].sort() : keys, ...lists]);
 }
 

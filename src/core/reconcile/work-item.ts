@@ -10,15 +10,15 @@ export interface WorkItem {
   readonly key: string;
 }
 
-/** The operations of one work item on one database. */
+/** The operations that one work item performs on one database. */
 export interface WorkItemOperations {
   readonly item: WorkItem;
   readonly operations: readonly PlannedOperation[];
 }
 
-/** Changes to one database that are committed atomically. `describeRows` lists them. */
+/** A set of changes that are committed atomically to one database. Use `describeRows` to list the changes. */
 export interface PlannedTransaction {
-  /** The database that is written. */
+  /** The target database. */
   readonly database: DatabaseName;
   /** @internal */
   readonly parts: readonly WorkItemOperations[];
@@ -33,7 +33,7 @@ export interface CommitOutcome {
   readonly status: "unchanged" | "committed" | "tryAgain" | "notLocked" | "unknown" | "unavailable" | "error";
   /** The error message, if any. */
   readonly text?: string;
-  /** Whether the server stays unavailable until an administrator intervenes. */
+  /** Whether the server will remain unavailable until an administrator intervenes. */
   readonly persistent?: boolean;
 }
 
@@ -47,14 +47,17 @@ export interface WorkItemProblem {
   readonly text: string;
 }
 
-/** Hooks around the planning of each work item, for example to attribute diagnostics or to measure time. */
+/**
+ * Hooks that run before and after each work item is planned. For example, the hooks can measure time or
+ * associate diagnostics with the item.
+ */
 export interface PlanObserver {
   readonly beforePlan?: (item: WorkItem) => void;
   /** Called after a work item is planned, even if the reconciler throws. */
   readonly afterPlan?: (item: WorkItem) => void;
 }
 
-/** Calls `plan` between the observers' hooks. */
+/** Calls `plan`, and runs the observers' hooks before and after the call. */
 export function runWithObservers(observers: readonly PlanObserver[], item: WorkItem, plan: () => void): void {
   for (const { beforePlan } of observers) beforePlan?.(item);
   try {

@@ -1,4 +1,7 @@
-/** The reconcilers, one directory per feature, and the rules that `doctor` and `route explain` reuse. */
+/**
+ * The reconcilers, with one directory per feature. Also exports the rules for use by the `doctor` and `route
+ * explain` commands.
+ */
 
 export { ADDRESS_SETS_FEATURE } from "./address-sets/tables.ts";
 export {

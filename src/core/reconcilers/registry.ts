@@ -16,7 +16,7 @@ import { serviceMonitorReconciler } from "./service-monitors/service-monitors.ts
 import { transitRouterReconciler } from "./transit-routers/transit-routers.ts";
 import { transitSwitchReconciler } from "./transit-switches/transit-switches.ts";
 
-/** The reconcilers for the behavior that this controller shares with OVN's ovn-ic. */
+/** The reconcilers that implement the same behavior as OVN's ovn-ic. */
 export const RECONCILERS: readonly Reconciler[] = [
   availabilityZoneReconciler,
   gatewayReconciler,
@@ -33,8 +33,8 @@ export const RECONCILERS: readonly Reconciler[] = [
 ];
 
 /**
- * The reconcilers and monitor conditions of this controller. In addition to the behavior of OVN's ovn-ic,
- * they record the UUIDs of the IC databases.
+ * This controller's reconcilers and monitor conditions. The reconcilers implement the behavior of OVN's
+ * ovn-ic and also record the UUIDs of the IC databases.
  */
 export const CONTROLLER_RULES: ControllerRules = {
   reconcilers: [...RECONCILERS, icNbUuidReconciler, icSbUuidReconciler],

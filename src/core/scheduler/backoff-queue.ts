@@ -13,7 +13,7 @@ import {
 const INITIAL_BACKOFF_MS = 100;
 const MAX_BACKOFF_MS = 30_000;
 
-/** Returns the delay in milliseconds after a number of failures. */
+/** Returns the retry delay in milliseconds for the given number of failures. */
 export function computeBackoffMs(failures: number): number {
   return Math.min(INITIAL_BACKOFF_MS * 2 ** (failures - 1), MAX_BACKOFF_MS);
 }
@@ -39,17 +39,17 @@ export class BackoffQueue {
   }
 
   /**
-   * Returns the database outage that blocks all work items of a reconciler, including up to 100,000 items
-   * that have not been sent yet. An outage does not block a reconciler that writes several databases. The
-   * exception is a `runsLast` reconciler: any outage blocks it, because it would otherwise acknowledge
-   * changes that were not written.
+   * Returns the database outage that blocks a reconciler. An outage blocks all of the reconciler's work
+   * items, including up to 100,000 items that have not been sent yet. A reconciler that writes to several
+   * databases is not blocked by an outage. The exception is a `runsLast` reconciler, which is blocked by any
+   * outage, because it would otherwise acknowledge changes that were not written.
    */
   getOutage({ writes: [database, other], runsLast }: Reconciler): Outage | undefined {
     if (runsLast === true) return [...this.#outages.values()][0];
     return database === undefined || other !== undefined ? undefined : this.#outages.get(database);
   }
 
-  /** Delays an item. If `until` is `Infinity`, the item waits for the next change that affects it. */
+  /** Delays a work item. If `until` is `Infinity`, the delay lasts until a change affects the item. */
   add(item: WorkItemState, until: number): void {
     deferUntil(item, until);
     this.#delayed.add(item);
@@ -61,7 +61,7 @@ export class BackoffQueue {
     this.#delayed.delete(item);
   }
 
-  /** Ends the delays and outages that have expired. */
+  /** Removes the delays and outages that have expired. */
   expire(now: number): void {
     for (const item of this.#delayed) if (item.phase.from <= now) this.cancelDelay(item);
     for (const [database, { until }] of this.#outages) if (until <= now) this.#outages.delete(database);
@@ -89,8 +89,8 @@ export class BackoffQueue {
   }
 
   /**
-   * Retries work items whose tunnel key was taken by another zone first. These items are retried in separate
-   * transactions and after a short delay, so that other items can proceed.
+   * Retries work items that failed because another zone allocated the same tunnel key first. These items are
+   * retried in separate transactions and after a short delay, so that other items can proceed.
    */
   retryAfterKeyConflict(database: DatabaseName, items: readonly WorkItemState[], now: number): void {
     this.#quarantine(database, items);
@@ -104,10 +104,10 @@ export class BackoffQueue {
   }
 
   /**
-   * Returns the quarantined work items that can be planned now, by quarantine group. A group is returned only
-   * if its databases are free. A group that has items ready for planning also reserves its databases. Items
-   * whose reconciler is blocked reserve nothing, because they may be waiting for a write to the same
-   * database. The rest of their group proceeds without them.
+   * Returns the quarantined work items that can be planned now, ordered by quarantine group. A group's items
+   * are returned only if the group's databases are free. If a group has items that are ready for planning,
+   * its databases are also reserved. An item whose reconciler is blocked does not reserve a database, because
+   * the item may be waiting for a write to that database. The rest of the group proceeds without that item.
    */
   takeGroups(
     isFree: (database: DatabaseName) => boolean,

@@ -20,20 +20,20 @@ import type { WriteConflictDamper } from "./write-conflict-damper.ts";
 /** The retry interval for a server that accepts no writes. */
 const UNAVAILABLE_RETRY_MS = 1000;
 /**
- * The number of consecutive "not owner" errors after which the failure counts as persistent. The server
- * returns this error when a lock assertion fails, even though the controller has not been notified that it
- * lost the lock.
+ * The number of consecutive "not owner" errors after which the failure is considered persistent. This error
+ * occurs when a lock assertion fails on the server but the controller has not been notified that it lost the
+ * lock.
  */
 const PERSISTENT_LOCK_FAILURES = 3;
 
 /** Totals since the scheduler was created. */
 export interface SchedulerCounters {
-  /** Work items enqueued by watches and full passes. */
+  /** The number of work items enqueued by watches and by full reconciliation passes. */
   enqueued: number;
-  /** Full passes requested. */
+  /** The number of full reconciliation passes that were requested. */
   fullPasses: number;
   /**
-   * The number of work items that were planned. `rowsRead` is the number of rows that those items read.
+   * The number of work items that were planned. `rowsRead` is the number of rows read while planning them.
    */
   planned: number;
   rowsRead: number;
@@ -51,7 +51,7 @@ export interface CommitOutcomeHandlerOptions {
   readonly problems: ProblemReporter;
 }
 
-/** Checks whether operations require a lock on the server that they are sent to. */
+/** Checks whether the given operations require a lock on their target server. */
 function needsLock(database: DatabaseName, operations: readonly PlannedOperation[]): boolean {
   return database === "sb" || operations.some(({ leader }) => leader);
 }
@@ -60,11 +60,11 @@ export class CommitOutcomeHandler {
   readonly #options: CommitOutcomeHandlerOptions;
   readonly #backoff: BackoffQueue;
   readonly #counters: SchedulerCounters;
-  /** Consecutive "not owner" errors by database. */
+  /** The number of consecutive "not owner" errors for each database. */
   readonly #lockFailures = new Map<DatabaseName, number>();
   /**
-   * For each database, the one work item that is used to report an outage, so that the outage is not reported
-   * for every item.
+   * The work item that is used to report each database's outage. Using a single item avoids reporting the
+   * outage once per item.
    */
   readonly #outageReporters = new Map<DatabaseName, WorkItemState>();
 
@@ -138,8 +138,8 @@ export class CommitOutcomeHandler {
   }
 
   /**
-   * Handles a server that accepts no writes. The failure is not caused by any work item, so all items are
-   * retried at a fixed interval.
+   * Handles a transaction that failed because the server is not accepting writes. The failure is not caused
+   * by any work item, so all items are retried at a fixed interval.
    */
   #handleUnavailable(
     database: DatabaseName,

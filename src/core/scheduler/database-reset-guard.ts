@@ -1,7 +1,7 @@
 /**
  * Protects the zone after an IC database is recreated. All writes are suspended while a new IC-NB lacks the
- * zone's resources. After IC-SB is recreated, local deletions are delayed so that other zones can register
- * again.
+ * zone's resources. After IC-SB is recreated, local deletions are delayed so that other zones have time to
+ * re-register.
  */
 import type { DatabaseName, Diagnostic, ZoneView } from "../model/index.ts";
 import { describeIcSbReset, describeOrphans, isIcSbReplaced } from "../model/index.ts";
@@ -26,13 +26,13 @@ export class DatabaseResetGuard {
     this.#warn = warn;
   }
 
-  /** Checks the IC databases for a reset. Returns whether writes are allowed. */
+  /** Checks whether an IC database has been recreated. Returns true if writes are allowed. */
   mayWrite(now: number): boolean {
     const blocker = describeOrphans(this.#view);
     this.#isBlocked = blocker !== null;
     if (blocker !== null) {
       this.#warn(blocker);
-      // No zone can register while writes are suspended, so the grace period starts afterwards.
+      // No zone can register while writes are suspended, so the grace period starts when writes resume.
       this.#graceDeadline = null;
       return false;
     }
@@ -44,12 +44,18 @@ export class DatabaseResetGuard {
     return true;
   }
 
-  /** Whether the last call of `mayWrite` suspended writes. Writes resume only after a database changes. */
+  /**
+   * Whether writes were suspended by the last call to `mayWrite`. Writes can resume only after a change to a
+   * database.
+   */
   get isBlocked(): boolean {
     return this.#isBlocked;
   }
 
-  /** Returns the delay for operations that delete NB or SB rows during the grace period, otherwise null. */
+  /**
+   * Returns a delay if the operations would delete NB or SB rows during the grace period. Otherwise returns
+   * null.
+   */
   getDelay(database: DatabaseName, operations: readonly PlannedOperation[], now: number): WriteDelay | null {
     if (
       this.#graceDeadline === null ||

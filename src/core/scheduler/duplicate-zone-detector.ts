@@ -9,14 +9,14 @@ import { isTrue } from "../model/index.ts";
 import type { Gateway } from "../schema/ic-sb.ts";
 
 /**
- * The maximum number of unknown gateways to cache. This many are enough to identify another deployment that
- * uses this zone's name.
+ * The maximum number of unknown gateways to cache. This number is sufficient to identify another deployment
+ * that uses this zone's name.
  */
 const MAX_TRACKED_GATEWAYS = 8;
 /**
- * How long to cache a gateway that belongs to another deployment with this zone's name. The time must exceed
- * the maximum dampening delay of one minute, because the other deployment may recreate its gateways only that
- * often.
+ * How long to cache a gateway of another deployment that uses this zone's name. The other deployment may take
+ * up to the maximum dampening delay (one minute) to recreate its gateways, so the cache lifetime must be
+ * longer than that delay.
  */
 const GATEWAY_TTL_MS = 180_000;
 
@@ -28,8 +28,8 @@ interface ForeignGateway {
 export class DuplicateZoneDetector {
   readonly #view: ZoneView;
   /**
-   * The gateways of another deployment that uses this zone's name, by gateway name. They are cached because
-   * the two deployments keep deleting each other's IC-SB rows.
+   * The gateways of another deployment that uses this zone's name. The map is keyed by gateway name. The
+   * gateways are cached because the two deployments keep deleting each other's IC-SB rows.
    */
   readonly #gateways = new Map<string, ForeignGateway>();
 
@@ -64,7 +64,10 @@ export class DuplicateZoneDetector {
     if (this.#gateways.size > MAX_TRACKED_GATEWAYS && oldest !== undefined) this.#gateways.delete(oldest);
   }
 
-  /** Describes the duplicate zone name, or returns null if there is no sign of another deployment. */
+  /**
+   * Returns a description of the conflict if another deployment appears to use this zone's name. Otherwise
+   * returns null.
+   */
   describe(now: number): string | null {
     for (const [gateway, { seen }] of this.#gateways)
       if (now - seen > GATEWAY_TTL_MS) this.#gateways.delete(gateway);

@@ -6,7 +6,10 @@ const MAX_URGENT_KEYS = 50;
 
 type EnqueueKey = (reconciler: Reconciler, key: string, isUrgent: boolean) => void;
 
-/** Enqueues the keys of full passes and of large changes incrementally, because there may be 100,000. */
+/**
+ * Enqueues work keys incrementally, because a full reconciliation pass or a large change can produce 100,000
+ * keys.
+ */
 export class KeyEnumerator {
   readonly #view: ZoneView;
   readonly #enqueue: EnqueueKey;
@@ -19,7 +22,10 @@ export class KeyEnumerator {
     this.#enqueue = enqueue;
   }
 
-  /** Starts or restarts a full pass. Watches enqueue the keys that change in the meantime. */
+  /**
+   * Starts or restarts a full reconciliation pass. If rows change during the pass, the watch functions
+   * enqueue the affected keys.
+   */
   startFullPass(reconciler: Reconciler): void {
     this.#fullPasses.set(reconciler, reconciler.keys(this.#view)[Symbol.iterator]());
     if (reconciler.orphanKeys !== undefined)
@@ -27,12 +33,12 @@ export class KeyEnumerator {
   }
 
   /**
-   * Adds the work keys that a batch of changes affects, and enqueues up to `limit` of them. If keys from an
-   * earlier batch are still waiting to be enqueued, all keys are enqueued at once, so that a constant stream
-   * of changes cannot postpone planning indefinitely.
+   * Collects the work keys affected by a batch of changes, and enqueues up to `limit` of those keys. If keys
+   * from an earlier batch are still waiting, all keys are enqueued at once, so that a constant stream of
+   * changes cannot postpone planning indefinitely.
    *
-   * The keys of a small change are marked as urgent, so that a route withdrawal does not wait behind 60,000
-   * new routes from another zone.
+   * The keys affected by a small change are marked as urgent, so that a route withdrawal does not wait behind
+   * 60,000 new routes from another zone.
    */
   add(affected: readonly (readonly [Reconciler, Iterable<string>])[], limit: number): void {
     const budget = this.#affectedKeys.size > 0 ? Number.POSITIVE_INFINITY : limit;
@@ -63,7 +69,7 @@ export class KeyEnumerator {
     if (this.#canScanOrphans) this.#take(this.#orphanScans, remaining);
   }
 
-  /** Enqueues up to `limit` work keys from the given iterators. Returns the unused part of `limit`. */
+  /** Enqueues up to `limit` work keys from the given iterators. Returns how much of the limit remains. */
   #take(passes: Map<Reconciler, Iterator<string | null>>, limit: number): number {
     let remaining = limit;
     for (const [reconciler, keys] of passes) {

@@ -1,6 +1,6 @@
 /**
- * Tracks the transactions that one call of `Scheduler.planNext` builds (a planning round), and the
- * transactions in flight.
+ * Tracks the transactions in flight and the transactions of the current planning round. A planning round is
+ * one call to `Scheduler.planNext`.
  */
 import type { DatabaseName, ZoneView } from "../model/index.ts";
 import { DATABASE_NAMES } from "../model/index.ts";
@@ -9,20 +9,23 @@ import { Plan, TunnelKeyAllocator } from "../reconcile/index.ts";
 import type { WorkItemState } from "./work-item-state.ts";
 import { markSent } from "./work-item-state.ts";
 
-/** The operations of one work item in a transaction. */
+/** The operations that one work item contributes to a transaction. */
 export interface TransactionPart {
   readonly item: WorkItemState;
   readonly operations: readonly PlannedOperation[];
 }
 
-/** A transaction whose parts refer to the scheduler's work item state. */
+/** A transaction in which each part references the scheduler's state for the corresponding work item. */
 interface RoundTransaction extends PlannedTransaction {
   readonly parts: TransactionPart[];
 }
 
 export class PlanningRound {
   readonly tunnelKeys: TunnelKeyAllocator;
-  /** Databases that are reserved for higher-priority work items. No other items are planned for them. */
+  /**
+   * The databases that are reserved for higher-priority work items. Other items are not planned for these
+   * databases.
+   */
   readonly reserved = new Set<DatabaseName>();
   planned = 0;
 
@@ -30,7 +33,7 @@ export class PlanningRound {
   readonly #options: Partial<Pick<PlanOptions, "warn" | "explain" | "finding">>;
   readonly #transactions = new Map<DatabaseName, RoundTransaction>();
   readonly #operations = { nb: 0, sb: 0, icNb: 0, icSb: 0 };
-  /** An empty plan for reuse, because most work items need no changes. */
+  /** An empty plan that is kept for reuse, because most work items need no changes. */
   #sparePlan: Plan | null = null;
 
   constructor(view: ZoneView, options: Partial<Pick<PlanOptions, "warn" | "explain" | "finding">>) {

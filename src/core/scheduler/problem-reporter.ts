@@ -44,8 +44,8 @@ export class ProblemReporter {
 
   /**
    * Records a write conflict on the work items, and reports the conflict if it is new. `WriteConflictDamper`
-   * determines whether it is new, because an item loses its state when it leaves the queue between writes. A
-   * duplicate zone name is reported once for all items.
+   * determines whether the conflict is new, because a work item leaves the queue between writes and loses its
+   * state. If the cause is a duplicate zone name, the conflict is reported only once, not once per item.
    */
   reportWriteConflict(items: readonly WorkItemState[], database: DatabaseName, now: number): void {
     const duplicateZone = database === "icSb" ? this.#duplicateZoneDetector.describe(now) : null;
@@ -79,8 +79,8 @@ export class ProblemReporter {
 const UUID_PATTERN = /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
 
 /**
- * Compares problems, ignoring UUIDs and word order. The server's error names the conflicting rows with
- * different UUIDs and in a different order on each attempt.
+ * Compares two problems, ignoring UUIDs and word order. On each attempt, the server's error message lists the
+ * conflicting rows with different UUIDs and in a different order.
  */
 function isSameProblem(before: WorkItemProblem | null, text: string): boolean {
   return before !== null && normalizeMessage(before.text) === normalizeMessage(text);

@@ -60,15 +60,15 @@ export interface SchedulerOptions {
 }
 
 /**
- * The number of operations after which a transaction is sent. This limits the time spent on the server and in
- * one turn of the event loop.
+ * The number of operations at which a transaction is considered full and is sent. The limit bounds both the
+ * server's processing time and the time spent in one turn of the event loop.
  */
 const MAX_OPERATIONS = 1000;
 
 /**
  * The maximum number of operations in a pipelined transaction. One transaction must fit in the socket buffer
- * (208 KiB by default), so that the server can read it while this process is busy. An operation takes 320 to
- * 380 bytes.
+ * (208 KiB by default), so that the server can read the transaction while this process is busy. An operation
+ * takes 320 to 380 bytes.
  */
 const MAX_INDEPENDENT_OPERATIONS = 500;
 
@@ -106,8 +106,8 @@ export class Scheduler {
   readonly #options: SchedulerOptions;
   readonly #observers: readonly PlanObserver[];
   /**
-   * The scheduler state that reconcilers can read. The `ZoneView` holds the same object and exposes it to
-   * them.
+   * The scheduler state that reconcilers can read. The `ZoneView` holds the same object and exposes it to the
+   * reconcilers.
    */
   readonly #context: { -readonly [C in keyof ReconcileContext]: ReconcileContext[C] } = {
     leader: false,
@@ -121,7 +121,10 @@ export class Scheduler {
   readonly #backoff = new BackoffQueue();
   /** Work items that are waiting for a tunnel key to become free. */
   readonly #parkedForTunnelKey = new ParkedItems();
-  /** Items that wait for their reconciler's `partialTables` or for the rows of a port. */
+  /**
+   * The work items that are waiting for their reconciler's `partialTables` to be replicated, or for a port's
+   * rows to arrive.
+   */
   readonly #parkedForRows = new ParkedItems();
   readonly #damper = new WriteConflictDamper();
   readonly #duplicateZoneDetector: DuplicateZoneDetector;
@@ -169,8 +172,8 @@ export class Scheduler {
   }
 
   /**
-   * Sets the tables that may lack required rows. Reconcilers that read these tables wait, unless they accept
-   * partial tables. A port in `pendingPorts` delays only its own work items.
+   * Sets the list of tables that may lack required rows. Reconcilers that read these tables must wait, unless
+   * they accept partial tables. For a port in `pendingPorts`, only that port's work items are delayed.
    */
   setIncomplete(tables: ReadonlySet<TableKey>, pendingPorts: ReadonlySet<string> = new Set()): void {
     const hasNewRows =
@@ -183,14 +186,14 @@ export class Scheduler {
     for (const [reconciler, keys] of waited) this.#enqueueKeys(reconciler, keys);
   }
 
-  /** Checks whether any reconciler can start before a table is complete. */
+  /** Checks whether any reconciler can start before the given table is fully replicated. */
   acceptsPartialTable(table: TableKey): boolean {
     return [...this.#queue.reconcilers].some(({ partialTables }) => partialTables?.includes(table) === true);
   }
 
   /**
-   * Records that the replicas contain all writes that preceded this value of IC_NB_Global.nb_ic_cfg. Failing
-   * work items are retried once before the zone acknowledges the value.
+   * Records that the replicas contain all writes committed before IC_NB_Global.nb_ic_cfg was set to the given
+   * value. Work items that are failing are retried once before the zone acknowledges the value.
    */
   setConfirmed(nbIcCfg: number | bigint | null): void {
     this.#context.confirmedNbIcCfg = nbIcCfg;
@@ -215,7 +218,7 @@ export class Scheduler {
     for (const reconciler of this.#queue.reconcilers) this.#enqueueKeys(reconciler, ALL_KEYS);
   }
 
-  /** Enqueues the work items that a replica's changes affect. `now` is monotonic time in milliseconds. */
+  /** Enqueues the work items affected by changes to a replica. `now` is monotonic time in milliseconds. */
   handleChanges<S extends OvsSchema>(database: DatabaseName, changes: ChangeSet<S>, now: number): void {
     this.#duplicateZoneDetector.handleChanges(database, changes, now);
     this.#view.reassignedRows.handleChanges(database, changes, this.#view.zone);
@@ -246,7 +249,10 @@ export class Scheduler {
     return this.#view.passCache.run(() => (this.#resetGuard.mayWrite(now) ? this.#planRounds(now) : []));
   }
 
-  /** Whether the scheduler is suspended, because IC-NB was replaced and lacks resources of this zone. */
+  /**
+   * Whether the scheduler is suspended because IC-NB was replaced and the new database lacks some of this
+   * zone's resources.
+   */
   get isBlocked(): boolean {
     return findOrphans(this.#view) !== null;
   }
@@ -270,7 +276,7 @@ export class Scheduler {
     }
   }
 
-  /** Processes the outcome of a transaction that `planNext` returned. */
+  /** Processes the outcome of a transaction returned by `planNext`. */
   handleOutcome(transaction: PlannedTransaction, outcome: CommitOutcome, now: number): void {
     const parts = this.#inFlight.take(transaction);
     if (transaction.database === "icSb" && this.#identityRefreshPending) this.#resolveIdentity(outcome);
@@ -291,7 +297,8 @@ export class Scheduler {
   }
 
   /**
-   * Whether writes are suspended, or all remaining work items have problems that retries alone will not fix.
+   * Whether the scheduler cannot make progress. This is true if writes are suspended, or if every remaining
+   * work item has a problem that retrying will not fix.
    */
   get stuck(): boolean {
     const isUnwritable = (reconciler: Reconciler) => this.#backoff.getOutage(reconciler)?.persistent === true;
@@ -334,7 +341,10 @@ export class Scheduler {
     return !isSameIdentity(this.#view.identity, this.#view.refreshIdentity());
   }
 
-  /** Checks whether another zone was added or deleted, which usually ends a duplicate name conflict. */
+  /**
+   * Checks whether another zone was added or deleted. Such a change usually ends a conflict over a duplicate
+   * zone name.
+   */
   #zonesChanged<S extends OvsSchema>(changes: ChangeSet<S>): boolean {
     return changes.some(
       ({ table, uuid, old, new: now }) =>
@@ -342,16 +352,17 @@ export class Scheduler {
     );
   }
 
-  /** Ends all delays that write conflicts caused. */
+  /** Cancels all delays caused by write conflicts. */
   #resetDamping(): void {
     if (this.#damper.reset())
       for (const item of this.#queue) if (item.persistent) this.#backoff.cancelDelay(item);
   }
 
   /**
-   * Determines again which Availability_Zone row belongs to this zone, after the zone was renamed while the
-   * insertion of its row was in flight. Called when that transaction completes. If its outcome is unknown,
-   * the lookup is postponed until the tables that identify the zone change.
+   * Determines again which Availability_Zone row belongs to this zone. This is needed if the zone was renamed
+   * while the transaction that inserts the row was in flight. The method is called when that transaction
+   * completes. If the outcome of the transaction is unknown, the lookup is postponed until the next change to
+   * the tables that identify the zone.
    */
   #resolveIdentity({ status }: CommitOutcome): void {
     this.#identityRefreshPending = false;
@@ -386,8 +397,8 @@ export class Scheduler {
     for (const reconciler of this.#queue.reconcilers) {
       if (!this.#mayPlan(round, reconciler)) continue;
       const limit = this.#getOperationLimit(reconciler);
-      // For an `independent` reconciler, count only the operations on the databases that it writes, so that
-      // route learning and route advertising can run concurrently.
+      // For an `independent` reconciler, count only the operations on that reconciler's target databases, so
+      // that route learning and route advertising can run concurrently.
       const counted = reconciler.independent === true ? reconciler.writes : DATABASE_NAMES;
       for (const item of this.#queue.itemsFor(reconciler)) {
         // Skip only the rest of this reconciler's work items. A later reconciler may have a higher operation
@@ -406,7 +417,10 @@ export class Scheduler {
     return isBusy ? MAX_INDEPENDENT_OPERATIONS : MAX_INITIAL_OPERATIONS;
   }
 
-  /** Reserves databases for waiting reconcilers, so that pipelined transactions cannot starve them. */
+  /**
+   * Reserves databases for reconcilers that are waiting, so that pipelined transactions cannot starve those
+   * reconcilers.
+   */
   #reserve(round: PlanningRound, now: number): void {
     for (const reconciler of this.#queue.reconcilers) {
       if (
@@ -489,8 +503,8 @@ export class Scheduler {
   }
 
   /**
-   * Checks whether the row still has the values that an update operation wrote. Returns true for all other
-   * kinds of operation.
+   * Checks whether a row still has the values written by an update operation. Returns true if the operation
+   * is not an update.
    */
   #isApplied(database: DatabaseName, operation: PlannedOperation): boolean {
     if (operation.kind !== "update") return true;

@@ -23,8 +23,8 @@ import type { PlannedTransaction, WorkItem, WorkItemProblem } from "../reconcile
 export interface QuarantineGroup {
   readonly database: DatabaseName;
   /**
-   * The work items that were in the group when it was created. An item may have left since then;
-   * `getQuarantineGroup` returns its current group.
+   * The work items that were in the group when the group was created. An item may have left the group since
+   * then. Use `getQuarantineGroup` to get an item's current group.
    */
   readonly items: readonly WorkItemState[];
 }
@@ -49,10 +49,13 @@ interface CommitHistory {
   readonly rejectedBy: readonly DatabaseName[];
   readonly soloFailures: number;
   readonly lastRejectedBy: DatabaseName | null;
-  /** The number of commits since planning this work item last produced no operations. */
+  /** The number of times this work item has been committed since its plan was last empty. */
   readonly commits: number;
   readonly problem: WorkItemProblem | null;
-  /** Whether retries cannot fix the problem: a write conflict, a denied lock or a read-only server. */
+  /**
+   * Whether the problem cannot be fixed by retrying. Such problems are write conflicts, denied locks and
+   * read-only servers.
+   */
   readonly persistent: boolean;
 }
 
@@ -64,8 +67,8 @@ const NO_DATABASES: readonly DatabaseName[] = [];
 /** A work item backs off if it still plans more changes after this many consecutive commits. */
 export const MAX_CONSECUTIVE_COMMITS = 10;
 /**
- * A work item counts as stalled after the server has rejected this many transactions that contained only that
- * item.
+ * A work item is considered stalled after this many rejected transactions. Only transactions that contained
+ * no other work item are counted.
  */
 const PERSISTENT_FAILURE_COUNT = 3;
 
@@ -121,7 +124,10 @@ export function markSent(item: WorkItemState, transaction: PlannedTransaction): 
   asMutable(item).phase = next;
 }
 
-/** Records a completed transaction. After the last one, the item is queued or quarantined. */
+/**
+ * Records that one of a work item's transactions has completed. After its last transaction completes, the
+ * item is queued or quarantined.
+ */
 export function markCompleted(item: WorkItemState, transaction: PlannedTransaction): void {
   const { phase } = item;
   if (phase.name !== "in flight" || !phase.transactions.includes(transaction))
@@ -164,7 +170,7 @@ export function recordRejected(item: WorkItemState, database: DatabaseName): voi
   asMutable(item).lastRejectedBy = database;
 }
 
-/** Records an outage of a database, which does not count as a rejection of the item. */
+/** Records a database outage. An outage does not count as a rejection of the work item. */
 export function recordUnavailable(item: WorkItemState, database: DatabaseName, persistent: boolean): void {
   asMutable(item).lastRejectedBy ??= database;
   asMutable(item).persistent = persistent;

@@ -5,7 +5,7 @@ import { createItemState, isStalled } from "./work-item-state.ts";
 
 export class WorkQueue {
   readonly #items: ReadonlyMap<Reconciler, Map<string, WorkItemState>>;
-  /** The subset of items that are urgent. */
+  /** The work items that are marked as urgent. */
   readonly #urgent: ReadonlyMap<Reconciler, Set<WorkItemState>>;
 
   /** @param reconcilers in planning order */
@@ -32,7 +32,7 @@ export class WorkQueue {
     yield* oldest ?? [];
   }
 
-  /** Marks an item as urgent until it is removed. */
+  /** Marks a work item as urgent. The item stays urgent until it is removed from the queue. */
   expedite(item: WorkItemState): void {
     this.#urgent.get(item.reconciler)?.add(item);
   }
@@ -42,7 +42,10 @@ export class WorkQueue {
     return false;
   }
 
-  /** Returns the queued item for a key, or adds an item that is due now. */
+  /**
+   * Returns the queued work item for a key. If there is none, adds a new item that can be planned
+   * immediately.
+   */
   getOrAdd(reconciler: Reconciler, key: string): WorkItemState {
     const items = this.#items.get(reconciler);
     const known = items?.get(key);
@@ -82,9 +85,10 @@ export class WorkQueue {
   }
 
   /**
-   * Checks whether the queue is not empty and all its items are stalled.
+   * Checks whether the queue contains at least one work item and all of its items are stalled.
    *
-   * @param isUnwritable returns true if all items of a reconciler count as stalled, even if not yet attempted
+   * @param isUnwritable returns true if all of a reconciler's items count as stalled, including items that
+   * have not been attempted yet
    */
   isStuck(isUnwritable: (reconciler: Reconciler) => boolean): boolean {
     for (const item of this) if (!isStalled(item) && !isUnwritable(item.reconciler)) return false;

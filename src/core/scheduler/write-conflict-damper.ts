@@ -49,17 +49,17 @@ interface WriteHistory {
   readonly times: readonly number[];
   /** The number of delays so far. */
   readonly delayCount: number;
-  /** The time before which this write and those in `previousHashes` must not be repeated. */
+  /** The earliest time at which this write, or any write in `previousHashes`, may be repeated. */
   readonly until: number;
   /** Fingerprints of earlier, different writes, newest first. */
   readonly previousHashes: readonly number[];
-  /** The operations, if they were written more than once. */
+  /** The operations of this write. They are stored only if the write was repeated. */
   readonly repeated: readonly PlannedOperation[] | null;
-  /** The times at which the item returned to a write in `previousHashes`. */
+  /** The times at which the work item repeated one of the earlier writes in `previousHashes`. */
   readonly alternations: readonly number[];
 }
 
-/** A delay of a write. */
+/** A delay that is applied to a write. */
 export interface WriteDelay {
   readonly until: number;
   /** Whether the cause is a write conflict. */
@@ -110,8 +110,8 @@ export class WriteConflictDamper {
   }
 
   /**
-   * Records that a work item planned no change to a database. If the database no longer contains the item's
-   * last write, the desired state must have changed, so the write conflict ends.
+   * Records that a work item's plan contained no changes for a database. If the database no longer contains
+   * the item's last write, the desired state must have changed, so the write conflict ends.
    */
   recordNoChange(
     item: WorkItem,
@@ -162,7 +162,7 @@ export class WriteConflictDamper {
     return last !== undefined && now - last <= CONFLICT_WINDOW_MS;
   }
 
-  /** Ends all conflict delays. Returns whether there were any. */
+  /** Cancels all delays caused by write conflicts. Returns true if any delay was canceled. */
   reset(): boolean {
     let paused = false;
     for (const records of this.#allRecords())
@@ -174,7 +174,7 @@ export class WriteConflictDamper {
     return paused;
   }
 
-  /** Returns the write records of the item's reconciler for a database. */
+  /** Returns the recorded writes that the work item's reconciler made to the given database. */
   #getRecords({ reconciler }: WorkItem, database: DatabaseName): Map<string, WriteRecord> {
     let known = this.#lastWrites.get(reconciler);
     if (known === undefined) {
@@ -185,8 +185,8 @@ export class WriteConflictDamper {
   }
 
   /**
-   * Deletes expired write records. Runs at most once per second, because finding the first entry of a Map
-   * requires scanning all deleted entries before it.
+   * Deletes the expired records of past writes. This runs at most once per second, because finding the first
+   * entry of a Map requires scanning all preceding deleted entries.
    */
   #prune(now: number): void {
     if (now - this.#lastPrunedAt < TICK_MS) return;
@@ -250,8 +250,8 @@ function isExpired({ at, history }: WriteRecord, now: number): boolean {
 }
 
 /**
- * Deletes expired records from the start of the map, and stops at the first record that has not expired. The
- * record of a delayed write can therefore keep later, expired records in the map.
+ * Deletes expired records from the start of the map, and stops at the first record that has not expired.
+ * Expired records may therefore remain in the map if they come after the record of a delayed write.
  */
 function pruneExpired(records: Map<string, WriteRecord>, now: number): void {
   for (const [key, written] of records) {
@@ -261,8 +261,8 @@ function pruneExpired(records: Map<string, WriteRecord>, now: number): void {
 }
 
 /**
- * Hashes operations. Values that differ between attempts are excluded: placeholders and allocated tunnel
- * keys.
+ * Computes a hash of the operations. The hash excludes placeholders and allocated tunnel keys, because these
+ * values differ between attempts.
  */
 function fingerprint(operations: readonly PlannedOperation[]): number {
   let hash = 0x811c9dc5 | 0;

@@ -23,12 +23,13 @@ export interface DatabaseDump {
   readonly timestamp: string;
   /** The server's schema (RFC 7047 §3.2). */
   readonly schema: JsonObject;
-  /** The server's status; null if it was not probed or does not report one. */
+  /** The server's status, or null if the server was not probed or does not report a status. */
   readonly server: ServerState | null;
   /** The status of all servers of the database, if they were probed. */
   readonly probe?: ProbeReport;
   /**
-   * Rows in `select` format, by table. Contains only tables that both this package and the server support.
+   * The rows in `select` format, keyed by table name. A table is included only if it is supported by both
+   * this package and the server.
    */
   readonly tables: Readonly<Record<string, readonly JsonValue[]>>;
 }
@@ -79,12 +80,12 @@ export interface DumpOptions {
 
 const REQUEST_TIMEOUT_MS = 30_000;
 /**
- * The timeout for connecting to and probing one server, which keeps a hung server from delaying the dump. The
- * value is higher than the OVSDB client's default of one second, because that is too short for a TLS
- * handshake with a busy server.
+ * The timeout for connecting to and probing one server. The timeout prevents a hung server from delaying the
+ * dump. The OVSDB client's default of one second is too short for a TLS handshake with a busy server, so this
+ * value is higher.
  */
 const PROBE_TIMEOUT_MS = 5000;
-/** The default limit on the size of a reply, which is large enough for a table of 400,000 routes. */
+/** The default limit on the size of a reply. The limit is large enough for a table of 400,000 routes. */
 const MAX_MESSAGE_BYTES = 128 * 1024 * 1024;
 
 /**
@@ -192,8 +193,8 @@ function extractRows(reply: JsonValue, index: number, table: string): readonly J
 }
 
 /**
- * Adds a placeholder UUID to a row that has none. The results of a `distinct` selection have no UUID, but
- * need one to be loaded as rows.
+ * Adds a placeholder UUID to a row that has no UUID. The results of a `distinct` selection have no UUIDs, but
+ * a row cannot be loaded without a UUID.
  */
 function withSyntheticUuid(row: JsonValue, index: number): JsonValue {
   if (!isJsonObject(row) || Object.hasOwn(row, "_uuid")) return row;

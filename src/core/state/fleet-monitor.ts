@@ -1,6 +1,7 @@
 /**
  * Monitors all databases, provides the current `FleetState` and reports changed rows. While a database is
- * disconnected, its last known rows are kept, and the differences are reported after reconnecting.
+ * disconnected, the monitor keeps the last known rows. After reconnecting, the monitor reports the
+ * differences.
  */
 import type {
   JsonObject,
@@ -60,7 +61,7 @@ export interface FleetMonitorListener {
 
 export class FleetMonitor {
   readonly databases: readonly MonitoredDatabase[];
-  /** The configured name of each zone. A null entry means that the zone is named by NB_Global.name. */
+  /** The configured name of each zone. A null entry means that the zone's name comes from NB_Global.name. */
   readonly zones: readonly (string | null)[];
 
   /**
@@ -156,7 +157,7 @@ export class MonitoredDatabase implements DatabaseId {
     return this.#client?.session.lastError?.message ?? "no response yet";
   }
 
-  /** The database as a dump without rows. Use `rows` for the contents. */
+  /** A dump of the database that contains no rows. Use `rows` to get the contents. */
   get dumpResult(): DumpResult {
     const { database, unavailableReason: trouble } = this;
     const remote = this.#client?.session.remote ?? null;
@@ -173,7 +174,7 @@ export class MonitoredDatabase implements DatabaseId {
     };
   }
 
-  /** Probes all servers of the database, for the checks that inspect server status. */
+  /** Probes all of the database's servers. The results are used by the checks that inspect server status. */
   async refreshProbe(remotes: string, options: ProbeOptions): Promise<void> {
     this.#probe = await probeServers(SCHEMAS[this.database].name, remotes, options);
   }
@@ -190,7 +191,10 @@ export class MonitoredDatabase implements DatabaseId {
     };
   }
 
-  /** Fetches the server's schema, which recordings and checks need. @throws OvsdbError */
+  /**
+   * Fetches the server's schema, which is needed for recordings and checks.
+   * @throws OvsdbError
+   */
   async readSchema(): Promise<void> {
     if (this.#client === null || !this.#wasLoaded) return;
     const schema = await this.#client.session.request("get_schema", [this.#client.database]);

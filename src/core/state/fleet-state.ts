@@ -69,7 +69,7 @@ export class FleetState {
   readonly rows: FleetRows;
   /** @internal A view of the IC databases only. An unavailable database is empty. */
   readonly ic: ZoneView;
-  /** The registered and the configured zones, by name and in sorted order. */
+  /** All zones that are registered or configured, keyed by name and in sorted order. */
   readonly zones: ReadonlyMap<string, ZoneState>;
 
   /** @throws ProtocolError or SchemaError if a dump does not match the schema of its database. */
@@ -132,8 +132,8 @@ export class FleetState {
 export const UNNAMED_ZONE = "(no name)";
 
 /**
- * Returns the first non-empty name that is not taken. If there is no such name, makes a unique name by adding
- * a numeric suffix.
+ * Returns the first non-empty name that is not already in use. If there is no such name, creates a unique
+ * name by adding a numeric suffix.
  */
 function pickUniqueName(
   names: readonly (string | null | undefined)[],
@@ -178,7 +178,7 @@ export function filterFleetDumps({ icNb, icSb, zones }: FleetDumps, selection: T
   };
 }
 
-/** Yields each successful dump with its zone name, which is null for the IC databases. */
+/** Yields each successful dump together with its zone name. The zone name is null for the IC databases. */
 export function* iterateDumps({
   icNb,
   icSb,

@@ -1,6 +1,6 @@
 /**
- * Probes every server of a database. A client uses only the first suitable server, so failed cluster members
- * and expiring certificates would otherwise go unnoticed until a failover.
+ * Probes every server of a database. A client uses only the first suitable server. Without probing, failed
+ * cluster members and expiring certificates would go unnoticed until a failover.
  */
 import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
@@ -20,13 +20,15 @@ export type ServerState = {
   readonly leader: boolean;
   readonly connected: boolean;
   /**
-   * The cluster ID. Like the server ID and the index of the last log entry, it is null unless the database is
-   * clustered.
+   * The cluster ID. If the database is not clustered, the cluster ID, the server ID and the index of the last
+   * log entry are all null.
    */
   readonly cid: string | null;
   readonly sid: string | null;
   readonly index: number | null;
-  /** The schema version in `_Server`, which the C IDL uses; null if not reported. */
+  /**
+   * The schema version in the `_Server` database, or null if it is not reported. The C IDL uses this version.
+   */
   readonly schemaVersion: string | null;
 };
 

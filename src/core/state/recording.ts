@@ -1,8 +1,9 @@
 /**
  * The recording file format: the initial contents of all databases, followed by every change.
  *
- * A recording is gzipped JSON Lines: a header, one dump per database, then one line with the new rows each
- * time a database changes. The writer may be killed at any time, so readers ignore an incomplete last line.
+ * A recording is a gzipped JSON Lines file. It starts with a header and one dump per database. Each time a
+ * database changes, a line with the new rows is appended. The writer may be killed at any time, so readers
+ * ignore an incomplete last line.
  */
 import { promisify } from "node:util";
 import { constants, gunzip, gunzipSync } from "node:zlib";
@@ -28,8 +29,8 @@ export interface RecordingEntry {
   readonly at: string;
   readonly where: DatabaseId;
   /**
-   * The full contents of the database, or the error that prevented reading it. Written when the recording
-   * starts and when the database first becomes readable.
+   * The full contents of the database, or an error if the database could not be read. This entry is written
+   * when the recording starts and when the database first becomes readable.
    */
   readonly dump?: DumpResult;
   readonly rows?: ChangedRows;
@@ -38,7 +39,7 @@ export interface RecordingEntry {
 export interface Recording {
   /** Start time: ISO 8601, UTC. */
   readonly timestamp: string;
-  /** The configured name of each zone. A null entry means that the zone is named by NB_Global.name. */
+  /** The configured name of each zone. A null entry means that the zone's name comes from NB_Global.name. */
   readonly zones: readonly (string | null)[];
   /** Time of the last line. */
   readonly end: string;
@@ -68,7 +69,10 @@ export function encodeHeartbeatEntry(at: string): string {
   return `${stringifyJson({ at })}\n`;
 }
 
-/** The number of compressed bytes to read from the start of a file to be sure of getting the header. */
+/**
+ * The number of compressed bytes to read from the start of a file. This amount is always enough to include
+ * the header.
+ */
 const HEADER_PROBE_BYTES = 4096;
 
 /** Detects a recording by decompressing only the start of the file. */

@@ -1,8 +1,9 @@
 /**
  * The snapshot file format: the contents of all databases at one point in time.
  *
- * A snapshot is gzipped JSON Lines, readable with `zcat`: a header, one line per database and per report, and
- * a last line with the SHA-256 of the preceding lines, which detects truncation and modification.
+ * A snapshot is a gzipped JSON Lines file that can be read with `zcat`. It contains a header, one line per
+ * database and one line per report. The last line holds the SHA-256 checksum of the preceding lines, so that
+ * truncation and modification can be detected.
  */
 import { createHash } from "node:crypto";
 import { once } from "node:events";
@@ -18,7 +19,7 @@ import type { FleetDumps, ZoneDumps } from "./fleet-state.ts";
 
 const FORMAT = "ovn-ic snapshot";
 const VERSION = 1;
-/** Limit on the decompressed size, to bound memory use. */
+/** The maximum decompressed size, which limits memory use. */
 export const MAX_SNAPSHOT_BYTES = 1024 * 1024 * 1024;
 
 /**
@@ -139,7 +140,8 @@ async function decodeLines(bytes: Buffer): Promise<JsonValue[]> {
     const summed = Math.max(0, held.length - CHECKSUM_LINE_BYTES);
     hash.update(held.subarray(0, summed));
     end = held.subarray(summed);
-    // Keep reading after a syntax error, because a checksum mismatch is the more useful message.
+    // Keep reading after a syntax error. If the checksum is also wrong, reporting the wrong checksum is more
+    // useful than reporting the syntax error.
     if (isJson) isJson = tryPush(framer, chunk);
   }
   const sum = CHECKSUM_LINE.exec(end.toString("latin1"))?.[1];

@@ -12,18 +12,23 @@ export interface RowSelection {
   readonly distinct?: true;
 }
 
-/** The selection for each table: everything, a list of columns, or a subset. Other tables are not read. */
+/**
+ * The data to read from each table: the whole table, a list of columns, or a subset of the table. Tables that
+ * are not listed are not read.
+ */
 export type DatabaseSelection = Readonly<Record<string, true | readonly string[] | RowSelection>>;
 
 /** The selection for each database. */
 export type TableSelection = Readonly<Record<DatabaseName, DatabaseSelection>>;
 
-/** Converts a table's selection to a `RowSelection` if it is given as `true` or as a list of columns. */
+/** Converts the shorthand forms of a table selection (`true` or a list of columns) to a `RowSelection`. */
 export function toRowSelection(wanted: DatabaseSelection[string]): RowSelection {
   return wanted !== true && "columns" in wanted ? wanted : { columns: wanted };
 }
 
-/** Filters dumped rows the way the server would have for this selection. */
+/**
+ * Filters the rows of a dump, keeping only the rows that the server would have returned for this selection.
+ */
 export function applyRowSelection(
   rows: readonly JsonValue[],
   wanted: Exclude<DatabaseSelection[string], true>,

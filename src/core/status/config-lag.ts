@@ -2,8 +2,8 @@ export interface ConfigSequenceNumbers {
   /** IC_NB_Global.nb_ic_cfg. */
   readonly requested: number;
   /**
-   * The value of IC_SB_Global.nb_ic_cfg, which is the last sequence number that all zones acknowledged. Zones
-   * that registered later may not have acknowledged it.
+   * The value of IC_SB_Global.nb_ic_cfg, which is the last sequence number that all zones acknowledged. A
+   * zone that registered afterwards may not have acknowledged this number.
    */
   readonly ackedByAll: number;
   /** Availability_Zone.nb_ic_cfg. */

@@ -1,6 +1,6 @@
 /**
- * Zone status as a sequence of stages, from registration to learned routes. Stages are evaluated
- * independently; the first one that is not healthy determines the state of the zone.
+ * Computes a zone's status as a sequence of stages, from registration to route learning. Stages are evaluated
+ * independently. The first stage that is not healthy determines the zone's state.
  */
 
 import { listGatewayChassis } from "../diagnostics/fixes.ts";
@@ -43,8 +43,8 @@ export const STATUS_STAGES = [
 export type StatusStage = (typeof STATUS_STAGES)[number];
 
 /**
- * The state of a stage. `off` means that the configuration disables the stage, and `unknown` means that a
- * required database is unavailable.
+ * The state of a stage. `off` means that the stage is disabled in the configuration, and `unknown` means that
+ * a required database is unavailable.
  */
 export type StageState = "ok" | "failed" | "off" | "unknown";
 
@@ -63,7 +63,7 @@ export interface StageResult {
 /** The overall state of one zone, and the result of each stage. */
 export interface ZoneStatus {
   readonly zone: string;
-  /** The state of the stage that `findDecisiveStage` returns. */
+  /** The zone's overall state, which is taken from the stage returned by `findDecisiveStage`. */
   readonly state: StageState;
   /** The result of each stage. The `controller` stage is omitted if the schemas have no nb_ic_cfg. */
   readonly steps: readonly StageResult[];
@@ -75,7 +75,7 @@ export interface IcStatus {
   readonly transitRouters: number;
   /** null if routes were not counted. */
   readonly routes: number | null;
-  /** The sequence number that zones must acknowledge; null if the schemas have none. */
+  /** The sequence number that zones must acknowledge, or null if the schemas have no sequence number. */
   readonly nbIcCfg: number | null;
 }
 
@@ -88,8 +88,9 @@ export interface FleetStatus {
 }
 
 /**
- * Returns whether the status needs the additional tables that `withPortDetailTables` selects. They are needed
- * if a zone whose databases were read has no port in IC-SB, or if IC-NB was replaced.
+ * Returns whether computing the status requires the additional tables from `withPortDetailTables`. The tables
+ * are required in two cases: a zone's databases were read but the zone has no port in IC-SB, or IC-NB was
+ * replaced.
  */
 export function requiresPortDetails(fleet: FleetState): boolean {
   const isElsewhere = (view: ZoneView) => isDatabaseDump(fleet.dumps.icNb) && isIcNbReplaced(view);
@@ -108,8 +109,8 @@ export interface StatusOptions {
 }
 
 /**
- * Returns the stage that determines a zone's state. This is the first `failed` stage or, if there is none,
- * the first `unknown` stage, and otherwise the first `off` stage.
+ * Returns the stage that determines a zone's state. This is the first `failed` stage. If no stage failed, it
+ * is the first `unknown` stage. If no stage is unknown either, it is the first `off` stage.
  */
 export function findDecisiveStage(steps: readonly StageResult[]): StageResult | undefined {
   for (const state of ["failed", "unknown", "off"] as const) {
@@ -127,8 +128,8 @@ export function findDecisiveStage(steps: readonly StageResult[]): StageResult | 
 export function computeStatus(fleet: FleetState, { pings, counted = true }: StatusOptions = {}): FleetStatus {
   const { icNb, icSb } = fleet.ic;
   // The `controller` stage is skipped if the schemas have no nb_ic_cfg column. The zone's OVSDB lock would
-  // also show whether a controller is running, but the only way to test a lock is to request it, which
-  // acquires the lock if it is free.
+  // also show whether a controller is running. However, a lock can be tested only by requesting it, and the
+  // request would acquire a free lock.
   const hasNumbers = !isDatabaseDump(fleet.dumps.icNb) || fleet.ic.supports(SEQUENCE_NUMBERS_FEATURE);
   const stages = STATUS_STAGES.filter((stage) => hasNumbers || stage !== "controller");
   const zones = [...fleet.zones.values()].map((zone): ZoneStatus => {
@@ -282,11 +283,11 @@ function checkPorts(fleet: FleetState, zone: RegisteredZone): StageOutcome {
   const { icNb, icSbIndexes } = fleet.ic;
   const all = icSbIndexes.portByZone.find(zone.row._uuid);
   if (all.length === 0) return checkZoneWithoutPort(fleet, zone);
-  // Check for disabled ports and routers before checking for unbound ports, because the ports of a disabled
-  // router are also unbound.
+  // Check for disabled ports and routers first. The ports of a disabled router are also unbound, so they
+  // would otherwise be reported as unbound ports.
   const off = zone.view === null ? null : findDisabledPortIssue(zone.view, all);
   if (off !== null) return { state: "off", ...off };
-  // Transit router ports have no gateway, because their chassis is configured in IC-NB.
+  // A transit router port has no gateway, because the port's chassis is configured in IC-NB.
   const routers = new Set([...icNb.Transit_Router].map(({ name }) => name));
   const unbound = all.filter(
     ({ gateway, transit_switch: transit }) => gateway === "" && !routers.has(transit),
@@ -314,7 +315,7 @@ function checkZoneWithoutPort({ ic }: FleetState, { row, view }: RegisteredZone)
   return failed(`${port} is not registered in IC-SB`, fix);
 }
 
-/** Describes a port that should be registered in IC-SB, or returns null. */
+/** Returns a description of a port that should be registered in IC-SB, or null if there is no such port. */
 function findRequestedPort(view: ZoneView): string | null {
   const { icNb, nb } = view;
   for (const { other_config, ports } of nb.Logical_Switch) {
@@ -337,8 +338,8 @@ function findRequestedPort(view: ZoneView): string | null {
 }
 
 /**
- * Finds a router port without a peer. This happens if its transit switch was recreated, or if the switch port
- * has no type yet.
+ * Finds a router port that has no peer. A router port has no peer if its transit switch was recreated, or if
+ * the type of the switch port has not been set yet.
  */
 function findDanglingRouterPort({ nb }: ZoneView): string | null {
   const led = new Set<string | undefined>();

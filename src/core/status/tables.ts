@@ -1,7 +1,7 @@
 /** The tables and columns that `computeStatus` reads. */
 import type { RowSelection, TableSelection } from "../state/table-selection.ts";
 
-/** Selects only disabled ports, of which there are usually none. */
+/** Selects only disabled ports. Usually no ports are disabled. */
 const selectDisabledRows = (...columns: readonly string[]): RowSelection => ({
   columns: ["name", "enabled", ...columns],
   where: { column: "enabled", values: [false] },
@@ -52,9 +52,9 @@ export const STATUS_TABLES: TableSelection = {
 };
 
 /**
- * Extends a selection with the tables needed for two checks: whether a zone that has no ports in IC-SB has
- * any ports configured, and whether IC-NB was replaced. These tables can be large, so read them only if
- * `requiresPortDetails` returns true.
+ * Adds tables to a selection for two checks. The first check determines whether a zone without ports in IC-SB
+ * has any ports configured. The second check determines whether IC-NB was replaced. These tables can be
+ * large, so read them only if `requiresPortDetails` returns true.
  */
 export function withPortDetailTables(selection: TableSelection): TableSelection {
   const port = ["name", "chassis"];

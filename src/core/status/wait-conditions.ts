@@ -1,4 +1,4 @@
-/** Conditions for `ovn-icctl wait`. Each one monitors only the rows that it depends on. */
+/** The conditions for `ovn-icctl wait`. Each condition monitors only the rows that it needs. */
 import type { OvsdbClient } from "ovsdb-client-ts";
 import type { Schemas } from "../model/index.ts";
 import { networkKey } from "../model/index.ts";
@@ -109,8 +109,8 @@ export function portBoundCondition({ icSb }: IcClients, port: string): WaitCondi
   return createWaitCondition(`port ${port}`, [[icSb, south]], () => {
     const [row] = south.table("Port_Binding");
     if (row === undefined) return missingResult(`port ${port} not found in IC-SB`);
-    // A transit router port has no gateway to wait for. The port counts as bound as soon as its IC-SB row
-    // exists, because that row is created by the zone that contains the port's chassis.
+    // A transit router port has no gateway. The port counts as bound as soon as its IC-SB row exists, because
+    // the row is created by the zone that contains the port's chassis.
     if (row.type === "transit-router-port")
       return reachedResult(`transit router port ${port} is registered in IC-SB`);
     return row.gateway === ""

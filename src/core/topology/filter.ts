@@ -1,7 +1,7 @@
 import type { Topology } from "./model.ts";
 
 export interface TopologyFilter {
-  /** Keeps only the transit datapaths that one of these zones is attached to. */
+  /** Keeps only the transit datapaths that are attached to at least one of these zones. */
   readonly zones?: readonly string[];
   /** Keeps only the transit switches and routers with these names. */
   readonly transits?: readonly string[];

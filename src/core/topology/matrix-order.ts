@@ -1,7 +1,7 @@
 /**
- * Orders a matrix so that similar rows and columns are adjacent. Uses the barycenter heuristic from layered
- * graph drawing: rows and columns are sorted alternately by the mean position of their marks (non-empty
- * cells), until the order is stable.
+ * Orders a matrix so that similar rows and columns are adjacent. The algorithm is the barycenter heuristic
+ * from layered graph drawing. It alternates between sorting the rows and sorting the columns until the order
+ * is stable. The sort key is the mean position of the non-empty cells.
  */
 
 /** The maximum number of sorting rounds. Most inputs converge in a few rounds, but some oscillate forever. */

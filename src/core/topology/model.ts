@@ -83,7 +83,7 @@ export interface TransitRoute {
   readonly change?: TopologyChangeKind;
 }
 
-/** An ordered list of rule results, shared by all routes that have the same results. */
+/** An ordered list of rule evaluation results. Routes that have the same results share one list. */
 export interface RuleChain {
   readonly checks: readonly RuleResult[];
   /** The rule that would reject the route after the first rejection is fixed. */
@@ -101,7 +101,7 @@ export interface TopologyChanges {
 export interface Topology {
   /** Time of the latest dump, ISO 8601; null if no database was read. */
   readonly timestamp: string | null;
-  /** Zones and transit datapaths are ordered so that connected ones are adjacent. */
+  /** Zones and transit datapaths are ordered so that connected elements are next to each other. */
   readonly zones: readonly TopologyZone[];
   readonly transits: readonly TransitDatapath[];
   readonly routes: readonly TransitRoute[];

@@ -35,7 +35,7 @@ interface HasChange {
   readonly change?: TopologyChangeKind;
 }
 
-/** Returns the current elements followed by the removed ones. */
+/** Returns the current elements, followed by the removed elements. */
 function mergeElements<T extends HasChange>(
   before: readonly T[],
   now: readonly T[],
@@ -51,7 +51,8 @@ function mergeElements<T extends HasChange>(
     const isSame = JSON.stringify(getSignature(former)) === JSON.stringify(getSignature(element));
     return isSame ? element : { ...element, change: "changed" };
   });
-  // Problems are cleared from removed elements, because their indexes refer to the earlier topology.
+  // Clear the problem list of each removed element, because the problem indexes are valid only in the earlier
+  // topology.
   return [...current, ...[...old.values()].map((element): T => markRemoved(element))];
 }
 
@@ -86,8 +87,8 @@ const routeSignature = ({ state, outcomes }: TransitRoute) => [
 ];
 
 /**
- * Adjusts the indexes into `Topology.ruleChains` in a route that comes from the earlier topology. This is
- * needed because the merged topology lists the earlier rule chains after the current rule chains.
+ * Adjusts the `Topology.ruleChains` indexes of a route from the earlier topology. In the merged topology, the
+ * earlier rule chains come after the current rule chains, so their indexes change.
  */
 function shiftRuleChainIndexes(route: TransitRoute, shift: number): TransitRoute {
   return {

@@ -1,4 +1,4 @@
-/** Builds the routes of the topology, with the ports that advertise and learn them. */
+/** Builds the topology's routes, including the ports that advertise and learn each route. */
 
 import type { LearnResult, RuleResult } from "../explain/index.ts";
 import {

@@ -5,7 +5,10 @@ import type { FleetState, ZoneState } from "../state/fleet-state.ts";
 import type { TopologyPort, TransitDatapath } from "./model.ts";
 import type { ProblemIndex } from "./problem-index.ts";
 
-/** Builds the transit switches and routers with their ports, including those that exist only in IC-SB. */
+/**
+ * Builds the transit switches, the transit routers and their ports. Objects that exist only in IC-SB are
+ * included.
+ */
 export function buildTransits(fleet: FleetState, problemIndex: ProblemIndex): TransitDatapath[] {
   const { icNb, icSb, icNbIndexes, icSbIndexes } = fleet.ic;
   const owners = indexZonesByUuid(fleet);
@@ -44,8 +47,8 @@ export function buildTransits(fleet: FleetState, problemIndex: ProblemIndex): Tr
 }
 
 /**
- * Returns a map key that includes the kind, because a transit switch and a transit router may have the same
- * name.
+ * Returns the map key for a transit switch or transit router. The key includes the kind, because a switch and
+ * a router may have the same name.
  */
 function transitKey(kind: TransitDatapath["kind"], name: string): string {
   return `${kind === "switch" ? "s" : "r"}${name}`;
@@ -66,8 +69,8 @@ function findLocalDatapathUuids(
 }
 
 /**
- * Indexes zones by Availability_Zone UUID. A renamed zone is also indexed by the row that still has its
- * former name.
+ * Indexes zones by Availability_Zone UUID. A renamed zone is also indexed by the UUID of the row that still
+ * has the zone's former name.
  */
 function indexZonesByUuid({ zones }: FleetState): Map<string, ZoneState> {
   const owners = new Map<string, ZoneState>();

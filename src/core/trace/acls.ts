@@ -106,7 +106,10 @@ export function isStateless(
   );
 }
 
-/** Lists the ACLs of a switch and of the port groups that contain any of its ports. */
+/**
+ * Lists the ACLs that apply to a switch. These include the ACLs of every port group that contains one of the
+ * switch's ports.
+ */
 const listSwitchAcls = memoizePerPass(({ nb }: ZoneView, ls: LogicalSwitch): readonly ACL[] => {
   const ports = new Set<string>(ls.ports);
   const groups = [...nb.Port_Group].filter(
@@ -126,8 +129,8 @@ function toAclRule({ _uuid: uuid, name, match, action, tier, priority }: ACL): A
 const PRIORITIES_PER_TIER = 0x8000;
 
 /**
- * Builds the implicit drop rule of options:default_acl_drop, which applies in every stage. A switch without
- * ACLs is exempt, unless it has a load balancer and ovn-northd is older than 23.06
+ * Builds the implicit drop rule that options:default_acl_drop adds to every stage. The rule normally does not
+ * apply to a switch without ACLs. Before OVN 23.06, it does apply if the switch has a load balancer
  * (findings/default-acl-drop-balancer.sh).
  */
 function buildDefaultDropRules(

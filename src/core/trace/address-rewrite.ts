@@ -1,4 +1,4 @@
-/** Address translation by NAT and load balancers, and its reversal for replies. */
+/** Address translation by NAT and load balancers, including the reverse translation of replies. */
 import type { RowRef } from "../model/index.ts";
 import { formatAddress, isSameAddress } from "../net/prefix.ts";
 import type { LoadBalancer } from "../schema/nb.ts";
@@ -6,7 +6,7 @@ import { findMatchingVip } from "./load-balancers.ts";
 import type { AddressRewrite, TraceState } from "./trace-state.ts";
 import { addObstacle, addSteps } from "./trace-state.ts";
 
-/** Rewrites an address and records the change for the reply. */
+/** Rewrites an address and records the change, so that the change can be reversed for the reply. */
 export function rewriteAddress(trail: TraceState, change: Omit<AddressRewrite, "from">): TraceState {
   const { packet, zone } = trail;
   const { row, side, to } = change;
@@ -25,8 +25,8 @@ export function rewriteAddress(trail: TraceState, change: Omit<AddressRewrite, "
 }
 
 /**
- * Undoes, for a reply, the address rewrites that were applied to the request. `place` is the UUID of the
- * router or switch that applied them.
+ * Reverses the request's address translations in a reply. `place` is the UUID of the router or switch that
+ * translated the request.
  */
 export function reverseRewrites(trail: TraceState, place: string): TraceState {
   let now = trail;
@@ -41,8 +41,8 @@ export function reverseRewrites(trail: TraceState, place: string): TraceState {
 }
 
 /**
- * Applies load balancing to a packet. Returns one trace state for each backend of the matching VIP, or only
- * the unchanged state if no VIP matches.
+ * Applies load balancing to a packet. Returns one trace state for each backend of the matching VIP. If no VIP
+ * matches, the result contains only the original state.
  */
 export function applyLoadBalancers(
   trail: TraceState,

@@ -54,7 +54,7 @@ function findEndpointsInZone({ name: zone, view }: ZoneState, text: string): Tra
     ...(routerPort === undefined
       ? []
       : [endpoint(routerPortRef(routerPort), listRouterPortAddresses(routerPort))]),
-    // A switch port of type `router` resolves to the router port that it is connected to.
+    // A switch port of type `router` resolves to its peer router port.
     ...(behind === undefined || behind === routerPort
       ? []
       : [endpoint(routerPortRef(behind), listRouterPortAddresses(behind))]),

@@ -8,7 +8,7 @@ import { parsePrefix, prefixContains } from "../net/prefix.ts";
 export type FieldValue = boolean | number | string | Address;
 
 export interface MatchContext {
-  /** Field values by name. Missing fields are unknown. */
+  /** The packet's field values, keyed by field name. A missing field has an unknown value. */
   readonly fields: ReadonlyMap<string, FieldValue>;
   /** Returns the elements of `$SET` or `@GROUP`. */
   readonly resolveSet: (name: string) => readonly string[] | undefined;
@@ -31,7 +31,7 @@ const TOKEN_PATTERN = /"(?:[^"\\]|\\.)*"|&&|\|\||[=!<>]=|[!<>(){},]|[$@]?[\w.:/[
 const RELATION_PATTERN = /^(?:[=!<>]=|[<>])$/;
 
 /**
- * Fields that OVN can only test for equality (ovn-sb(5), "Level of Measurement"). Any other test, such as
+ * The fields that OVN can test only for equality (ovn-sb(5), "Level of Measurement"). Any other test, such as
  * `!icmp4`, makes the match invalid, so no chassis installs the rule.
  */
 const NOMINAL_FIELDS = new Set([
@@ -95,8 +95,8 @@ class MatchEvaluator {
     }
     if (this.#accept("(")) {
       const truth = this.parseOr();
-      // If the closing parenthesis is missing, move past the end of the input. `isAtEnd` then stays false,
-      // which makes the result unknown.
+      // If the closing parenthesis is missing, move past the end of the input. `isAtEnd` then stays false, so
+      // the expression evaluates to unknown.
       if (!this.#accept(")")) this.#position = Number.POSITIVE_INFINITY;
       return truth;
     }

@@ -1,6 +1,6 @@
 /**
- * First-match evaluation of ACLs and router policies. If several rules of the same priority match, it is
- * undefined which one applies (ovn-nb(5), `priority` of ACL and Logical_Router_Policy).
+ * Evaluates ACLs and router policies by applying the first rule that matches. If several rules of the same
+ * priority match, it is undefined which one applies (ovn-nb(5), `priority` of ACL and Logical_Router_Policy).
  */
 import type { DecidingRow } from "../model/index.ts";
 import type { MatchContext } from "./match-expression.ts";
@@ -30,7 +30,7 @@ export function evaluateMatchRules<R extends MatchRule>(
   rules: readonly R[],
   context: MatchContext,
 ): MatchRuleOutcome<R> {
-  // The rules for which it is unknown whether they match the packet.
+  // The rules that may match the packet but cannot be fully evaluated.
   const uncertain: R[] = [];
   let matched: R | null = null;
   for (const rule of rules.toSorted((a, b) => a.place - b.place)) {

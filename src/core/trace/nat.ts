@@ -70,10 +70,10 @@ function listNatRulesAtPort(
 }
 
 /**
- * Whether a NAT rule applies at a port. On a gateway router, a rule applies at all ports. On other routers,
- * it applies only at the distributed gateway port. If the router has several distributed gateway ports, the
- * rule applies at the port that it names, or at the port whose subnet contains the external address
- * (ovn-nb(5), NAT.gateway_port).
+ * Whether a NAT rule applies at a port. On a gateway router, a rule applies at all ports. On other routers, a
+ * rule applies only at the distributed gateway port. If the router has several distributed gateway ports, the
+ * rule applies at the port that is specified in the rule, or at the port whose subnet contains the external
+ * address (ovn-nb(5), NAT.gateway_port).
  */
 function appliesAtPort(view: ZoneView, router: LogicalRouter, port: LogicalRouterPort, rule: NAT): boolean {
   if (!isCentralized(view, router, port)) return false;
@@ -86,7 +86,10 @@ function appliesAtPort(view: ZoneView, router: LogicalRouter, port: LogicalRoute
   return gateways.length === 1 || (address !== null && isOnPortNetwork(port, address));
 }
 
-/** Whether all traffic of a router port passes through one chassis, which connection tracking requires. */
+/**
+ * Whether all of a router port's traffic passes through one chassis. This is a requirement for connection
+ * tracking.
+ */
 export function isCentralized(view: ZoneView, { options }: LogicalRouter, port: LogicalRouterPort): boolean {
   return options.has("chassis") || hasChassisRedirect(view, port);
 }

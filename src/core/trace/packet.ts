@@ -1,4 +1,4 @@
-/** The traced packet and its match fields. */
+/** The packet that is being traced, and the packet fields that match expressions can test. */
 import type { ZoneView } from "../model/index.ts";
 import type { Address } from "../net/prefix.ts";
 import type { FieldValue, MatchContext } from "./match-expression.ts";
@@ -29,7 +29,7 @@ export const ICMP_ECHO_TYPES = { 4: [8, 0], 6: [128, 129] } as const;
 
 const IP_PROTOCOL_NUMBERS = { tcp: 6, udp: 17 } as const;
 
-/** Turns a request into its reply, or the reverse. */
+/** Converts a request to its reply, or a reply to its request. */
 export function reversePacket(packet: TracePacket): TracePacket {
   const { source, destination, isReply } = packet;
   return { ...packet, source: destination, destination: source, isReply: !isReply };

@@ -85,7 +85,7 @@ function listNatAndVipAddresses(fleet: FleetState, view: ZoneView, port: Logical
   ]);
 }
 
-/** Finds a port on the switch that may use addresses other than those recorded in the databases. */
+/** Finds a switch port that may use addresses that are not recorded in the databases. */
 export function findPortWithUnknownAddresses(
   fleet: FleetState,
   view: ZoneView,

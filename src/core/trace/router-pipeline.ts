@@ -140,7 +140,7 @@ function createBfdDownObstacle(
   };
 }
 
-/** Caches route explanations, because many paths can end at the same missing route. */
+/** Caches route explanations, because many packet paths can fail due to the same missing route. */
 const explanationCache = memoizeByRow((_: FleetState) => new Map<string, RouteExplanation>());
 
 function explainMissingRoute(

@@ -1,4 +1,4 @@
-/** The steps and obstacles of a packet trace. */
+/** The steps of a packet trace, and the problems that can prevent delivery of the packet. */
 
 import type { Fix } from "../diagnostics/fixes.ts";
 import type { RouteExplanation } from "../explain/index.ts";
@@ -49,7 +49,7 @@ type StepDetails = {
 
 export type TraceStepKind = keyof StepDetails;
 
-/** One step of a path, with the row that it refers to. */
+/** One step of a packet's path, together with the corresponding database row. */
 export type TraceStep = {
   readonly [K in TraceStepKind]: {
     readonly kind: K;
@@ -59,7 +59,7 @@ export type TraceStep = {
 }[TraceStepKind];
 
 /**
- * All values of `ObstacleCause`. The causes that concern gateways have the same names as the reasons in the
+ * All values of `ObstacleCause`. Gateway-related causes have the same names as the reason codes in the
  * controller's diagnostics.
  */
 export const OBSTACLE_CAUSES = [
@@ -102,19 +102,19 @@ export type ObstacleCause = (typeof OBSTACLE_CAUSES)[number];
 export interface TraceObstacle {
   readonly cause: ObstacleCause;
   /**
-   * True if the obstacle definitely affects the traced packet. False if the databases do not contain enough
+   * True if the problem definitely affects the traced packet. False if the databases do not contain enough
    * information to decide.
    */
   readonly certain: boolean;
-  /** null if the obstacle is not specific to a zone. */
+  /** null if the problem is not specific to a zone. */
   readonly zone: string | null;
-  /** The number of steps that precede the obstacle. */
+  /** The number of trace steps that were completed before the problem occurred. */
   readonly after: number;
   /** A description that starts in lower case and has no final period. */
   readonly text: string;
-  /** The row that causes the obstacle. */
+  /** The row that causes the problem. */
   readonly row?: DecidingRow;
   readonly fix?: Fix;
-  /** If the obstacle is a missing route, the explanation of why that route was not learned. */
+  /** If the problem is a missing route, this field explains why the route was not learned. */
   readonly explanation?: RouteExplanation;
 }

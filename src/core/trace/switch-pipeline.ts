@@ -50,7 +50,7 @@ function forwardOnSwitch(
   if (out === undefined) return endTrace(reportUnknownNeighbor(fleet, entered, ls, nexthop));
   if (out.type !== "remote") return leaveSwitchPort(entered, ls, out, nexthop, port);
   // If this zone's copy of the remote port does not list the next hop address, the address must be resolved
-  // with ARP. ovn-trace(8) does not simulate ARP, so this zone's part of the path is not recorded for
+  // with ARP. ovn-trace(8) does not simulate ARP. Therefore, do not record this zone's part of the path for
   // comparison with ovn-trace.
   const isKnown = listPortAddresses(out).includes(formatAddress(nexthop));
   const known = isKnown ? entered : { ...entered, openSegment: null };
@@ -95,7 +95,7 @@ function leaveSwitchPort(
   return endTrace({ ...arrived, deliveredTo: row });
 }
 
-/** Adds an obstacle for a VM port that is not bound to a chassis. */
+/** Records in the trace that a VM port is not bound to a chassis. */
 export function reportUnboundPort(trail: TraceState, port: LogicalSwitchPort): TraceState {
   const { view, name: zone } = trail.zone;
   if (!view.sbIndexes.portByName.has(port.name))
@@ -154,7 +154,7 @@ function reportPortSecurityDrop(trail: TraceState, port: LogicalSwitchPort, addr
   return addObstacle(trail, { cause: "port-security", text, row });
 }
 
-/** Adds an obstacle for a next hop address that does not belong to any known port on the switch. */
+/** Records in the trace that the next hop address does not belong to any known port on the switch. */
 function reportUnknownNeighbor(
   fleet: FleetState,
   trail: TraceState,

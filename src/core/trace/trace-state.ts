@@ -17,7 +17,10 @@ import { findBoundChassis, findTunnel, getTunnelKeys } from "./tunnels.ts";
 import type { OpenZoneSegment, ZoneSegment } from "./zone-segments.ts";
 import { buildMicroflow, closeSegment } from "./zone-segments.ts";
 
-/** An address translation, which is reversed for the reply at the same router or switch. */
+/**
+ * An address translation. The router or switch that translates a request also reverses the translation for
+ * the reply.
+ */
 export interface AddressRewrite {
   /** The UUID of the router or switch that translates the address. */
   readonly place: string;
@@ -67,7 +70,10 @@ export function addSteps(trail: TraceState, ...steps: readonly TraceStep[]): Tra
   return { ...trail, steps: [...trail.steps, ...steps] };
 }
 
-/** Records an obstacle, by default in the current zone. Tracing continues past it if possible. */
+/**
+ * Records a problem that may prevent delivery of the packet. By default, the problem is attributed to the
+ * current zone. Recording a problem does not end the trace.
+ */
 export function addObstacle(
   trail: TraceState,
   {
@@ -87,7 +93,7 @@ export function addObstacle(
 }
 
 /**
- * Starts recording the part of the path that lies within one zone, beginning at a switch port.
+ * Starts recording the packet's path through one zone. The recording begins at a switch port.
  * @param from the source MAC address, if it is known
  */
 export function enterZone(
@@ -143,7 +149,7 @@ export function moveToChassis(
   });
 }
 
-/** Adds an obstacle if the gateway of a transit router port is misconfigured. */
+/** Records a problem in the trace if a transit router port has a misconfigured gateway. */
 export function checkPortGateway(
   trail: TraceState,
   zone: LoadedZone,

@@ -1,4 +1,4 @@
-/** Simulates a request and its reply from the database contents of all zones. No packets are sent. */
+/** Simulates a request and its reply, using the database contents of all zones. No packets are sent. */
 
 import { ROUTE_TABLES } from "../explain/index.ts";
 import type { DatabaseName, RowRef } from "../model/index.ts";
@@ -22,13 +22,13 @@ import type { ZoneSegment } from "./zone-segments.ts";
 export const TRACE_VERDICTS = ["reachable", "unreachable", "ambiguous", "unknown"] as const;
 export type TraceVerdict = (typeof TRACE_VERDICTS)[number];
 
-/** One path of a packet. ECMP and load balancers produce several. */
+/** One path that a packet can take. With ECMP or load balancers, a packet can have several paths. */
 export interface PacketPath {
   readonly verdict: Exclude<TraceVerdict, "ambiguous">;
   readonly steps: readonly TraceStep[];
   /**
-   * The obstacles in the order in which the packet meets them. A later obstacle matters only after the
-   * earlier ones are fixed.
+   * The problems on the path, in the order in which the packet encounters them. A later problem matters only
+   * after the earlier problems are fixed.
    */
   readonly obstacles: readonly TraceObstacle[];
   /** The per-zone results, for cross-checking with ovn-trace(8). */
@@ -48,7 +48,7 @@ export interface TraceResult {
   readonly from: RowRef | null;
   readonly to: RowRef | null;
   readonly forward: TraceDirection;
-  /** The reply, which is traced even if the request is not delivered. */
+  /** The trace of the reply. The reply is traced even if the request is not delivered. */
   readonly return: TraceDirection;
   readonly unavailable: readonly UnavailableDatabase[];
 }
@@ -212,7 +212,10 @@ function worstVerdict(...verdicts: readonly TraceVerdict[]): TraceVerdict {
   return VERDICTS_WORST_FIRST.find((verdict) => verdicts.includes(verdict)) ?? "unknown";
 }
 
-/** The tables that `tracePacket` needs: the route tables, plus those that filter or rewrite packets. */
+/**
+ * The tables that `tracePacket` needs. These are the tables for routes, plus the tables that configure packet
+ * filtering and rewriting.
+ */
 export const TRACE_TABLES: Readonly<Record<DatabaseName, DatabaseSelection>> = {
   ...ROUTE_TABLES,
   nb: {

@@ -43,9 +43,9 @@ export function walkPaths(fleet: FleetState, trail: TraceState, row: RowRef): Tr
 }
 
 /**
- * Returns the switch port to which the packet was delivered. Returns null if the packet was delivered to a
- * router. In that case ovn-trace(8) goes on to trace the router's reply, so its output port cannot be
- * compared.
+ * Returns the switch port that received the packet. Returns null if a router received the packet. In that
+ * case, ovn-trace(8) goes on to trace the router's reply, so the output port from ovn-trace cannot be used
+ * for comparison.
  */
 function getDeliveryPort({ deliveredTo }: TraceState): string | null {
   return deliveredTo?.table === "Logical_Switch_Port" ? deliveredTo.name : null;
@@ -96,7 +96,8 @@ function checkArp(trail: TraceState, ls: LogicalSwitch, port: LogicalSwitchPort)
 }
 
 /**
- * Finds a host's first hops: the destination if it is on-link, otherwise the routers in the host's subnet.
+ * Finds the first hops for a packet that a host sends. If the destination is on-link, the first hop is the
+ * destination itself. Otherwise, the first hops are the routers in the host's subnet.
  */
 function findFirstHops(
   fleet: FleetState,

@@ -22,8 +22,8 @@ import { findBoundChassis, getTunnelKeys, isIcGateway } from "./tunnels.ts";
 import { getPortMac } from "./zone-segments.ts";
 
 /**
- * The trace state after the packet leaves for another zone, and the port at which it arrives there. The port
- * is null if the packet did not arrive.
+ * The trace state after the packet is sent to another zone, and the ingress port in that zone. The port is
+ * null if the packet did not arrive.
  */
 export interface ZoneCrossing {
   readonly trail: TraceState;
@@ -100,8 +100,8 @@ export function crossTransitSwitch(
 
 /**
  * Moves the packet to the zone that owns a transit router port.
- * @returns null if the port belongs to the current zone, or if it cannot be found in the databases of another
- * zone.
+ * @returns null if the port belongs to the current zone, or if the port cannot be found in another zone's
+ * databases.
  */
 export function crossTransitRouter(
   fleet: FleetState,
@@ -130,8 +130,8 @@ export function crossTransitRouter(
 }
 
 /**
- * Suggests a command that shows a zone's status. This helps with problems of remote ports, because the zone's
- * controller is responsible for keeping those ports in sync.
+ * Suggests a command that shows a zone's status. The status helps to diagnose problems with remote ports,
+ * because the zone's controller keeps those ports in sync.
  */
 function showStatusFix(zone: string): Fix {
   return { zone: null, argv: ["ovn-icctl", "status", zone] };
@@ -142,8 +142,8 @@ function isLoaded(zone: ZoneState): zone is LoadedZone {
 }
 
 /**
- * Adds an obstacle for a remote port that is not bound to a chassis. If the cause is visible in the databases
- * of the zone that owns the port, the obstacle reports that cause.
+ * Records in the trace that a remote port is not bound to a chassis. The cause is included if it can be
+ * determined from the databases of the port's own zone.
  */
 function reportUnboundRemotePort(
   fleet: FleetState,
@@ -193,8 +193,8 @@ function checkRemoteBinding(
 }
 
 /**
- * Checks whether two ports share a MAC. If they do, the switch may deliver the packet to either port, even
- * back to the sender.
+ * Checks whether two ports share a MAC address. If they do, the switch may deliver the packet to either port,
+ * so the packet may even return to the sender.
  */
 function checkDuplicateMac(trail: TraceState, from: LogicalSwitchPort, port: LogicalSwitchPort): TraceState {
   const { view } = trail.zone;

@@ -1,4 +1,4 @@
-/** The per-zone segments of a path, which can be cross-checked with ovn-trace(8). */
+/** Splits a packet's path into one segment per zone. Each segment can be cross-checked with ovn-trace(8). */
 import type { ZoneView } from "../model/index.ts";
 import { hostKeys, isMacKey } from "../net/port-addresses.ts";
 import { formatAddress } from "../net/prefix.ts";
@@ -13,7 +13,10 @@ export interface ZoneSegment {
   /** The packet on entry to the zone, as an ovn-trace(8) microflow. */
   readonly microflow: string;
   readonly isReply: boolean;
-  /** The switch port where the packet leaves the zone or is delivered; null if it reaches none. */
+  /**
+   * The switch port where the packet leaves the zone or is delivered; null if the packet does not reach such
+   * a port.
+   */
   readonly port: string | null;
   /**
    * False if the databases do not contain enough information to determine the result, or if ovn-trace(8)
@@ -24,7 +27,9 @@ export interface ZoneSegment {
 
 /** A segment that is still being traced. */
 export interface OpenZoneSegment extends Pick<ZoneSegment, "zone" | "microflow" | "isReply"> {
-  /** The obstacles in this segment, including any that also occurred earlier on the path. */
+  /**
+   * The problems found in this segment of the path, including any that also occurred in an earlier segment.
+   */
   readonly obstacles: readonly TraceObstacle[];
   readonly rewritten: number;
 }
@@ -58,7 +63,10 @@ export function getPortMac(view: ZoneView, port: LogicalSwitchPort): string | un
   return hostKeys([findPeerRouterPort(view, port)?.mac ?? "", ...port.addresses]).find(isMacKey);
 }
 
-/** Causes that are not visible in logical flows, because they depend on chassis or on other zones. */
+/**
+ * The causes of failure that are not visible in logical flows, because they depend on chassis or on other
+ * zones.
+ */
 const NON_LOGICAL_FLOW_CAUSES: readonly ObstacleCause[] = [
   "arp-dropped",
   "port-not-bound",

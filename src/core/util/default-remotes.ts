@@ -1,6 +1,6 @@
 /**
- * Default database remotes, from environment variables and socket paths, as in ovn-nbctl(8), ovn-sbctl(8),
- * ovn-ic-nbctl(8) and ovn-ic-sbctl(8).
+ * The default remotes (connection addresses) of the databases. They are derived from environment variables
+ * and socket paths, as in ovn-nbctl(8), ovn-sbctl(8), ovn-ic-nbctl(8) and ovn-ic-sbctl(8).
  */
 
 /** One of the four databases: a zone's NB or SB, IC-NB or IC-SB. */
@@ -27,8 +27,8 @@ export function getRunDirectory(environment: Environment): string {
 }
 
 /**
- * Returns the default remote of a database. This is the value of the database's environment variable if the
- * variable is set, even to an empty string. Otherwise it is the database's default socket.
+ * Returns the default remote for a database. If the database's environment variable is set, its value is
+ * used, even if the value is empty. Otherwise, the database's default socket is used.
  * @example getDefaultRemote("icNb", {}); // "unix:/var/run/ovn/ovn_ic_nb_db.sock"
  */
 export function getDefaultRemote(database: DatabaseName, environment: Environment): string {

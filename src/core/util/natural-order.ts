@@ -1,6 +1,6 @@
 /**
- * Compares strings in natural order: `ts2` before `ts10`, and 24.09 before 24.10. Avoids `Intl.Collator`,
- * whose first use takes 10 ms.
+ * Compares strings in natural order: `ts2` before `ts10`, and 24.09 before 24.10. Does not use
+ * `Intl.Collator`, because the first call to it takes 10 ms.
  */
 export function compareNatural(a: string, b: string): number {
   let index = 0;

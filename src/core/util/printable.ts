@@ -6,9 +6,10 @@ const MAX_PRINTED_CHARS = 900;
 const UNPRINTABLE = /[\p{Cc}\p{Cs}\u061c\u200e\u200f\u2028\u2029\u202a-\u202e\u2066-\u2069]/gu;
 
 /**
- * Escapes control characters and truncates the text, so that it is safe to print on one line.
+ * Escapes control characters and truncates the text, so that the text is safe to print on one line.
  *
- * Truncation removes the middle: the start of a message names its subject, and the end gives the reason.
+ * Truncation removes the middle of the text, because a message usually starts with its subject and ends with
+ * the reason.
  *
  * @param maxChars the number of characters to keep
  * @example toPrintable("a
@@ -54,9 +55,9 @@ function toUnicodeEscape(character: string): string {
 
 /**
  * Formats a command line for pasting into bash, dash, zsh or fish (3.4 or later). The result contains no
- * control characters, except for newlines that end a word.
+ * control characters, except for newlines at the end of an argument.
  *
- * Do not pass the result to `toPrintable`: truncation would change the command.
+ * Do not pass the result to `toPrintable`, because truncation would change the command.
  */
 export function shellQuote(words: readonly string[]): string {
   return words.map(shellQuoteWord).join(" ");

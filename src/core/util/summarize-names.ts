@@ -1,8 +1,8 @@
 const MAX_LISTED_NAMES = 3;
 
 /**
- * Formats a noun and up to three names, followed by the number of omitted names. Returns a list with that
- * phrase, or an empty list if there are no names.
+ * Formats a phrase that consists of a noun, up to three names and the number of omitted names. Returns the
+ * phrase as a one-element list, or an empty list if there are no names.
  * @example summarizeNames("port", ["a", "b"]) // ["ports a, b"]
  */
 export function summarizeNames(noun: string, names: readonly string[], plural = `${noun}s`): string[] {

@@ -1,5 +1,6 @@
 /**
- * Returns the description in a Node.js file system error, without the code, system call and path.
+ * Extracts the description from the message of a Node.js file system error. The error code, system call and
+ * path are omitted.
  * @example describeErrno(error); // "no such file or directory"
  */
 export function describeErrno(error: unknown): string {

@@ -5,7 +5,7 @@ import { h, icon } from "../util/dom.ts";
 import { formatQuantity } from "../util/format.ts";
 import { renderMarkdown } from "./markdown.ts";
 
-/** The number of findings shown for each check before its group is expanded. */
+/** The number of findings shown for each check while the check's group of findings is collapsed. */
 const MAX_VISIBLE_FINDINGS = 10;
 
 /** Renders a list of findings, grouped by check. Returns null if there are no findings. */

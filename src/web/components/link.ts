@@ -14,7 +14,7 @@ export function renderLink(
   return h("a", { href: formatLocationHash(target), ...attributes }, text);
 }
 
-/** Renders a badge that shows how a topology element differs from the earlier snapshot in a comparison. */
+/** Renders a badge that shows how a topology element has changed since the earlier snapshot. */
 export function renderChangeBadge(change: TopologyChangeKind | undefined): HTMLElement | null {
   return change === undefined ? null : h("span", { class: `change ${change}` }, CHANGE_LABELS[change]);
 }

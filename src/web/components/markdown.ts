@@ -1,5 +1,6 @@
 /**
- * Renders the Markdown subset of the doctor help pages: headings, paragraphs, code blocks and inline code.
+ * Renders the subset of Markdown that the doctor help pages use: headings, paragraphs, code blocks and inline
+ * code.
  */
 import { h } from "../util/dom.ts";
 
@@ -18,7 +19,8 @@ export function renderMarkdown(markdown: string, level: 3 | 4): HTMLElement {
 }
 
 /**
- * Rejoins the pieces of any code block that was broken up when the Markdown text was split at blank lines.
+ * Reassembles code blocks that contain blank lines. Splitting the Markdown text at blank lines breaks such
+ * blocks into pieces.
  */
 function mergeCodeBlocks(blocks: readonly string[]): string[] {
   const all: string[] = [];

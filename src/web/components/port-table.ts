@@ -6,8 +6,8 @@ import type { HtmlTableColumn } from "./table.ts";
 import { renderHtmlTable } from "./table.ts";
 
 /**
- * Renders a table of transit ports. `common` names a property that has the same value in all rows. The column
- * for that property is omitted.
+ * Renders a table of transit ports. `common` is the name of a property that has the same value in all rows.
+ * The column for that property is omitted.
  */
 export function renderPortTable(
   index: TopologyIndex,

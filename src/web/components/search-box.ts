@@ -41,7 +41,7 @@ export class SearchBox {
     this.element = h("div", { class: "search", role: "search" }, icon("search"), this.#input, this.#list);
   }
 
-  /** Replaces the topology that the box searches. */
+  /** Sets the topology to be searched. */
   set search(search: TopologySearch) {
     this.#search = search;
     if (document.activeElement === this.#input) this.#updateResults();

@@ -1,4 +1,4 @@
-/** The diagram of a view, which can be mounted, saved and printed. */
+/** A view's diagram. The diagram can be displayed on the page, saved and printed. */
 import type { Core } from "cytoscape";
 import type { LinkStatus } from "../model/reachability.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
@@ -13,18 +13,18 @@ import { readPalette } from "./palette.ts";
 
 export interface Diagram {
   readonly element: HTMLElement;
-  /** Draws the diagram. Call it after adding `element` to the document. */
+  /** Draws the diagram. Call this method after adding `element` to the document. */
   mount(): void;
   unmount(): void;
   /** Renders the diagram for printing or saving. */
   toSvg(): SVGSVGElement;
 }
 
-/** Matches phone-sized screens. Keep it in sync with the style sheets. */
+/** The media query for phone-sized screens. Keep this query in sync with the style sheets. */
 export const NARROW_SCREEN = matchMedia("(max-width: 45rem)");
 
 const MARGIN_PX = 18;
-/** Distance panned per arrow key press. */
+/** How far the diagram moves each time an arrow key is pressed. */
 const PAN_STEP_PX = 60;
 
 export class GraphDiagram implements Diagram {
@@ -70,7 +70,7 @@ export class GraphDiagram implements Diagram {
     const canvas = drawGraph(this.#frame, scene, readPalette());
     canvas.zoom(zoom);
     canvas.pan({ x: Math.max(MARGIN_PX, (this.#frame.clientWidth - scene.width * zoom) / 2), y: MARGIN_PX });
-    // Disable panning if the diagram fits, so that touch gestures scroll the page.
+    // Disable panning if the whole diagram is visible, so that touch gestures scroll the page.
     canvas.userPanningEnabled(
       scene.width * zoom > availableWidth + 1 || height > this.#frame.clientHeight + 1,
     );

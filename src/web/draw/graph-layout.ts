@@ -5,8 +5,8 @@ import type { ViewLocation } from "../model/view-location.ts";
 import { CHANGE_LABELS } from "../util/format.ts";
 
 /**
- * The kinds of box in a diagram. A `card` is a frame that encloses boxes of the kinds `zone`, `router`,
- * `port` and `key`, which are text labels. A `badge` shows the number of findings.
+ * The kinds of boxes in a diagram. The `zone`, `router`, `port` and `key` boxes are text labels. A `card` is
+ * a frame around such labels. A `badge` shows the number of findings.
  */
 export const BOX_KINDS = ["card", "zone", "router", "port", "key", "badge", "transit"] as const;
 export type BoxKind = (typeof BOX_KINDS)[number];
@@ -42,7 +42,10 @@ export interface Scene {
 export interface SceneDimensions {
   readonly card: number;
   readonly transit: number;
-  /** Horizontal space between the router boxes and the transit switch nodes, in which the edges are drawn. */
+  /**
+   * The horizontal space between the router boxes and the transit switch nodes. The edges are drawn in this
+   * space.
+   */
   readonly gap: number;
   /** Whether a router's box is wide enough to show two labels side by side. */
   readonly wide: boolean;
@@ -218,7 +221,7 @@ function computeCardHeight(ports: readonly AttachedPort[]): number {
   return CARD_HEADER_PX + ports.length * PORT_ROW_PX + CARD_FOOTER_PX;
 }
 
-/** Returns the port's first address, or else its name. */
+/** Returns the port's first address, or the port's name if it has no address. */
 function getPortLabel({ port: { addresses, name } }: AttachedPort): string {
   return addresses[0]?.split("/")[0] ?? name;
 }

@@ -60,7 +60,10 @@ export interface LineStyle {
   readonly dashes: readonly number[];
 }
 
-/** Returns the style of an edge. Dash patterns and widths keep the states distinguishable without color. */
+/**
+ * Returns the style of an edge. Link states differ in dash pattern and line width, so that they can be
+ * distinguished without color.
+ */
 export function getLineStyle(
   state: SceneEdge["state"],
   { faint, muted, accent, danger }: Palette,

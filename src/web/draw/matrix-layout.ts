@@ -1,4 +1,4 @@
-/** The geometry of the matrix: sticky row and column headers, and cells. */
+/** Computes the positions and sizes of the matrix's cells and its sticky row and column headers. */
 import type { TopologyElement } from "#core/topology/model";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { isPresent } from "../model/topology-index.ts";
@@ -28,7 +28,7 @@ export interface MatrixLayout {
   readonly rowHeight: number;
   readonly rowHeaderWidth: number;
   readonly columnHeaderHeight: number;
-  /** Whether column labels are vertical, because they are wider than a cell. */
+  /** Whether the column labels are drawn vertically. This is necessary when they are wider than a cell. */
   readonly rotateColumnLabels: boolean;
   readonly width: number;
   readonly height: number;
@@ -51,7 +51,7 @@ export function computeMatrixLayout(
   const { zones, transits } = index.topology;
   const scale = Number.parseFloat(getComputedStyle(document.documentElement).fontSize) / 15;
   const size = 13 * scale;
-  // Measure in bold, because a label becomes bold when it is highlighted.
+  // Measure each label in a bold font, because a label becomes bold when it is highlighted.
   const font = `600 ${size}px ${family}`;
   const widest = (all: readonly { readonly name: string }[]) =>
     Math.max(0, ...all.map(({ name }) => measureTextWidth(name, font)));

@@ -1,4 +1,6 @@
-/** The page's colors and font, for canvas and SVG output that CSS does not apply to. */
+/**
+ * The page's colors and font. They are needed for canvas and SVG output, where the page's CSS has no effect.
+ */
 
 const COLOURS = [
   "foreground",
@@ -35,14 +37,14 @@ export function readPalette(): Palette {
 
 const context = document.createElement("canvas").getContext("2d");
 
-/** Measures a text, in pixels. */
+/** Returns the width of a string in pixels. */
 export function measureTextWidth(text: string, font: string): number {
   if (context === null) return 0;
   context.font = font;
   return context.measureText(text).width;
 }
 
-/** Shortens a text with an ellipsis to fit `width`. */
+/** Truncates a string to fit within `width`, and marks the truncation with an ellipsis. */
 export function truncateToWidth(text: string, font: string, width: number): string {
   if (measureTextWidth(text, font) <= width) return text;
   let end = text.length - 1;

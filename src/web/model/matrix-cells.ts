@@ -5,8 +5,8 @@ import { getPortLocation, getTransitLocation, isPresent } from "./topology-index
 import type { ViewLocation } from "./view-location.ts";
 
 /**
- * The state of a matrix cell. `unbound` means that none of the cell's ports is bound to a gateway, so none
- * can carry traffic.
+ * The state of a matrix cell. `unbound` means that none of the cell's ports is bound to a gateway, so the
+ * ports cannot carry traffic.
  */
 export type MatrixCellState = "advertising" | "bound" | "unbound";
 
@@ -23,7 +23,9 @@ export interface MatrixCell {
   readonly change: TopologyChangeKind | undefined;
 }
 
-/** Builds a cell for each zone that is attached to a transit datapath, in column order. */
+/**
+ * Builds the matrix cells for a transit datapath, in column order. There is one cell for each attached zone.
+ */
 export function buildMatrixRow(index: TopologyIndex, transit: TransitDatapath): MatrixCell[] {
   const byZone = new Map<string, TopologyPort[]>();
   for (const port of transit.ports) {
@@ -52,7 +54,7 @@ export function buildMatrixRow(index: TopologyIndex, transit: TransitDatapath): 
   });
 }
 
-/** Returns the view that a cell links to. */
+/** Returns the view that opens when a cell is clicked. */
 export function getCellLocation({ transit, ports }: MatrixCell): ViewLocation {
   const [port] = ports;
   return ports.length === 1 && port !== undefined

@@ -2,7 +2,7 @@
 import type { TransitRoute } from "#core/topology/model";
 import type { AttachedPort, TopologyIndex } from "./topology-index.ts";
 
-/** Whether the router at one port can reach the selected network. */
+/** The result of checking whether a port's router can reach the selected network. */
 export interface PeerReachability {
   readonly attached: AttachedPort;
   /**
@@ -12,8 +12,8 @@ export interface PeerReachability {
   /** Index into `Topology.ruleChains`. */
   readonly evaluationIndex: number | null;
   /**
-   * The number of routes available for return traffic, or null if unknown. These are the routes that this
-   * port's router advertises and that the network's own routers have learned.
+   * The number of routes available for return traffic, or null if unknown. A route is counted if this port's
+   * router advertises it and the selected network's routers have learned it.
    */
   readonly returnRoutes: number | null;
 }
@@ -55,8 +55,8 @@ export function computeReachability(
 }
 
 /**
- * Counts the routes learned at the given ports, grouped by advertising router. Returns null if none of the
- * ports is in a zone whose databases are available.
+ * Counts the routes learned at the given ports, grouped by the router that advertised them. Returns null if
+ * the zone databases are unavailable for all of the ports.
  */
 function countLearnedRoutesByRouter(
   index: TopologyIndex,

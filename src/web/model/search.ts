@@ -9,8 +9,8 @@ export interface SearchResult {
   readonly kind: string;
   readonly name: string;
   /**
-   * Additional text for a search result: either where the resource is in the topology, or why it matches the
-   * query.
+   * Additional text for a search result. The text describes either where the resource is in the topology or
+   * why the resource matches the query.
    */
   readonly detail: string;
   readonly target: ViewLocation;
@@ -36,7 +36,7 @@ export class TopologySearch {
     this.#topologyIndex = index;
   }
 
-  /** Builds the index if necessary. Call it early, so that the first query is fast. */
+  /** Builds the search index if necessary. Call this method early, so that the first query is fast. */
   ensureIndex(): SearchIndex {
     this.#index ??= {
       entries: [...generateEntries(this.#topologyIndex)],

@@ -1,4 +1,4 @@
-/** Indexes a topology for the views. */
+/** Builds the lookup tables that the views use to query a topology. */
 
 import { clearHostBits, formatPrefix, parsePrefix } from "#core/net/prefix";
 import type {
@@ -13,7 +13,7 @@ import type {
 } from "#core/topology/model";
 import type { ViewLocation } from "./view-location.ts";
 
-/** A port with its transit switch or router. */
+/** A port, together with its transit switch or transit router. */
 export interface AttachedPort {
   readonly port: TopologyPort;
   readonly transit: TransitDatapath;
@@ -115,7 +115,7 @@ export class TopologyIndex {
     return this.#byNetwork.get(network) ?? [];
   }
 
-  /** Returns the routes that other routers advertise to the ports. */
+  /** Returns the routes that other routers advertise to the given ports. */
   getIncomingRoutes(ports: readonly AttachedPort[]): IncomingRoute[] {
     const names = new Set(ports.map(({ port }) => port.name));
     const switches = new Set(ports.map(({ transit }) => transit.name));
@@ -141,8 +141,8 @@ function groupBy<T, K>(all: Iterable<T>, keyOf: (one: T) => K): Map<K, T[]> {
 }
 
 /**
- * Returns whether an element exists in the current topology. When the topology is compared with an earlier
- * snapshot, it also lists elements that have been removed.
+ * Returns whether an element exists in the current topology. This check is needed because a comparison with
+ * an earlier snapshot also includes removed elements.
  */
 export function isPresent({ change }: { readonly change?: TopologyChangeKind }): boolean {
   return change !== "removed";
@@ -153,8 +153,8 @@ export function isAdvertised(route: TransitRoute): boolean {
 }
 
 /**
- * Clears the host bits of a prefix, because one zone may store a prefix with host bits set while another
- * stores it without.
+ * Clears the host bits of a prefix, because different zones may store the same prefix with or without host
+ * bits.
  */
 export function normalizePrefix(prefix: string): string {
   const parsed = parsePrefix(prefix);
@@ -162,8 +162,8 @@ export function normalizePrefix(prefix: string): string {
 }
 
 /**
- * Returns the location of the view that shows the port's router. If the port has no router, returns the
- * location of the view of its transit switch or transit router.
+ * Returns the location of the view that shows the port's router. If the port has no router, the result points
+ * to the port's transit switch or transit router instead.
  */
 export function getPortLocation({ port, transit }: AttachedPort): ViewLocation {
   const { zone, router } = port;

@@ -1,4 +1,7 @@
-/** The current view. It is stored in the URL fragment, so that views can be linked to. */
+/**
+ * The location of the current view. The location is stored in the URL fragment, so that each view has its own
+ * URL.
+ */
 
 export type ViewLocation =
   | { readonly view: "overview" }
@@ -69,7 +72,7 @@ function decodeSegment(segment: string): string {
   }
 }
 
-/** Returns the location that the Escape key navigates to. */
+/** Returns the location of the view that opens when the user presses Escape. */
 export function getParentLocation(target: ViewLocation): ViewLocation {
   return target.view === "router" ? { view: "zone", zone: target.zone } : OVERVIEW_LOCATION;
 }

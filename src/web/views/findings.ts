@@ -6,7 +6,7 @@ import type { WebView } from "./view.ts";
 /**
  * Builds the view that lists doctor findings.
  *
- * @param code the code of the check whose findings are shown, or null for all checks
+ * @param code a check code to filter the findings by, or null to show all findings
  */
 export function buildFindingsView({ topology }: TopologyIndex, code: string | null): WebView {
   const all = topology.problems.filter((problem) => code === null || problem.code === code);

@@ -13,7 +13,7 @@ import { h } from "../util/dom.ts";
 import { formatQuantity } from "../util/format.ts";
 import type { WebView } from "./view.ts";
 
-/** The number of findings shown in the overview. A link leads to the rest. */
+/** The number of findings shown in the overview. The remaining findings are available through a link. */
 const MAX_OVERVIEW_FINDINGS = 3;
 
 /** The size limits for showing the matrix as an HTML table. Larger topologies are drawn on a canvas. */
@@ -57,8 +57,8 @@ export function buildOverview(index: TopologyIndex): WebView {
       more > 0
         ? h("p", {}, renderLink({ view: "findings", code: null }, `All ${errorsAndWarnings.length} findings`))
         : null,
-      // Screen readers cannot read a canvas, so add tables for them. A matrix that is rendered as an HTML
-      // table is already accessible.
+      // Screen readers cannot read a canvas, so also provide the data as tables. A matrix that is rendered as
+      // an HTML table is already accessible.
       ...(diagram instanceof CanvasMatrix ? [renderZoneTable(index), renderTransitTable(index)] : []),
       unreadZones.length === 0 ? null : h("p", { class: "note" }, describeUnreadZones(unreadZones)),
     ],

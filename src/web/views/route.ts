@@ -92,8 +92,8 @@ function renderReachabilityTable(network: string, peers: readonly PeerReachabili
 }
 
 /**
- * Renders the rules that were evaluated to advertise and to learn a route. Only the steps that failed are
- * expanded.
+ * Renders the rules that determined whether a route was advertised and learned. Only the steps that failed
+ * are expanded.
  */
 function renderRouteExplanation(index: TopologyIndex, route: TransitRoute): HTMLElement {
   const { zone, router, transitSwitch, state, prefix, outcomes, change } = route;

@@ -18,8 +18,8 @@ export function buildTransitDatapathView(
   if (transit === undefined) return buildNotFoundView(`transit ${kind} ${name}`);
   const { key, change } = transit;
   const ports = transit.ports.map((port) => ({ port, transit }));
-  // Split the ports between the left and right sides of the diagram, which halves its height and shortens the
-  // edges.
+  // Split the ports between the left and right sides of the diagram. This halves the diagram's height and
+  // shortens the edges.
   const half = Math.ceil(ports.length / 2);
   const sides = { left: ports.slice(0, half), right: ports.slice(half) };
   const zones = new Set(transit.ports.map(({ zone }) => zone)).size;

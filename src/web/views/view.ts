@@ -13,7 +13,10 @@ export interface WebView {
   readonly sections: readonly (Node | null)[];
 }
 
-/** Builds the view for a link whose target is not in this topology, such as an outdated link. */
+/**
+ * Builds the view that is shown when a link's target is not in the topology, for example because the link is
+ * outdated.
+ */
 export function buildNotFoundView(what: string): WebView {
   const text = `This topology has no ${what}. It may have been removed after the link was created.`;
   return { kind: "Not found", title: what, facts: [], diagram: null, sections: [h("p", {}, text)] };

@@ -57,8 +57,8 @@ export function buildZoneView(index: TopologyIndex, name: string): WebView {
 }
 
 /**
- * Creates a diagram of the given ports. The diagram also shows the other ports on the same transit switches,
- * unless there are more than `MAX_PEER_PORTS` of them.
+ * Creates a diagram of the given ports. The diagram also shows their peers (the other ports on the same
+ * transit switches), unless the number of peers exceeds `MAX_PEER_PORTS`.
  */
 export function createPortDiagram(
   index: TopologyIndex,

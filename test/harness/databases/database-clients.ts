@@ -61,7 +61,7 @@ export class DatabaseClients {
     return [...client.serverSchema.tables.keys()];
   }
 
-  /** Returns the rows of the tables that tests compare between deployments. */
+  /** Returns the rows that tests use to compare two deployments. */
   async dumpContents(names: readonly DatabaseId[] = this.names): Promise<DatabaseContents> {
     const entries = names.map(async (database) => {
       const known = new Set(await this.listTables(database));

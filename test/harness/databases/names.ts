@@ -1,17 +1,17 @@
 /**
- * Database names. A deployment has `ic.nb`, `ic.sb`, and per zone `az1.nb` and `az1.sb`. A controller refers
- * to its four databases as `nb`, `sb`, `icNb` and `icSb`.
+ * The names of the databases. A deployment has the databases `ic.nb` and `ic.sb`, and two databases per zone,
+ * such as `az1.nb` and `az1.sb`. A controller refers to its four databases as `nb`, `sb`, `icNb` and `icSb`.
  */
 import type { DatabaseName } from "#core/model/databases";
 import { SCHEMAS } from "#core/model/databases";
 import type { Sandbox } from "#sandbox/index";
 
-/** A database of a deployment, such as `ic.nb` or `az1.sb`. */
+/** The ID of a database in a deployment, such as `ic.nb` or `az1.sb`. */
 export type DatabaseId = `${string}.nb` | `${string}.sb`;
 
 export type ZoneRemotes = Readonly<Record<DatabaseName, string>>;
 
-/** Schema file names without the extension. */
+/** The names of the schema files, without the extension. */
 export const SCHEMA_FILES: Readonly<Record<DatabaseName, string>> = {
   nb: "ovn-nb",
   sb: "ovn-sb",
@@ -45,8 +45,8 @@ export function getDatabaseZone(database: DatabaseId): string | null {
 }
 
 /**
- * Converts a database name that the controller of `zone` uses, such as `nb`, to a database ID such as
- * `az1.nb`.
+ * Converts a controller's name for a database, such as `nb`, to a database ID such as `az1.nb`. `zone` is the
+ * controller's zone.
  */
 export function toDatabaseId<Z extends string>(zone: Z, name: DatabaseName): `${Z | "ic"}.${"nb" | "sb"}` {
   if (name === "icNb") return "ic.nb";

@@ -9,7 +9,7 @@ import { toDatabaseName } from "./names.ts";
 import type { JsonRow } from "./transact.ts";
 import { getRowUuid } from "./transact.ts";
 
-/** Rows by database and table. */
+/** The rows, keyed by database and then by table. */
 export type DatabaseContents = Map<DatabaseId, Map<string, JsonRow[]>>;
 
 /**
@@ -55,8 +55,8 @@ const IGNORED_COLUMNS_BY_TABLE: {
 };
 
 /**
- * Map keys that comparisons ignore: keys that hold internal UUIDs, and one key that OVN's ovn-ic writes only
- * in 25.03 and later.
+ * The map keys that are ignored in comparisons. One of these keys is written by OVN's ovn-ic only in 25.03
+ * and later. The other keys hold internal UUIDs.
  */
 const IGNORED_MAP_KEYS = new Set(["lr-id", "nb-id", "router-id"]);
 const NEWER_KEYS = new Set(["ic-vxlan_mode"]);
@@ -75,8 +75,8 @@ const IDENTIFYING_COLUMNS = [
 ];
 
 /**
- * Returns the name of the transit switch that a logical switch represents, which can differ from the name of
- * the logical switch.
+ * Returns the name of the transit switch that a logical switch represents. The two switches can have
+ * different names.
  */
 function getTransitSwitchName(row: JsonRow): JsonValue | undefined {
   const config = Array.isArray(row.other_config) ? row.other_config[1] : undefined;
@@ -86,8 +86,8 @@ function getTransitSwitchName(row: JsonRow): JsonValue | undefined {
 }
 
 /**
- * Returns one line per row: database, table, columns. Columns of newer releases are omitted unless `newer` is
- * set.
+ * Returns one line per row, containing the database, the table and the column values. Columns that only newer
+ * OVN releases write are omitted unless `newer` is set.
  */
 export function normalizeContents(contents: DatabaseContents, newer = true): string[] {
   const labels = buildUuidLabels(contents);
@@ -148,12 +148,15 @@ function createIgnoredColumnFilter(database: DatabaseId, table: string): (column
   return (column) => column === "_uuid" || column === "_version" || listed.has(column) !== listed.has("*");
 }
 
-/** Returns the tables of a database that tests compare, each with its ignored columns. */
+/** Returns the tables to compare in a database, together with the columns to ignore in each table. */
 export function getComparedTables(database: DatabaseId): { readonly [table: string]: readonly string[] } {
   return IGNORED_COLUMNS_BY_TABLE[toDatabaseName(database)];
 }
 
-/** Returns the rows that are in only one of the two lists, each labelled with the list that contains it. */
+/**
+ * Returns the rows that appear in only one of the two lists. Each row is labelled to show which list it came
+ * from.
+ */
 export function diffRows(
   one: readonly string[],
   other: readonly string[],
@@ -200,10 +203,10 @@ function findZoneName(contents: DatabaseContents, uuid: string): string[] {
   return zones.flatMap((zone) => (getRowUuid(zone) === uuid ? [String(zone.name)] : []));
 }
 
-/** Prefix router names, because a router and a switch may have the same name. */
+/** Adds a prefix to a router name, because a router and a switch may have the same name. */
 const toRouterKey = (name: JsonValue): string => `router ${name}`;
 
-/** Returns the IC-SB tunnel keys of switches, routers and ports, by name. */
+/** Returns a map from the names of switches, routers and ports to their IC-SB tunnel keys. */
 function collectTunnelKeys(contents: DatabaseContents): Map<string, string> {
   const keys = new Map<string, string>();
   const icSb = contents.get("ic.sb");

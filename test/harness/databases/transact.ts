@@ -33,7 +33,10 @@ export function insert(table: string, name: string, row: JsonRow): JsonValue {
   return { op: "insert", table, "uuid-name": name, row: { ...row } };
 }
 
-/** Wire format constructors. `namedUuid` refers to a row inserted by the same transaction. */
+/**
+ * Helpers that build values in the OVSDB wire format. `namedUuid` refers to a row inserted by the same
+ * transaction.
+ */
 export const ovsdbMap = (pairs: Readonly<Record<string, string>>): JsonValue => [
   "map",
   Object.entries(pairs),

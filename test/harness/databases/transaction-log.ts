@@ -7,13 +7,13 @@ import { join } from "node:path";
 import type { Sandbox } from "#sandbox/index";
 import { getDatabaseFile } from "./database-clients.ts";
 
-/** Changed rows by table and UUID. A deleted row is null. */
+/** The changed rows, keyed by table name and then by UUID. A deleted row is null. */
 export type LoggedTransaction = { readonly [table: string]: { readonly [uuid: string]: object | null } };
 
 export interface TransactionLogRecord {
-  /** Commit time in milliseconds since the Unix epoch. */
+  /** The commit time, in milliseconds since the Unix epoch. */
   readonly date: number;
-  /** The transaction comment. The ctl programs record their name and arguments. */
+  /** The transaction comment. A ctl program records its name and arguments in this comment. */
   readonly comment: string;
   readonly tables: LoggedTransaction;
 }
@@ -30,8 +30,8 @@ export function readTransactionLog(file: string): TransactionLogRecord[] {
 }
 
 /**
- * Starts following the log of a standalone sandbox database. Returns a function that lists the transactions
- * committed since then.
+ * Starts watching the transaction log of a standalone sandbox database. Returns a function that lists the
+ * transactions committed after this call.
  */
 export function followTransactionLog(remote: string): () => LoggedTransaction[] {
   const file = getDatabaseFile(remote);

@@ -1,5 +1,6 @@
 /**
- * A common interface through which fault tests run the in-process controller, `sync --watch` or the daemon.
+ * A common interface for the three kinds of controller that fault tests run: the in-process controller, `sync
+ * --watch` and the daemon.
  */
 
 import { Controller } from "#core/controller/controller";

@@ -59,7 +59,10 @@ export class DaemonInstance extends ChildDaemon implements ControllerInstance {
     await this.#sendCommand("resume");
   }
 
-  /** Returns the reply, or "" if the daemon is not listening yet. */
+  /**
+   * Sends a control command and returns the reply. Returns an empty string if the daemon is not listening
+   * yet.
+   */
   async #sendCommand(command: string): Promise<string> {
     try {
       const reply = await callUnixctl(this.#socket, command, []);

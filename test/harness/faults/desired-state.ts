@@ -1,7 +1,7 @@
 /**
- * The desired configuration, which consists of transit switches and, in each zone, gateways and one router
- * with static routes. Gateway gwN, switch ts1 and route 172.16.N.0/24 are permanent, so they must never be
- * withdrawn during a fault.
+ * The desired configuration. It consists of the transit switches, each zone's gateways, and one router per
+ * zone with static routes. Gateway gwN, switch ts1 and route 172.16.N.0/24 are permanent, so they must never
+ * be withdrawn during a fault.
  */
 
 export interface DesiredZoneState {

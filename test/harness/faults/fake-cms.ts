@@ -33,7 +33,7 @@ class DatabaseWriter<S extends OvsSchema> {
     this.#client.start();
   }
 
-  /** Writes until the database matches the desired state. */
+  /** Commits transactions until the database matches the desired state. */
   async reconcile(): Promise<void> {
     this.#dirty = true;
     if (this.#busy) return;
@@ -65,7 +65,7 @@ class DatabaseWriter<S extends OvsSchema> {
 export class FakeCms {
   readonly #writers: readonly { reconcile(): Promise<void>; close(): Promise<void> }[];
 
-  /** @param remotes returns the remotes of `ic.nb`, `ZONE.nb` and `ZONE.sb` */
+  /** @param remotes a function that returns the remote for `ic.nb`, `ZONE.nb` or `ZONE.sb` */
   constructor(model: DesiredState, remotes: (database: FaultDatabaseId) => string) {
     this.#writers = [
       new DatabaseWriter(icNb, remotes("ic.nb"), { Transit_Switch: {} }, (transaction, replica) => {
@@ -141,7 +141,7 @@ function listConfiguredRoutes(replica: Replica<NB>, router: LogicalRouter | unde
   return routes.filter((route) => !route.external_ids.has("ic-learned-route"));
 }
 
-/** Reconciles the ports of the switches that the controller has created. */
+/** Reconciles the ports on each switch that the controller has created. */
 function reconcileSwitchPorts(
   zone: DesiredZoneState,
   transaction: Transaction<NB>,

@@ -74,7 +74,7 @@ export class FaultDeployment {
     return this.#databases.remote(database);
   }
 
-  /** Returns a zone's remotes, without proxies. */
+  /** Returns the remotes that connect directly to a zone's databases, bypassing the proxies. */
   remotes(zone: FaultZoneName) {
     return getZoneRemotes(zone, (database) => this.remote(database));
   }
@@ -124,7 +124,7 @@ export class FaultDeployment {
    * Waits until the databases have the expected rows and a full reconciliation would write nothing.
    *
    * @returns the elapsed time in milliseconds.
-   * @throws Error with the remaining differences on timeout.
+   * @throws Error on timeout. The message lists the remaining differences.
    */
   async waitForConvergence(
     expected: () => Promise<readonly string[]>,
@@ -173,7 +173,7 @@ export class FaultDeployment {
   }
 }
 
-/** Initializes an external database like a sandbox database. */
+/** Initializes an external database in the same way as a sandbox database. */
 async function initializeDatabase(
   sandbox: Sandbox,
   database: FaultDatabaseId,

@@ -26,7 +26,7 @@ import { reportRecoveryTimes } from "./rounds.ts";
 import type { ZoneProxies } from "./zone-proxies.ts";
 import { startZoneProxies } from "./zone-proxies.ts";
 
-/** Convergence timeout for OVN's ovn-ic, whose reconnect backoff is up to 8 s. */
+/** The convergence timeout for OVN's ovn-ic. It allows for ovn-ic's reconnect backoff of up to 8 s. */
 const UPSTREAM_CONVERGENCE_TIMEOUT_MS = 25_000;
 
 /** If OVSDB_TEST_RELAYS=1 is set, controllers read from relays in all fault tests. */
@@ -35,13 +35,16 @@ const USE_RELAYS = process.env.OVSDB_TEST_RELAYS === "1";
 export interface FaultTestbedOptions {
   /** Remotes of external databases to use instead of the sandbox's own databases. */
   readonly externalDatabases?: ReadonlyMap<FaultDatabaseId, string>;
-  /** Remotes that controllers connect to without a proxy. */
+  /** The remotes that controllers use directly, without a proxy. */
   readonly directRemotes?: ReadonlyMap<FaultDatabaseId, string>;
   /** Whether controllers connect over TCP. */
   readonly tcp?: boolean;
   /** The controllers' TLS credentials. */
   readonly tls?: TlsOptions;
-  /** Returns the controllers' remote for a database. Defaults to the deployment's remote. */
+  /**
+   * Returns the remote that the controllers use for a database. By default, they use the same remote as the
+   * rest of the deployment.
+   */
   readonly resolveRemote?: (database: FaultDatabaseId) => string;
   /** Whether controllers run as daemons. By default, they run in this process if possible. */
   readonly daemons?: boolean;
@@ -152,9 +155,9 @@ export class FaultTestbed {
   }
 
   /**
-   * Injects a fault `count` times while the configuration changes. After each fault, the deployment must
-   * match the reference deployment.
-   * @param inject injects one fault, and resolves when the fault is over.
+   * Injects a fault `count` times while the configuration is being changed. After each fault, the deployment
+   * must match the reference deployment.
+   * @param inject a function that injects one fault and resolves when the fault is over.
    */
   async injectFault(name: string, count: number, inject: (round: number) => Promise<void>): Promise<void> {
     const durations: number[] = [];

@@ -14,10 +14,13 @@ import type { FaultDatabaseId, FaultZoneName } from "./fault-deployment.ts";
 import { ZONES } from "./fault-deployment.ts";
 import type { ZoneProxies } from "./zone-proxies.ts";
 
-/** Matches the row of a route through ts1 that is always configured and must never be withdrawn. */
+/**
+ * Matches the row of a permanent route through ts1. A permanent route is always configured and must never be
+ * withdrawn.
+ */
 const PERMANENT_ROUTE_PATTERN =
   /"(10\.0\.[12]\.1\/24|172\.16\.[12]\.0\/24)".*"nexthop":"169\.254\.100\.[12]"/;
-/** Column sets that must be unique, by table. */
+/** For each table, the combinations of columns whose values must be unique. */
 const UNIQUE_COLUMNS: Readonly<Record<string, readonly (readonly string[])[]>> = {
   Availability_Zone: [["name"]],
   Gateway: [["name"]],
@@ -54,7 +57,7 @@ export class InvariantChecker {
   readonly #rows = new Map<string, ObservedRow>();
   #written: ObservedWrite[] = [];
   /**
-   * Routes that belong, or once belonged, to a router created by the CMS. A controller is allowed to delete
+   * The routes that have belonged to one of the CMS's routers at any time. A controller is allowed to delete
    * any route that is not in this set.
    */
   readonly #routes = new Set<string>();

@@ -3,7 +3,9 @@ import type { DesiredState } from "./desired-state.ts";
 import { FakeCms } from "./fake-cms.ts";
 import { FaultDeployment, ZONES } from "./fault-deployment.ts";
 
-/** A deployment without faults. Its rows are the expected result of a fault test. */
+/**
+ * A deployment into which no faults are injected. Fault tests use its database rows as the expected result.
+ */
 export class ReferenceDeployment {
   readonly #deployment: FaultDeployment;
   readonly #cms: FakeCms[] = [];

@@ -1,4 +1,7 @@
-/** A proxy for each database of one controller, to drop or stall connections and to observe writes. */
+/**
+ * The proxies between one controller and its databases. Tests use the proxies to drop or stall connections
+ * and to observe writes.
+ */
 import type { ForwardedMessage, Proxy as Gate } from "#client/test/fixtures/proxy";
 import { startProxy } from "#client/test/fixtures/proxy";
 import type { DatabaseName } from "#core/model/databases";

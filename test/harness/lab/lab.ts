@@ -1,7 +1,7 @@
 /**
  * A lab is a set of zones with real databases and a real northd. The databases are reset between scenarios,
- * because that is faster than starting new servers. Each scenario starts new controllers, using either this
- * project's controller (in process) or OVN's ovn-ic.
+ * because that is faster than starting new servers. Each scenario starts new controllers, which are instances
+ * of either OVN's ovn-ic or this project's in-process controller.
  */
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
@@ -39,7 +39,7 @@ export type ControllerImplementation = "ovn-ic-tools" | "upstream";
 
 /**
  * The maximum number of times to check whether OVN's ovn-ic has stopped changing the databases. After this
- * many checks, it is assumed to be looping forever. One check is normally enough.
+ * many checks, ovn-ic is assumed to be in an endless loop. One check is normally enough.
  */
 const MAX_UPSTREAM_SETTLE_ROUNDS = 6;
 const CTL_PROGRAMS: Readonly<Record<DatabaseName, string>> = {
@@ -60,10 +60,10 @@ const SB_TABLES = new Set([
 
 /**
  * The number of synchronization steps (barriers) between two samples of database activity. Each barrier waits
- * for a reply from every server, and then runs several main loop iterations of OVN's ovn-ic.
+ * for a reply from every server, and then makes OVN's ovn-ic run its main loop several times.
  *
- * A server first executes pending requests, and it sends the resulting updates within the next two replies.
- * The count allows for this delay, so two equal samples show that no work is in flight.
+ * After a server executes a request, it may send up to two more replies before the resulting updates are out.
+ * The number of barriers allows for this delay. If two samples are equal, no work is therefore in progress.
  */
 const SETTLE_BARRIERS = 4;
 const MAIN_LOOP_ITERATIONS = 3;
@@ -73,7 +73,7 @@ export class Lab {
   readonly #zones: readonly string[];
   /** The zones used by the current scenario. */
   #active: readonly string[];
-  /** Whether columns written only by newer releases are compared. */
+  /** Whether comparisons include the columns that only newer OVN releases write. */
   readonly newer: boolean;
   readonly #databases: DatabaseClients;
   readonly #controllers: Controller[] = [];
@@ -82,7 +82,7 @@ export class Lab {
   /** The sandboxes that host the zones. The first sandbox also hosts the IC databases. */
   readonly #sandboxes: readonly Sandbox[];
   readonly #shells: ReadonlyMap<Sandbox, PersistentShell>;
-  /** The ovn-nbctl and ovn-sbctl processes that run in daemon mode, by database. */
+  /** The ovn-nbctl and ovn-sbctl daemons, keyed by database. */
   readonly #ctls = new Map<DatabaseId, Promise<UpstreamDaemon>>();
 
   private constructor(sandboxes: readonly [Sandbox, ...Sandbox[]], newer: boolean) {
@@ -138,8 +138,8 @@ export class Lab {
   }
 
   /**
-   * Returns the shell that runs the programs of a zone's OVN release. If `zone` is null, the shell uses the
-   * release of the IC databases.
+   * Returns the shell that runs programs from a zone's OVN release. If `zone` is null, the shell uses the
+   * same release as the IC databases.
    */
   #shell(zone: string | null): PersistentShell {
     const shell = this.#shells.get(zone === null ? this.sandbox : this.#findSandbox(zone));
@@ -147,7 +147,7 @@ export class Lab {
     return shell;
   }
 
-  /** Starts the ovn-ic of the zone's OVN release, and waits until the zone is registered. */
+  /** Starts ovn-ic from the zone's OVN release, and waits until the zone is registered. */
   async #startUpstream(zone: string): Promise<UpstreamDaemon> {
     const { dir, nb, sb } = this.#findZone(zone);
     const { icNb, icSb } = this.sandbox;
@@ -239,8 +239,8 @@ export class Lab {
   /** Waits until every northd has processed NB. */
   async waitForNorthd(): Promise<void> {
     let over = false;
-    // northd 26.03.1 may fail an assertion when a switch is deleted and recreated. Restart it, as --monitor
-    // would.
+    // northd 26.03.1 may fail an assertion when a switch is deleted and recreated. Restart northd, as its
+    // --monitor option would.
     const watch = async (zone: string): Promise<void> => {
       const process = this.#findSandbox(zone).processes.get(`${zone}/northd`);
       await process?.ended;
@@ -255,8 +255,8 @@ export class Lab {
   }
 
   /**
-   * Waits until the lab is idle. This project's controller reports when it has settled, and a full
-   * reconciliation must then plan no writes.
+   * Waits until the lab is idle. This project's controller reports when it is idle. At that point, a full
+   * reconciliation must not plan any writes.
    *
    * OVN's ovn-ic is considered idle if the databases stay unchanged while northd catches up and ovn-ic's main
    * loop runs repeatedly. If ovn-ic keeps writing, the wait ends after a fixed number of checks. A count is
@@ -282,8 +282,9 @@ export class Lab {
   }
 
   /**
-   * Waits for work in flight to finish. For OVN's ovn-ic, runs `barriers` synchronization steps (see
-   * `SETTLE_BARRIERS`). For this project's controller, waits until the controller has settled.
+   * Waits for pending work to finish. For OVN's ovn-ic, `barriers` is the number of synchronization steps to
+   * run (see `SETTLE_BARRIERS`). For this project's controller, the method waits until the controller is
+   * idle.
    */
   async #drainControllers(barriers: number, signal: AbortSignal): Promise<void> {
     for (let i = 0; this.#upstreamDaemons.length > 0 && i < barriers; i++) {
@@ -298,7 +299,10 @@ export class Lab {
     );
   }
 
-  /** Records the commits of this project's controller and the rows that OVN's ovn-ic may have written. */
+  /**
+   * Takes a sample of database activity. For this project's controller, the sample contains the commit
+   * counts. For OVN's ovn-ic, the sample contains the database rows.
+   */
   async #sampleActivity(): Promise<ActivitySample> {
     const commits = this.#controllers.map(
       ({ scheduler: { counters } }) => `${counters.committed}/${counters.refused}`,
@@ -352,7 +356,10 @@ export class Lab {
     return this.#databases.dumpContents(this.#listActiveDatabases());
   }
 
-  /** Reads the databases of the current scenario's zones in the same way as the read-only subcommands. */
+  /**
+   * Reads the databases of each zone in the current scenario. The databases are read in the same way as in
+   * the read-only subcommands.
+   */
   async readFleetState(): Promise<FleetState> {
     const read = (name: DatabaseName, database: DatabaseId) =>
       dumpDatabase(name, this.#databases.remote(database), { selection: ROUTE_TABLES[name] });
@@ -372,8 +379,8 @@ export class Lab {
   }
 
   /**
-   * Empties the databases, names the zones, and enables route advertisement and learning. Zones not in
-   * `zones` are ignored until the next reset.
+   * Empties the databases, sets the zone names, and enables route advertisement and learning. Any zone that
+   * is not listed in `zones` is ignored until the next reset.
    */
   async reset(zones: readonly string[] = this.#zones): Promise<void> {
     await this.stopControllers();
@@ -430,14 +437,14 @@ function isSameSample(one: ActivitySample, other: ActivitySample): boolean {
   return isDeepStrictEqual(before, now);
 }
 
-/** Parses a command's database prefix. A zone name alone means its NB. */
+/** Parses a command's database prefix. A zone name without a suffix selects that zone's NB database. */
 function parseDatabaseTarget(target: string): DatabaseId {
   return target.endsWith(".sb") ? `${target.slice(0, -3)}.sb` : `${target.replace(/\.nb$/, "")}.nb`;
 }
 
 /**
- * Creates a shell for a sandbox. Programs of another OVN installation are left out of the shell's PATH if
- * this package provides programs with the same names.
+ * Creates a shell for a sandbox. If the sandbox uses a non-system OVN installation, the shell's PATH omits
+ * the OVN programs that this package replaces.
  */
 function createShell(sandbox: Sandbox): PersistentShell {
   const path = `${join(sandbox.dir, "c-bin")}:${sandbox.env.PATH ?? process.env.PATH ?? ""}`;

@@ -1,6 +1,6 @@
 /**
  * A long-lived shell that runs many short-lived programs. Starting each program directly would be slower,
- * because forking the test process takes longer than the program itself. The shell exits when its input
+ * because forking the test process takes longer than running the program. The shell exits when its input
  * closes, so it never outlives the test process.
  */
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
@@ -29,7 +29,7 @@ export class PersistentShell {
   }
 
   /**
-   * Runs a program after all queued programs, and returns its output.
+   * Runs a program after all previously queued programs have finished. Returns the program's output.
    *
    * @throws Error if the exit status is not 0.
    */

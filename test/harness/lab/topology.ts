@@ -1,4 +1,4 @@
-/** Lab topologies, as commands for `Lab.run`. */
+/** The lab topologies. Each topology is defined by commands to pass to `Lab.run`. */
 
 /** Adds a gateway chassis to a zone. */
 export function gatewayCommands(zone: string, name: string, ip: string, type = "geneve"): string[] {
@@ -29,7 +29,7 @@ export function attachCommands(zone: string, n: number, k = 1): string[] {
   ];
 }
 
-/** Gateways and routers in both zones, and transit switch ts1 without ports. */
+/** A topology in which both zones have gateways and routers. Transit switch ts1 exists but has no ports. */
 export const UNATTACHED_TOPOLOGY: readonly (readonly string[])[] = [
   [
     "ic ts-add ts1",
@@ -40,7 +40,7 @@ export const UNATTACHED_TOPOLOGY: readonly (readonly string[])[] = [
   ],
 ];
 
-/** Both routers attached to ts1. */
+/** A topology in which both routers are attached to ts1. */
 export const ATTACHED_TOPOLOGY: readonly (readonly string[])[] = [
   ...UNATTACHED_TOPOLOGY,
   [...attachCommands("az1", 1), ...attachCommands("az2", 2)],
@@ -52,14 +52,17 @@ export const STATIC_ROUTE_TOPOLOGY: readonly (readonly string[])[] = [
   ["az1 lr-route-add lr1 172.16.0.0/16 10.0.1.9", "az1 lr-route-add lr1 fd02::/32 fd01:1::9"],
 ];
 
-/** Both routers also attached to a second transit switch. */
+/** A topology in which both routers are also attached to a second transit switch. */
 export const TWO_SWITCH_TOPOLOGY: readonly (readonly string[])[] = [
   ...ATTACHED_TOPOLOGY,
   ["ic ts-add ts2"],
   [...attachCommands("az1", 1, 2), ...attachCommands("az2", 2, 2)],
 ];
 
-/** Commands that set an option on a zone, or on the ts1 port of its router lrN. */
+/**
+ * Helpers that build a command to set an option. The option is set either on a zone or on the port that
+ * connects the zone's router lrN to ts1.
+ */
 export const setZoneOption = (zone: string, text: string) => `${zone} set NB_Global . options:${text}`;
 export const setPortOption = (zone: string, n: number, text: string) =>
   `${zone} set Logical_Router_Port lr${n}-ts1 options:${text}`;
@@ -76,8 +79,8 @@ export function rawRouteCommands(zone: string, router: string, ...routes: readon
 }
 
 /**
- * Adds the routes that ovn-controller would write after learning them for router lrN. northd 26.03.1
- * eventually deletes these routes if the router does not have dynamic routing enabled.
+ * Adds routes for router lrN as if ovn-controller had learned them. northd 26.03.1 eventually deletes these
+ * routes if the router does not have dynamic routing enabled.
  */
 export function dynamicRouteCommands(zone: string, n: number, ...routes: readonly string[]): string[] {
   const router = `datapath={${zone}.sb Datapath_Binding nb_uuid={${zone} Logical_Router name=lr${n}}}`;
@@ -88,7 +91,7 @@ export function dynamicRouteCommands(zone: string, n: number, ...routes: readonl
   ];
 }
 
-/** IC-SB rows of a zone without a controller. */
+/** The IC-SB rows for a zone that has no controller. */
 export const CREATE_REMOTE_ZONE = ["ic.sb create Availability_Zone name=az9"];
 export const createRemoteRow = (table: string, columns: string) =>
   `ic.sb create ${table} availability_zone={ic.sb Availability_Zone name=az9} ${columns}`;

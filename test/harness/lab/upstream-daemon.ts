@@ -1,6 +1,6 @@
 /**
- * An OVN daemon that is driven through its control socket. It is either ovn-ic or a ctl program in daemon
- * mode. Daemon mode avoids starting a process for each command.
+ * An OVN daemon that receives commands through its control socket. The daemon is either ovn-ic or a ctl
+ * program in daemon mode. Daemon mode avoids starting a process for each command.
  */
 import { connect } from "node:net";
 import { RequestError } from "ovsdb-client-ts";
@@ -58,7 +58,7 @@ export class UpstreamDaemon {
     }
   }
 
-  /** Stops the daemon and waits until it has exited, which closes its connections. */
+  /** Stops the daemon and waits until it has exited, so that its connections are closed. */
   async stop(): Promise<void> {
     await this.run("exit");
     await this.#ended;

@@ -13,7 +13,7 @@ export function toFleetState({ databases: { nb, sb, icNb, icSb } }: Pick<MemoryZ
   return new Insight({ icNb: toDatabaseDump(icNb), icSb: toDatabaseDump(icSb), zones: [zone] });
 }
 
-/** Returns the dump of a server with these rows. */
+/** Returns the dump that a server would produce if it contained the fixture's rows. */
 export function toDatabaseDump<S extends OvsSchema>(database: FixtureDatabase<S>): DatabaseDump {
   const tables = [...database.serverSchema.tables.values()].map((table) => {
     const columns = [...table.columns.values()];

@@ -1,6 +1,7 @@
 /**
- * An in-memory database whose rows are addressed by label. It enforces the server's constraints, so that
- * reconcilers are not tested on impossible states. It also rejects orphaned rows and rows with two parents.
+ * An in-memory database whose rows are identified by labels. It enforces the same constraints as a real
+ * server, so that reconcilers are not tested on impossible states. It also rejects orphaned rows and rows
+ * with two parents.
  */
 import { createHash } from "node:crypto";
 import type {
@@ -28,12 +29,12 @@ import { RowLayout } from "#client/src/replica/row-layout";
 import { encodeDatum, normalizeDatum } from "#client/src/wire/datum";
 import type { DatabaseName, RowSource } from "#core/model/index";
 
-/** A change that a server would reject. */
+/** The error thrown for a change that a real server would reject. */
 export class FixtureError extends Error {}
 
 export type AnyColumns = { readonly [column: string]: unknown };
 
-/** An insert, or an update or delete by UUID. */
+/** An operation that inserts, updates or deletes a row. Updates and deletions identify the row by UUID. */
 export type AnyEdit =
   | { readonly insert: string; readonly row: AnyColumns }
   | { readonly update: string; readonly uuid: string; readonly row: AnyColumns }
@@ -41,7 +42,7 @@ export type AnyEdit =
 
 const labelsByUuid = new Map<string, string>();
 
-/** Returns the deterministic UUID for a label. A UUID is returned unchanged. */
+/** Returns the deterministic UUID for a label. If the label is already a UUID, it is returned unchanged. */
 export function labelToUuid(database: DatabaseName, table: string, label: string): Uuid {
   if (isUuid(label)) return label;
   const hex = createHash("sha1").update(`${database} ${table} ${label}`).digest("hex");
@@ -76,8 +77,8 @@ export class FixtureDatabase<S extends OvsSchema> implements RowSource<S> {
 
   /**
    * Creates an empty database.
-   * @param server the schema of the simulated server. Pass it only if it is older than the client's schema,
-   * `description`.
+   * @param server the schema of the simulated server. This parameter is needed only if the server's schema is
+   * older than the client's schema (`description`).
    */
   constructor(name: DatabaseName, description: S, server: OvsSchema = description) {
     this.name = name;
@@ -205,14 +206,13 @@ export class FixtureDatabase<S extends OvsSchema> implements RowSource<S> {
       ({ table, uuid, row }) => row !== null && !getUntypedTable(trial, table).get(uuid),
     );
     if (lost !== undefined) return `${lost.table} row ${uuidToLabel(lost.uuid)} is not referenced by any row`;
-    // If a row had two parents, neither northd nor a reconciler could determine which switch or router the
-    // row belongs to. Check only NB and IC-NB, because other zones may cause such rows to appear in SB and
-    // IC-SB.
+    // If a row had two parents, neither northd nor a reconciler could determine which switch or router owns
+    // the row. Check only NB and IC-NB, because other zones may cause such rows to appear in SB and IC-SB.
     if (this.name !== "nb" && this.name !== "icNb") return null;
     for (const { table, new: row } of changes) {
       for (const referring of this.#references.byTable.get(table) ?? []) {
         if (this.#described.tables.get(referring.to)?.isRoot !== false) continue;
-        // A static route may be shared, in which case it applies to each router that references it.
+        // Several routers may share a static route. The route then applies to all of those routers.
         if (referring.to === "Logical_Router_Static_Route") continue;
         const countReferrers = (uuid: Atom) =>
           (this.#references.byTarget.get(referring.to) ?? []).reduce(

@@ -7,15 +7,15 @@ import type { AnyColumns, AnyEdit } from "./fixture-database.ts";
 import { FixtureDatabase, labelToUuid } from "./fixture-database.ts";
 
 /**
- * A fixture row. `_uuid` holds the label by which other rows reference it, as in `ports: ["lrp1"]`. The label
- * defaults to `name` or `logical_port`. If `_uuid` is a real UUID, it is used unchanged, which is useful for
- * tests that depend on UUID order.
+ * A fixture row. `_uuid` holds the row's label. Other rows use this label to refer to the row, as in `ports:
+ * ["lrp1"]`. The label defaults to `name` or `logical_port`. If `_uuid` is a real UUID, it is used unchanged.
+ * This is useful for tests that depend on UUID order.
  */
 export type FixtureRow<D extends DatabaseName, T extends TableOf<D>> = Insert<Schemas[D], T> & {
   readonly _uuid?: string;
 };
 
-/** Rows by database and table. Omitted columns have their defaults. */
+/** The rows, keyed by database and then by table. Omitted columns have their default values. */
 export type FixtureRows = {
   readonly [D in DatabaseName]?: { readonly [T in TableOf<D>]?: readonly FixtureRow<D, T>[] };
 };
@@ -56,7 +56,7 @@ export function fixtureUuid<D extends DatabaseName, T extends TableOf<D>>(
 
 export type FixtureDatabases = { readonly [D in DatabaseName]: FixtureDatabase<Schemas[D]> };
 
-/** Four in-memory databases and the reconcilers' view of them. */
+/** Four in-memory databases, together with the view through which the reconcilers read them. */
 export class MemoryZone {
   readonly databases: FixtureDatabases;
   readonly view: ZoneView;
@@ -94,7 +94,7 @@ export class MemoryZone {
     return found as unknown as FixtureDatabase<OvsSchema>;
   }
 
-  /** Changes rows of one database in one transaction. */
+  /** Changes rows in one database, using a single transaction. */
   change<D extends DatabaseName>(database: D, ...edits: readonly FixtureEdit<D>[]): AppliedChanges {
     return this.edit(database, edits);
   }
@@ -116,7 +116,7 @@ export class MemoryZone {
 export interface AppliedChanges {
   readonly database: DatabaseName;
   readonly changes: ChangeSet<OvsSchema>;
-  /** Whether the zone's identity changed, which triggers a full reconciliation. */
+  /** Whether the zone's identity changed. An identity change triggers a full reconciliation. */
   readonly identityChanged: boolean;
 }
 
@@ -138,7 +138,7 @@ export function createZoneView(given: FixtureRows, options: MemoryZoneOptions = 
   return new MemoryZone(given, options).view;
 }
 
-/** Builds a server schema, optionally reduced to that of an older release. */
+/** Builds a server schema. Parts of the schema can be omitted to simulate an older release. */
 function buildServerSchema(
   database: DatabaseName,
   { without = [], enums = {} }: MemoryZoneOptions,

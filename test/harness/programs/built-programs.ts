@@ -1,6 +1,6 @@
 /**
- * Commands that start the built programs. They run the Node.js scripts by default, or the executable from
- * `npm run build:native` if OVSDB_TEST_NATIVE=1.
+ * The commands that start the built programs. By default, the commands run the Node.js scripts. If
+ * OVSDB_TEST_NATIVE=1 is set, they run the executable built by `npm run build:native`.
  */
 import { cpSync } from "node:fs";
 import { join } from "node:path";
@@ -15,7 +15,7 @@ export const ROOT = join(
 /** Whether tests use the native executable. */
 export const IS_NATIVE = process.env.OVSDB_TEST_NATIVE === "1";
 
-/** The directory of the programs, for PATH. */
+/** The directory that contains the programs. It is meant to be added to PATH. */
 export const BIN_DIRECTORY = join(ROOT, IS_NATIVE ? "dist/native" : "bin");
 
 /**
@@ -35,7 +35,10 @@ export function programShellCommand(program: BuiltProgram): string {
     .join(" ");
 }
 
-/** Installs the Node.js build of a program in `directory`, without koffi. Returns the command that starts it. */
+/**
+ * Installs the Node.js build of a program in `directory`, without the koffi package. Returns the command that
+ * starts the program.
+ */
 export function installProgram(program: BuiltProgram, directory: string): [file: string, script: string] {
   for (const path of ["bin", `dist/${program === "ovn-icctl" ? "ovn-ic" : program}`])
     cpSync(join(ROOT, path), join(directory, path), { recursive: true });

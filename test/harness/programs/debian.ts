@@ -1,6 +1,7 @@
 /**
- * OVN installations from Debian releases: `.cache/ovn-SUITE`, or `.cache/debian-SUITE` for a bootable system.
- * `scripts/install-ovn.sh` creates them on demand.
+ * OVN installations from Debian releases. Each installation is stored in `.cache/ovn-SUITE`, or in
+ * `.cache/debian-SUITE` if it is a bootable system. `scripts/install-ovn.sh` creates the installations on
+ * demand.
  */
 import { execFile } from "node:child_process";
 import { mkdirSync } from "node:fs";
@@ -8,13 +9,13 @@ import { join } from "node:path";
 
 const REPOSITORY = join(import.meta.dirname, "../../..");
 
-/** Installation timeout. Hooks that wait for an installation must use it as their timeout. */
+/** The installation timeout. Any test hook that waits for an installation must use this timeout. */
 export const INSTALL_TIMEOUT_MS = 600_000;
 
 export interface DebianInstallation {
   /** The value for the sandbox option `ovnRoot`. */
   readonly root: string;
-  /** For example, `ovn-ic 26.03.1`. */
+  /** The version string, such as `ovn-ic 26.03.1`. */
   readonly version: string;
 }
 

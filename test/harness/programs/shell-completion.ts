@@ -1,4 +1,5 @@
-// Runs interactive shells, because completion depends on how each shell splits the line.
+// Tests completion in interactive shells, because completion depends on how each shell splits the command
+// line.
 
 import { spawn } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -13,7 +14,7 @@ import { createTempDirectory } from "./ic-daemon.ts";
  */
 const [INSERT_COMPLETIONS_KEY, DUMP_LINE_KEY] = ["\u0014", "\u0007"];
 
-/** Startup files that bind these keys and load the completion scripts. */
+/** The shell startup files, which set up the key bindings for the tests and load the completion scripts. */
 const SHELL_RC_FILES = {
   bash: (directory: string) => `set +o history
     source '${ROOT}/completion/ovn-ic-tools.bash'
@@ -69,8 +70,8 @@ export async function getCompletions(
 }
 
 /**
- * Returns, for each command line, the words that the shell substituted for the incomplete last word. A result
- * is empty if the shell left the command line unchanged.
+ * Returns the completions that the shell inserted in place of the last word of each command line. A result is
+ * empty if the shell left the command line unchanged.
  */
 async function completeInteractively(
   shell: keyof typeof SHELL_RC_FILES,

@@ -10,8 +10,8 @@ import { sb } from "#core/schema/sb";
 
 /**
  * Writes the newest schemas to a directory for use by a sandbox. The IC-NB and IC-SB schemas come from this
- * project. The NB and SB schemas are the installed schemas with any missing tables and columns added, so that
- * the installed northd still works.
+ * project. The NB and SB schemas are created by adding any missing tables and columns to the installed
+ * schemas, so that the installed northd still works.
  */
 export function writeNewestSchemas(): string {
   const directory = mkdtempSync(join(tmpdir(), "ovn-ic-schemas-"));

@@ -34,7 +34,8 @@ export async function startDemoFleet(root: string): Promise<Sandbox> {
     await Promise.all(DEMO_ZONES.map((zone) => addRouter(sandbox, zone)));
     await syncAllZones(sandbox, root);
     await Promise.all(DEMO_ZONES.map((zone) => attachToSwitches(sandbox, zone)));
-    // Madrid filters Stockholm's routes, and has no gateway on one transit switch.
+    // The Madrid zone filters out routes from the Stockholm zone. Madrid also lacks a gateway on one of the
+    // transit switches.
     const deny = "options:ic-route-denylist=10.6.0.0/16";
     await sandbox.run("ovn-nbctl", ["--wait=sb", "set", "NB_Global", ".", deny], "mad1");
     for (let round = 0; round < 3; round++) await syncAllZones(sandbox, root);

@@ -22,7 +22,10 @@ export async function createFakeRemoteZone(sandbox: Sandbox) {
   return {
     zone,
     sbctl,
-    /** @param encaps encapsulation types and addresses, which must be unique across gateways */
+    /**
+     * @param encaps the encapsulation types and addresses. No two gateways may have the same type and
+     * address.
+     */
     gateway: (name: string, ...encaps: (readonly [type: string, ip: string])[]) =>
       sbctl(
         ...joinCtlCommands(
@@ -68,8 +71,8 @@ export async function createFakeRemoteZone(sandbox: Sandbox) {
 }
 
 /**
- * Returns the reasons for which the reconcilers currently reject rows. Reasons that occur in every zone are
- * omitted.
+ * Returns the reasons why the reconcilers currently reject rows. The `own-route` reason is omitted, because
+ * it occurs in every zone.
  */
 export function listRejectionReasons(zone: TestController): string[] {
   const diagnostics: Diagnostic[] = [];

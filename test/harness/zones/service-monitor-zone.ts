@@ -1,6 +1,6 @@
 /**
- * A zone that runs service monitors for its own ports at the request of other zones. Tests simulate these
- * requests by writing Service_Monitor rows directly to IC-SB.
+ * A zone that monitors services on its own ports when other zones request it. Tests simulate these requests
+ * by writing Service_Monitor rows directly to IC-SB.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -78,7 +78,7 @@ export async function startServiceMonitorZone(schemas = writeNewestSchemas()) {
           ...monitor,
         });
     });
-  /** Returns the logical port and port number of each monitor, sorted. */
+  /** Returns a sorted list with the logical port and port number of each service monitor. */
   const listMonitored = () =>
     [...az2.view.sb.Service_Monitor].map((row) => `${row.logical_port}:${row.port}`).sort();
   const settled = () => settle(sandbox, az2);

@@ -47,7 +47,7 @@ export async function writeDatabase<S extends OvsSchema>(
   }
 }
 
-/** Adds a gateway, and a router between a local network and transit switches. */
+/** Adds a gateway and a router. The router connects a local network to transit switches. */
 export async function addRouter(sandbox: Sandbox, zone: string, n: number): Promise<void> {
   await sandbox.run(
     "ovn-sbctl",
@@ -156,7 +156,10 @@ function getDatabaseClients(sandbox: Sandbox): DatabaseClients {
   return databases;
 }
 
-/** Returns the given comma-separated columns of all rows, in a stable order. */
+/**
+ * Returns the values of the given columns for all rows, in a stable order. The column names are passed as a
+ * comma-separated list.
+ */
 export async function selectRows(
   sandbox: Sandbox,
   database: DatabaseId,
@@ -179,7 +182,10 @@ export async function listLearnedRoutes(sandbox: Sandbox, zone: string): Promise
     .map(([prefix, nexthop]) => `${prefix} ${nexthop}`);
 }
 
-/** Returns the prefix, next hop and origin of the routes advertised by one zone or all zones. */
+/**
+ * Returns the prefix, next hop and origin of each advertised route. The result covers either one zone or all
+ * zones.
+ */
 export async function listAdvertisedRoutes(sandbox: Sandbox, zone?: string): Promise<string[]> {
   const zones = await selectRows(sandbox, "ic.sb", "Availability_Zone", "_uuid,name");
   const names = new Map(zones.map(([uuid, name]) => [uuid, name]));

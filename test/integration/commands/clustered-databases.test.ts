@@ -40,7 +40,7 @@ test("snapshot restore finds the leader when followers are listed first and afte
   await north.leader();
   expect(await snapshot("restore", file, "--yes")).toEqual({ status: 0, stderr: "" });
   expect(await count()).toBe(2000);
-  // A second restore has nothing to change, not even the row with the sequence number that has been created
-  // in the meantime.
+  // A second restore makes no changes, even though a row with the sequence number has been created since the
+  // first restore.
   expect(await snapshot("restore", file, "--dry-run")).toEqual({ status: 0, stderr: "" });
 });

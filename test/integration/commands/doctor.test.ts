@@ -12,7 +12,10 @@ import { startTestSandbox, startTwoSyncedZones, syncOnce } from "#test/harness/z
 const doctor = (sandbox: Sandbox, ...args: string[]): Promise<ProgramResult> =>
   runProgram([...OVN_IC_COMMAND, "doctor", ...args], { ...process.env, ...sandbox.env });
 
-/** Runs each printed command in the zone named by its trailing comment. Returns the number of commands. */
+/**
+ * Runs each printed command in the zone that is given in the command's trailing comment. Returns the number
+ * of commands.
+ */
 async function runSuggestedCommands(sandbox: Sandbox, text: string): Promise<number> {
   const lines = text.split("\n").filter((line) => /^ {4,}ov[ns]/.test(line));
   const zoneOf = (line: string) => / {2}# (?:.*, )?in (\w+)/.exec(line)?.[1] ?? "";
@@ -35,7 +38,7 @@ async function runSuggestedCommands(sandbox: Sandbox, text: string): Promise<num
   return lines.length;
 }
 
-/** Waits for northd and claims each gateway port, because a sandbox has no ovn-controller. */
+/** Waits for northd, then claims each gateway port. A sandbox has no ovn-controller to claim the ports. */
 async function syncAndClaimPorts(sandbox: Sandbox): Promise<void> {
   for (const [i, zone] of [...sandbox.azs.keys()].entries()) {
     await sandbox.run("ovn-nbctl", ["--wait=sb", "sync"], zone);
@@ -161,7 +164,7 @@ test("doctor reports an unreachable zone first and does not report success", asy
   expect(stdout).toContain(" in az9: NB: unix:/none/nb: No such file or directory\n");
 });
 
-/** Misconfigurations whose effects the controllers propagate. */
+/** Misconfigurations that take effect when the controllers propagate them. */
 const ROUTING_MISCONFIGURATIONS: readonly Misconfiguration[] = [
   [
     "IC0411",
@@ -177,7 +180,7 @@ const ROUTING_MISCONFIGURATIONS: readonly Misconfiguration[] = [
   ["IC0619", "az1", "ovn-nbctl", "lr-route-add lr1 10.9.0.0/16 169.254.100.2"],
 ];
 
-/** Misconfigurations that running controllers would remove. */
+/** Misconfigurations that the controllers would remove if they were running. */
 const LEFTOVER_MISCONFIGURATIONS: readonly Misconfiguration[] = [
   ["IC0707", "az2", "ovn-nbctl", "create Logical_Router name=tr9 options:interconn-tr=tr9"],
   ["IC0708", "az2", "ovn-ic-sbctl", "create Datapath_Binding transit_switch=ts9 tunnel_key=16711999"],

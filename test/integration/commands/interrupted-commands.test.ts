@@ -26,7 +26,7 @@ const table: {
   readonly command: string;
   /** The number of runs that were killed before they exited. */
   killed: number;
-  /** The number of runs that were killed after writing to a database and were then repeated. */
+  /** The number of runs that wrote to a database before they were killed. These runs were then repeated. */
   halfway: number;
   /** The number of runs whose final state differed from the final state of an uninterrupted run. */
   lost: number;

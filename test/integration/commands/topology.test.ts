@@ -21,7 +21,7 @@ describe("six zones on five transit switches", () => {
     async (format) => {
       const live = await runTopology("--format", format);
       expect(live).toMatchObject({ status: 0, stderr: "" });
-      // The HTML output includes the time of the read.
+      // The HTML output includes the time at which the databases were read.
       const withoutData = (text: string) => text.replace(/(octet-stream">)[^<]*/, "$1");
       expect(withoutData((await runTopologyFromSnapshot("--format", format)).stdout)).toBe(
         withoutData(live.stdout),

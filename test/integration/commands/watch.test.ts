@@ -13,7 +13,7 @@ import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { waitUntil } from "#test/harness/wait";
 import { startTestSandbox, startTwoZones } from "#test/harness/zones/zones";
 
-/** Starts watch in the background and collects its lines without timestamps. */
+/** Starts the `watch` command in the background and collects its output lines without timestamps. */
 async function startWatch(sandbox: Sandbox, ...args: string[]) {
   const [program = "", ...words] = [...OVN_IC_COMMAND, "watch", ...args];
   const env = { ...process.env, ...sandbox.env };

@@ -30,7 +30,7 @@ async function listSwitchNames(remote: string): Promise<string[]> {
     .map((line) => /\((.*)\)$/.exec(line)?.[1] ?? line);
 }
 
-/** Runs a batch that is read from stdin. The `writeInput` callback controls when the lines are written. */
+/** Runs a batch of commands from stdin. The `writeInput` callback controls when the lines are written. */
 function batchFromStdin(
   remote: string,
   writeInput: (write: (text: string) => void, output: () => Promise<string>) => Promise<void>,

@@ -28,7 +28,7 @@ const LINES_PER_BATCH = 100;
 const { Transit_Switch } = icNb.tables;
 const schema = { ...icNb, tables: { ...icNb.tables, Transit_Switch: { ...Transit_Switch, indexes: [] } } };
 
-/** The final result of a command line that creates or refers to the row named `id`. */
+/** The final result of a command line. The command line creates or refers to the row named `id`. */
 interface ReportedOutcome {
   readonly id: string;
   readonly kind: CommandKind;
@@ -108,7 +108,10 @@ function nbctlBatch(remotes: string, input: string): Promise<{ stdout: string; s
   });
 }
 
-/** Runs batches to keep a transaction in flight almost constantly. Retries failed lines. */
+/**
+ * Runs one batch after another, so that a transaction is almost always in flight. Retries any lines that
+ * fail.
+ */
 async function runBatchLoop(cluster: Cluster, number: number, progress: Progress): Promise<void> {
   let next = 0;
   let ids: string[] = [];

@@ -138,7 +138,7 @@ async function runCommandLoop(number: number, remote: string, outcomes: Reported
   }
 }
 
-/** The state of the model from the time `since` until the next snapshot. */
+/** A snapshot of the model. It is valid from the timestamp `since` until the next snapshot. */
 interface ModelSnapshot {
   readonly since: number;
   readonly model: Model;

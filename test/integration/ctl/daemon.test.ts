@@ -401,7 +401,7 @@ test("--monitor restarts a ctl daemon after a crash and exits with it otherwise"
   process.kill(pid, "SIGSEGV");
   const pidfile = join(directory, "ovn-ic-nbctl.pid");
   await waitUntil(() => parsePid(readFileSync(pidfile, "utf8")) !== pid, "the daemon has restarted");
-  // The daemon writes its pidfile before it opens its control socket, so also wait for the socket.
+  // Also wait for the control socket, because the daemon writes the pidfile before it opens the socket.
   await waitUntil(async () => (await appctl("version")).status === 0, "the daemon responds");
   expect(await run("get", "Transit_Switch", "ts1", "name")).toEqual(successResult("ts1\n"));
   const second = parsePid(readFileSync(pidfile, "utf8"));

@@ -50,7 +50,7 @@ describe.each(["ovn-ic-nbctl", "ovn-ic-sbctl"] as const)("%s(8)", (program) => {
     for (const line of says("--commands").trimEnd().split("\n")) {
       const [, options = "", name = "", usage = ""] = /^(.*?),([^,]+),(.*)$/.exec(line) ?? [];
       const entries = lines.filter((one) => new RegExp(`^(\\[--\\S+\\] )*${name}(?= |$)`).test(one));
-      // The command table's notation cannot express the arguments of trp-add.
+      // The arguments of trp-add cannot be expressed in the notation that the command table uses.
       const args = name === "trp-add" ? "ROUTER PORT MAC [NETWORK]..." : formatArguments(usage);
       const words = options.match(/--[a-z-]+/g) ?? [];
       const complete = entries.filter(

@@ -1,4 +1,5 @@
-// A peer that violates the OVSDB protocol must cause a one-line error naming the remote and exit status 1.
+// If a peer violates the OVSDB protocol, the program must exit with status 1 and print a one-line error that
+// identifies the remote.
 
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import type { Socket } from "node:net";
@@ -75,7 +76,7 @@ const BAD_SERVERS: Readonly<Record<string, SocketHandler>> = {
           error: null,
         },
   ),
-  // The error message must fit on one line, whatever invalid column type the schema contains.
+  // The error message must fit on one line for every invalid column type in the schema.
   ...Object.fromEntries(
     Object.entries({
       "an integer": "12345678901234567890",

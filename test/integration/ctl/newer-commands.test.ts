@@ -1,5 +1,5 @@
-// Commands that need a newer schema than Debian's. Expected transit router output comes from OVN 26.03.1,
-// which has no commands for transit switch ports.
+// Tests the commands that need a newer schema than Debian provides. The expected output for transit routers
+// comes from OVN 26.03.1. That release has no commands for transit switch ports.
 
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import type { Server } from "#client/test/fixtures/index";

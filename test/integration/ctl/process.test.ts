@@ -18,7 +18,7 @@ async function startServer(schema: string | object = "/usr/share/ovn/ovn-ic-nb.o
   return server;
 }
 
-/** Lists the built-in modules that a command loads beyond the Node.js baseline. */
+/** Lists the built-in modules that a command loads, excluding the modules that Node.js always loads. */
 function listLoadedModules(...words: string[]): string {
   const script = `
     process.argv = ${JSON.stringify([process.execPath, "ovn-ic-nbctl", ...words])};
@@ -53,7 +53,7 @@ test("--version prints the program name, version and schema version", async () =
   expect(text).toMatch(/^ovn-ic-nbctl \d+\.\d+\.\d+ \(ovn-ic-tools\)\nDB Schema 1\.4\.0\n$/);
 });
 
-// By default, Bun, the runtime of the standalone executable, loads environment variables and code from the
+// The standalone executable runs on Bun. By default, Bun loads environment variables and code from the
 // working directory.
 test("programs ignore configuration files in the working directory", () => {
   const directory = mkdtempSync(join(tmpdir(), "cwd-"));
@@ -71,15 +71,15 @@ test("programs ignore configuration files in the working directory", () => {
   expect(stderr).toMatch(/^ovn-ic-nbctl: unix:\S+\/ovn_ic_nb_db\.sock: [^\n]+\n$/);
 });
 
-// The standalone executable re-executes itself for long-running commands, and must keep inherited file
-// descriptors open when it does.
+// The standalone executable re-executes itself for long-running commands. Inherited file descriptors must
+// stay open when that happens.
 test("a file argument can be a process substitution", () => {
   const line = `${programShellCommand("ovn-ic")} status --watch --config <(echo "no-such-key = 1")`;
   const { stderr } = spawnSync("bash", ["-c", line], { encoding: "utf8" });
   expect(stderr).toMatch(/^ovn-icctl status: \/dev\/fd\/\d+: unknown key "no-such-key"/);
 });
 
-// A socket that reused descriptor 1 or 2 would send the program's output to the server.
+// If a socket reused file descriptor 1 or 2, the program's output would be sent to the server.
 test.each([">&-", "2>&-", "<&- >&- 2>&-"])(
   "with %s, no output or log line reaches the server",
   async (redirection) => {

@@ -65,7 +65,7 @@ test("no command writes control sequences to a terminal", async () => {
       "Transit_Switch",
     ]),
   ).toBe(`${ESCAPED_NAME}\n`);
-  // As a control, confirm that OVN's program prints the control sequences unescaped on the same kind of
+  // For comparison, check that OVN's program prints the control sequences unescaped on the same kind of
   // terminal.
   expect(
     await runOnTerminal([

@@ -31,7 +31,7 @@ afterAll(async () => {
   rmSync(dir, { recursive: true });
 });
 
-/** Runs `show` with the test CA added to the default trusted CAs through NODE_EXTRA_CA_CERTS. */
+/** Runs the `show` command. NODE_EXTRA_CA_CERTS adds the test CA to the CAs that are trusted by default. */
 function runCtl(which: "nb" | "sb", ...args: string[]) {
   const environment = { PATH: process.env.PATH ?? "", NODE_EXTRA_CA_CERTS: pki.ca };
   return builtProgramRunner(which, [`--db=${remote}`, ...clientTlsOptions, ...args, "show"], environment);

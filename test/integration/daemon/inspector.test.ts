@@ -31,8 +31,8 @@ const SIGNAL_AFTER_HANDLER_SCRIPT = `
 `;
 
 /**
- * A preload script that sends SIGUSR1 before the program starts to run, and waits until the inspector port is
- * open.
+ * A preload script that sends SIGUSR1 before the program starts. The script then waits until the inspector
+ * port is open.
  */
 const SIGNAL_BEFORE_HANDLER_SCRIPT = `
   process.kill(process.pid, "SIGUSR1");
@@ -95,7 +95,7 @@ const LAUNCH_MODES: readonly LaunchMode[] = [
   },
 ];
 
-/** Starts a program. `first` is preloaded in each of its Node.js processes. */
+/** Starts a program. Each of the program's Node.js processes preloads the script given in `first`. */
 async function start(mode: LaunchMode, first: string): Promise<RunningProgram> {
   const directory = createTempDirectory();
   const hook = join(directory, "first.cjs");

@@ -1,4 +1,5 @@
-// Clients of `--metrics-listen` must not be able to monopolize or block the daemon, or use DNS rebinding.
+// Clients of the `--metrics-listen` port must not be able to monopolize or block the daemon. DNS rebinding
+// attacks must also fail.
 
 import type { Socket } from "node:net";
 import { connect } from "node:net";
@@ -10,7 +11,7 @@ import { DetachedDaemon, OVN_IC_COMMAND, runProgram } from "#test/harness/progra
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { waitUntil } from "#test/harness/wait";
 
-/** Starts a daemon without databases, which still serves metrics. */
+/** Starts a daemon without databases. The daemon still serves metrics. */
 async function start(...args: string[]): Promise<{ daemon: DetachedDaemon; port: number }> {
   return await startWith({}, ...args);
 }
@@ -84,7 +85,8 @@ test("the metrics server drops a client that never reads and still answers probe
   await deaf.connected;
   askOn();
   expect(await isAlive(port)).toBe(true);
-  // Wait until the server drops the connection, which the client sees as either an error or a close event.
+  // Wait until the server drops the connection. The client then receives either an error event or a close
+  // event.
   const ended = new Promise((resolve) => deaf.socket.once("error", resolve));
   await Promise.race([ended, deaf.closed]);
   deaf.socket.destroy();
@@ -185,7 +187,7 @@ test("a metric is limited to 1000 series, and omitted series are counted", async
   const text = async () => (await sendRequest(port, request("/metrics"))).received;
   const leftOut = /^ovn_ic_series_left_out\{metric="ovn_ic_az_config_lag"\} 6$/m;
   await waitUntil(async () => leftOut.test(await text()), "six series are omitted");
-  // The series that are not omitted must be those of the lagging zones.
+  // When some series are omitted, the series for the lagging zones must be kept.
   await waitUntil(
     async () => ((await text()).match(/^ovn_ic_az_config_lag\{.*\} 7$/gm) ?? []).length === 1000,
     "lags",

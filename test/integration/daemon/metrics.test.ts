@@ -145,7 +145,7 @@ test("the Prometheus rules in contrib pass their tests", async () => {
   expect(await promtool("check", "config", join(directory, "prometheus.yml"))).toMatchObject({ status: 0 });
 });
 
-/** Returns the names of all metrics that the Prometheus rules and the dashboard refer to. */
+/** Returns the names of all metrics used in the Prometheus rules and the dashboard. */
 function findReferencedMetrics(): Set<string> {
   const text = ["prometheus/ovn-ic.rules.yml", "grafana/ovn-ic.json"].map((name) =>
     readFileSync(join(contrib, name), "utf8"),

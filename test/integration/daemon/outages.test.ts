@@ -75,7 +75,7 @@ test("status and a metric show that writes are suspended after an IC database is
   await waitUntil(async () => (await status()) === "Status: active\n", "the daemon is active again");
 });
 
-/** Runs the daemon in the foreground, or in the background, and `sync`. */
+/** Runs both the daemon and the `sync` command. The daemon runs in the background if `detach` is true. */
 async function runDaemonAndSync(args: readonly string[], detach: boolean) {
   const env = buildDaemonEnv(createTempDirectory(), getDatabaseEnv());
   const forms = [detach ? ["--detach"] : [], ["sync"]];

@@ -160,7 +160,7 @@ interface Workflow {
   >;
 }
 
-/** The objects of the Kubernetes example. */
+/** The objects defined in the Kubernetes example. */
 function readKubernetesManifests(): readonly [Deployment, NetworkPolicy] {
   const text = readFileSync(join(contrib, "kubernetes/ovn-ic.yaml"), "utf8");
   const [deployment, policy, ...others] = parseAllDocuments(text).map((document) => document.toJS());

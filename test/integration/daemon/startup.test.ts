@@ -66,8 +66,8 @@ test("a locked pidfile blocks a second daemon, and a stale pidfile is replaced",
   process.kill(pid, "SIGKILL");
   await waitForProcessExit(pid);
   expect([existsSync(daemon.pidfile), existsSync(socket)]).toEqual([true, true]);
-  // The daemon ignores a pidfile that names a running process, unless that process holds the lock on the
-  // pidfile.
+  // The daemon ignores a pidfile unless the pidfile is locked, even if the recorded pid belongs to a running
+  // process.
   writeFileSync(daemon.pidfile, `${process.pid}\n`);
   const next = await start({ args: ["-vconsole:off"], directory: daemon.directory });
   expect(next.startResult).toEqual({ stdout: "", stderr: "", status: 0 });

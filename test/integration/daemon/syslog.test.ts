@@ -1,4 +1,5 @@
-// Every syslog method must deliver each line to a real receiver in the same format as OVN's ovn-ic.
+// Every syslog method must deliver each line to a real receiver. The format must match the format that OVN's
+// ovn-ic uses.
 
 import { createSocket } from "node:dgram";
 import { readFileSync } from "node:fs";
@@ -14,7 +15,7 @@ import {
 } from "#test/harness/programs/ic-daemon";
 import { waitUntil } from "#test/harness/wait";
 
-/** Runs a command with a private /dev whose log socket is redirected. */
+/** Runs a command with a private /dev directory, in which the log socket is redirected. */
 const PRIVATE_DEV_SCRIPT = `
   mount -t tmpfs tmpfs /dev && mknod -m 666 /dev/null c 1 3 && mknod -m 666 /dev/urandom c 1 9 && ln -s "$0" /dev/log && exec "$@"`;
 

@@ -103,7 +103,8 @@ test("a paused daemon releases both locks and writes nothing until resumed", asy
 });
 
 test("the control socket reports full passes, incremental runs and timings", async () => {
-  // Hold the initial sync lock so that the daemon loads the routes late, which delays part of its first pass.
+  // Hold the initial sync lock so that the daemon loads the routes late. This delays part of the daemon's
+  // first pass.
   const ahead = await OvsdbClient.connect({ remotes: sandbox.icSb, database: "OVN_IC_Southbound" });
   onTestFinished(() => ahead.close());
   await ahead.lock("ovn_ic_dump").acquire();

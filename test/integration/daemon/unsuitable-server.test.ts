@@ -1,5 +1,5 @@
-// Uses a relay as IC-SB. Like the local socket of a cluster follower, a relay is a server that the daemon can
-// reach but can never use.
+// Uses a relay as IC-SB. The daemon can connect to a relay but can never use it. The same is true of a
+// cluster follower's local socket.
 
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { startProxy, startRelay } from "#client/test/fixtures/index";

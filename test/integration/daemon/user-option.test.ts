@@ -101,7 +101,7 @@ test("--log-file follows a directory symlink only if root owns it", async () => 
   });
   expect(lstatSync(join(roots, "x.log"), { throwIfNoEntry: false })).toBeUndefined();
 
-  // A symlink that root owns is followed, because /var/log can be such a symlink.
+  // The daemon follows symlinks that are owned by root, because /var/log can be such a symlink.
   lchownSync(link, 0, 0);
   const under = [...OVN_IC_COMMAND, "--user=nobody", `--log-file=${log}`, "--unixctl=/nix/x.ctl"];
   expect(await runProgram(under, buildDaemonEnv(theirs))).toMatchObject({ status: 1 });
@@ -118,7 +118,7 @@ test("the root monitor process does not follow a symlink that replaces the log f
   execFileSync("ln", ["-sfn", file, log]);
   lchownSync(log, NOBODY_UID, NOBODY_UID);
   process.kill(pid, "SIGSEGV");
-  // The daemon also runs without its default log file.
+  // The daemon can run even without its default log file.
   await waitUntil(() => daemon.pid !== pid && isAlive(daemon.pid), "the daemon has restarted");
   await waitUntil(async () => (await daemon.appctl("status")).status === 0, "the daemon responds");
   expect(readFileSync(file, "utf8")).toBe("root's\n");

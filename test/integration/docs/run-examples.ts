@@ -1,6 +1,7 @@
 /**
- * Runs documentation examples. A page's `sh` blocks run in order in one shell, and a `text` block directly
- * after one is its output. Each page starts from scratch, and its sandbox is stopped afterwards.
+ * Runs the examples in the documentation. The `sh` blocks on a page run in order in one shell. A `text` block
+ * that directly follows an `sh` block contains the output of that `sh` block. Each page starts from scratch,
+ * and the page's sandbox is stopped afterwards.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -15,13 +16,13 @@ import { waitForControllers } from "./wait-for-controllers.ts";
 const EXAMPLE_PATTERN = /^```sh\n(?<commands>.*?)^```\n(?:\n```text\n(?<output>.*?)^```\n)?/gms;
 
 /**
- * The prefix of the fixed server addresses in the documentation. Each run replaces it with a different prefix
- * to avoid port conflicts.
+ * The prefix of the fixed server addresses in the documentation. Each test run uses a different prefix
+ * instead, to avoid port conflicts.
  */
 const NETWORK = "127.0.1.";
 const OWN_NETWORK = `127.${1 + (process.pid % 254)}.${(process.pid >> 8) & 255}.`;
 
-/** Delimits each block's exit status with characters that no program prints. */
+/** The delimiter around each block's exit status. It consists of characters that no program prints. */
 const SEPARATOR = "\u001e";
 const REPORT_COMMAND = `printf '${SEPARATOR}%s${SEPARATOR}%s${SEPARATOR}%s${SEPARATOR}' "$?" "$OVN_IC_SANDBOX" "$OVN_IC_CONFIG"`;
 
@@ -62,7 +63,10 @@ interface Outcome {
   readonly status: string;
 }
 
-/** Runs each block after the effects of the previous block have settled. */
+/**
+ * Runs the blocks in order. Before each block, waits until the changes from the previous block have been
+ * processed.
+ */
 async function runBlocks(blocks: readonly string[]): Promise<Outcome[]> {
   const home = await mkdtemp(join(tmpdir(), "page-"));
   const shell = spawn("bash", ["--noprofile", "--norc"], {

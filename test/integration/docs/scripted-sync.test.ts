@@ -1,4 +1,4 @@
-// Runs the commands of docs/scripted-sync.md and contrib/systemd against a sandbox.
+// Runs the commands from docs/scripted-sync.md and contrib/systemd against a sandbox.
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
@@ -11,7 +11,7 @@ import { startTestSandbox } from "#test/harness/zones/zones";
 const extract = (path: string, pattern: RegExp) =>
   pattern.exec(readFileSync(join(ROOT, path), "utf8"))?.[1] ?? "false";
 
-/** Runs a command line with a minimal environment, as cron does, and with the sandbox's config file. */
+/** Runs a command line with the sandbox's config file. The environment is minimal, as it is under cron. */
 function runScheduled(sandbox: Sandbox, line: string) {
   const command = line.replace("/etc/ovn/ovn-ic.toml", sandbox.env["OVN_IC_CONFIG"] ?? "");
   const PATH = `${BIN_DIRECTORY}:${dirname(process.execPath)}:/usr/bin:/bin`;

@@ -22,7 +22,8 @@ const PENDING_WORK_CHECKS = DOCTOR_CHECKS.filter(({ name }) =>
 /**
  * Waits until every northd and running controller in a sandbox is idle.
  *
- * @param config locates the IC databases, which a page may have moved
+ * @param config specifies the IC database addresses, because the commands on a page may have moved the
+ * databases
  * @throws AssertionError listing the pending work
  */
 export async function waitForControllers(sandbox: string, config: string): Promise<void> {
@@ -48,8 +49,8 @@ export async function waitForControllers(sandbox: string, config: string): Promi
   };
   const databases = new DatabaseClients(new Map(azs.map(({ name, nb }) => [`${name}.nb`, nb])));
   try {
-    // Wait twice, because a change is processed first by northd in its own zone and then by northd in the
-    // other zones.
+    // Wait twice, because northd first processes a change in the zone where the change was made, and then in
+    // the other zones.
     for (let round = 0; round < 2; round++) {
       await databases.waitForNorthd(azs.map(({ name }) => name));
       await expectEventually(undone, []);

@@ -29,7 +29,7 @@ function runSandboxWithEnv(env: NodeJS.ProcessEnv, ...args: string[]): Promise<C
   });
 }
 
-/** Creates a directory with this project's programs and a PATH that starts with it. */
+/** Writes stub scripts for `programs` to a directory. Returns a PATH value that starts with the directory. */
 function createStubPath(dir: string, programs: Readonly<Record<string, string>>): string {
   mkdirSync(dir, { recursive: true });
   for (const [name, script] of Object.entries(programs))
@@ -73,7 +73,7 @@ async function startForeground(...args: string[]): Promise<Foreground> {
   return { child, lines: stdout, ended };
 }
 
-/** Returns the output of a POSIX shell after it evaluates the sandbox's environment. */
+/** Evaluates the sandbox's environment in a POSIX shell and returns the shell's output. */
 function runInShell(lines: string, command: string): Promise<string> {
   return new Promise((resolve, reject) => {
     execFile("sh", ["-euc", `${lines}\n${command}`], (error, stdout) => {
@@ -174,8 +174,7 @@ test("sandbox --stop stops daemons started in a zone but no other processes", as
   const command = spawn("sleep", ["600"], { env: { OVN_RUNDIR: `${dir}/az1` }, stdio: "ignore" });
   onTestFinished(() => void command.kill());
   expect(daemons.map((pid) => identifyProcess(pid)?.pid)).toEqual(daemons);
-  // The seven processes are four database servers, two daemons, and the monitor process of one of the
-  // daemons.
+  // There are seven processes: four database servers, two daemons, and a monitor process for one daemon.
   expect((await runSandbox("--stop", dir)).stderr).toBe("ovn-icctl sandbox: stopped 7 processes\n");
   expect(daemons.map(identifyProcess)).toEqual([undefined, undefined]);
   expect(command.signalCode).toBeNull();

@@ -1,5 +1,5 @@
-// A sandbox's files contain pids to kill, paths to remove and shell code, so files that belong to another
-// user must not be trusted.
+// Sandbox files must not be trusted if they belong to another user. The files contain shell code, pids to
+// kill and paths to remove.
 
 import { execFileSync, spawn } from "node:child_process";
 import {
@@ -60,7 +60,8 @@ test.each(FOREIGN_FILE_CASES)("--stop, --env and --dir refuse another user's %s"
   change(path);
   const refused = `${path}: owned by uid ${NOBODY_UID}, not 0: only the user who started a sandbox can use it`;
   const all = [["--stop"], ["--env"], ["--no-northd", "--dir"]];
-  // Starting a new sandbox does not read the old sandbox.json, so only --stop and --env reject that file.
+  // Only --stop and --env reject the old sandbox.json, because the file is not read when a new sandbox
+  // starts.
   for (const words of name === "sandbox.json" ? all.slice(0, 2) : all) {
     const { stdout, stderr, status } = await runSandbox(...words, dir);
     expect({ stdout, status }, words.join()).toEqual({ stdout: "", status: 1 });

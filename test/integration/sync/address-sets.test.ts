@@ -1,4 +1,4 @@
-/** Address sets across zones, which need the newest schemas. */
+/** Tests address sets across zones. This feature needs the newest schemas. */
 import { describe, expect, it } from "vitest";
 import { RejectionCounter } from "#commands/daemon/rejection-counter";
 import type { ControllerOptions } from "#core/controller/options";

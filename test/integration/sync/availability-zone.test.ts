@@ -89,7 +89,7 @@ describe("the availability zone", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     ];
     expect(await readIcRows(sandbox)).toEqual({ ...before, zones: renamed });
 
-    // Rename az1 to a name that the other zone now uses, then restore the original names of both zones.
+    // Rename az1 to the other zone's new name. Then restore the original names of both zones.
     await nbctl("az1", "set", "NB_Global", ".", "name=oslo");
     await settled();
     await nbctl("az1", "set", "NB_Global", ".", "name=az1");
@@ -193,7 +193,7 @@ describe("servers of different releases", { timeout: 2 * WAIT_TIMEOUT_MS }, () =
   });
 });
 
-/** Lets an idle controller request the IC-SB lock first, then checks that another zone acquires it. */
+/** Lets an idle controller request the IC-SB lock first, then checks that another zone acquires the lock. */
 async function expectLockReleased(sandbox: Sandbox, first: TestController): Promise<void> {
   first.start();
   const lock = first.connections.icSb.client.lock("ovn_ic_sb");

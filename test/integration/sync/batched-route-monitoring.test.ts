@@ -23,7 +23,7 @@ const SWITCHES = Array.from({ length: 450 }, (_, n) => ({ n, name: `net${n}` }))
 async function startAttachedToAllSwitches() {
   const deployment = await startTwoZones();
   const { sandbox, az1, settled } = deployment;
-  // The addresses are link-local, so that the network of one transit switch is not advertised on the other
+  // The addresses are link-local, so that one transit switch's network is not advertised on the other
   // switches.
   const address = (n: number, host: number) => `169.254.${n >> 5}.${(n & 31) * 8 + host}`;
   await writeDatabase(icNb, sandbox.icNb, (transaction) => {

@@ -144,7 +144,7 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await sandbox.run("ovn-sbctl", ["lsp-bind", "cr-lr1-ts1", "gw2"], "az2");
     await settle(sandbox, az2);
     const northd = sandbox.processes.get("az1/northd");
-    // The zone's own rows are written first, which shows that the pass has started.
+    // The pass writes the zone's own rows first. Their presence shows that the pass has started.
     await sandbox.run("ovn-nbctl", ["--wait=sb", "sync"], "az1");
     northd?.kill("SIGSTOP");
     const syncing = collectOutput(startSyncCommand(sandbox, []));

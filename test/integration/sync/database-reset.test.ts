@@ -80,8 +80,8 @@ describe("an IC-NB reset", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
     expect([await readZoneState(sandbox, "az1"), await readZoneState(sandbox, "az2")]).toEqual(before);
     expect(lost).toEqual([]);
 
-    // The zones now accept the new IC-NB, so deleting a transit switch there deletes its logical switch
-    // again.
+    // The zones now accept the new IC-NB. Deleting a transit switch from IC-NB therefore deletes the
+    // corresponding logical switch, as it did before the reset.
     await sandbox.run("ovn-ic-nbctl", ["ts-del", "ts1"]);
     await settle(sandbox, restarted, az2);
     expect((await readZoneState(sandbox, "az1")).switches).toEqual(["ls1"]);

@@ -101,8 +101,8 @@ describe("multiple switches for one transit switch", { timeout: 3 * WAIT_TIMEOUT
     again.start();
     const settled = () => settle(sandbox, again, az2);
     await settled();
-    // The logical switch with more ports is used for the transit switch, and the other switch is reported as
-    // the duplicate.
+    // The logical switch that has more ports represents the transit switch. The other logical switch is
+    // reported as the duplicate.
     await nbctl("az1", "lsp-add", "other", "vm2");
     await settled();
     expect(warned.filter(({ reason }) => reason === "duplicate-transit-marker").at(-1)?.subject.name).toBe(

@@ -35,7 +35,8 @@ function createObservedController(sandbox: Sandbox, zone: string): ObservedContr
     if (database === "icSb") times.push(performance.now());
   };
   const onProblem = ({ text }: { readonly text: string }) => messages.push(text);
-  // Pass copies of the reconcilers, as the daemon does when it wraps them to count their runs.
+  // Pass copies of the reconcilers. The daemon also passes copies, because it wraps each reconciler to count
+  // how often the reconciler runs.
   const planners = RECONCILERS.map((planner) => ({ ...planner }));
   return Object.assign(
     createTestController(sandbox, zone, {
@@ -70,7 +71,7 @@ async function attachZone(
   await attachToSwitch(sandbox, zone, ZONES.indexOf(zone) + 1);
 }
 
-/** Waits until the interval between the controller's writes reaches `milliseconds`. */
+/** Waits until the interval between two consecutive writes by the controller is at least `milliseconds`. */
 async function waitForPause(one: ObservedController, milliseconds: number): Promise<void> {
   const longest = () => Math.max(...one.times.slice(1).map((time, i) => time - (one.times[i] ?? 0)));
   await one.waitUntil(() => longest() >= milliseconds, timeoutSignal());

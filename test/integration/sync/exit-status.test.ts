@@ -1,4 +1,4 @@
-/** Output and exit status of sync when it cannot bring the zone in sync. */
+/** Tests the output and exit status of the `sync` command when the zone cannot be synchronized. */
 import { describe, expect, it } from "vitest";
 import type { Sandbox } from "#sandbox/index";
 import { countTransactions } from "#test/harness/databases/transaction-log";

@@ -1,4 +1,7 @@
-/** Common misconfigurations must appear in sync's output, the daemon's log and its metrics. */
+/**
+ * Common misconfigurations must be reported in the output of the `sync` command, in the daemon's log and in
+ * the daemon's metrics.
+ */
 import { describe, expect, it } from "vitest";
 import type { Sandbox } from "#sandbox/index";
 import { DetachedDaemon, OVN_IC_COMMAND } from "#test/harness/programs/ic-daemon";
@@ -75,7 +78,7 @@ function nbctl(sandbox: Sandbox, ...args: string[]): Promise<string> {
   return sandbox.run("ovn-nbctl", ["--wait=sb", ...args], "az1");
 }
 
-/** Returns sync's findings from stderr and from its JSON output. */
+/** Returns the findings that the `sync` command reports on stderr and in its JSON output. */
 async function collectFindings(
   sandbox: Sandbox,
 ): Promise<[said: string[], notes: [reason: string, text: string][]]> {

@@ -1,4 +1,4 @@
-/** IC-SB rows that falsely place a local port on a transit switch. */
+/** Tests forged IC-SB rows, which falsely claim that a local port is on a transit switch. */
 import { expect, it } from "vitest";
 import type { Diagnostic } from "#core/model/diagnostic";
 import { joinCtlCommands } from "#test/harness/command-line";
@@ -47,7 +47,7 @@ it("a forged transit port binding does not affect routes", {
     );
   };
 
-  // Trusting this port would route packets to a VM in the local zone.
+  // If the controller trusted this port, packets would be routed to a VM in the local zone.
   await forge("az8");
   await other.sbctl(
     ...joinCtlCommands(`create Route availability_zone=${other.zone} transit_switch=ts2 origin=static`),
@@ -59,8 +59,8 @@ it("a forged transit port binding does not affect routes", {
   expect(warned.map(({ reason }) => reason)).not.toContain("former-zone-owns-rows");
   await other.deleteRow("Port_Binding", "logical_port", "ls1-lr1");
 
-  // If a forged Port_Binding belongs to the local zone, the controller deletes it and keeps advertising the
-  // port's network.
+  // If a forged Port_Binding belongs to the local zone, the controller deletes the Port_Binding and keeps
+  // advertising the port's network.
   const log = followTransactionLog(sandbox.icSb);
   await forge("az1");
   await settled();

@@ -1,6 +1,6 @@
 /**
- * When a port moves to another gateway, the other zone must see the move even during database outages, under
- * load, and when the active controller dies.
+ * When a port moves to another gateway, the change must reach the other zone. This must work even during
+ * database outages, under load, and when the active controller dies.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
@@ -64,7 +64,7 @@ function icSbPath(sandbox: Sandbox, extension: "db" | "ctl"): string {
   return remote.replace(/^unix:(.*)\.sock$/, `$1.${extension}`);
 }
 
-/** Returns the names of the reconcilers whose operations a controller has committed, one per work item. */
+/** Returns the reconciler name for each work item that a controller has committed. */
 function listWritingReconcilers({ written }: TestController): string[] {
   return written.flatMap(({ parts }) => parts.map(({ item: unit }) => unit.reconciler.name));
 }
@@ -305,8 +305,8 @@ describe("a standby", () => {
     paused.pause();
     for (const name of DATABASE_NAMES) proxies[name].stall();
     await moveGatewayPort(sandbox, "gw1b");
-    // Start a second standby controller later. If the paused controller still wrote gateway moves, it would
-    // write before the second standby does.
+    // Start a second standby controller later. If the paused controller could still write gateway changes, it
+    // would write this change before the second standby controller.
     await startInstance(sandbox, "az1", "standby");
     await waitForGatewayInAz2(sandbox, "gw1b");
     expect(listWritingReconcilers(paused)).toEqual([]);
@@ -348,8 +348,8 @@ describe("a standby", () => {
     );
     proxies.sb.stall();
     await moveGatewayPort(sandbox, "gw1b");
-    // Start two standby controllers in turn. While the second waits out its delay, the first sees that its
-    // write was reverted.
+    // Start two standby controllers, one after the other. While the second controller waits for its delay to
+    // expire, the first controller detects that its own write was reverted.
     const standbys = [];
     for (let count = 0; count < 2; count++) {
       const standby = createTestController(sandbox, "az1");

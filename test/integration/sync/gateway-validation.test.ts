@@ -107,8 +107,8 @@ describe("gateways of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
   it("lose only the encap that conflicts with a local gateway, and regain it afterwards", async () => {
     const zones = await startTwoZones();
     const az9 = await createFakeRemoteZone(zones.sandbox);
-    // The filter prevents a local tunnel to the remote gateway, so that gateway's address remains unused in
-    // SB.
+    // The filter prevents a local tunnel to the remote gateway. The remote gateway's address therefore
+    // remains unused in SB.
     await zones.nbctl("az1", "set", "NB_Global", ".", "options:ic-encap-filter=10.255.0.2");
     await az9.gateway("gw9", ["geneve", "10.255.0.19"]);
     await zones.settled();
@@ -163,8 +163,8 @@ describe("gateways of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await settle(zones.sandbox, again, zones.az2);
     expect(await names()).toHaveLength(2);
     expect(await names()).toContain("gw7");
-    // If a remote chassis is deleted manually, the controller recreates it or creates the chassis of the next
-    // eligible gateway.
+    // If a remote chassis is deleted manually, the controller either recreates that chassis or creates a
+    // chassis for the next eligible gateway.
     await zones.sbctl("az1", "chassis-del", "gw7");
     await settle(zones.sandbox, again, zones.az2);
     expect(await names()).toHaveLength(2);

@@ -29,8 +29,8 @@ describe("a controller's probes", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     } finally {
       process.kill(server.pid, "SIGCONT");
     }
-    // On a slow machine, such frequent probes may time out repeatedly, but the connection recovers in
-    // between.
+    // On a slow machine, probes that are this frequent may time out repeatedly. The connection recovers
+    // between the timeouts.
     await az1.waitUntil(() => az1.settled, AbortSignal.timeout(WAIT_TIMEOUT_MS));
   });
 });

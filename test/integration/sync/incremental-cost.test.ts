@@ -1,8 +1,8 @@
 /**
- * The cost of a change must not grow with the database size. The cost is the number of work items planned and
- * the number of rows read, including the rows that watches read.
- *
- * `OVSDB_TEST_ROUTES` takes comma-separated route counts and enables printing of the measurements.
+ * The cost of a change must not grow with the database size. The cost is measured as the number of work items
+ * planned and the number of rows read. Rows read by watches are included.
+ * `OVSDB_TEST_ROUTES` takes a comma-separated list of route counts. If it is set, the test prints the
+ * measurements.
  */
 import { describe, expect, it } from "vitest";
 import { icNb } from "#core/schema/ic-nb";
@@ -15,7 +15,8 @@ import { startTwoZones, writeDatabase } from "#test/harness/zones/zones";
 
 const ROUTE_COUNTS = (process.env.OVSDB_TEST_ROUTES ?? "100,2000").split(",").map(Number);
 /**
- * This timeout only detects hangs. It grows with the route counts, which OVSDB_TEST_ROUTES can make large.
+ * This timeout only detects hangs. It grows with the number of routes, because OVSDB_TEST_ROUTES can specify
+ * large numbers.
  */
 const TEST_TIMEOUT_MS = Math.max(4 * WAIT_TIMEOUT_MS, Math.max(...ROUTE_COUNTS) * 50);
 
@@ -30,18 +31,21 @@ interface ChangeKind {
   readonly name: string;
   readonly change: (deployment: TwoZones, round: number) => Promise<unknown>;
   /**
-   * Set if the operation touches every route: "planned" if it plans each route, "read" if it only reads each
-   * prefix.
+   * How the operation processes all routes, if it does. The value is "planned" if each route is planned, and
+   * "read" if only each prefix is read.
    */
   readonly all?: "planned" | "read";
 }
 
-/** Writes changes as an external client. */
+/** Returns the remote for a zone's NB or SB, so that the test can write changes as an external client. */
 function remote(deployment: TwoZones, zone: string, database: "nb" | "sb"): string {
   return deployment.sandbox.azs.get(zone)?.[database] ?? "";
 }
 
-/** Adds or deletes a numbered range of a third zone's routes on ts1, a few thousand at a time. */
+/**
+ * Adds or deletes the routes numbered `from` to `to`, a few thousand at a time. The routes belong to a third
+ * zone and are on ts1.
+ */
 async function writeRemoteRoutes({ az1 }: TwoZones, from: number, to: number, add = true): Promise<void> {
   const { replica } = az1.connections.icSb;
   const routes = replica.table("Route").index(["ip_prefix"]);
@@ -62,8 +66,8 @@ async function writeRemoteRoutes({ az1 }: TwoZones, from: number, to: number, ad
 }
 
 /**
- * Writes northd's rows for a router port and its peer on ts2. northd is stopped because it would take minutes
- * with this many routes.
+ * Writes the rows that northd would create for a router port and its peer on ts2. northd is stopped because
+ * it would take minutes with this many routes.
  */
 function bindPort(deployment: TwoZones, round: number): Promise<void> {
   const { router } = names(round);
@@ -233,7 +237,7 @@ describe("the cost of a change", () => {
       const [small = []] = costs.get(name) ?? [];
       for (const [round, list] of (costs.get(name) ?? []).entries()) {
         for (const [i, cost] of list.entries()) {
-          // Changing a port's route filter processes each route of that port once.
+          // When a port's route filter changes, each route on the port is processed once.
           const routes = all !== undefined && i === 1 ? (ROUTE_COUNTS[round] ?? 0) : 0;
           const text = `${name}, az${i + 1}, ${ROUTE_COUNTS[round]} routes\n${table}`;
           expect(cost.planned, text).toBeLessThanOrEqual(12 + (all === "planned" ? routes : 0));

@@ -15,7 +15,7 @@ async function connect(remotes: string) {
   return client;
 }
 
-/** Sets up a lock holder and a waiter, with the clock stopped. */
+/** Sets up one client that holds the lock and another that waits for the lock. The clock is stopped. */
 async function createLockQueue() {
   const server = await startStandalone({ schema: icSb });
   onTestFinished(() => server.stop());
@@ -91,7 +91,10 @@ it("reads a backup server without a lock, on the same connection", async () => {
 });
 
 describe.each(["the server", "a relay"])("a controller that reads from %s", (source) => {
-  /** Sets up a controller that never gets the lock. `asked` records its lock and route requests. */
+  /**
+   * Sets up a controller that never gets the lock. The `asked` property records the controller's requests for
+   * the lock and for routes.
+   */
   async function behindOthers(sandbox: Sandbox) {
     const relay = await startRelay({ of: { database: icSb.name, remote: sandbox.icSb } });
     onTestFinished(() => relay.stop());

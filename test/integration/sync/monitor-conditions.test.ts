@@ -48,7 +48,7 @@ async function addUnrelatedPorts({ sandbox }: TwoZones): Promise<void> {
   });
 }
 
-/** Routes of a third zone on a transit switch. */
+/** Adds routes that a third zone advertises on a transit switch. */
 function addRoutes({ sandbox }: TwoZones, transitSwitch: string, count: number): Promise<void> {
   return writeDatabase(icSb, sandbox.icSb, (transaction, replica) => {
     const az3 = [...replica.table("Availability_Zone")].find(({ name }) => name === "az3");
@@ -201,8 +201,8 @@ describe("a controller", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
 
   it("detects a local port that takes a former remote port's name", async () => {
     const { sandbox, az1, settled, nbctl } = await startTwoZones();
-    // The controller monitored the port by name before the port existed. The next change of the monitor
-    // condition removes that name.
+    // The controller monitored the port by name before the port existed. The name is removed from the monitor
+    // condition the next time the condition changes.
     await nbctl("az1", "lsp-add", "ts1", "extra");
     await settled();
     // The zones may have raced for a tunnel key during setup.

@@ -112,7 +112,8 @@ describe("with the newest schemas", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
 
   it("VIPs are advertised only if northd accepts them", async () => {
     const { settled, nbctl, sbctl, az1 } = await startTwoZones({}, { schemas: writeNewestSchemas() });
-    // northd requires backends of the same family, with a port if the VIP has one.
+    // northd requires the backends to have the same address family as the VIP. If the VIP has a port, each
+    // backend also needs a port.
     const v4 = [
       "172.30.0.1:80",
       "172.30.0.02:80",

@@ -30,7 +30,7 @@ async function startSingleController() {
       for (const row of replica.table("Port_Binding"))
         if (row.logical_port === "ts1-az2") transaction.update("Port_Binding", row._uuid, { address });
     });
-  /** Returns the addresses of the remote port in az1, or null if it does not exist. */
+  /** Returns the addresses of the remote port in az1, or null if the port does not exist. */
   const remote = async () => {
     const ports = await selectRows(sandbox, "az1.nb", "Logical_Switch_Port", "name,addresses");
     return ports.find(([name]) => name === "ts1-az2")?.[1] ?? null;
@@ -108,8 +108,8 @@ describe("addresses of ports of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, 
     await settled();
     expect(await remote()).toBeNull();
     expect(taken()).toBe(1);
-    // Change the local router port's address so that it no longer conflicts with the remote port, and then so
-    // that it conflicts again.
+    // Change the local router port's address to resolve the conflict with the remote port. Then change the
+    // address again to recreate the conflict.
     const network = (prefix: string) => nbctl("set", "Logical_Router_Port", "lr1-ts1", `networks=${prefix}`);
     await network("169.254.100.7/24");
     await settled();

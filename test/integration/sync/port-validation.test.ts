@@ -28,7 +28,7 @@ describe("ports of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     const zones = await startTwoZones();
     const az9 = await createFakeRemoteZone(zones.sandbox);
     await zones.nbctl("az1", "lrp-add", "lr1", "lr1-taken", "aa:aa:aa:aa:01:55", "10.55.0.1/24");
-    // Try names that existing SB ports use, and names that northd reserves for gateway ports.
+    // Try the names of existing SB ports, and the names that northd reserves for gateway ports.
     for (const [n, name] of ["lr1-taken", "cr-lr1-ts1", "cr-lr1-taken", "cr-new", "fine"].entries())
       await az9.port(name, 20 + n);
     await zones.settled();

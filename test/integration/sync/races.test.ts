@@ -23,7 +23,7 @@ import {
 const ZONES = ["az1", "az2", "az3", "az4", "az5"];
 const SWITCHES = Array.from({ length: 10 }, (_, i) => `ts${i + 1}`);
 
-/** Replays what was written to a table, and checks after each transaction that no two rows share a value. */
+/** Replays the writes to a table. After each transaction, checks that no two rows share a value. */
 function checkUnique(
   log: readonly LoggedTransaction[],
   table: string,
@@ -105,7 +105,8 @@ it.each(["the server", "a relay"])(
     let taken = 0;
     /**
      * Takes the lowest free tunnel key on ts1 just before the controller sends its transaction, so that the
-     * controller's replica is stale. Does so at least ten times, and continues until the port on ts2 exists.
+     * controller's replica is stale. This is repeated at least ten times, and continues until the port on ts2
+     * exists.
      */
     const beFaster = ({ database, parts }: PlannedTransaction) => {
       const isRace = database === "icSb" && parts.some(({ item: unit }) => unit.key === "ts1-az1");
@@ -139,9 +140,9 @@ it("repairs duplicates written by an older controller", {
   az1.start();
   az2.start();
   for (const [round, name] of SWITCHES.entries()) {
-    // These schemas allow two Datapath_Binding rows for one switch, and the same tunnel key for two switches.
-    // The rows start with distinct keys, because the keys must be unique until the rows refer to an IC-NB
-    // switch.
+    // These schemas allow one switch to have two Datapath_Binding rows. They also allow two switches to have
+    // the same tunnel key. The rows are created with distinct keys, because duplicate keys are allowed only
+    // after the rows refer to an IC-NB switch.
     const key = 16711682 + round;
     await Promise.all([
       addSwitches(sandbox, [name]),

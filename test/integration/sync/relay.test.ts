@@ -15,7 +15,9 @@ import { createTestController, selectRows, settle, startTestSandbox } from "#tes
 
 const timeoutSignal = () => AbortSignal.timeout(WAIT_TIMEOUT_MS);
 
-/** Returns the remotes of az1, with one replaced by a relay. */
+/**
+ * Starts a relay for one database. Returns az1's remotes, with the relay in place of that database's server.
+ */
 async function startDatabaseRelay(sandbox: Sandbox, name: DatabaseName) {
   const zone = sandbox.azs.get("az1");
   if (zone === undefined) throw new Error("no zone az1");

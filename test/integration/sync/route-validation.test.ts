@@ -22,7 +22,10 @@ const ROUTE_FROM_AZ2 = "10.0.2.1/24 169.254.100.2";
 const STRICT_ON = ["set", "NB_Global", ".", "options:ic-strict=true"];
 const STRICT_OFF = ["remove", "NB_Global", ".", "options", "ic-strict"];
 
-/** Cases with a remote route, the options set in az1 and the reason that the route is rejected. */
+/**
+ * Test cases. Each case has a remote route, the options to set in az1, and the reason why the route is
+ * rejected.
+ */
 const REJECTED_ROUTE_CASES: [
   string,
   { route: string[]; steps: string[][]; reason: string; undo?: string[][] },
@@ -164,7 +167,7 @@ describe("route validation", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
       if (undo.length > 0) {
         await perform(undo);
         expect(await listLearnedRoutes(sandbox, "az1"), name).toHaveLength(2);
-        // Enabling the validation after the route was learned removes the route.
+        // A route that is already learned is removed when the validation is enabled.
         await perform(steps);
         expect(await listLearnedRoutes(sandbox, "az1"), name).toEqual([ROUTE_FROM_AZ2]);
       }

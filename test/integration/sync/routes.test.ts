@@ -12,7 +12,7 @@ import {
 
 type TwoZones = Awaited<ReturnType<typeof startTwoZones>>;
 
-/** Returns the reason and deciding option for each route that a zone drops. */
+/** For each route that a zone drops, returns the reason and the option responsible. */
 function listRejectionReasons(zone: TwoZones["az1"]): string[] {
   const notes: Diagnostic[] = [];
   planFullPass(zone.view, RECONCILERS, { explain: (diagnostic) => notes.push(diagnostic) });
@@ -258,8 +258,8 @@ const LEARN_CASES: [string, string[][], string[], string[]][] = [
     "no routes are learned when learning is disabled",
     [["remove", "NB_Global", ".", "options", "ic-route-learn"]],
     [],
-    // The third rejection is for az2's own route, because the learning option is checked before the route's
-    // owner.
+    // The third rejection is for az2's own route. This route is included because the learning option is
+    // checked before the route's owner is checked.
     ["learning-off ic-route-learn", "learning-off ic-route-learn", "learning-off ic-route-learn"],
   ],
   [

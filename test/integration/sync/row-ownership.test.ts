@@ -73,8 +73,8 @@ describe("a zone's rows", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await settled();
     expect(warned).toEqual([]);
 
-    // If another client renames the zone's row and a new row takes the old name, the controller treats the
-    // old name as another zone's.
+    // Another client renames the zone's row and creates a new row with the old name. The controller must then
+    // treat the old name as belonging to another zone.
     await global((transaction, replica) => {
       for (const row of replica.table("Availability_Zone"))
         if (row.name === "az1") transaction.update("Availability_Zone", row._uuid, { name: "az9" });
@@ -110,7 +110,7 @@ describe("a zone's rows", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
           transaction.update("Port_Binding", row._uuid, { availability_zone: theirs });
     });
     await settled();
-    // az1 takes its rows back. This races with az2, which deletes gateways that have no chassis.
+    // az1 reclaims its rows. This races with az2, which deletes any gateway that has no chassis.
     const after = await list();
     const named = ({ gateways, ports }: typeof after) => [
       gateways.map(([name, , zone]) => [name, zone]),

@@ -1,5 +1,5 @@
 /**
- * Tests values that are present in one database but violate the schema of another database, because of
+ * Tests values that are stored in one database but violate another database's schema. Such values result from
  * corruption or a schema mismatch.
  */
 import { describe, expect, it } from "vitest";

@@ -86,7 +86,8 @@ describe("sequence numbers", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(az2.scheduler.problems).toHaveLength(1);
     expect(az2.settled).toBe(false);
 
-    // Once the conflict is gone, the zone acknowledges only after applying the blocked change.
+    // Once the conflict is resolved, the zone applies the blocked change before it acknowledges the sequence
+    // number.
     await sandbox.run("ovn-sbctl", ["chassis-del", "taken"], "az2");
     await ask(9);
     await answered(9);

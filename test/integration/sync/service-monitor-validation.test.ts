@@ -15,7 +15,7 @@ describe("service monitors requested by other zones", { timeout: 2 * WAIT_TIMEOU
       { port: 84, src_ip: "[fd00:1::1]" },
       { port: 85, src_ip: "x" },
     );
-    // A service monitor is accepted if the data that is needed to validate it is missing.
+    // If a service monitor cannot be validated because data is missing, the monitor is accepted.
     await ask("az1", { logical_port: "vm4", port: 86, ip: "10.0.2.77" });
     await settled();
     expect(monitored()).toEqual(["vm2:80", "vm2:82", "vm2:84", "vm4:86"]);
@@ -82,7 +82,7 @@ describe("service monitors requested by other zones", { timeout: 2 * WAIT_TIMEOU
     await nbctl("set", "NB_Global", ".", 'options:ic-svc-monitor-deny="az9, az3"');
     await settled();
     expect(monitored()).toEqual(["vm2:80"]);
-    // A zone whose service monitors are denied receives no health status.
+    // If a zone's service monitors are denied, the zone receives no health status.
     await southbound((transaction, replica) => {
       for (const row of replica.table("Service_Monitor"))
         transaction.update("Service_Monitor", row._uuid, { status: "online" });
@@ -132,8 +132,8 @@ describe("service monitors requested by other zones", { timeout: 2 * WAIT_TIMEOU
     });
     await settled();
     expect(monitored()).toEqual(["vm2:80", "vm2:91", "vm2:95"]);
-    // Bring az3 to its limit, then create the backend port vm9, which an earlier service monitor of az3
-    // refers to.
+    // Add service monitors until az3 reaches its limit. Then create port vm9, which is the backend of a
+    // monitor that az3 requested earlier.
     await ask("az3", { port: 96 });
     await settled();
     expect(monitored()).toEqual(["vm2:80", "vm2:91", "vm2:95", "vm2:96"]);
@@ -156,7 +156,7 @@ describe("service monitors requested by other zones", { timeout: 2 * WAIT_TIMEOU
     expect(monitored()).toEqual(["vm2:80", "vm2:81", "vm2:91", "vm2:95", "vm2:96", "vm9:10"]);
     expect(dropped.counts.get("too-many-monitors")).toBe(0);
 
-    // A failover keeps the running monitors.
+    // Service monitors that are running are kept after a failover.
     const before = monitored();
     await nbctl("set", "NB_Global", ".", "options:ic-max-svc-monitors=3");
     await settled();
@@ -188,7 +188,7 @@ describe("service monitors requested by other zones", { timeout: 2 * WAIT_TIMEOU
     });
     await settled();
     expect(sources()).toEqual(["10.77.7.7"]);
-    // Request two service monitors that differ only in their source address in the same transaction.
+    // In a single transaction, request two service monitors that differ only in their source address.
     await ask("az4", { port: 81, src_ip: "10.1.1.1" }, { port: 81, src_ip: "10.1.1.2" });
     await settled();
     expect(sources()).toHaveLength(2);

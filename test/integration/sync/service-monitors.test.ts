@@ -1,4 +1,4 @@
-/** Service monitors across zones, which need newer schemas than the installed ones. */
+/** Tests service monitors across zones. This feature needs newer schemas than the installed schemas. */
 import { describe, expect, it } from "vitest";
 import { icSb } from "#core/schema/ic-sb";
 import { sb } from "#core/schema/sb";
@@ -136,8 +136,8 @@ describe("service monitors", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await status("az2", "online");
     await settled();
     expect(listLocalMonitors(az1)[0]?.[4]).toBe("online");
-    // Simulate a restart of az2's northd, which clears the status. In strict mode, az1 keeps the last known
-    // status.
+    // Simulate a restart of northd in az2. The restart clears the status. In strict mode, az1 keeps the last
+    // known status.
     await status("az2", null);
     await settled();
     expect(listLocalMonitors(az2)[0]?.[4]).toBeNull();

@@ -1,4 +1,4 @@
-/** Transit routers and their ports, which need the newest schemas. */
+/** Tests transit routers and their ports. This feature needs the newest schemas. */
 import { describe, expect, it } from "vitest";
 import { icNb } from "#core/schema/ic-nb";
 import { icSb } from "#core/schema/ic-sb";
@@ -74,7 +74,7 @@ describe("transit routers", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await Promise.all([az1.close(), az2.close()]);
     expect([...(await syncOnce(sandbox, "az1")), ...(await syncOnce(sandbox, "az2"))]).toEqual([]);
 
-    // Deletions made while no controller runs are applied later.
+    // If rows are deleted while no controller is running, the deletions are applied later.
     await inb((transaction, replica) => {
       for (const row of replica.table("Transit_Router")) transaction.delete("Transit_Router", row._uuid);
     });
@@ -154,7 +154,7 @@ describe("transit routers", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(listPortBindings(az1)).toEqual([["trp1", "tr1", MAC, "az2"]]);
     expect((await port("az1"))?.[3]).toMatchObject({ "requested-chassis": "gw2" });
 
-    // A transit router port must not replace a port with the same name that the CMS created.
+    // A transit router port must not replace a CMS-created port that has the same name.
     await nbctl("az1", "lrp-add", "lr1", "taken", "aa:aa:aa:00:00:07", "10.97.0.1/24");
     await inb((transaction, replica) => {
       const [router] = [...replica.table("Transit_Router")];

@@ -1,4 +1,4 @@
-/** Transit switch ports defined in IC-NB, which need the newest schemas. */
+/** Tests transit switch ports that are defined in IC-NB. This feature needs the newest schemas. */
 import { describe, expect, it } from "vitest";
 import { icNb } from "#core/schema/ic-nb";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
@@ -138,7 +138,7 @@ describe("transit switch ports in IC-NB", { timeout: 2 * WAIT_TIMEOUT_MS }, () =
     await sandbox.run("ovn-ic-sbctl", ["--all", "destroy", "Port_Binding"]);
     await settled();
     expect(binding("p1")).toBeDefined();
-    // A transit switch port must not replace a port with the same name that the CMS created.
+    // A transit switch port must not replace a CMS-created port that has the same name.
     await nbctl("az1", "lsp-add", "ls1", "mine");
     await add({ name: "mine" });
     await settled();

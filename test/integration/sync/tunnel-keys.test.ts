@@ -108,8 +108,8 @@ describe("tunnel keys", { timeout: 4 * WAIT_TIMEOUT_MS }, () => {
           type: "transit-switch",
           nb_ic_uuid: randomUUID(),
         });
-      // If datapaths share a tunnel key, the datapath with the lowest UUID keeps it. Insert enough duplicates
-      // that at least one has a lower UUID than the original.
+      // If datapaths share a tunnel key, the datapath with the lowest UUID keeps the key. Insert enough
+      // duplicates to ensure that at least one duplicate has a lower UUID than the original.
       for (let i = 0; i < 16; i++) for (const key of keys) for (const name of ["gone", "ts2"]) add(name, key);
       for (const name of ["ts1", "ts2"]) add(name, 16711681);
     });

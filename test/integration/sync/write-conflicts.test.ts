@@ -1,4 +1,4 @@
-/** Conflicts with another writer that keeps reverting the controller's changes. */
+/** Tests conflicts with another writer that keeps reverting the controller's changes. */
 import type { Replica } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
 import { describe, expect, it, onTestFinished } from "vitest";

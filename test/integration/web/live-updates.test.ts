@@ -16,7 +16,10 @@ import { waitForProcessExit } from "#test/harness/programs/process";
 import { waitUntil } from "#test/harness/wait";
 import { startTestSandbox, startTwoSyncedZones } from "#test/harness/zones/zones";
 
-/** Starts the daemon of zone az1, with the web UI on a free loopback port unless `args` override it. */
+/**
+ * Starts the daemon for zone az1. The web UI listens on a free loopback port unless `args` specifies another
+ * address.
+ */
 function startDaemon(sandbox: Sandbox, ...args: string[]): Promise<DetachedDaemon> {
   const zone = sandbox.azs.get("az1");
   const databases = { ...sandbox.env, OVN_NB_DB: zone?.nb, OVN_SB_DB: zone?.sb };
@@ -26,7 +29,7 @@ function startDaemon(sandbox: Sandbox, ...args: string[]): Promise<DetachedDaemo
   });
 }
 
-/** Starts the daemon of zone az1 and returns the URL of its web UI. */
+/** Starts the daemon for zone az1 and returns the URL of the daemon's web UI. */
 async function startWebServer(sandbox: Sandbox, ...args: string[]) {
   const program = await startDaemon(sandbox, ...args);
   const line = program.log.find((text) => text.includes("metrics at")) ?? "";
@@ -80,7 +83,7 @@ test("shows changes and commits in the browser without re-rendering unaffected v
   });
   expect(violations).toEqual([]);
 
-  // If the web server dies, the controller starts another one and the page recovers.
+  // If the web server dies, the controller starts a new web server and the page recovers.
   const [server = 0] = listChildPids(program.pid);
   process.kill(server, "SIGKILL");
   await waitForProcessExit(server);

@@ -90,8 +90,8 @@ test("shows all zones and transit switches without network requests", async () =
 
 test("blocks remote images and HTML injection with its content security policy", async () => {
   const page = await openView();
-  // Stop failing on console messages and requests, because the test violates the Content Security Policy on
-  // purpose.
+  // From here on, console messages and requests do not fail the test, because the test violates the Content
+  // Security Policy on purpose.
   for (const event of ["console", "request"] as const) page.removeAllListeners(event);
   const refused = await page.evaluate(
     () =>
@@ -149,7 +149,7 @@ test("navigates to a zone, a transit switch and a router, and back up with Escap
   await waitForTitle(page, "lon1");
   const picture = page.locator(".canvas");
   const { width = 0, height = 0 } = (await picture.boundingBox()) ?? {};
-  // lon1 has three transit switches, so one is at the center of the diagram.
+  // lon1 has three transit switches, so the middle switch is at the center of the diagram.
   await picture.click({ position: { x: width / 2, y: height / 2 } });
   await page.locator(".breadcrumbs").getByText("Transit switch", { exact: true }).waitFor();
   await page.getByRole("link", { name: "edge", exact: true }).first().click();

@@ -21,7 +21,7 @@ export interface CtlCase {
   /** Whether the command prints rows in an unspecified order. */
   readonly unordered?: boolean;
   /**
-   * How OVN 26.03.1 differs from 23.03.1 in this case. This project behaves like 26.03.1, whatever the
+   * How OVN 26.03.1 differs from 23.03.1 in this case. This project behaves like 26.03.1 regardless of the
    * server's release. See differences.md.
    */
   readonly newer?: ExpectedDeviation;

@@ -1,4 +1,5 @@
-// A pool of server pairs, so that cases run concurrently and each starts from the fixture.
+// A pool of server pairs. The pool lets test cases run concurrently, and each case starts with the fixture
+// data.
 
 import { makeTempDirectory } from "#client/test/fixtures/index";
 import type { OvnRelease } from "#test/harness/programs/ovn-sid";
@@ -28,7 +29,7 @@ export class ComparisonPool {
     this.#free = [...pool];
   }
 
-  /** Starts `count` pairs of servers of a release. */
+  /** Starts `count` server pairs for an OVN release. */
   static async start(release: OvnRelease, ourRunner: CtlRunner, count: number): Promise<ComparisonPool> {
     const files = await findRelease(release, makeTempDirectory());
     const pool = Array.from({ length: count }, () => ({

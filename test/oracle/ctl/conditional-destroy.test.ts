@@ -17,7 +17,10 @@ import { RpcConnection } from "./rpc.ts";
 
 const ROWS = Number(process.env.OVSDB_TEST_ROWS ?? 20);
 
-/** For each database, a table that has an external_ids column, and the column that holds the row's name. */
+/**
+ * For each database, the name of a table with an external_ids column, and the name of the column that stores
+ * that table's row names.
+ */
 const tables = {
   nb: { table: "Transit_Switch", name: "name", more: {} },
   sb: { table: "Datapath_Binding", name: "transit_switch", more: { tunnel_key: 1 } },

@@ -94,15 +94,15 @@ function isKnownDifference(release: OvnRelease, args: readonly string[], status:
   if (status === 139 || status === 134) return true;
   // `add` differs for existing map keys and in its error message.
   if (release === "23.03.1" && has("add")) return true;
-  // The implementations differ when a command updates a destroyed row that still exists because another row
+  // The implementations differ when a command updates a destroyed row. Such a row still exists if another row
   // refers to it.
   if (has("destroy", "set") || has("destroy", "add") || has("destroy", "remove") || has("destroy", "clear"))
     return true;
   // OVN prints a temporary UUID for references to a row that the same command line inserts.
   const refersToNew = args.some((word) => /^[^-].*=@s$/.test(word));
   if (refersToNew && ["show", "list", "find", "get"].some((word) => has(word))) return true;
-  // OVN substitutes a random UUID for an undefined `@name`. A comparison with that UUID has a random result,
-  // which determines whether OVN parses the next condition.
+  // OVN substitutes a random UUID for an undefined `@name`, so a comparison with that UUID has a random
+  // result. The result determines whether OVN parses the next condition.
   if (has("find") && args.some((word) => /[<>]\}?=?\}?"?@/.test(word))) return true;
   // OVN's output omits a transit router port that was added earlier in the same command line.
   if (has("trp-add") && ["list", "find", "get"].some((word) => has(word))) return true;

@@ -1,6 +1,6 @@
-// Generates command lines from a schema: every generic database command on every table and column, with
-// valid, almost valid and invalid values in every notation. Also covers abbreviations, options, formats,
-// command chains and @names.
+// Generates command lines from a schema. The command lines cover every generic database command on every
+// table and column. They use valid, almost valid and invalid values in every notation. They also cover
+// abbreviations, options, formats, command chains and @names.
 
 import fc from "fast-check";
 import type { BaseType, ColumnSchema, DatabaseSchema, TableSchema } from "ovsdb-client-ts";
@@ -229,8 +229,8 @@ class LineGenerator {
       this.#which === "nb"
         ? this.#switches()
         : [["show"], ["show", this.#pick(["az1", "az2", "x", FIXTURE_UUIDS.az1])]];
-    // Generate transit router commands only for the newer release. OVN 23.03.1 lacks them, whereas this
-    // project accepts them with any server.
+    // Generate transit router commands only for the newer release. OVN 23.03.1 lacks these commands, whereas
+    // this project accepts them with any server.
     if (this.#isNewer && this.#which === "nb") own.push(...this.#routers());
     return this.#pick([...common, ...settings, ...own, ...own]);
   }

@@ -1,4 +1,5 @@
-// One side of a differential test: OVN's programs or this project's, with their own servers.
+// One side of a differential test: either OVN's programs or this project's programs. Each side has its own
+// servers.
 
 import { spawn } from "node:child_process";
 import { rmSync } from "node:fs";
@@ -35,7 +36,7 @@ export function createUpstreamRunner(files: ReleaseFiles): CtlRunner {
 export const builtProgramRunner: CtlRunner = (which, args, environment) =>
   run([...programCommand(databases[which].program), ...args], environment);
 
-/** A program and two databases that are reset to the fixture for each command. */
+/** A program and two databases. The databases are reset to the fixture data for each command. */
 export class CtlImplementation {
   readonly #release: OvnRelease;
   readonly #runner: CtlRunner;
@@ -128,7 +129,7 @@ export class CtlImplementation {
   }
 }
 
-/** @param argv0 the program name, which OVN's programs print in getopt_long(3) errors. */
+/** @param argv0 the program name. OVN's programs print this name in getopt_long(3) errors. */
 function run(
   command: readonly string[],
   environment: Readonly<Record<string, string>>,
@@ -154,8 +155,8 @@ function run(
 }
 
 /**
- * Removes weak references to deleted rows. Whether ovsdb-server clears them depends on the order of
- * operations in the transaction, which is unspecified.
+ * Removes weak references to deleted rows. ovsdb-server may or may not clear these references, depending on
+ * the order of operations in the transaction. That order is unspecified.
  */
 function removeDanglingReferences(row: string, rows: readonly string[]): string {
   return row.replace(/(\["encap",)\["uuid",("[^"]+")\]/, (reference, column, uuid) =>

@@ -11,7 +11,7 @@ import { outputCapture } from "./captured-output.ts";
 import type { CtlRunner } from "./implementation.ts";
 import { builtProgramRunner } from "./implementation.ts";
 
-/** Runs a command in this process. It must not block forever, because it cannot be killed. */
+/** Runs a command in this process. The command must not block forever, because it cannot be killed. */
 export const inProcessRunner: CtlRunner = async (which, args, environment) => {
   const texts = { 1: "", 2: "" };
   const status = await outputCapture.run(texts, async () => {
@@ -25,7 +25,7 @@ export const inProcessRunner: CtlRunner = async (which, args, environment) => {
   return { stdout: texts[1], stderr: texts[2], status };
 };
 
-/** Matches arguments that may block forever or that inspect the process. */
+/** Matches the arguments that can make a command block forever or inspect the process. */
 const NEEDS_PROCESS = /^(-t|--timeout|wait-until|--wait|sync)/;
 
 /**

@@ -23,8 +23,9 @@ const WRITE = {
 };
 
 /**
- * Commands that must verify at commit that the data they read is unchanged. Commands that `set` or `add` map
- * keys are omitted: OVN overwrites and verifies the whole column, whereas this project mutates only the key.
+ * Commands that must verify, at commit time, that the data they read has not changed. Commands that `set` or
+ * `add` map keys are omitted: OVN overwrites and verifies the whole column, whereas this project mutates only
+ * the key.
  */
 const LINES: Readonly<Record<IcDatabaseKind, string>> = {
   nb: `
@@ -117,8 +118,8 @@ const NEWER_LINES = `
     trp-del p1`;
 
 /**
- * Additional prerequisites that this project may send: that a row exists, that its name is unchanged, and the
- * cases listed in differences.md.
+ * The additional prerequisites that this project may send. They check that a row exists or that a row's name
+ * is unchanged, or they cover a case listed in differences.md.
  */
 const EXTRA_PREREQUISITES =
   /^\S+ \S+ (_uuid|name|tr_uuid|transit_switch|logical_port|target)$|^Transit_Router_Port \S+ (mac|networks)$/;
@@ -128,7 +129,7 @@ const EXTRA_PREREQUISITES_BY_LINE: Readonly<Record<string, RegExp>> = {
 
 type Send = (lines: readonly string[]) => Promise<unknown>;
 
-/** Defines the comparison with one OVN release. */
+/** Defines the tests that compare this project's prerequisites with those of one OVN release. */
 export function comparePrerequisites(release: OvnRelease): void {
   test.each(["nb", "sb"] as const)(
     `%s: verifies at commit the values that a command read, like OVN ${release}`,
@@ -183,7 +184,10 @@ function createSequentialSender(run: CtlRunner, which: IcDatabaseKind, environme
   };
 }
 
-/** Returns a function that runs a command for each execution mode of this project's programs. */
+/**
+ * Returns one function for each execution mode of this project's programs. Each function runs a command in
+ * that mode.
+ */
 async function createSenders(
   which: IcDatabaseKind,
   environment: Environment,
@@ -255,7 +259,7 @@ function isWait(operation: unknown): operation is WaitOperation {
   return typeof operation === "object" && operation !== null && "op" in operation && operation.op === "wait";
 }
 
-/** A wait without columns checks only that the row exists. */
+/** A `wait` operation without columns checks only that the row exists. */
 function describeWait({ table, where, columns }: WaitOperation): string[] {
   const row = `${table} ${where[0]?.[2][1]}`;
   return columns.length === 0 ? [`${row} _uuid`] : columns.map((column) => `${row} ${column}`);

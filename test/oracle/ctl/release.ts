@@ -15,7 +15,7 @@ export interface ReleaseFiles {
 }
 
 /**
- * Locates the programs of a release, installing those from Debian sid if necessary.
+ * Locates the programs for an OVN release. Installs the Debian sid programs if necessary.
  *
  * @param directory a directory for wrapper scripts.
  */

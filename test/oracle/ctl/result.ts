@@ -24,7 +24,7 @@ function normalizeLog(text: string): string {
   return text.replace(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ\|/gm, "<time>|");
 }
 
-/** The server reports two conflicting rows in either order. */
+/** The server may report two conflicting rows in either order. */
 function sortConflicts(text: string): string {
   return text.replace(
     /First row, (with UUID .+?)\. {2}Second row, (with UUID .+?)\.(?=",")/g,
@@ -46,7 +46,7 @@ function textAfterUuid(text: string): string {
 const UUID_PATTERN =
   /\b(?![0-9a-f]{8}-0000-4000-8000-|abcdef00-1111-4222-8333-)[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}\b/g;
 
-/** Names UUIDs in order of first appearance. */
+/** Replaces UUIDs with placeholders that are numbered in order of first appearance. */
 class UuidNormalizer {
   readonly #names = new Map<string, string>();
 

@@ -1,5 +1,5 @@
-// Sends the same commands to this daemon and to OVN's ovn-ic with each release's `ovn-appctl`. Replies, files
-// and file modes must be equal. These commands need no databases.
+// Uses `ovn-appctl` from each OVN release to send the same commands to this daemon and to OVN's ovn-ic. The
+// replies, files and file modes must be equal. These commands need no databases.
 
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -253,7 +253,8 @@ describe.each([
         const daemon = await DetachedDaemon.start(command, options);
         expect(daemon.startResult).toEqual({ stdout: "", stderr: "", status: 0 });
         const active = { stdout: "Status: active\n", stderr: "", status: 0 };
-        // OVN's ovn-ic replies immediately, which on a busy machine can be before the lock is granted.
+        // OVN's ovn-ic replies immediately. On a busy machine, the reply can arrive before the lock is
+        // granted.
         if (command !== OVN_IC_COMMAND) await expectEventually(() => daemon.appctl("status"), active);
         expect(await daemon.appctl("status")).toEqual(active);
         const warnings = daemon.log.filter((line) => /\|WARN\|/.test(line));

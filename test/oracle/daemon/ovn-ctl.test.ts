@@ -1,4 +1,4 @@
-// Runs OVN's scripts and unit files with this daemon ahead of OVN's ovn-ic on PATH.
+// Runs OVN's scripts and unit files. PATH is set so that they start this daemon instead of OVN's ovn-ic.
 
 import { readFileSync, readlinkSync } from "node:fs";
 import { join } from "node:path";

@@ -49,7 +49,7 @@ export async function applyToBothLabs(
   };
 }
 
-/** Returns the rows that only one side has. */
+/** Returns the rows that exist in only one of the two deployments. */
 export function diffWithUpstream(ours: readonly string[], upstream: readonly string[]): string[] {
   return diffRows(ours, upstream, ["ovn-ic-tools", "upstream"]);
 }
@@ -63,8 +63,8 @@ export async function expectNothingToWrite(lab: Lab): Promise<void> {
 }
 
 /**
- * The only change that this controller may plan when it takes over from OVN's ovn-ic: recording the UUIDs of
- * the IC databases in NB_Global.
+ * The update that records the IC database UUIDs in NB_Global. This controller must plan no other change when
+ * it takes over from OVN's ovn-ic.
  */
 const MARKER_UPDATE = /^nb update NB_Global: interconnection:/;
 

@@ -1,7 +1,7 @@
 /**
- * Intended differences between this controller's default behaviour and OVN's ovn-ic. If a scenario names an
- * entry, the two implementations must produce different rows in that scenario. A difference that affects many
- * scenarios has a `mask` function instead, which hides the difference.
+ * The intended differences between this controller's default behaviour and OVN's ovn-ic. If a scenario refers
+ * to one of these differences, the two implementations must produce different rows in that scenario. A
+ * difference that affects many scenarios is hidden by a `mask` function instead.
  */
 
 import type { DatabaseId } from "#test/harness/databases/names";
@@ -11,7 +11,8 @@ import { getRowUuid } from "#test/harness/databases/transact";
 import type { OvnRelease } from "#test/harness/programs/ovn-sid";
 
 /**
- * The only reasons for which a default may differ from OVN. Other behaviour belongs behind `ic-strict`.
+ * The only reasons for which the default behaviour may differ from OVN's behaviour. Any other difference must
+ * be enabled only by `ic-strict`.
  *
  * - `newer-release`: a later OVN release behaves like this controller.
  * - `loop`: OVN never stops writing.
@@ -198,7 +199,7 @@ function filterRows(
   if (all !== undefined) tables?.set(table, all.filter(wanted));
 }
 
-/** Updates the rows of a recreated transit switch to its new UUID. */
+/** Updates the rows for a recreated transit switch so that they use the new UUID of the switch. */
 function maskStaleIdentity(contents: DatabaseContents): void {
   const uuids = new Map(
     getRows(contents, "ic.nb", "Transit_Switch").map((row) => [row.name, getRowUuid(row)]),
@@ -214,8 +215,8 @@ function maskStaleIdentity(contents: DatabaseContents): void {
 }
 
 /**
- * Removes a router's learned routes if its transit port was deleted, or if IC-SB has no local port with an
- * address for the router.
+ * Removes a router's learned routes in two cases: the router's transit port was deleted, or the router has no
+ * local port in IC-SB that has an address.
  */
 function maskLeftoverRoutes(contents: DatabaseContents): void {
   const bindings = getRows(contents, "ic.sb", "Port_Binding");

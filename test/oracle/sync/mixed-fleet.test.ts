@@ -1,6 +1,7 @@
 /**
- * Three zones run by OVN 23.03.1, OVN 26.03.1 and this controller must converge to the same rows as three
- * zones run by this controller. The IC databases use the 26.03 schemas, and az1 uses those of 23.03.
+ * Tests three zones that run a mix of OVN 23.03.1, OVN 26.03.1 and this controller. They must converge to the
+ * same rows as three zones that all run this controller. The IC databases use the 26.03 schemas, and az1 uses
+ * the 23.03 schemas.
  */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { DatabaseContents } from "#test/harness/databases/normalize";

@@ -1,6 +1,7 @@
 /**
- * A zone and the IC databases with schemas from any releases, populated for every feature. SB is written
- * directly, because no northd supports all these schemas.
+ * A deployment with one zone and the IC databases, populated with data for every feature. Each database can
+ * use the schema from any release. SB is written directly, because no northd version supports all these
+ * schemas.
  */
 import type { JsonValue, OvsdbClient, OvsSchema } from "ovsdb-client-ts";
 import type { Server } from "#client/test/fixtures/index";

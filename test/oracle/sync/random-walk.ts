@@ -1,6 +1,6 @@
 /**
- * Generates a seeded random topology and changes to it, as lab commands. The generator tracks which objects
- * exist, so that every command is valid.
+ * Generates a random topology and a sequence of topology changes from a seed. The output is a list of
+ * commands for `Lab.run`. The generator tracks which objects exist, so that every command is valid.
  */
 
 import {
@@ -23,7 +23,10 @@ interface Router {
   readonly n: number;
   /** The numbers of the attached transit switches. */
   readonly switches: Set<number>;
-  /** The switches whose router port has a gateway chassis, so that northd creates a bindable port. */
+  /**
+   * The switches for which the router port has a gateway chassis. For these switches, northd creates a port
+   * that can be bound.
+   */
   readonly bindable: Set<number>;
   readonly networks: Set<number>;
   readonly routes: Set<string>;
@@ -49,7 +52,7 @@ const ROUTE_TABLES = ["", "blue", "red"];
 const TAGS = ["", "t1", "t2"];
 const SWITCH_COUNT = 3;
 
-/** Returns the walk for a seed. */
+/** Returns the random walk for a seed. */
 export function generateRandomWalk(seed: number, zones: readonly string[], rounds: number): RandomWalk {
   const walker = new RandomWalkGenerator(createRandom(seed), zones);
   return { seed, rounds: [walker.generateSetup(), ...Array.from({ length: rounds }, () => walker.round())] };
@@ -70,15 +73,15 @@ class RandomWalkGenerator {
   /** Chassis requested by transit router ports. */
   readonly #needed = new Set<string>();
   readonly #transitRouters = new Map<string, Set<string>>();
-  /** Routers that have ever been disabled. */
+  /** Routers that have been disabled at least once. */
   readonly #disabled = new Set<Router>();
   /** Routers with dynamic routing. */
   readonly #dynamic = new Set<Router>();
   /** Zones whose VM is not bound yet. */
   readonly #stopped = new Set<string>();
-  /** Zones with a VM that other zones' load balancers can use as a backend. */
+  /** The zones that have a VM available as a backend for load balancers in other zones. */
   readonly #backends = new Set<string>();
-  /** Zones that have ever had a load balancer with a monitored VM as a backend. */
+  /** The zones in which a load balancer has used a monitored VM as a backend at least once. */
   readonly #watching = new Set<string>();
   /** Load balancer groups, at most one per zone. */
   readonly #groups = new Set<string>();
@@ -235,7 +238,7 @@ class RandomWalkGenerator {
     const prefix = this.#pick(PREFIXES);
     const table = this.#pick(ROUTE_TABLES);
     const key = `${table} ${prefix}`;
-    // ovn-nbctl does not see routes added or deleted in the same transaction.
+    // ovn-nbctl does not take into account routes that were added or deleted in the same transaction.
     const route = ` lr${one.n} ${prefix} `;
     if (this.#commands.some((line) => line.includes("lr-route-") && line.includes(route))) return;
     const option = table === "" ? "" : ` --route-table=${table}`;
@@ -325,7 +328,10 @@ class RandomWalkGenerator {
     });
   }
 
-  /** Adds a load balancer to a zone's group, or attaches or detaches the group on a router. */
+  /**
+   * Makes one of three changes: adds a load balancer to a zone's group, attaches the group to a router, or
+   * detaches the group.
+   */
   #toggleGroup(): void {
     this.#withRouter(({ zone, n }) => {
       const isNew = (text: string) => this.#commands.some((line) => line.includes(text));
@@ -390,8 +396,8 @@ class RandomWalkGenerator {
   #enable(one: Router): void {
     const { zone, n, switches, bindable } = one;
     const value = this.#random() < 0.5;
-    // Disabling a router or port makes northd delete its chassisredirect ports, so skip this change if a
-    // command in the same batch binds such a port.
+    // Skip this change if a command in the same batch binds a chassisredirect port. When a router or router
+    // port is disabled, northd deletes the corresponding chassisredirect ports.
     if (this.#commands.some((line) => line.includes(`cr-lr${n}-`))) return;
     bindable.clear();
     const k = this.#random() < 0.5 ? [...switches][0] : undefined;
@@ -417,12 +423,16 @@ class RandomWalkGenerator {
     this.#do(`${zone} set Logical_Router_Port lr${n}-ts${k} networks=${networks}`);
   }
 
-  /** Adds or removes dynamic routes of a router that existed before the current batch of commands. */
+  /**
+   * Adds or removes dynamic routes on a router. The router must have existed before the current batch of
+   * commands.
+   */
   #toggleDynamic(one: Router): void {
     const { zone, n } = one;
     if (this.#disabled.has(one)) return;
     if (this.#commands.some((line) => line.includes("dynamic") || line.includes("Learned_Route"))) return;
-    // Enable dynamic routing first, because northd deletes dynamic routes until it has processed that option.
+    // Enable dynamic routing first. northd deletes dynamic routes until it has processed the dynamic routing
+    // option.
     if (!this.#dynamic.has(one)) {
       this.#dynamic.add(one);
       this.#do(`${zone} set Logical_Router lr${n} options:dynamic-routing=true`);
@@ -436,7 +446,7 @@ class RandomWalkGenerator {
   /** Modifies or deletes the remote port that represents another zone's port. */
   #changeRemotePort(one: Router): void {
     const others = this.#zones.filter((zone) => zone !== one.zone);
-    // A port that the current batch of commands creates may not exist in the other zones yet.
+    // If the current batch of commands creates a port, that port may not exist in the other zones yet.
     if (one.switches.size === 0 || this.#commands.some((line) => line.includes(`-lr${one.n}`))) return;
     const port = `ts${this.#pick([...one.switches])}-lr${one.n}`;
     const set = `--if-exists set Logical_Switch_Port ${port}`;
@@ -515,8 +525,8 @@ class RandomWalkGenerator {
   #toggleTransitRouter(): void {
     const [name] = this.#transitRouters.keys();
     const ports = name === undefined ? undefined : this.#transitRouters.get(name);
-    // Avoid chassis that the current batch of commands deletes, because creating the port would race with the
-    // deletion.
+    // Do not use a chassis that is deleted in the current batch of commands, because creating the port would
+    // race with the deletion.
     const chassis = [...this.#gateways.values()].filter(
       (one) => !this.#commands.some((line) => line.includes(one)),
     );

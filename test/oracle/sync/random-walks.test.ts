@@ -1,12 +1,11 @@
 /**
- * Applies random sequences of configuration changes (walks) to two to four zones. After each batch of
- * changes, this controller must have no pending writes and the same rows as OVN's ovn-ic 26.03. At the end of
- * a walk, a new controller must write nothing, the `route` subcommand must agree with the databases, and the
- * fix that the subcommand suggests must have the predicted effect.
- *
- * `OVSDB_TEST_SEED` selects the walks, `OVSDB_TEST_WALKS` sets their number and `OVSDB_TEST_ROUNDS` sets
- * their length. A walk takes about a second, and many short walks find more bugs than a few long ones. In
- * src/core, 60 walks reach 97% of the V8 coverage that 300 walks reach.
+ * Applies random sequences of configuration changes (walks) to deployments with two to four zones. After each
+ * batch of changes, this controller must have no pending writes, and its rows must match those of OVN's
+ * ovn-ic 26.03. At the end of a walk, a new controller must write nothing. The output of the `route`
+ * subcommand must also agree with the databases, and the suggested fix must have the predicted effect.
+ * `OVSDB_TEST_SEED` selects the walks, `OVSDB_TEST_WALKS` sets the number of walks, and `OVSDB_TEST_ROUNDS`
+ * sets the length of each walk. A walk takes about a second, and many short walks find more bugs than a few
+ * long ones. In src/core, 60 walks achieve 97% as much V8 coverage as 300 walks.
  */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { shellQuote } from "#core/util/printable";
@@ -27,7 +26,9 @@ import { applyToBothLabs, diffWithUpstream, expectNothingToWrite, resetLabs } fr
 import { generateRandomWalk } from "./random-walk.ts";
 
 const ZONES = ["az1", "az2", "az3", "az4"];
-/** The number of zones in successive walks. Most walks use two zones, which is fastest. */
+/**
+ * The number of zones for each walk, in order. Most walks use two zones, because those walks are the fastest.
+ */
 const ZONE_COUNTS = [2, 2, 3, 2, 2, 4, 2, 3];
 const ROUNDS = Number(process.env.OVSDB_TEST_ROUNDS ?? 2);
 const firstSeed = SEED * 100_000;

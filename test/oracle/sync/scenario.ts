@@ -14,7 +14,10 @@ export interface Scenario {
   readonly steps: readonly (readonly string[])[];
   /** The releases that support the scenario. Defaults to all. */
   readonly releases?: readonly OvnRelease[];
-  /** The entry in `differences.ts` that this scenario is expected to trigger, by release. */
+  /**
+   * The difference that this scenario is expected to trigger, keyed by OVN release. Each value is the name of
+   * an entry in `differences.ts`.
+   */
   readonly differs?: Readonly<Partial<Record<OvnRelease, DifferenceName>>>;
 }
 

@@ -1,7 +1,7 @@
 import type { Scenario } from "./scenario.ts";
 import { NEWER_RELEASES } from "./scenario.ts";
 
-/** A load balancer of az1 whose backend vm2 is in az2. */
+/** A load balancer in az1. Its backend, vm2, is in az2. */
 const LOAD_BALANCER_TOPOLOGY: readonly (readonly string[])[] = [
   ["az2 ls-add sw2", "az2 lsp-add sw2 vm2", "az2.sb chassis-add hv2 geneve 10.255.1.2"],
   ["az2.sb lsp-bind vm2 hv2", "az2.sb set Port_Binding vm2 up=true"],

@@ -1,4 +1,4 @@
-/** Scenarios of transit switches and transit routers. */
+/** Scenarios for transit switches and transit routers. */
 import { ATTACHED_TOPOLOGY, gatewayCommands } from "#test/harness/lab/topology";
 import type { Scenario } from "./scenario.ts";
 import { NEWER_RELEASES } from "./scenario.ts";

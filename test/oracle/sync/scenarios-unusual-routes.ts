@@ -1,4 +1,7 @@
-/** Routes with unusual or invalid values, which this controller must treat like OVN's ovn-ic. */
+/**
+ * Scenarios for routes with unusual or invalid values. This controller must handle these routes in the same
+ * way as OVN's ovn-ic does.
+ */
 import {
   ATTACHED_TOPOLOGY,
   attachCommands,
@@ -254,7 +257,7 @@ const advertised: Omit<Scenario, "rule">[] = [
     releases: NEWER_RELEASES,
     steps: [
       ...ATTACHED_TOPOLOGY,
-      // Add the two routes in separate steps. Otherwise OVN's ovn-ic inserts both routes, which violates the
+      // Add the two routes in separate steps. Otherwise, OVN's ovn-ic inserts both routes and violates the
       // unique index.
       ["az1 lr-route-add lr1 10.77.0.0/16 10.0.1.9"],
       routesViaGateway("10.77.0.0/16"),

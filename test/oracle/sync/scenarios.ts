@@ -1,4 +1,4 @@
-/** Runs every scenario with the ovn-ic of one OVN release and with this controller. */
+/** Runs every scenario with this controller and with ovn-ic from one OVN release. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { startLab } from "#test/harness/lab/releases";
 import type { OvnRelease } from "#test/harness/programs/ovn-sid";
@@ -60,8 +60,8 @@ export function defineScenarioTests(release: OvnRelease): void {
       for (const commands of steps) {
         const { ours, upstream: theirs, forgiven } = await applyToBothLabs(labs, commands);
         if (expected === undefined) expect(diffWithUpstream(ours, forgiven), commands.join("\n")).toEqual([]);
-        // Check that this controller can replace OVN's ovn-ic only if no known difference was masked. A
-        // masked difference means that OVN has left stale rows, which this controller would delete.
+        // Check that this controller can replace OVN's ovn-ic. Skip the check if a known difference was
+        // masked, because OVN has then left stale rows that this controller would delete.
         if (
           release === "26.03.1" &&
           expected === undefined &&

@@ -61,7 +61,7 @@ const supportsTransitRouters = (deployment: MixedSchemaDeployment) =>
 const supportsDynamicOrigin = (deployment: MixedSchemaDeployment) =>
   deployment.allows("icSb", "Route", "origin", "connected-dynamic");
 
-/** For each feature, the schema that it requires and a check that the feature works. */
+/** For each feature, the required schema and a function that checks whether the feature works. */
 const FEATURES: Readonly<Record<string, Expectation>> = {
   zones: { on: always, seen: (deployment) => deployment.found("icSb", "Availability_Zone", '"az1"') },
   "local gateways": { on: always, seen: (deployment) => deployment.found("icSb", "Gateway", '"gw1"') },

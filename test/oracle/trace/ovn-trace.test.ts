@@ -1,8 +1,7 @@
 /**
  * Compares the `trace` subcommand with ovn-trace(8) for random rules, routes, NAT and load balancers in two
- * zones. Half of the walks use OVN 23.03.1 and half 26.03.1.
- *
- * `OVSDB_TEST_SEED` selects the walks, and `OVSDB_TEST_TRACE_WALKS` their number.
+ * zones. Half of the random walks use OVN 23.03.1, and the other half use OVN 26.03.1.
+ * `OVSDB_TEST_SEED` selects the walks, and `OVSDB_TEST_TRACE_WALKS` sets the number of walks.
  */
 import { expect, test } from "vitest";
 import type { OvnTraceComparison } from "#commands/trace/ovn-trace";

@@ -1,5 +1,5 @@
-// Checks the declarations that are published as `ovn-ic-tools/core`. The compiler prints them in a fixed
-// layout, so regular expressions are enough to split them.
+// Checks the declarations that are published as `ovn-ic-tools/core`. The compiler prints the declarations in
+// a fixed layout, so they can be split with regular expressions.
 import { execFile } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -39,7 +39,10 @@ function listImports(file: string): { name: string; original: string; source: st
   );
 }
 
-/** Resolves a name that a file uses. Returns undefined if this package does not declare it. */
+/**
+ * Resolves an identifier that is used in a file. Returns undefined if the identifier is not declared in this
+ * package.
+ */
 function findDeclaration(file: string | undefined, name: string): Declaration | undefined {
   if (file === undefined) return undefined;
   const head = String.raw`(?:export )?(?:declare )?(class|const|function|interface|type) ${name}\b`;
@@ -50,7 +53,7 @@ function findDeclaration(file: string | undefined, name: string): Declaration | 
   return imported && findDeclaration(imported.source, imported.original);
 }
 
-/** Lists the package's types that a declaration names. */
+/** Lists the types that are referenced in a declaration. Only types from this package are included. */
 function listReferencedTypes({ file, text }: Declaration): Declaration[] {
   const code = text.replace(new RegExp(`${COMMENT}|(?<!import\\()"[\\w -]*"`, "g"), "");
   return [...code.matchAll(/(?:import\("([^"]+)"\)\.)?\b([A-Z]\w*)/g)]

@@ -1,4 +1,4 @@
-// Checks that links between the repository's pages, including anchors, resolve.
+// Checks that all links between the repository's pages are valid, including their anchors.
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { expect, test } from "vitest";

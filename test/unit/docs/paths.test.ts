@@ -32,7 +32,10 @@ function createGlobMatcher(pattern: string): (path: string) => boolean {
   return (path) => expression.test(path);
 }
 
-/** Returns whether `path` exists relative to the root or the page, or is a suffix of a file's path. */
+/**
+ * Returns whether `path` exists. The path may be relative to the repository root or to the page, or it may be
+ * the last part of a file's path.
+ */
 function pathExists(page: string, path: string): boolean {
   if (GENERATED_PATHS.has(path)) return true;
   if ([".", dirname(page)].some((base) => existsSync(join(ROOT, base, path)))) return true;
@@ -42,7 +45,10 @@ function pathExists(page: string, path: string): boolean {
   );
 }
 
-/** Returns the mentioned paths that do not exist. Uppercase names are placeholders. */
+/**
+ * Returns the paths that are mentioned in the documentation but do not exist. Uppercase names are
+ * placeholders.
+ */
 function findMissingPaths(page: string, text: string): string[] {
   const spans = [...text.matchAll(/`([^`\n]+)`|^ {4}(.+)$/gm)].map(([, span, line]) => span ?? line ?? "");
   const links = [...text.matchAll(LINK_PATTERN)].map(([, path = ""]) => path);

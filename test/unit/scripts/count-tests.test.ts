@@ -1,4 +1,4 @@
-// The last lines of `npm test` must be enough to diagnose a failure.
+// The last lines of the `npm test` output must be enough to diagnose a failure.
 import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

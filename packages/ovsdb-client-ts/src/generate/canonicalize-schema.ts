@@ -1,7 +1,7 @@
 /**
  * Normalizes a schema so that the generated module is the same whether the schema comes from a file or from a
- * server. Files use the author's order and may spell out default values, whereas servers use hash order and
- * omit default values.
+ * server. A schema file lists members in the author's order and may include default values. A server lists
+ * members in hash order and omits default values.
  */
 import type { JsonObject, JsonValue } from "../jsonrpc/json.ts";
 import { isJsonArray, isJsonObject } from "../jsonrpc/json.ts";
@@ -20,7 +20,10 @@ export function canonicalizeSchema(schema: JsonValue): JsonValue {
   );
 }
 
-/** Transforms one member of an object. Returns any other value unchanged. */
+/**
+ * Applies `change` to the object member called `name`. Returns `value` unchanged if it is not an object or
+ * has no such member.
+ */
 function mapMember(value: JsonValue, name: string, change: (member: JsonValue) => JsonValue): JsonValue {
   const member = isJsonObject(value) ? value[name] : undefined;
   return isJsonObject(value) && member !== undefined ? { ...value, [name]: change(member) } : value;

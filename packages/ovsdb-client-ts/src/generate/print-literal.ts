@@ -1,6 +1,6 @@
 /** Prints values as TypeScript literals: on one line if they fit, otherwise one member per line. */
 
-/** A JSON value in a schema, excluding bigints. */
+/** A JSON value from a schema. The value cannot contain bigints. */
 export type Literal = string | number | boolean | readonly Literal[] | { readonly [key: string]: Literal };
 
 /** Returns the comment for the member at a path such as "tables.NB_Global.columns.name". */
@@ -12,7 +12,7 @@ export const MAX_LINE_WIDTH = 110;
 const IDENTIFIER = /^[A-Za-z_$][\w$]*$/;
 
 /**
- * An object whose nesting depth is less than this is always printed with one member per line, so that tables
+ * Objects with a nesting depth below this limit are always printed with one member per line, so that tables
  * and columns are easy to find.
  */
 const MULTILINE_DEPTH = 4;

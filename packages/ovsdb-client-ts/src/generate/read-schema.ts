@@ -8,7 +8,7 @@ import { isPassive, parseRemotes } from "../transport/remote.ts";
 import type { TlsOptions } from "../transport/tls.ts";
 
 export interface ReadSchemaOptions {
-  /** Database to read if the server has several. */
+  /** The database to read if the server has several databases. */
   readonly database?: string;
   readonly tls?: TlsOptions;
   /** Timeout for each request, in milliseconds. */

@@ -6,7 +6,7 @@ import type { Literal } from "./print-literal.ts";
 import { printComment, printLiteral } from "./print-literal.ts";
 import type { SchemaDocumentation } from "./xml-documentation.ts";
 
-/** Selected columns by table. Null selects all of a table's columns. */
+/** The selected columns, keyed by table name. A null value selects all columns of the table. */
 export type SchemaSelection = ReadonlyMap<string, readonly string[] | null>;
 
 export interface SchemaModuleOptions {
@@ -18,7 +18,8 @@ export interface SchemaModuleOptions {
 }
 
 /**
- * Generates a module that exports the schema `as const satisfies OvsSchema` and a row type for each table.
+ * Generates a TypeScript module that exports the schema and a row type for each table. The schema is declared
+ * with `as const satisfies OvsSchema`.
  *
  * @param json a `get_schema` reply or the contents of an `.ovsschema` file
  * @throws SchemaError if the schema is invalid or lacks a selected table or column.
@@ -114,7 +115,10 @@ function filterSchema(schema: OvsSchema, selection: SchemaSelection | undefined)
   return { name: schema.name, version: schema.version, tables: Object.fromEntries(tables) };
 }
 
-/** Converts part of a schema to a literal. Drops bigint limits, which only restate the 64-bit range. */
+/**
+ * Converts part of a schema to a literal. Limits that are bigints are omitted, because they only restate the
+ * 64-bit integer range.
+ */
 function toLiteral(value: unknown): Literal {
   if (Array.isArray(value)) return value.map(toLiteral);
   if (typeof value !== "object" || value === null) return value as string | number | boolean;

@@ -44,7 +44,7 @@ const BLOCK_ELEMENTS = new Set([
 /**
  * Parses a database's XML documentation.
  *
- * @throws SchemaError if it describes no tables.
+ * @throws SchemaError if the documentation describes no tables.
  */
 export function parseDocumentation(xml: string): SchemaDocumentation {
   const texts = new Map<string, string>();

@@ -1,11 +1,14 @@
 /**
- * Slow-path JSON parser that returns integers beyond 2^53−1 as bigint. Used only for text with a long run of
- * digits. Accepts the same input as JSON.parse, except for integers of more than 20 digits.
+ * A slower JSON parser that returns integers beyond 2^53−1 as bigint. The parser is used only for text that
+ * contains a long sequence of digits. It accepts the same input as JSON.parse, but rejects integers of more
+ * than 20 digits.
  */
 import type { JsonValue } from "./json-value.ts";
 import { setOwnProperty } from "./json-value.ts";
 
-/** A 64-bit integer has at most 20 digits. Longer ones are invalid in OVSDB and slow to convert to bigint. */
+/**
+ * A 64-bit integer has at most 20 digits. Longer integers are invalid in OVSDB and slow to convert to bigint.
+ */
 const MAX_INTEGER_DIGITS = 20;
 
 const NUMBER = /-?(?:0|[1-9][0-9]*)(\.[0-9]+)?([eE][+-]?[0-9]+)?/y;

@@ -4,7 +4,7 @@ import type { JsonValue } from "./json.ts";
 import { isJsonArray, isJsonObject } from "./json.ts";
 
 /**
- * Validates the result of a request whose reply is `{}`.
+ * Checks that the result of a request is the empty object `{}`.
  *
  * @throws ProtocolError
  * @example connection.request("unlock", [name], { onResult: (result) => checkObjectReply("unlock", result) });
@@ -14,7 +14,8 @@ export function checkObjectReply(method: string, result: JsonValue): void {
 }
 
 /**
- * Validates the result of an `echo` without parameters, which must be `[]` (RFC 7047 §4.1.11).
+ * Validates the reply to an `echo` request that had no parameters. The result must be `[]` (RFC 7047
+ * §4.1.11).
  *
  * @throws ProtocolError
  */

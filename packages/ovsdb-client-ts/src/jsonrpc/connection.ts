@@ -2,11 +2,11 @@
  * A JSON-RPC 1.0 connection (RFC 7047 §4) over an open byte stream.
  *
  * Invariants:
- * - Handlers and `onResult` run synchronously, in stream order. An update is processed before a later reply
- *   resolves, and `onResult` runs before a later update.
- * - This layer replies to `echo` requests (§4.1.11) and does not pass them on.
+ * - Handlers and `onResult` callbacks run synchronously, in the order in which the messages arrive. This
+ *   order also holds between updates and replies.
+ * - The connection replies to `echo` requests (§4.1.11) itself and does not pass them to the handlers.
  * - Closing the connection rejects all pending requests and calls `closed` exactly once.
- * - Invalid input from the peer can only close the connection with a ProtocolError.
+ * - Invalid input from the peer has only one possible effect: the connection closes with a ProtocolError.
  */
 import type { OvsdbError } from "../support/errors.ts";
 import {
@@ -41,7 +41,7 @@ export interface ConnectionHandlers {
 }
 
 export interface ConnectionOptions {
-  /** Name of the peer for error messages, in the syntax of ovsdb(7). */
+  /** The peer's name in ovsdb(7) syntax. The name is used in error messages. */
   remote?: string;
   /** Maximum message size in bytes. Default 1 GiB. */
   maxMessageSize?: number;
@@ -56,7 +56,7 @@ export interface RequestOptions {
   timeout?: number;
   /**
    * Called synchronously with the result, before later messages are processed and before the promise
-   * resolves. An exception closes the connection.
+   * resolves. If the callback throws, the connection is closed.
    */
   onResult?: (result: JsonValue) => void;
 }
@@ -162,9 +162,9 @@ export class Connection {
   }
 
   /**
-   * Runs `send` and combines all requests that it makes into a single write. If the requests were written
-   * separately and the peer disconnected after the first, the second write would fail. That failure would
-   * discard any data that the peer had already sent.
+   * Calls `send` and combines all the resulting requests into a single write. With separate writes, the
+   * second write would fail if the peer disconnected after the first write. That failure would discard any
+   * data that the peer had already sent.
    */
   sendBatch<R>(send: () => R): R {
     this.#stream.cork();
@@ -217,7 +217,7 @@ export class Connection {
       this.#handlers.received?.();
       this.#framer.push(chunk);
     } catch (error) {
-      // Errors from the message parser (`Framer`) do not name the remote, so the name is added here.
+      // Errors from the message parser (`Framer`) do not include the remote's name, so it is added here.
       const unnamed = error instanceof ProtocolError && error.remote === null;
       this.close(unnamed ? this.#protocolError(error.reason) : asOvsdbError(error));
     }
@@ -256,8 +256,8 @@ export class Connection {
   }
 
   /**
-   * Sends a reply. The backlog is limited so that memory does not run out if the peer never reads its
-   * replies.
+   * Sends a reply. The amount of queued reply data is limited, so that memory does not run out if the peer
+   * never reads the replies.
    */
   #sendReply(reply: JsonObject): void {
     this.#handlers.message?.("send", reply);
@@ -311,7 +311,7 @@ export class Connection {
     return new ProtocolError(`${problem}: ${what}`, { remote: this.remote });
   }
 
-  /** Converts an error to a ConnectionError or ProtocolError that names the remote. */
+  /** Converts an error to a ConnectionError or ProtocolError that includes the remote's name. */
   #withRemote(error: OvsdbError): ConnectionError | ProtocolError {
     if (!(error instanceof ProtocolError)) return asConnectionError(error, this.remote);
     if (error.remote !== null) return error;
@@ -324,7 +324,7 @@ export class Connection {
 }
 
 /**
- * Parses the "error" member of a response, which is an `<error>` object or a string (RFC 7047).
+ * Parses the "error" member of a response. The member is an `<error>` object or a string (RFC 7047).
  * @example
  *   parseServerError({ error: "unknown database", details: "no such database" }).error; // "unknown database"
  */

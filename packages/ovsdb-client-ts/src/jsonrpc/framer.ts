@@ -1,22 +1,26 @@
 /**
- * Splits a byte stream into JSON messages, which have no delimiter (RFC 7047 §4), and decodes them.
+ * Splits a byte stream into JSON messages and decodes them. The stream has no delimiter between messages (RFC
+ * 7047 §4).
  *
- * A single pass tracks strings, nesting and runs of digits. A small message is decoded once it is complete. A
- * large message is decoded incrementally, so that its full text is never in memory: whenever
- * `DECODE_BATCH_BYTES` bytes are pending, everything before the last comma of each open container is parsed,
- * added to the `PartialJsonBuilder` and dropped from the buffer.
+ * The framer scans the input once, tracking strings, nesting depth and digit sequences. A small message is
+ * decoded when it is complete. A large message is decoded incrementally, so that its full text is never in
+ * memory. Whenever `DECODE_BATCH_BYTES` bytes are pending, the framer parses each open container (array or
+ * object) up to its last comma. The parsed values are added to the `PartialJsonBuilder`, and their bytes are
+ * dropped from the buffer.
  *
  * States:
- * - Between messages (depth 0): whitespace is skipped, `{` or `[` starts a message, anything else is an
+ * - Between messages (depth 0): whitespace is skipped, `{` or `[` starts a message, and anything else is an
  *   error.
- * - In a message (depth ≥ 1): a quote starts a string; the bracket that closes depth 1 ends the message.
- * - In a string: an unescaped quote ends it.
+ * - In a message (depth ≥ 1): a quote starts a string, and the outermost closing bracket ends the message.
+ * - In a string: an unescaped quote ends the string.
+ *
  * After an exception, the caller must discard both the framer and the stream.
  *
  * Invariants (positions are offsets in `#buffer`):
  * - `#start` ≤ `#scanned` ≤ `#end`. After a trailing backslash, `#scanned` is `#end` + 1.
  * - All bytes before `#start` have been decoded.
- * - The builder holds the containers at depths 1 to `#builder.depth`, and `#start` is inside the innermost.
+ * - The builder holds the containers at depths 1 to `#builder.depth`. `#start` is inside the innermost of
+ *   these containers.
  */
 import { Buffer, isAscii, isUtf8 } from "node:buffer";
 import { ProtocolError } from "../support/errors.ts";
@@ -45,9 +49,9 @@ const DECODE_BATCH_BYTES = 256 * 1024;
 /** Maximum number of bytes appended and scanned at a time. */
 const MAX_SLICE_BYTES = 64 * 1024;
 /**
- * The default `maxNodes` is `maxMessageSize` divided by this number. A parsed JSON value takes 10 to 100
- * bytes of memory, however short its text is. For example, 10 MB of `{},{},…` expands to 218 MB. Real OVN
- * rows stay within the limit, because they have at least 12 bytes of text per value.
+ * The divisor used to derive the default `maxNodes` from `maxMessageSize`. A parsed JSON value takes 10 to
+ * 100 bytes of memory, even if its text is short. For example, 10 MB of `{},{},…` expands to 218 MB. Real OVN
+ * rows stay within the default limit, because they have at least 12 bytes of text per value.
  */
 const BYTES_PER_NODE = 8;
 
@@ -98,12 +102,15 @@ export class Framer {
   #nodes = 0;
   #inString = false;
   #depth = 0;
-  /** Buffer offset of the end of the most recent number that may have too many digits to fit in a double. */
+  /**
+   * The buffer offset at which the most recent long number ends. A number is long if it may have too many
+   * digits to fit in a double.
+   */
   #longNumberAt = -1;
   /**
-   * These arrays are indexed by nesting depth. For each open JSON array or object, they hold its opening
-   * bracket, the offset of that bracket, and the offset of its last comma (or −1). They are plain arrays,
-   * because offsets read from a Float64Array would make the scanning loops use floating-point arithmetic.
+   * These arrays are indexed by nesting depth. For each open JSON array or object, they store the opening
+   * bracket, the offset of that bracket, and the offset of the last comma (or −1). Plain arrays are used
+   * because a Float64Array would force the scanning loops to use floating-point arithmetic.
    */
   readonly #kind = [0];
   readonly #openAt = [0];
@@ -113,8 +120,8 @@ export class Framer {
     this.#onMessage = onMessage;
     this.#builder = new PartialJsonBuilder(options.onPartialMessage);
     this.#maxMessageSize = options.maxMessageSize ?? 2 ** 30;
-    // The number of JSON values is checked only after each slice of input, so its limit must be at least
-    // `MAX_SLICE_BYTES`.
+    // `maxNodes` must be at least `MAX_SLICE_BYTES`, because the number of JSON values is checked only after
+    // each slice of input.
     this.#maxNodes = Math.max(
       MAX_SLICE_BYTES,
       options.maxNodes ?? Math.floor(this.#maxMessageSize / BYTES_PER_NODE),
@@ -123,10 +130,10 @@ export class Framer {
   }
 
   /**
-   * Consumes a chunk of the stream and calls `onMessage` for each message that it completes.
+   * Consumes a chunk of the stream and calls `onMessage` for each message that is now complete.
    *
    * @throws ProtocolError if the stream is not valid JSON or UTF-8, or exceeds a limit; any error from
-   *   `onMessage`.
+   * `onMessage`.
    */
   push(chunk: Uint8Array): void {
     for (let at = 0; at < chunk.length; at += MAX_SLICE_BYTES) {
@@ -162,10 +169,13 @@ export class Framer {
   }
 
   /**
-   * Scans the bytes of the current message. Stops at the end of the input, at a bracket that exceeds the
-   * depth limit, or at a bracket that closes either the message or the innermost container in the
-   * `PartialJsonBuilder`. This is the hot loop, so it is kept small to let the JIT compile it early and only
-   * once.
+   * Scans the bytes of the current message. Scanning stops at the first of the following:
+   * - the end of the input
+   * - a bracket that exceeds the depth limit
+   * - the closing bracket of the message
+   * - the closing bracket of the innermost container in the `PartialJsonBuilder`
+   *
+   * This is the hot loop. It is kept small so that the JIT compiles it early and only once.
    */
   #scanWithinMessage(): void {
     let depth = this.#depth;
@@ -287,17 +297,17 @@ export class Framer {
   }
 
   /**
-   * Decodes the members between the offsets `#start` and `to`, and adds them to the innermost open container
-   * in the `PartialJsonBuilder`. `to` is the offset of a comma, or of the closing bracket if `closing` is
-   * set. `#start` is just past the container's last decoded member, or at the container's opening bracket if
-   * no member has been decoded yet.
+   * Decodes the JSON members between the offsets `#start` and `to`, and adds them to the innermost open
+   * container in the `PartialJsonBuilder`. The offset `to` points to a comma, or to the closing bracket if
+   * `closing` is set. The offset `#start` points just past the last decoded member. If no member has been
+   * decoded yet, `#start` points to the opening bracket.
    */
   #decodeMembers(depth: number, to: number, closing: boolean): void {
     const { fresh } = this.#builder;
     const bytes = this.#buffer;
     const from = fresh ? this.#start : this.#skipSpace(this.#start);
     const opening = this.#kind[depth] ?? 0;
-    const bracket = opening + 2; // in ASCII, each closing bracket is two code points after its opening bracket
+    const bracket = opening + 2; // in ASCII, "]" is "[" + 2 and "}" is "{" + 2
     if (closing && bytes[to] !== bracket) this.#failSyntax(String.fromCharCode(bytes[to] ?? 0));
     if (from === to) return;
     if (!fresh && bytes[from] !== COMMA) this.#failSyntax(this.#decode(from, to));

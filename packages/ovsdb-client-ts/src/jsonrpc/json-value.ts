@@ -26,7 +26,8 @@ export function isJsonArray(value: JsonValue | undefined): value is readonly Jso
 }
 
 /**
- * Sets an own property. Unlike assignment, this does not change the prototype if the key is "__proto__".
+ * Sets an own property on an object. Unlike an assignment, this function does not change the object's
+ * prototype if the key is "__proto__".
  * @example
  *   setOwnProperty({}, "__proto__", 1); // an object whose prototype is still Object.prototype
  */

@@ -1,9 +1,10 @@
 /**
- * JSON with lossless 64-bit integers. Reals and integers within ±(2^53−1) are `number`, larger integers are
- * `bigint`, and integers of more than 20 digits are rejected.
+ * Parses and serializes JSON without losing the precision of 64-bit integers. Reals are represented as
+ * `number`, and so are integers within ±(2^53−1). Larger integers are represented as `bigint`. Integers of
+ * more than 20 digits are rejected.
  *
- * Invariant: `parseJson(stringifyJson(v))` equals `v`, including number types, for every finite JsonValue
- * whose integers have at most 20 digits.
+ * Invariant: `parseJson(stringifyJson(v))` equals `v`, and each number keeps its type. This holds if all
+ * numbers in `v` are finite and no integer has more than 20 digits.
  */
 import { parseJsonWithBigInt } from "./bigint-parser.ts";
 import type { JsonObject, JsonValue } from "./json-value.ts";

@@ -1,7 +1,7 @@
 /**
  * Builds a large JSON message incrementally. The builder keeps a stack of the containers (arrays and objects)
- * that are still open, outermost first. Each container holds the members that are complete so far, and its
- * last member is the next container on the stack.
+ * that are still open, outermost first. Each container holds the members that are complete so far, followed
+ * by the next container on the stack.
  */
 import type { JsonObject, JsonValue } from "./json-value.ts";
 import { isJsonArray, isJsonObject, setOwnProperty } from "./json-value.ts";
@@ -13,11 +13,11 @@ export interface PartialMessage {
   /** The message as decoded so far. */
   readonly message: JsonObject;
   /**
-   * The keys that lead from the top of the message to the object that the members belong to. Array indexes
-   * are omitted.
+   * The path of keys from the root of the message to the object that contains the members. Array indexes are
+   * omitted.
    */
   readonly keys: readonly string[];
-  /** The object that the members belong to. The final message contains this same instance. */
+  /** The object that contains the members. The final message uses the same object instance. */
   readonly container: JsonObject;
   readonly members: JsonObject;
 }
@@ -48,8 +48,8 @@ export class PartialJsonBuilder {
   }
 
   /**
-   * Opens a new array or object inside the innermost open container. If that container is an object, the new
-   * value is stored under `key`. If it is an array, the new value is appended.
+   * Opens a new array or object inside the innermost open container. If the container is an object, the new
+   * value is stored under `key`. If the container is an array, the new value is appended.
    */
   enter(key: string | null, isObject: boolean): void {
     const child: Container = isObject ? {} : [];

@@ -16,7 +16,7 @@ import type { WritableTable } from "./copy-on-write-table.ts";
 import type { ReferenceColumn, ReferenceColumns } from "./reference-columns.ts";
 import { getReferencedUuids, getReferrerIndex, withoutReferences } from "./reference-columns.ts";
 
-/** New contents of a row. A null `row` deletes it. */
+/** The new contents of a row. If `row` is null, the row is deleted. */
 export interface RowEdit {
   readonly table: string;
   readonly uuid: Uuid;
@@ -77,7 +77,7 @@ class EditBatch {
     return changes.filter(({ old, new: now }) => !isSameRow(old, now));
   }
 
-  /** Recursively deletes rows that have no strong references left. */
+  /** Recursively deletes rows that are no longer the target of any strong reference. */
   collectGarbage(): void {
     const candidates: [string, Atom][] = [];
     const addCandidates = (table: string, old: AnyRow | null, now: AnyRow | null) => {

@@ -10,13 +10,13 @@ import type { ReplicaTable } from "../replica/table.ts";
 import type { Uuid } from "../schema/atom.ts";
 
 export interface WritableTable extends ReplicaTable<AnyRow> {
-  /** Inserts or replaces a row. Null deletes it. */
+  /** Inserts or replaces a row. Passing null deletes the row. */
   set(uuid: Uuid, row: AnyRow | null): void;
 }
 
 export class CopyOnWriteTable implements WritableTable {
   readonly #original: ReplicaTable<AnyRow>;
-  /** Rows of the original table that have been replaced or deleted in this copy. */
+  /** The rows from the original table that have been replaced or deleted in this copy. */
   readonly #hiddenRows = new Map<Uuid, AnyRow>();
   readonly #writtenRows = new Map<Uuid, AnyRow>();
   readonly #indexes = new Map<string, CopyOnWriteIndex>();

@@ -12,8 +12,8 @@ import { decodeDatum } from "../wire/datum.ts";
 /**
  * Evaluates a `wait` operation (RFC 7047 §5.2.6) against an in-memory table.
  *
- * @param operation a `wait` operation built by `Transaction`. All of its JSON members must be present, and
- * all of its columns must exist.
+ * @param operation a `wait` operation built by `Transaction`. The operation must not omit any JSON member,
+ * and must use only columns that exist.
  */
 export function isWaitSatisfied(
   operation: JsonObject,

@@ -68,7 +68,11 @@ export class MemoryDatabase<S extends OvsSchema = OvsSchema> {
     );
   }
 
-  /** Returns a table. @throws SchemaError if it is not in the client schema. */
+  /**
+   * Returns a table.
+   *
+   * @throws SchemaError if the table is not in the client schema.
+   */
   table<T extends TableName<S>>(name: T): ReplicaTable<Row<S, T>, ColumnName<S, T>> {
     // The cast is safe because `RowLayout` decodes the rows with the columns and types of Row<S, T>.
     return this.#table(name) as unknown as ReplicaTable<Row<S, T>, ColumnName<S, T>>;
@@ -100,7 +104,7 @@ export class MemoryDatabase<S extends OvsSchema = OvsSchema> {
 
   /**
    * Applies edits atomically, with the same side effects as a server transaction. Returns all resulting
-   * changes in the format that replicas emit.
+   * changes, in the same format as a replica's changes.
    *
    * @throws TransactionError if a server would reject the edits. The database is then unchanged.
    */
@@ -113,7 +117,7 @@ export class MemoryDatabase<S extends OvsSchema = OvsSchema> {
     ];
     const made = createChangeSet(applyRowEdits({ tables, clientSchema, server, references }, edits), false);
     this.#version++;
-    // The cast is safe because the rows in each change have the row type of their table.
+    // The cast is safe because the rows in each change match the row type of the changed table.
     const changes = made as unknown as ChangeSet<S>;
     notifyListeners(this.#listeners, changes);
     return changes;
@@ -182,7 +186,7 @@ export class MemoryDatabase<S extends OvsSchema = OvsSchema> {
     return { status: "committed", uuids: new Map(inserted.map(({ uuid }) => [uuid, uuid])) };
   }
 
-  /** Returns the server's table schema with the client's column types. */
+  /** Returns the server's table schema, modified to use the client's column types. */
   #getWritableTable(name: string): TableSchema {
     const server = this.serverSchema.tables.get(name);
     if (server === undefined) throw new SchemaError(`the database has no table ${name}`);
@@ -203,8 +207,8 @@ export class MemoryDatabase<S extends OvsSchema = OvsSchema> {
 }
 
 /**
- * Converts a transaction's uncommitted writes to one row into row edits. As on a server, updating or deleting
- * a nonexistent row is a no-op.
+ * Creates row edits from the changes that a transaction has made to one row. As on a server, updating or
+ * deleting a nonexistent row is a no-op.
  */
 function toRowEdits({ table, uuid, kind, old, result }: PendingRow): RowEdit[] {
   if (kind !== "insert" && old === undefined) return [];

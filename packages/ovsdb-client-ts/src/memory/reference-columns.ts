@@ -15,8 +15,7 @@ export interface ReferenceColumn {
 }
 
 /**
- * A database's reference columns, grouped both by the table that contains them and by the table that they
- * reference.
+ * A database's reference columns, grouped in two ways: by the referencing table and by the referenced table.
  */
 export interface ReferenceColumns {
   readonly byTable: ReadonlyMap<string, readonly ReferenceColumn[]>;
@@ -58,7 +57,7 @@ export function getReferencedUuids(row: AnyRow | null, { column }: ReferenceColu
   return row === null ? [] : extractReferences(row[column.name] ?? null, column);
 }
 
-/** Returns an index from a referenced UUID to the rows that reference it. */
+/** Returns an index that maps each referenced UUID to the referencing rows. */
 export function getReferrerIndex(table: ReplicaTable<AnyRow>, reference: ReferenceColumn): Index<AnyRow> {
   const { name, kind } = reference.column;
   if (kind !== "map") return table.index([name]);

@@ -19,14 +19,14 @@ import { withRemainingTimeout } from "../support/wait.ts";
 /** Initial and maximum interval between polls of the relay. */
 const POLL_INTERVAL_MS = { min: 1, max: 50 };
 
-/** Connections to servers without transaction IDs. */
+/** The connections to servers that do not provide transaction IDs. */
 const standaloneConnections = new WeakSet<Connection>();
 
 /**
- * Initial number of times that the client polls the relay for one transaction ID before it fetches a newer ID
- * from the source. The client cannot poll for the same ID forever, because a server may drop an ID from its
- * history after 100 more transactions. The number of polls doubles with each new ID, so that the wait
- * eventually succeeds even if the relay always lags behind the source.
+ * The initial limit on polls of the relay for one transaction ID. When the limit is reached, the client
+ * fetches a newer ID from the source server, because a server may drop an ID from its history after 100 more
+ * transactions. The limit doubles with each new ID, so that the wait eventually succeeds even if the relay
+ * always lags behind the source.
  */
 const INITIAL_MAX_POLLS = 8;
 
@@ -67,7 +67,7 @@ export async function waitForRelayCatchUp(
 
 /**
  * Checks whether two servers serve the same database, by comparing the row UUIDs of single-row tables.
- * Transaction IDs cannot be used for this check, because standalone servers do not have them.
+ * Transaction IDs cannot be used for this check, because standalone servers do not have transaction IDs.
  *
  * @throws ConnectionError if either connection is lost; `signal.reason`.
  */

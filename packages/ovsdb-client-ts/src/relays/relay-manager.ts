@@ -30,17 +30,21 @@ function getMaxLagMs(probeInterval = 0): number {
 }
 
 /**
- * Minimum number of bytes that must arrive from a relay between two checks for a transfer to count as still
- * in progress. The threshold is high because a relay that has lost its source still sends short replies.
+ * The minimum number of bytes that a relay must send between two checks. If the relay sends less, the
+ * transfer is no longer considered to be in progress. The threshold is high because a relay still sends short
+ * replies after losing the connection to its source server.
  */
 const MIN_PROGRESS_BYTES = 256 * 1024;
 
 /** Default for `ClientOptions.relayRetryInterval`. */
 const RETRY_INTERVAL_MS = 64_000;
 
-/** The server that the replicas receive updates from, and how far that server lags behind the source. */
+/** The server that sends updates to the replicas, and how far this server lags behind the source server. */
 export interface ReplicationSource {
-  /** The server that the session is connected to, or last tried to connect to. */
+  /**
+   * The session's current server. If the session is disconnected, this is the server from the last connection
+   * attempt.
+   */
   readonly remote: string | null;
   /** Whether the server is a relay. False after the client has fallen back to the source server. */
   readonly isRelay: boolean;
@@ -59,7 +63,7 @@ export interface RelayManagerOptions {
   readonly writeSession: Session;
   /** Session for replication. It initially connects to the relays. */
   readonly readSession: Session;
-  /** Creates a session that tries each relay once. */
+  /** Creates a session that makes one connection attempt per relay. */
   readonly createProbeSession: () => Session;
   /**
    * Returns the schemas of the server used for reads (`from`) and the server used for writes (`to`). Returns
@@ -78,15 +82,15 @@ export class RelayManager {
   #maxLagMs: number;
   readonly #retryIntervalMs: number;
   #usingRelay = true;
-  /** When `#usingRelay` was last set, as a `monotonicNow` timestamp. */
+  /** The time at which `#usingRelay` was last set, as a `monotonicNow` timestamp. */
   #switchedAt = monotonicNow();
-  /** Consecutive failed connection attempts. */
+  /** The number of consecutive failed connection attempts. */
   #failures = 0;
   #previousState: SessionState = "void";
   #lagMs: number | null = null;
   /**
-   * Cancels the work that runs while replication is active. The controller is aborted when the relay or the
-   * source becomes unusable, and the field is then null until both servers are usable again.
+   * The AbortController for the tasks that run during replication. The tasks are aborted when the relay or
+   * the source server becomes unusable. This field is then null until both servers are usable again.
    */
   #run: AbortController | null = null;
   /** Timer for the next lag check; undefined during a check. */
@@ -120,8 +124,9 @@ export class RelayManager {
   }
 
   /**
-   * Waits until the server used for replication has every transaction that the source committed before this
-   * call. If that server exceeds the maximum lag, the client disconnects from it, which ends the wait.
+   * Waits until the server used for replication has caught up with the source server. This means that the
+   * server has every transaction committed before this call. If the maximum lag is exceeded, the client
+   * disconnects from the lagging server and the wait ends.
    *
    * @throws ConnectionError if either connection is lost; TimeoutError; `signal.reason`.
    */
@@ -144,7 +149,7 @@ export class RelayManager {
       await waitForRelayCatchUp(to, from, schemas.from, options);
       this.#lagMs = monotonicNow() - startedAt;
     } catch (error) {
-      // A server whose lag cannot be queried is unusable.
+      // If the client cannot measure a server's lag, the server is unusable.
       if (error instanceof RequestError || error instanceof ProtocolError) disconnect(error.message);
       throw error;
     } finally {
@@ -153,9 +158,9 @@ export class RelayManager {
   }
 
   /**
-   * Calls `onTimeout` when the server used for replication exceeds the maximum lag. The timer is extended
-   * while the source itself is unresponsive, while replicas load their initial contents, and while a
-   * condition change transfers many rows.
+   * Calls `onTimeout` when the server used for replication exceeds the maximum lag. The deadline is extended
+   * in three cases: the source server is unresponsive, replicas are loading their initial contents, or many
+   * rows are arriving after a change of monitor conditions.
    *
    * @returns a function that cancels the timer
    */
@@ -188,8 +193,8 @@ export class RelayManager {
   }
 
   /**
-   * Starts or stops replication. Call this method whenever the read session or the write session may have
-   * become ready or stopped being ready.
+   * Starts or stops replication. Call this method whenever the readiness of the read session or the write
+   * session may have changed.
    */
   update(): void {
     const schemas = this.#options.ready();
@@ -202,7 +207,7 @@ export class RelayManager {
       this.#timer = undefined;
       this.#options.setReplicationEnabled(false);
     } else if (schemas.from.version !== schemas.to.version) {
-      // A relay keeps the schema that its source had when the relay connected.
+      // A relay keeps using the schema that it received when it connected to its source server.
       this.#options.readSession.forceReconnect(
         `schema version ${schemas.from.version} differs from the source's`,
       );
@@ -264,7 +269,7 @@ export class RelayManager {
       const options = { wait: true, timeout: this.#maxLagMs, signal };
       const schema = parseSchema(await session.request("get_schema", [source.name], options));
       if (schema.version !== source.version) return;
-      // Switch back to the relay only after it has caught up with the source.
+      // Switch back to the relay only after the relay has caught up with the source server.
       await waitForRelayCatchUp(to, session, source, { timeout: this.#maxLagMs, signal });
       if (await hasSameDatabase(to, session, source, { signal })) this.#switchSource(true);
     } catch {
@@ -279,8 +284,8 @@ export class RelayManager {
     this.#previousState = state;
     if (!failed) return;
     this.#failures++;
-    // The fallback to the source runs in a microtask, because the session is about to select its next remote
-    // and its remotes must not change before then.
+    // Defer the fallback to the source server with a microtask. The session is about to select its next
+    // remote, and the list of remotes must not change before then.
     if (this.#usingRelay && this.#failures >= this.#options.relays.length)
       queueMicrotask(() => this.#usingRelay && this.#switchSource(false));
   }

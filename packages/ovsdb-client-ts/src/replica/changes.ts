@@ -21,7 +21,7 @@ export type Change<S extends OvsSchema = OvsSchema> = {
 
 /**
  * One batch of row changes. A batch comes either from one server notification or from comparing a new full
- * dump with the cache. `initial` is true for the first dump, which reports every row.
+ * dump with the cache. `initial` is true for the first batch, in which every row is reported.
  */
 export type ChangeSet<S extends OvsSchema = OvsSchema> = readonly Change<S>[] & { readonly initial: boolean };
 

@@ -20,9 +20,9 @@ import type { Condition } from "../wire/condition.ts";
 import { encodeCondition, findConditionColumn } from "../wire/condition.ts";
 
 /**
- * A monitor condition. A list selects the rows that match any of its clauses, `true` selects all rows, and
- * `false` selects no rows. A clause on a column that the server lacks matches no rows, as in the Open vSwitch
- * 4.0 C library.
+ * A monitor condition. A list of clauses selects the rows that match at least one clause. `true` selects all
+ * rows, and `false` selects no rows. If the server lacks a clause's column, the clause matches no rows, as in
+ * the Open vSwitch 4.0 C library.
  */
 export type Where<C extends string = string> = readonly Condition<C>[] | boolean;
 
@@ -31,15 +31,12 @@ interface Waiter extends Deferred<void> {
 }
 
 /**
- * Monitor conditions that were sent to the server and await a reply, with the state needed to acknowledge
- * them or roll them back.
+ * The monitor conditions that have been sent to the server but not yet answered. Includes the state needed to
+ * acknowledge or roll back the conditions.
  */
 export interface SentConditions {
   readonly conditions: readonly (readonly [string, Where])[];
-  /**
-   * Sequence number of the last call to `ConditionSet.request` whose changes are included in these
-   * conditions.
-   */
+  /** The sequence number of the latest `ConditionSet.request` call that these conditions reflect. */
   readonly version: number;
   /** The previously acknowledged conditions. */
   readonly previous: ReadonlyMap<string, Where>;
@@ -57,7 +54,7 @@ export class ConditionSet {
     for (const [table, where] of initial) this.#desired.set(table, where);
   }
 
-  /** Sets the desired conditions. Resolves when the server acknowledges them. */
+  /** Sets the desired conditions. Resolves when the server acknowledges the conditions. */
   request(changes: Iterable<readonly [string, Where]>): Promise<void> {
     for (const [table, where] of changes) {
       // If the condition is unchanged, keep the existing object, because other methods compare conditions by
@@ -76,7 +73,7 @@ export class ConditionSet {
     return this.#desired.get(table) ?? true;
   }
 
-  /** Marks the conditions of all tables as sent, because a new monitor request includes all of them. */
+  /** Marks every table's condition as sent, because a new monitor request includes all conditions. */
   sendAll(): SentConditions {
     return this.#send([...this.#desired]);
   }
@@ -97,7 +94,7 @@ export class ConditionSet {
 
   /**
    * Rolls back a change that the server rejected. The desired condition is also reverted, unless the caller
-   * has changed it again in the meantime.
+   * has set a newer condition in the meantime.
    */
   reject({ conditions, version, previous: before }: SentConditions, error: unknown): void {
     for (const [table, where] of conditions) {
@@ -143,10 +140,10 @@ export class ConditionSet {
 }
 
 /**
- * Encodes a table's condition for `monitor_cond` (ovsdb-server(7) §4.1.12). A clause on a column that the
- * server lacks is omitted and matches no rows. It never causes the whole table to be selected. If a column
- * has a different type on the server, the condition is replaced with "all rows", which includes every row
- * that the caller wanted.
+ * Encodes a table's condition for `monitor_cond` (ovsdb-server(7) §4.1.12). If the server lacks a clause's
+ * column, the clause is omitted and matches no rows. Omitting a clause never selects the whole table. If a
+ * column has a different type on the server, the encoded condition selects all rows, so that no requested row
+ * is missing.
  *
  * @throws SchemaError if the condition is invalid for the client schema, or for the server's schema if there
  * is no client schema.
@@ -168,7 +165,7 @@ export function encodeWhere(
   }
 }
 
-/** Returns the server columns that a condition uses. */
+/** Returns the columns that appear in a condition and exist on the server. */
 export function getConditionColumns(where: Where, server: TableSchema): string[] {
   if (typeof where === "boolean") return [];
   const names = [...new Set<string>(where.map(([column]) => column))];

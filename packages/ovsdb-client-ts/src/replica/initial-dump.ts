@@ -1,6 +1,7 @@
 /**
- * Fetches a monitor's initial rows at minimal cost to the server, by creating a monitor that selects no rows
- * and then changing its conditions. Both requests are sent together, so this adds no round trip.
+ * Fetches a monitor's initial rows at minimal cost to the server. The client creates a monitor that selects
+ * no rows and then changes the monitor's conditions. Both requests are sent together, so no extra round trip
+ * is needed.
  *
  * To reply to a monitor request, ovsdb-server copies every row of the tables, including rows that do not
  * match, and blocks other clients in the meantime. For a condition change, the server reads the rows without
@@ -19,11 +20,11 @@ export interface InitialDumpRequest {
   readonly method: "monitor_cond_since" | "monitor_cond";
   /** Parameters of the monitor request, with conditions that match no rows. */
   readonly params: readonly JsonValue[];
-  /** The conditions that select the wanted rows, in `monitor_cond_change` format. */
+  /** The conditions that select the rows to replicate, in `monitor_cond_change` format. */
   readonly conditions: JsonObject;
   /**
-   * Receives the initial rows, formatted like the reply to an ordinary monitor request with the wanted
-   * conditions. The callback runs before any later message from the server is processed.
+   * Receives the initial rows, in the same format as the reply to an ordinary monitor request. The callback
+   * runs before any later message from the server is processed.
    */
   readonly onReply: (reply: JsonValue) => void;
 }

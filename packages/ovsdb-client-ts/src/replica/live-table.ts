@@ -17,8 +17,8 @@ import { TableStore } from "./table.ts";
 export interface RowHandlers<R> {
   readonly insert?: (row: R) => void;
   /**
-   * Called for an updated row. If the only change is that a referenced row was inserted or deleted, `row` and
-   * `old` are the same object.
+   * Called when a row is updated. If the only change is the insertion or deletion of a referenced row, `row`
+   * and `old` are the same object.
    */
   readonly update?: (row: R, old: R) => void;
   /** Called for a deleted row, with the contents that the row had before the deletion. */
@@ -27,13 +27,16 @@ export interface RowHandlers<R> {
 
 /** Selects the changes to report. */
 export interface RowFilter<R, C extends string> {
-  /** Report updates only if one of these columns changed. */
+  /** If set, an update is reported only when one of these columns has changed. */
   readonly columns?: readonly C[];
-  /** Report only matching rows. A row that starts or stops matching is reported as inserted or deleted. */
+  /**
+   * If set, only matching rows are reported. A row that starts to match is reported as inserted, and a row
+   * that no longer matches is reported as deleted.
+   */
   readonly where?: (row: R) => boolean;
   /**
-   * Reference columns to watch. A row is also reported as updated when a row that it references is inserted
-   * into or deleted from the replica.
+   * The reference columns to watch. When a referenced row is added to or removed from the replica, the
+   * referencing row is reported as updated.
    */
   readonly references?: readonly C[];
 }
@@ -106,10 +109,7 @@ export class LiveTableStore extends TableStore implements LiveTable {
     });
   }
 
-  /**
-   * Reports a row as updated if the row itself is unchanged but references a row that was inserted or
-   * deleted.
-   */
+  /** Reports an unchanged row as updated if one of its referenced rows was inserted or deleted. */
   #notifyReferrers(
     name: string,
     changes: readonly AnyChange[],

@@ -59,7 +59,7 @@ export interface MonitorHost {
   readonly conditions: ConditionSet;
   /** Returns the table's definition in the client schema, or undefined if there is no such definition. */
   describedTable(table: string): TableSchema | undefined;
-  /** Returns the columns that the table's future conditions may use. */
+  /** Returns the columns that may appear in future monitor conditions for the table. */
   conditionColumns(table: string): readonly string[];
   /** The callback that controls when the replica reloads after a reconnect. See `ReplicaOptions.onReload`. */
   readonly onReload: ((reload: ReloadRequest) => void) | undefined;
@@ -80,12 +80,12 @@ interface MonitorInstance {
   /** JSON-RPC ID of the initial dump request. */
   requestId?: number;
   /**
-   * Set if the initial rows are fetched by creating a monitor that selects no rows and then changing its
-   * conditions.
+   * The state of a two-step initial dump, if one is used. In such a dump, the client creates a monitor that
+   * selects no rows and then changes the monitor's conditions.
    */
   dump?: InitialDump;
   live: boolean;
-  /** Whether a condition change is in flight. */
+  /** Whether a request to change the monitor conditions is in flight. */
   changing: boolean;
 }
 
@@ -161,8 +161,8 @@ export class Monitor {
   }
 
   down(): void {
-    // A condition change in flight invalidates the cache, which may contain rows for the old conditions, the
-    // new ones or both.
+    // If a condition change is in flight, the cache is invalid. The cached rows may match the old conditions,
+    // the new conditions or both.
     this.#host.conditions.resetAcknowledged(this.#instance?.live === true);
     this.#instance = null;
     this.#stopReading?.();
@@ -215,8 +215,8 @@ export class Monitor {
     };
     const params = [instance.id, instance.id, Object.fromEntries(requests)];
     instance.connection.request("monitor_cond_change", params, { onResult }).catch((error: unknown) => {
-      // A lost connection does not reject the condition change, because the monitor request on the next
-      // connection includes the new conditions.
+      // If the connection is lost, do not treat the condition change as rejected. The monitor request on the
+      // next connection will include the new conditions.
       if (!(error instanceof ConnectionError)) finishChange(() => conditions.reject(sent, error));
     });
   }
@@ -265,7 +265,7 @@ export class Monitor {
   }
 
   /**
-   * Creates a new monitor that includes the columns that the conditions now use. The old monitor keeps
+   * Creates a new monitor that includes all columns used in the current conditions. The old monitor keeps
    * running until the new monitor has loaded.
    */
   #replaceMonitor(instance: MonitorInstance): void {
@@ -350,8 +350,8 @@ export class Monitor {
   }
 
   /**
-   * Decodes rows from a message that has only partly arrived. This works only if the request ID or the
-   * monitor ID precedes the rows in the message, which is the order that ovsdb-server uses.
+   * Decodes rows from a partially received message. This works only if the request ID or the monitor ID
+   * precedes the rows in the message. ovsdb-server sends the ID first.
    */
   #readPartialMessage({ message: { id, params }, keys, container: of, members }: PartialMessage): boolean {
     const instance = this.#instance;
@@ -438,8 +438,8 @@ export class Monitor {
 }
 
 /**
- * Disables the initial dump for a table. The server would otherwise copy all of the table's rows even if none
- * match, which takes 1 s for 200,000 rows.
+ * Disables the initial dump for a table. The server would otherwise copy all of the table's rows, even if no
+ * rows match. Copying 200,000 rows takes 1 s.
  */
 const SKIP_INITIAL_ROWS = { select: { initial: false } } as const;
 

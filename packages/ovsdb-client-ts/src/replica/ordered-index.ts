@@ -19,7 +19,10 @@ export interface IndexRange {
   readonly to?: readonly IndexKey[];
 }
 
-/** Rows ordered by columns: numbers by value, strings by code point, empty optional values first. */
+/**
+ * An index that sorts rows by column values. Numbers are sorted by value and strings by code point. Empty
+ * optional values come first.
+ */
 export interface OrderedIndex<R> extends Iterable<R> {
   /**
    * Returns the rows in a range, in order.

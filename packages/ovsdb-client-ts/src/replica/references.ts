@@ -5,14 +5,17 @@ import type { AnyChange } from "./changes.ts";
 import type { AnyRow } from "./row-layout.ts";
 
 /**
- * Returns the table that a column references, or null if the column is not a reference. If both the keys and
- * the values of a map are references, returns the table that the values reference.
+ * Returns the target table of a reference column, or null if the column is not a reference. If both the keys
+ * and the values of a map are references, returns the target table of the values.
  */
 export function getReferencedTable(column: ColumnSchema): string | null {
   return column.value?.refTable ?? column.key.refTable;
 }
 
-/** Returns the UUIDs in a column value that refer to the table returned by `getReferencedTable`. */
+/**
+ * Returns the UUIDs in a column value. Only references to the column's target table (see
+ * `getReferencedTable`) are included.
+ */
 export function extractReferences(value: Datum, column: ColumnSchema): Atom[] {
   if (value instanceof Map) {
     return [...((column.value?.refTable ?? null) === null ? value.keys() : value.values())];
@@ -38,7 +41,7 @@ type RefTarget<V> = V extends readonly (infer U)[]
       : RefTarget<W>
     : UuidTarget<V>;
 
-/** Array of the row type that a reference column points to. */
+/** An array of rows from the target table of a reference column. */
 export type RefRows<S extends OvsSchema, V> = Datum extends V
   ? Row<S, TableName<S>>[]
   : Row<S, RefTarget<V> & TableName<S>>[];

@@ -98,8 +98,8 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
   }
 
   /**
-   * Whether the replica is in sync with the server. False before the first dump and while disconnected, when
-   * the rows may be stale.
+   * Whether the replica is in sync with the server. The value is false before the first dump and while the
+   * client is disconnected. In that state, the rows may be stale.
    */
   get complete(): boolean {
     return this.#complete;
@@ -123,7 +123,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
     return `database ${this.database}${remote === null ? "" : ` at ${remote}`}`;
   }
 
-  /** The monitor method in use, null before the first dump. */
+  /** The monitor method in use; null before the first dump. */
   get monitorMethod(): MonitorMethod | null {
     return this.#monitor.method;
   }
@@ -131,7 +131,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
   /**
    * Returns a table.
    *
-   * @throws SchemaError if the replica does not include it.
+   * @throws SchemaError if the replica does not include the table.
    * @example for (const ts of replica.table("Transit_Switch")) console.log(ts.name);
    */
   table<T extends TableName<S>>(name: T): LiveTable<Row<S, T>, ColumnName<S, T>> {
@@ -169,11 +169,11 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
   }
 
   /**
-   * Returns the rows that a reference column points to, in the order of the references. For a map, follows
-   * the values if they are references, and otherwise the keys. Rows that are not in the replica are omitted.
+   * Returns the rows referenced by a column, in the order of the references. For a map column, the values are
+   * used if they are references; otherwise, the keys are used. Rows that are not in the replica are omitted.
    *
-   * If a batch of changes is passed as `before`, the rows are returned as they were before that batch. This
-   * allows the references of a deleted row to be resolved even if the same batch deleted the referenced rows.
+   * If a batch of changes is passed as `before`, the rows are returned as they were before that batch. The
+   * caller can then resolve a deleted row's references even if the same batch deleted the referenced rows.
    *
    * @throws SchemaError if the column is not a reference or the replica does not include the target table.
    * @example replica.deref("Gateway", gateway, "encaps"); // Row<…, "Encap">[]
@@ -263,8 +263,8 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
    * Changes the monitor conditions of the given tables. Resolves when the server acknowledges the change, at
    * which point the replica contains all matching rows. Rows that no longer match are reported as deleted.
    *
-   * @throws SchemaError for an invalid condition; RequestError if the server rejects the change, which keeps
-   *   the old conditions; ConnectionError if the replica or its client is closed.
+   * @throws SchemaError for an invalid condition; RequestError if the server rejects the change (the old
+   * conditions then stay in effect); ConnectionError if the replica or its client is closed.
    * @example await replica.setConditions({ Route: [["transit_switch", "==", "ts1"]] });
    */
   setConditions(requests: WhereRequests<S>): Promise<void> {
@@ -304,7 +304,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
     this.end(new ConnectionError(`the replica of database ${this.#host.database} is closed`));
   }
 
-  /** `using` closes the replica at the end of the block. */
+  /** Closes the replica when a `using` declaration goes out of scope. */
   [Symbol.dispose](): void {
     this.close();
   }
@@ -399,7 +399,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
     const initial = !this.#loadedOnce;
     this.#loadedOnce = true;
     if (changes.length === 0 && !initial) return;
-    // The cast is safe because `RowLayout` decodes the rows in each change with the row type of their table.
+    // The cast is safe because `RowLayout` decodes each changed row with the row type of its table.
     const made = createChangeSet(changes, initial) as unknown as ChangeSet<S>;
     this.#host.updated(made as unknown as ChangeSet);
     notifyListeners(this.#listeners, made);

@@ -107,7 +107,8 @@ export class RowIndex<R extends HasUuid> implements Index<R> {
     if (this.#keys.isPath) replacePath(root, toKeyList(before), toKeyList(after), uuid);
     else if (isList(before) || isList(after)) {
       // The row previously had a single key, so the index may store the old row object under that key.
-      // Replace the object with the row's UUID, because rows with a list of keys are stored by UUID.
+      // Replace the object with the row's UUID, because the index stores a UUID for any row that has a list
+      // of keys.
       if (before !== undefined && !isList(before)) addKey(root, before, uuid);
       if (before !== after) replaceList(root, toKeyList(before), toKeyList(after), uuid);
     } else {
@@ -138,9 +139,9 @@ function replacePath<R extends HasUuid>(
 }
 
 /**
- * Updates the index from a row's old and new key lists in one pass. If the lists are sorted, only the added
- * and removed keys are touched. If they are unsorted, the same key can appear as both removed and added, so
- * all removals are done first.
+ * Updates the index in one pass over a row's old and new lists of keys. If the lists are sorted, only the
+ * added and removed keys are touched. If the lists are unsorted, the same key can appear as both removed and
+ * added, so all removals are done first.
  */
 function replaceList<R extends HasUuid>(
   root: IndexLevel<R>,
@@ -223,8 +224,9 @@ function removeKey<R extends HasUuid>(level: IndexLevel<R>, key: IndexKey, uuid:
 }
 
 /**
- * Creates the key extractor for a column index. A set is indexed by its elements and a map by its keys, e.g.
- * to find the logical switch that contains a port. A set or map must be the index's only column.
+ * Creates the key extractor for a column index. A set is indexed by its elements, and a map is indexed by its
+ * keys. For example, such an index can find the logical switch that contains a port. A set or map must be the
+ * index's only column.
  */
 export function createColumnKeyExtractor<R extends { readonly [column: string]: Datum }>(
   columns: readonly string[],

@@ -1,8 +1,8 @@
 /**
- * The in-memory layout of a table's rows, and their conversion from and to JSON.
+ * Defines the in-memory layout of a table's rows, and converts rows to and from JSON.
  *
- * Invariants: rows are immutable, and all rows of a table have the same properties in the same order
- * (`_uuid`, then the client schema's columns), even if the server lacks some of those columns.
+ * Invariants: rows are immutable, and all rows of a table have the same properties in the same order. `_uuid`
+ * comes first, followed by the client schema's columns, including any that the server lacks.
  */
 
 import type { JsonObject } from "../jsonrpc/json.ts";
@@ -39,11 +39,11 @@ export class RowLayout {
   readonly columns: readonly ColumnLayout[];
   readonly #byName: ReadonlyMap<string, ColumnLayout>;
   /**
-   * A row with default values. New rows are copied from it, so that they get all of their properties in one
-   * step.
+   * A template row with default values. Each new row starts as a copy of the template, so that all properties
+   * are created in one step.
    */
   readonly #defaultRow: Record<string, Datum> = { _uuid: "" };
-  /** Requested columns that the server has. */
+  /** The requested columns that exist on the server. */
   readonly monitored: readonly string[];
   /**
    * A string that identifies the layout. Two layouts with the same signature decode the same JSON to equal
@@ -110,16 +110,16 @@ export class RowLayout {
   }
 
   /**
-   * Returns a copy of the row `old` in which the columns present in `json` have their new values. `json` is
-   * the "new" member of an `update` notification.
+   * Returns a copy of the row `old`, updated with the column values in `json`. The `json` argument is the
+   * "new" member of an `update` notification.
    */
   replace(old: AnyRow, json: Readonly<Record<string, unknown>>): AnyRow {
     return this.#derive(old, json, (_laidOut, _oldValue, value) => value);
   }
 
   /**
-   * Applies a "modify" diff (ovsdb-server(7) §4.1.14). Returns `old` if the diff affects only columns that
-   * are monitored solely for use in conditions.
+   * Applies a "modify" diff (ovsdb-server(7) §4.1.14). Some columns are monitored only because they appear in
+   * a monitor condition. If the diff affects no other columns, this method returns `old`.
    */
   patch(old: AnyRow, json: Readonly<Record<string, unknown>>): AnyRow {
     if (!this.monitored.some((column) => Object.hasOwn(json, column))) return old;
@@ -160,9 +160,9 @@ export class RowLayout {
   }
 
   /**
-   * Decodes a column value. If the value equals that of the previously decoded row, the two rows share one
-   * copy. Consecutive rows often have equal values, such as a route's zone and options, so sharing saves a
-   * third of the memory for 100,000 routes.
+   * Decodes a column value. If the previously decoded row has an equal value, the two rows share one copy.
+   * Consecutive rows often have equal values, such as a route's zone and options. With 100,000 routes,
+   * sharing reduces memory use by a third.
    */
   #decodeColumn(uuid: Uuid, value: unknown, columnLayout: ColumnLayout): Datum {
     if (jsonEqualsDatum(value, columnLayout.last, columnLayout.column)) return columnLayout.last;
@@ -185,7 +185,7 @@ function getOwnMember(json: Readonly<Record<string, unknown>>, name: string): un
   return Object.hasOwn(json, name) ? json[name] : undefined;
 }
 
-/** Returns the server's table schema with the client's column types wherever they are compatible. */
+/** Returns the server's table schema, modified to use the client's type for each compatible column. */
 export function withClientColumnTypes(server: TableSchema, described: TableSchema | undefined): TableSchema {
   if (described === undefined) return server;
   const columns = [...server.columns].map(([name, serverColumn]): [string, ColumnSchema] => {

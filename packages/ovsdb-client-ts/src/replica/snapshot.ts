@@ -22,7 +22,11 @@ export class Snapshot<S extends OvsSchema = OvsSchema> {
     this.#tables = new Map([...tables].map(([name, table]) => [name, table.copy()]));
   }
 
-  /** Returns a table. @throws SchemaError if the replica did not include it. */
+  /**
+   * Returns a table.
+   *
+   * @throws SchemaError if the replica did not include the table.
+   */
   table<T extends TableName<S>>(name: T): ReplicaTable<Row<S, T>, ColumnName<S, T>> {
     const table = this.#tables.get(name);
     if (table === undefined)

@@ -27,8 +27,9 @@ export interface ReplicaTable<R extends { readonly _uuid: Uuid } = AnyRow, C ext
    */
   index(columns: readonly C[]): Index<R>;
   /**
-   * Returns a cached index on a computed key. `name` must be unique within the table, and `key` must be
-   * deterministic. A row is indexed under each key returned, or skipped for undefined.
+   * Returns a cached index on a computed key. `name` must be unique within the table, and the `key` function
+   * must be deterministic. A row is indexed under each key that the function returns. If the function returns
+   * undefined, the row is not indexed.
    * @example table.indexBy("interconn-ts", (ls) => ls.other_config.get("interconn-ts"))
    */
   indexBy(name: string, key: (row: R) => IndexKey | readonly IndexKey[] | undefined): Index<R>;
@@ -38,7 +39,7 @@ export interface ReplicaTable<R extends { readonly _uuid: Uuid } = AnyRow, C ext
   encode(row: R): JsonObject;
 }
 
-/** A replica table with write methods, which only the owner of the table calls. */
+/** A replica table with write methods. Only the table's owner calls these methods. */
 export class TableStore implements ReplicaTable<AnyRow> {
   layout: RowLayout;
   readonly #rows: Map<Uuid, AnyRow>;
@@ -99,7 +100,7 @@ export class TableStore implements ReplicaTable<AnyRow> {
     return this.layout.encode(row);
   }
 
-  /** Inserts or replaces a row. Null deletes it. */
+  /** Inserts or replaces a row. Passing null deletes the row. */
   set(uuid: Uuid, row: AnyRow | null): void {
     const old = this.#rows.get(uuid);
     if (row === null) this.#rows.delete(uuid);

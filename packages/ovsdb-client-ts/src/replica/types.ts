@@ -7,13 +7,13 @@ import type { ChangeSet } from "./changes.ts";
 import type { Where } from "./conditions.ts";
 import type { MonitorMethod, OutstandingRequest, ReloadRequest } from "./monitor.ts";
 
-/** Columns and rows of a table to replicate. Default: all. */
+/** Specifies which of a table's columns and rows to replicate. Default: all. */
 export interface TableRequest<C extends string = string> {
   readonly columns?: readonly C[];
   readonly where?: Where<C>;
   /**
-   * Columns that later conditions may use. If a condition uses a column that is neither monitored nor listed
-   * here, the whole replica is reloaded.
+   * The columns that may appear in future monitor conditions. If a condition uses a column that is neither
+   * monitored nor listed here, the whole replica is reloaded.
    */
   readonly conditionColumns?: readonly (C | "_uuid")[];
 }
@@ -23,11 +23,14 @@ export type TableRequests<S extends OvsSchema> = {
   readonly [T in TableName<S>]?: TableRequest<ColumnName<S, T>>;
 };
 
-/** New monitor conditions, by table. */
+/** The new monitor conditions, keyed by table name. */
 export type WhereRequests<S extends OvsSchema> = { readonly [T in TableName<S>]?: Where<ColumnName<S, T>> };
 
 export interface ReplicaOptions {
-  /** Preferred monitor method. Falls back to older methods if the server does not support it. */
+  /**
+   * The preferred monitor method. If the server does not support this method, the client falls back to older
+   * methods.
+   */
   readonly monitorMethod?: MonitorMethod;
   /** If true, the replica's `transaction` method throws an error. */
   readonly readOnly?: boolean;
@@ -42,10 +45,13 @@ export interface ReplicaOptions {
   readonly onReload?: (reload: ReloadRequest) => void;
 }
 
-/** The client functions that a replica calls. */
+/** The functions that the client provides to a replica. */
 export interface ReplicaHost {
   readonly database: string;
-  /** Returns the server that the client is connected to, or last tried to connect to. */
+  /**
+   * Returns the client's current server. If the client is disconnected, returns the server from the last
+   * connection attempt.
+   */
   remote(): string | null;
   /**
    * Returns the table's definition in the client schema, or undefined if the server's schema should be used.
@@ -61,7 +67,7 @@ export interface ReplicaHost {
   detach(replica: ReplicaLink): void;
 }
 
-/** The replica functions that the client calls. */
+/** The functions that a replica provides to the client. */
 export interface ReplicaLink {
   readonly complete: boolean;
   readonly outstanding: OutstandingRequest;
@@ -69,8 +75,8 @@ export interface ReplicaLink {
   up(connection: Connection, schema: DatabaseSchema): void;
   down(): void;
   /**
-   * Stops replication temporarily. Unlike in `down`, the connection is still open, so the server-side monitor
-   * must be cancelled.
+   * Stops replication temporarily. Unlike `down`, this method is called while the connection is still open,
+   * so the server-side monitor must be cancelled.
    */
   suspend(): void;
   notification(method: string, params: readonly JsonValue[]): void;

@@ -20,15 +20,15 @@ type JsonObject = Readonly<Record<string, unknown>>;
 export type UpdateFormat = "update" | "update2";
 
 /**
- * Rows that were decoded before their message had fully arrived. The key is the JSON object that represents
- * the rows' table in the message.
+ * The rows that were decoded early from a partially received message. Each key is the JSON object that
+ * represents a table in the message.
  */
 const predecodedRows = new WeakMap<JsonObject, { readonly layout: RowLayout; readonly rows: AnyRow[] }>();
 
 /**
- * Decodes a batch of `<row-update2>` objects before their message has fully arrived. If any object is not a
- * valid full row, returns false and leaves the batch in the message, so that any errors are reported when the
- * complete message is decoded.
+ * Decodes a batch of `<row-update2>` objects from a partially received message. If any object is not a valid
+ * full row, returns false and leaves the batch in the message. Any errors are then reported when the complete
+ * message is decoded.
  *
  * @param container the JSON object that represents the table in the message. Decoded rows are not added to
  * this object.
@@ -71,8 +71,8 @@ export function decodeUpdates(
 }
 
 /**
- * Decodes a full dump and returns how it differs from the cache. Cached rows that are missing from the dump
- * are reported as deleted, and unchanged rows remain the same objects.
+ * Decodes a full dump and returns the differences between the dump and the cache. Cached rows that are
+ * missing from the dump are reported as deleted. Unchanged rows keep their object identity.
  */
 export function decodeDump(
   json: unknown,
@@ -152,9 +152,9 @@ function decodeRowUpdate(
 }
 
 /**
- * Decodes a `<row-update2>` (ovsdb-server(7) §4.1.14). A delete of a row that is not cached, or an insert of
- * a row that is already cached, is harmless and can happen when monitor conditions change. A modification of
- * a row that is not cached is an error.
+ * Decodes a `<row-update2>` (ovsdb-server(7) §4.1.14). When monitor conditions change, the server may delete
+ * an uncached row or insert a row that is already cached. Both cases are harmless. Modifying an uncached row
+ * is an error.
  */
 function decodeRowUpdate2(
   layout: RowLayout,

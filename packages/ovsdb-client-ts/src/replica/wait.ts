@@ -2,7 +2,7 @@ import type { OvsdbError } from "../support/errors.ts";
 import type { WaitOptions } from "../support/wait.ts";
 import { waitFor } from "../support/wait.ts";
 
-/** The subset of a replica needed to wait for changes. */
+/** The part of the replica API that is needed to wait for changes. */
 export interface ObservableReplica<C> {
   readonly complete: boolean;
   /** The error that ended replication, or null. */

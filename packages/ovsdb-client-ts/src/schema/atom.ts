@@ -25,7 +25,9 @@ export type UuidTarget<V> = V extends string
     : never
   : never;
 
-/** A 64-bit integer: `number` if exact in a double, else `bigint`. */
+/**
+ * A 64-bit integer. The type is `number` if a double can represent the value exactly, and `bigint` otherwise.
+ */
 export type Integer = number | bigint;
 
 /** One element of a column (RFC 7047 §5.1 `<atom>`). */
@@ -40,13 +42,13 @@ export const ZERO_UUID = "00000000-0000-0000-0000-000000000000";
 
 const UUID = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/;
 
-/** Checks whether a string is a UUID (RFC 7047 §3.1) in lower case, as servers send it. */
+/** Checks whether a string is a lower-case UUID (RFC 7047 §3.1). Servers send UUIDs in lower case. */
 export function isUuid(text: string): text is Uuid {
   return UUID.test(text);
 }
 
 /**
- * Parses a UUID case-insensitively. Returns it in lower case, or undefined if it is invalid.
+ * Parses a UUID case-insensitively. Returns the UUID in lower case, or undefined if the input is invalid.
  * @example toUuid("0A3C3F5E-1B0F-4C0E-9D5B-2F6A7C8D9E0F"); // "0a3c3f5e-1b0f-4c0e-9d5b-2f6a7c8d9e0f"
  */
 export function toUuid(text: string): Uuid | undefined {
@@ -152,7 +154,10 @@ export function findSetPosition(set: readonly Atom[], atom: Atom, from = 0): num
   return low;
 }
 
-/** Converts any column value to a Map. The elements of a set or optional value map to null. */
+/**
+ * Converts any column value to a Map. For a set or an optional value, each element becomes a key whose value
+ * is null.
+ */
 export function toElementMap(value: Datum): ReadonlyMap<Atom, Atom | null> {
   if (value instanceof Map) return value;
   const atoms: readonly Atom[] = Array.isArray(value) ? value : value === null ? [] : [value as Atom];

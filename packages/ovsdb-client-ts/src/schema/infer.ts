@@ -93,7 +93,7 @@ export type Insert<S extends OvsSchema, T extends TableName<S>> = {
   readonly [C in ColumnName<S, T>]?: ColumnInput<TypeOf<S, T, C>>;
 };
 
-/** Columns to update. Omitted columns are unchanged. */
+/** The columns to update. Omitted columns are unchanged. */
 export type Update<S extends OvsSchema, T extends TableName<S>> = Insert<S, T>;
 
 /** The columns that support `insert` and `delete` mutations: sets, maps and optional values. */
@@ -107,7 +107,7 @@ export type CollectionColumn<S extends OvsSchema, T extends TableName<S>> = {
         : never;
 }[ColumnName<S, T>];
 
-/** The columns of a table whose values are maps. */
+/** A table's map columns. */
 export type MapColumn<S extends OvsSchema, T extends TableName<S>> = {
   [C in ColumnName<S, T>]: OvsType extends TypeOf<S, T, C>
     ? C

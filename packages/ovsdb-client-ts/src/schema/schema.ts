@@ -70,7 +70,7 @@ export interface BaseType {
   readonly type: AtomicType;
   /** Allowed values in schema order, or null if unrestricted. */
   readonly enum: readonly Atom[] | null;
-  /** Bounds on a number's value or a string's length, or null if unbounded. */
+  /** The bounds on a numeric value or on a string's length, or null if there are no bounds. */
   readonly min: number | bigint | null;
   readonly max: number | bigint | null;
   readonly refTable: string | null;
@@ -83,7 +83,10 @@ export interface BaseType {
  */
 export type ColumnKind = "scalar" | "optional" | "set" | "map";
 
-/** A parsed column. `min` and `max` count elements; `max` is Infinity for "unlimited". */
+/**
+ * A parsed column. `min` and `max` limit the number of elements. `max` is Infinity if the schema specifies
+ * "unlimited".
+ */
 export interface ColumnSchema {
   readonly name: string;
   readonly kind: ColumnKind;
@@ -304,7 +307,7 @@ function parseEnum(json: unknown, where: string): readonly Atom[] | null {
   });
 }
 
-/** Formats any schema value for an error message, including bigints, which JSON.stringify rejects. */
+/** Formats any schema value for an error message. Unlike JSON.stringify, this function accepts bigints. */
 function quoteValue(value: unknown): string {
   return value === undefined ? "undefined" : stringifyJson(value as JsonValue);
 }

@@ -1,9 +1,10 @@
 /**
- * Maintains a JSON-RPC connection to one of several remotes. `Reconnect` decides when to connect, probe and
- * disconnect; this class performs those actions.
+ * Maintains a JSON-RPC connection to one of several remotes. The `Reconnect` state machine decides when to
+ * connect, probe and disconnect, and this class performs those actions.
  *
- * Invariant: each call to the `connected` handler is followed by a call to `ended`. A failed attempt calls
- * only `ended`. After `ended` is called with `final` set, no handler is called again.
+ * Invariant: each call to the `connected` handler is followed by a call to the `ended` handler. After a
+ * failed connection attempt, only `ended` is called. Once `ended` has been called with `final` set, no
+ * handler is called again.
  */
 import { setImmediate } from "node:timers";
 import { checkEchoReply } from "../jsonrpc/check-reply.ts";
@@ -27,13 +28,13 @@ import type { Log, LogModule, SessionOptions } from "./types.ts";
 const DEFAULT_PROBE_INTERVAL_MS = 5000;
 
 export interface JsonrpcSessionHandlers {
-  /** Called when a connection attempt or listening starts. */
+  /** Called when the session starts a connection attempt or starts listening. */
   attemptStarted(how: "connecting" | "listening"): void;
   /** Called with a new connection before anything is sent on it. */
   connected(connection: Connection): void;
   /** Called in stream order for each notification on the current connection. */
   notification(method: string, params: readonly JsonValue[]): void;
-  /** Called when a connection or attempt ends. `final` means that there will be no retry. */
+  /** Called when a connection or connection attempt ends. If `final` is true, the session will not retry. */
   ended(error: OvsdbError, final: boolean): void;
 }
 
@@ -76,8 +77,8 @@ export class JsonrpcSession {
   }
 
   /**
-   * The remote that the session is connected to, or last tried to connect to. For a passive remote, this is
-   * the peer that connected.
+   * The current remote or, while disconnected, the remote of the last connection attempt. For a passive
+   * remote, this is the peer that connected.
    */
   get remote(): string | null {
     return this.#remote;
@@ -101,14 +102,14 @@ export class JsonrpcSession {
   }
 
   /**
-   * Marks the connection as in use. If the client later drops such a connection deliberately, it reconnects
-   * without a backoff delay.
+   * Marks the connection as "in use". If the client later closes such a connection deliberately, the client
+   * reconnects without a backoff delay.
    */
   inUse(): void {
     this.#reconnect.inUse();
   }
 
-  /** Whether attempts are logged only at debug level because the backoff has reached its maximum. */
+  /** True if the backoff has reached its maximum, so connection attempts are logged only at debug level. */
   get #isLoggingSuppressed(): boolean {
     return this.#reconnect.isAtMaxBackoff && !this.#approved;
   }
@@ -132,8 +133,8 @@ export class JsonrpcSession {
   }
 
   /**
-   * Sets the retry policy. If `retry` is true, the session retries indefinitely. Otherwise, it tries each
-   * remote once more.
+   * Sets the retry policy. If `retry` is true, the session retries indefinitely. Otherwise, the session tries
+   * each remote one more time.
    */
   setRetry(retry: boolean): void {
     this.#retry = retry;
@@ -141,7 +142,9 @@ export class JsonrpcSession {
     this.#reconnect.setTries(retry ? null : this.#remotes.length);
   }
 
-  /** Replaces the remotes. The current connection is kept only if its remote is in the new list. */
+  /**
+   * Replaces the list of remotes. The session stays connected only if the current remote is in the new list.
+   */
   setRemotes(texts: string | readonly string[]): void {
     const remotes = this.#parseAndShuffleRemotes(texts);
     const names = new Set(remotes.map(formatRemote));
@@ -158,7 +161,9 @@ export class JsonrpcSession {
     else this.#step();
   }
 
-  /** @throws ConnectionError for an invalid remote, or a passive remote combined with others. */
+  /**
+   * @throws ConnectionError if a remote is invalid, or if a passive remote is combined with other remotes.
+   */
   #parseAndShuffleRemotes(texts: string | readonly string[]): readonly Remote[] {
     const remotes = parseRemotes(texts);
     const passive = remotes.find(isPassive);
@@ -202,8 +207,8 @@ export class JsonrpcSession {
     }
     const deadline = this.#reconnect.deadline();
     if (deadline === null) return;
-    // If the event loop was blocked, input may be pending. setImmediate lets that input be read before the
-    // inactivity check runs.
+    // If the event loop was blocked, unread input may be waiting. Use setImmediate so that the input is read
+    // before the inactivity check runs.
     const onTimer = () => setImmediate(() => this.#step());
     this.#cancelTimer = startTimer(Math.max(0, deadline - monotonicNow()), onTimer);
   }
@@ -291,7 +296,8 @@ export class JsonrpcSession {
   readonly #isLogging = (): boolean => this.#log.isEnabled?.("debug", "jsonrpc") === true;
 
   /**
-   * Creates a function that logs JSON-RPC messages in Open vSwitch's format while debug logging is enabled.
+   * Creates a function that logs JSON-RPC messages in Open vSwitch's format. The function logs only while
+   * debug logging is enabled.
    */
   #createMessageLogger(name: string): (direction: "send" | "received", message: JsonObject) => void {
     return (direction, message) => {
@@ -393,7 +399,7 @@ function shuffled<T>(values: readonly T[]): T[] {
   return keyed.sort((a, b) => a.key - b.key).map(({ value }) => value);
 }
 
-/** Combines the errors from all remotes into one. */
+/** Combines the errors from all remotes into a single error. */
 function combineFailures(failures: readonly ConnectionError[]): ConnectionError {
   const last = failures.at(-1) ?? new ConnectionError("not connected");
   if (failures.length < 2) return last;

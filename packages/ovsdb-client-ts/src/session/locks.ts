@@ -4,13 +4,15 @@
  * States of a lock:
  * - idle: `request` or `steal` → requested.
  * - requested: a `locked: true` reply or a `locked` notification → held; `release` → idle.
- * - held: a `stolen` notification → requested; `release` → idle. After `stolen`, the server puts the
- *   client back in the queue. A client that obtained the lock with `steal` must send a new request instead.
- * A disconnect turns held into requested, and the request is sent again on the next connection.
+ * - held: a `stolen` notification → requested; `release` → idle.
+ *
+ * After a `stolen` notification, the server puts the client back in the queue for the lock. However, if the
+ * client obtained the lock with `steal`, the client must send a new request. A disconnect changes the state
+ * from "held" to "requested", and the request is sent again on the next connection.
  *
  * Invariant: `held` reflects the latest server message that has been read. `#generation` changes with each
- * `lock`, `steal` and `unlock`, so that stale replies are ignored. Notifications are ignored while an
- * `unlock` is pending.
+ * `lock`, `steal` and `unlock` request, so that stale replies are ignored. Notifications are ignored while an
+ * `unlock` request is pending.
  */
 
 import { checkObjectReply } from "../jsonrpc/check-reply.ts";
@@ -35,7 +37,10 @@ export interface Lock {
   readonly held: boolean;
   /** Whether this session holds or is waiting for the lock. */
   readonly requested: boolean;
-  /** Queues for the lock (§4.1.8). The request is repeated after every reconnect. */
+  /**
+   * Requests the lock, joining the server's queue if necessary (§4.1.8). The request is repeated after every
+   * reconnect.
+   */
   request(): void;
   /**
    * Requests the lock and waits until it is held. The lock is lost if another client steals it or the
@@ -47,15 +52,16 @@ export interface Lock {
    */
   acquire(options?: WaitOptions): Promise<void>;
   /**
-   * Takes the lock from its current owner (§4.1.9) and marks it as requested. Resolves when it is held.
+   * Takes the lock from its current owner (§4.1.9) and marks the lock as requested. Resolves when this
+   * session holds the lock.
    *
    * @throws ConnectionError if the session is not up or the connection closes; RequestError or ProtocolError
-   *   for an unexpected reply, which also closes the connection.
+   * for an unexpected reply. An unexpected reply also closes the connection.
    */
   steal(): Promise<void>;
   /**
-   * Releases the lock or cancels the request (§4.1.10). Resolves when the server confirms or the connection
-   * closes, which also releases the lock. Never rejects.
+   * Releases the lock or cancels the lock request (§4.1.10). Resolves when the server replies or the
+   * connection closes. Closing the connection also releases the lock. The promise never rejects.
    */
   release(): Promise<void>;
   /** Calls a listener when `held` changes. Returns a function that unsubscribes. */
@@ -65,7 +71,7 @@ export interface Lock {
 class SessionLock implements Lock {
   readonly name: string;
   readonly #listeners = new Set<(held: boolean) => void>();
-  /** The functions that reject the promises of pending `acquire` calls. */
+  /** The `reject` functions of the pending `acquire` calls. */
   readonly #waiting = new Set<(error: OvsdbError) => void>();
   #closeError: OvsdbError | null = null;
   #connection: Connection | null = null;
@@ -74,7 +80,7 @@ class SessionLock implements Lock {
   #generation = 0;
   /** Number of `unlock` requests in flight. */
   #unlocking = 0;
-  /** Whether the server has an active request for this lock from this session. */
+  /** Whether this session has an active request for the lock on the server. */
   #queued = false;
   /** Whether this session's active request for the lock was a `steal` rather than a `lock`. */
   #stealing = false;
@@ -119,7 +125,7 @@ class SessionLock implements Lock {
     if (connection === null) throw new ConnectionError(`cannot steal lock ${this.name}: not connected`);
     this.#requested = true;
     if (this.#held) return;
-    // The server rejects a second request for the same lock from the same client.
+    // The server returns an error if a client requests the same lock twice.
     if (this.#queued) void this.#unlock(connection);
     try {
       await this.#send("steal", connection);
@@ -234,7 +240,7 @@ export class LockManager {
   #closeError: OvsdbError | null = null;
 
   /**
-   * Returns the named lock, creating it on first use.
+   * Returns the lock with the given name, creating the lock on first use.
    *
    * @throws OvsdbError if the name is not a valid `<id>` (RFC 7047 §3.1).
    */

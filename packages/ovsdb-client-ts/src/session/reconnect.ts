@@ -1,7 +1,7 @@
 /**
- * A pure state machine that decides when to connect, probe and disconnect, modeled on Open vSwitch's
- * reconnect library. The caller reports events with the current time (milliseconds, any origin) and performs
- * the actions that `run` returns.
+ * A pure state machine that decides when to connect, probe and disconnect. It is modeled on Open vSwitch's
+ * reconnect library. The caller reports each event together with the current time, in milliseconds from any
+ * origin. The caller also performs the actions that `run` returns.
  *
  * States:
  * - void: disabled. `enable` → backoff with no delay, unless no attempts are left.
@@ -11,12 +11,13 @@
  * - active: connected. After one probe interval of inactivity, `run` returns "probe" → idle.
  * - idle: probe sent. `activity` → active. After another probe interval, `run` returns "disconnect".
  * - reconnect: `forceReconnect` was called. `run` returns "disconnect" immediately.
- * In any state, `disconnected` leads to backoff (void if no attempts are left), and `disable` leads to void.
+ *
+ * From any state, `disconnected` → backoff (or void if no attempts are left), and `disable` → void.
  *
  * Backoff: each remote is tried once without delay. After all remotes have been tried, there is a delay that
- * starts at `min` and doubles up to `max`. The delay is reset when a connection to a suitable server (see
- * `approve`) stays active for as long as the current delay. It is also reset when the client deliberately
- * drops a connection that is in use, and the next attempt then starts immediately.
+ * starts at `min` and doubles up to `max`. The delay is reset in two cases:
+ * - A connection to a suitable server (see `approve`) stays active for as long as the current delay.
+ * - The client deliberately closes a connection that is in use. The next attempt then starts immediately.
  */
 
 export type ReconnectState =
@@ -29,9 +30,10 @@ export type ReconnectState =
   | "reconnect";
 
 /**
- * An action that the caller must perform. For "connect", the caller starts connecting or listening, and then
- * calls `connecting` or `listening`. For "probe", it sends an echo request. For "disconnect", it closes the
- * connection.
+ * An action that the caller must perform:
+ * - "connect": start connecting or listening, and then call `connecting` or `listening`.
+ * - "probe": send an echo request.
+ * - "disconnect": close the connection.
  */
 export type ReconnectAction = "connect" | "probe" | "disconnect";
 
@@ -40,7 +42,7 @@ export interface ReconnectOptions {
   backoff?: { readonly min: number; readonly max: number; readonly jitter?: number };
   /** Milliseconds of inactivity before a probe; 0 disables probes. Default 5000. */
   probeInterval?: number;
-  /** Number of remotes, which are tried in turn. Default 1. */
+  /** Number of remotes to try in turn. Default 1. */
   remotes?: number;
   /** Maximum number of connection attempts. Default: unlimited. */
   maxTries?: number | null;
@@ -59,8 +61,8 @@ export interface ReconnectOptions {
 const MIN_PROBE_INTERVAL_MS = 1000;
 
 /**
- * Lower limit of the default connection timeout, the same as in Open vSwitch. It is short enough that a
- * client can try two unreachable hosts and still reach a third before the caller's timeout.
+ * Lower limit of the default connection timeout. Open vSwitch uses the same value. The timeout is short
+ * enough for a client to try two unreachable hosts and still reach a third host before the caller times out.
  */
 const MIN_CONNECT_TIMEOUT_MS = 1000;
 
@@ -71,13 +73,14 @@ const MIN_CONNECT_TIMEOUT_MS = 1000;
 const MAX_CONNECT_TIMEOUT_MS = 8000;
 
 /**
- * Maximum number of reconnects per period that may skip the backoff. The length of the period equals the
- * maximum backoff. The limit prevents a tight reconnect loop when a server keeps sending unusable data.
+ * Maximum number of times that the client may reconnect without a backoff delay in one period. A period is as
+ * long as the maximum backoff. This limit prevents a tight reconnect loop when a server keeps sending
+ * unusable data.
  */
 const MAX_IMMEDIATE_RECONNECTS = 3;
 
 /**
- * The reconnect state machine of a session.
+ * The state machine that controls how a session reconnects.
  * @example
  *   const reconnect = new Reconnect({ remotes: 3 });
  *   reconnect.enable(Date.now());
@@ -94,13 +97,13 @@ export class Reconnect {
   #state: ReconnectState = "void";
   #stateEnteredAt = 0;
   #lastActivity = 0;
-  /** When the current connection was established; null while disconnected. */
+  /** The time at which the current connection was established, or null while disconnected. */
   #connectedAt: number | null = null;
   /** Duration of the current backoff. */
   #backoffMs = 0;
   /**
-   * The value from which the backoff delay and the default connection timeout are derived. It starts at 0,
-   * and doubles each time all remotes have been tried.
+   * The base value for the backoff delay and the default connection timeout. The value is initially 0, and it
+   * doubles after each pass through all remotes.
    */
   #backoffLevel = 0;
   /** Number of remotes that can still be tried immediately, before the next backoff delay. */
@@ -110,12 +113,12 @@ export class Reconnect {
   #approved = false;
   #inUse = false;
   /**
-   * Whether to skip the next backoff. It is set when the client deliberately drops a connection that is in
-   * use.
+   * Whether to skip the next backoff delay. This flag is set when the client deliberately closes a connection
+   * that is in use.
    */
   #skipBackoff = false;
   #immediateReconnects = 0;
-  /** Start of the period in which `#immediateReconnects` is counted. */
+  /** Start time of the current counting period for `#immediateReconnects`. */
   #immediateReconnectsSince = 0;
 
   constructor(options: ReconnectOptions = {}) {
@@ -148,7 +151,10 @@ export class Reconnect {
     return this.#baseBackoffMs >= this.#maxBackoffMs;
   }
 
-  /** Sets the probe interval. 0 disables probes; other values are raised to at least 1000. */
+  /**
+   * Sets the probe interval in milliseconds. A value of 0 disables probes. Other values below 1000 are raised
+   * to 1000.
+   */
   setProbeInterval(milliseconds: number): void {
     this.#probeInterval = milliseconds > 0 ? Math.max(MIN_PROBE_INTERVAL_MS, milliseconds) : 0;
   }
@@ -176,20 +182,20 @@ export class Reconnect {
     this.#enter("backoff", now);
   }
 
-  /** Disables connection attempts. The caller closes any open connection. */
+  /** Disables connection attempts. The caller must close any open connection. */
   disable(now: number): void {
     this.#enter("void", now);
   }
 
   /**
-   * Marks the connected server as suitable. A long-lived connection resets the backoff only if its server was
-   * marked in this way.
+   * Marks the connected server as suitable. A long-lived connection resets the backoff only if the server was
+   * marked as suitable.
    */
   approve(): void {
     this.#approved = true;
   }
 
-  /** Marks the connection as having done useful work. */
+  /** Marks the connection as "in use", which means that it has done useful work. */
   inUse(): void {
     this.#inUse = true;
   }

@@ -1,4 +1,4 @@
-/** Decides whether a server is suitable, based on its `_Server.Database` table (ovsdb-server(5)). */
+/** Uses a server's `_Server.Database` table (ovsdb-server(5)) to decide whether the server is suitable. */
 import type { JsonValue } from "../jsonrpc/json.ts";
 import { isJsonArray, isJsonObject } from "../jsonrpc/json.ts";
 
@@ -8,13 +8,16 @@ export interface DatabaseStatus {
   readonly model: string;
   readonly connected: boolean;
   readonly leader: boolean;
-  /** The schema as JSON text; null until a relay or joining cluster member has received it. */
+  /**
+   * The schema as JSON text. On a relay or a new cluster member, the value is null until the server has
+   * received the schema.
+   */
   readonly schema: string | null;
   /** Cluster id. */
   readonly cid: string | null;
   /** Server id. */
   readonly sid: string | null;
-  /** Index of the last log entry that the server has. */
+  /** Index of the server's last log entry. */
   readonly index: number | bigint | null;
 }
 
@@ -24,11 +27,11 @@ export interface ServerRequirements {
   readonly leaderOnly: boolean;
   readonly allowRelays: boolean;
   readonly clusterId: string | null;
-  /** Highest log index seen, by cluster ID. A server with a lower index has stale data. */
+  /** The highest log index seen so far, keyed by cluster ID. A server with a lower index has stale data. */
   readonly minIndexes: ReadonlyMap<string, number | bigint>;
 }
 
-/** The database's status if the server is suitable, otherwise the reason for rejecting it. */
+/** The database's status if the server is suitable. Otherwise, the reason that the server was rejected. */
 export type ServerCheckResult = { readonly status: DatabaseStatus } | { readonly reason: string };
 
 /**
@@ -64,7 +67,7 @@ export function checkServer(
   return reason === null ? { status } : { reason };
 }
 
-/** Formats the error for a missing database, listing the available ones. */
+/** Formats the error message for a missing database. The message lists the available databases. */
 export function formatMissingDatabase(database: string, names: readonly string[]): string {
   const others = names.filter((name) => name !== "_Server").sort();
   const have = others.length === 0 ? "available: none" : `available: ${others.join(", ")}`;
@@ -95,7 +98,7 @@ function findClusterRejectionReason(status: DatabaseStatus, requirements: Server
   return null;
 }
 
-/** Columns of `Database` to monitor, if the server has them. */
+/** The `Database` columns to monitor. Columns that the server lacks are skipped. */
 export const STATUS_COLUMNS = [
   "name",
   "model",

@@ -1,10 +1,11 @@
 /**
- * Monitors `_Server.Database` (ovsdb-server(5)) for the lifetime of a connection. Servers before Open vSwitch
- * 2.9 have no `_Server` database, so `list_dbs` (RFC 7047 §4.1.1) is used instead.
+ * Monitors `_Server.Database` (ovsdb-server(5)) for the lifetime of a connection. Servers older than Open
+ * vSwitch 2.9 have no `_Server` database, so the client sends them `list_dbs` (RFC 7047 §4.1.1) instead.
  *
- * The first requests on a connection are `get_schema` and `set_db_change_aware` (ovsdb-server(7) §4.1.16),
- * which makes the server report database changes instead of disconnecting. They are followed by
- * `monitor_cond`, or by `monitor` if that is unsupported (`ovs-appctl ovsdb-server/disable-monitor-cond`).
+ * The first requests on a connection are `get_schema` and `set_db_change_aware` (ovsdb-server(7) §4.1.16).
+ * The second request makes the server report database changes instead of disconnecting. The client then sends
+ * `monitor_cond`. If the server does not support `monitor_cond` (`ovs-appctl
+ * ovsdb-server/disable-monitor-cond`), the client sends `monitor`.
  */
 
 import { checkObjectReply } from "../jsonrpc/check-reply.ts";
@@ -63,7 +64,7 @@ export class ServerStatusMonitor {
     });
   }
 
-  /** Handles a notification. Returns whether it was for this monitor. */
+  /** Handles a notification. Returns true if the notification was for this monitor. */
   notification(method: string, params: readonly JsonValue[]): boolean {
     if (params[0] !== MONITOR_ID) return false;
     if (method === "update2" || method === "update") this.#update(params[1]);

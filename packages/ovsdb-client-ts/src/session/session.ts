@@ -54,7 +54,10 @@ const SERVER_CHECK_TIMEOUT_MS = 30_000;
  */
 export class Session {
   readonly database: string;
-  /** Resolves when the session has closed, through `close` or because `retry` is false. Never rejects. */
+  /**
+   * Resolves when the session has closed, either because `close` was called or because the connection failed
+   * and `retry` is false. Never rejects.
+   */
   readonly closed: Promise<void>;
   readonly #closed = deferred<void>();
   readonly #leaderOnly: boolean;
@@ -65,7 +68,7 @@ export class Session {
   readonly #locks = new LockManager();
   readonly #participants = new Set<SessionParticipant>();
   readonly #listeners = new Set<(state: SessionState) => void>();
-  /** Highest log index seen on any server, by cluster ID. */
+  /** The highest log index seen on any server, keyed by cluster ID. */
   readonly #minIndexes = new Map<string, number | bigint>();
   #state: SessionState = "void";
   #lastError: OvsdbError | null = null;
@@ -74,8 +77,8 @@ export class Session {
   /** The database's most recent status; null if the server has no `_Server` database. */
   #status: DatabaseStatus | null = null;
   /**
-   * Set when a `monitor_canceled` notification has triggered a resync. The server reports a schema change
-   * next, and this flag prevents that report from triggering a second resync.
+   * True after a `monitor_canceled` notification has triggered a resync. The server's next message reports a
+   * schema change, and this flag prevents a second resync for that change.
    */
   #expectSchemaChange = false;
   #checkTimer: NodeJS.Timeout | undefined;
@@ -108,8 +111,8 @@ export class Session {
   }
 
   /**
-   * The remote that the session is connected to, or last tried to connect to. For a passive remote, this is
-   * the peer that connected.
+   * The current remote or, while disconnected, the remote of the last connection attempt. For a passive
+   * remote, this is the peer that connected.
    */
   get remote(): string | null {
     return this.#jsonrpc.remote;
@@ -121,8 +124,8 @@ export class Session {
   }
 
   /**
-   * The most recent error that kept the session from being up. Null if the session is up or no error has
-   * occurred yet.
+   * The most recent error that prevented the session from connecting or staying connected. Null if the
+   * session is up or no error has occurred yet.
    */
   get lastError(): OvsdbError | null {
     return this.#lastError;
@@ -146,11 +149,11 @@ export class Session {
   }
 
   /**
-   * Sends a request on the current connection. It is never retried: if the connection closes before the
-   * reply, the outcome is unknown.
+   * Sends a request on the current connection. The request is never retried. If the connection closes before
+   * the reply arrives, the outcome is unknown.
    *
    * @throws ConnectionError if the session is not up (unless `wait` is set) or the connection closes;
-   *   RequestError; TimeoutError (`timeout` includes the wait for a connection); `signal.reason`.
+   * RequestError; TimeoutError (`timeout` includes the wait for a connection); `signal.reason`.
    */
   async request(
     method: string,
@@ -166,8 +169,8 @@ export class Session {
   }
 
   /**
-   * Marks the connection as in use. If the session later drops such a connection deliberately, because of a
-   * leader change or `forceReconnect`, it reconnects without a backoff delay.
+   * Marks the connection as "in use". If a leader change or `forceReconnect` later closes such a connection,
+   * the session reconnects without a backoff delay.
    *
    * @internal
    */
@@ -210,8 +213,8 @@ export class Session {
   }
 
   /**
-   * Replaces the remotes. The current connection is kept if its remote is in the new list. Otherwise, it is
-   * closed and the new remotes are tried immediately.
+   * Replaces the list of remotes. The session stays connected if the current remote is in the new list.
+   * Otherwise, the session disconnects and tries the new remotes immediately.
    *
    * @throws ConnectionError for an invalid remote. The old remotes then stay in effect.
    * @example client.session.setRemotes("ssl:10.0.0.1:6641,ssl:10.0.0.2:6641");
@@ -221,15 +224,15 @@ export class Session {
   }
 
   /**
-   * Sets the probe interval in milliseconds, including for unix remotes. 0 disables probes; other values are
-   * raised to at least 1000.
+   * Sets the probe interval in milliseconds. The interval also applies to Unix sockets. A value of 0 disables
+   * probes. Other values below 1000 are raised to 1000.
    */
   setProbeInterval(milliseconds: number): void {
     this.#jsonrpc.setProbeInterval(milliseconds);
   }
 
   /**
-   * Returns the named lock without requesting it.
+   * Returns the lock object for the given name. Does not request the lock from the server.
    *
    * @throws OvsdbError for an invalid name.
    */
@@ -302,9 +305,10 @@ export class Session {
   }
 
   /**
-   * Makes every `SessionParticipant` reload its state after a database change: calls `down`, sends an echo
-   * request, and calls `up` when the reply arrives. The server cancels all of a database's monitors before it
-   * reads the next request, so the echo reply arrives after every notification about the change.
+   * Makes every `SessionParticipant` reload its state after a database change. This method calls `down`,
+   * sends an echo request, and calls `up` when the reply arrives. The server cancels all monitors on the
+   * database before reading the next request. The echo reply therefore arrives after every notification about
+   * the change.
    */
   #resync(reason: string): void {
     const connection = this.#connection;

@@ -9,7 +9,7 @@ export interface Log {
   (level: LogLevel, module: LogModule, text: string): void;
   /**
    * Checks whether a log level is enabled for a module. As in Open vSwitch, the `jsonrpc` module can log
-   * every JSON-RPC message at `debug` level. Logging these messages is expensive, so the session does so only
+   * every JSON-RPC message at `debug` level. This logging is expensive, so the session logs the messages only
    * if this function returns true.
    */
   readonly isEnabled?: (level: LogLevel, module: LogModule) => boolean;
@@ -32,13 +32,13 @@ export interface SessionOptions {
   /** Accept only servers of the cluster with this ID (`cid` in `_Server.Database`). */
   clusterId?: string;
   /**
-   * Milliseconds of inactivity before sending a probe. 0 disables probes; other values are raised to at least
-   * 1000. Default 5000, or 0 for unix sockets.
+   * Milliseconds of inactivity before a probe is sent. A value of 0 disables probes. Other values below 1000
+   * are raised to 1000. Default 5000, or 0 for Unix sockets.
    */
   probeInterval?: number;
   /**
-   * Milliseconds between connection attempts. The pause doubles from `min` to `max`. `jitter` (0 to 1) is the
-   * largest fraction by which each pause is randomly shortened.
+   * The delay between connection attempts, in milliseconds. The delay starts at `min` and doubles up to
+   * `max`. Each delay is shortened by a random fraction of at most `jitter` (0 to 1).
    *
    * @default { min: 1000, max: 8000, jitter: 0 }
    */
@@ -55,11 +55,11 @@ export interface SessionOptions {
    */
   retry?: boolean;
   log?: Log;
-  /** Maximum size of a received message in bytes. A larger one closes the connection. Default 1 GiB. */
+  /** Maximum size of a received message in bytes. A larger message closes the connection. Default 1 GiB. */
   maxMessageSize?: number;
   /**
-   * Maximum number of JSON values in a received message, at least 65536. Limits memory use: a malicious 10 MB
-   * message can expand to 218 MB when parsed. Default `maxMessageSize / 8`.
+   * Maximum number of JSON values in a received message, at least 65536. This option limits memory use,
+   * because a malicious 10 MB message can expand to 218 MB when parsed. Default `maxMessageSize / 8`.
    */
   maxNodes?: number;
 }
@@ -72,9 +72,9 @@ export interface SessionParticipant {
   /** Called with a usable connection. State from earlier connections may be stale. */
   up(connection: Connection): void;
   /**
-   * Called when the connection becomes unusable, the schema changes, or the server cancels monitors. After a
-   * schema change or cancelled monitors, `up` is usually called again with the same connection, and the
-   * participant must then reload the schema and the database contents.
+   * Called when the connection becomes unusable, the schema changes, or the server cancels monitors. In the
+   * last two cases, `up` is usually called again with the same connection. The participant must then reload
+   * the schema and the database contents.
    */
   down(error: OvsdbError): void;
   /** Called in stream order for each notification on the current connection. */

@@ -1,6 +1,7 @@
 /**
- * The callbacks for each AbortSignal, which share a single event listener. A program may pass the same signal
- * to hundreds of calls, and Node.js prints a leak warning if a signal has more than ten listeners.
+ * The callbacks registered for each AbortSignal. All callbacks for a signal share one event listener, because
+ * Node.js prints a leak warning if a signal has more than ten listeners. A program may pass the same signal
+ * to hundreds of calls.
  */
 
 const listenersBySignal = new WeakMap<AbortSignal, Set<() => void>>();

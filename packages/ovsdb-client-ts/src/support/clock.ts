@@ -7,10 +7,13 @@ export function monotonicNow(): number {
   return seconds * 1e3 + nanoseconds / 1e6;
 }
 
-/** Maximum `setTimeout` delay (about 25 days). Longer delays fire immediately. */
+/** Maximum `setTimeout` delay (about 25 days). A timer with a longer delay fires immediately. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
 
-/** Starts a timer that, unlike `setTimeout`, supports any delay. Returns a function that cancels it. */
+/**
+ * Starts a timer and returns a function that cancels the timer. Unlike `setTimeout`, the timer supports a
+ * delay of any length.
+ */
 export function startTimer(milliseconds: number, callback: () => void): () => void {
   let timer: NodeJS.Timeout;
   const wait = (remaining: number) => {

@@ -1,6 +1,7 @@
 /**
- * Error classes. Each is an `OvsdbError` whose `code` identifies its kind even across bundles, where
- * `instanceof` fails. Aborted operations reject with `signal.reason` instead, as in the Node.js APIs.
+ * Error classes. Each class extends `OvsdbError` and has a `code` property that identifies the kind of error.
+ * Unlike `instanceof`, the `code` property also works across bundles. An aborted operation rejects with
+ * `signal.reason` instead of an `OvsdbError`, as in the Node.js APIs.
  */
 
 export interface OvsdbErrorOptions {
@@ -8,7 +9,7 @@ export interface OvsdbErrorOptions {
 }
 
 /**
- * Base class of this package's errors.
+ * Base class of the errors in this package.
  * @example
  *   try { await session.whenUp(); } catch (error) { if (error instanceof OvsdbError) console.error(error.code); }
  */
@@ -44,8 +45,8 @@ function escapeControlCharacter(character: string): string {
 }
 
 /**
- * A connection failed, was lost or is unavailable. `remote` is in ovsdb(7) syntax. `reason` is the short text
- * that Open vSwitch tools print in parentheses, e.g. "Connection refused".
+ * A connection failed, was lost or is unavailable. The `remote` property uses ovsdb(7) syntax. The `reason`
+ * property is the short text that Open vSwitch tools print in parentheses, e.g. "Connection refused".
  */
 export class ConnectionError extends OvsdbError {
   readonly remote: string | null;
@@ -63,8 +64,8 @@ export interface ProtocolErrorOptions extends OvsdbErrorOptions {
 }
 
 /**
- * The peer violated RFC 7047 or sent invalid JSON, and the connection was closed. `reason` is the message
- * without the remote.
+ * The peer violated RFC 7047 or sent invalid JSON, and the connection was closed. The `reason` property is
+ * the error message without the remote's name.
  */
 export class ProtocolError extends OvsdbError {
   readonly remote: string | null;
@@ -133,7 +134,7 @@ export class RequestError extends OvsdbError implements ServerError {
 }
 
 /**
- * Checks whether the server rejected a request's method as unknown.
+ * Checks whether the server rejected a request because it does not support the method.
  * @internal
  */
 export function isUnknownMethod(error: unknown): boolean {
@@ -141,8 +142,9 @@ export function isUnknownMethod(error: unknown): boolean {
 }
 
 /**
- * The server rejected a transaction (RFC 7047 §4.1.3, §5.2). `index` and `operation` identify the failed
- * operation. Both are null if the transaction failed at commit, e.g. on a referential integrity violation.
+ * The server rejected a transaction (RFC 7047 §4.1.3, §5.2). The `index` and `operation` properties identify
+ * the failed operation. Both are null if the commit itself failed, e.g. because of a referential integrity
+ * violation.
  */
 export class TransactionError extends OvsdbError implements ServerError {
   readonly error: string;
@@ -172,7 +174,7 @@ export class TransactionError extends OvsdbError implements ServerError {
 }
 
 /**
- * Formats a server error, with its details in parentheses if it has any.
+ * Formats a server error. Any details follow in parentheses.
  * @example
  *   formatServerError({ error: "unknown database", details: null }); // "unknown database"
  */
@@ -181,7 +183,7 @@ export function formatServerError(serverError: ServerError): string {
 }
 
 /**
- * Converts an exception that was thrown while processing a message to an OvsdbError. An exception that is not
+ * Returns an OvsdbError for an exception that was thrown during message processing. An exception that is not
  * already an OvsdbError is wrapped in a ProtocolError.
  * @example
  *   promise.catch((error) => connection.close(asOvsdbError(error)));

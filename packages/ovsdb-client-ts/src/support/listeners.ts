@@ -1,6 +1,6 @@
 /**
- * Calls each listener. An exception from a listener is rethrown asynchronously as an uncaught exception, so
- * that it affects neither the other listeners nor the connection.
+ * Calls each listener. If a listener throws, the error is rethrown asynchronously as an uncaught exception.
+ * The error therefore does not affect the other listeners or the connection.
  *
  * @example notifyListeners(this.#listeners, changes);
  */
@@ -8,7 +8,7 @@ export function notifyListeners<T>(listeners: Iterable<(event: T) => void>, even
   for (const listener of [...listeners]) callListener(() => listener(event));
 }
 
-/** Calls a user callback, handling exceptions as `notifyListeners` does. */
+/** Calls a user callback. Exceptions are handled in the same way as in `notifyListeners`. */
 export function callListener(call: () => void): void {
   try {
     call();

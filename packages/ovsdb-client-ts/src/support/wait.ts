@@ -10,7 +10,8 @@ export interface WaitOptions {
 }
 
 /**
- * Returns the options with the elapsed time subtracted from `timeout`, leaving at least 1 ms.
+ * Returns the options with the elapsed time subtracted from `timeout`. The resulting timeout is at least 1
+ * ms.
  *
  * @param startedAt a `monotonicNow()` timestamp
  * @example await secondStep(withRemainingTimeout(options, startedAt));
@@ -20,7 +21,7 @@ export function withRemainingTimeout<O extends WaitOptions>(options: O, startedA
   return timeout ? { ...options, timeout: Math.max(1, timeout - (monotonicNow() - startedAt)) } : options;
 }
 
-/** Builds the message of a TimeoutError. */
+/** Builds the message for a TimeoutError. */
 export type TimeoutMessage = (milliseconds: number) => string;
 
 /**
@@ -47,8 +48,9 @@ export function onTimeoutOrAbort(
 /** An event source for `waitFor`. */
 export interface WaitSource<T> {
   /**
-   * Subscribes to the event and returns a cleanup function, which is called once when the wait ends.
-   * `resolve` and `reject` may be called synchronously or repeatedly; only the first call counts.
+   * Subscribes to the event and returns a cleanup function. The cleanup function is called once, when the
+   * wait ends. `resolve` and `reject` may be called synchronously or repeatedly, but only the first call has
+   * an effect.
    */
   listen(resolve: (value: T) => void, reject: (error: unknown) => void): () => void;
   readonly timeoutMessage?: TimeoutMessage;

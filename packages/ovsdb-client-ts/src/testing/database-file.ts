@@ -2,14 +2,18 @@
 import { createHash, randomUUID } from "node:crypto";
 import type { JsonObject } from "../jsonrpc/json.ts";
 
-/** Formats a record: a header with the byte length and SHA-1 hash, followed by one line of JSON. */
+/**
+ * Formats a database file record. A record consists of a header and one line of JSON. The header contains the
+ * length in bytes and the SHA-1 hash.
+ */
 function formatRecord(json: string): string {
   const line = `${json.trim().replaceAll("\n", " ")}\n`;
   return `OVSDB JSON ${Buffer.byteLength(line)} ${createHash("sha1").update(line).digest("hex")}\n${line}`;
 }
 
 /**
- * Returns the contents of a new database file, like `ovsdb-tool create`, with optional initial rows.
+ * Returns the contents of a new database file, in the format that `ovsdb-tool create` writes. The file can
+ * include initial rows.
  *
  * @param schema the contents of an `.ovsschema` file; not validated
  * @param rows one row per table, in wire format (RFC 7047 §5.1)

@@ -3,7 +3,8 @@ import type { OvsSchema } from "../schema/schema.ts";
 import type { Transaction } from "../txn/transaction.ts";
 
 /**
- * A function that adds a test database's initial rows to a transaction, which is committed after it returns.
+ * A function that adds a test database's initial rows to a transaction. The transaction is committed after
+ * the function returns.
  * @example
  *   const seed: Seed = (txn) => {
  *     const encap = txn.insert("Encap", { type: "geneve", ip: "10.0.0.1" });

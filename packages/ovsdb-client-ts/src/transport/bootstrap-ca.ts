@@ -1,9 +1,9 @@
 /**
- * Obtains the CA certificate from the first server that the client connects to (`--bootstrap-ca-cert`).
+ * Obtains the CA certificate from the server on the client's first connection (`--bootstrap-ca-cert`).
  *
  * Invariant: a server is trusted without verification only if the CA file does not exist and this process has
- * never seen it exist. It is an error if the file is unreadable, is a dangling symlink, or was deleted after
- * this process saw it.
+ * never found the file before. An error is reported if the file is unreadable, is a dangling symlink, or was
+ * deleted after this process found it.
  */
 import { randomBytes } from "node:crypto";
 import {
@@ -23,13 +23,16 @@ import { ConnectionError } from "../support/errors.ts";
 import { getPeerCertificateChain } from "./certificate-chain.ts";
 import { describeSocketError } from "./socket-errors.ts";
 
-/** The members of `TlsOptions` that name a CA file. */
+/** The members of `TlsOptions` that specify a CA file. */
 export interface CaFiles {
   readonly caCert?: string;
   readonly bootstrapCaCert?: string;
 }
 
-/** CA files that this process has seen. They are never bootstrapped again, even if deleted. */
+/**
+ * The CA files that this process has found on disk. These files are never bootstrapped again, even if they
+ * are deleted.
+ */
 const existingCaFiles = new Set<string>();
 
 /**
@@ -77,7 +80,7 @@ export function saveBootstrapCa(peer: string, socket: TLSSocket, file: string): 
   }
 }
 
-/** Atomically creates a file with its contents. Returns false if it already exists. */
+/** Atomically creates a file with the given contents. Returns false if the file already exists. */
 function createFileAtomically(file: string, contents: string): boolean {
   const temporary = `${file}.${process.pid}.${randomBytes(6).toString("hex")}`;
   const descriptor = openSync(temporary, "wx", 0o444);

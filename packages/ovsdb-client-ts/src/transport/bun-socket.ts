@@ -1,6 +1,6 @@
 /**
- * Non-TLS sockets using Bun's native API. On Bun, loading `node:net` and its streams would double the run
- * time of a short command.
+ * Implements non-TLS sockets with Bun's native API. On Bun, loading `node:net` and the stream modules would
+ * double the run time of a short command.
  */
 import { Buffer } from "node:buffer";
 import { waitFor } from "../support/wait.ts";
@@ -41,7 +41,7 @@ declare const Bun: BunSockets;
 /**
  * Connects without TLS.
  *
- * @throws Error with the `code` of the system call, as `node:net` emits it; `signal.reason`.
+ * @throws Error with the system call's error `code`, as in `node:net`; `signal.reason`.
  */
 export async function connectWithBun(address: SocketAddress, signal?: AbortSignal): Promise<ByteStream> {
   signal?.throwIfAborted();
@@ -56,7 +56,7 @@ export async function connectWithBun(address: SocketAddress, signal?: AbortSigna
     {
       listen: (resolve, reject) => {
         connecting.then(() => resolve(stream), reject);
-        // If the attempt was aborted, close the connection even if it is established later.
+        // An aborted attempt may still establish a connection later. Close that connection.
         return () => signal?.aborted === true && stream.destroy();
       },
     },
@@ -86,8 +86,8 @@ class BunStream implements ByteStream {
   #writeCallbacks: (() => void)[] = [];
   #corked = false;
   /**
-   * True while the socket's buffer is full. No writes are attempted until `drain`, which avoids copying the
-   * whole queue on every write.
+   * True while the socket's buffer is full. Writing is suspended until the `drain` event, to avoid copying
+   * the whole queue on every write.
    */
   #full = false;
   #destroyed = false;

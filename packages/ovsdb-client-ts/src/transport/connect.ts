@@ -45,8 +45,8 @@ const IS_BUN = "bun" in process.versions;
 const MAX_SOCKET_PATH_BYTES = 103;
 
 /**
- * Connects to a remote. When bootstrapping a CA certificate, the first connection only saves the certificate,
- * and a second, verified connection is returned.
+ * Connects to a remote. If a CA certificate must be bootstrapped, this function connects twice. The first
+ * connection is used only to fetch and save the certificate. The second connection is verified and returned.
  *
  * @throws ConnectionError; `signal.reason`.
  * @example
@@ -166,14 +166,14 @@ function openTls(remote: TlsRemote, options: TlsOptions, credentials: Credential
 const ACCEPTED_EVENT = "accepted";
 
 /**
- * How long to wait for the server to reject the client certificate. The timeout matters only for the few
- * servers that do not confirm acceptance by sending a TLS session ticket.
+ * How long to wait in case the server rejects the client certificate. Most servers confirm that they accept
+ * the certificate by sending a TLS session ticket. This timeout matters only for servers that send no ticket.
  */
 const CERT_REJECTION_WAIT_MS = 250;
 
 /**
  * Waits for the server to accept the client certificate. In TLS 1.3, the client finishes the handshake before
- * the server has checked the certificate (RFC 8446 §2). If the client wrote immediately, a rejected
+ * the server has checked the certificate (RFC 8446 §2). If the client sent data immediately, a rejected
  * certificate could be reported as a broken pipe instead of as a TLS alert. A session ticket from the server
  * (§4.6.1) indicates that the certificate was accepted.
  */
@@ -211,8 +211,8 @@ async function connectUnix(path: string, peer: string, signal: AbortSignal | und
   if (Buffer.byteLength(path) <= MAX_SOCKET_PATH_BYTES || process.platform !== "linux") {
     return connectPlain({ path }, peer, signal);
   }
-  // If the socket path is too long, open its directory and connect through the file descriptor, as Open
-  // vSwitch does.
+  // If the socket path is too long, open the parent directory and connect through that directory's file
+  // descriptor. Open vSwitch does the same.
   let directory: number;
   try {
     directory = openSync(dirname(path), constants.O_DIRECTORY | constants.O_RDONLY);

@@ -13,24 +13,31 @@ import type { TlsOptions } from "./tls.ts";
 import { findKeyPairError, findNameMismatch, loadCredentials, loadCredentialsToBootstrap } from "./tls.ts";
 
 export interface ListenHandlers {
-  /** Called when a server has connected and, for TLS, authenticated. `peer` is its name for messages. */
+  /**
+   * Called when a server has connected and, if TLS is used, has been authenticated. `peer` is the name to use
+   * for the server in messages.
+   */
   accepted(stream: ByteStream, peer: string): void;
   /** Called when a TLS connection is rejected. Listening continues. */
   refused(error: ConnectionError): void;
 }
 
 export interface Listener {
-  /** The bound remote, with the actual port if port 0 was requested. */
+  /**
+   * The remote with the address that was bound. If port 0 was requested, this remote contains the actual
+   * port.
+   */
   readonly remote: PassiveRemote;
   /** Stops listening. Resolves when all accepted connections have closed. */
   close(): Promise<void>;
 }
 
 /**
- * Listens on a passive remote. A stale punix socket is replaced. With TLS, each peer must present a
- * certificate signed by the configured CA, and the key and certificate files are reread for each connection.
- * If the `bootstrapCaCert` file does not exist yet, all peers are rejected, because an inbound peer must not
- * be able to choose the trusted CA.
+ * Listens on a passive remote. A stale punix socket is replaced.
+ *
+ * With TLS, each peer must present a certificate signed by the configured CA. The key and certificate files
+ * are reread for each connection. If the `bootstrapCaCert` file does not exist yet, all peers are rejected,
+ * because an inbound peer must not be able to choose the trusted CA.
  *
  * @throws ConnectionError if listening fails.
  * @example
@@ -67,7 +74,11 @@ export async function listen(
   };
 }
 
-/** Detects TLS options that would reject every peer. @throws ConnectionError */
+/**
+ * Checks for TLS options that would cause every peer to be rejected.
+ *
+ * @throws ConnectionError
+ */
 function checkListenerTlsOptions(name: string, tls: TlsOptions): void {
   if (findCaFileToBootstrap(name, tls) === null) loadCredentials(name, tls);
   else loadCredentialsToBootstrap(name, tls);

@@ -7,14 +7,14 @@ import { ConnectionError } from "../support/errors.ts";
 /** The port that IANA assigned to OVSDB (RFC 7047 §6). */
 const DEFAULT_PORT = 6640;
 
-/** A remote that the client connects to. */
+/** An active remote, for which the client initiates the connection. */
 export type ActiveRemote =
   | { readonly method: "unix"; readonly path: string }
   | { readonly method: "tcp" | "ssl"; readonly host: string; readonly port: number };
 
 /**
- * A remote that the client listens on. `host` is the local address, or null for all addresses. Port 0 selects
- * a free port.
+ * A passive remote, for which the client listens for connections. `host` is the local address, or null for
+ * all addresses. Port 0 selects a free port.
  */
 export type PassiveRemote =
   | { readonly method: "punix"; readonly path: string }
@@ -90,7 +90,7 @@ export function formatRemote(remote: Remote): string {
 }
 
 /**
- * Checks whether a remote is one that the client listens on.
+ * Checks whether a remote is passive, meaning that the client listens for connections.
  * @example
  *   isPassive(parseRemote("ptcp:6640")); // true
  */

@@ -1,4 +1,7 @@
-/** Messages for connection failures. System errors use strerror(3) text, as Open vSwitch does. */
+/**
+ * Messages for connection failures. As in Open vSwitch, system errors are described with the text from
+ * strerror(3).
+ */
 
 const ERRNO_MESSAGES: { readonly [code: string]: string } = {
   EACCES: "Permission denied",

@@ -1,10 +1,10 @@
 /**
- * TLS credentials and peer verification, following ovsdb(7). A peer needs only a certificate signed by a
- * configured CA. **Host names are not checked** unless `checkName` is set, because Open vSwitch certificates
- * identify switches, not hosts; any holder of a certificate from the CA can act as the server. A verification
- * failure is always an error.
+ * TLS credentials and peer verification, as described in ovsdb(7). A peer needs only a certificate signed by
+ * a configured CA. **Host names are not checked** unless `checkName` is set, because Open vSwitch
+ * certificates identify switches, not hosts. As a result, any holder of a certificate from the CA can act as
+ * the server. A verification failure is always an error.
  *
- * Files are reread for each connection, so rotated certificates take effect on the next one.
+ * The files are reread for each connection, so rotated certificates take effect on the next connection.
  */
 import type { KeyObject } from "node:crypto";
 import { createPrivateKey, X509Certificate } from "node:crypto";
@@ -24,8 +24,8 @@ export interface TlsOptions {
   /** PEM file with the trusted CA certificates (`--ca-cert`). "none" disables peer verification. */
   caCert?: string;
   /**
-   * Like `caCert`, but if the file does not exist, it is created from the first server's CA certificate
-   * (`--bootstrap-ca-cert`). A passive remote rejects peers until the file exists.
+   * Like `caCert`, except that a missing file is created from the CA certificate of the first server
+   * contacted (`--bootstrap-ca-cert`). A passive remote rejects peers until the file exists.
    */
   bootstrapCaCert?: string;
   /** `--ssl-protocols`: "TLSv1.2,TLSv1.3", "TLSv1.2-TLSv1.3" or "TLSv1.2+". Default "TLSv1.2+". */
@@ -34,11 +34,11 @@ export interface TlsOptions {
   ciphers?: string;
   /** `--ssl-ciphersuites`: names of TLS 1.3 suites, colon separated. */
   ciphersuites?: string;
-  /** `--ssl-server-name`: name sent as SNI. Default: the host of the remote when it is a DNS name. */
+  /** `--ssl-server-name`: the name sent as SNI. Defaults to the remote's host if that host is a DNS name. */
   serverName?: string;
   /**
-   * `--ssl-check-name`: require the peer's certificate to match `serverName` or, if that is unset, the
-   * remote's host name or address. A passive remote requires `serverName`. Default false.
+   * `--ssl-check-name`: whether the peer's certificate must match `serverName`. If `serverName` is unset, the
+   * remote's host name or address is used instead. A passive remote requires `serverName`. Default false.
    */
   checkName?: boolean;
 }
@@ -48,8 +48,9 @@ type ProtocolVersion = "TLSv1" | "TLSv1.1" | "TLSv1.2" | "TLSv1.3";
 const TLS_VERSIONS: readonly ProtocolVersion[] = ["TLSv1", "TLSv1.1", "TLSv1.2", "TLSv1.3"];
 
 /**
- * Parses `--ssl-protocols`: a range ("TLSv1.2-TLSv1.3"), a minimum ("TLSv1.2+"), or a comma- or
- * space-separated list, which means the range from its lowest to its highest version.
+ * Parses `--ssl-protocols`. The value is a range ("TLSv1.2-TLSv1.3"), a minimum ("TLSv1.2+"), or a list
+ * separated by commas or spaces. A list is treated as the range from the lowest to the highest listed
+ * version.
  *
  * @throws ConnectionError for an unknown version.
  * @example
@@ -69,7 +70,7 @@ export function parseProtocols(text: string): { minVersion: ProtocolVersion; max
   const maxVersion = TLS_VERSIONS[indexes.at(-1) ?? -1];
   if (minVersion === undefined || maxVersion === undefined) {
     throw new ConnectionError(
-      `TLS protocols "${text}": expected any of ${TLS_VERSIONS.join(", ")}, as a list, a range "TLSv1.2-TLSv1.3" or "TLSv1.2+"`,
+      `TLS protocols "${text}": expected any of ${TLS_VERSIONS.join(", ")}, or a range such as "TLSv1.2-TLSv1.3" or "TLSv1.2+"`,
       { reason: "Protocol not available" },
     );
   }
@@ -97,7 +98,12 @@ export function loadCredentials(peer: string, options: TlsOptions): Credentials 
   return { ...own, ca: [], rejectUnauthorized: false };
 }
 
-/** Loads credentials without peer verification, for fetching the peer's CA. @throws ConnectionError */
+/**
+ * Loads credentials with peer verification disabled. These credentials are used to fetch the peer's CA
+ * certificate.
+ *
+ * @throws ConnectionError
+ */
 export function loadCredentialsToBootstrap(peer: string, options: TlsOptions): Credentials {
   return { ...loadOwnCredentials(peer, options), ca: [], rejectUnauthorized: false };
 }
@@ -107,8 +113,8 @@ function loadOwnCredentials(peer: string, options: TlsOptions): SecureContextOpt
   if (options.certificate === undefined) throwTlsError(peer, "a certificate must be configured to use TLS");
   const key = readPem(peer, "private key", options.privateKey);
   const cert = readPem(peer, "certificate", options.certificate);
-  // Check for an empty key or certificate file, which Node.js treats as if no credentials were configured.
-  // Without this check, the only symptom would be that the server rejects the connection.
+  // Check for an empty key or certificate file. If either file is empty, Node.js behaves as if no credentials
+  // were configured. Without this check, the only symptom would be that the server rejects the connection.
   if (key.trim() === "" || cert.trim() === "") checkKeyPair(peer, options);
   return {
     key,
@@ -133,7 +139,7 @@ export function checkCredentials(peer: string, options: TlsOptions): void {
 }
 
 /**
- * Returns an error that names the invalid key or certificate file, or null if both are valid.
+ * Returns an error that identifies the invalid key or certificate file, or null if both files are valid.
  * @example throw findKeyPairError(peer, options) ?? error;
  */
 export function findKeyPairError(peer: string, options: TlsOptions): ConnectionError | null {
@@ -182,8 +188,8 @@ function parsePem<T extends KeyObject | X509Certificate>(parse: () => T, refuse:
 }
 
 /**
- * Combines TLS 1.3 suites and older ciphers into the single list that Node.js expects. If only one of the two
- * is configured, the other keeps its default.
+ * Combines TLS 1.3 suites and older ciphers into the single list that Node.js expects. If only the suites or
+ * only the ciphers are configured, the other setting keeps its default.
  */
 function cipherOptions(options: TlsOptions): { ciphers?: string } {
   if (options.ciphers === undefined && options.ciphersuites === undefined) return {};

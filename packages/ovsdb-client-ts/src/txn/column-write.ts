@@ -1,6 +1,6 @@
 /**
- * A transaction's uncommitted write to one column of one row. The write either overwrites the column or
- * applies a sequence of mutations. Consecutive writes are merged, and no-op writes are dropped.
+ * A pending change that a transaction makes to one column of one row. The change either overwrites the column
+ * or applies a sequence of mutations. Consecutive writes are merged, and no-op writes are dropped.
  *
  * Invariants: if the row has not changed since it was read, the merged write has the same `result` as the
  * individual writes. The mutations sent to the server affect only the elements that the caller specified.
@@ -22,8 +22,8 @@ interface Arithmetic {
 }
 
 /**
- * A shared empty list of mutations. It avoids an allocation per column, because most columns are overwritten
- * and never mutated.
+ * A shared empty list of mutations. Most columns are overwritten and never mutated, so sharing the list
+ * avoids one allocation per column.
  */
 const EMPTY: readonly never[] = [];
 
@@ -41,7 +41,7 @@ export class ColumnWrite {
     this.#old = old;
   }
 
-  /** The column's value after the transaction; undefined if it depends on an unknown value. */
+  /** The column's value after the transaction; undefined if the result depends on an unknown value. */
   get result(): Datum | undefined {
     if (this.#replacement !== undefined) return this.#replacement;
     const last = this.#steps.at(-1);

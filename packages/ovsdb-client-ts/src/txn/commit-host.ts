@@ -22,11 +22,11 @@ export interface CommitHost {
     request: (connection: Connection, remaining: WaitOptions) => Promise<R>,
   ): Promise<R>;
   /**
-   * Starts recording the rows that are added to the replica, because they may have been inserted by the
-   * transaction in flight.
+   * Starts recording the rows that are added to the replica, because the in-flight transaction may have
+   * inserted those rows.
    */
   trackInserts(): InsertTracker;
-  /** Called when a sent transaction completes. */
+  /** Called when a transaction that was sent to the server completes. */
   ended(transaction: SentTransaction): void;
 }
 
@@ -61,8 +61,8 @@ export interface SentTransaction {
 /** Records the rows that arrive while a commit is in flight. */
 export interface InsertTracker {
   /**
-   * Returns the UUIDs of the rows in the given tables that the replica contained before the commit. Call this
-   * method as soon as the reply to the commit is lost, before the replica reloads.
+   * Returns the UUIDs of the rows that were in the replica before the commit. Only the given tables are
+   * included. Call this method as soon as the reply to the commit is lost, before the replica reloads.
    */
   rowsBefore(tables: Iterable<string>): ReadonlySet<Uuid>;
   /** Stops recording. */

@@ -55,7 +55,7 @@ export type CommitResult =
       resolve(options?: WaitOptions): Promise<CommitOutcome>;
     };
 
-/** Connections to servers that reject client-chosen UUIDs in inserts. */
+/** The connections to servers that do not allow the client to choose the UUID of an inserted row. */
 const connectionsWithoutInsertUuid = new WeakSet<Connection>();
 
 /**
@@ -165,8 +165,9 @@ function isInsertWithUuid(operation: unknown): boolean {
 
 /**
  * Converts the reply to a `transact` request into a commit result.
- * @throws TransactionError if the reply shows that the server had already committed the transaction, and the
- * results of that earlier commit are lost.
+ *
+ * @throws TransactionError if the reply shows that the server had already committed the transaction. In that
+ * case, the results of the earlier commit are lost.
  */
 function parseTransactReply(reply: JsonValue, sent: CommitRequest): CommitResult {
   const { payload, operations, dryRun } = sent;

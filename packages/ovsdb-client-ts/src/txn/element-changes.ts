@@ -15,7 +15,7 @@ import { SchemaError } from "../support/errors.ts";
 import type { EncodeUuid } from "../wire/datum.ts";
 import { encodeDatum, symmetricDifference } from "../wire/datum.ts";
 
-/** The pairs of a map, or the elements of a set mapped to null. */
+/** The contents of a map or a set. Each element of a set is stored as a key whose value is null. */
 export type Elements = ReadonlyMap<Atom, Atom | null>;
 
 const ABSENT = Symbol("absent");
@@ -33,17 +33,17 @@ export class ElementChanges {
   readonly #desired = new Map<Atom, DesiredElement>();
   readonly #conditional: ConditionalMutation[] = [];
   /**
-   * Map keys that the commit deletes regardless of their value on the server, even if the keys were absent
-   * when the row was read.
+   * The map keys that the commit deletes unconditionally. Each key is deleted regardless of its value on the
+   * server, even if the key was absent when the row was read.
    */
   readonly #overwritten = new Set<Atom>();
   /** Whether the caller requested a change that has no effect on the column's known value. */
   #hasNoOpChange = false;
-  /** Map pairs to delete only if the key still has the given value on the server. */
+  /** The key-value pairs that the commit deletes only if the key still has the given value on the server. */
   readonly #exactDeletes = new Map<Atom, Atom>();
   /**
-   * The cached value of the column after the changes, and the keys that have changed since that value was
-   * computed. The cache avoids recomputing the whole value when writes and reads alternate.
+   * A cache of the column's value after the changes. The cache also lists the keys that have changed since
+   * the value was computed. This avoids recomputing the whole value when writes and reads alternate.
    */
   #result: Datum | undefined;
   readonly #dirtyKeys = new Set<Atom>();
@@ -80,8 +80,8 @@ export class ElementChanges {
       if (now === undefined) this.#addConditional("delete", key, value);
       else if (now === value) {
         this.#setDesired(key, ABSENT);
-        // If this transaction wrote the value that is being removed, that value is never sent to the server,
-        // so no mutation is needed to delete the key-value pair.
+        // If the removed value was written by this same transaction, the value is never sent to the server.
+        // In that case, no mutation is needed to delete the key-value pair.
         if (!this.#overwritten.has(key) && !this.#exactDeletes.has(key)) this.#exactDeletes.set(key, value);
       } else this.#hasNoOpChange = true;
     }
@@ -120,8 +120,8 @@ export class ElementChanges {
   }
 
   /**
-   * The elements that are added and removed after all changes are merged, excluding changes that depend on
-   * the server's current value. Removals apply before additions.
+   * The net additions and removals after all changes are merged. Changes that depend on the server's current
+   * value are excluded. Removals apply before additions.
    */
   get net(): { readonly added: Elements; readonly removed: ReadonlySet<Atom> } {
     const added = new Map<Atom, Atom | null>();

@@ -1,4 +1,4 @@
-/** Applies RFC 7047 §5.1 `<mutation>` operations to a transaction's uncommitted write to a column. */
+/** Applies `<mutation>` operations (RFC 7047 §5.1) to a column in an uncommitted transaction. */
 
 import { toElementMap } from "../schema/atom.ts";
 import type { ColumnSchema } from "../schema/schema.ts";

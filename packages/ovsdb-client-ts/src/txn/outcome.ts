@@ -1,10 +1,10 @@
 /**
- * Determines whether a transaction was committed after its reply was lost, by querying the rows that the
- * transaction wrote.
+ * Determines whether a transaction was committed when the server's reply has been lost. The client queries
+ * the rows that the transaction wrote.
  *
- * Transactions are atomic, so the state of any one row is evidence for the whole transaction. Only an
- * inserted row with a client-generated UUID is proof, since another client could have made or reverted any
- * other change. If the evidence is missing or contradictory, the outcome is undetermined.
+ * Transactions are atomic, so the state of any one row is evidence for the whole transaction. However, the
+ * only proof is an inserted row with a client-generated UUID, because another client could have made or
+ * reverted any other change. If the evidence is missing or contradictory, the outcome is undetermined.
  */
 import type { Connection } from "../jsonrpc/connection.ts";
 import type { JsonObject, JsonValue } from "../jsonrpc/json.ts";
@@ -83,9 +83,9 @@ async function checkRowOutcome(
 }
 
 /**
- * Builds conditions that identify an inserted row. If the transaction wrote all columns of one of the table's
- * indexes, the conditions use those columns. Otherwise, they use every written column. UUID columns are
- * skipped, since they may reference rows inserted by the same transaction.
+ * Builds conditions that identify an inserted row. If the transaction wrote every column in one of the
+ * table's indexes, the conditions use those columns. Otherwise, the conditions use every written column. UUID
+ * columns are skipped, since they may reference rows inserted by the same transaction.
  */
 function buildInsertedRowWhere(row: PendingRow): JsonValue[] {
   const index = row.table.indexes.find((columns) =>

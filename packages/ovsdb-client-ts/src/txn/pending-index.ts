@@ -1,6 +1,7 @@
 /**
- * Indexes the rows that a transaction has written, by the value of one column. Each search first indexes the
- * rows written since the previous search, so a sequence of alternating writes and searches takes linear time.
+ * A single-column index over the rows that a transaction has written. Before each search, the rows written
+ * since the previous search are added to the index. A sequence of alternating writes and searches therefore
+ * takes linear time.
  */
 import type { IndexKey } from "../replica/row-index.ts";
 import type { Uuid } from "../schema/atom.ts";
@@ -14,7 +15,7 @@ export class PendingIndex {
   /** A key with only one row maps directly to that row instead of to a Set, as in a replica's index. */
   readonly #byKey = new Map<IndexKey, PendingRow | Set<PendingRow>>();
   readonly #keys = new Map<Uuid, IndexKey>();
-  /** Number of entries in the transaction's list of written rows that have been indexed so far. */
+  /** The number of entries indexed so far from the transaction's list of written rows. */
   #indexedCount = 0;
 
   constructor(table: string, column: string) {

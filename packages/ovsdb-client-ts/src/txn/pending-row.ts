@@ -1,6 +1,6 @@
 /**
- * A transaction's pending changes to one row. Consecutive operations are merged: updates combine with each
- * other or with the insert, a delete discards earlier writes, and a delete cancels an insert.
+ * A transaction's pending changes to one row. Consecutive operations are merged. An update is combined with
+ * an earlier update or insert. Deleting the row discards all earlier writes and cancels a pending insert.
  */
 
 import type { JsonValue } from "../jsonrpc/json.ts";
@@ -17,18 +17,21 @@ export type RowKind = "insert" | "update" | "delete";
 
 export interface PendingRowOptions {
   readonly table: TableSchema;
-  /** The schema of the rows that the client exposes, including columns that the server lacks. */
+  /** The row schema that the client exposes, including columns that the server lacks. */
   readonly rowSchema: TableSchema;
   readonly uuid: Uuid;
-  /** The "uuid-name" by which other operations reference an inserted row (RFC 7047 §5.1 `<id>`). */
+  /**
+   * The "uuid-name" of an inserted row (RFC 7047 §5.1 `<id>`). Other operations use this name to refer to the
+   * row.
+   */
   readonly name: string;
   readonly kind: RowKind;
   readonly old: AnyRow | undefined;
   /** Whether the caller specified the inserted row's UUID. */
   readonly hasExplicitUuid?: boolean;
   /**
-   * Checks whether the replica monitors a column, so that its cached value is the server's value. A write to
-   * an unmonitored column is never skipped as a no-op.
+   * Checks whether the replica monitors a column. If so, the column's cached value matches the value on the
+   * server. A write to an unmonitored column is never skipped as a no-op.
    */
   isMonitored(column: string): boolean;
 }
@@ -63,7 +66,8 @@ export class PendingRow {
   }
 
   /**
-   * Returns the object that records the writes to a column, creating it if necessary.
+   * Returns the object that records writes to a column. The object is created if necessary.
+   *
    * @throws SchemaError if the server has no such column.
    */
   write(name: string): ColumnWrite {

@@ -14,9 +14,9 @@ export function buildSelectOperation(
 }
 
 /**
- * Returns the rows from the reply to a transaction with a single `select`.
+ * Returns the rows from a transaction reply. The transaction must consist of a single `select`.
  *
- * @throws TransactionError if the server rejected it.
+ * @throws TransactionError if the server rejected the transaction.
  */
 export function parseSelectReply(reply: JsonValue, operation: JsonValue): readonly JsonObject[] {
   const result = isJsonArray(reply) ? reply[0] : undefined;

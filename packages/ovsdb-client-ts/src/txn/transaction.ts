@@ -1,6 +1,6 @@
 /**
- * Builds a transaction (RFC 7047 §4.1.3, §5.2). Writes are buffered, visible to the transaction's own reads,
- * and sent atomically by `commit`. Writing after `commit` throws.
+ * Builds a transaction (RFC 7047 §4.1.3, §5.2). Writes are buffered until `commit` sends them atomically.
+ * Reads within the transaction include the buffered writes. Any write after `commit` throws an error.
  */
 
 import type { JsonObject, JsonValue } from "../jsonrpc/json.ts";
@@ -41,7 +41,7 @@ import { buildWaitOperation } from "./wait-operation.ts";
 export interface TransactionHost {
   commit(payload: TransactionPayload, options: CommitOptions): Promise<CommitResult>;
   /**
-   * Returns the server's table schema with the client's column types wherever they are compatible.
+   * Returns the server's table schema, modified to use the client's type for each compatible column.
    *
    * @throws SchemaError if the server has no such table; ConnectionError before the first connection.
    */
@@ -51,19 +51,24 @@ export interface TransactionHost {
    * otherwise.
    */
   rowSchema(name: string): TableSchema;
-  /** Returns a row without this transaction's writes; undefined if it is not replicated. */
+  /**
+   * Returns a row as it was before this transaction's writes, or undefined if the row is not in the replica.
+   */
   row(table: string, uuid: Uuid): AnyRow | undefined;
   rows(table: string): Iterable<AnyRow>;
   /** Returns the replicated rows that have `value` in `column`. */
   find(table: string, column: string, value: IndexKey): Iterable<AnyRow>;
-  /** Checks whether a column is monitored, so that its value in replicated rows is the server's value. */
+  /**
+   * Checks whether a column is monitored. If so, the column's values in the replica match the values on the
+   * server.
+   */
   isMonitored(table: string, column: string): boolean;
 }
 
 export class Transaction<S extends OvsSchema = OvsSchema> {
   readonly #host: TransactionHost;
   readonly #rows = new Map<Uuid, PendingRow>();
-  /** Written rows in order, possibly with duplicates. */
+  /** The rows that have been written, in order and possibly with duplicates. */
   readonly #touched: PendingRow[] = [];
   readonly #indexes = new Map<string, PendingIndex>();
   readonly #waits: JsonValue[] = [];
@@ -84,9 +89,10 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Inserts a row (RFC 7047 §5.2.1) and returns its UUID, which other rows in this transaction can reference.
-   * Servers before Open vSwitch 3.1 assign a different UUID, reported in the result of `commit`. With
-   * `options.uuid`, the commit fails on those servers, and fails with "duplicate uuid" if the UUID is taken.
+   * Inserts a row (RFC 7047 §5.2.1) and returns its UUID. Other rows in this transaction can use the UUID as
+   * a reference. Servers before Open vSwitch 3.1 assign a different UUID, which is reported in the commit
+   * result. If `options.uuid` is set, the commit fails on those older servers. On newer servers, the commit
+   * fails with "duplicate uuid" if the requested UUID is already in use.
    *
    * @throws SchemaError for a table or column that the server lacks, or a value of the wrong type.
    * @example const encap = txn.insert("Encap", { type: "geneve", ip: "10.0.0.1" }); txn.insert("Gateway", { name: "gw1", encaps: [encap] });
@@ -125,7 +131,8 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
    * elements or map pairs, but does not replace existing keys. "delete" removes elements, keys or exact
    * pairs. The other mutators are arithmetic.
    *
-   * @throws SchemaError as for `insert`, or when inserting a second element into an optional column.
+   * @throws SchemaError in the same cases as the `insert` method, or when inserting a second element into an
+   * optional column.
    * @example txn.mutate("Transit_Switch", ts, "other_config", "delete", ["subnet"]);
    */
   mutate<T extends TableName<S>, C extends CollectionColumn<S, T>>(
@@ -156,7 +163,7 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
   /**
    * Sets one key of a map column, replacing any existing value. Other keys are unaffected.
    *
-   * @throws SchemaError as for `mutate`.
+   * @throws SchemaError in the same cases as `mutate`.
    * @example txn.setKey("Transit_Switch", ts, "other_config", "subnet", "10.0.0.0/16");
    */
   setKey<T extends TableName<S>, C extends MapColumn<S, T>>(
@@ -170,9 +177,9 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Removes one key of a map column if it exists. Other keys are unaffected.
+   * Removes one key from a map column, if the key exists. Other keys are unaffected.
    *
-   * @throws SchemaError as for `mutate`.
+   * @throws SchemaError in the same cases as `mutate`.
    * @example txn.removeKey("Transit_Switch", ts, "other_config", "subnet");
    */
   removeKey<T extends TableName<S>, C extends MapColumn<S, T>>(
@@ -320,7 +327,8 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Returns a row with this transaction's writes applied; undefined if it is deleted or not in the replica.
+   * Returns a row with this transaction's writes applied, or undefined if the row is deleted or not in the
+   * replica.
    * @example txn.get("Transit_Switch", ts)?.other_config.get("subnet")
    */
   get<T extends TableName<S>>(table: T, uuid: Uuid<T>): Row<S, T> | undefined {
@@ -414,8 +422,8 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
    * When the status is "committed", the transaction's replica already contains the changes. However, if the
    * replica has just lost the connection to its relay, the replica receives the changes only when it reloads.
    *
-   * @throws ConnectionError if the client or replica is closed, which prevents the caller from retrying
-   * forever; `signal.reason`.
+   * @throws ConnectionError if the client or replica is closed, so that the caller does not retry forever;
+   * `signal.reason`.
    * @example
    *     const result = await txn.commit({ timeout: 5000 });
    *     if (result.status === "error") throw result.error;

@@ -25,8 +25,8 @@ export function rewriteUuids(json: JsonValue, uuid: EncodeUuid): JsonValue {
  * milliseconds to startup.
  */
 export function newUuid(): string {
-  // The UUID is built from character codes, because a string built by concatenation is a rope that the
-  // JavaScript engine must flatten before use.
+  // The UUID is built from character codes. Concatenation would produce a rope (a tree of substrings), which
+  // the JavaScript engine must flatten before use.
   for (let i = 0; i < UUID_TEMPLATE.length; i++) {
     if (UUID_TEMPLATE[i] === "x") uuidCharCodes[i] = randomCharCode("0123456789abcdef");
     else uuidCharCodes[i] = UUID_TEMPLATE[i] === "v" ? randomCharCode("89ab") : UUID_TEMPLATE.charCodeAt(i);

@@ -1,4 +1,4 @@
-/** Extends a replica with transactions that can read its rows. */
+/** Adds transactions to a replica. The transactions can read the replica's rows. */
 
 import { ReadReplica } from "../replica/replica.ts";
 import type { ReplicaHost, ReplicaOptions, TableRequests } from "../replica/types.ts";
@@ -14,10 +14,13 @@ import type { CommitHost, CommitOptions, InsertTracker, TransactionPayload } fro
 import type { TransactionHost } from "./transaction.ts";
 import { Transaction } from "./transaction.ts";
 
-/** The client functions that every transaction needs. */
+/** The functions that the client provides to every transaction. */
 export type TransactionLink = Pick<TransactionHost, "table" | "rowSchema"> &
   Pick<CommitHost, "database" | "connection" | "closed" | "read" | "ended"> & {
-    /** Waits until the replica contains the commit. Set only when replicating from relays. */
+    /**
+     * Waits until the replica contains the committed changes. This function is provided only when the client
+     * replicates from relays.
+     */
     readonly committed?: (options: WaitOptions) => Promise<void>;
   };
 
@@ -38,12 +41,13 @@ export class Replica<S extends OvsSchema = OvsSchema> extends ReadReplica<S> {
   }
 
   /**
-   * Creates a transaction that reads the rows of this replica, with the transaction's own writes applied. To
-   * avoid acting on stale data, the transaction commits only while the replica is in sync with the server.
+   * Creates a transaction on this replica. Reads return the replica's rows with the transaction's own writes
+   * applied. To avoid acting on stale data, the transaction commits only while the replica is in sync with
+   * the server.
    *
-   * With `closeReplica`, `commit` closes the replica before sending the transaction, even if the commit later
-   * fails. The server then sends no update for the changes, which makes a large transaction take about 20%
-   * less time.
+   * If `closeReplica` is set, `commit` closes the replica before sending the transaction, even if the commit
+   * later fails. The server then sends no update notification for the changes. This saves about 20% of the
+   * time for a large transaction.
    *
    * @throws OvsdbError if the replica is `readOnly`.
    * @example
@@ -77,8 +81,8 @@ export class Replica<S extends OvsSchema = OvsSchema> extends ReadReplica<S> {
         const result = await commit(host, ...work);
         if (committed === undefined || result.status !== "committed") return result;
         const { signal, timeout } = withRemainingTimeout(work[1], startedAt);
-        // If waiting for the relay fails, the replica is out of sync and receives the committed changes when
-        // it reloads.
+        // If the wait for the relay fails, the replica is out of sync. The replica will receive the committed
+        // changes when it reloads.
         await committed({ signal, timeout }).catch(() => undefined);
         return result;
       },

@@ -43,7 +43,7 @@ export function findConditionColumn(
 /**
  * Encodes a condition.
  *
- * @throws SchemaError when the column is not in the schema, or the value is not of its type.
+ * @throws SchemaError if the column is not in the schema, or if the value does not match the column's type.
  */
 export function encodeCondition(
   condition: Condition,

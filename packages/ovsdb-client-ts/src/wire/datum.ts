@@ -57,7 +57,7 @@ function defaultAtom(type: AtomicType): Atom {
 }
 
 /**
- * Decodes a column's value as a server sends it.
+ * Decodes a column value received from a server.
  *
  * @throws ProtocolError when the JSON is not a value of the column's type.
  * @example decodeDatum(["map", [["a", "b"]]], externalIds); // Map { "a" => "b" }
@@ -181,7 +181,8 @@ export function describeType(column: ColumnSchema): string {
 /**
  * Applies a column diff from the "modify" member of an `update2` or `update3` notification. For a column with
  * at most one element, the diff is the new value. For a set, the diff lists the elements to toggle. For a
- * map, the diff lists the pairs to add or replace, except that a pair that is already in the map is removed.
+ * map, the diff lists key-value pairs. A pair is removed if the map already contains that exact pair.
+ * Otherwise, the pair is added and replaces any existing value for its key.
  * @example applyDiff(ports, ["a", "b"], ["b", "c"]); // ["a", "c"]
  */
 export function applyDiff(column: ColumnSchema, old: Datum, diff: Datum): Datum {
@@ -204,7 +205,7 @@ export function applyDiff(column: ColumnSchema, old: Datum, diff: Datum): Datum 
  */
 const SPARSE_DIFF_RATIO = 16;
 /**
- * Maximum number of elements in a set diff that is applied by binary search. Larger diffs are merged with the
+ * The maximum size, in elements, for applying a set diff by binary search. Larger diffs are merged with the
  * set.
  */
 const MAX_SPARSE_DIFF_ELEMENTS = 1000;
@@ -339,8 +340,8 @@ const PRINTABLE_ASCII = /^[ -~]*$/;
 const UNSENDABLE_TEXT = /\0|\p{Surrogate}/u;
 
 /**
- * Checks that a string has no NUL characters or lone surrogates, which make ovsdb-server drop the connection
- * with a JSON parse error.
+ * Checks that a string has no NUL characters or lone surrogates. Either would make ovsdb-server drop the
+ * connection with a JSON parse error.
  */
 function isSendable(text: string): boolean {
   return PRINTABLE_ASCII.test(text) || !UNSENDABLE_TEXT.test(text);

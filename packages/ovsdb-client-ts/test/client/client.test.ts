@@ -207,8 +207,8 @@ describe("listeners", () => {
       expect(client.session.connection).toBe(connection);
       await client.close();
       await new Promise((resolve) => setImmediate(resolve));
-      // Listeners threw four times: when the lock was acquired, when it was released, and for each of two
-      // updates.
+      // The listeners threw four exceptions: one when the lock was acquired, one when the lock was released,
+      // and one for each of the two updates.
       expect(uncaught.map(String)).toEqual(Array.from({ length: 4 }, () => "Error: mistaken"));
     } finally {
       process.removeAllListeners("uncaughtException");
@@ -387,8 +387,8 @@ test("drops a relay that has no source, keeps the rows, and reconnects once it c
       resolve();
     });
   });
-  // A running relay takes 30 s to report that it has lost its source. Restart the relay, because a relay that
-  // has never connected to its source reports the problem immediately.
+  // A running relay takes 30 s to report that its source is unreachable. A newly started relay reports the
+  // problem immediately, so restart the relay.
   await source.kill("SIGKILL");
   await relay.restart();
   await lost;

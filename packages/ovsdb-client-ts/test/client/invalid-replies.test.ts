@@ -1,6 +1,6 @@
-// Tests every request with every kind of invalid reply. The client must drop the connection. If the reply is
-// an error that a server may legitimately return, the client must report the error instead. An unhandled
-// rejection fails the test run.
+// Tests every request with every kind of invalid reply. The client must close the connection unless the reply
+// is an error that a server may legitimately return. In that case, the client must report the error. An
+// unhandled promise rejection fails the test run.
 
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { OvsdbClient } from "../../src/client.ts";
@@ -45,14 +45,17 @@ interface Request {
   readonly is: (method: string, params: readonly JsonValue[]) => boolean;
   /** Makes the connected client send the request. Not needed for requests sent while connecting. */
   readonly send?: (client: Client) => Promise<unknown>;
-  /** Matches requests whose method the proxy renames, so that the server rejects the method as unknown. */
+  /**
+   * Selects requests that the server must reject with an "unknown method" error. The proxy causes the error
+   * by renaming the method.
+   */
   readonly unknown?: (method: string, params: readonly JsonValue[]) => boolean;
   readonly monitor?: MonitorMethod;
   /** Names of the invalid replies after which the client must keep the connection open. */
   readonly goesOn?: readonly string[];
   /**
-   * Checks how the client reports an error reply that does not close the connection. By default, the client
-   * is expected to ignore the error.
+   * Checks how the client reports an error reply when the connection stays open. By default, the client is
+   * expected to ignore the error.
    */
   readonly reported?: (outcome: PromiseSettledResult<unknown>) => void;
 }

@@ -1,4 +1,5 @@
-// A program must exit without unhandled errors after closing its clients, regardless of when it closes them.
+// A program must exit without unhandled errors after closing its clients, no matter when the clients are
+// closed.
 
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -19,17 +19,20 @@ import { zoo } from "../fixtures/zoo.ts";
 type Transport = "unix" | "tcp" | "ssl";
 type Remotes = Readonly<Record<Transport, string>>;
 
-/** One configuration under test. Tests share a database, so each uses a unique label. */
+/** A configuration under test. The tests share a database, so each test uses a unique label. */
 interface ConnectionSetup {
   readonly label: string;
   connect(): Promise<OvsdbClient<Zoo>>;
-  /** Creates a replica for a second client, which receives changes only through the server's updates. */
+  /**
+   * Creates a replica for a second client. This replica receives changes only through updates from the
+   * server.
+   */
   replicate(client: OvsdbClient<Zoo>): Promise<Replica<Zoo>>;
 }
 
 interface Case {
   readonly promise: string;
-  /** Server types that the check applies to. Default: all. */
+  /** The server types for which the check runs. Default: all. */
   readonly kinds?: readonly string[];
   run(setup: ConnectionSetup): Promise<void>;
 }

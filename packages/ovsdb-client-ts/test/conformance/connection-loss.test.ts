@@ -17,8 +17,8 @@ beforeAll(async () => {
 afterAll(() => server.stop());
 
 /**
- * Inserts a row exactly once despite disconnects. Returns the number of commits that ended with status
- * "unknown" and had to be resolved.
+ * Inserts a row exactly once, even if the connection is lost. Returns the number of commits whose outcome had
+ * to be determined afterward because their status was "unknown".
  */
 async function insertOnce(replica: Replica<Zoo>, label: string): Promise<number> {
   let unknown = 0;

@@ -1,5 +1,5 @@
-// Mutates a real server's messages in transit. The client must not crash or hang, and its replica must be
-// correct once the mutations stop.
+// Corrupts a real server's messages in transit. The client must not crash or hang, and the replica must be
+// correct once the corruption stops.
 
 import { rmSync } from "node:fs";
 import type { Socket } from "node:net";
@@ -134,8 +134,8 @@ async function startMutator(server: Server, random: (below: number) => number) {
 }
 
 /**
- * Returns a signal that aborts after a second client has completed `MAX_WAIT_ROUND_TRIPS` round trips to the
- * server, so that the timeout scales with machine load.
+ * Returns an AbortSignal for use as a timeout. The signal is aborted after a second client has completed
+ * `MAX_WAIT_ROUND_TRIPS` round trips to the server. The timeout therefore scales with machine load.
  */
 function createRoundTripTimeout(other: OvsdbClient<Zoo>): AbortSignal {
   const controller = new AbortController();

@@ -11,7 +11,10 @@ const integer = fc.oneof(
     .map((n) => (Number.isSafeInteger(Number(n)) ? Number(n) : n)),
 );
 
-/** Arbitrary JSON values as `parseJson` returns them: only integers beyond 2^53−1 are bigints. */
+/**
+ * Generators of arbitrary JSON values in the form that `parseJson` returns. Only integers beyond 2^53−1 are
+ * bigints.
+ */
 export const jsonArbitrary: fc.Arbitrary<JsonValue> = fc.letrec<{ value: JsonValue }>((tie) => ({
   value: fc.oneof(
     { maxDepth: 4 },

@@ -28,8 +28,8 @@ const container = fc.oneof(
 );
 
 /**
- * Builds a large message that resembles a monitor reply and contains every JSON construct that is hard to
- * parse in chunks.
+ * Builds a large message that resembles a monitor reply. The message contains every JSON construct that is
+ * hard to parse in chunks.
  */
 function largeMessage(rows: number): JsonValue {
   const table: { [uuid: string]: JsonValue } = {};
@@ -207,7 +207,8 @@ describe("limits", () => {
 describe("maxNodes", () => {
   const message = (count: number) => Buffer.from(`[[${"{},".repeat(count)}0]]`);
   /**
-   * Returns the number of opening brackets and commas in the test message, which is what `maxNodes` limits.
+   * Returns the number of opening brackets and commas in the test message. The `maxNodes` limit applies to
+   * this number.
    */
   const nodes = (count: number) => 2 + 2 * count;
 

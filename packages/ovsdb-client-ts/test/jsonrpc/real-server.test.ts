@@ -43,8 +43,8 @@ test("aborting a waiting transaction cancels it on the server", async () => {
   await connection.request("echo", []);
   abort.abort();
   await outcome;
-  // If the aborted transaction were still waiting on the server, inserting this row would satisfy its `wait`
-  // and let it insert a second row.
+  // This row would satisfy the `wait` operation of the aborted transaction. If that transaction were still
+  // pending on the server, it would now insert a second row.
   await connection.request("transact", ["Test", { op: "insert", table: "T", row: { n: 1 } }]);
   const rows = await connection.request("transact", [
     "Test",

@@ -7,8 +7,8 @@ import { parseJson, stringifyJson } from "../../src/jsonrpc/json.ts";
 import type { OvsdbError } from "../../src/support/errors.ts";
 
 /**
- * Creates a connection for which the test acts as the peer. Records the data that the connection sends and
- * the handlers that it calls.
+ * Creates a connection whose peer is the test itself. Records the connection's outgoing data and handler
+ * calls.
  */
 export function createScriptedConnection(
   options: { stuck?: boolean; onNotification?: () => void; maxMessageSize?: number } = {},

@@ -1,5 +1,5 @@
 // Runs the README examples in order against one server and compares their output with the README. To use
-// another runtime, set OVSDB_TEST_RUNTIME to "deno run -A" or the path of Bun.
+// another runtime, set OVSDB_TEST_RUNTIME to "deno run -A" or to the path of the Bun executable.
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,4 +1,5 @@
-// Tests the `readFrom` option, with which replicas read from relays while writes go to the source server.
+// Tests the `readFrom` option. With this option, replicas read from relays, and writes go to the source
+// server.
 import { once } from "node:events";
 import { rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
@@ -26,8 +27,8 @@ const WAIT_OPTIONS = { timeout: 20_000 };
 const SOURCE_KINDS = ["a server that stands alone", "a follower of a cluster"] as const;
 
 /**
- * Starts a source server and its relays. If the source is a cluster, the relays connect to a Raft follower to
- * maximize their lag.
+ * Starts a source server and its relays. If the source is a cluster, the relays connect to a Raft follower so
+ * that they lag as much as possible.
  */
 async function startSourceWithRelays(
   kind: (typeof SOURCE_KINDS)[number],

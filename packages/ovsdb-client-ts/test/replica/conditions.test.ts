@@ -264,8 +264,8 @@ describe("columns used by conditions are monitored", () => {
       expect(cages.size).toBe(3);
       expect([...cages].map(({ number }) => number)).toEqual([0, 0, 0]);
       expect(cages.has("number")).toBe(false);
-      // A change to a column that is monitored only for a condition is not reported, unless the row stops
-      // matching the condition.
+      // The replica monitors this column only to evaluate a condition. A change to the column is not reported
+      // unless the row stops matching the condition.
       const changes: [string, unknown, unknown][] = [];
       replica.subscribe((batch) => {
         for (const change of batch)

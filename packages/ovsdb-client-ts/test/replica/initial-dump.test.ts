@@ -8,8 +8,9 @@ import { zoo } from "../fixtures/zoo.ts";
 const WAIT_OPTIONS = { timeout: 25_000 };
 
 /**
- * Starts a server that keeps a transaction history, and connects to it. The server limits the history
- * according to the database size, so the Keeper table is filled with rows. One of the rows is named Ann.
+ * Starts a server that keeps a transaction history, and connects to the server. The server limits the history
+ * according to the database size, so this function fills the Keeper table with rows. One of the rows is named
+ * Ann.
  */
 async function start(toServer = (text: string) => text) {
   const cluster = await startCluster({

@@ -35,7 +35,7 @@ beforeEach(async () => {
   replica = await client.replica({ Cage: {}, Keeper: {}, Animal: {}, Oddity: {} }).synced();
 });
 
-/** Waits until the replica has all earlier writes. */
+/** Waits until the replica reflects all earlier writes. */
 async function waitForSync(): Promise<void> {
   const done = Math.floor(Math.random() * 2 ** 40);
   await write(cage({ number: done }));

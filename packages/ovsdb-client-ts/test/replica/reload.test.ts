@@ -1,4 +1,4 @@
-// `onReload`: the caller controls when a replica reloads after a reconnect.
+// Tests `onReload`, which lets the caller control when a replica reloads after a reconnect.
 
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,5 +1,5 @@
-// Tests reconnecting to a server that keeps a transaction history, when the previous server provided no
-// transaction IDs.
+// Tests a client that reconnects to a different kind of server. The first server provides no transaction IDs,
+// and the second server keeps a transaction history.
 
 import { OvsdbClient } from "ovsdb-client-ts";
 import { startCluster } from "ovsdb-client-ts/testing";

@@ -1,4 +1,5 @@
-// Runs `ovsdb-client convert` while replicas are active, with typed and untyped clients and each server type.
+// Runs `ovsdb-client convert` while replicas are active. The tests cover typed clients, untyped clients and
+// every server type.
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

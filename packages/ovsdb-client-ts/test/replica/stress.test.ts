@@ -1,6 +1,8 @@
-// Opens and closes replicas, changes conditions, drops connections and writes rows, all concurrently. At the
-// end, no operation may still be waiting, each replica must match its condition, and replaying a replica's
-// change events must reproduce its contents.
+// Concurrently opens and closes replicas, changes conditions, drops connections and writes rows. The test
+// then checks that:
+// - No operation is still waiting.
+// - The rows in each replica match the replica's condition.
+// - Replaying a replica's change events reproduces the replica's contents.
 
 import fc from "fast-check";
 import type { Replica, Row, Where } from "ovsdb-client-ts";

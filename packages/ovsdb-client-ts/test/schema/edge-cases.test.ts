@@ -86,9 +86,9 @@ test.each(["monitor_cond_since", "monitor_cond", "monitor"] as const)("%s", asyn
   const foreseen = change.get("Oddity", uuid);
   expect((await change.commit()).status).toBe("committed");
   expect(row()).toEqual({ ...foreseen, places: row().places });
-  // The row "eel" lost its last strong reference and was garbage-collected. A weak reference to it may
-  // remain, because ovsdb-server 3.1 does not remove weak references from a row that the same transaction
-  // modifies.
+  // The row "eel" lost its last strong reference and was garbage-collected. A weak reference to "eel" may
+  // remain, because ovsdb-server 3.1 skips this cleanup if the same transaction also modifies the referencing
+  // row.
   expect(replica.deref("Oddity", row(), "places").map(({ name }) => name)).toEqual(["gull"]);
   expect((await client.select("Oddity", { where: [["_uuid", "==", uuid]] }))[0]).toEqual(row());
   const swap = replica.transaction();

@@ -30,14 +30,17 @@ export function createTestDirectory(): string {
 /** Generous timeout for a busy machine. */
 export const TIMEOUT_MS = 25_000;
 
-/** A standalone server of database Test, stopped at the end of the test. */
+/** Starts a standalone server for the Test database. The server is stopped at the end of the test. */
 export async function startTestServer(options: Partial<Parameters<typeof startStandalone>[0]> = {}) {
   const server = await startStandalone({ schema, ...options });
   onTestFinished(() => server.stop());
   return server;
 }
 
-/** Starts a session on database Test with a short backoff. It is closed at the end of the test. */
+/**
+ * Starts a session for the Test database, using a short backoff. The session is closed at the end of the
+ * test.
+ */
 export function startSession(options: Partial<SessionOptions> & { remotes: string }): Session {
   const session = new Session({
     database: "Test",
@@ -50,7 +53,7 @@ export function startSession(options: Partial<SessionOptions> & { remotes: strin
   return session;
 }
 
-/** A `SessionParticipant` that records the calls that the session makes to it. */
+/** A `SessionParticipant` that records each call from the session. */
 export class RecordingParticipant implements SessionParticipant {
   readonly events: string[] = [];
   readonly connections: Connection[] = [];

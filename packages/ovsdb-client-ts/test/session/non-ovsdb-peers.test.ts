@@ -1,4 +1,4 @@
-// Error messages for peers that speak another protocol or invalid OVSDB.
+// Tests the error messages for peers that use another protocol or send invalid OVSDB messages.
 
 import { once } from "node:events";
 import type { Socket } from "node:net";
@@ -11,7 +11,7 @@ import { startSession, startTestServer, TIMEOUT_MS } from "./helpers.ts";
 
 const LONG_TEXT = "y\n".repeat(50_000);
 
-/** For each kind of non-OVSDB peer, the replies that it sends to successive requests. */
+/** The sequence of replies that each kind of non-OVSDB peer sends, one reply per request. */
 const NON_OVSDB_PEERS: Readonly<Record<string, readonly string[]>> = {
   "a web server": [`HTTP/1.1 400 Bad Request\r\n\r\n<html>${"<p>".repeat(50_000)}`],
   "an SSH server": ["SSH-2.0-OpenSSH_9.2p1 Debian-2\r\n"],

@@ -1,4 +1,4 @@
-// Changing the remotes of a running session.
+// Tests changes to the remotes of a running session.
 
 import { expect, test } from "vitest";
 import {

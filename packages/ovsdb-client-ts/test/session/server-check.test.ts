@@ -142,8 +142,7 @@ describe("a cluster", () => {
       },
     );
     expect(it.events).toEqual(["up", "down"]);
-    // A new session accepts the server with the outdated data, because that session has never received newer
-    // data.
+    // A new session has never received the newer data, so it accepts the outdated server.
     await startSession({ remotes: copy.remote }).whenUp({ timeout: TIMEOUT_MS });
   });
 

@@ -91,8 +91,8 @@ describe("up", () => {
 });
 
 /**
- * Simulates a server older than Open vSwitch 2.9, using a proxy that makes `set_db_change_aware` and requests
- * for the `_Server` database fail.
+ * Simulates a server older than Open vSwitch 2.9. A proxy makes the `set_db_change_aware` request fail, along
+ * with all requests for the `_Server` database.
  */
 async function withoutServerDatabase(target: string): Promise<string> {
   const spoil = (text: string) =>
@@ -306,8 +306,7 @@ describe("logs failed attempts only until the backoff reaches its maximum", () =
   const backoff = { min: 10, max: 40 };
 
   /**
-   * Starts a session and records its log messages at info level and above, as well as its number of
-   * connection attempts.
+   * Starts a session, counts its connection attempts, and records its log messages at info level and above.
    */
   function logged(remotes: string) {
     const lines: string[] = [];

@@ -1,4 +1,4 @@
-// Tests that the promise for a wait settles exactly once and leaks no listeners or timers.
+// Tests that each wait operation settles its promise exactly once and leaks no listeners or timers.
 
 import { TimeoutError } from "ovsdb-client-ts";
 import { expect, onTestFinished, test, vi } from "vitest";

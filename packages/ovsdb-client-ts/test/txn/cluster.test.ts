@@ -1,4 +1,5 @@
-// Changes the cluster leader while a client writes and replicates. `OVSDB_TEST_FULL=1` runs 100 changes.
+// Changes the cluster leader while a client writes and replicates rows. With `OVSDB_TEST_FULL=1`, the leader
+// changes 100 times.
 
 import type { Replica } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";

@@ -1,4 +1,4 @@
-// `Transaction.find` over replicated rows and pending writes.
+// Tests `Transaction.find` on replicated rows and pending writes.
 
 import type { Replica } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";

@@ -1,5 +1,6 @@
-// Property test: merging a transaction's operations on a row gives the same result as sending each operation
-// separately. The result must also match the row that the transaction returned before the commit.
+// Property test: merging a transaction's operations on one row must give the same result as sending each
+// operation separately. The result must also match the row as it was read through the transaction before the
+// commit.
 
 import fc from "fast-check";
 import type { Replica, Transaction, Uuid } from "ovsdb-client-ts";
@@ -25,7 +26,7 @@ afterAll(async () => {
   await server.stop();
 });
 
-/** An operation, as a Transaction call and as the equivalent JSON. */
+/** An operation in two forms: a call to a Transaction method, and the equivalent JSON. */
 interface Step {
   readonly name: string;
   apply(txn: Transaction<Zoo>, uuid: Uuid<"Cage">): void;

@@ -76,8 +76,8 @@ test("an older server assigns other UUIDs, and references still resolve", async 
     expect(found).toMatchObject({ _uuid: result.uuids.get(keeper), animals: [result.uuids.get(animal)] });
     expect(result.uuids.get(keeper)).not.toBe(keeper);
   }
-  // Two commits take three requests. The server rejects the first request because it contains UUIDs, and the
-  // client omits UUIDs from then on.
+  // The two commits need three requests. The server rejects the first request because the request contains
+  // UUIDs, and the client omits UUIDs from then on.
   expect(requests).toHaveLength(3);
 });
 

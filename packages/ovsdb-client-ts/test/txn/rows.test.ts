@@ -106,8 +106,8 @@ describe("concurrently deleted rows", () => {
 
 describe("a concurrently written map key", () => {
   /**
-   * Starts with the map `before` and builds a transaction that changes key `k`. Another client then sets `k`
-   * to "theirs" before the transaction commits. Returns the resulting map.
+   * Sets a map column to `before`, and builds a transaction that changes key `k`. Before the transaction
+   * commits, another client sets `k` to "theirs". Returns the resulting map.
    */
   async function after(
     before: ReadonlyMap<string, string>,

@@ -1,4 +1,5 @@
-// Values of every column type must round-trip through a real server, in the server's sort order.
+// Values of every column type must be unchanged after a round trip through a real server. The values must
+// also use the server's sort order.
 
 import fc from "fast-check";
 import type { Replica, Uuid } from "ovsdb-client-ts";

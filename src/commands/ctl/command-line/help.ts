@@ -23,7 +23,10 @@ function formatVersion({ name, schemaVersion }: Program): string {
   return `${name} ${__OVN_IC_TOOLS_VERSION__} (ovn-ic-tools)\nDB Schema ${schemaVersion}\n`;
 }
 
-/** Formats one line per command for shell completion: options, name and arguments, separated by commas. */
+/**
+ * Formats one line per command for shell completion. Each line lists the command's options, name and
+ * arguments, separated by commas.
+ */
 function formatCommandList({ groups }: Program): string {
   const commands = groups.flatMap((group) => group.commands);
   return commands
@@ -119,7 +122,10 @@ function formatExtensionOptions(heading: keyof typeof EXTENSION_OPTION_GROUPS): 
   return `\n${heading}:\n${lines.join("")}`;
 }
 
-/** Column where option descriptions start, as in the daemon options of `ovn-nbctl --help`. */
+/**
+ * The column at which option descriptions start. `ovn-nbctl --help` uses the same column for its daemon
+ * options.
+ */
 const EXTENSION_HELP_COLUMN = 26;
 
 function formatLoggingOptions({ name }: Program): string {

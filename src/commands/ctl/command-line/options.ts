@@ -15,7 +15,7 @@ import type { Command } from "../command/index.ts";
 import type { InfoTopic, SettingsDraft } from "./settings.ts";
 
 export interface GlobalOption extends OptionSpec {
-  /** If set, only the program for this database accepts the option. */
+  /** If set, the option is accepted only by the program that manages this database. */
   readonly only?: DatabaseName;
   /** Stores the option's value in the settings. `value` is "" if the option was given without a value. */
   readonly apply: (draft: SettingsDraft, value: string) => unknown;
@@ -64,7 +64,7 @@ const GLOBAL_OPTIONS: readonly GlobalOption[] = [
   option("max-column-width", "required", ({ style }, value) => (style.maxColumnWidth = parseWidth(value))),
 ];
 
-/** An option with its line in `--help`. */
+/** An option and its `--help` text. */
 type DocumentedOption = readonly [option: GlobalOption, help: readonly [synopsis: string, text: string]];
 
 /** Options that OVN's utilities do not have, grouped by `--help` heading. TLS options are not included. */
@@ -114,7 +114,7 @@ export const EXTENSION_OPTION_GROUPS: Readonly<
   ],
 };
 
-/** Options that OVN's utilities lack, in `--options` order. */
+/** The options that OVN's utilities do not have, in the order in which `--options` prints them. */
 export const EXTENSION_OPTIONS: readonly GlobalOption[] = [
   ...TLS_OPTIONS.filter((spec) => "isExtension" in spec).map(tlsOption),
   ...Object.values(EXTENSION_OPTION_GROUPS)
@@ -130,7 +130,10 @@ export const PER_REQUEST_OPTIONS: ReadonlySet<string> = new Set(
   "no-wait wait dry-run oneline format data no-headings pretty bare max-column-width".split(" "),
 );
 
-/** Returns the global options of the program for `database`, in `--options` order. */
+/**
+ * Returns the global options of the program that manages `database`, in the order in which `--options` prints
+ * them.
+ */
 export function getGlobalOptions(database: DatabaseName): readonly GlobalOption[] {
   return GLOBAL_OPTIONS.filter(({ only }) => only === undefined || only === database);
 }
@@ -201,7 +204,7 @@ function parseWait(text: string): boolean {
 }
 
 function applyVerboseOption(levels: LogLevels, spec: string): void {
-  // Ignore `pattern:` and `facility:` specs. They configure syslog, which this program does not use.
+  // Ignore `pattern:` and `facility:` log settings. They configure syslog, which this program does not use.
   if (/^(pattern|facility):/i.test(spec)) return;
   applyLogLevelSpec(levels, spec);
 }

@@ -14,8 +14,8 @@ export interface ParsedCommand {
 /**
  * Splits a command line at `--` and validates each command's name, options and argument count.
  *
- * @param first options of the first command that were parsed with the global options.
- * @throws CommandError worded as in OVN's utilities.
+ * @param first the first command's options, which were parsed together with the global options.
+ * @throws CommandError with the same message as in OVN's utilities.
  * @example parseCommands(["ts-add", "a", "--", "--may-exist", "ts-add", "b"], commands, new Map());
  */
 export function parseCommands(

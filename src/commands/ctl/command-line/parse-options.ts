@@ -1,4 +1,7 @@
-/** Parses the leading options of a command line: global options and those of the first command. */
+/**
+ * Parses the options at the start of a command line. These are the global options and the first command's
+ * options.
+ */
 
 import { CommandError, readOptions } from "#commands/shared/index";
 import type { DatabaseName, Environment } from "#core/util/default-remotes";
@@ -15,13 +18,13 @@ import { createDefaultSettings, finalizeSettings, mergeRequestSettings } from ".
 
 /** A command line without its global options. */
 export interface LineWords {
-  /** Options of the first command, which may be mixed with the global options. */
+  /** The first command's options. On the command line, they may be mixed with the global options. */
   readonly first: CommandOptions;
   /** Remaining words, starting at the first command. */
   readonly rest: readonly string[];
 }
 
-/** A command line with its global options parsed. */
+/** A command line whose global options have been parsed. */
 export interface ParsedGlobalOptions extends LineWords {
   readonly settings: CtlSettings;
   /** Per-request options to forward to a daemon. */
@@ -44,9 +47,9 @@ export function buildRunOptionTable(database: DatabaseName, commands: Iterable<C
 }
 
 /**
- * Parses the options of the process's own command line.
+ * Parses the options that this process was started with.
  *
- * @throws CommandError worded as in OVN's utilities.
+ * @throws CommandError with the same message as in OVN's utilities.
  */
 export function parseGlobalOptions(
   args: readonly string[],
@@ -83,9 +86,9 @@ export function parseRunOptions(
 }
 
 /**
- * Parses the options of the first command of a batch line.
+ * Parses the first command's options in one line of a batch.
  *
- * @throws CommandError for a global option.
+ * @throws CommandError if the line contains a global option.
  */
 export function parseBatchOptions(args: readonly string[], table: OptionTable): LineWords {
   return read(args, table, ({ name }) => {
@@ -93,7 +96,10 @@ export function parseBatchOptions(args: readonly string[], table: OptionTable): 
   });
 }
 
-/** @param take receives each global option and its value, and returns false to stop parsing. */
+/**
+ * @param take a callback that receives each global option and its value. Parsing stops if the callback
+ * returns false.
+ */
 function read(
   args: readonly string[],
   table: OptionTable,

@@ -1,4 +1,4 @@
-/** Settings derived from the options and the environment. They are immutable after parsing. */
+/** The settings derived from the options and the environment. The settings are immutable after parsing. */
 import type { TlsOptions } from "ovsdb-client-ts";
 import type { OutputStyle } from "#commands/shared/datum/index";
 import { CommandError } from "#commands/shared/index";
@@ -6,7 +6,7 @@ import type { DatabaseName, Environment } from "#core/util/default-remotes";
 import { getDefaultRemote } from "#core/util/default-remotes";
 import { LogLevels } from "#daemon/log-levels";
 
-/** Information that `--help` and similar options print. */
+/** The information printed by `--help` and similar options. */
 export type InfoTopic = "help" | "version" | "commands" | "options";
 
 /** Operating mode selected by the options. */
@@ -39,7 +39,7 @@ export interface CtlDaemonSettings {
 
 /** Settings that can differ between requests to the same daemon. */
 interface PerRequestSettings {
-  /** Seconds until the process is terminated by SIGALRM. 0 disables the timeout. */
+  /** The number of seconds until SIGALRM terminates the process. A value of 0 disables the timeout. */
   timeout: number;
   dryRun: boolean;
   oneline: boolean;
@@ -50,7 +50,7 @@ interface PerRequestSettings {
 
 /** Settings shared by all command lines that a process runs. */
 interface ProcessSettings {
-  /** Database remotes, kept as typed for use in error messages. */
+  /** The database remotes exactly as the user typed them. Error messages quote this text. */
   remote: string;
   /** Whether --db was given. */
   hasDbOption: boolean;
@@ -58,8 +58,8 @@ interface ProcessSettings {
   tls: TlsOptions;
   logLevels: LogLevels;
   /**
-   * The log file paths from the command line. A null entry stands for the default path. The program logs to
-   * the last file that it can open.
+   * The log file paths from the command line. A null entry stands for the default path. The program writes
+   * its log to the last of these files that can be opened.
    */
   logFiles: (string | null)[];
 }

@@ -2,9 +2,9 @@
  * The interfaces that commands and programs implement.
  *
  * A command line runs in three steps. First, each command's `prerequisites` method declares the rows and
- * columns to monitor. Next, the `run` methods execute in one transaction with buffered output, and are
- * repeated if the transaction conflicts. Finally, after the commit, the `after` methods may change the
- * output.
+ * columns to monitor. Next, the `run` methods execute in one transaction, and their output is buffered. This
+ * step is repeated if the transaction conflicts. Finally, after the commit, the `after` methods may change
+ * the output.
  */
 import type {
   ColumnSchema,
@@ -23,7 +23,7 @@ import type { SymbolTable } from "./symbol-table.ts";
 /** A row of any table. */
 export type AnyRow = Row<OvsSchema, string>;
 
-/** The transaction that a command line runs in. */
+/** The transaction in which a command line runs. */
 export type LineTransaction = Transaction<OvsSchema>;
 
 /**
@@ -33,8 +33,8 @@ export type LineTransaction = Transaction<OvsSchema>;
 export type CommandOptions = ReadonlyMap<string, string | null>;
 
 /**
- * Maps each table to the columns whose values can be used instead of a UUID to identify a record (see
- * `lookup/records.ts`).
+ * The name columns of each table. A command can identify a record by the value of a name column instead of by
+ * UUID (see `lookup/records.ts`).
  */
 export type RecordNames = Readonly<Record<string, readonly string[]>>;
 
@@ -46,8 +46,8 @@ export interface PrerequisiteContext {
   readonly recordNames: RecordNames;
   readonly globalTable: string;
   /**
-   * Monitors columns of a table in the rows that match `where` (default: all rows). The replica contains the
-   * union of all commands' requests.
+   * Requests that the given columns of a table be monitored. `where` selects the rows, and defaults to all
+   * rows. The replica contains all the data that any command has requested.
    */
   monitor(table: TableSchema, columns?: Iterable<ColumnSchema>, where?: Where): void;
   warn(message: string, module?: string): void;
@@ -60,12 +60,12 @@ export interface CommandContext {
   readonly schema: DatabaseSchema;
   readonly recordNames: RecordNames;
   readonly globalTable: string;
-  /** The transaction. Reads include the writes of earlier commands. */
+  /** The transaction. A command that reads from it sees the changes made by earlier commands. */
   readonly txn: LineTransaction;
   readonly symbols: SymbolTable;
   /**
-   * Rows of non-root tables that were passed to `destroy`. Later commands do not see these rows, but the
-   * server deletes them only if no other row refers to them.
+   * The rows that were passed to `destroy` and belong to non-root tables. Later commands do not see these
+   * rows, but the server deletes such a row only if no other row refers to it.
    */
   readonly destroyed: Set<Uuid>;
   /** Appends to the command's output. */
@@ -125,7 +125,10 @@ export interface CommandHandler {
 /** Handlers by command name. */
 export type CommandHandlers = Readonly<Record<string, CommandHandler>>;
 
-/** A `--help` line: literal text, or a synopsis and a description that starts at `column` (default 29). */
+/**
+ * A line of `--help` output. It is either literal text, or a synopsis followed by a description. The
+ * description starts at `column` (default 29).
+ */
 export type HelpLine = string | readonly [synopsis: string, text: string, column?: number];
 
 /** Commands under one `--help` heading. A group without a heading is not listed. */
@@ -133,8 +136,8 @@ export interface CommandGroup {
   readonly heading: string | null;
   readonly commands: readonly Command[];
   /**
-   * Loads the command handlers. They are loaded on demand because they import the OVSDB client, which slows
-   * down startup.
+   * Loads the command handlers. They are loaded on demand because they import the OVSDB client, and that
+   * import slows down startup.
    */
   load(): Promise<CommandHandlers>;
 }
@@ -147,9 +150,9 @@ export interface Program {
   readonly database: DatabaseName;
   /** Name of the database on the server. */
   readonly databaseName: string;
-  /** The environment variable that names the control socket of a daemon. */
+  /** The environment variable that holds the path of a daemon's control socket. */
   readonly daemonVariable: string;
-  /** Version of the newest supported schema, which `loadSchema` returns. */
+  /** The version of the newest supported schema. `loadSchema` returns that schema. */
   readonly schemaVersion: string;
   readonly loadSchema: () => Promise<OvsSchema>;
   /**

@@ -1,6 +1,6 @@
 /**
- * Symbolic row names (`@name`), which the `--id` option of `create` or `get` defines. A command line may use
- * a name before defining it.
+ * Symbolic row names (`@name`). A name is defined by the `--id` option of `create` or `get`. A command line
+ * may use a name before defining it.
  */
 import type { BaseType, Uuid } from "ovsdb-client-ts";
 import { ZERO_UUID } from "ovsdb-client-ts";
@@ -21,16 +21,17 @@ export class SymbolTable {
   readonly #insertForwardReference: (name: string) => Uuid | null;
 
   /**
-   * @param insertForwardReference called when `name` is used before it is defined. It inserts the row for the
-   * later `create` command that defines the name, or returns null if there is no such command.
+   * @param insertForwardReference called when `name` is used before it is defined. If a later `create`
+   * command defines the name, the callback inserts that command's row in advance. Otherwise, the callback
+   * returns null.
    */
   constructor(insertForwardReference: (name: string) => Uuid | null) {
     this.#insertForwardReference = insertForwardReference;
   }
 
   /**
-   * Defines the `@name` of an `--id` option. If an earlier use of the name already caused its row to be
-   * inserted, returns the UUID of that row.
+   * Defines the `@name` given in an `--id` option. If a row was already inserted because the name was used
+   * earlier, returns the UUID of that row.
    */
   define(name: string): Uuid | null {
     if (!name.startsWith("@")) throw new CommandError(`row id "${name}" does not begin with "@"`);
@@ -40,7 +41,9 @@ export class SymbolTable {
     return symbol.uuid;
   }
 
-  /** Binds a defined name to a row. `isRoot` means that the row persists without references. */
+  /**
+   * Binds a defined name to a row. `isRoot` means that the row persists even if no other row refers to it.
+   */
   assign(name: string, uuid: Uuid, isRoot: boolean): void {
     const symbol = this.#getOrCreateSymbol(name);
     symbol.uuid = uuid;

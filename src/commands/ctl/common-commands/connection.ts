@@ -1,5 +1,6 @@
 /**
- * The `get-connection`, `del-connection` and `set-connection` commands, which manage the server's remotes.
+ * The `get-connection`, `del-connection` and `set-connection` commands, which manage the database server's
+ * connection settings.
  */
 import type {
   AnyRow,
@@ -48,7 +49,7 @@ function monitorConnections(context: PrerequisiteContext): void {
   monitorTable(context, context.globalTable, ["connections"]);
 }
 
-/** Returns the Connection rows, and verifies at commit that they are unchanged. */
+/** Returns the Connection rows. When the transaction commits, it verifies that these rows are unchanged. */
 function readConnections(context: CommandContext): AnyRow[] {
   const { txn } = context;
   const { table, row } = getGlobalRow(context);

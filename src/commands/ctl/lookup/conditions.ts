@@ -24,10 +24,10 @@ type Operator = (typeof OPERATORS)[number];
 export type RowPredicate = (row: AnyRow) => boolean;
 
 /**
- * Creates a function that tests whether a row matches a condition. If the condition names a map key that the
- * row lacks, set operators such as `{=}` treat the value as the empty set, and all other operators evaluate
- * to false. The condition is not parsed until the first row is tested, because an invalid condition is not an
- * error if there are no rows to test.
+ * Creates a function that tests whether a row matches a condition. A condition may refer to a map key that is
+ * missing from the row. In that case, set operators such as `{=}` treat the value as the empty set, and all
+ * other operators evaluate to false. The condition is not parsed until the first row is tested, because an
+ * invalid condition is not an error if there are no rows to test.
  *
  * @throws CommandError from the returned function, if the condition is invalid for this table.
  * @example createRowPredicate("external_ids:subnet!=10.0.0.0/8", table, symbols.resolve)(row)
@@ -71,8 +71,9 @@ function getValueSetType(base: BaseType): DatumParseType {
 }
 
 /**
- * Builds a monitor condition that selects a superset of the rows matching all `conditions`. It uses only the
- * first condition that the server can evaluate, because monitor conditions are combined with OR.
+ * Builds a monitor condition that selects at least the rows that match all `conditions`. The server combines
+ * monitor conditions with OR, so this function uses only one of the `conditions`: the first one that the
+ * server can evaluate.
  */
 export function buildWhereClause(conditions: readonly string[], table: TableSchema): Where {
   try {
@@ -88,7 +89,7 @@ export function buildWhereClause(conditions: readonly string[], table: TableSche
 }
 
 /**
- * Converts a condition to OVSDB form, or returns null if it has no equivalent.
+ * Converts a condition to OVSDB format. Returns null if OVSDB cannot express the condition.
  *
  * @throws CommandError if the condition is invalid or refers to an `@name`.
  */

@@ -10,7 +10,7 @@ import type { AnyRow, CommandContext, PrerequisiteContext } from "../command/ind
 /** Matches a UUID prefix. As in OVN's utilities, the prefix must be in lower case. */
 const PARTIAL_UUID = /^[0-9a-f][0-9a-f-]{3,35}$/;
 
-/** Yields the rows of a table that earlier commands have not destroyed. */
+/** Yields the rows of a table, except the rows that were destroyed by earlier commands. */
 export function* getVisibleRows({ txn, destroyed }: CommandContext, table: TableSchema): Generator<AnyRow> {
   for (const row of txn.rows(table.name)) if (!destroyed.has(row._uuid)) yield row;
 }
@@ -27,7 +27,10 @@ export function monitorRecords(
   context.monitor(table, columns, where);
 }
 
-/** Returns monitor conditions for the rows that `id` may identify, or null if all rows are needed. */
+/**
+ * Returns monitor conditions that select every row that could match `id`. Returns null if all rows are
+ * needed.
+ */
 function buildRecordConditions(id: string, columns: readonly ColumnSchema[]): Condition[] | null {
   const uuid = id.toLowerCase();
   if (id === "." || (PARTIAL_UUID.test(id) && !isUuid(uuid))) return null;
@@ -103,7 +106,10 @@ function findByPartialUuid(context: CommandContext, table: TableSchema, part: st
   );
 }
 
-/** Like `requireRecord`, but also verifies at commit that the row still exists under the same name. */
+/**
+ * Like `requireRecord`, but the transaction also verifies at commit time that the row still exists and has
+ * the same name.
+ */
 export function requireVerifiedRecord(
   ifExists: boolean,
   context: CommandContext,
@@ -115,7 +121,7 @@ export function requireVerifiedRecord(
   return row;
 }
 
-/** Verifies at commit that a row's name columns are unchanged. */
+/** Verifies at commit time that the columns that hold a row's name are unchanged. */
 export function verifyNameColumns(context: CommandContext, table: TableSchema, row: AnyRow): void {
   verifyColumns(
     context,
@@ -126,8 +132,8 @@ export function verifyNameColumns(context: CommandContext, table: TableSchema, r
 }
 
 /**
- * Verifies at commit that `columns` are unchanged. If they have changed, the command line is retried, so that
- * its output and conditions are consistent with its writes.
+ * Verifies at commit time that `columns` are unchanged. If they have changed, the command line is retried.
+ * This keeps the command line's output and conditions consistent with the data that it writes.
  */
 export function verifyColumns(
   { txn }: Pick<CommandContext, "txn">,

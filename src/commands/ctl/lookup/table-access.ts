@@ -3,7 +3,10 @@ import type { Uuid } from "ovsdb-client-ts";
 import { compareAtoms } from "ovsdb-client-ts";
 import type { AnyRow, CommandContext, PrerequisiteContext } from "../command/index.ts";
 
-/** Returns the IC_NB_Global or IC_SB_Global row. A missing row is inserted before any command runs. */
+/**
+ * Returns the IC_NB_Global or IC_SB_Global row. If the row is missing, it is inserted before any command
+ * runs.
+ */
 export function getGlobalRow({ globalTable, txn }: CommandContext): {
   readonly table: string;
   readonly uuid: Uuid;
@@ -13,7 +16,7 @@ export function getGlobalRow({ globalTable, txn }: CommandContext): {
   return { table: globalTable, row, uuid: row?._uuid ?? txn.insert(globalTable, {}) };
 }
 
-/** Monitors columns of a table, skipping any that the server's schema lacks. */
+/** Monitors the given columns of a table. Skips columns that are not in the server's schema. */
 export function monitorTable(
   { monitor, schema }: PrerequisiteContext,
   name: string,
@@ -27,7 +30,7 @@ export function monitorTable(
   );
 }
 
-/** Returns the value of a string column, or "" if it has none. */
+/** Returns the value of a string column, or "" if the column has no value. */
 export function getColumnText(row: AnyRow, column: string): string {
   const value = row[column];
   return typeof value === "string" ? value : "";

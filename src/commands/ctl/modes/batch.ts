@@ -1,8 +1,9 @@
 /**
- * `--batch FILE` runs the lines of a file or stdin using one connection and a shared replica. Each line is a
- * separate transaction, unless --single-transaction is given.
+ * `--batch FILE` runs each line of a file or of stdin. All lines share one connection and one replica. Each
+ * line is a separate transaction, unless --single-transaction is given.
  *
- * A line starts only after the previous one has committed, so that it sees that line's changes.
+ * A line starts only after the previous line has committed, so each line sees the changes made by the
+ * previous line.
  */
 import type { OvsdbClient } from "ovsdb-client-ts";
 import { CommandError, writeEscaped } from "#commands/shared/index";
@@ -21,8 +22,8 @@ import { runOneShot } from "./one-shot.ts";
 export type CtlBatchContext = Omit<ParsedCommandLine, "commands">;
 
 /**
- * Runs a batch. Each line's output is printed after it commits. Errors are reported as `PROGRAM: FILE:LINE:
- * message`, and the first error stops the batch unless --keep-going is given.
+ * Runs a batch. Each line's output is printed after the line's transaction commits. Errors are reported as
+ * `PROGRAM: FILE:LINE: message`. The first error stops the batch unless --keep-going is given.
  *
  * @param commands the program's commands by name.
  * @param print writes to stdout.
@@ -159,7 +160,7 @@ class BatchRunner {
     return this.#connection;
   }
 
-  /** Reports an error in line `number`, or in the whole batch if `number` is 0. */
+  /** Reports an error for the given line number. If `number` is 0, the error applies to the whole batch. */
   #report(number: number, error: unknown): void {
     if (!(error instanceof CommandError)) throw error;
     this.#progress.clear();

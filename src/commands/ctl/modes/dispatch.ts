@@ -67,7 +67,7 @@ export async function dispatchMode(invocation: CtlInvocation, global: ParsedGlob
   });
 }
 
-/** Runs `work` with the signal and timeout handling of OVN's utilities. */
+/** Runs `work`, and handles signals and timeouts in the same way as OVN's utilities. */
 async function runInForeground(
   { program, words }: CtlInvocation,
   settings: CtlSettings,
@@ -93,8 +93,8 @@ function openLog(
   const log = new Logger({ program: name, levels: logLevels });
   for (const file of logFiles) {
     const path = file ?? getDefaultLogFile(name, environment);
-    // As in OVN's utilities, failing to open the default log file is not fatal, but failing to open any other
-    // log file is. The error has no message because `openFile` has already logged a warning.
+    // As in OVN's utilities, a failure to open a log file is fatal, unless the file is the default log file.
+    // The error has no message because `openFile` has already logged a warning.
     if (!log.openFile(path) && file !== null) throw new CommandError("");
   }
   warnIfPeerValidationDisabled(log, tls.caCert, tls.bootstrapCaCert);

@@ -32,7 +32,7 @@ export class FatalSignalHandler {
     this.#installHandlers();
   }
 
-  /** Logs `signal` and terminates the process with it. */
+  /** Logs `signal`, and then terminates the process by raising that signal. */
   terminate(signal: FatalSignal): void {
     this.#log.warn("fatal_signal", `terminating with ${SIGNAL_DESCRIPTIONS[signal]}`);
     this.stop();
@@ -40,8 +40,8 @@ export class FatalSignalHandler {
   }
 
   /**
-   * Runs synchronous `work` with the default signal dispositions restored, because JavaScript signal handlers
-   * cannot run while the event loop is blocked.
+   * Restores the default signal actions while the synchronous function `work` runs. This is necessary because
+   * JavaScript signal handlers cannot run while the event loop is blocked.
    */
   runBlocking(work: () => void): void {
     this.stop();

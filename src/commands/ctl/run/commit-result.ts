@@ -74,8 +74,8 @@ function reportTransactionError(
   failure: TransactionError | RequestError,
 ): CommandError {
   const text = `transaction error: ${JSON.stringify(getServerErrorDetails(failure))}`;
-  // Do not log "not allowed" errors, which come from a backup server or a read-only remote. They are still
-  // reported to the user.
+  // A backup server or a read-only connection returns "not allowed" errors. These errors are reported to the
+  // user, but are not logged.
   if (failure.error !== "not allowed") log.warn("ovsdb_idl", text);
   return new CommandError(text);
 }

@@ -14,7 +14,7 @@ import type { Logger } from "#daemon/logger";
 import type { LoadedCommandLine } from "./load-handlers.ts";
 import { collectPrerequisites } from "./prerequisites.ts";
 
-/** Reconnect backoff. A cluster election takes about one second. */
+/** The backoff between reconnection attempts. A leader election in a cluster takes about one second. */
 const RECONNECT_BACKOFF_MS = { min: 100, max: 1000 };
 
 /**
@@ -30,7 +30,8 @@ export async function connectToDatabase(line: LoadedCommandLine): Promise<OvsdbC
   } catch (error) {
     if (!(error instanceof OvsdbError)) throw error;
     // The connection failed, but check the table and column names before reporting the failure. OVN's
-    // utilities check those names before they connect, so an invalid name takes precedence.
+    // utilities check those names before connecting, so an invalid name is reported instead of the connection
+    // failure.
     collectPrerequisites(line, parseSchema(await program.loadSchema()));
     throw connectionFailedError(line, error);
   }
@@ -77,7 +78,7 @@ export function connectionFailedError(
   );
 }
 
-/** Describes a connection error in one line, escaping any text that came from the peer. */
+/** Describes a connection error in one line. Any text that came from the peer is escaped. */
 function describeConnectionError(error: OvsdbError, remote: string): string {
   // As in OVN's utilities, the reason for rejecting a server appears only in the log, and only with -v.
   if (error instanceof UnsuitableServerError || error.cause instanceof UnsuitableServerError) return "";

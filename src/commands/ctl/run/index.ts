@@ -1,4 +1,6 @@
-/** Runs a command line on a connection. Loaded on demand, because it imports the OVSDB client. */
+/**
+ * Runs a command line on a connection. This module is loaded on demand, because it imports the OVSDB client.
+ */
 
 export { buildClientOptions, connectionFailedError, connectToDatabase } from "./connect.ts";
 export { type LoadedCommandLine, loadHandlers, type ParsedCommandLine } from "./load-handlers.ts";

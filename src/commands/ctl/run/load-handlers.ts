@@ -49,7 +49,7 @@ async function loadHandler({ groups }: Program, command: Command): Promise<Comma
   return handler;
 }
 
-/** Runs `act`, and tags any CommandError with the index of the command. */
+/** Runs `act`. If it throws a CommandError, adds the index of the command to the error. */
 export function withCommandIndex(index: number, act: () => void): void {
   try {
     act();

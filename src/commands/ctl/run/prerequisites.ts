@@ -49,7 +49,10 @@ export function collectPrerequisites(
   return requests;
 }
 
-/** Appends to the array in place. Copying it would be slow, because a command line may name 10,000 rows. */
+/**
+ * Appends to the array in place. Copying the array would be slow, because a command line may refer to 10,000
+ * rows.
+ */
 function appendConditions(known: Condition[] | false, more: readonly Condition[]): Condition[] {
   const all = known || [];
   for (const condition of more) all.push(condition);
@@ -59,9 +62,9 @@ function appendConditions(known: Condition[] | false, more: readonly Condition[]
 const SEQUENCE_COLUMNS = ["nb_ic_cfg", "sb_ic_cfg"];
 
 /**
- * Returns the sequence number columns that `--wait=sb` uses.
+ * Returns the columns that hold the sequence numbers for `--wait=sb`.
  *
- * @throws CommandError if the server's schema lacks them.
+ * @throws CommandError if the server's schema lacks these columns.
  */
 function requireSequenceColumns(schema: DatabaseSchema, globalTable: string): ColumnSchema[] {
   return SEQUENCE_COLUMNS.map((name) => {

@@ -2,7 +2,7 @@ import type { OvsdbClient, OvsSchema, Replica } from "ovsdb-client-ts";
 import type { Prerequisites } from "./prerequisites.ts";
 import type { ReplicaLease } from "./run.ts";
 
-/** Creates a replica of exactly the requested data, for a single command line. */
+/** Creates a replica for a single command line. The replica contains only the requested data. */
 export function createReplicaLease(client: OvsdbClient, requests: Prerequisites): ReplicaLease {
   const tables = [...requests].map(
     ([table, { columns, where }]) => [table, { columns: [...columns], where }] as const,
@@ -12,7 +12,10 @@ export function createReplicaLease(client: OvsdbClient, requests: Prerequisites)
 
 interface RefCountedReplica {
   readonly replica: Replica<OvsSchema>;
-  /** The number of leases on the replica, plus one while it is the newest replica in the cache. */
+  /**
+   * The reference count. Each lease on the replica counts as one reference. The cache holds one more
+   * reference to its newest replica.
+   */
   refCount: number;
 }
 

@@ -2,7 +2,8 @@
  * Runs all commands of a command line in one transaction, and prints their output after the commit.
  *
  * The commands run again if a verified column changed, if a concurrent write caused a constraint violation,
- * or if a command is waiting. Every retry requires a database change, so retries cannot loop forever.
+ * or if a command is waiting for a change. A retry happens only after the database has changed, so the
+ * commands cannot loop forever.
  */
 import type { OvsdbClient, OvsSchema, Replica } from "ovsdb-client-ts";
 import { ConnectionError, OvsdbError, ProtocolError } from "ovsdb-client-ts";
@@ -15,12 +16,12 @@ import { collectPrerequisites } from "./prerequisites.ts";
 import { TransactionAttempt } from "./transaction-attempt.ts";
 import { waitForReplicaChange, waitForSouthbound } from "./wait.ts";
 
-/** Provides the connection and replicas that a command line runs on. */
+/** Provides the connection and the replicas for a command line. */
 export interface ExecutionHost {
   readonly client: OvsdbClient;
   /** Whether to reconnect instead of failing when the connection is lost. */
   readonly retry: boolean;
-  /** Whether no other command line uses the replicas. */
+  /** True if this command line has exclusive use of the replicas. */
   readonly isExclusive?: boolean;
   /** Leases a replica that contains at least the requested data. */
   acquireReplica(requests: Prerequisites): ReplicaLease;
@@ -41,7 +42,7 @@ export type OutputWriter = (text: string) => void;
 
 /**
  * If a command line has at least this many commands, its replica is closed when the transaction is committed.
- * This avoids the cost of receiving the updates that the transaction causes.
+ * This avoids the cost of receiving updates for the transaction's own changes.
  */
 const BULK_COMMAND_THRESHOLD = 100;
 
@@ -102,8 +103,8 @@ async function executeWithReplica(
         await change();
         continue;
       }
-      // Always allow the client to reconnect during the commit, so that it can determine whether the
-      // transaction succeeded if the connection drops.
+      // Always allow the client to reconnect during the commit. If the connection drops, the client must
+      // reconnect to determine whether the transaction succeeded.
       client.session.setRetry(true);
       const result = await attempt.txn.commit({ dryRun: line.settings.dryRun });
       const next = await handleCommitResult(line, result, attempt, last || changes !== seen);

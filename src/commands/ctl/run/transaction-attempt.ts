@@ -8,7 +8,7 @@ import { findTable } from "../lookup/index.ts";
 import type { LoadedCommandLine } from "./load-handlers.ts";
 import { withCommandIndex } from "./load-handlers.ts";
 
-/** A command's buffered output, and the values it saved for `after`. */
+/** A command's buffered output, and the values that the command saved for its `after` method. */
 interface CommandOutput {
   text: string;
   table: OutputTable | null;
@@ -131,7 +131,7 @@ export class TransactionAttempt {
     };
   }
 
-  /** Inserts an empty row for an `@name` that is referenced before the `create` that defines it. */
+  /** Inserts an empty row for an `@name` that is used before a `create` command defines it. */
   #insertForwardReference(name: string): Uuid | null {
     const line = this.#line.commands.find(
       ({ command, options }) => command.name === "create" && options.get("id") === name,

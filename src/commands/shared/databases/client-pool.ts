@@ -7,7 +7,7 @@ import type { DatabaseEndpoint } from "./config-file.ts";
 import type { EndpointOptions, FleetEndpoints } from "./endpoints.ts";
 import { resolveFleetEndpoints } from "./endpoints.ts";
 
-/** Creates OVSDB clients on demand and closes them together. */
+/** Creates OVSDB clients on demand, and closes all of them at once. */
 export class ClientPool {
   readonly #options: { readonly maxMessageSize?: number };
   readonly #clients: Pick<OvsdbClient, "close">[] = [];
@@ -16,7 +16,9 @@ export class ClientPool {
     this.#options = maxMessageSize === undefined ? {} : { maxMessageSize };
   }
 
-  /** Starts a client that accepts any cluster member. It reconnects unless `retry` is false. */
+  /**
+   * Starts a client that can connect to any cluster member. The client reconnects unless `retry` is false.
+   */
   open<D extends DatabaseName>(
     database: D,
     { remotes, tls }: DatabaseEndpoint,

@@ -27,15 +27,15 @@ export interface FleetConfig {
 
 export const EMPTY_CONFIG: FleetConfig = { icNb: null, icSb: null, zones: new Map() };
 
-/** An unreadable or invalid config file. */
+/** The error thrown when a config file is unreadable or invalid. */
 export class ConfigError extends Error {}
 
 const SYSTEM_CONFIG_PATH = "/etc/ovn/ovn-ic.toml";
 
 /**
- * Returns the path of the config file to use when `--config` is not given. In order of precedence, this is
- * `$OVN_IC_CONFIG`, the user's config file or the system-wide config file. If neither of the last two exists,
- * returns the path of the user's config file.
+ * Returns the path of the config file to use when `--config` is not given. If `$OVN_IC_CONFIG` is set,
+ * returns its value. Otherwise, returns the path of the user's config file, unless only the system-wide
+ * config file exists.
  */
 export function getDefaultConfigPath(environment: Environment, systemPath = SYSTEM_CONFIG_PATH): string {
   if (environment.OVN_IC_CONFIG) return environment.OVN_IC_CONFIG;
@@ -112,7 +112,7 @@ class ConfigParser {
     return { nb: endpoint("nb"), sb: endpoint("sb") };
   }
 
-  /** Parses a TLS table, whose keys are the names of the command-line options. */
+  /** Parses a table of TLS settings. The keys have the same names as the command-line options. */
   #parseTls(where: string, table: TomlTable): TlsOptions {
     this.#checkKeys(
       where,

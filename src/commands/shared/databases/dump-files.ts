@@ -8,7 +8,8 @@ import { readInputFile } from "../files.ts";
 import { CommandError } from "../index.ts";
 
 /**
- * Reads a snapshot, or the state of a recording at the given time (default: its end).
+ * Reads a snapshot or a recording. For a recording, returns the state at the given time, which defaults to
+ * the end of the recording.
  *
  * @param name FILE or FILE@TIME, e.g. `rec@14:05` or `rec@2026-12-18T14:05:30Z`
  * @throws CommandError
@@ -67,7 +68,7 @@ async function readRecordingAt(file: string, last: Recording, text: string): Pro
 }
 
 /**
- * How long after its last entry a recording is still considered up to date. While nothing changes, the
+ * A recording is considered up to date for this long after its last entry. While nothing changes, the
  * recorder writes one entry per minute.
  */
 const RECORDING_END_GRACE_MS = 60_000;

@@ -21,7 +21,10 @@ export interface EndpointOptions {
   readonly maxMessageSize?: number;
 }
 
-/** Adds the connection and TLS options. They are listed by `help connection`, not in the command's help. */
+/**
+ * Adds the connection and TLS options to a command. These options are documented in `help connection` instead
+ * of in the command's own help.
+ */
 export function addEndpointOptions(command: Command): Command {
   for (const option of createEndpointOptions()) command.addOption(option.hideHelp());
   return command;
@@ -48,8 +51,8 @@ export interface FleetEndpoints {
 }
 
 /**
- * Resolves all endpoints. Options override the config file, which overrides the environment. The environment
- * describes at most one zone, whose name is null.
+ * Resolves all endpoints. Options override the config file, and the config file overrides the environment.
+ * The environment describes at most one zone, and that zone's name is null.
  *
  * @throws CommandError if an option or the config file is invalid
  */

@@ -4,7 +4,7 @@ import type { ChangedRowIds, FleetClients, MonitoredDatabase } from "#core/state
 import { FleetMonitor } from "#core/state/fleet-monitor";
 import type { TableSelection } from "#core/state/table-selection";
 
-/** How long to wait after a change so that subsequent changes are delivered in the same batch. */
+/** How long to wait after a change. Any further changes during this time are delivered in the same batch. */
 const BATCH_WINDOW_MS = 300;
 
 /** How long to wait for a database at startup before continuing without it. */
@@ -14,7 +14,7 @@ export interface FleetChangeBatch {
   /** The time of the batch, in ISO 8601 format (UTC). */
   readonly at: string;
   readonly touched: ReadonlyMap<MonitoredDatabase, ChangedRowIds>;
-  /** Databases whose initial load completed in this batch. */
+  /** The databases that finished their initial load in this batch. */
   readonly loaded: readonly MonitoredDatabase[];
 }
 
@@ -56,9 +56,10 @@ export class FleetWatcher {
   }
 
   /**
-   * Waits for a change and returns its batch.
+   * Waits for a change, and returns the batch that contains it.
    *
-   * @param deadline when to return an empty batch, in milliseconds since the epoch
+   * @param deadline the time at which to stop waiting and return an empty batch, in milliseconds since the
+   * epoch
    */
   async next(deadline: number, signal: AbortSignal): Promise<FleetChangeBatch> {
     if (!this.#hasChanges) await this.#sleep(deadline - Date.now(), signal);

@@ -4,7 +4,8 @@ import type { MonitoredDatabase } from "#core/state/fleet-monitor";
 import type { FleetState } from "#core/state/fleet-state";
 
 /**
- * Minimum duration of an outage before it is reported. This hides brief outages, such as a leader election.
+ * The minimum duration of an outage before it is reported. Shorter outages, such as those caused by a leader
+ * election, are not reported.
  */
 const OUTAGE_GRACE_MS = 3000;
 
@@ -14,7 +15,10 @@ export class OutageEventSource {
   /** Current outages. `since` is in milliseconds since the epoch. */
   readonly #outages = new Map<MonitoredDatabase, { readonly since: number; reported: boolean }>();
 
-  /** @param databases the databases to report on. Databases without a configured endpoint are ignored. */
+  /**
+   * @param databases the databases whose outages are reported. Databases without a configured endpoint are
+   * ignored.
+   */
   constructor(databases: readonly MonitoredDatabase[]) {
     this.#databases = databases.filter(({ isConfigured }) => isConfigured);
   }

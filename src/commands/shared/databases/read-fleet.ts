@@ -34,10 +34,11 @@ export function addFleetOptions(command: Command, live = false): Command {
 }
 
 /**
- * Reads all databases, live or from a file. Unreadable databases are marked as such in the result.
+ * Reads all databases, either from the servers or from a file. The result indicates which databases were
+ * unreadable.
  *
  * @param tables the tables to read; default: all
- * @param before an earlier result; databases that were unreadable in it are not retried
+ * @param before an earlier result. Databases that were unreadable in that result are not retried.
  * @throws CommandError if an option, the config file or the snapshot is invalid
  */
 export async function readDatabases(

@@ -25,8 +25,8 @@ export interface PrefixFleetState {
 }
 
 /**
- * Reads the databases, but only the routes related to one prefix. If a route limit is configured, all routes
- * are read, because they all count towards the limit.
+ * Reads the databases, but skips the routes that are unrelated to the given prefix. If a route limit is
+ * configured, all routes are read, because they all count towards the limit.
  *
  * @param text a prefix or an IP address
  * @throws CommandError in the same cases as `readDatabases`

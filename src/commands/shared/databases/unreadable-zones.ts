@@ -7,8 +7,8 @@ import { EXIT_STATUS } from "../output.ts";
 type ZoneList = Pick<FleetDumps, "zones">;
 
 /**
- * Describes each configured zone database that could not be read. Databases without a configured endpoint are
- * outside a command's scope and are ignored.
+ * Describes each zone database that is configured but could not be read. Databases without a configured
+ * endpoint are ignored, because commands do not cover them.
  */
 export function listUnreadableZoneDatabases({ zones }: ZoneList): string[] {
   return zones.flatMap(({ name, nb, sb }) =>

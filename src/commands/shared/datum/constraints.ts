@@ -1,4 +1,4 @@
-/** Validates atoms, with the error messages of the OVS library. */
+/** Validates OVSDB atoms. The error messages are the same as in the OVS library. */
 import type { Atom, BaseType } from "ovsdb-client-ts";
 import { CommandError } from "../index.ts";
 import { formatAtom, formatBareAtom } from "./format.ts";

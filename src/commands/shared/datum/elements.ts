@@ -21,7 +21,10 @@ export function elementsToDatum(kind: ColumnKind, elements: readonly DatumElemen
   return atoms[0] ?? null;
 }
 
-/** Compares two values like `ovsdb_datum_compare_3way`: by element count, then keys, then values. */
+/**
+ * Compares two values in the same way as `ovsdb_datum_compare_3way`: first by element count, then by keys,
+ * and then by values.
+ */
 export function compareElements(a: readonly DatumElement[], b: readonly DatumElement[]): number {
   if (a.length !== b.length) return a.length - b.length;
   for (const part of [0, 1] as const) {

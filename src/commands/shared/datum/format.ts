@@ -10,7 +10,8 @@ const UUID_LENGTH = 36;
 export type DatumType = Pick<ColumnSchema, "kind" | "key" | "value">;
 
 /**
- * Formats a value in the "string" format, which `set` accepts: `{a=b, c="d e"}`, `[1, 2]`, `"10.0.0.1"`.
+ * Formats a value in the "string" format, which is the format that the `set` command accepts. Examples:
+ * `{a=b, c="d e"}`, `[1, 2]`, `"10.0.0.1"`.
  * @example formatDatum(["a", "b c"], column); // '[a, "b c"]'
  */
 export function formatDatum(datum: Datum, type: DatumType): string {
@@ -49,7 +50,9 @@ export function formatBareDatum(datum: Datum): string {
     .join(" ");
 }
 
-/** Formats an atom without quotes. Reals have up to 15 digits, like printf's `%.15g`. */
+/**
+ * Formats an atom without quotes. Real numbers are printed with up to 15 digits, as with printf's `%.15g`.
+ */
 export function formatBareAtom(atom: Atom): string {
   if (typeof atom !== "number" || Number.isInteger(atom)) return String(atom);
   return String(Number(atom.toPrecision(15)));

@@ -1,9 +1,9 @@
 import { CommandError } from "../index.ts";
 
 /**
- * Parses a string that is either unquoted, or double-quoted with JSON escapes.
+ * Parses an unquoted or double-quoted string. A quoted string may contain JSON escapes.
  *
- * @throws CommandError worded as in OVN's utilities.
+ * @throws CommandError with the same message as in OVN's utilities.
  * @example parseString('"a b"'); // "a b"
  */
 export function parseString(text: string): string {
@@ -24,7 +24,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
   t: "\t",
 };
 
-/** Decodes a quoted string. Unlike JSON, it may contain literal control characters. */
+/** Decodes a quoted string. Unlike a JSON string, the string may contain literal control characters. */
 function unescapeString(text: string): string {
   let result = "";
   for (let at = 1; at < text.length - 1; at++) {
@@ -47,14 +47,17 @@ function unescapeString(text: string): string {
   return result;
 }
 
-/** Parses the four digits or the surrogate pair after `\u`. Returns the character and the length consumed. */
+/**
+ * Parses the four digits or the surrogate pair after `\u`. Returns the decoded character and the number of
+ * input characters that were read.
+ */
 function parseUnicodeEscape(text: string, at: number): readonly [string, number] {
   const unit = parseHexDigits(text, at);
   if (unit === 0) fail(`${text}: null bytes not supported in quoted strings`);
   if (unit < 0xd800 || unit > 0xdfff) return [String.fromCharCode(unit), 4];
   if (unit > 0xdbff) {
-    // Produce the same error as OVN's utilities, which encode an unpaired low surrogate as UTF-8 and then
-    // reject the bytes as invalid.
+    // Produce the same error as OVN's utilities. They encode an unpaired low surrogate as UTF-8, and then
+    // reject the resulting bytes as invalid.
     const byte = (0x80 | ((unit >> 6) & 0x3f)).toString(16);
     fail(`constraint violation: not a valid UTF-8 string: invalid UTF-8 sequence 0xed 0x${byte}`);
   }

@@ -8,7 +8,10 @@ import { elementsToDatum } from "./elements.ts";
 import { parseString } from "./parse-string.ts";
 import { isDelimiter, readToken } from "./token.ts";
 
-/** Expected type of a value: a column's type, possibly with different size limits. */
+/**
+ * The expected type of a value. This is a column's type, but the size limits may differ from those of the
+ * column.
+ */
 export interface DatumParseType {
   readonly kind: ColumnKind;
   readonly key: BaseType;
@@ -23,7 +26,7 @@ export type SymbolResolver = (name: string, base: BaseType) => string;
 /**
  * Parses a column value.
  *
- * @throws CommandError worded as in OVN's utilities.
+ * @throws CommandError with the same message as in OVN's utilities.
  * @example parseDatum("a=b,c=d", column, symbols.resolve); // Map { "a" => "b", "c" => "d" }
  */
 export function parseDatum(text: string, type: DatumParseType, resolve: SymbolResolver): Datum {
@@ -76,8 +79,8 @@ function readElement(
   }
   const equals = skipSpaces(text, key.end);
   const found = text.charAt(equals);
-  // This message is truncated on purpose, to match OVN's utilities. They insert the input's terminating NUL
-  // character after the opening quote, which ends the message there.
+  // This message is truncated on purpose, to match OVN's utilities. In those utilities, the message ends
+  // after the opening quote, because they insert the input's terminating NUL character at that point.
   if (found === "") throw new CommandError(`${text.slice(start)}: syntax error at "`);
   if (found !== "=") throw new CommandError(`${text.slice(start)}: syntax error at "${found}" expecting "="`);
   const valueAt = skipSpaces(text, equals + 1);
@@ -88,7 +91,7 @@ function readElement(
   return token.end;
 }
 
-/** Reads one atom, or expands a range such as `1-3` in a set of integers. */
+/** Reads one atom. In a set of integers, a range such as `1-3` is also accepted and is expanded. */
 function readAtoms(text: string, at: number, type: DatumParseType, base: BaseType, resolve: SymbolResolver) {
   const character = text.charAt(at);
   if (isDelimiter(character)) {
@@ -104,7 +107,7 @@ function readAtoms(text: string, at: number, type: DatumParseType, base: BaseTyp
 /**
  * Parses one atom.
  *
- * @throws CommandError worded as in OVN's utilities.
+ * @throws CommandError with the same message as in OVN's utilities.
  * @example parseAtom("10", integer, resolve); // 10
  */
 export function parseAtom(text: string, base: BaseType, resolve: SymbolResolver): Atom {

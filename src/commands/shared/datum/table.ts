@@ -3,7 +3,10 @@ import type { Datum } from "ovsdb-client-ts";
 import type { DatumType } from "./format.ts";
 import { formatBareDatum, formatDatum, formatJsonDatum } from "./format.ts";
 
-/** Output formatting options. A null `cellFormat` selects the default for the format. */
+/**
+ * The output formatting options. If `cellFormat` is null, the default cell format for the selected table
+ * format is used.
+ */
 export interface OutputStyle {
   format: "table" | "list" | "html" | "csv" | "json";
   cellFormat: "string" | "bare" | "json" | null;
@@ -62,8 +65,8 @@ function selectCellFormatter(style: OutputStyle): CellFormatter {
 }
 
 /**
- * Formats one row at a time, because tables can be large. If a cell has the same value as in the previous
- * row, the previously formatted text is reused.
+ * Formats one row at a time, because tables can be large. If a cell has the same value as the cell above it,
+ * the formatted text is reused.
  */
 function* formatCells({ columns, rows }: OutputTable, cell: CellFormatter): Generator<readonly string[]> {
   let above: readonly Datum[] = [];
@@ -77,7 +80,10 @@ function* formatCells({ columns, rows }: OutputTable, cell: CellFormatter): Gene
   }
 }
 
-/** Widths are in bytes, as in OVN's utilities, so non-ASCII text is misaligned in the same way. */
+/**
+ * Widths are measured in bytes, as in OVN's utilities. As a result, non-ASCII text is misaligned exactly as
+ * it is in their output.
+ */
 function formatColumns(table: OutputTable, style: OutputStyle): string {
   const headings = table.columns.map(({ heading }) => heading);
   const body = [...formatCells(table, selectCellFormatter(style))];
@@ -163,7 +169,7 @@ function formatUuidAnchor(text: string): string {
   return `<a name="${escapeHtml(text)}">${escapeHtml(text.slice(0, 8))}</a>`;
 }
 
-/** Escapes text and turns each UUID in it into a link. */
+/** Escapes text, and converts each UUID in the text to a link. */
 function linkUuids(text: string): string {
   return text
     .split(/([0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12})/)

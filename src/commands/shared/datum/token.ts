@@ -15,8 +15,8 @@ export interface DatumToken {
 }
 
 /**
- * Reads a token that ends at the next unquoted delimiter. The token keeps its quotes and any backslashes
- * between them. Outside quotes, a backslash escapes the next character.
+ * Reads a token that ends at the next unquoted delimiter. Quotes are kept in the token, and so are
+ * backslashes inside quotes. Outside quotes, a backslash escapes the next character.
  * @example readToken("a:b", 0); // { text: "a", end: 1 }
  */
 export function readToken(source: string, start: number): DatumToken {

@@ -18,7 +18,7 @@ export interface EventPrinterOptions extends EventFilterOptions {
   readonly halfLife: number;
 }
 
-/** Adds the filter and output options of `EventPrinterOptions`. */
+/** Adds the filter options and output options that are defined in `EventPrinterOptions`. */
 export function addEventPrinterOptions(command: Command): Command {
   return addEventFilterOptions(command)
     .option("-v, --verbose", "Show every change instead of summarizing bursts")
@@ -26,7 +26,10 @@ export function addEventPrinterOptions(command: Command): Command {
     .option("--half-life <SECONDS>", "Flap dampening half-life; 0 disables it", parseSeconds, 60);
 }
 
-/** Prints change events. Text output summarizes bursts and dampens flapping resources. */
+/**
+ * Prints change events. In text output, bursts of events are summarized, and flap dampening is applied to
+ * resources that change repeatedly.
+ */
 export class EventPrinter {
   readonly #command: string;
   readonly #options: EventPrinterOptions;
@@ -47,7 +50,10 @@ export class EventPrinter {
       .every((event) => (this.#options.json === true ? this.#printJson(event) : this.#printText(event)));
   }
 
-  /** The time at which the next resource stops flapping, in ms since the epoch. null if none is flapping. */
+  /**
+   * The earliest time at which a resource will stop flapping, in milliseconds since the epoch. The value is
+   * null if no resource is flapping.
+   */
   get nextStableAt(): number | null {
     return this.#options.json === true ? null : this.#flapDamper.nextReuseTime();
   }

@@ -75,7 +75,7 @@ function createFilterParser<T>(
   };
 }
 
-/** Removes from an event the resources that do not match the filters. Returns null if no resources remain. */
+/** Filters the resources of an event. Returns null if no resource matches the filters. */
 export function filterEvent(
   event: ChangeEvent,
   { zone, kind, ...options }: EventFilterOptions,

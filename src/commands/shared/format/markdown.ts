@@ -9,7 +9,7 @@ import { wrapText } from "./wrap.ts";
  */
 const MAX_PAGE_COLUMNS = 80;
 
-/** Renders Markdown as text in the manner of a manual page. Code is never wrapped. */
+/** Renders Markdown as text that looks like a manual page. Code is never wrapped. */
 export function renderMarkdown(markdown: string, palette: TerminalPalette): string {
   const columns = Math.min(palette.columns, MAX_PAGE_COLUMNS);
   const renderInline = (tokens: readonly Token[]): string =>
@@ -17,7 +17,7 @@ export function renderMarkdown(markdown: string, palette: TerminalPalette): stri
       .map((token) => {
         if (token.type === "strong") return palette.heading(renderInline(token.tokens));
         if (token.type === "escape") return token.text;
-        // Code spans keep their backticks, which show where a command ends.
+        // Keep the backticks around inline code, because they show where a command ends.
         return "tokens" in token && token.tokens !== undefined ? renderInline(token.tokens) : token.raw;
       })
       .join("")

@@ -1,4 +1,5 @@
-// Verdicts, causes and suggested commands for a route, shared by `route`, `trace`, `wait` and others.
+// Formats the verdicts, causes and suggested commands for a route. This module is shared by `route`, `trace`,
+// `wait` and other subcommands.
 
 import type { ChangeCause } from "#core/events/index";
 import type { RouteExplanation, RoutePath, RouterOutcome } from "#core/explain/index";
@@ -48,7 +49,7 @@ function formatUnusedRouteSuffix(routers: readonly RouterOutcome[]): string {
 
 function describeRejection({ paths, routers }: RouteExplanation): string {
   // Consider only routers that have not learned the route at all. A router may reject the route on one
-  // transit switch but learn it on another.
+  // transit switch but learn it on another switch.
   const missing = new Set(routers.filter(({ state }) => state === "rejected").map(formatRouterName));
   for (const path of paths)
     for (const learnResult of path.learnResults)
@@ -74,7 +75,7 @@ export function formatRouterName({
   return router === null ? zone : `${zone}/${router}`;
 }
 
-/** The number of names that a list shows before "and N more". */
+/** The maximum number of names shown in a list. The remaining names are summarized as "and N more". */
 export const MAX_LISTED_NAMES = 3;
 
 /**
@@ -87,7 +88,7 @@ export function formatTruncatedNames(names: readonly string[], total = names.len
   return toPrintable(`${names.slice(0, MAX_LISTED_NAMES).join(", ")}${more}`);
 }
 
-/** Formats a reason code with the row and the option that caused it. */
+/** Formats a reason code, together with the database row and the option that are responsible. */
 export function formatCause({ reason = "?", decidedBy }: ChangeCause): string {
   if (decidedBy === undefined) return reason;
   const { table, name, uuid, option, value } = decidedBy;
@@ -111,7 +112,7 @@ function truncateValue(text: string): string {
 }
 
 /**
- * Rejection reasons that cannot be fixed by changing a single option. For these reasons, `doctor` suggests a
+ * The rejection reasons that cannot be fixed by changing a single option. In these cases, `doctor` suggests a
  * fix.
  */
 const DOCTOR_REASONS: ReadonlySet<string> = new Set([
@@ -126,8 +127,8 @@ const DOCTOR_REASONS: ReadonlySet<string> = new Set([
 /** Returns the "Next:" lines for a route explanation. */
 export function suggestRouteCommands({ paths, routers, verdict, prefix }: RouteExplanation): string[] {
   if (verdict === "not-found" || prefix === null) return ["Next: ovn-icctl route list"];
-  // If a routing policy overrides the learned route, refer the user to check IC0616, which suggests a policy
-  // that exempts the affected traffic.
+  // If a routing policy overrides the learned route, point the user to the IC0616 check. That check suggests
+  // a policy that exempts the affected traffic.
   if (
     verdict === "learned" &&
     routers.some(({ overrides }) => overrides.some(({ kind }) => kind === "policy"))

@@ -5,8 +5,8 @@ import type { TerminalPalette } from "../colours.ts";
 import { PLAIN_PALETTE } from "../colours.ts";
 
 /**
- * Formats a command so that it can be pasted into a shell, with a shell comment that states where and when to
- * run it.
+ * Formats a command so that it can be pasted into a shell. A shell comment states where and when to run the
+ * command.
  */
 export function formatFix(fix: Fix, palette: TerminalPalette = PLAIN_PALETTE): string {
   return shellQuote(fix.argv) + formatComment(fix, palette);

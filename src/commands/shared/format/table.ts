@@ -22,7 +22,7 @@ const CONTINUATION_INDENT = 4;
 /**
  * Formats a borderless table. Cells are escaped, and the last column wraps at the terminal width.
  *
- * @param styles the colour of each state label. Applies to all columns but the first and the last.
+ * @param styles the colour of each state label. Colours are not applied in the first and last columns.
  */
 export function formatTextTable(
   head: readonly string[],
@@ -51,7 +51,7 @@ export function formatTextTable(
   return `${lines.join("\n")}\n`;
 }
 
-/** Returns one line per row, with each cell padded to its column's width plus the gap. */
+/** Returns one line per row. Each cell is padded to the column width plus the gap between columns. */
 function alignColumns(rows: readonly string[][], widths: readonly number[]): string[] {
   if (widths.length === 0) return rows.map(() => "");
   const lines: string[] = [];

@@ -10,10 +10,10 @@ interface WebUiAssets {
 }
 
 /**
- * Renders a topology as a self-contained HTML page. Untrusted names only appear in the compressed data, and
- * the script inserts them as text nodes.
+ * Renders a topology as a self-contained HTML page. Untrusted names appear only in the compressed data, and
+ * the page's script inserts them as text nodes.
  *
- * @param live the event ID from which the page requests updates; omitted for a static page
+ * @param live an event ID. The page requests the updates that follow this event. Omit it for a static page.
  */
 export async function renderHtml(topology: Topology, live?: string): Promise<string> {
   const { script, style } = loadWebUiAssets();

@@ -28,7 +28,7 @@ export function getCheckGroup(code: CheckCode): CheckGroup {
   return group;
 }
 
-/** The description of a check. Its code and name are public: never change or reuse them. */
+/** The description of a check. A check's code and name are public, so never change or reuse them. */
 export interface CheckMetadata {
   readonly code: CheckCode;
   readonly name: string;
@@ -36,8 +36,9 @@ export interface CheckMetadata {
   /** One-line description of the problem. */
   readonly title: string;
   /**
-   * The code of another check that can report a symptom of this check's problem. If there are several such
-   * checks, use the lowest code. Reports use this field to list a cause before its symptom.
+   * The code of a related check. The problem that this check finds can cause the problem that the related
+   * check finds. If there are several related checks, use the lowest code. This field is used to list a cause
+   * before its symptom in the report.
    */
   readonly leadsTo?: CheckCode;
 }
@@ -47,8 +48,8 @@ export interface FleetCheck extends CheckMetadata {
   /** IC databases that the check needs. The check is skipped if any of them is unreachable. */
   readonly requires: readonly ("icNb" | "icSb")[];
   /**
-   * Returns a reason to skip the check, or null to run it. Use it for conditions that `requires` does not
-   * cover.
+   * Returns a reason to skip the check, or null if the check should run. Use this function for conditions
+   * that cannot be expressed in `requires`.
    */
   readonly skipReason?: (fleet: FleetState) => string | null;
   /**

@@ -1,7 +1,4 @@
-/**
- * Builds doctor checks from the diagnostics that reconcilers report. Each check adds a severity and a
- * suggested fix.
- */
+/** Builds doctor checks from reconciler diagnostics. Each check adds a severity and a suggested fix. */
 
 import type { Fix } from "#core/diagnostics/fixes";
 import type { Diagnostic, ReasonCode, RowRef } from "#core/model/index";
@@ -9,7 +6,7 @@ import type { FleetState, LoadedZone } from "#core/state/fleet-state";
 import type { CheckMetadata, ZoneCheck } from "./check.ts";
 
 interface DiagnosticCheckSpec extends CheckMetadata {
-  /** Diagnostic reasons that the check reports. */
+  /** The diagnostic reasons that are reported by this check. */
   readonly reasons: readonly ReasonCode[];
   readonly fix: (diagnostic: Diagnostic, zone: LoadedZone, fleet: FleetState) => readonly Fix[];
   /**

@@ -1,4 +1,7 @@
-/** Checks that report rejected routes, with one finding for each row or option that rejects them. */
+/**
+ * A framework for checks that report rejected routes. Such a check reports one finding for each row or option
+ * that rejects routes.
+ */
 
 import type { Fix } from "#core/diagnostics/fixes";
 import type { ReasonCode } from "#core/model/index";
@@ -9,11 +12,11 @@ import { toRowRef } from "./diagnostic-check.ts";
 import type { RejectionGroup } from "./zone-dry-run.ts";
 
 interface RejectedRouteCheckSpec extends CheckMetadata {
-  /** Rejection reasons that the check reports. */
+  /** The rejection reasons that are reported by this check. */
   readonly reasons: readonly ReasonCode[];
   /**
-   * Restricts the check to routes that were rejected by the named option. Set it if several options produce
-   * the same reason code.
+   * Restricts the check to routes that were rejected by this option. Set this field if several options
+   * produce the same reason code.
    */
   readonly option?: string;
   /** Returns whether the check applies to a zone. Default: always. */
@@ -23,7 +26,9 @@ interface RejectedRouteCheckSpec extends CheckMetadata {
    * default, every rejection counts as a misconfiguration.
    */
   readonly isPersistent?: (dropped: RejectionGroup, zone: LoadedZone) => boolean;
-  /** Returns the reason why the routes were rejected, which is appended to the finding's message. */
+  /**
+   * Returns text that explains why the routes were rejected. The text is appended to the finding's message.
+   */
   readonly because: (dropped: RejectionGroup) => string;
   readonly fix: (dropped: RejectionGroup, zone: LoadedZone) => readonly Fix[];
 }

@@ -6,7 +6,7 @@ import { formatCountedNoun } from "#core/util/counted-noun";
 import type { CheckMetadata, ZoneCheck } from "./check.ts";
 import type { PlannedRowChange } from "./zone-dry-run.ts";
 
-/** The tables that have a stale-row check, each with its database. */
+/** The tables that are checked for stale rows, and the database that contains each table. */
 const STALE_ROW_TABLES = {
   Logical_Router: "nb",
   Logical_Router_Static_Route: "nb",
@@ -23,8 +23,8 @@ interface StaleRowCheckSpec extends CheckMetadata {
   /** Singular noun for a row, e.g. `learned route`. */
   readonly what: string;
   /**
-   * A phrase that explains why the row is stale. In the message it follows the noun in `what`, so it must be
-   * grammatical after both the singular and the plural.
+   * A phrase that explains why the row is stale. In the message, the phrase follows the noun given in `what`.
+   * The phrase must be grammatical whether that noun is singular or plural.
    */
   readonly why: string;
   /**
@@ -38,7 +38,7 @@ interface StaleRowCheckSpec extends CheckMetadata {
   readonly remove: (row: RowRef, zone: LoadedZone, fleet: FleetState) => readonly Fix[];
 }
 
-/** Returns whether a change deletes a row that a stale-row check reports. */
+/** Returns whether a change deletes a row that is already reported by one of the checks for stale rows. */
 export function isStaleRowDeletion({ database, table, action }: PlannedRowChange): boolean {
   const databases: Readonly<Record<string, DatabaseName>> = STALE_ROW_TABLES;
   return action === "delete" && databases[table] === database;
@@ -50,7 +50,7 @@ export function isStaleRowDeletion({ database, table, action }: PlannedRowChange
  */
 const MAX_LISTED_ROWS = 20;
 
-/** Creates a check that reports the rows of one table that the zone's controller would delete. */
+/** Creates a check for stale rows in one table. A row is stale if the zone's controller would delete it. */
 export function defineStaleRowCheck(spec: StaleRowCheckSpec): ZoneCheck {
   const { table, what, why, isShared = false, filterRows, remove, ...about } = spec;
   const database = STALE_ROW_TABLES[table];

@@ -5,8 +5,8 @@ import { describeRows, planFullPass } from "#core/reconcile/index";
 import { RECONCILERS } from "#core/reconcilers/index";
 
 /**
- * Routes that the same row or option rejected for the same reason. Rejections are grouped because a zone can
- * have 100,000 of them.
+ * A group of routes that were rejected for the same reason and by the same row or option. Rejected routes are
+ * grouped because a zone can have 100,000 of them.
  */
 export interface RejectionGroup {
   readonly reason: ReasonCode;
@@ -43,8 +43,8 @@ export function dryRunZone(view: ZoneView): ZoneDryRun {
     if (known === undefined) rejections.set(key, { reason, decidedBy, example: diagnostic, count: 1 });
     else known.count++;
   };
-  // Plan as if this zone's controller held the IC-SB lock, so that the result includes the changes that only
-  // the leader makes.
+  // Plan as if this zone's controller held the IC-SB lock. The result then also includes changes that are
+  // made only by the leader.
   const transactions = planFullPass(view, RECONCILERS, { warn: keep, finding: keep, explain, leader: true });
   const changes = transactions.flatMap((transaction) =>
     describeRows([transaction]).map((row) => ({ ...row, database: transaction.database })),

@@ -4,10 +4,13 @@ import { clearHostBits, isDefaultRoute, parseRoutePrefix } from "#core/net/prefi
 import type { Route } from "#core/schema/ic-sb";
 import type { FleetState } from "#core/state/fleet-state";
 
-/** Maximum number of prefixes that a check reports. */
+/** The maximum number of prefixes that are reported by one check. */
 export const MAX_FINDINGS = 20;
 
-/** An advertised network, with one route for each advertising zone, keyed by zone UUID. */
+/**
+ * An advertised network, with one route for each zone that advertises the network. The routes are keyed by
+ * zone UUID.
+ */
 export interface AdvertisedNetwork {
   readonly prefix: Prefix;
   readonly routes: ReadonlyMap<string, Route>;
@@ -15,7 +18,10 @@ export interface AdvertisedNetwork {
 
 const networkCache = new WeakMap<FleetState, ReadonlyMap<string, AdvertisedNetwork>>();
 
-/** Returns the advertised networks by network key. Omits default routes, which any zone may advertise. */
+/**
+ * Returns the advertised networks, indexed by network key. Default routes are omitted, because any zone may
+ * advertise them.
+ */
 export function getAdvertisedNetworks(fleet: FleetState): ReadonlyMap<string, AdvertisedNetwork> {
   const networks = networkCache.get(fleet) ?? indexAdvertisedNetworks(fleet);
   networkCache.set(fleet, networks);

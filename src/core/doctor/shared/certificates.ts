@@ -4,7 +4,7 @@ import type { FleetState } from "#core/state/fleet-state";
 import type { CertificateInfo } from "#core/state/probe-servers";
 import { listProbedDatabases } from "./databases.ts";
 
-/** Returns the date of an ISO 8601 timestamp. */
+/** Returns the date part of an ISO 8601 timestamp. */
 export function formatDate(time: string): string {
   return time.slice(0, 10);
 }
@@ -18,8 +18,8 @@ interface ObservedCertificate {
 }
 
 /**
- * Reports each certificate for which `validate` returns a problem. A certificate that several servers use is
- * reported once.
+ * Reports each certificate for which `validate` returns a problem. If several servers use the same
+ * certificate, it is reported only once.
  */
 export function* findCertificateProblems(
   fleet: FleetState,
@@ -63,8 +63,8 @@ export function* findCertificateProblems(
 }
 
 /**
- * Builds an `ovs-pki` command that renews a certificate. The command does not apply to certificates that
- * another CA issued.
+ * Builds an `ovs-pki` command that renews a certificate. The command does not apply to certificates that were
+ * issued by a different CA.
  */
 function renewCertificateFix(): Fix {
   return {

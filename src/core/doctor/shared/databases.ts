@@ -36,7 +36,7 @@ export function skipUnlessProbed(fleet: FleetState): string | null {
   return listProbedDatabases(fleet).next().done === true ? "no server information was collected" : null;
 }
 
-/** Returns, for each server of a database, its address and the state that it reported. */
+/** Returns the address and reported state of each of a database's servers. */
 export function listServerStates(
   dumpResult: DumpResult,
 ): { readonly remote: string; readonly state: ServerState }[] {

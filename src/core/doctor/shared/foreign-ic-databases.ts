@@ -12,8 +12,8 @@ import {
 import type { FleetState, LoadedZone } from "#core/state/fleet-state";
 
 /**
- * An IC database that lacks the rows that a zone previously copied from it. Either the wrong database is
- * configured, or the database was recreated.
+ * An IC database that is missing rows, even though a zone previously copied those rows from the IC database.
+ * Either the wrong database is configured, or the database was recreated.
  */
 interface ForeignIcDatabase {
   readonly zone: LoadedZone;
@@ -31,19 +31,19 @@ export function detectForeignIcDatabases({ zones }: FleetState): ForeignIcDataba
 }
 
 /**
- * Detects a zone whose configured IC-NB is not the database that the zone last used, and lacks the zone's
- * transit switches or routers.
+ * Detects a zone that is configured with the wrong IC-NB. The configured IC-NB is wrong if it differs from
+ * the IC-NB that the zone last used and also lacks the zone's transit switches or routers.
  *
- * The last used IC-NB is unknown for a zone that runs OVN's ovn-ic, which does not record it. For such a
- * zone, a problem is reported only if all transit switches are missing from IC-NB while the zone still has
- * remote gateways or learned routes.
+ * OVN's ovn-ic does not record which IC-NB it used. For a zone that runs OVN's ovn-ic, a problem is reported
+ * only if all transit switches are missing from IC-NB while the zone still has remote gateways or learned
+ * routes.
  */
 function detectForeignIcNb(zone: LoadedZone): ForeignIcDatabase | null {
   const { name, view } = zone;
   const lacks = getRecordedIcNbUuid(view) === null ? findOrphansIfAllMissing(view) : findOrphans(view);
   if (lacks === null) return null;
   const { switches, routers, ports } = lacks;
-  const condition = "the configured IC database is correct and was recreated";
+  const condition = "the IC database was recreated on purpose";
   const forget = nbctlFix(name, ["remove", "NB_Global", ".", "external_ids", IC_NB_UUID_KEY]);
   return {
     zone,
@@ -62,7 +62,7 @@ function detectForeignIcNb(zone: LoadedZone): ForeignIcDatabase | null {
 
 /**
  * Recreates a transit router port from its copy in the zone's NB. Transit switch ports cannot be recreated
- * this way, because their copies are incomplete.
+ * this way, because the NB holds only incomplete copies of them.
  */
 function addRouterPortFixes({ nbIndexes }: ZoneView, name: string): Fix[] {
   const port = nbIndexes.routerPortByTransitRouterPort.get(name);
@@ -88,7 +88,7 @@ function detectForeignIcSb(zone: LoadedZone): ForeignIcDatabase | null {
     zone,
     database: "icSb",
     text: `it contains no zones, but zone ${name} has routes or gateways from other zones`,
-    fix: [{ ...syncOnceFix(name), condition: "the configured IC database is correct and was recreated" }],
+    fix: [{ ...syncOnceFix(name), condition: "the IC database was recreated on purpose" }],
   };
 }
 

@@ -12,8 +12,8 @@ export function insertZoneName(fact: string, { subject }: Diagnostic, { view }: 
 }
 
 /**
- * Returns the gateway chassis of a zone if the zone is registered in IC-SB but none of its gateways are.
- * Otherwise returns an empty list.
+ * Returns a zone's gateway chassis if IC-SB contains the zone but none of its gateways. Otherwise returns an
+ * empty list.
  */
 export function listUnregisteredGateways({ row, view }: LoadedZone): Chassis[] {
   const isKnown = row === undefined || view.icSbIndexes.gatewayByZone.has(row._uuid);

@@ -1,10 +1,13 @@
 import type { FleetState, LoadedZone } from "#core/state/fleet-state";
 import { listTranslatedDatapaths } from "./northd-progress.ts";
 
-/** A zone whose configured SB does not belong to its NB. Other checks would report its rows as stale. */
+/**
+ * A zone that is configured with an NB and an SB that do not belong together. Other checks would report the
+ * zone's rows as stale.
+ */
 interface DatabaseMismatch {
   readonly zone: LoadedZone;
-  /** Zone that the SB belongs to; null if it matches no loaded zone. */
+  /** The zone that really owns the SB, or null if the SB does not match any loaded zone. */
   readonly owner: string | null;
 }
 

@@ -1,7 +1,10 @@
 import type { FleetState, LoadedZone } from "#core/state/fleet-state";
 import { detectDatabaseMismatches } from "./mismatched-databases.ts";
 
-/** A controller that uses one zone's NB and another zone's SB, and so registers gateways in the wrong zone. */
+/**
+ * A controller that uses one zone's NB and another zone's SB. As a result, the controller registers gateways
+ * in the wrong zone.
+ */
 interface MiswiredController {
   /** Zone that owns the gateway. */
   readonly zone: LoadedZone;
@@ -21,8 +24,8 @@ export function detectMiswiredControllers(fleet: FleetState): MiswiredController
   return read.flatMap((zone) =>
     [...zone.view.listOwnGatewaysByZone()].flatMap(([uuid, [gateway = ""]]): MiswiredController[] => {
       const name = ic.icSb.Availability_Zone.get(uuid)?.name;
-      // Report the gateway only if it is registered under the name of another loaded zone. Any other name may
-      // be this zone's former name, which check IC0203 reports.
+      // Report the gateway only if it is registered under the name of another loaded zone. If no loaded zone
+      // has that name, this zone may have been renamed. Check IC0203 reports renamed zones.
       const other = read.find(({ view }) => view !== zone.view && view.identity.name === name);
       return other === undefined || zone.view.identity.name === name ? [] : [{ zone, other, gateway }];
     }),

@@ -22,8 +22,8 @@ export function getPortFilter(view: ZoneView, row: LogicalRouterPort, option: st
 }
 
 /**
- * Yields the prefix filters that are set in a zone. The options named in `zoneWide` are looked up in
- * NB_Global, and those named in `options` are looked up in routers and router ports.
+ * Yields the prefix filters that are set in a zone. `zoneWide` lists the options to look up in NB_Global.
+ * `options` lists the options to look up in routers and router ports.
  */
 export function* listFilters(
   view: ZoneView,
@@ -42,7 +42,7 @@ export function* listFilters(
   for (const filter of all) if (filter.list.exists) yield filter;
 }
 
-/** Builds a command that sets a prefix filter again, with a placeholder in place of each invalid entry. */
+/** Builds a command that rewrites a prefix filter. Each invalid entry is replaced with a placeholder. */
 export function replaceInvalidEntriesFix(
   zone: Pick<LoadedZone, "name" | "view">,
   { subject, option, value, list }: PrefixFilter,

@@ -3,7 +3,7 @@ import { setOptionFix, undrainFix } from "#core/diagnostics/fixes";
 import { isDrained, isTrue, nbGlobalRef } from "#core/model/index";
 import type { FleetState, LoadedZone } from "#core/state/fleet-state";
 
-/** All route options that this controller or OVN's ovn-ic supports, in any table. */
+/** All route options, in any table, that are supported by this controller or by OVN's ovn-ic. */
 export const ROUTE_OPTIONS = [
   "ic-route-adv",
   "ic-route-adv-default",

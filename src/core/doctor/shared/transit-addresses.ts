@@ -5,7 +5,7 @@ import type { Prefix } from "#core/net/prefix";
 import { formatAddress, formatPrefix } from "#core/net/prefix";
 import type { PortBinding } from "#core/schema/ic-sb";
 
-/** Returns the ports on a transit switch, except the named one. */
+/** Returns all ports on a transit switch except the given port. */
 export function listOtherPorts(
   view: ZoneView,
   transitSwitch: string,
@@ -21,9 +21,9 @@ function listIpv4Addresses(ports: readonly PortBinding[]): Prefix[] {
 }
 
 /**
- * Suggests a free IPv4 address in the network that most ports on a transit switch use. Returns null if there
- * is no such address. If several networks are equally common, the tie is broken by sorting their prefixes, so
- * that every zone gets the same suggestion.
+ * Suggests a free IPv4 address in the most common network among a transit switch's ports. Returns null if
+ * there is no such address. If several networks are equally common, the tie is broken by sorting their
+ * prefixes, so that every zone gets the same suggestion.
  */
 export function suggestFreeAddress(view: ZoneView, transitSwitch: string, port: string): string | null {
   const taken = new Set(listIpv4Addresses(listOtherPorts(view, transitSwitch, port)).map(formatAddress));

@@ -29,7 +29,7 @@ export function* listDuplicateNamePairs({ zones }: FleetState): Generator<readon
       zonesByName.set(nbGlobal.name, { ...zone, view });
       continue;
     }
-    // Skip two configured zones that are really the same NB database, reached through different remotes.
+    // Skip the pair if both zones use the same NB database through different remotes.
     if (first.view.nb.NB_Global.first()?._uuid === nbGlobal._uuid) continue;
     // Skip the pair if either zone was renamed, because check IC0203 reports the rename.
     if ([view, first.view].some((one) => findFormerZone(one) !== null)) continue;

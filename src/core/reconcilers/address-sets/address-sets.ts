@@ -169,12 +169,12 @@ function describeRemoval(view: ZoneView, name: string, sources: readonly IcAddre
 }
 
 /**
- * Checks whether northd generates an SB address set with this name. A learned set with the same name would
- * replace the generated set in every ACL.
+ * Checks whether northd generates an SB address set with the given name. A learned set with the same name
+ * would replace the generated set in every ACL.
  *
- * northd also copies learned sets from NB to SB, so an SB set indicates a conflict only while NB has no set
- * with that name. If the SB set is left over from a deleted NB set, northd deletes the SB set, and that
- * deletion requeues the work item.
+ * northd also copies learned sets from NB to SB. An SB set therefore indicates a conflict only if NB has no
+ * set with the same name. An SB set may also be left over from a deleted NB set. In that case, northd deletes
+ * the SB set, and the deletion requeues the work item.
  */
 function conflictsWithGeneratedSet(
   view: ZoneView,

@@ -14,7 +14,7 @@ export const ADDRESS_SETS_FEATURE: SchemaFeature = {
   ],
 };
 
-/** Returns the indexes that only this directory uses. */
+/** Returns the indexes that are used only by the code in this directory. */
 export const getAddressSetIndexes = defineIndexes(({ icSb }) => ({
   icSbAddressSetByName: icSb.Address_Set.index("name"),
 }));
@@ -74,7 +74,7 @@ const sbAddressSetCondition: MonitorCondition = {
     const advertised = ["true", "True", "TRUE"].map(
       (value): Condition => ["options", "includes", { "ic-adv": value }],
     );
-    // A set that another zone advertises may have the name of a set that northd generates.
+    // An address set from another zone may have the same name as an address set that northd generates.
     return [...advertised, ...matchAnyOf("name", listLearnableSetNames(view))];
   },
 };
@@ -85,7 +85,9 @@ function listLearnableSetNames(view: ZoneView): string[] {
   return [...view.icSb.Address_Set].map((row) => row.name);
 }
 
-/** Selects the address sets that are advertised or learned, and the rows whose names conflict with them. */
+/**
+ * Selects the advertised and learned address sets, and any rows that have a name conflict with those sets.
+ */
 export const ADDRESS_SET_CONDITIONS: readonly MonitorCondition[] = [
   icAddressSetCondition,
   nbAddressSetCondition,

@@ -1,6 +1,7 @@
 /**
- * Reconciles this zone's Availability_Zone row: creates it, renames it to NB_Global.name, and deletes it with
- * all owned rows when the name is cleared. There is one work item.
+ * Reconciles this zone's Availability_Zone row. Creates the row and keeps its name equal to NB_Global.name.
+ * If NB_Global.name is cleared, deletes the row and all other rows that belong to the zone. This reconciler
+ * has one work item.
  */
 import type { ZoneView } from "#core/model/index";
 import { isOwnedByZone, ZONE_OWNED_TABLES } from "#core/model/index";
@@ -51,14 +52,14 @@ export const availabilityZoneReconciler: Reconciler = {
       desired: [{ keys: [""], columns: { name }, why: `availability-zone: NB_Global.name is ${name}` }],
       deletionReason: () => "",
     });
-    // Rename the zone in service monitors only if NB_Global.name changed. If another client renamed the
+    // Update the zone name in service monitors only if NB_Global.name changed. If another client renamed the
     // Availability_Zone row instead, the service monitors still have the correct zone name.
     if (row !== undefined && row.name !== name && !view.zoneRenamed)
       renameMonitors(view, plan, row.name, name);
   },
 };
 
-/** Warns that the zone keeps its current name until the other zone releases the new name. */
+/** Warns that the zone cannot be renamed yet, because another zone is using the new name. */
 function warnNameTaken(view: ZoneView, plan: Plan, ownRow: AvailabilityZone, other: AvailabilityZone): void {
   const renamed = view.zoneRenamed
     ? `another client renamed this zone from ${other.name} to ${ownRow.name} and gave the old name to another zone; `

@@ -1,8 +1,9 @@
 /**
- * Detects a zone that was renamed while no controller was running. The controller creates a new
- * Availability_Zone row for the new name, but the old row still owns the zone's gateways and ports, whose
- * names must be unique. The old row could also belong to a different zone, so an administrator must resolve
- * the conflict. Learned routes are kept until then.
+ * Detects a zone that was renamed while no controller was running. The controller creates an
+ * Availability_Zone row for the new name, but the old row still owns the zone's gateways and ports. Gateway
+ * and port names must be unique, so the two rows conflict. An administrator must resolve the conflict,
+ * because the old row could belong to a different zone. Learned routes are kept until the conflict is
+ * resolved.
  */
 import type { Uuid } from "ovsdb-client-ts";
 import type { Diagnostic, TransitPort, ZoneView } from "#core/model/index";
@@ -12,7 +13,7 @@ import type { AvailabilityZone } from "#core/schema/ic-sb";
 import type { LogicalRouter } from "#core/schema/nb";
 import { shellQuote } from "#core/util/printable";
 
-/** Describes a zone whose NB_Global.name is empty. */
+/** Returns the diagnostic for a zone whose NB_Global.name is empty. */
 export function describeUnnamedZone({ nb }: ZoneView): Diagnostic {
   const uuid = nb.NB_Global.first()?._uuid ?? "";
   const summary = "NB_Global.name is empty: interconnection is disabled for this zone";
@@ -24,10 +25,13 @@ export function describeUnnamedZone({ nb }: ZoneView): Diagnostic {
   };
 }
 
-/** Another Availability_Zone row that owns resources of this zone. */
+/** Another Availability_Zone row that owns some of this zone's resources. */
 export interface FormerZone {
   readonly row: AvailabilityZone;
-  /** The sorted names of this zone's gateways that the other Availability_Zone row owns. */
+  /**
+   * The names of the local gateways that are registered under the other Availability_Zone row, in sorted
+   * order.
+   */
   readonly gateways: readonly string[];
   readonly ports: readonly string[];
 }
@@ -36,8 +40,8 @@ export const UNNAMED_ZONE_REASON = "no-zone-name";
 export const FORMER_ZONE_REASON = "former-zone-owns-rows";
 
 /**
- * Returns the other Availability_Zone row that owns the most resources of this zone, or null if there is
- * none.
+ * Finds the other Availability_Zone rows that own some of this zone's resources, and returns the row that
+ * owns the most. Returns null if there is no such row.
  */
 export function findFormerZone(view: ZoneView): FormerZone | null {
   if (view.identity.name === "") return null;
@@ -62,7 +66,7 @@ export function findFormerZone(view: ZoneView): FormerZone | null {
 }
 
 /**
- * Returns the transit ports of a local router that are registered under another Availability_Zone row. The
+ * Returns those transit ports of a local router that are registered under another Availability_Zone row. The
  * router keeps learning routes through these ports.
  */
 export const listFormerZonePorts = memoizePerPass(
@@ -74,7 +78,7 @@ export const listFormerZonePorts = memoizePerPass(
   },
 );
 
-/** Warns if gateways or ports of this zone are registered under another Availability_Zone row. */
+/** Warns if any of this zone's gateways or ports are registered under another Availability_Zone row. */
 export function warnAboutFormerZone(view: ZoneView, plan: Plan): void {
   const former = findFormerZone(view);
   if (former !== null) plan.warn(describeFormerZone(view, former));

@@ -21,7 +21,7 @@ import { Quota } from "../shared/quota.ts";
 import type { Rejection } from "../shared/rejection.ts";
 import { warnInvalidFilterEntries } from "../shared/rejection.ts";
 
-/** Returns the indexes that only this directory uses. */
+/** Returns the indexes that are used only by the code in this directory. */
 export const getGatewayIndexes = defineIndexes(({ sb, icSb }) => ({
   sbChassisByEncap: sb.Chassis.index("encaps"),
   sbEncapByAddress: sb.Encap.indexBy("address", (row) => addressKey(row.ip)),
@@ -48,9 +48,9 @@ export function isRemoteChassis({ other_config: config }: Pick<Chassis, "other_c
 }
 
 /**
- * Checks an encap of a remote gateway and reports any problem with its IP address. Returns null if the encap
- * is allowed. When strict mode is off, an invalid or duplicate address causes only a warning, except that an
- * encap that SB would reject is never allowed.
+ * Checks a remote gateway's encap and reports any problem with the encap's IP address. Returns null if the
+ * encap is allowed. When strict mode is off, an invalid or duplicate address causes only a warning. However,
+ * an encap is never allowed if SB would reject it.
  */
 export function checkTunnelAddress(
   view: ZoneView,
@@ -191,8 +191,8 @@ export function findGatewaysAffectedByChassis(view: ZoneView, change: RowChange<
 }
 
 /**
- * Checks whether a chassis can register a tunnel endpoint, and reports a conflict. Endpoints are unique in
- * IC-SB, so one duplicate would make the server reject the whole gateway.
+ * Checks whether a chassis can register a tunnel endpoint, and reports any conflict. Endpoints must be unique
+ * in IC-SB, so a single duplicate would make the server reject the whole gateway.
  */
 export function isTunnelEndpointFree(
   view: ZoneView,

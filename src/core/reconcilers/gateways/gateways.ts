@@ -108,8 +108,8 @@ function shouldReclaim(view: ZoneView, plan: Plan, gateway: Gateway): boolean {
 }
 
 /**
- * Returns the gateways that count toward the same per-zone quota as the gateway that this chassis represents.
- * Within the quota, gateways that already have an SB chassis have priority.
+ * Takes a chassis that represents a remote gateway, and returns the gateways that count toward the same
+ * per-zone quota. When the quota is applied, gateways that already have an SB chassis have priority.
  */
 function listQuotaCompetitors(view: ZoneView, { name }: Chassis): readonly Gateway[] {
   const gateway = view.icSbIndexes.gatewayByName.get(name);

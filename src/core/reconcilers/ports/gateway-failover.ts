@@ -1,10 +1,10 @@
 /**
- * Reconcilers for gateway failover. They need only the zone's SB and IC-SB:
+ * The reconcilers for gateway failover. They need only the zone's SB and IC-SB. A failover propagates from
+ * the SB `cr-` binding to Port_Binding.gateway in IC-SB, and from there to Port_Binding.chassis in the SB of
+ * every other zone.
  *
- *     SB `cr-` binding → IC-SB Port_Binding.gateway → SB Port_Binding.chassis in every other zone
- *
- * They write a subset of the columns that the `port-bindings` and `gateways` reconcilers own, with the same
- * values, so they change how soon a move propagates but never the final state.
+ * The `port-bindings` and `gateways` reconcilers write the same values to the same columns. The failover
+ * reconcilers therefore affect only how quickly a failover propagates, not the final state.
  */
 import type { Uuid } from "ovsdb-client-ts";
 import type { ZoneView } from "#core/model/index";
@@ -62,9 +62,9 @@ export const gatewayMoveReconciler: FailoverReconciler = {
 };
 
 /**
- * Creates missing IC-SB gateways and remote SB chassis, but never updates or deletes rows. This is needed
- * because a restarting gateway deletes its SB chassis, and may claim a port again while NB or IC-NB is down.
- * Work keys are chassis names.
+ * Creates missing IC-SB gateways and remote SB chassis, but never updates or deletes rows. This reconciler is
+ * needed because a gateway deletes its SB chassis when it restarts. The gateway may then claim a port again
+ * while NB or IC-NB is down. Work keys are chassis names.
  */
 export const newGatewayReconciler: FailoverReconciler = {
   ...gatewayReconciler,
@@ -109,7 +109,8 @@ function locatePort(view: ZoneView, name: string): PortLocation | null {
   const southbound = view.sbIndexes.portByName.get(name);
   if (binding === undefined || southbound === undefined || isIcNbManagedPort(view, name, binding))
     return null;
-  // The zone's name is in NB, which may have been unreachable since the controller started.
+  // The zone's name may be unknown. It is stored in NB, and NB may have been unreachable since the controller
+  // started.
   const isZoneUnknown = view.nb.NB_Global.first() === undefined;
   if (view.zone === null && !isZoneUnknown) return null;
   const isOwnZone = binding.availability_zone === view.zone;
@@ -147,7 +148,7 @@ export function findRemoteChassis(view: ZoneView, binding: IcPortBinding): Chass
   return chassis === undefined || isRemoteChassis(chassis) ? chassis : null;
 }
 
-/** Returns the IC-SB Port_Binding columns that publish the chassis to which an SB binding is bound. */
+/** Returns the IC-SB Port_Binding columns that publish the chassis of an SB binding. */
 export function getGatewayColumns(
   view: ZoneView,
   bound: PortBinding | undefined,
@@ -164,8 +165,8 @@ export function getGatewayColumns(
 }
 
 /**
- * Returns the NB UUID of the router that a switch port is connected to, given the port's SB binding. Returns
- * undefined if SB has no binding for the port's peer.
+ * Takes a switch port's SB binding and returns the NB UUID of the connected router. Returns undefined if SB
+ * has no binding for the port's peer.
  */
 export function findPeerRouterId(view: ZoneView, southbound: PortBinding): string | undefined {
   const peerName = southbound.options.get("peer");
@@ -179,8 +180,8 @@ export function stripRedirectPrefix({ logical_port: name }: PortBinding): string
 }
 
 /**
- * Returns the names of the ports that an SB binding affects: the binding's own port and the peers of that
- * port.
+ * Returns the names of the ports that are affected by an SB binding. These are the binding's own port and its
+ * peers.
  */
 export function listPortsAffectedByBinding(view: ZoneView, port: PortBinding): string[] {
   const peers = getPortIndexes(view).sbPortByPeer.find(stripRedirectPrefix(port));

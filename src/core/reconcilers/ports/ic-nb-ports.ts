@@ -1,4 +1,7 @@
-/** Plans the IC-SB Port_Binding of a transit switch port or transit router port that is declared in IC-NB. */
+/**
+ * Plans the IC-SB Port_Binding for a port that is declared in IC-NB. The port may belong to a transit switch
+ * or a transit router.
+ */
 import type { Uuid } from "ovsdb-client-ts";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { icPortRef, isColumnChanged, isTrue, oldAndNewRows, symmetricDifference } from "#core/model/index";
@@ -19,7 +22,9 @@ export interface IcPortSpec {
 }
 
 interface BindingOwnership {
-  /** Whether the holder of the IC-SB lock writes the row, regardless of which zone the row belongs to. */
+  /**
+   * Whether the controller that holds the IC-SB lock writes the row, regardless of which zone owns the row.
+   */
   readonly leader: boolean;
 }
 
@@ -67,8 +72,8 @@ export function planIcPortBinding(
           ...(port.gateway === undefined ? {} : { gateway: port.gateway }),
           type: port.type,
           nb_ic_uuid: port.onUuid,
-          // The row belongs to the zone that has the port's chassis. If the port has no chassis, the row
-          // stays with the zone that created it.
+          // The row belongs to the zone that contains the port's chassis. If the port has no chassis, the
+          // zone that created the row remains its owner.
           ...(owner.leader ? {} : { availability_zone: zone }),
         },
         initial: () => ({ availability_zone: zone, ...(key === null ? {} : { tunnel_key: key }) }),
@@ -105,7 +110,8 @@ function isRouterPort(port: { readonly type: string | null }): boolean {
 }
 
 /**
- * Creates a watch that returns the ports of a chassis when that chassis becomes local or stops being local.
+ * Creates a watch for chassis changes. When a chassis becomes local or stops being local, the watch returns
+ * the ports on that chassis.
  */
 export function createChassisWatch(
   portsOn: (view: ZoneView, chassis: string) => Iterable<string>,
@@ -120,8 +126,8 @@ export function createChassisWatch(
 }
 
 /**
- * Creates a watch that returns the ports that were added to or removed from a transit switch or router. If
- * the switch or router was renamed, the watch returns all of its ports.
+ * Creates a watch for changes to a transit switch or router. The watch returns the added and removed ports.
+ * If the switch or router was renamed, the watch returns all of its ports.
  */
 export function createPortParentWatch(
   table: "Transit_Switch_Port" | "Transit_Router_Port",

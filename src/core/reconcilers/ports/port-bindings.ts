@@ -83,9 +83,9 @@ export const portBindingReconciler: Reconciler = {
         ...findContendedTransitSwitch(view, change).flatMap((name) => keysForTransitSwitch(view, name)),
       ],
       Logical_Switch: keysForChangedSwitch,
-      // Adding or deleting a router affects its ports, because the router is used to recognize a port that is
-      // registered under this zone's former name. Disabling a router also affects its ports, because
-      // misconfigurations are not reported for the ports of a disabled router.
+      // Adding or deleting a router affects its ports, because the controller uses the router to recognize
+      // ports that are registered under this zone's former name. Disabling a router also affects its ports,
+      // because the controller does not report misconfigured ports on a disabled router.
       Logical_Router: (change, view) =>
         change.old === null || change.new === null || isColumnChanged(change, "enabled")
           ? oldAndNewRows(change).flatMap(({ _uuid }) =>
@@ -109,7 +109,7 @@ export const portBindingReconciler: Reconciler = {
           ),
         ),
       Chassis: (change, view) => {
-        // The checks for misconfigured ports read the `other_config` column of the chassis.
+        // The chassis's `other_config` column is needed to detect misconfigured ports.
         if (!isColumnChanged(change, "name") && !isColumnChanged(change, "other_config")) return [];
         return oldAndNewRows(change).flatMap((chassis) => [
           ...listPortsOnGateway(view, chassis.name),
@@ -142,7 +142,7 @@ export const portBindingReconciler: Reconciler = {
             .icSbPortByEncap.find(encap._uuid)
             .map((port) => port.logical_port),
         ]),
-      // A port can use only a gateway of its own zone, and only that gateway's encaps.
+      // The gateway must be in the same zone as the port, and the encap must belong to that gateway.
       Gateway: (change, view) =>
         (["name", "availability_zone", "encaps"] as const).some((column) => isColumnChanged(change, column))
           ? oldAndNewRows(change).flatMap(({ name }) => listPortsOnGateway(view, name))
@@ -186,8 +186,7 @@ export const portBindingReconciler: Reconciler = {
 const keysForPorts = createKeyListMapper((_, port: IcPortBinding) => [port.logical_port]);
 
 /**
- * Returns lists of the IC-SB ports that may move above or below the `ic-max-ports` limit when a switch port
- * changes.
+ * Returns lists of the IC-SB ports to recheck against the `ic-max-ports` limit after a switch port changes.
  */
 function findQuotaCompetitors(
   view: ZoneView,
@@ -206,8 +205,8 @@ function findQuotaCompetitors(
 }
 
 /**
- * Returns the ports that were added to or removed from a logical switch. Returns all ports of the logical
- * switch if it may now represent a different transit switch.
+ * Returns the ports that were added to or removed from a logical switch. If the logical switch may now
+ * represent a different transit switch, returns all ports of the logical switch.
  */
 function keysForChangedSwitch(
   change: RowChange<LogicalSwitch>,
@@ -249,8 +248,8 @@ function keysForRouterPort(view: ZoneView, routerPort: string): string[] {
 }
 
 /**
- * Checks whether a router port is attached to a transit switch. Only such router ports can have an address
- * conflict with a remote port. Other router ports are skipped, because many of them may have the same
+ * Checks whether a router port is attached to a transit switch. Only an attached router port can have an
+ * address conflict with a remote port. Unattached router ports are skipped, because many of them may share an
  * address.
  */
 function isOnTransitSwitch(view: ZoneView, routerPort: string): boolean {

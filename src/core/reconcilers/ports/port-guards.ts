@@ -1,4 +1,4 @@
-/** Name conflict checks for ports from other zones or IC-NB, and the port quota. */
+/** The port quota, and name conflict checks for ports that come from other zones or from IC-NB. */
 import type { RowRef, ZoneView } from "#core/model/index";
 import { isIcNbManagedPort, routerPortRef, switchPortRef } from "#core/model/index";
 import type { Plan } from "#core/reconcile/index";
@@ -6,7 +6,10 @@ import type { PortBinding } from "#core/schema/ic-sb";
 import { Quota } from "../shared/quota.ts";
 import type { Rejection } from "../shared/rejection.ts";
 
-/** Limits a zone's ports on transit switches. Ports that are declared in IC-NB do not count. */
+/**
+ * Limits the number of ports that a zone can have on transit switches. Ports that are declared in IC-NB do
+ * not count.
+ */
 export const PORT_QUOTA = new Quota<PortBinding>({
   resource: "ports",
   option: "ic-max-ports",
@@ -34,15 +37,16 @@ export function namesReservedBy(routerPort: string): string[] {
 export interface PortRequest {
   readonly name: string;
   readonly table: "Logical_Switch_Port" | "Logical_Router_Port";
-  /** Whether the port already exists, in which case an SB binding with its name is not a conflict. */
+  /** Whether the port already exists. If it does, an SB binding with the same name is not a conflict. */
   readonly exists: boolean;
   /** The port's description in messages. */
   readonly description: string;
 }
 
 /**
- * Rejects a port whose name is already in use, either by a port of the other kind (switch and router ports
- * share one namespace) or by a port that northd generates. Returns null if the name is free.
+ * Rejects a port whose name is already in use. Switch ports and router ports share one namespace, so a switch
+ * port can conflict with a router port. A port can also conflict with a port that northd generates. Returns
+ * null if the name is free.
  */
 export function checkPortName(view: ZoneView, plan: Plan, port: PortRequest): Rejection | null {
   const conflict = findNameConflict(view, port);

@@ -1,4 +1,7 @@
-/** Detects common mistakes in transit port configuration that break forwarding but not registration. */
+/**
+ * Detects common mistakes in the configuration of transit ports. A port with such a mistake is registered
+ * successfully but does not forward traffic.
+ */
 import type { ReasonCode, ZoneView } from "#core/model/index";
 import { isTrue, routerPortRef, switchPortRef } from "#core/model/index";
 import type { Plan } from "#core/reconcile/index";
@@ -24,8 +27,8 @@ interface GatewayMisconfiguration extends Misconfiguration {
 }
 
 /**
- * Reports the first configuration problem of a local port. Further problems are not reported, because the
- * first problem may be their cause.
+ * Reports the first configuration problem of a local port. Further problems are not reported, because they
+ * may be caused by the first problem.
  */
 export function reportPortMisconfiguration(
   view: ZoneView,

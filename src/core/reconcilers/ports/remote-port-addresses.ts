@@ -20,13 +20,16 @@ import { getPortIndexes, listLocalPortAddresses } from "./tables.ts";
 const MAX_ADDRESS_CHARS = 4096;
 const MAX_LOGGED_ADDRESS_CHARS = 80;
 
-/** The NB_Global option that rejects remote ports whose address conflicts with a local port. */
+/**
+ * The NB_Global option that makes the controller reject a remote port if its address conflicts with the
+ * address of a local port.
+ */
 export const ADDRESS_CHECK_OPTION = "ic-port-address-check";
 
 /**
  * Returns the `addresses` column for the NB switch port that represents a remote port. In strict mode, the
- * value must be a MAC address followed by IP addresses. Any other value is replaced with `unknown`, so that
- * northd does not act on keywords such as `dynamic`.
+ * value must be a MAC address followed by IP addresses. A value that does not have this form is replaced with
+ * `unknown`, so that northd does not act on keywords such as `dynamic`.
  */
 export function sanitizeRemoteAddresses(view: ZoneView, plan: Plan, binding: IcPortBinding): string[] {
   const { address, logical_port: name, transit_switch: on } = binding;
@@ -72,7 +75,7 @@ export function checkPortAddress(
 }
 
 /**
- * Maps each switch to its first local port that has the address `key`. Conflicts are checked per switch,
+ * For each switch, finds the first local port that has the address `key`. Conflicts are checked per switch,
  * because different transit switches may use the same subnet.
  */
 const indexAddressOwners = memoizePerPass((view: ZoneView, key: string) => {
@@ -105,7 +108,10 @@ export function findRemotePortsByAddress(view: ZoneView, addresses: readonly str
   );
 }
 
-/** Returns the names of the remote ports that share an address with `ports` or their peer router ports. */
+/**
+ * Returns the names of the remote ports that share an address with one of the given ports or with the peer
+ * router port of such a port.
+ */
 export function findRemotePortsSharingAddress(view: ZoneView, ports: readonly LogicalSwitchPort[]): string[] {
   const addresses = ports.flatMap((port) => {
     const name = port.type === "router" ? port.options.get("router-port") : undefined;

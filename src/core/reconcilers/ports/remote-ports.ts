@@ -26,8 +26,8 @@ export function planRemotePort(
   binding: IcPortBinding | undefined,
 ): void {
   const { port, transitSwitch } = location;
-  // Several logical switches may be marked as the same transit switch. If the port is on one of the
-  // duplicates, it is moved to the logical switch that was selected to represent the transit switch.
+  // Several logical switches may be marked as the same transit switch, but only one is selected to represent
+  // it. If the port is on one of the other logical switches, move the port to the selected switch.
   const claimed = port !== undefined && view.nbIndexes.switchByPort.has(port._uuid);
   const remote = claimed && port.type === "remote" ? port : undefined;
   const logicalSwitch =
@@ -95,8 +95,8 @@ function describeRemoval(
 }
 
 /**
- * Checks a port of another zone for name and address conflicts, and against the port quota. Returns null if
- * the port is allowed.
+ * Checks another zone's port for name conflicts and address conflicts, and applies the port quota. Returns
+ * null if the port is allowed.
  */
 function checkRemotePort(
   view: ZoneView,
@@ -118,7 +118,10 @@ function checkRemotePort(
 }
 
 const REQUESTED_ENCAP_OPTION = "requested-encap-ip";
-/** The key that marks a port's `requested-encap-ip` option as set by this controller and not by the CMS. */
+/**
+ * The marker key for a port's `requested-encap-ip` option. The marker shows that this controller, not the
+ * CMS, set the option.
+ */
 const ENCAP_MARKER_KEY = "ic-encap-ip";
 
 /**

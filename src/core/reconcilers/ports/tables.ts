@@ -20,7 +20,7 @@ export const PORT_ENCAPS_FEATURE: SchemaFeature = {
   ],
 };
 
-/** Returns the indexes that only this directory uses. */
+/** Returns the indexes that are used only by the code in this directory. */
 export const getPortIndexes = defineIndexes(({ icNb, nb, sb, icSb }) => ({
   icNbTransitSwitchByPort: icNb.Transit_Switch.index("ports"),
   icNbTransitSwitchPortByChassis: icNb.Transit_Switch_Port.index("chassis"),
@@ -48,8 +48,8 @@ export function listLocalPortAddresses({ type, addresses }: RowOf<"nb", "Logical
 const remotePortSelector: RowSelector = { column: "type", value: "remote", port: null };
 
 /**
- * Selects all switch ports of type `router`, so that a new port of this type is replicated in the same update
- * as the change to its switch.
+ * Selects all switch ports of type `router`. As a result, a new port of this type arrives in the same update
+ * that adds the port to its switch.
  */
 const routerPortSelector: RowSelector = { ...remotePortSelector, value: "router" };
 
@@ -79,8 +79,8 @@ const nbSwitchPortCondition: MonitorCondition = {
     ...listLocalTransitPorts(view)
       .filter(({ row }) => row?.type !== "router")
       .map(({ uuid }) => ({ column: "_uuid", value: uuid, port: null })),
-    // Also select switch ports by the names of IC ports, because a switch port with the same name as an IC
-    // port is a conflict even if it is on an unrelated switch.
+    // Also select switch ports that have the same name as an IC port. Such a switch port causes a conflict
+    // even if it is on an unrelated switch.
     ...listPendingIcPortNames(view).map((port) => ({ column: "name", value: port, port })),
   ],
 };
@@ -133,9 +133,9 @@ const sbPortBindingCondition: MonitorCondition = {
       row === undefined ? [] : selectPortBindings(view, row.name, row.options.get("router-port")),
     ),
     ...Array.from(listMonitoredPorts(view), (port) => selectBinding(port, port)),
-    // Also select SB bindings by the names of IC ports, because an existing binding with the same name
-    // prevents the creation of the local port. Until NB has been read, these names include this zone's own
-    // ports, whose peers are needed for gateway failover.
+    // Also select SB bindings that have the same name as an IC port, because such a binding prevents the
+    // creation of the local port. Until NB has been read, this zone's own IC ports are included too, because
+    // gateway failover needs their peers.
     ...listPendingIcPortNames(view).flatMap((port) => selectPortBindings(view, port)),
   ],
 };

@@ -1,6 +1,6 @@
 /**
- * Reconciles IC-NB Transit_Router_Port rows. The zone with the port's chassis registers the port in IC-SB,
- * and every zone then creates a router port. Work keys are port names.
+ * Reconciles IC-NB Transit_Router_Port rows. The zone that contains the port's chassis registers the port in
+ * IC-SB, and every zone then creates a router port. Work keys are port names.
  */
 import type { RowChange, ZoneView } from "#core/model/index";
 import {
@@ -109,8 +109,8 @@ function* listPortsOnChassis(view: ZoneView, chassis: string): Generator<string,
 }
 
 /**
- * Returns the ports that were added to or removed from a logical router. Also returns all ports of a transit
- * router if a different logical router may now represent it.
+ * Returns the ports that were added to or removed from a logical router. If a transit router may now be
+ * represented by a different logical router, also returns all ports of the transit router.
  */
 function keysForChangedRouter(change: RowChange<LogicalRouter>, view: ZoneView): string[] {
   const names = oldAndNewRows(change).flatMap((row) => row.options.get("interconn-tr") ?? []);

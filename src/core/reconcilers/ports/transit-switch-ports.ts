@@ -108,8 +108,8 @@ function* listPortsOnChassis(view: ZoneView, chassis: string): Generator<string,
 }
 
 /**
- * Returns the ports that were added to or removed from a logical switch. Also returns all ports of a transit
- * switch if a different logical switch may now represent it.
+ * Returns the ports that were added to or removed from a logical switch. If a transit switch may now be
+ * represented by a different logical switch, also returns all ports of the transit switch.
  */
 function keysForChangedSwitch(change: RowChange<LogicalSwitch>, view: ZoneView): string[] {
   const names = oldAndNewRows(change).flatMap((row) => row.other_config.get("interconn-ts") ?? []);

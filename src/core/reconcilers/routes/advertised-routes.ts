@@ -99,8 +99,8 @@ export const advertisedRouteReconciler: Reconciler = {
           const router = view.nbIndexes.routerByPort.get(port._uuid);
           return [
             ...(router === undefined ? [] : keysForRouterPort(view, router, port)),
-            // The port's IC-SB binding may still name a different router, so requeue the routes of that
-            // router too.
+            // The port's IC-SB binding may still refer to a different router, so requeue that router's routes
+            // too.
             ...findRouterIdsByRouterPort(view, port).map((uuid) => keysForRouter(view, uuid)),
           ];
         }),
@@ -203,8 +203,8 @@ export const advertisedRouteReconciler: Reconciler = {
 };
 
 /**
- * Explains why a route of this zone is withdrawn, given the local routes that could be advertised for the
- * same prefix.
+ * Explains why one of this zone's routes is withdrawn. The explanation is based on the local routes that
+ * could be advertised for the same prefix.
  */
 function describeWithdrawal(
   view: ZoneView,
@@ -254,7 +254,10 @@ function keysForStaticRoute(view: ZoneView, route: LogicalRouterStaticRoute): st
   );
 }
 
-/** Returns this zone's IC-SB routes with a canonical prefix on a transit switch. */
+/**
+ * Returns this zone's IC-SB routes for the given prefix and transit switch. The prefix must be in canonical
+ * form.
+ */
 function findOwnIcRoutes(view: ZoneView, transitSwitch: string, prefix: string): Route[] {
   return findIcRoutesOnSwitch(view, transitSwitch, networkKey(prefix)).filter(
     (route) => route.availability_zone === view.zone && prefixKey(route.ip_prefix) === prefix,
@@ -323,8 +326,8 @@ function keysForSwitch(view: ZoneView, transitSwitch: string): Iterable<string>[
 /** Returns the work keys that depend on an IC-SB Port_Binding. */
 function keysForBinding(view: ZoneView, binding: PortBinding): Iterable<string>[] {
   const peerKeys = keysForPeerNetworks(view, view.nbIndexes.switchPortByName.find(binding.logical_port));
-  // A binding whose router is in this zone affects this zone's routes, even if another client has reassigned
-  // the binding to a different zone.
+  // If a binding's router is in this zone, the binding affects this zone's routes. This is true even if
+  // another client has reassigned the binding to a different zone.
   const routers = findLocalRouterIds(view, binding);
   if (binding.availability_zone !== view.zone && routers.length === 0) return [peerKeys];
   return [
@@ -335,8 +338,8 @@ function keysForBinding(view: ZoneView, binding: PortBinding): Iterable<string>[
 }
 
 /**
- * Returns the work keys for the networks of the router ports that are peers of `switchPorts`. These router
- * ports may have become transit ports or stopped being transit ports.
+ * Finds the router ports that are peers of `switchPorts`, and returns the work keys for their networks. These
+ * router ports may have become transit ports or stopped being transit ports.
  */
 function keysForPeerNetworks(view: ZoneView, switchPorts: readonly LogicalSwitchPort[]): string[] {
   return switchPorts.flatMap(({ options }) => {
@@ -347,8 +350,8 @@ function keysForPeerNetworks(view: ZoneView, switchPorts: readonly LogicalSwitch
     const prefixes = port.networks.map(prefixKey);
     if (!isTransitPort(view, router, port)) return keysForPrefixes(view, router._uuid, prefixes);
     // The networks of a transit port are never advertised, so only routes that already exist in IC-SB can be
-    // affected. Looking up those routes avoids a work item for each of the router's transit switches, which
-    // may number in the hundreds.
+    // affected. Look up those routes instead of creating a work item for each transit switch, because a
+    // router may be attached to hundreds of transit switches.
     return prefixes
       .flatMap((prefix) => view.icSbIndexes.routeByNetwork.find(networkKey(prefix)))
       .flatMap((route) => (route.availability_zone === view.zone ? [keyForIcRoute(route)] : []));
@@ -411,8 +414,8 @@ function keysForChangedRouter(
 }
 
 /**
- * Returns the work keys that depend on a router port. For a transit port, these cover all routes of the
- * router. For any other port, they cover only the port's networks.
+ * Returns the work keys that depend on a router port. For a transit port, the keys cover all of the router's
+ * routes. For any other port, the keys cover only the port's networks.
  */
 function keysForRouterPort(
   view: ZoneView,

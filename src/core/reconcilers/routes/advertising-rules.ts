@@ -25,7 +25,7 @@ export interface RouteCandidate {
   readonly source: RowRef;
   readonly routeTable: string;
   readonly override: boolean;
-  /** The NB static route that would be advertised. Undefined for other kinds of route. */
+  /** The NB static route that would be advertised. Undefined if the source is not a static route. */
   readonly route?: LogicalRouterStaticRoute;
 }
 
@@ -83,7 +83,7 @@ export function isAdvertisable(plan: Plan, context: AdvertiseContext): boolean {
   const { candidate, text } = context;
   const rejection = findFirstRejection(ADVERTISING_RULES[candidate.kind], context);
   if (rejection === null) return true;
-  // If the rejection does not set `decidedBy`, use the row that the route originates from.
+  // If the rejection does not set `decidedBy`, use the route's source row.
   plan.explain?.({
     decidedBy: candidate.source,
     ...rejection,
@@ -116,7 +116,7 @@ export function selectNexthop(port: TransitPort, prefix: Prefix): string | null 
 
 function checkPortHasAddress({ prefix, candidate: { port } }: AdvertiseContext): Rejection | null {
   if (prefix === null || selectNexthop(port, prefix) !== null) return null;
-  // northd omits the ports of a disabled router, so they have no addresses.
+  // northd ignores the ports of a disabled router, so those ports have no addresses.
   if (port.router.enabled === false) return { reason: "router-disabled", decidedBy: routerRef(port.router) };
   return { reason: `no-ipv${prefix.family}-address-on-port`, decidedBy: routerPortRef(port.routerPort) };
 }
@@ -130,7 +130,10 @@ function checkPrefixValid({ plan, candidate, text, prefix }: AdvertiseContext): 
   return { reason: "invalid-prefix" };
 }
 
-/** Reports a static route whose prefix is probably a typo. For example, OVN accepts 10.0.300.0/24. */
+/**
+ * Reports a static route whose prefix probably contains a typo, such as 10.0.300.0/24. OVN accepts such
+ * prefixes.
+ */
 function warnIfMalformed(
   plan: WarningSink,
   { route, source, port }: RouteCandidate,

@@ -1,4 +1,4 @@
-/** Work keys and watches of the learned route reconciler. */
+/** The work keys and watches of the reconciler for learned routes. */
 import type { Uuid } from "ovsdb-client-ts";
 import type { ChangeBatchContext, RowChange, ZoneView } from "#core/model/index";
 import {
@@ -51,7 +51,7 @@ export const LEARNED_ROUTE_WATCHES: Reconciler["watches"] = {
     Logical_Router_Port: (change, view) =>
       oldAndNewRows(change).flatMap((port) => {
         const router = view.nbIndexes.routerByPort.get(port._uuid);
-        // The port's IC-SB binding may still name a different router, so requeue the routes of that router
+        // The port's IC-SB binding may still refer to a different router, so requeue that router's routes
         // too.
         const peerKeys = findRouterIdsByRouterPort(view, port).map((uuid) => keysForRouter(view, uuid));
         if (router === undefined) return peerKeys;
@@ -122,8 +122,8 @@ function keysForIcRoute(view: ZoneView, route: Route): string[] {
 const keysForIcRoutes = createKeyListMapper(keysForIcRoute);
 
 /**
- * Returns lists of the IC-SB routes that may move above or below the `ic-max-routes` limit when a static
- * route changes.
+ * Returns lists of the IC-SB routes to recheck against the `ic-max-routes` limit after a static route
+ * changes.
  */
 function findQuotaCompetitors(
   view: ZoneView,
@@ -172,8 +172,8 @@ export function* keysForOrphanRoutes(view: ZoneView, uuid: Uuid): Generator<stri
 }
 
 /**
- * Checks whether a change to an IC-SB port can affect the next hop check that `ic-route-learn-check-nexthop`
- * enables.
+ * Checks whether a change to an IC-SB port can affect next hop validation (the `ic-route-learn-check-nexthop`
+ * option).
  */
 function affectsNexthopCheck(change: RowChange<PortBinding>): boolean {
   return (["address", "transit_switch", "availability_zone"] as const).some((column) =>
@@ -182,8 +182,9 @@ function affectsNexthopCheck(change: RowChange<PortBinding>): boolean {
 }
 
 /**
- * Returns the local routers on a port's transit switch that have `ic-route-learn-check-nexthop` enabled. The
- * port may belong to this zone, because routers in the same zone also learn routes from each other.
+ * Returns the local routers that are attached to a port's transit switch and have
+ * `ic-route-learn-check-nexthop` enabled. The port may belong to this zone, because routers in the same zone
+ * also learn routes from each other.
  */
 function findRoutersCheckingNexthops(view: ZoneView, binding: PortBinding): string[] {
   return listAttachedRouters(view, binding.transit_switch).filter((uuid) => {
@@ -200,8 +201,8 @@ const keysForSwitch = memoizePerPass((view: ZoneView, uuid: Uuid, transitSwitch:
 );
 
 /**
- * Returns the work keys of the routes on a transit switch if the router is no longer attached to it.
- * `keysForRouter` omits these keys.
+ * If the router is no longer attached to a transit switch, returns the work keys of the routes on that
+ * switch. `keysForRouter` omits these keys.
  */
 function keysForDetachedSwitch(view: ZoneView, uuid: Uuid, transitSwitch: string): Iterable<string>[] {
   const isOn = view.icSbIndexes.portByRouterAndSwitch.has(joinKey(uuid, transitSwitch));

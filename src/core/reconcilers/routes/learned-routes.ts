@@ -64,8 +64,7 @@ export const learnedRouteReconciler: Reconciler = {
     const { learned, own } = findStaticRoutesTo(view, router, network);
     const accepted = selectAcceptedRoutes(view, plan, router, network, own);
     if (isUpToDate(view, learned, accepted)) return;
-    // Do not change a learned route yet, because the IC-SB route that it was learned from may not have been
-    // replicated.
+    // Do not change a learned route yet, because the corresponding IC-SB route may not have been replicated.
     if (learned.length > 0 && view.incompleteTables.has("icSb.Route")) {
       plan.waitForRows();
       return;
@@ -74,8 +73,8 @@ export const learnedRouteReconciler: Reconciler = {
       database: "nb",
       table: "Logical_Router_Static_Route",
       existing: learned,
-      // If only the UUID of the IC-SB route changed, the learned route is updated in place, which does not
-      // disturb the data plane.
+      // If only the UUID of the IC-SB route changed, update the learned route in place. An in-place update
+      // does not disturb the data plane.
       matchKeys: (route) => getLearnedRouteMatchKeys(view, route, accepted),
       desired: accepted.map(({ port, route }) => buildDesiredRoute(view, port, route)),
       deletionReason: (row) => `learned-routes: ${describeRemoval(view, router, row, own)}`,
@@ -122,8 +121,8 @@ export function findStaticRoutesTo(view: ZoneView, router: LogicalRouter, networ
 }
 
 /**
- * Returns the keys that match a static route to an advertised route. As in OVN, the static route is replaced
- * if the origin changes.
+ * Returns the keys that are used to pair a static route with an advertised route. As in OVN, the static route
+ * is replaced if the route's origin changes.
  */
 function buildMatchKeys(
   route: { readonly ip_prefix: string; readonly nexthop: string; readonly route_table: string },
@@ -200,7 +199,10 @@ function isUpToDate(
   return matchesAcceptedRoute(view, row, first);
 }
 
-/** Returns the match keys of a learned route. A row that several routers share is replaced, never updated. */
+/**
+ * Returns the keys that are used to pair a learned route with an advertised route. If several routers share
+ * the learned route's row, the row is replaced instead of updated.
+ */
 function getLearnedRouteMatchKeys(
   view: ZoneView,
   row: LogicalRouterStaticRoute,
@@ -282,7 +284,10 @@ function reportMisconfiguration(
   );
 }
 
-/** Reports a route that is learned, as in OVN, although its next hop is the learning router itself. */
+/**
+ * Reports a learned route whose next hop is the learning router itself. As in OVN, the router still learns
+ * such a route.
+ */
 function warnOfOwnNexthop(view: ZoneView, plan: Plan, port: TransitPort, route: Route): void {
   const nexthop = plan.finding === null ? null : parseNexthop(route.nexthop);
   const rejection = nexthop && checkNexthopNotOwn(view, port, unmapIpv4(nexthop));

@@ -45,7 +45,10 @@ export interface RouteOffer {
   readonly own: readonly LogicalRouterStaticRoute[];
 }
 
-/** An advertised route that a router could learn, after its prefix and next hop were parsed successfully. */
+/**
+ * An advertised route that a router could learn. The route's prefix and next hop have been parsed
+ * successfully.
+ */
 interface ParsedOffer extends RouteOffer {
   readonly prefix: Prefix;
   readonly nexthop: Address;
@@ -98,9 +101,7 @@ export function findLearnRejection(offer: RouteOffer): Rejection | null {
   return "reason" in parsed ? parsed : findFirstRejection(LEARNING_RULES, parsed);
 }
 
-/**
- * Evaluates every learning rule for an advertised route and the port through which a router could learn it.
- */
+/** Evaluates every learning rule for one advertised route at one router port. */
 export function evaluateOffer(offer: RouteOffer): RuleEvaluation[] {
   const parsed = parseOffer(offer);
   const isParsed = !("reason" in parsed);
@@ -137,7 +138,7 @@ function parseOffer({ view, plan, port, route, own }: RouteOffer): ParsedOffer |
 
 function checkPortHasAddress({ port: { binding, router, routerPort } }: RouteOffer): Rejection | null {
   if (binding.address !== "") return null;
-  // northd omits the ports of a disabled router, so they have no addresses.
+  // northd ignores the ports of a disabled router, so those ports have no addresses.
   if (router.enabled === false) return { reason: "router-disabled", decidedBy: routerRef(router) };
   return { reason: "no-address-on-port", decidedBy: routerPortRef(routerPort) };
 }
@@ -174,9 +175,9 @@ function checkLoadBalancerLearning({ view, route }: RouteOffer): Rejection | nul
 }
 
 /**
- * Checks whether a local static route prevents learning an advertised route to the same network. By default
- * the prefixes are compared as strings, as in OVN. Only in strict mode does a local 10.0.1.0/24 also suppress
- * an advertised 10.0.1.1/24.
+ * Checks whether a local static route prevents a router from learning an advertised route to the same
+ * network. By default, the prefixes are compared as strings, as in OVN. In strict mode, a local route to
+ * 10.0.1.0/24 also suppresses an advertised route to 10.0.1.1/24.
  */
 function suppresses(view: ZoneView, local: { readonly ip_prefix: string }, advertised: Route): boolean {
   return local.ip_prefix === advertised.ip_prefix || isStrict(view);

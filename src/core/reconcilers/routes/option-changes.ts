@@ -18,7 +18,7 @@ const IC_OPTION_PATTERN = /^ic-/;
 const DENY_LIST_OPTIONS = new Set(["ic-route-denylist", "ic-route-blacklist", DENY_LEARN_OPTION]);
 
 /**
- * Returns the work keys that a change of the options affects.
+ * Returns the work keys that are affected when the options change.
  *
  * @param getKeys returns the work keys of the routes whose `ip_prefix` satisfies `isAffected`
  */

@@ -57,9 +57,9 @@ export function listRouteCandidates(view: ZoneView, transitSwitch: string, text:
     if (prefixKey(row.ip_prefix) !== text) continue;
     for (const port of getPorts(router)) found.push(createDynamicCandidates(view, row, port));
   }
-  // Load balancers with the same VIP yield the same route, and OVN's ovn-ic may have recorded any of them in
-  // the IC-SB row. Prefer the recorded load balancer, so that replacing ovn-ic with this controller does not
-  // cause a write.
+  // Load balancers with the same VIP yield the same route, and OVN's ovn-ic may have recorded any of those
+  // load balancers in the IC-SB row. Prefer the recorded load balancer, so that replacing ovn-ic with this
+  // controller does not cause a write.
   const isCurrent = ({ kind, source }: RouteCandidate) =>
     kind === "loadbalancer" &&
     findIcRoutesOnSwitch(view, transitSwitch, networkKey(text)).some(

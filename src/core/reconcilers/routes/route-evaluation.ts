@@ -68,10 +68,7 @@ export function evaluateCandidates(
   });
 }
 
-/**
- * Merges the dynamic routes that a router has learned from several neighbors, so that they form a single
- * candidate.
- */
+/** Merges dynamic routes from several neighbors of a router into a single candidate route. */
 function deduplicateCandidates(all: readonly RouteCandidate[]): RouteCandidate[] {
   const getKey = ({ source, kind, port, routeTable }: RouteCandidate) =>
     joinKey(source.uuid, kind, port.binding._uuid, routeTable);
@@ -84,7 +81,7 @@ interface CompetingCandidate {
   readonly rejectionKeys: ReadonlySet<string>;
 }
 
-/** Returns one identifying string for each rejection in the rule results of a candidate route. */
+/** Returns an identifier for each reason why the rules reject a candidate route. */
 function collectRejectionKeys(evaluations: readonly RuleEvaluation[]): ReadonlySet<string> {
   const rejections = evaluations.flatMap(({ rejection }) => rejection ?? []);
   return new Set(
@@ -95,9 +92,9 @@ function collectRejectionKeys(evaluations: readonly RuleEvaluation[]): ReadonlyS
 }
 
 /**
- * Checks whether the `earlier` candidate route is advertised instead of the `later` one when both map to the
- * same IC-SB row. Also returns true if that would be the case once the reasons for rejecting `later` were
- * fixed.
+ * Checks whether the candidate route `earlier` takes precedence over `later`. Both routes must map to the
+ * same IC-SB row. In addition, `earlier` must either pass all rules or be rejected only for reasons that also
+ * apply to `later`.
  */
 function takesPrecedence(earlier: CompetingCandidate, later: CompetingCandidate): boolean {
   const isFree = [...earlier.rejectionKeys].every((rejectionKey) => later.rejectionKeys.has(rejectionKey));

@@ -117,8 +117,8 @@ const getPortFilters = memoizePerPass(
 );
 
 /**
- * Returns the zone's deny lists. The list that applies only to learning is an extension to OVN. There is no
- * equivalent for advertising, because a zone controls its own routes.
+ * Returns the zone's deny lists. One list applies only to learned routes and is an extension to OVN. There is
+ * no equivalent list for advertised routes, because a zone controls its own routes.
  */
 function getZoneDenyLists(view: ZoneView, direction: RouteDirection): PrefixFilter[] {
   if (direction === "adv") return [getSharedDenyList(view)];
@@ -129,7 +129,7 @@ function getSharedDenyList(view: ZoneView): PrefixFilter {
   return getZoneFilter(view, getDenyListOptionName(view.options));
 }
 
-/** Returns the name of the zone's deny list option. OVN renamed it in 24.09. */
+/** Returns the name of the zone's deny list option. The option was renamed in OVN 24.09. */
 export function getDenyListOptionName(options: ReadonlyMap<string, string>): string {
   const current = options.get("ic-route-denylist");
   return current === undefined || current === "" ? "ic-route-blacklist" : "ic-route-denylist";

@@ -1,7 +1,7 @@
 /**
  * Optional safety checks, called guards, that restrict which routes a router learns. Each guard is enabled by
- * an option of the router port, the router or NB_Global, in that order of precedence. All guards are off by
- * default, and OVN's ovn-ic does not have them.
+ * an option on the router port, the router or NB_Global, in that order of precedence. All guards are off by
+ * default. OVN's ovn-ic has no guards.
  */
 import type { OptionRef, RowRef, TransitPort, ZoneView } from "#core/model/index";
 import {
@@ -25,9 +25,9 @@ import { Quota } from "../shared/quota.ts";
 import type { Rejection, WarningSink } from "../shared/rejection.ts";
 import { getRouteIndexes } from "./tables.ts";
 
-/** Rejects prefixes that overlap a connected network of the router. */
+/** Rejects prefixes that overlap one of the router's connected networks. */
 const PROTECT_CONNECTED_OPTION = "ic-route-learn-protect-connected";
-/** Requires the next hop to be an address of the advertising zone on the transit switch. */
+/** Requires the next hop to be one of the advertising zone's addresses on the transit switch. */
 const CHECK_NEXTHOP_OPTION = "ic-route-learn-check-nexthop";
 /** Ignores the `override-connected` option of advertised routes. */
 const IGNORE_OVERRIDE_OPTION = "ic-route-learn-ignore-override";

@@ -16,11 +16,11 @@ import {
   matchAnyOf,
 } from "../shared/monitor-conditions.ts";
 
-/** Returns the indexes that only this directory uses. */
+/** Returns the indexes that are used only by the code in this directory. */
 export const getRouteIndexes = defineIndexes(({ nb, icSb }) => ({
   /**
-   * Indexes router ports by the route safety checks that they enable. Few ports enable a check, but each
-   * check affects all routes of the port's router.
+   * Indexes each router port by the route safety checks that are enabled on the port. Few ports have a check
+   * enabled, but each check affects all routes of the port's router.
    */
   nbRouterPortByGuard: nb.Logical_Router_Port.indexBy("guard", (row) =>
     [...row.options.keys()].filter((key) => key.startsWith("ic-route-learn-")),
@@ -31,8 +31,8 @@ export const getRouteIndexes = defineIndexes(({ nb, icSb }) => ({
 
 /**
  * Selects all static routes, but only after the initial NB dump has arrived. The monitor condition for IC-SB
- * routes cannot be computed until that dump arrives. Leaving the static routes out keeps the dump small, so
- * the NB and IC-SB servers can then send their routes (up to 100,000 each) in parallel.
+ * routes depends on that dump. Without the static routes, the dump is small. The NB and IC-SB servers can
+ * then send their routes (up to 100,000 each) in parallel.
  */
 const nbStaticRouteCondition: MonitorCondition = {
   database: "nb",
@@ -66,9 +66,9 @@ const icRouteCondition: MonitorCondition = {
 };
 
 /**
- * Returns the transit switches that a local router is attached to. A switch is included even if the router's
- * port is not yet registered in IC-SB, so that the monitor condition does not have to change again after
- * registration.
+ * Returns the transit switches that have a local router attached. A switch is included even if the router's
+ * port is not yet registered in IC-SB. This avoids another change to the monitor condition after the port is
+ * registered.
  */
 function* listAttachedSwitchNames(view: ZoneView): Generator<string, void, void> {
   if (view.zone === null) return;
@@ -140,7 +140,10 @@ function listAttachedRouterIds(view: ZoneView): string[] {
   return [...new Set(bindings.flatMap((row) => row.external_ids.get("router-id") ?? []))];
 }
 
-/** Selects the routes and load balancers that the attached routers advertise or learn. */
+/**
+ * Selects the routes and load balancers that are needed for advertising and learning routes on the attached
+ * routers.
+ */
 export const ROUTE_CONDITIONS: readonly MonitorCondition[] = [
   nbStaticRouteCondition,
   icRouteCondition,

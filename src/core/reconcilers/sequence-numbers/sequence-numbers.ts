@@ -32,8 +32,9 @@ export const sequenceNumberReconciler: Reconciler = {
     const wanted = icNbGlobal.nb_ic_cfg;
     if (view.confirmedNbIcCfg !== wanted) return;
     const why = `sequence-numbers: IC_NB_Global.nb_ic_cfg is ${wanted}`;
-    // A zone that joined later does not need to acknowledge a value that all other zones have already
-    // acknowledged. A zone whose value is higher than the requested value must reset it.
+    // If all other zones have already acknowledged the requested value, a zone that joined later does not
+    // need to acknowledge it. If a zone's `nb_ic_cfg` is higher than the requested value, the zone must reset
+    // `nb_ic_cfg`.
     if (zone.nb_ic_cfg !== wanted && (icSbGlobal.nb_ic_cfg !== wanted || zone.nb_ic_cfg > wanted)) {
       updateRow(view, plan, "icSb", "Availability_Zone", zone, { columns: { nb_ic_cfg: wanted }, why });
       return;

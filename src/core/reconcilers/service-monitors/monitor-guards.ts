@@ -28,13 +28,14 @@ export const SUPPORTED_MONITOR_TYPE = "load-balancer";
 /** The NB_Global options that affect all service monitors. */
 export const MONITOR_OPTIONS = [STRICT_OPTION, LEARN_OPTION, DENY_OPTION, MAX_MONITORS_OPTION] as const;
 
-/** The keys of Service_Monitor.options that ovn-sb(5) documents. */
+/** The keys of Service_Monitor.options that are documented in ovn-sb(5). */
 const KNOWN_OPTIONS = ["interval", "timeout", "success_count", "failure_count"];
 /** The option in which northd stores the name of the target zone. Controllers copy this option. */
 const ZONE_OPTION = "az-name";
 
 /**
- * Returns the service monitors requested by other zones that pass all checks. Reports the rejected monitors.
+ * Checks the service monitors that other zones have requested. Returns the monitors that pass all checks and
+ * reports the rest.
  */
 export function filterAcceptedMonitors(
   view: ZoneView,
@@ -111,23 +112,25 @@ function listPortIps({ mac }: PortBinding): string[] {
 }
 
 /**
- * Checks whether a zone may have requested more service monitors than the limit allows, counting
- * `removedCount` monitors that were just deleted. If so, a change to one monitor can move other monitors of
- * that zone above or below the limit.
+ * Checks whether a zone has requested more service monitors than the limit allows. The count includes
+ * `removedCount` monitors that were just deleted. When a zone exceeds the limit, a change to one monitor can
+ * affect which of the zone's other monitors are accepted.
  */
 export function exceedsMonitorLimit(view: ZoneView, zone: string, removedCount: number): boolean {
   const limit = getNumericZoneOption(view, MAX_MONITORS_OPTION);
   return limit !== null && getMonitorIndexes(view).icSbMonitorBySource.count(zone) + removedCount > limit;
 }
 
-/** Checks whether a service monitor targets this zone and passes all checks on requests from other zones. */
+/**
+ * Checks whether a service monitor from another zone targets this zone and passes validation and all limits.
+ */
 export function isMonitorAccepted(view: ZoneView, monitor: ServiceMonitor): boolean {
   return monitor.target_availability_zone === view.zoneName && checkMonitorGuards(view, monitor) === null;
 }
 
 /**
- * Returns the first reason to reject a service monitor that another zone requests, or null if the monitor is
- * accepted. Logs nothing.
+ * Checks a service monitor that another zone has requested. Returns the first reason to reject the monitor,
+ * or null if the monitor is accepted. Logs nothing.
  */
 export function checkMonitorGuards(view: ZoneView, monitor: ServiceMonitor): Rejection | null {
   if (!isMonitorSupported(monitor)) return { reason: "monitor-not-supported" };
@@ -138,8 +141,8 @@ export function checkMonitorGuards(view: ZoneView, monitor: ServiceMonitor): Rej
 }
 
 /**
- * Returns the position of a service monitor among all monitors that the same zone requests, if that position
- * exceeds the limit. Otherwise returns null.
+ * Ranks a service monitor among all monitors from the same zone. Returns the rank if it exceeds the limit, or
+ * null otherwise.
  */
 function getRankOverLimit(view: ZoneView, monitor: ServiceMonitor): number | null {
   const limit = getNumericZoneOption(view, MAX_MONITORS_OPTION);
@@ -211,7 +214,10 @@ export function isPortUp(port: PortBinding | undefined): boolean {
   return port !== undefined && port.up !== null;
 }
 
-/** Returns the options of a monitor to copy to SB. Strict mode removes unknown options. */
+/**
+ * Returns the service monitor options that should be copied to SB. In strict mode, unknown options are
+ * removed.
+ */
 export function acceptedOptions(
   view: ZoneView,
   plan: Plan,

@@ -1,6 +1,7 @@
 /**
- * Reconciles service monitors across zones. A monitor that northd creates for a remote backend is pushed to
- * IC-SB and pulled into the SB of the backend's zone. The status returns along the same path.
+ * Reconciles service monitors across zones. When northd creates a monitor for a remote backend, the monitor
+ * is pushed to IC-SB and then pulled into the SB of the backend's zone. The monitor's status is copied back
+ * along the same path.
  *
  * A work key consists of the direction, the target zone (push only) and the `monitorKey`.
  */
@@ -65,8 +66,8 @@ export const serviceMonitorReconciler: Reconciler = {
       Service_Monitor: (change, view, { size }) => [
         ...oldAndNewRows(change).flatMap(keysForSbMonitor),
         ...oldAndNewRows(change).flatMap((row) => pullKeysForBackend(view, row)),
-        // A change of `ic_learned` can affect other service monitors, because monitors that are already
-        // running have priority when a zone exceeds the monitor limit.
+        // A change to `ic_learned` can affect other service monitors. When a zone exceeds the monitor limit,
+        // monitors that are already running have priority.
         ...(isColumnChanged(change, "ic_learned")
           ? oldAndNewRows(change)
               .flatMap((row) => getMonitorIndexes(view).icSbMonitorByKey.find(monitorKey(row)))
@@ -85,8 +86,8 @@ export const serviceMonitorReconciler: Reconciler = {
             ),
     },
     icSb: {
-      // Monitors refer to zones by name. If another client renames this zone's row, the zone keeps using its
-      // configured name until a different row takes that name.
+      // Service monitors refer to zones by name. If another client renames this zone's Availability_Zone row,
+      // the zone keeps using its configured name until a different row takes the configured name.
       Availability_Zone: (change, view) => {
         const isOwnZone = ({ _uuid, name }: AvailabilityZone) =>
           _uuid === view.zone || name === view.identity.name;
@@ -120,8 +121,9 @@ export const serviceMonitorReconciler: Reconciler = {
 };
 
 /**
- * Checks whether the service monitors of a port must wait for rows to be replicated. They wait for the port's
- * own rows. If the requesting zone exceeds the monitor limit, they also wait for the rows of all other ports.
+ * Checks whether a port's service monitors must wait for replication. The port's own rows must always be
+ * replicated first. If the requesting zone exceeds the monitor limit, the rows of all other ports must be
+ * replicated too.
  */
 function isWaitingForPorts(view: ZoneView, port: string): boolean {
   if (view.pendingPorts.size === 0) return false;
@@ -242,7 +244,10 @@ function planPush(view: ZoneView, plan: Plan, target: string, key: string, mac: 
   updateRow(view, plan, "sb", "Service_Monitor", wanted, { columns: { status: icMonitor.status }, why });
 }
 
-/** Runs a monitor of a local backend for other zones, and copies the status to IC-SB. */
+/**
+ * Runs a service monitor for a local backend on behalf of other zones, and copies the monitor's status to
+ * IC-SB.
+ */
 function planPull(view: ZoneView, plan: Plan, key: string, mac: string): void {
   const all = [...getMonitorIndexes(view).icSbMonitorByKey.find(key)]
     .filter((monitor) => monitor.target_availability_zone === view.zoneName)
@@ -291,7 +296,10 @@ function planPull(view: ZoneView, plan: Plan, key: string, mac: string): void {
   }
 }
 
-/** Explains why a monitor that was created for another zone's `request` is removed from SB. */
+/**
+ * Explains why a service monitor is removed from SB. The monitor was created for `request`, which came from
+ * another zone.
+ */
 function describeRemoval(
   view: ZoneView,
   { logical_port: port }: ServiceMonitor,

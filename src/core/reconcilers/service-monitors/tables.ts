@@ -19,7 +19,7 @@ export const SERVICE_MONITORS_FEATURE: SchemaFeature = {
   ],
 };
 
-/** Returns the indexes that only this directory uses. */
+/** Returns the indexes that are used only by the code in this directory. */
 export const getMonitorIndexes = defineIndexes(({ sb, icSb }) => ({
   sbMonitorByKey: sb.Service_Monitor.indexBy("monitor", monitorKey),
   sbMonitorByBackend: sb.Service_Monitor.indexBy("backend", backendKey),

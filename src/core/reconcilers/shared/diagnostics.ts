@@ -9,8 +9,8 @@ export function prefixWithZone(view: ZoneView, diagnostic: Diagnostic): Diagnost
 }
 
 /**
- * Reports that another client reassigned a row of this zone to a different zone, and that the controller is
- * reverting the change.
+ * Reports that another client reassigned one of this zone's rows to a different zone, and that the controller
+ * is reverting the change.
  */
 export function reportReclaimedRow(
   view: ZoneView,

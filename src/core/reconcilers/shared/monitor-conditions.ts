@@ -5,20 +5,21 @@ import { isColumnChanged, isPortLinkChanged, memoizePerPass, oldAndNewRows } fro
 import type { ConditionWatches } from "#core/reconcile/index";
 import type { LogicalSwitchPort } from "#core/schema/nb";
 
-/** Builds conditions that select the rows whose column has one of the values. */
+/** Builds conditions that select the rows in which the given column has one of the given values. */
 export function matchAnyOf(column: string, values: Iterable<string>): Condition[] {
   return [...new Set(values)].sort().map((value) => [column, "==", value]);
 }
 
-/** Watches for conditions that depend on the zone's identity. */
+/** The watches that are used by monitor conditions that depend on the zone's identity. */
 export const identityWatches: Pick<ConditionWatches, "nb" | "icSb"> = {
   nb: { NB_Global: (change) => isColumnChanged(change, "name") },
   icSb: { Availability_Zone: () => true },
 };
 
 /**
- * Returns a list with the UUID of this zone's Availability_Zone row. If the zone has no current row, the list
- * contains the former row that is about to be deleted, or is empty.
+ * Returns a list that contains the UUID of this zone's Availability_Zone row. If the zone has no current row
+ * but has a former row that is about to be deleted, the former row is used. If the zone has neither row, the
+ * list is empty.
  */
 export function listOwnZoneUuids(view: ZoneView): string[] {
   const uuid = view.zone ?? view.identity.retired;

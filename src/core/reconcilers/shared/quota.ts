@@ -2,8 +2,8 @@
  * Configurable limits on the number of rows that are imported from each remote zone. A row counts as imported
  * if it has a counterpart in this zone's NB or SB.
  *
- * Rows that are already imported have priority, followed by the other rows in order of arrival. The rows of a
- * zone are read only if that zone exceeds the limit.
+ * Rows that are already imported have priority, followed by the other rows in order of arrival. A remote
+ * zone's rows are read only if the remote zone exceeds the limit.
  */
 import type { Uuid } from "ovsdb-client-ts";
 import type { ChangeBatchContext, Diagnostic, RowChange, RowRef, ZoneView } from "#core/model/index";
@@ -35,9 +35,9 @@ export interface QuotaSpec<R extends ZoneRow> {
 }
 
 /**
- * Creates a function that converts the row lists that a quota returns into lists of work keys. If many
- * changes in one batch yield the same row list, the function returns the same key list for all of them, so
- * that the list is iterated only once.
+ * Creates a function that converts a quota's row lists to lists of work keys. Many changes in one batch can
+ * yield the same row list. The function then returns the same key list each time, so that the key list is
+ * iterated only once.
  */
 export function createKeyListMapper<R>(getKeys: (view: ZoneView, row: R) => readonly string[]) {
   const getKeyList = memoizePerPass((view: ZoneView, rows: readonly R[]) =>
@@ -74,7 +74,8 @@ export class Quota<R extends ZoneRow> {
   }
 
   /**
-   * Returns lists of the other rows that may move above or below the limit when a row is deleted or modified.
+   * Returns lists of the other rows that must be rechecked against the limit after a row is deleted or
+   * modified.
    */
   findRowsAffectedByChange(
     view: ZoneView,
@@ -95,7 +96,7 @@ export class Quota<R extends ZoneRow> {
   }
 
   /**
-   * Returns the rows that may now fit within the limit because `row` is no longer imported, although it still
+   * Returns the rows that may now fit within the limit. Used when `row` is no longer imported but still
    * exists in IC-SB.
    */
   findReplacements(view: ZoneView, row: R | undefined, { size }: ChangeBatchContext): readonly R[] {
@@ -104,8 +105,9 @@ export class Quota<R extends ZoneRow> {
   }
 
   /**
-   * Returns lists of the rows that may move above or below the limit because `row` is now imported. If
-   * another client imports a row that exceeded the limit, that row gains priority and displaces a later row.
+   * Returns lists of the rows that must be rechecked against the limit after `row` is imported. Another
+   * client may import a row that did not fit within the limit. The imported row then gains priority and
+   * displaces a later row.
    */
   findRowsAffectedByImport(
     view: ZoneView,
@@ -126,8 +128,8 @@ export class Quota<R extends ZoneRow> {
   }
 
   /**
-   * Checks whether a remote zone may exceed the limit, counting `removedCount` rows that were just deleted.
-   * Uses only row counts and does not read the rows.
+   * Checks whether a remote zone may have more rows than the limit allows. The count includes `removedCount`
+   * rows that were just deleted. The rows are only counted, not read.
    */
   #mayExceed(view: ZoneView, zone: ZoneUuid, removedCount = 0): boolean {
     const limit = this.#limit(view);
@@ -135,12 +137,11 @@ export class Quota<R extends ZoneRow> {
   }
 
   /**
-   * Lists the rows that are not yet imported but fit within the limit, and the imported rows that a batch of
-   * changes may have moved across the limit. Each change moves a row by at most one position in the priority
-   * order.
+   * Lists the rows that must be rechecked against the limit after a batch of changes. The list includes the
+   * rows that fit within the limit but are not yet imported. It also includes the imported rows that are near
+   * the limit in priority order. Each change moves a row by at most one position in that order.
    *
-   * Imported rows are included because a route that one router has learned may still be missing from another
-   * router.
+   * Imported rows are included because one router may have learned a route while another router has not.
    */
   readonly #listRowsNearLimit = memoizePerPass(
     (view: ZoneView, zone: ZoneUuid, batchSize: number): readonly R[] => {
@@ -153,7 +154,7 @@ export class Quota<R extends ZoneRow> {
     },
   );
 
-  /** Lists the imported rows that a batch may have pushed over the limit. */
+  /** Lists the imported rows that may no longer fit within the limit after a batch of changes. */
   readonly #listDisplacedRows = memoizePerPass(
     (view: ZoneView, zone: ZoneUuid, batchSize: number): readonly R[] => {
       const limit = this.#limit(view) ?? 0;
@@ -161,7 +162,7 @@ export class Quota<R extends ZoneRow> {
     },
   );
 
-  /** Returns the UUIDs of a zone's rows that fit within the limit, or null if all rows fit. */
+  /** Returns the UUIDs of the rows that fit within a zone's limit, or null if all of the zone's rows fit. */
   readonly #admitted = memoizePerPass((view: ZoneView, zone: ZoneUuid): ReadonlySet<Uuid> | null => {
     const { imported, waiting } = this.#partitionRows(view, zone);
     const limit = this.#limit(view);

@@ -10,13 +10,14 @@ export interface Rejection {
 }
 
 /**
- * The maximum length of an option value that is quoted in the reason for a deletion. The limit is needed
+ * The maximum length of an option value when the value is quoted to explain a deletion. The limit is needed
  * because a prefix list may have thousands of entries.
  */
 const MAX_VALUE_LENGTH = 80;
 
 /**
- * Formats a rejection as the reason for a deletion: the reason code, then the deciding row and option.
+ * Formats a rejection as the reason for a deletion. The text contains the reason code, followed by the row
+ * and option that caused the rejection.
  * @example "rejected: deny-list (Logical_Router lr1 options:ic-route-deny-learn=10.0.0.0/8)"
  */
 export function describeRejection({ reason, decidedBy }: Rejection): string {
@@ -35,8 +36,8 @@ export type WarningSink = Pick<Plan, "warn">;
 export const DISCARD_WARNINGS: WarningSink = { warn: () => {} };
 
 /**
- * The maximum number of invalid entries to report for one option. A list can have thousands of invalid
- * entries, and it is checked for every route.
+ * The maximum number of invalid entries to report for one option. The limit is needed because a list can have
+ * thousands of invalid entries and is checked for every route.
  */
 const MAX_REPORTED_ENTRIES = 3;
 

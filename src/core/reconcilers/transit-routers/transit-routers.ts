@@ -1,10 +1,10 @@
 /**
- * Reconciles transit routers. Each transit router has a logical router in NB, and an IC-SB datapath that the
- * holder of the IC-SB lock creates.
+ * Reconciles transit routers. Each transit router has a logical router in NB and a datapath in IC-SB. The
+ * controller that holds the IC-SB lock creates the datapath.
  *
- * The logical router and the datapath have separate work keys. The key for the logical router contains its
- * name. The key for the datapath contains the transit router's UUID, because the datapath does not store the
- * name.
+ * The logical router and the datapath have separate work keys. The key for the logical router contains the
+ * router's name. The key for the datapath contains the transit router's UUID, because the datapath does not
+ * store the name.
  */
 import type { Uuid } from "ovsdb-client-ts";
 import { isUuid } from "ovsdb-client-ts";
@@ -115,8 +115,8 @@ function keysForChangedDatapath(change: RowChange<DatapathBinding>, view: ZoneVi
 }
 
 /**
- * Returns the work keys of the transit router datapaths that may be waiting for `datapaths` to release their
- * tunnel keys.
+ * Returns the work keys of the transit router datapaths that may be waiting for a tunnel key. Only tunnel
+ * keys that are held by `datapaths` are considered.
  */
 function keysWaitingForTunnelKey(view: ZoneView, datapaths: readonly DatapathBinding[]): string[] {
   const routers = datapaths.flatMap((row) =>

@@ -1,7 +1,7 @@
 /**
- * Reconciles transit switches. Each transit switch has a logical switch in NB, and an IC-SB datapath that the
- * holder of the IC-SB lock creates. Work keys are transit switch names; the empty key covers orphaned
- * datapaths.
+ * Reconciles transit switches. Each transit switch has a logical switch in NB and a datapath in IC-SB. The
+ * controller that holds the IC-SB lock creates the datapath. Work keys are transit switch names. The empty
+ * key covers orphaned datapaths.
  */
 import type { ZoneView } from "#core/model/index";
 import {
@@ -90,8 +90,8 @@ function findSwitchesSharingKeys(
 }
 
 /**
- * Deletes datapaths that belong to no transit switch or router. Transit router datapaths end up in this state
- * after the schema is downgraded and upgraded again.
+ * Deletes datapaths that do not belong to any transit switch or router. Transit router datapaths are orphaned
+ * in this way when the schema is downgraded and then upgraded again.
  */
 function deleteOrphanDatapaths(view: ZoneView, plan: Plan): void {
   for (const row of view.icSbIndexes.datapathBySwitch.find("")) {

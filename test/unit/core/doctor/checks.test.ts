@@ -1,4 +1,4 @@
-// Tests each check with rows that trigger it and with similar rows that must not.
+// Tests each check with rows that must trigger the check, and with similar rows that must not trigger it.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -18,7 +18,7 @@ const CASES = [...ZONE_CASES, ...PORT_CASES, ...ROUTE_CASES, ...ROUTE_CONFLICT_C
 const findProblems = (fixture: FleetFixture): readonly DoctorProblem[] =>
   runChecks(new FleetState(fixture.dumps), DOCTOR_CHECKS, { verbose: true }).problems;
 
-/** Formats a fix as `az1: ovn-nbctl ...`, with a trailing `?` if it has a placeholder or condition. */
+/** Formats a fix as `az1: ovn-nbctl ...`. Appends `?` if the fix has a placeholder or condition. */
 function formatFix({ zone, argv, placeholders, condition }: Fix): string {
   return `${zone ?? "ic"}: ${argv.join(" ")}${placeholders === undefined && condition === undefined ? "" : " ?"}`;
 }

@@ -1,5 +1,6 @@
 /**
- * A healthy two-zone fleet that doctor tests mutate. Rows are identified by name, as in test/harness/memory.
+ * A healthy two-zone fleet for the doctor tests to modify. Rows are identified by name, as in
+ * test/harness/memory.
  */
 import type { OvsSchema } from "ovsdb-client-ts";
 import type { DatabaseName } from "#core/model/index";
@@ -165,7 +166,7 @@ export class FleetFixture {
     ]);
   }
 
-  /** Updates columns of a row. Maps are merged. */
+  /** Updates the columns of a row. New map entries are merged into the existing map. */
   set(database: DatabaseId, table: string, name: string, columns: Row): this {
     const rows = this.#rows(database, table);
     const at = rows.findIndex((row) => getRowName(row) === name);

@@ -1,4 +1,5 @@
-// Tests deduplication, ordering, skipped checks, mutes and the join checklist.
+// Tests deduplication, ordering, skipped checks, muted findings, and the checklist for a zone that is
+// joining.
 import { describe, expect, test } from "vitest";
 import type { DoctorReport } from "#core/doctor/index";
 import { applyMutes, buildJoinChecklist, DOCTOR_CHECKS, runChecks } from "#core/doctor/index";

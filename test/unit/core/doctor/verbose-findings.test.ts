@@ -4,7 +4,10 @@ import { isDatabaseDump } from "#core/state/database-dump";
 import { FleetState } from "#core/state/fleet-state";
 import { FleetFixture } from "./fleet-fixture.ts";
 
-/** Returns whether a check reports a problem without and with `verbose`. */
+/**
+ * Returns two booleans: whether a check reports a problem without `verbose`, and whether the check reports a
+ * problem with `verbose`.
+ */
 function isReported(fleet: FleetState, code: string): boolean[] {
   return [false, true].map((verbose) =>
     runChecks(fleet, DOCTOR_CHECKS, { verbose }).problems.some((problem) => problem.code === code),

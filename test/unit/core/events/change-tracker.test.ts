@@ -1,8 +1,7 @@
 /**
- * Checks, for random fleets and random changes, that the incrementally computed differences equal those of a
- * full comparison.
- *
- * `OVSDB_TEST_SEED` sets the seed, and `OVSDB_TEST_WORLDS` the number of fleets.
+ * Checks that computing differences incrementally gives the same result as a full comparison. The test uses
+ * random fleets and random changes.
+ * `OVSDB_TEST_SEED` sets the seed, and `OVSDB_TEST_WORLDS` sets the number of fleets.
  */
 import { expect, test } from "vitest";
 import { ChangeTracker, compareFleets } from "#core/events/index";

@@ -1,4 +1,4 @@
-// Route selection by ovn-northd release, route overrides and redistribution.
+// Tests route selection in each ovn-northd release, as well as route overrides and redistribution.
 import { describe, expect, it } from "vitest";
 import { explainRoute } from "#core/explain/index";
 import { toFleetState } from "#test/harness/memory/dumps";
@@ -11,7 +11,10 @@ type StaticRoute = FixtureRow<"nb", "Logical_Router_Static_Route">;
 /** The common prefix of next hop addresses. The route's index is appended. */
 const NETWORK = "169.254.1.10";
 
-/** Builds router lr1 with `routes` on transit switch ts1, where zone az2 advertises 10.2.0.0/24. */
+/**
+ * Builds router lr1 with the given `routes`. The router is attached to transit switch ts1, on which zone az2
+ * advertises 10.2.0.0/24.
+ */
 function buildRouterRows(
   routes: readonly StaticRoute[],
   version: string,

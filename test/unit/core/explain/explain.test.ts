@@ -1,8 +1,8 @@
 /**
- * Checks explanations against the reconcilers on random fleets. After convergence, each route's state must
- * match its rule results, and each suggested fix must have the predicted effect.
- *
- * `OVSDB_TEST_SEED` sets the seed, and `OVSDB_TEST_WORLDS` the number of fleets.
+ * Checks on random fleets that route explanations agree with the reconcilers. After convergence, each route's
+ * state must match the results of its rule evaluation. Each suggested fix must also have the predicted
+ * effect.
+ * `OVSDB_TEST_SEED` sets the seed, and `OVSDB_TEST_WORLDS` sets the number of fleets.
  */
 import { expect, test } from "vitest";
 import type { RuleResult } from "#core/explain/index";
@@ -30,7 +30,7 @@ import { RandomSource } from "../reconcilers/random/random-source.ts";
 
 const SEED_COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 15);
 const CHANGES = 15;
-/** Limit on the fixes tried per fleet. */
+/** The maximum number of fixes to try per fleet. */
 const MAX_FIXES = 4;
 
 class RandomFleet {

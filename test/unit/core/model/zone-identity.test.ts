@@ -5,7 +5,7 @@ import type { AvailabilityZone } from "#core/schema/ic-sb";
 
 /** The name of the row that owns the local gateways. */
 let ownZone = "";
-/** The name of a row that certainly belongs to another zone. */
+/** The name of a row that is known to belong to another zone. */
 let foreignZone = "";
 
 function createZoneLookup(...names: string[]) {

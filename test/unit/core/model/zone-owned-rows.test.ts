@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { RESOURCE_KIND_NAMES, RESOURCE_KINDS } from "#core/events/resources";
 import { ZONE_OWNED_TABLES } from "#core/model/index";
 
-/** Root tables whose rows stay when a zone is deleted, and the table of the zones themselves. */
+/** The Availability_Zone table, and the root tables whose rows are kept when a zone is deleted. */
 const SHARED_TABLES = ["IC_SB_Global", "Availability_Zone", "Datapath_Binding"];
 
 const newest = readFileSync(new URL("../../../harness/schemas/26.09-dev.json", import.meta.url), "utf8");

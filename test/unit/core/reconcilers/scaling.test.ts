@@ -1,4 +1,7 @@
-/** The rows read and keys enqueued must grow at most linearly with the database or the change. */
+/**
+ * The number of rows read and the number of keys enqueued must grow at most linearly with the size of the
+ * database or the change.
+ */
 import { describe, expect, it } from "vitest";
 import { summarizeRoutes } from "#core/explain/index";
 import type { Reconciler } from "#core/reconcile/index";
@@ -91,7 +94,7 @@ interface ScalingCase {
   readonly each: (n: number) => FixtureRows;
   readonly once?: FixtureRows;
   readonly options?: Readonly<Record<string, string>>;
-  /** The expected number of operations for a number of tenants. */
+  /** Returns the expected number of operations for `count` tenants. */
   readonly does: (count: number) => number;
 }
 
@@ -168,7 +171,7 @@ describe("the cost is linear in the number of tenants that", () => {
   });
 });
 
-/** Doubling the size must at most double the rows read. */
+/** Doubling the size must at most double the number of rows read. */
 function expectLinear(
   given: (count: number) => FixtureRows,
   work: (memoryZone: MemoryZone, count: number) => void,

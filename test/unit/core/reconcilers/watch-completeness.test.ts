@@ -1,8 +1,7 @@
 /**
- * Checks with random walks that the watches are complete. After each change, every work item that read a
- * changed value is replanned. If its plan differs, a watch must have enqueued it.
- *
- * `OVSDB_TEST_SEED` selects the initial seed and `OVSDB_TEST_WORLDS` the number of walks.
+ * Uses random walks to check that the watches are complete. After each change, the test replans every work
+ * item that depends on a changed value. If the plan differs, a watch must have enqueued the work item.
+ * `OVSDB_TEST_SEED` selects the initial seed, and `OVSDB_TEST_WORLDS` sets the number of walks.
  */
 import { describe, expect, it } from "vitest";
 import { getWatchedTables } from "#core/reconcile/index";
@@ -13,15 +12,15 @@ import type { MissedUpdate, WalkResult } from "./random/random-walk.ts";
 import { runDirectedWalk, runRandomWalk } from "./random/random-walk.ts";
 
 /**
- * Seeds whose random walks together exercise every watch. If the reconcilers change, a failing test lists the
- * seeds to add.
+ * The seeds for a set of random walks that covers every watch. If the reconcilers change, a failing test
+ * lists the seeds to add.
  */
 const COVERING_SEEDS = [31, 5, 464, 569, 19, 13, 85, 1002, 404, 755];
-/** Seeds that exposed missed updates under `ic-max-routes`. */
+/** The seeds that revealed missed updates when `ic-max-routes` was set. */
 const REGRESSION_SEEDS = [124, 776];
 /**
- * Handwritten scenarios for the watches that random changes rarely exercise. The scenarios do not depend on
- * the value generators.
+ * Handwritten scenarios for watches that are rarely triggered by random changes. The scenarios do not depend
+ * on the value generators.
  */
 const DIRECTED_SCENARIOS: Readonly<Record<string, readonly RandomChange[]>> = {
   // The missing gateway chassis is reported only while the router is enabled.
@@ -38,7 +37,7 @@ const first = SEED * 1000;
 const RANDOM_SEEDS = Array.from({ length: RANDOM_SEED_COUNT }, (_, i) => first + i);
 const STEPS = 150;
 
-/** Watches that never need to enqueue an item, with the reason. */
+/** The watches that never need to enqueue a work item. Each entry gives the reason. */
 const PASSIVE_WATCHES = new Map([
   ["availability-zone nb.NB_Global", "another name is another identity, whereupon everything is planned"],
   ["availability-zone icSb.Gateway", "the table must be complete, but its changes need no action"],
@@ -60,7 +59,7 @@ const DEFERRABLE_WARNINGS = [
   /^warn: former-zone-owns-rows /,
 ];
 
-/** Tables that are read but not watched, with the reason. */
+/** The tables that are read but not watched. Each entry gives the reason. */
 const UNWATCHED_TABLES = new Map([
   ["address-sets icSb.Availability_Zone", "the zone's name is in a text"],
   ["gateways icSb.Availability_Zone", "the zone's name is in a text"],

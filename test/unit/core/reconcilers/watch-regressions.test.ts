@@ -1,4 +1,4 @@
-// Regression tests for changes that watches once missed, found by random walks.
+// Regression tests for changes that the watches used to miss. Random walks found these bugs.
 import { describe } from "vitest";
 import { gatewayReconciler } from "#core/reconcilers/gateways/gateways";
 import { portBindingReconciler } from "#core/reconcilers/ports/port-bindings";
@@ -486,7 +486,10 @@ describe("rows under a quota are enqueued when their admission changes", () => {
 describe("rows that are already imported are enqueued when they cross a limit", () => {
   const limited = twoZones({ "ic-max-ports": "1", "ic-max-routes": "1" });
   const learnedFrom = (route: string) => ({ "ic-learned-route": fixtureUuid("icSb", "Route", route) });
-  /** az2 advertises r2 and then r3. Router lr2 has learned r3, and has the static route s2 to r2's prefix. */
+  /**
+   * az2 advertises r2 and then r3. Router lr2 has learned r3. It also has static route s2, which has the same
+   * prefix as r2.
+   */
   const routes = (s2: Record<string, string>): FixtureRows =>
     mergeRows(limited, attachedRouter, icRows, {
       nb: {

@@ -1,6 +1,6 @@
 /**
- * After any sequence of events, and under any persistent fault, the scheduler must commit every write that
- * can succeed and then become idle.
+ * The scheduler must commit every write that can succeed, and must then become idle. This must hold after any
+ * sequence of events and under any persistent fault.
  */
 import { expect, it } from "vitest";
 import type { DatabaseName, TableKey } from "#core/model/index";
@@ -12,7 +12,7 @@ const SCENARIO_COUNT = 250;
 const WRITES = [["nb"], ["icSb"], ["nb", "icSb"]] as const;
 const FAILURE_STATUSES = ["tryAgain", "tryAgain", "error", "unknown", "unavailable", "notLocked"] as const;
 
-/** A desired row. Names are unique, so that writes do not look like conflicts. */
+/** A row that should be written. Names are unique, so that the writes are not mistaken for conflicts. */
 interface DesiredWrite {
   readonly reconciler: Reconciler;
   readonly key: string;
@@ -72,7 +72,7 @@ class Scenario {
     }
   }
 
-  /** Returns the writes that were not committed although the fault does not prevent them. */
+  /** Returns the uncommitted writes, excluding the writes that are blocked by the fault. */
   get neglected(): string[] {
     const isExcused = ({ reconciler, key, database }: DesiredWrite) =>
       ({

@@ -72,7 +72,10 @@ export function completeOldest(outcome: CommitOutcome, now: number): void {
   scheduler.handleOutcome(transaction, outcome, now);
 }
 
-/** Reports a change of an IC-SB Gateway, which enqueues the item with that name. */
+/**
+ * Reports a change to the IC-SB Gateway row called `name`. The change enqueues the work item that has the
+ * same name.
+ */
 export function emitGatewayChange(name: string): void {
   const change = { table: "Gateway", uuid: name, old: null, new: { _uuid: name, name } };
   const changes = Object.assign([change], { initial: false });
@@ -87,7 +90,7 @@ export function start(...wanted: string[]): void {
 
 /**
  * Completes transactions until the scheduler is idle, and returns the keys of the committed work items. A
- * transaction that contains a key in `bad` is rejected.
+ * transaction is rejected if it contains any key listed in `bad`.
  */
 export function runUntilIdle(bad: ReadonlySet<string>, now = 0): string[] {
   const committed: string[] = [];

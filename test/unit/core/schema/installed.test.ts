@@ -9,7 +9,7 @@ import { sb } from "#core/schema/sb";
 
 const DIRECTORIES = ["/usr/share/ovn", "/usr/local/share/ovn"];
 
-/** Enum values that releases between 22.03 and 26.09 have dropped. */
+/** The enum values that were removed in OVN releases between 22.03 and 26.09. */
 const DROPPED = new Set(["stt"]);
 
 function installed(file: string): DatabaseSchema {

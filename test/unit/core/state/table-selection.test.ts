@@ -1,7 +1,6 @@
 /**
  * Checks on random fleets that reading only the selected rows gives the same results as reading all rows.
- *
- * `OVSDB_TEST_SEED` sets the seed, and `OVSDB_TEST_WORLDS` the number of fleets.
+ * `OVSDB_TEST_SEED` sets the seed, and `OVSDB_TEST_WORLDS` sets the number of fleets.
  */
 import { expect, test } from "vitest";
 import {

@@ -135,7 +135,7 @@ describe("incomplete zones", () => {
       "not responding (nb_ic_cfg 4, expected 7)",
       { icNb: { IC_NB_Global: [{ nb_ic_cfg: 7 }] } },
     ],
-    // The zone registered after all other zones had acknowledged the request.
+    // This zone was registered after all other zones had acknowledged the request.
     [
       "controller",
       "ok",

@@ -54,8 +54,8 @@ export function runTrace(
 }
 
 /**
- * Formats the verdict and the obstacles on each path. `-` means that a path has no obstacle, and `?` marks an
- * uncertain obstacle.
+ * Formats the verdict and the reasons why a packet may be dropped on each path. `-` means that there is no
+ * such reason, and `?` marks an uncertain reason.
  */
 export function summarizeVerdict({ verdict, paths }: TraceDirection): string {
   const causes = paths.map(({ obstacles }) =>

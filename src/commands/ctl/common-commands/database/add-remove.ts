@@ -98,7 +98,9 @@ function resolveTarget(context: CommandContext): ColumnTarget {
   return { table, column: findColumn(table, columnName), row, values };
 }
 
-/** Returns the type of an argument: one or more elements of the column's type. */
+/**
+ * Returns the expected type of an argument. An argument contains one or more elements of the column's type.
+ */
 function getArgumentType(column: ColumnSchema): DatumParseType {
   const kind = column.value === null ? "set" : "map";
   return { kind, key: column.key, value: column.value, min: 1, max: Number.POSITIVE_INFINITY };

@@ -14,7 +14,10 @@ const UUID_COLUMN: OutputColumn = {
   },
 };
 
-/** Returns the columns named by `--columns`, or all columns sorted by name. null represents `_uuid`. */
+/**
+ * Returns the columns given with `--columns`. Without that option, returns all columns sorted by name. A null
+ * entry represents `_uuid`.
+ */
 export function selectOutputColumns(options: CommandOptions, table: TableSchema): (ColumnSchema | null)[] {
   const list = options.get("columns") ?? null;
   if (list === null) {
@@ -26,8 +29,7 @@ export function selectOutputColumns(options: CommandOptions, table: TableSchema)
 }
 
 /**
- * Adds the columns that will be printed to the monitor request. The rows to monitor must be requested
- * separately.
+ * Requests monitoring of the columns that will be printed. The rows to monitor must be requested separately.
  */
 export function monitorOutputColumns(context: PrerequisiteContext, table: TableSchema): void {
   const columns = selectOutputColumns(context.options, table);

@@ -30,7 +30,7 @@ export const create: CommandHandler = {
   },
 };
 
-/** Inserts a row. `id` is the value of `--id`: an `@NAME` for the row, or the UUID to give it. */
+/** Inserts a row. `id` is the value of `--id`, which is either an `@NAME` or the UUID for the new row. */
 function insertRow({ symbols, txn }: CommandContext, table: TableSchema, id: string | null): Uuid {
   const chosen = id?.toLowerCase() ?? "";
   if (isUuid(chosen)) {
@@ -74,8 +74,8 @@ export const destroy: CommandHandler = {
 
 /**
  * Destroys a row. An existing row in a non-root table is only hidden from later commands, because the server
- * garbage-collects it once it is unreferenced. A row inserted by this transaction is dropped, so the server
- * rejects any reference to it.
+ * garbage-collects such rows when no references remain. If this transaction inserted the row, the insert is
+ * cancelled, so the server rejects any reference to the row.
  */
 function destroyRow({ txn, destroyed }: CommandContext, table: TableSchema, uuid: Uuid): void {
   if (table.isRoot || txn.isInserted(uuid)) txn.delete(table.name, uuid);

@@ -1,4 +1,7 @@
-/** The `set` command, and `COLUMN[:KEY]=VALUE` handling that other commands share. */
+/**
+ * The `set` command, and the code that handles `COLUMN[:KEY]=VALUE` arguments. Other commands also use that
+ * code.
+ */
 import type { TableSchema, Uuid } from "ovsdb-client-ts";
 import type { CommandContext, CommandHandler, PrerequisiteContext } from "#commands/ctl/command/index";
 import {
@@ -28,7 +31,7 @@ export const set: CommandHandler = {
 };
 
 /**
- * Monitors the columns that `settings` write.
+ * Monitors the columns that are assigned in `settings`.
  *
  * @throws CommandError if a column is read-only.
  */

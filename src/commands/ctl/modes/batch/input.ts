@@ -7,7 +7,7 @@ import type { Readable } from "node:stream";
 import { CommandError } from "#commands/shared/index";
 import { describeErrno } from "#core/util/system-error";
 
-/** An input line without its terminator, and its 1-based number. */
+/** An input line and its 1-based line number. The text does not include the line terminator. */
 export interface InputLine {
   readonly number: number;
   readonly text: string;
@@ -19,7 +19,7 @@ export function formatInputName(file: string): string {
 }
 
 /**
- * Reads the lines of a file, or of stdin for "-".
+ * Reads the lines of a file. If the file name is "-", reads stdin.
  *
  * @throws CommandError if the input cannot be read.
  * @example for await (const { number, text } of readLines("-")) console.log(number, text);

@@ -6,7 +6,7 @@
 import { CommandError } from "#commands/shared/index";
 
 const BLANK = /[ \t\r\n\v\f]/;
-/** A run of characters other than whitespace, quotes and backslashes. */
+/** A sequence of characters other than whitespace, quotes and backslashes. */
 const UNQUOTED_TEXT = /[^ \t\r\n\v\f'"\\]+/y;
 
 /**
@@ -35,7 +35,9 @@ export function splitShellWords(text: string): string[] {
   return words;
 }
 
-/** Part of a word: its unquoted value and its end offset. */
+/**
+ * A segment of a word. It holds the segment's text without quotes, and the offset at which the segment ends.
+ */
 interface WordSegment {
   readonly value: string;
   readonly end: number;

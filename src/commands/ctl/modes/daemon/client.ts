@@ -1,6 +1,6 @@
 /**
- * Sends a command line to the daemon named by `-u SOCKET` or an environment variable (ovn-nbctl(8), "Daemon
- * Mode"). The daemon parses the commands, so the client loads only the socket code.
+ * Sends a command line to a daemon (ovn-nbctl(8), "Daemon Mode"). `-u SOCKET` or an environment variable
+ * selects the daemon. The daemon parses the commands, so the client loads only the socket code.
  */
 import { resolve } from "node:path";
 import type { Program } from "#commands/ctl/command/index";
@@ -11,7 +11,8 @@ import { getRunDirectory } from "#core/util/default-remotes";
 import type { Logger } from "#daemon/logger";
 
 /**
- * Returns the daemon's control socket, or null to run the command line in this process.
+ * Returns the path of the daemon's control socket. Returns null if the command line should run in this
+ * process.
  *
  * @param requestedSocket value of -u.
  */

@@ -1,4 +1,4 @@
-/** Mutex that runs a daemon's requests one at a time, in arrival order. */
+/** A mutex that makes a daemon's requests run one at a time, in order of arrival. */
 import { onAbort } from "ovsdb-client-ts";
 
 export class FifoMutex {
@@ -7,7 +7,7 @@ export class FifoMutex {
   /**
    * Acquires the mutex, and returns a function that releases it.
    *
-   * @throws `signal.reason` if the signal aborts first.
+   * @throws `signal.reason` if the signal aborts before the mutex is acquired.
    * @example const release = await mutex.acquire(signal); try { work(); } finally { release(); }
    */
   async acquire(signal: AbortSignal): Promise<() => void> {
@@ -19,8 +19,8 @@ export class FifoMutex {
     try {
       await waitUnlessAborted(before, signal);
     } catch (error) {
-      // The aborted caller leaves the queue. Do not wake the caller behind it until the caller ahead of it
-      // has released the mutex.
+      // The aborted caller leaves the queue. The next caller in the queue must still wait until the previous
+      // caller has released the mutex.
       void before.then(end);
       throw error;
     }

@@ -28,7 +28,10 @@ export interface CtlDaemonContext {
   readonly environment: Environment;
 }
 
-/** Implements the control socket's `run` command, and owns the connection and replica that requests share. */
+/**
+ * Implements the control socket's `run` command. Also owns the connection and the replica, which are shared
+ * by all requests.
+ */
 export class DaemonRequestHandler {
   readonly #context: CtlDaemonContext;
   readonly #options: OptionTable;
@@ -129,15 +132,15 @@ export class DaemonRequestHandler {
     try {
       await this.#client.sync({ signal });
     } catch (error) {
-      // A connection error can be ignored here, because the replica is reloaded after the reconnect and
-      // before the request runs.
+      // A connection error can be ignored here. After the client reconnects, the replica is reloaded before
+      // the request runs.
       if (!(error instanceof ConnectionError)) throw error;
     }
   }
 
   /**
    * Waits until the daemon is connected to the database. Fails if the daemon has never been connected,
-   * because the remote is then probably wrong.
+   * because in that case the database address is probably wrong.
    */
   async #waitForConnection(line: LoadedCommandLine, signal: AbortSignal): Promise<void> {
     const { session } = this.#client;
@@ -169,8 +172,8 @@ export class DaemonRequestHandler {
 }
 
 /**
- * Returns a signal that aborts when `disconnected` aborts or after `seconds`. If `seconds` is 0, there is no
- * timeout.
+ * Returns a signal that aborts when the `disconnected` signal aborts or the timeout expires. `seconds` is the
+ * timeout; a value of 0 disables it.
  */
 function withTimeout(disconnected: AbortSignal, seconds: number): { signal: AbortSignal; stop: () => void } {
   if (seconds === 0) return { signal: disconnected, stop: () => undefined };

@@ -1,10 +1,11 @@
 /**
- * The `--detach` daemon. It runs command lines received on its control socket, using one connection and a
- * shared replica (ovn-nbctl(8), "Daemon Mode").
+ * The `--detach` daemon. It runs the command lines that it receives on its control socket. All command lines
+ * share one connection and one replica (ovn-nbctl(8), "Daemon Mode").
  *
- * Requests run one at a time. While a request is waiting (wait-until, --wait=sb), other requests may run,
- * because they may make the change that it is waiting for. A request is cancelled when its client disconnects
- * or its timeout expires. While the server is unreachable, requests wait for the daemon to reconnect.
+ * Requests run one at a time. However, while a request is waiting for a change (wait-until, --wait=sb), other
+ * requests may run, because one of them may make that change. A request is cancelled when its client
+ * disconnects or its timeout expires. While the server is unreachable, requests wait for the daemon to
+ * reconnect.
  */
 import { resolve } from "node:path";
 import { formatProgramInfo } from "#commands/ctl/command-line/index";
@@ -19,7 +20,7 @@ import { DaemonRequestHandler } from "./request-handler.ts";
 /**
  * Runs the daemon until an `exit` command or a signal arrives.
  *
- * @param ready called with the control socket path once it is listening.
+ * @param ready called with the path of the control socket once the socket is listening.
  * @throws DaemonError if startup fails.
  */
 export async function runCtlDaemon(context: CtlDaemonContext, ready: (path: string) => void): Promise<void> {
@@ -59,7 +60,7 @@ export async function runCtlDaemon(context: CtlDaemonContext, ready: (path: stri
 
 /**
  * Installs a handler that writes uncaught exceptions to the log, because the daemon's stderr is closed. The
- * handler then aborts the process so that the `--monitor` process restarts it.
+ * handler then aborts the daemon, so that the `--monitor` process restarts the daemon.
  */
 function abortOnUncaughtException(log: Logger): void {
   process.removeAllListeners("uncaughtException");

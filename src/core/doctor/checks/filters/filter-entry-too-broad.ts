@@ -70,8 +70,8 @@ function* findShortPrefixEntries({ name, view }: LoadedZone): Generator<Finding>
 }
 
 /**
- * Returns the prefix that was probably intended if a filter entry has too short a prefix length, as in
- * `10.0.1.0/2`. Otherwise returns null. A host address such as `10.0.1.1/24` is not treated as a mistake.
+ * Suggests a corrected prefix for a filter entry whose prefix length is too short, such as `10.0.1.0/2`.
+ * Returns null if the entry looks correct. A host address such as `10.0.1.1/24` is not treated as a mistake.
  */
 function guessIntendedPrefix(entry: string): string | null {
   const prefix = parsePrefix(entry.trim());

@@ -3,7 +3,7 @@ import type { ZoneCheck } from "#core/doctor/framework/check";
 import { ROUTE_OPTIONS } from "#core/doctor/shared/route-options";
 import { isTrue, nbGlobalRef, STRICT_OPTION } from "#core/model/index";
 
-/** Boolean options in NB_Global. Any value other than `true` disables them. */
+/** The Boolean options in NB_Global. Each option is disabled unless its value is `true`. */
 const BOOLEAN_OPTIONS = [
   ...ROUTE_OPTIONS.filter((option) => /^ic-route-(adv|learn)(-default|-lb)?$/.test(option)),
   STRICT_OPTION,

@@ -3,22 +3,22 @@ import type { ZoneCheck } from "#core/doctor/framework/check";
 import { getMaxDatapathKeys } from "#core/doctor/shared/tunnel-keys";
 import { switchRef } from "#core/model/index";
 
-/** ovn-northd enables VXLAN mode if any switch has this key, regardless of its value. */
+/** ovn-northd enables VXLAN mode if this key is set on any switch. The key's value is ignored. */
 const VXLAN_MODE_KEY = "ic-vxlan_mode";
 
 const VXLAN_DATAPATH_KEY_LIMIT = 4096;
 
 /**
- * The fraction of datapath tunnel keys that must be in use for the key limit to be reported without
- * `--verbose`.
+ * The threshold for reporting the limit on datapath tunnel keys, as a fraction of the available keys. If
+ * fewer keys are in use, the limit is reported only with `--verbose`.
  */
 const REPORTED_USAGE = 0.75;
 
 export const datapathKeysLimited: ZoneCheck = {
   code: "IC0801",
   name: "datapath-keys-limited",
-  // The severity is low because every zone on OVN 25.03 has this limit on datapath tunnel keys, but few zones
-  // reach it. Check IC0802 reports an error when the keys run out.
+  // The severity is low because few zones reach the limit on datapath tunnel keys, although the limit applies
+  // to every zone on OVN 25.03. Check IC0802 reports an error when the keys run out.
   severity: "info",
   title: "ovn-northd limits datapath tunnel keys although VXLAN is not in use",
   *findIn({ name, view }) {

@@ -50,8 +50,8 @@ export const duplicateTransitAddress: FleetCheck = {
 };
 
 /**
- * Sorts ports that have the same address, so that the first port is the one that should keep it. A port whose
- * zone reserved the address comes first. The remaining ports are sorted by zone and name.
+ * Sorts ports that have the same address. The first port in the result should keep the address. If a port's
+ * zone reserved the address, that port comes first. The remaining ports are sorted by zone and name.
  */
 function sortByReservation(
   { ic }: FleetState,
@@ -97,7 +97,7 @@ function changeAddressFix(
   return nbctlFix(zone, argv, placeholders.length === 0 ? {} : { placeholders });
 }
 
-/** Suggests a free MAC address that differs from another port's only in the last byte. */
+/** Suggests an unused MAC address by changing the last byte of another port's MAC address. */
 function suggestFreeMac(view: ZoneView, transitSwitch: string, port: string): string {
   const used = hostKeys(listOtherPorts(view, transitSwitch, port).map(({ address }) => address)).filter(
     isMacKey,

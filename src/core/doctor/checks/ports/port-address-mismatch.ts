@@ -4,8 +4,8 @@ import { findTransitSwitchOfPort, routerPortRef, switchPortRef } from "#core/mod
 import { hostKey, parsePortAddresses } from "#core/net/port-addresses";
 
 /**
- * Reports switch ports whose address does not match their router port. A mismatch matters because other
- * routers in the zone send packets to the MAC address of the switch port.
+ * Reports switch ports whose address differs from the address of the connected router port. A mismatch
+ * matters because other routers in the zone send packets to the switch port's MAC address.
  */
 export const portAddressMismatch: ZoneCheck = {
   code: "IC0409",

@@ -18,8 +18,8 @@ export const portOutsideNetwork = defineDiagnosticCheck({
     const binding = view.icSbIndexes.portByName.get(switchPort?.name ?? "");
     const address =
       binding === undefined ? null : suggestFreeAddress(view, binding.transit_switch, binding.logical_port);
-    // If this port is already in the subnet that most ports on the transit switch use, the address that must
-    // be changed belongs to a port of another zone.
+    // This port may already be in the same subnet as most ports on the transit switch. In that case, another
+    // zone's port has the wrong address.
     const own = view.nbIndexes.routerPortByName.get(port)?.networks ?? [];
     if (address !== null && own.some((one) => networkKey(one) === networkKey(address))) return [];
     const argv = ["set", "Logical_Router_Port", port, `networks=${quoteCtlValue(address ?? "ADDRESS")}`];

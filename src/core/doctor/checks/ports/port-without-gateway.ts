@@ -8,7 +8,8 @@ export const portWithoutGateway = defineDiagnosticCheck({
   severity: "error",
   title: "a router port on a transit switch has no gateway chassis",
   reasons: ["no-gateway-chassis"],
-  // The diagnostic is based on the SB, which ovn-northd may not have updated yet.
+  // The diagnostic is based on the SB database, which may be out of date until ovn-northd processes the
+  // latest changes.
   shouldIgnore: ({ decidedBy }, { view }) => {
     const port = view.nb.Logical_Router_Port.get(decidedBy?.uuid ?? "");
     return port !== undefined && isGatewayBindingPending(view, port);

@@ -2,8 +2,8 @@ import { icNbctlFix } from "#core/diagnostics/fixes";
 import type { FleetCheck } from "#core/doctor/framework/check";
 
 /**
- * A transit router port is bound by the zone that owns its chassis. If the chassis was deleted or its name is
- * misspelled, no zone binds the port.
+ * A transit router port is bound by the zone that owns the port's chassis. If the chassis was deleted or the
+ * chassis name is misspelled, no zone binds the port.
  */
 export const transitRouterPortUnbound: FleetCheck = {
   code: "IC0413",

@@ -19,8 +19,7 @@ export const zoneWithoutPort: ZoneCheck = {
         .some((port) => findTransitSwitchOfPort(view, port) !== undefined)
     )
       return;
-    // Look for a leftover router port. Deleting a switch port does not delete the router port that it was
-    // connected to.
+    // Look for a leftover router port. When a switch port is deleted, the connected router port remains.
     const left = [...nb.Logical_Router_Port].find(
       (port) =>
         hasGatewayChassis(port) && port.peer === null && !nbIndexes.switchPortByRouterPort.has(port.name),

@@ -13,7 +13,7 @@ interface AddressClaim {
   readonly row: RowRef;
 }
 
-/** Two zones and the addresses that both of them use. */
+/** Two zones and the addresses that are in use in both zones. */
 interface ClaimConflict {
   readonly claims: readonly [AddressClaim, AddressClaim];
   readonly addresses: string[];

@@ -15,8 +15,8 @@ export const duplicatePrefix: FleetCheck = {
         getZoneName(fleet, a) < getZoneName(fleet, b) ? -1 : 1,
       );
       if (first === undefined || others.length === 0 || ++found > MAX_FINDINGS) continue;
-      // Include the route origins in the message if they differ, because a static route to another zone's
-      // connected network is usually obsolete.
+      // If the routes have different origins, include the origins in the message. A static route to another
+      // zone's connected network is usually obsolete.
       const differ = others.some(({ origin }) => origin !== first.origin);
       const zones = [first, ...others].map(
         (route) => `${getZoneName(fleet, route)}${differ ? ` (${route.origin})` : ""}`,

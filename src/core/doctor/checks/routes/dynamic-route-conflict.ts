@@ -33,8 +33,8 @@ export const dynamicRouteConflict: ZoneCheck = {
 };
 
 /**
- * Finds networks that a router learned from both another zone and a routing protocol. This happens when the
- * same prefix is written in two different ways.
+ * Finds networks that a router learned twice: once from another zone and once from a routing protocol. This
+ * happens when the same prefix is written in two different ways.
  */
 function* findLearnedDuplicates(zone: LoadedZone): Generator<Finding> {
   const { name, view } = zone;

@@ -8,8 +8,8 @@ import { isDefaultRoute, parsePrefix, parseRoutePrefix, prefixContains } from "#
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 
 /**
- * A learned route can divert traffic from a connected network only if its prefix is the same or more
- * specific.
+ * A learned route can divert traffic from a connected network only if the route's prefix is equal to or more
+ * specific than the network's prefix.
  */
 export const learnedOverConnected: ZoneCheck = {
   code: "IC0610",

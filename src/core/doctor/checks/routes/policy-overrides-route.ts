@@ -9,7 +9,7 @@ import { parseRoutePrefix } from "#core/net/prefix";
 import type { LogicalRouter } from "#core/schema/nb";
 import { formatCountedNoun } from "#core/util/counted-noun";
 
-/** A policy and the learned networks that it overrides. */
+/** A routing policy, together with the learned networks whose routes are overridden by the policy. */
 interface PolicyOverride {
   readonly rule: ParsedPolicy;
   readonly networks: Set<string>;

@@ -4,8 +4,8 @@ import { findRoutersByStaticRoute, getLearnedRouteSource, icRouteRef, networkKey
 import { hostKey } from "#core/net/port-addresses";
 
 /**
- * Finds static routes that point to another zone and are also advertised to that zone, which then sends the
- * traffic back.
+ * Finds static routes that point to another zone and are also advertised to that zone. The other zone then
+ * sends the traffic back, which creates a loop.
  */
 export const routeLoop: FleetCheck = {
   code: "IC0619",

@@ -6,8 +6,8 @@ import { compareNatural } from "#core/util/natural-order";
 
 interface KnownBug {
   /**
-   * The first release that contains the fix on each release branch, oldest first. Branches that are newer
-   * than all listed releases do not have the bug.
+   * The first release with the fix on each release branch, oldest first. A branch does not have the bug if
+   * the branch is newer than all of these releases.
    */
   readonly fixedIn: readonly string[];
   /** The symptom of the bug. In the message, this text follows the subject "ovn-ic". */
@@ -33,7 +33,7 @@ const KNOWN_BUGS: readonly KnownBug[] = [
     // This bug occurs in 23.03 but not in 26.03. Releases from 24.03 to 25.09 have not been tested, so the
     // check does not warn about them.
     fixedIn: ["24.03.0"],
-    text: "matches an IPv6 deny list entry against every IPv6 prefix of equal or greater length",
+    text: "ignores the address of an IPv6 deny list entry, and denies every IPv6 prefix of equal or greater length",
     rows: ({ view }) =>
       getZoneFilter(view, "ic-route-blacklist").list.prefixes.some(({ family }) => family === 6)
         ? [nbGlobalRef(view)]
@@ -77,8 +77,9 @@ export const knownReleaseBug: ZoneCheck = {
 };
 
 /**
- * Returns whether a release contains a bug fix. It does if it is at least the fixed release of its own
- * branch, or if its branch is newer than all branches in `fixedIn`.
+ * Returns whether a release contains a bug fix. If `fixedIn` lists a release on the same branch, that release
+ * and later ones contain the fix. Branches that are newer than all branches in `fixedIn` also contain the
+ * fix.
  */
 function isFixedIn(release: string, fixedIn: readonly string[]): boolean {
   const last = fixedIn.at(-1) ?? "";

@@ -10,7 +10,7 @@ const SCHEMA_FILES: Readonly<Record<DatabaseName, string>> = {
   icSb: "ovn-ic-sb.ovsschema",
 };
 
-/** Returns the optional features that a zone's configuration requests. */
+/** Returns the optional features that are requested in a zone's configuration. */
 function listRequestedFeatures({ options, icNb, sb }: ZoneView): SchemaFeature[] {
   const sharesAddressSets = ["ic-as-adv", "ic-as-learn"].some((option) => isTrue(options.get(option)));
   return [

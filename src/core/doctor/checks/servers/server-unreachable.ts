@@ -38,8 +38,8 @@ export const serverUnreachable: FleetCheck = {
 };
 
 /**
- * Builds a command that removes a permanently failed server from its cluster. Until it is removed, the server
- * still counts toward the cluster size that determines the quorum.
+ * Builds a command that removes a permanently failed server from its cluster. Until the server is removed, it
+ * is still counted when the quorum is calculated.
  */
 function kickServerFix({ reading: { database } }: ConfiguredDatabase): Fix {
   return {
@@ -52,9 +52,9 @@ function kickServerFix({ reading: { database } }: ConfiguredDatabase): Fix {
 }
 
 /**
- * Builds a command that converts the database of a remaining server to a standalone database, from which a
- * new cluster can be created. This is necessary because failed members cannot be removed from a cluster that
- * has no quorum.
+ * Builds a command that converts a surviving server's database to a standalone database. A new cluster can
+ * then be created from the standalone database. This is necessary because a cluster cannot remove failed
+ * members without a quorum.
  */
 function convertToStandaloneFix(): Fix {
   return {

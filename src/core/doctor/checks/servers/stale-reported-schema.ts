@@ -12,7 +12,7 @@ const RESTART_COMMANDS: Readonly<Record<DatabaseName, string>> = {
 
 /**
  * After an online schema conversion, a standalone server keeps reporting the old schema to OVN's C clients
- * until it restarts.
+ * until the server is restarted.
  */
 export const staleReportedSchema: FleetCheck = {
   code: "IC0910",

@@ -24,9 +24,9 @@ export const learnedRouteStale = defineStaleRowCheck({
 });
 
 /**
- * Filters a list of stale learned routes, omitting those whose network another zone is about to advertise
- * again. If that zone withdrew the network by mistake, the stale route still carries traffic and should not
- * be deleted.
+ * Filters a list of stale learned routes. A route is omitted if another zone is about to advertise the same
+ * network again. If that zone withdrew the network by mistake, the stale route still carries traffic and
+ * should not be deleted.
  */
 function excludePendingRoutes(
   rows: readonly RowRef[],
@@ -51,7 +51,8 @@ function excludePendingRoutes(
 }
 
 /**
- * Returns whether a route is still waiting to be advertised: it is not in IC-SB, but no option suppresses it.
+ * Returns whether a route is still waiting to be advertised. This is the case if the route is missing from
+ * IC-SB and is not suppressed by any option.
  */
 function isAdvertisementPending({ transitSwitch, advertised, checks }: AdvertiseResult): boolean {
   return (

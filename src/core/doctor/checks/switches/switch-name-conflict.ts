@@ -2,9 +2,7 @@ import { nbctlFix, quoteCtlValue } from "#core/diagnostics/fixes";
 import type { ZoneCheck } from "#core/doctor/framework/check";
 import { findSwitchForTransitSwitch, switchRef } from "#core/model/index";
 
-/**
- * When two switches have the same name, `ovn-nbctl` commands that use the name fail because it is ambiguous.
- */
+/** If two switches have the same name, the name is ambiguous, so `ovn-nbctl` commands that use it fail. */
 export const switchNameConflict: ZoneCheck = {
   code: "IC0301",
   name: "switch-name-conflict",

@@ -27,7 +27,7 @@ export const transitSwitchMissing: ZoneCheck = {
   },
 };
 
-/** Reattaches the router, reusing its router port if that still exists. */
+/** Reattaches the router. If the router port still exists, the port is reused. */
 function reattachFixes(
   zone: string,
   view: ZoneView,

@@ -6,7 +6,7 @@ import { listUnregisteredGateways } from "#core/doctor/shared/gateways";
 import { getControllerLag } from "#core/doctor/shared/zones";
 import { formatCountedNoun } from "#core/util/counted-noun";
 
-/** Nonessential columns that older releases of OVN's ovn-ic do not write. */
+/** The nonessential columns that older releases of OVN's ovn-ic leave unset. */
 const OPTIONAL_COLUMNS = /^(external_ids:|type$|nb_ic_uuid$|encap$)/;
 
 export const zoneOutOfDate: ZoneCheck = {
@@ -16,8 +16,8 @@ export const zoneOutOfDate: ZoneCheck = {
   title: "a zone has pending changes that its controller has not applied",
   *findIn(zone, { changes, diagnostics }, fleet) {
     const { name, row } = zone;
-    // Skip problems that other checks report: stale rows, unresponsive controllers, and changes that the
-    // server rejects because of a duplicate encap IP (IC0103).
+    // Skip problems that are reported by other checks: stale rows, unresponsive controllers, and changes that
+    // the server rejects because of a duplicate encap IP (IC0103).
     const isTaken = diagnostics.some(({ reason }) => reason === "encap-ip-taken");
     const isRefused = ({ table }: PlannedRowChange) => isTaken && (table === "Encap" || table === "Gateway");
     const pending = changes.filter(
@@ -25,7 +25,8 @@ export const zoneOutOfDate: ZoneCheck = {
     );
     const [first] = pending;
     if (row === undefined || first === undefined || getControllerLag(fleet, name) > 0) return;
-    // Skip a zone whose gateways are not registered, because check IC0107 reports that as an error.
+    // Skip a zone whose gateways are not registered, because check IC0107 already reports an error for such a
+    // zone.
     if (listUnregisteredGateways(zone).length > 0) return;
     const what = `${first.action} ${first.table} ${first.name} (${first.why})`;
     const more = pending.length === 1 ? "" : `, and ${pending.length - 1} more`;

@@ -1,4 +1,4 @@
-// Large tables, which the comparison with OVN's utilities does not cover.
+// Tests large tables, because the tests that compare this project with OVN's utilities do not cover them.
 
 import { expect, test } from "vitest";
 import type { OutputStyle, OutputTable } from "#commands/shared/datum/table";

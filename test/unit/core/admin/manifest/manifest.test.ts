@@ -74,7 +74,7 @@ const manifestArbitrary = fc.record({
   routerPorts: some(routerPort),
   attachments: some(attachment),
   groups: fc.array(priorities, { minLength: 2, maxLength: 2 }),
-  /** Whether each pair of router and switch is attached. */
+  /** For each combination of router and switch, whether the router is attached to the switch. */
   isAttached: some(fc.boolean()),
 });
 

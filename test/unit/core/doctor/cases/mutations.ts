@@ -5,8 +5,8 @@ import type { FleetFixture } from "../fleet-fixture.ts";
 export type FixtureMutation = (fixture: FleetFixture) => unknown;
 
 /**
- * A test case: the code of a check, a mutation that triggers the check, the expected fixes, and a similar
- * mutation that must not trigger the check.
+ * A test case. It consists of a check code, a mutation that triggers the check, the expected fixes, and a
+ * similar mutation that must not trigger the check.
  */
 export type CheckCase = readonly [
   code: string,
@@ -15,7 +15,7 @@ export type CheckCase = readonly [
   almost: FixtureMutation,
 ];
 
-/** No-op for cases without a similar healthy configuration. */
+/** A mutation that does nothing. It is used by test cases that have no similar healthy configuration. */
 export const noChange: FixtureMutation = () => {};
 
 /** Returns the UUID of a row in az1's NB. */
@@ -25,6 +25,6 @@ export const nbUuid = (table: string, name: string) => labelToUuid("nb", table, 
 export const setZoneOptions = (more: object) => (fixture: FleetFixture) =>
   fixture.set("az1.nb", "NB_Global", "az1", { options: more });
 
-/** Sets options on az1's router port on the transit switch. */
+/** Sets options on the router port that connects az1 to the transit switch. */
 export const setPortOptions = (more: object) => (fixture: FleetFixture) =>
   fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { options: more });

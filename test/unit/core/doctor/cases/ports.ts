@@ -153,7 +153,7 @@ export const PORT_CASES: readonly CheckCase[] = [
       }),
   ],
   [
-    // If two ports have the same address, the port that reserved the address in IC-NB keeps it.
+    // If two ports have the same address, the address stays with the port that reserved it in IC-NB.
     "IC0408",
     (fixture) =>
       fixture

@@ -1,4 +1,4 @@
-/** Cases for routes that are enabled on only one side, and for conflicts with learned routes. */
+/** Test cases for route exchange that is enabled on only one side, and for conflicts with learned routes. */
 
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import type { FleetFixture } from "../fleet-fixture.ts";
@@ -17,7 +17,7 @@ const setNorthdRelease = (release: string) =>
 const setPeerOptions = (more: object) => (fixture: FleetFixture) =>
   fixture.set("az2.nb", "NB_Global", "az2", { options: more });
 
-/** Adds a static route next to the learned route of az1's router. */
+/** Adds a static route to az1's router, in addition to the router's learned route. */
 const addStaticRoute = (prefix: string, nexthop: string) => (fixture: FleetFixture) =>
   fixture
     .add("az1.nb", "Logical_Router_Static_Route", { _uuid: "own", ip_prefix: prefix, nexthop })
@@ -166,7 +166,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
     [
       `az1: ovn-nbctl set Logical_Router_Static_Route ${nbUuid("Logical_Router_Static_Route", "own")} nexthop=ADDRESS ?`,
     ],
-    // Another zone's router owns the address as a load balancer VIP.
+    // A router in another zone uses the address as a load balancer VIP.
     combine(addStaticRoute("10.9.0.0/16", "169.254.100.9"), (fixture) =>
       fixture
         .add("az2.nb", "Load_Balancer", { name: "web", vips: { "169.254.100.9:80": "10.0.2.5:80" } })

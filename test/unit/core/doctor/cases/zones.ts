@@ -19,7 +19,7 @@ const addServiceMonitor = (zone: string) => (fixture: FleetFixture) =>
       options: { "az-name": zone },
     });
 
-/** Makes az1's SB contain only a router that is not in its NB. */
+/** Changes az1's SB so that it contains only a router that does not exist in az1's NB. */
 const addSbDatapath = (router: string) => (fixture: FleetFixture) =>
   fixture
     .set("az1.sb", "Datapath_Binding", "ts1", { nb_uuid: [] })
@@ -149,7 +149,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
     "IC0205",
     (fixture) => fixture.set("ic.nb", "IC_NB_Global", "", { nb_ic_cfg: 2 }),
     ["az1: ovn-icctl sync --once"],
-    // A zone that joined after the last acknowledged request is not lagging.
+    // A zone is not considered to be lagging if it joined after the most recently acknowledged request.
     (fixture) => fixture.set("ic.sb", "Availability_Zone", "az1", { nb_ic_cfg: 0 }),
   ],
   [
@@ -192,7 +192,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
     "IC0210",
     addSbDatapath("lr2"),
     [],
-    // A single NB row that ovn-northd has not processed yet does not trigger the check.
+    // The check is not triggered if only one NB row is waiting to be processed by ovn-northd.
     (fixture) => fixture.add("az1.nb", "Logical_Router", { name: "lr8" }),
   ],
   [

@@ -4,7 +4,7 @@ import type { FixtureRows } from "#test/harness/memory/memory-zone";
 import { itPlans, mergeRows, twoZones } from "../support/table-tests.ts";
 
 const namedZone: FixtureRows = { nb: { NB_Global: [{ name: "az1" }] } };
-/** Rows of every table that a zone can own. */
+/** Rows for every table in which a zone can own rows. */
 const ownedRows: FixtureRows = {
   icSb: {
     Encap: [{ _uuid: "e1", type: "geneve", ip: "10.0.0.1" }],

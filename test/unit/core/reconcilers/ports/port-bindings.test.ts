@@ -19,7 +19,7 @@ function port(more: FixtureRow<"nb", "Logical_Switch_Port"> = {}): FixtureRows {
   };
 }
 
-/** The SB bindings of lr1's port on ts1, bound to chassis gw1. */
+/** The SB bindings for the port that connects lr1 to ts1. The port is bound to chassis gw1. */
 const sbBindings: FixtureRows = {
   sb: {
     Encap: [{ _uuid: "e1", type: "geneve", ip: "172.16.0.1", chassis_name: "gw1" }],

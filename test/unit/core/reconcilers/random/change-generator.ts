@@ -14,7 +14,7 @@ export interface RandomChange {
 
 type AnyValueGenerator = (rng: RandomSource, now: unknown) => unknown;
 
-/** The parent columns of non-root tables. */
+/** For each non-root table, the parent table and the column that references the table's rows. */
 const PARENT_COLUMNS: Readonly<Record<string, { readonly table: string; readonly column: string }>> = {
   "nb.Logical_Switch_Port": { table: "Logical_Switch", column: "ports" },
   "nb.Logical_Router_Port": { table: "Logical_Router", column: "ports" },
@@ -50,7 +50,7 @@ export class ChangeGenerator {
     return { database, edits: Array.from({ length: count }, () => this.#edits(database)).flat() };
   }
 
-  /** Gives this zone's name to another zone's row. */
+  /** Renames the local zone's row, and assigns the previous name to another zone's row. */
   #takeName(): readonly AnyEdit[] {
     const table = "Availability_Zone";
     return [
@@ -79,7 +79,7 @@ export class ChangeGenerator {
     return [{ update: table, uuid, row: { [column]: columns[column]?.(rng, now) } }];
   }
 
-  /** Picks a row, preferring recent rows, which are more likely to cause conflicts. */
+  /** Picks a row. Recent rows are preferred because they are more likely to cause conflicts. */
   #row(database: DatabaseName, table: string): string | null {
     const all = [...this.#memoryZone.databases[database].store(table)];
     if (all.length === 0) return null;
@@ -129,7 +129,7 @@ export class ChangeGenerator {
     });
   }
 
-  /** Moves a child row to another parent. A static route may keep both parents. */
+  /** Moves a child row to another parent. A static route may also remain in its old parent. */
   #move(database: DatabaseName, table: string, uuid: string): readonly AnyEdit[] {
     const released = this.#detach(database, table, uuid);
     const held = this.#attach(database, table, uuid);

@@ -1,4 +1,4 @@
-/** The initial state of a random walk: three zones, of which the first is local. */
+/** The initial state of a random walk. There are three zones, and the first zone is the local zone. */
 
 import type { FixtureRow, FixtureRows } from "#test/harness/memory/memory-zone";
 import { fixtureUuid } from "#test/harness/memory/memory-zone";
@@ -215,8 +215,8 @@ function generateSb(rng: RandomSource): NonNullable<FixtureRows["sb"]> {
 }
 
 /**
- * Generates a router's datapath, which refers to the router through either nb_uuid or, as in older versions
- * of northd, external_ids.
+ * Generates a router's datapath. The datapath refers to the router through either nb_uuid or external_ids.
+ * Older versions of northd use external_ids.
  */
 function generateDatapath(rng: RandomSource, router: string): FixtureRow<"sb", "Datapath_Binding"> {
   const uuid = fixtureUuid("nb", "Logical_Router", router);

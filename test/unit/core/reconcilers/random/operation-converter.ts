@@ -10,7 +10,10 @@ import type { FixtureDatabases } from "#test/harness/memory/memory-zone";
 export class OperationConverter {
   readonly #databases: FixtureDatabases;
   #insertCount = 0;
-  /** A cache of the parent rows' child references that includes the edits converted so far. */
+  /**
+   * A cache of each parent row's references to its child rows. The cache includes the edits that have been
+   * converted so far.
+   */
   readonly #children = new Map<string, readonly unknown[]>();
 
   constructor(databases: FixtureDatabases) {

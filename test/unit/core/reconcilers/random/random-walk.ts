@@ -16,7 +16,7 @@ import { generateInitialRows } from "./initial-state.ts";
 import { OperationConverter } from "./operation-converter.ts";
 import { RandomSource } from "./random-source.ts";
 
-/** A change for which the watches missed work items. */
+/** A change for which the watches failed to enqueue an affected work item. */
 export interface MissedUpdate extends MissedItem {
   readonly seed: number;
   readonly change: string;
@@ -40,8 +40,8 @@ export function runRandomWalk(seed: number, steps: number, reconcilers: readonly
 }
 
 /**
- * Generates the initial state for a seed and applies predefined changes to it. The reconcilers converge
- * before each change.
+ * Generates the initial state from a seed and applies predefined changes to that state. The reconcilers
+ * converge before each change.
  */
 export function runDirectedWalk(
   seed: number,

@@ -153,8 +153,8 @@ const monitor = {
 export const VALUE_GENERATORS: ValueGenerators = {
   nb: {
     NB_Global: {
-      // Pick the option group first, so that the many route options are not chosen more often than the other
-      // options.
+      // Pick the option group first. Otherwise, route options would be chosen more often than other options,
+      // because there are many of them.
       options: (c, now) => c.mutateMap(c.pickOne([ROUTE_OPTIONS, OTHER_OPTIONS]), now),
     },
     Logical_Switch: {

@@ -48,7 +48,7 @@ function expectedInsert(prefix: string, source: string, more: Readonly<Record<st
   return `icSb + Route transit_switch=ts1, availability_zone=az1, route_table=${table}, ip_prefix=${prefix}, nexthop=${nexthop}, origin=${origin}${set}, external_ids={nb-id=${source}, lr-id=lr1${mark}}`;
 }
 const expectedStaticInsert = expectedInsert("10.4.0.0/24", "s1");
-/** Router columns that remove the static route. */
+/** The router column values that remove the static route. */
 const noStaticRoutes = { static_routes: [] };
 const routerWithoutRoutes = (given: RouterFixtureOptions = {}): FixtureRows => {
   const { nb, ...others } = router({ ...given, router: { ...noStaticRoutes, ...given.router } });

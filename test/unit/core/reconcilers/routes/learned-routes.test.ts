@@ -465,7 +465,7 @@ describe("a route is learned", () => {
   );
 });
 
-// The fast path `isUpToDate` must compare every column that `reconcileRows` writes.
+// `isUpToDate` is a fast path, so it must compare every column that `reconcileRows` writes.
 describe("a modified learned route is repaired", () => {
   const writes: Record<string, FixtureRow<"nb", "Logical_Router_Static_Route">> = {
     ip_prefix: { ip_prefix: "10.2.0.9/24" },

@@ -8,7 +8,7 @@ import { summarizePlans } from "../support/plan-summary.ts";
 import { itEnqueues, mergeRows, twoZones } from "../support/table-tests.ts";
 
 /**
- * Router lr1 with two transit ports: a port on ts1 that is registered in IC-SB, and lrp2 on ts2, which is not
+ * Router lr1 with two transit ports. The port on ts1 is registered in IC-SB. Port lrp2 on ts2 is not
  * registered.
  */
 function router(

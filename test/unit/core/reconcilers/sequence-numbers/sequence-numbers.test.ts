@@ -4,8 +4,8 @@ import type { FixtureRows } from "#test/harness/memory/memory-zone";
 import { itPlans, mergeRows } from "../support/table-tests.ts";
 
 /**
- * Builds rows with the sequence numbers that IC-NB requests, that each zone has acknowledged, and that
- * IC_SB_Global holds.
+ * Builds rows with the given sequence numbers. `requested` is stored in IC-NB, `az1` and `az2` are the
+ * numbers acknowledged by each zone, and `agreed` is stored in IC_SB_Global.
  */
 function sequenceRows(requested: number, az1: number, az2: number, agreed: number): FixtureRows {
   return {

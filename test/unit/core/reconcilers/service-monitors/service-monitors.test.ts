@@ -14,7 +14,7 @@ const key = {
   logical_port: "vm1",
 } as const;
 
-/** The local northd's monitor of a backend in zone az2. */
+/** The service monitor that the local northd creates for a backend in zone az2. */
 function sbMonitor(more: FixtureRow<"sb", "Service_Monitor"> = {}): FixtureRows {
   return {
     sb: {

@@ -1,8 +1,8 @@
 /**
- * Records the reads and the plan of each work item. After a change, it finds the items whose plan changed but
- * that no watch enqueued.
- *
- * A plan depends only on its reads, so only items with a changed read are replanned.
+ * Records what each work item reads and plans. After a change, the tracker finds work items that have a
+ * different plan but were not enqueued by any watch.
+ * A plan depends only on the values that were read, so a work item is replanned only if one of those values
+ * changed.
  */
 import type { ZoneView } from "#core/model/index";
 import type { Reconciler } from "#core/reconcile/index";
@@ -22,7 +22,10 @@ export interface TrackedItem {
   readonly hasOperations: boolean;
 }
 
-/** A work item whose plan changed although no watch enqueued it, or that a full pass would miss. */
+/**
+ * A work item that was missed. Either its plan changed and no watch enqueued the item, or a full pass would
+ * not include the item.
+ */
 export interface MissedItem {
   readonly item: string;
   readonly before: readonly string[];
@@ -36,8 +39,8 @@ export class DependencyTracker {
   readonly #items = new Map<string, TrackedItem>();
   readonly #readers = new Map<string, Set<string>>();
   /**
-   * For each watch, such as `advertised-routes icSb.Route`, the number of times that no other watch enqueued
-   * a work item that needed replanning.
+   * Counts how often each watch was the only watch to enqueue a work item that needed replanning. The keys
+   * are watch names, such as `advertised-routes icSb.Route`.
    */
   readonly soleTriggerCounts = new Map<string, number>();
   /** The number of plans that changed. */
@@ -101,8 +104,8 @@ export class DependencyTracker {
   }
 
   /**
-   * Checks that each new work item with operations was enqueued, and that work items which the reconciler
-   * does not list have no operations.
+   * Checks that each new work item was enqueued if it has operations. Also checks that a work item has no
+   * operations if the reconciler does not list the item.
    */
   #checkNewItems(watchResults: ReadonlyMap<Reconciler, readonly WatchResult[]>): MissedItem[] {
     const missed: MissedItem[] = [];

@@ -21,7 +21,9 @@ export interface ItemPlanResult {
   readonly diagnostics: readonly LoggedDiagnostic[];
 }
 
-/** Plans one work item. Without `explain`, this matches the scheduler's default. */
+/**
+ * Plans one work item. If `explain` is false, the item is planned as the scheduler would plan it by default.
+ */
 export function planItem(
   reconciler: Reconciler,
   key: string,
@@ -47,7 +49,7 @@ export function planItem(
 export interface PlanSummary {
   readonly operations: readonly string[];
   readonly messages: readonly string[];
-  /** Names of the work items that wait for more rows. */
+  /** The names of the work items that are waiting for more rows. */
   readonly waits: readonly string[];
 }
 

@@ -1,6 +1,6 @@
 /**
- * Records exactly what a reconciler reads: columns, map keys and index lookups, including misses. It wraps
- * the view's row sources, so no read can bypass it.
+ * Records exactly which columns, map keys and index entries a reconciler reads, including lookups that find
+ * nothing. The recorder wraps the view's row sources, so every read is recorded.
  */
 import type {
   Atom,
@@ -25,11 +25,17 @@ import type { AppliedChanges, FixtureDatabases } from "#test/harness/memory/memo
 
 type KeyFunction = (row: AnyRow) => IndexKey | readonly IndexKey[] | undefined;
 
-/** Records reads while `record` runs, as strings such as `nb.Logical_Router:UUID:options:ic-route-adv`. */
+/**
+ * Records the reads that occur during a call to `record`. Each read is stored as a string such as
+ * `nb.Logical_Router:UUID:options:ic-route-adv`.
+ */
 export class ReadRecorder {
   readonly #tables = new Map<string, RecordingTable>();
   #reads: Set<string> | null = null;
-  /** The wrapped rows, cached so that each keeps its identity during a recording. */
+  /**
+   * A cache of wrapped rows. It ensures that the same wrapper object is returned for a row throughout a
+   * recording.
+   */
   #rows = new Map<AnyRow, AnyRow>();
 
   /** The row sources to pass to a view. */
@@ -53,7 +59,7 @@ export class ReadRecorder {
     return reads;
   }
 
-  /** Returns the reads whose values differ after the changes. */
+  /** Returns the path of each value that was changed. */
   listChangedPaths({ database, changes }: AppliedChanges): Set<string> {
     const found = new Set<string>();
     // The table is identified only by its name.
@@ -219,7 +225,10 @@ function joinIndexPath(values: readonly IndexKey[]): string {
   return values.map(String).join("\u0001");
 }
 
-/** Returns the keys that differ between two maps, plus `*`, which stands for a read of the whole map. */
+/**
+ * Returns the keys that differ between two maps. The result also includes `*`, which represents reading the
+ * whole map.
+ */
 function diffMapKeys(before: Datum, after: Datum): string[] {
   const [old, now] = [before instanceof Map ? before : new Map(), after instanceof Map ? after : new Map()];
   const keys = [...new Set([...old.keys(), ...now.keys()])].filter((key) => old.get(key) !== now.get(key));

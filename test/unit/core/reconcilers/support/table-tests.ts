@@ -1,4 +1,7 @@
-/** Table-driven reconciler tests: rows in, operations and diagnostics out. */
+/**
+ * Helpers for table-driven reconciler tests. Each test case specifies the input rows and the expected
+ * operations and diagnostics.
+ */
 import { expect, it } from "vitest";
 import type { Reconciler } from "#core/reconcile/index";
 import { ALL_KEYS, ChangeBatch, collectAffectedKeys, formatWorkItemName } from "#core/reconcile/index";
@@ -13,7 +16,7 @@ export interface PlanCase extends MemoryZoneOptions {
   /** A change to apply before planning, for behavior that depends on history. */
   readonly after?: (memoryZone: MemoryZone) => void;
   readonly operations?: readonly string[];
-  /** The expected diagnostics, including those of `explain`. */
+  /** The expected diagnostics, including those reported through `explain`. */
   readonly messages?: readonly string[];
   readonly waits?: readonly string[];
 }
@@ -73,7 +76,8 @@ export function mergeRows(...fixtures: readonly FixtureRows[]): FixtureRows {
       for (const [table, list] of Object.entries(tables)) known[table] = [...(known[table] ?? []), ...list];
     }
   }
-  // Each list contains rows of the table that it is stored under.
+  // The cast is safe because the lists are keyed by table name, and each list contains only rows from that
+  // table.
   return all as unknown as FixtureRows;
 }
 

@@ -1,4 +1,4 @@
-// Batch lines are split as by a POSIX shell, without expansions.
+// Batch lines are split into words according to POSIX shell rules, but no expansions are performed.
 
 import { execFileSync } from "node:child_process";
 import fc from "fast-check";
