@@ -83,7 +83,7 @@ export interface Reconciler {
    * zone name takes over the row, this zone stops using the row.
    */
   readonly ownsZoneRow?: boolean;
-  /** Whether the reconciler is planned only after all other work items are done or stalled. */
+  /** Whether this reconciler runs only after the work items of all other reconcilers are done or stalled. */
   readonly runsLast?: boolean;
   /** Returns the display name of a work item. Default: the parts of its key. */
   formatKey?(key: string, view: ZoneView): string | undefined;

@@ -117,7 +117,7 @@ export class GraphDiagram implements Diagram {
 
 /** The legend text for each link state. The `default` state has no legend entry. */
 const LEGEND_LABELS: Readonly<Partial<Record<LinkStatus["state"], string>>> = {
-  reachable: "route in the direction of the arrow",
+  reachable: "traffic is routed in the direction of the arrow",
   noRoute: "no route",
   unknown: "unknown",
   unbound: "not bound to a gateway",

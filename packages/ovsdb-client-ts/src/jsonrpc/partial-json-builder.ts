@@ -69,7 +69,7 @@ export class PartialJsonBuilder {
     this.#fresh = false;
     const last = this.#openContainers.at(-1);
     if (Array.isArray(last)) {
-      if (!isJsonArray(batch)) throw new TypeError("expected an array batch");
+      if (!isJsonArray(batch)) throw new TypeError("the next part of an array is not an array");
       for (const value of batch) last.push(value);
       return batch.length;
     }

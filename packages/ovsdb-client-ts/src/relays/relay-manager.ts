@@ -39,7 +39,7 @@ const MIN_PROGRESS_BYTES = 256 * 1024;
 /** Default for `ClientOptions.relayRetryInterval`. */
 const RETRY_INTERVAL_MS = 64_000;
 
-/** The server that sends updates to the replicas, and how far this server lags behind the source server. */
+/** The server that the replicas read from. If that server is a relay, its lag is included. */
 export interface ReplicationSource {
   /**
    * The session's current server. If the session is disconnected, this is the server from the last connection

@@ -179,7 +179,7 @@ function parseTransactReply(reply: JsonValue, sent: CommitRequest): CommitResult
     return wasAlreadyCommitted(failure, payload) ? toAlreadyCommittedResult(failure, sent) : failure;
   }
   if (!dryRun && reply.length < operations.length)
-    throw new ProtocolError("transact: the result is shorter than the request");
+    throw new ProtocolError("transact: the reply has fewer results than the request has operations");
   const own = operations.slice(0, operations.length - payload.rawOperationCount);
   return {
     status: "committed",
