@@ -19,10 +19,7 @@ export type JsonColumn =
 export interface ColumnChange {
   readonly old?: JsonColumn;
   readonly new?: JsonColumn;
-  /**
-   * The method that allocated the new value. Set only if the value that is eventually committed may differ
-   * from the planned value.
-   */
+  /** How the new value was allocated. Set only if the committed value may differ from the planned value. */
   readonly choice?: "lowest free";
   /** The names of the rows that a set of references gains. Such a column has no `old` and `new` values. */
   readonly added?: JsonColumn;
@@ -30,9 +27,9 @@ export interface ColumnChange {
   readonly removed?: JsonColumn;
 }
 
-/** One row's change. */
+/** A change to one row. */
 export interface RowDescription {
-  /** Name of the database in its schema: `OVN_IC_Southbound`. */
+  /** The database name as it appears in the schema, such as `OVN_IC_Southbound`. */
   readonly database: string;
   readonly table: string;
   readonly action: "insert" | "update" | "delete";
@@ -61,7 +58,7 @@ export type NewRows = ReadonlyMap<string, NewRow>;
 
 const NO_NEW_ROWS: NewRows = new Map();
 
-/** Counts of rows in one table. */
+/** The numbers of inserted, updated and deleted rows in one table. */
 export interface RowCounts {
   inserted: number;
   updated: number;
@@ -69,7 +66,7 @@ export interface RowCounts {
 }
 
 /**
- * Lists the rows that transactions insert, update or delete.
+ * Lists the rows that are inserted, updated or deleted by the given transactions.
  *
  * @example for (const { action, table } of describeRows([transaction])) console.log(action, table);
  */
@@ -87,12 +84,12 @@ export function describeSimulatedRows(
   );
 }
 
-/** Describes the operations of one work item on one database. */
+/** Describes the operations that one work item performs on one database. */
 class OperationDescriber {
   readonly #database: DatabaseName;
   readonly #operations: readonly PlannedOperation[];
   readonly #newRows: NewRows;
-  /** Inserted rows by placeholder. */
+  /** The inserted rows, keyed by UUID placeholder. */
   readonly #inserted = new Map<string, NewRow>();
 
   constructor(database: DatabaseName, operations: readonly PlannedOperation[], newRows: NewRows) {
@@ -183,7 +180,9 @@ class OperationDescriber {
   }
 }
 
-/** Counts rows by database and table, in the order of their first occurrence. */
+/**
+ * Counts rows by database and table. Databases and tables are listed in the order in which they first appear.
+ */
 export function countRows(rows: Iterable<RowDescription>): Map<string, Map<string, RowCounts>> {
   const counts = new Map<string, Map<string, RowCounts>>();
   for (const row of rows) {
