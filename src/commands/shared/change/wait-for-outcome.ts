@@ -12,6 +12,8 @@ const GATEWAY_CLAIM_WAIT_MS = 2000;
 const CONTROLLER_START_WAIT_MS = 2000;
 /** How often the wait checks its time limits while no database changes. */
 const POLL_INTERVAL_MS = 250;
+/** How long to collect database updates before the state is evaluated again. */
+const BATCH_WINDOW_MS = 20;
 
 /** The result of the wait. */
 export interface Verification {
@@ -48,11 +50,17 @@ export async function waitForOutcome(
   const start = Date.now();
   let lastProgress = start;
   let lastState = "";
+  let seenVersion = -1;
+  let observed = NOTHING_OBSERVED;
+  let reason: string | null = null;
   try {
     for (;;) {
-      const fleet = session.fleet();
-      const observed = outcome === null ? NOTHING_OBSERVED : observeOutcome(fleet, outcome);
-      const reason = findPendingReason?.(fleet) ?? null;
+      if (seenVersion !== session.watcher.version) {
+        seenVersion = session.watcher.version;
+        const fleet = session.fleet();
+        if (outcome !== null) observed = observeOutcome(fleet, outcome);
+        reason = findPendingReason?.(fleet) ?? null;
+      }
       const { impact, errors, unclaimed } = observed;
       const pending =
         reason === null ? observed.pending : [{ zone: null, text: reason }, ...observed.pending];
@@ -78,7 +86,7 @@ export async function waitForOutcome(
         const problems = [...unclaimed, ...unknown];
         return finish(problems.length > 0 ? "unverified" : "verified", problems, EXIT_STATUS.ok);
       }
-      await session.watcher.next(Date.now() + POLL_INTERVAL_MS, signals.abortSignal);
+      await session.watcher.next(Date.now() + POLL_INTERVAL_MS, signals.abortSignal, BATCH_WINDOW_MS);
     }
   } finally {
     signals.release();

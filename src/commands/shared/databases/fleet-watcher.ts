@@ -60,10 +60,11 @@ export class FleetWatcher {
    *
    * @param deadline the time at which to stop waiting and return an empty batch, in milliseconds since the
    * epoch
+   * @param windowMs how long to collect follow-up changes after the first one
    */
-  async next(deadline: number, signal: AbortSignal): Promise<FleetChangeBatch> {
+  async next(deadline: number, signal: AbortSignal, windowMs = BATCH_WINDOW_MS): Promise<FleetChangeBatch> {
     if (!this.#hasChanges) await this.#sleep(deadline - Date.now(), signal);
-    if (this.#hasChanges) await interruptibleSleep(BATCH_WINDOW_MS, signal);
+    if (this.#hasChanges) await interruptibleSleep(windowMs, signal);
     const batch = { at: new Date().toISOString(), touched: this.#touched, loaded: this.#loaded };
     this.#touched = new Map();
     this.#loaded = [];
