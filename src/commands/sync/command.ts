@@ -1,5 +1,7 @@
 import type { Command } from "commander";
 import { ConnectionError } from "ovsdb-client-ts";
+import type { Impact } from "#core/change/index";
+import { computeZoneImpact } from "#core/change/index";
 import type { ControllerOptions } from "#core/controller/index";
 import { Controller } from "#core/controller/index";
 import { describeProblem } from "#core/reconcile/index";
@@ -126,7 +128,8 @@ async function runDryRun(
     rules: SIMULATION_RULES,
     readOnly: true,
   });
-  return runControllerUntil(
+  let impact: readonly Impact[] = [];
+  const report = await runControllerUntil(
     options,
     signals,
     controller,
@@ -139,10 +142,12 @@ async function runDryRun(
         warn: (note) => record.warn(note),
         finding: findings.finding,
       });
-      const { rows, problems, unfinished } = record.simulation;
+      const { rows, problems, unfinished, view } = record.simulation;
+      impact = computeZoneImpact(controller.view, view);
       for (const problem of problems) record.printWarning(describeProblem(problem));
       if (unfinished !== null) return { status: "error", message: unfinished };
       return checkZoneParticipation(controller) ?? { status: rows.length === 0 ? "in-sync" : "changes" };
     },
   );
+  return { ...report, impact };
 }

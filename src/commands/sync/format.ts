@@ -2,6 +2,7 @@
 // removed, but not when a property is added.
 
 import { writeSync } from "node:fs";
+import type { Impact } from "#core/change/index";
 import type { DatabaseName, Diagnostic } from "#core/model/index";
 import { DATABASE_NAMES, SCHEMAS } from "#core/model/index";
 import type { RowCounts, RowDescription, WorkItemProblem } from "#core/reconcile/index";
@@ -9,7 +10,7 @@ import { countRows } from "#core/reconcile/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colours.ts";
-import { formatDatabaseDiff, formatPlanTotals } from "../shared/format/row-diff.ts";
+import { formatDatabaseDiff, formatPlanSummary } from "../shared/format/plan.ts";
 import { formatJsonOutput } from "../shared/json-output.ts";
 
 /** The outcome of a run. */
@@ -22,6 +23,8 @@ export interface SyncReport {
   readonly message?: string;
   readonly transactions: number;
   readonly rows: readonly RowDescription[];
+  /** The effects on traffic. Present only for a dry run. */
+  readonly impact?: readonly Impact[];
   readonly notes: readonly Diagnostic[];
   /** Probable misconfigurations. */
   readonly findings: readonly Diagnostic[];
@@ -33,7 +36,7 @@ export interface SyncReport {
  * rows in addition to the row counts.
  */
 export function formatSyncJson(report: SyncReport, withRows: boolean): string {
-  const { zone, status, message, transactions, rows, notes, findings, problems } = report;
+  const { zone, status, message, transactions, rows, impact, notes, findings, problems } = report;
   const counts = Object.fromEntries(
     [...countRows(rows)].map(([database, tables]) => [database, Object.fromEntries(tables)]),
   );
@@ -45,6 +48,7 @@ export function formatSyncJson(report: SyncReport, withRows: boolean): string {
     transactions,
     tables: counts,
     ...(withRows ? { rows } : {}),
+    impact,
     notes: [...notes, ...findings],
     problems: problems.map(({ item, name, text }) => ({
       reconciler: item.reconciler.name,
@@ -72,7 +76,7 @@ export function formatSyncSummary(report: SyncReport): string {
 
 /** Formats the changes of a dry run, grouped by database. */
 export function formatSyncPlan(
-  { zone, rows }: SyncReport,
+  { zone, rows, impact = [] }: SyncReport,
   remotes: Readonly<Record<DatabaseName, string>>,
   palette: TerminalPalette,
 ): string {
@@ -87,7 +91,7 @@ export function formatSyncPlan(
     };
     return diff.rows.length === 0 ? [] : [...formatDatabaseDiff(diff, palette), ""];
   });
-  return `${[...lines, formatPlanTotals(rows)].join("\n")}\n`;
+  return `${[...lines, ...formatPlanSummary(rows, impact, [], palette)].join("\n")}\n`;
 }
 
 function sumRowCounts(rows: readonly RowDescription[]): RowCounts {

@@ -4,7 +4,7 @@ import type { PlannedTransaction, RowDescription } from "#core/reconcile/index";
 import type { SavedPlan } from "#core/simulation/index";
 import { comparePlans, PlanAllowlist, PlanFileError, parsePlan, serializePlan } from "#core/simulation/index";
 import { readInputFile, writeFileAtomically } from "../shared/files.ts";
-import { formatRowName } from "../shared/format/row-diff.ts";
+import { formatRowName } from "../shared/format/plan.ts";
 import { CommandError } from "../shared/index.ts";
 import type { SyncReport } from "./format.ts";
 

@@ -14,11 +14,13 @@ import {
 } from "../model/index.ts";
 import { hostKeys } from "../net/port-addresses.ts";
 import { parseAddress, parsePrefix, prefixContains } from "../net/prefix.ts";
-import type { LogicalRouter } from "../schema/nb.ts";
+import type { LogicalRouter, LogicalRouterPort } from "../schema/nb.ts";
 import type { FleetState } from "../state/fleet-state.ts";
 
 /**
+ * The kind of an entry:
  * - `learned-route`, `static-route`, `policy`: a router sends traffic to a port on a transit switch
+ * - `connected-route`: a zone's copy of a transit router has a network
  * - `advertisement`: IC-SB has a route
  * - `nat`: a NAT rule applies at a router port
  * - `gateway`: a transit port is bound to a gateway
@@ -27,6 +29,7 @@ import type { FleetState } from "../state/fleet-state.ts";
  */
 export type ForwardingKind =
   | "learned-route"
+  | "connected-route"
   | "static-route"
   | "policy"
   | "advertisement"
@@ -37,12 +40,14 @@ export type ForwardingKind =
   | "switch"
   | "remote-port";
 
+/** One route, rule or binding that influences forwarding. */
 export interface ForwardingEntry {
   readonly kind: ForwardingKind;
   readonly zone: string;
   /** The prefix of a route, the match of a policy, the description of a NAT rule, or the name of a row. */
   readonly name: string;
   readonly router?: string;
+  /** The name of the transit switch or transit router. */
   readonly transitSwitch?: string | undefined;
   /** The router port of a NAT rule, or the gateway of a port. */
   readonly location?: string;
@@ -64,11 +69,27 @@ type AddEntry = (entry: ForwardingEntry, ...identity: readonly string[]) => void
 /** Returns the name of the transit port that has an address. */
 type FindPort = (transitSwitch: string, address: string) => string | undefined;
 
+/** Lists the entries of the IC databases and of all zones that were read. */
 export function summarizeForwarding(fleet: FleetState): ForwardingState {
+  const zones = [...fleet.zones.values()].flatMap(({ name, view }) =>
+    view === null ? [] : { name, id: fleet.getConfigIndex(name), view },
+  );
+  return summarizeViews(fleet.ic, zones);
+}
+
+/** Lists the entries of the IC databases and of one zone. */
+export function summarizeZoneForwarding(view: ZoneView): ForwardingState {
+  return summarizeViews(view, [{ name: view.identity.name, id: 0, view }]);
+}
+
+/** @param zones each `id` identifies a zone even if the zone is renamed */
+function summarizeViews(
+  { icSb }: ZoneView,
+  zones: readonly { readonly name: string; readonly id: number; readonly view: ZoneView }[],
+): ForwardingState {
   const entries = new Map<string, ForwardingEntry>();
   const add: AddEntry = (entry, ...identity) =>
     entries.set(joinKey(entry.kind, entry.name, entry.transitSwitch ?? "", ...identity), entry);
-  const { icSb } = fleet.ic;
   const getZoneName = (uuid: string) => icSb.Availability_Zone.get(uuid)?.name ?? "";
   const portsByAddress = new Map<string, string>();
   const findPort: FindPort = (transitSwitch, address) =>
@@ -89,10 +110,8 @@ export function summarizeForwarding(fleet: FleetState): ForwardingState {
     const port = findPort(transitSwitch, nexthop) ?? nexthop;
     add({ kind: "advertisement", zone, name, transitSwitch }, route.route_table, port);
   }
-  for (const { name: zone, view } of fleet.zones.values()) {
-    if (view === null) continue;
-    const zoneId = String(fleet.getConfigIndex(zone));
-    const addInZone: AddEntry = (entry, ...identity) => add(entry, zoneId, ...identity);
+  for (const { name: zone, id, view } of zones) {
+    const addInZone: AddEntry = (entry, ...identity) => add(entry, String(id), ...identity);
     addTransitSwitches(zone, view, addInZone);
     for (const router of view.nb.Logical_Router) addRouter(zone, view, router, findPort, addInZone);
   }
@@ -124,10 +143,16 @@ function addRouter(zone: string, view: ZoneView, router: LogicalRouter, findPort
   }
 
   const links = ports.flatMap((port) => {
-    const transitSwitch = findTransitSwitchOfRouterPort(view, port);
+    const transitRouter = findTransitRouterOfLink(view, port);
+    const transitSwitch = transitRouter ?? findTransitSwitchOfRouterPort(view, port);
+    if (transitSwitch === undefined || port.enabled === false) return [];
     const networks = port.networks.flatMap((network) => parsePrefix(network) ?? []);
-    return transitSwitch === undefined || port.enabled === false ? [] : [{ port, transitSwitch, networks }];
+    return [{ port, transitSwitch, networks, isPointToPoint: transitRouter !== undefined }];
   });
+  if (router.options.has("interconn-tr"))
+    for (const { port, transitSwitch } of links)
+      for (const network of port.networks)
+        add({ kind: "connected-route", ...location, name: networkKey(network), transitSwitch }, port.name);
   if (links.length === 0) return;
   /** Returns the transit switch and the remote port of a next hop, or null if the router cannot reach it. */
   const resolveNexthop = (nexthop: string, outputPort: string | null) => {
@@ -137,7 +162,7 @@ function addRouter(zone: string, view: ZoneView, router: LogicalRouter, findPort
         ? address !== null && networks.some((network) => prefixContains(network, address))
         : port.name === outputPort,
     );
-    const peer = link && findPort(link.transitSwitch, nexthop);
+    const peer = link?.isPointToPoint ? link.port.name : link && findPort(link.transitSwitch, nexthop);
     return link === undefined || peer === undefined ? null : { transitSwitch: link.transitSwitch, peer };
   };
   for (const route of router.static_routes.flatMap(
@@ -171,6 +196,14 @@ function addRouter(zone: string, view: ZoneView, router: LogicalRouter, findPort
   }
 }
 
+/** Returns the transit router that has a port or the port's peer. */
+function findTransitRouterOfLink({ nbIndexes }: ZoneView, port: LogicalRouterPort): string | undefined {
+  return [port, nbIndexes.routerPortByName.get(port.peer ?? "")]
+    .map((end) => end && nbIndexes.routerByPort.get(end._uuid)?.options.get("interconn-tr"))
+    .find((name) => name !== undefined);
+}
+
+/** Returns the entries that were added and removed between two states. */
 export function diffForwarding(before: ForwardingState, after: ForwardingState): ForwardingDiff {
   const subtract = (a: ForwardingState, b: ForwardingState) => new Map([...a].filter(([key]) => !b.has(key)));
   return { added: subtract(after, before), removed: subtract(before, after) };

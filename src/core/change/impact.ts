@@ -1,7 +1,9 @@
 /** Summarizes how a change affects traffic, for example "az2 loses 14 routes via ts-prod". */
+import type { ZoneView } from "../model/index.ts";
 import { groupByKeys, joinKey } from "../model/index.ts";
 import { formatCountedNoun } from "../util/counted-noun.ts";
 import type { ForwardingDiff, ForwardingEntry, ForwardingKind } from "./forwarding-state.ts";
+import { diffForwarding, summarizeZoneForwarding } from "./forwarding-state.ts";
 
 /** Entries of one kind that a zone gains or loses on one transit switch or port. */
 export interface Impact {
@@ -31,6 +33,7 @@ const IMPACT_TEXTS: Partial<Record<ForwardingKind, Partial<Record<Impact["effect
     removed: counted("withdraws", "route", "from"),
   },
   "learned-route": { added: counted("learns", "route", "via"), removed: counted("loses", "route", "via") },
+  "connected-route": { added: counted("gains", "network", "on"), removed: counted("loses", "network", "on") },
   "static-route": {
     added: counted("can reach the next hop of", "static route", "via"),
     removed: counted("loses the next hop of", "static route", "via"),
@@ -75,4 +78,9 @@ export function summarizeImpact(diff: ForwardingDiff): Impact[] {
     }),
   );
   return impact.sort((a, b) => (a.zone === b.zone ? 0 : a.zone < b.zone ? -1 : 1));
+}
+
+/** Summarizes the difference between two states of one zone's four databases. */
+export function computeZoneImpact(before: ZoneView, after: ZoneView): Impact[] {
+  return summarizeImpact(diffForwarding(summarizeZoneForwarding(before), summarizeZoneForwarding(after)));
 }

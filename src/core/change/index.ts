@@ -3,6 +3,7 @@
 export type { ChangePlan, ChangeProblem, ChangeRequest, PlanStep } from "./change.ts";
 export { describeEdit, getRowSignature, isDefaultValue } from "./describe-edit.ts";
 export type { Impact } from "./impact.ts";
+export { computeZoneImpact } from "./impact.ts";
 export { planChange } from "./plan-change.ts";
 export type { Observation } from "./verify.ts";
 export { observeOutcome } from "./verify.ts";

@@ -89,6 +89,7 @@ function carriesExistingTraffic(port: ForwardingEntry, { before, diff }: Predict
 
 const PENDING_NOUNS: Readonly<Record<ForwardingEntry["kind"], string>> = {
   "learned-route": "the learned route",
+  "connected-route": "the transit router network",
   "static-route": "the next hop of static route",
   policy: "the next hop of policy",
   advertisement: "the advertised route",

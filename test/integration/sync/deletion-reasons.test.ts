@@ -20,5 +20,8 @@ describe("sync --dry-run", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
       "of router lr1 on ts1 is rejected: allow-list (Logical_Router lr1 options:ic-route-filter-adv=172.16.0.0/12)",
     );
     expect(stdout).not.toContain("no IC-SB Route");
+    expect(stdout).toContain(
+      "Impact:\n  az1 withdraws 1 route from ts1: 10.0.1.0/24\n  az1 loses 1 route via ts1: 10.0.2.0/24\n",
+    );
   });
 });

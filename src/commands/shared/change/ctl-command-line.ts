@@ -117,7 +117,7 @@ class CtlCommandBuilder {
         : [
             isMap
               ? ["set", ...record, ...settings]
-              : ["add", ...record, column.name, ...added.map(([key]) => key)],
+              : ["add", ...record, column.name, ...added.map(([key]) => key).sort()],
           ]),
     ];
   }
@@ -134,7 +134,9 @@ class CtlCommandBuilder {
   #formatValue(value: Datum, column: ColumnSchema): string {
     const { key } = column;
     if (key.type !== "uuid") return formatDatum(value, column);
-    const atoms = datumToElements(value).map(([atom]) => this.#formatElement(column, atom));
+    const atoms = datumToElements(value)
+      .map(([atom]) => this.#formatElement(column, atom))
+      .sort();
     return column.kind === "set" ? `[${atoms.join(",")}]` : atoms.join();
   }
 

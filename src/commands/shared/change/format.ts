@@ -1,11 +1,11 @@
 // Text and JSON output of the commands that write.
 
-import type { ChangePlan, ChangeProblem, Impact, PlanStep } from "#core/change/index";
+import type { ChangePlan, ChangeProblem, PlanStep } from "#core/change/index";
 import { SCHEMAS } from "#core/model/index";
 import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette, TextStyle } from "../colours.ts";
-import type { DatabaseDiff } from "../format/row-diff.ts";
-import { formatDatabaseDiff, formatPlanTotals } from "../format/row-diff.ts";
+import type { DatabaseDiff } from "../format/plan.ts";
+import { formatDatabaseDiff, formatImpact, formatPlanSummary } from "../format/plan.ts";
 import { formatTransaction } from "../format/shell-command.ts";
 import { buildCtlCommandLine } from "./ctl-command-line.ts";
 import type { ChangeSession } from "./session.ts";
@@ -13,7 +13,6 @@ import type { Verification } from "./wait-for-outcome.ts";
 
 /** Keeps the impact on the screen when a plan deletes or restores thousands of routes. */
 const MAX_ROWS_PER_TABLE = 50;
-const MAX_IMPACT_ITEMS = 3;
 
 /** A step of a plan, as it is shown and saved. */
 export interface StepReport extends DatabaseDiff {
@@ -46,22 +45,14 @@ export function formatPlan(
       ...(asCommands ? [formatTransaction(step)] : formatDatabaseDiff(step, palette, MAX_ROWS_PER_TABLE)),
       "",
     ]),
-    formatPlanTotals(steps.flatMap(({ rows }) => rows)),
-    ...(impact.length + unknownZones.length === 0
-      ? ["Impact: no routes, gateways or NAT rules change."]
-      : ["Impact:"]),
-    ...formatImpact(impact, palette),
-    ...unknownZones.map((zone) => `  ${palette.warning(`unknown in ${toPrintable(zone)}`)}`),
+    ...formatPlanSummary(
+      steps.flatMap(({ rows }) => rows),
+      impact,
+      unknownZones,
+      palette,
+    ),
   ];
   return `${lines.join("\n")}\n`;
-}
-
-function formatImpact(impact: readonly Impact[], palette: TerminalPalette): string[] {
-  return impact.map(({ effect, text, items }) => {
-    const shown = items.length > MAX_IMPACT_ITEMS ? [...items.slice(0, MAX_IMPACT_ITEMS), "..."] : items;
-    const style = effect === "removed" ? palette.delete : palette.insert;
-    return `  ${palette.wrap(`${style(toPrintable(text))}: ${toPrintable(shown.join(", "))}`, 4)}`;
-  });
 }
 
 /** Formats problems as `error: az1: text (IC0408)`, each followed by its hint. */

@@ -11,7 +11,7 @@ import { formatCountedNoun } from "#core/util/counted-noun";
 import { selectPalette } from "../colours.ts";
 import { promptConfirmation } from "../confirm.ts";
 import { checkOverwrite, writeFileAtomically } from "../files.ts";
-import { formatDatabaseName } from "../format/row-diff.ts";
+import { formatDatabaseName } from "../format/plan.ts";
 import { CommandError, writeEscaped } from "../index.ts";
 import { formatJsonOutput } from "../json-output.ts";
 import { EXIT_STATUS, print, printError, printJson } from "../output.ts";

@@ -1,5 +1,6 @@
 // The `+ ~ -` diff that all commands use for planned row changes.
 
+import type { Impact } from "#core/change/index";
 import type { ColumnChange, JsonColumn, RowDescription } from "#core/reconcile/index";
 import { groupByKeys } from "#core/util/group-by";
 import { toPrintable } from "#core/util/printable";
@@ -45,10 +46,38 @@ export function formatDatabaseName({ zone, database }: Pick<DatabaseDiff, "zone"
   return zone === null ? database : `${toPrintable(zone)} ${database}`;
 }
 
-/** Formats the number of rows as `Plan: 2 to add, 1 to change, 0 to delete.` */
-export function formatPlanTotals(rows: readonly RowDescription[]): string {
+/**
+ * Formats the totals and the impact of a plan.
+ *
+ * @param unknownZones the zones whose impact could not be determined
+ */
+export function formatPlanSummary(
+  rows: readonly RowDescription[],
+  impact: readonly Impact[],
+  unknownZones: readonly string[],
+  palette: TerminalPalette,
+): string[] {
   const count = (action: RowDescription["action"]) => rows.filter((row) => row.action === action).length;
-  return `Plan: ${count("insert")} to add, ${count("update")} to change, ${count("delete")} to delete.`;
+  const effects = [
+    ...formatImpact(impact, palette),
+    ...unknownZones.map((zone) => `  ${palette.warning(`unknown in ${toPrintable(zone)}`)}`),
+  ];
+  return [
+    `Plan: ${count("insert")} to add, ${count("update")} to change, ${count("delete")} to delete.`,
+    effects.length === 0 ? "Impact: no routes, gateways or NAT rules change." : "Impact:",
+    ...effects,
+  ];
+}
+
+const MAX_IMPACT_ITEMS = 3;
+
+/** Formats each effect as an indented line with its first few prefixes or names. */
+export function formatImpact(impact: readonly Impact[], palette: TerminalPalette): string[] {
+  return impact.map(({ effect, text, items }) => {
+    const shown = items.length > MAX_IMPACT_ITEMS ? [...items.slice(0, MAX_IMPACT_ITEMS), "..."] : items;
+    const style = effect === "removed" ? palette.delete : palette.insert;
+    return `  ${palette.wrap(`${style(toPrintable(text))}: ${toPrintable(shown.join(", "))}`, 4)}`;
+  });
 }
 
 /** Formats a row change as `+ Logical_Switch ts1`. */

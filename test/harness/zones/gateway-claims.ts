@@ -1,0 +1,26 @@
+import { OvsdbClient } from "ovsdb-client-ts";
+import { onTestFinished } from "vitest";
+import { sb } from "#core/schema/sb";
+import type { Sandbox } from "#sandbox/index";
+
+/**
+ * Binds every unbound gateway port of a zone to a chassis until the test ends, as ovn-controller would.
+ *
+ * @example await claimGatewayPorts(sandbox, "az1", "gw1");
+ */
+export async function claimGatewayPorts(sandbox: Sandbox, zone: string, chassisName: string): Promise<void> {
+  const client = await OvsdbClient.connect({ remotes: sandbox.azs.get(zone)?.sb ?? "", schema: sb });
+  onTestFinished(() => client.close());
+  const replica = await client.replica({ Chassis: {}, Port_Binding: {} }).synced();
+  const claim = async () => {
+    const chassis = replica.table("Chassis").index(["name"]).get(chassisName)?._uuid ?? null;
+    const transaction = replica.transaction();
+    for (const port of replica.table("Port_Binding"))
+      if (port.type === "chassisredirect" && port.chassis === null)
+        transaction.update("Port_Binding", port._uuid, { chassis });
+    await transaction.commit();
+  };
+  // A claim fails if the server stops or the port is deleted. The next update triggers another attempt.
+  replica.subscribe(() => void claim().catch(() => {}));
+  await claim();
+}

@@ -1,0 +1,202 @@
+// The behavior that all write commands share. `attach`, `detach` and `az drain` serve as examples.
+import { execFileSync } from "node:child_process";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { joinCtlCommands } from "#test/harness/command-line";
+import { parseJsonOutput } from "#test/harness/json-output";
+import { createTempDirectory, ROOT, runOvnIc } from "#test/harness/programs/ic-daemon";
+import { claimGatewayPorts } from "#test/harness/zones/gateway-claims";
+import { listLearnedRoutes, selectRows, startTwoZones } from "#test/harness/zones/zones";
+
+/** Starts two connected zones whose transit ports are bound to gateways. */
+async function startDeployment() {
+  const zones = await startTwoZones();
+  const { sandbox, nbctl, settled } = zones;
+  for (const n of [1, 2]) await nbctl(`az${n}`, "--wait=sb", "lrp-set-gateway-chassis", "lr1-ts1", `gw${n}`);
+  for (const n of [1, 2]) await zones.sbctl(`az${n}`, "lsp-bind", "cr-lr1-ts1", `gw${n}`);
+  await settled();
+  const run = (line: string) => runOvnIc(sandbox, ...line.split(" "));
+  return { ...zones, run };
+}
+
+test("a plan shows the endpoint, old and new values, totals and impact, and is then verified", async () => {
+  const { sandbox, run } = await startDeployment();
+  const plan = [
+    `az1 OVN_Northbound (${sandbox.azs.get("az1")?.nb})`,
+    "  ~ Logical_Router_Port lr1-ts1",
+    "      options:ic-route-filter-learn: (none) → 192.168.0.0/16",
+    "",
+    "Plan: 0 to add, 1 to change, 0 to delete.",
+    "Impact:",
+    "  az1 loses 1 route via ts1: 10.0.2.0/24",
+    "",
+  ].join("\n");
+  const command = "attach az1/lr1 ts1 --learn=192.168.0.0/16";
+  expect(await run(`${command} --dry-run`)).toMatchObject({ stdout: plan, status: 2 });
+  expect(await listLearnedRoutes(sandbox, "az1")).toHaveLength(1);
+  expect(await run(`${command} --yes`)).toMatchObject({
+    stdout: `${plan}Applied and verified.\n`,
+    status: 0,
+  });
+  expect(await listLearnedRoutes(sandbox, "az1")).toEqual([]);
+});
+
+test("a saved plan is applied only while its rows and impact are unchanged", async () => {
+  const { sandbox, run, nbctl, settled } = await startDeployment();
+  const file = join(createTempDirectory(), "plan.json");
+  expect(await run(`az drain az1 --out ${file}`)).toMatchObject({
+    stderr: "ovn-icctl az drain: --out requires --dry-run\n",
+    status: 1,
+  });
+  expect(await run(`az drain az1 --dry-run --out ${file}`)).toMatchObject({ status: 2 });
+  expect(parseJsonOutput(readFileSync(file, "utf8"))).toMatchObject({ status: "planned" });
+  expect((await run(`az undrain az1 --plan ${file}`)).stderr).toContain("the plan is for ovn-icctl az drain");
+  const mismatch = { stderr: expect.stringContaining("does not match the current plan"), status: 1 };
+  expect(await run(`az drain az2 --plan ${file}`)).toMatchObject(mismatch);
+
+  // The planned rows stay the same, but the drain would now withdraw a second route.
+  await nbctl("az1", "lr-route-add", "lr1", "172.16.0.0/16", "10.0.1.9");
+  await settled();
+  expect(await run(`az drain az1 --plan ${file}`)).toMatchObject(mismatch);
+  expect(await listLearnedRoutes(sandbox, "az2")).toHaveLength(2);
+
+  await nbctl("az1", "lr-route-del", "lr1", "172.16.0.0/16");
+  await settled();
+  // Rows in the file are never executed.
+  writeFileSync(file, readFileSync(file, "utf8").replaceAll("ic-route-adv", "ic-route-learn"));
+  expect(await run(`az drain az1 --plan ${file}`)).toMatchObject({ status: 0 });
+  expect(await listLearnedRoutes(sandbox, "az2")).toEqual([]);
+  expect(await listLearnedRoutes(sandbox, "az1")).toHaveLength(1);
+});
+
+test("a change is refused if it affects an unreadable zone, and --force reports the zone as unverified", async () => {
+  const { sandbox, run, nbctl } = await startDeployment();
+  await sandbox.processes.get("az2/nb")?.stop();
+  // A learning filter changes nothing that az2 can see.
+  expect(await run("attach az1/lr1 ts1 --learn=10.0.0.0/8 --yes")).toMatchObject({ stderr: "", status: 0 });
+
+  const refused = await run("az drain az1 --yes");
+  expect(refused.stdout).toContain("  unknown in az2\n");
+  expect(refused.stderr).toMatch(
+    /^error: az2: the change can affect this zone, but its databases cannot be read/,
+  );
+  expect(refused.stderr).toContain("Nothing was written.");
+  expect(refused.status).toBe(1);
+  expect(await nbctl("az1", "get", "NB_Global", ".", "options:ic-route-adv")).toBe('"true"\n');
+
+  const forced = await run("az drain az1 --yes --force --json");
+  expect(parseJsonOutput(forced.stdout)).toMatchObject({
+    status: "applied",
+    unknownZones: ["az2"],
+    verification: { result: "unverified", problems: [{ zone: "az2" }] },
+  });
+});
+
+test.each([
+  ["static route", "lr-route-add lr1 172.16.0.0/16 169.254.100.1"],
+  ["policy", "lr-policy-add lr1 100 ip4.dst==172.16.0.0/16 reroute 169.254.100.1"],
+])("detaching the next hop of another zone's %s is refused", async (kind, command) => {
+  const { run, nbctl, settled } = await startDeployment();
+  await nbctl("az2", ...command.split(" "));
+  await settled();
+  const { stderr, status } = await run("detach az1/lr1 ts1 --yes");
+  expect(stderr).toMatch(
+    new RegExp(`^error: az2: router lr1 has 1 ${kind} .* would become unreachable`, "m"),
+  );
+  expect(status).toBe(1);
+});
+
+test("an error that existed before the change does not refuse it, even if the zone is renamed", async () => {
+  const { run, nbctl, settled } = await startDeployment();
+  await nbctl("az2", "lrp-set-enabled", "lr1-ts1", "disabled");
+  await settled();
+  expect((await run("doctor --check=port-disabled")).status).toBe(2);
+  expect(parseJsonOutput((await run("az rename az2 west --yes --json")).stdout)).toMatchObject({
+    errors: [],
+    verification: { result: "verified" },
+  });
+});
+
+test("a stopped controller gives exit status 4 instead of success", async () => {
+  const { run, az2 } = await startDeployment();
+  await az2.close();
+  const { stderr, status } = await run("attach az1/lr1 ts1 --advertise=192.168.0.0/16 --yes");
+  expect(stderr).toContain("Applied, but not in effect yet:\n  az2: no controller is running\n");
+  expect(stderr).toContain("az2: the learned route 10.0.1.0/24 has not been removed");
+  expect(status).toBe(4);
+});
+
+test("an unclaimed port is an error only if existing traffic is routed to it", async () => {
+  const { sandbox, run, settled } = await startDeployment();
+  await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
+  await settled();
+  const first = await run("attach az1/lr1 ts2 --yes");
+  expect(first.stderr).toContain("Applied, but not fully verified:\n  az1: gateway gw1 has not claimed port");
+  expect(first.status).toBe(0);
+
+  // Both zones now send half of their traffic through ts2.
+  await claimGatewayPorts(sandbox, "az1", "gw1");
+  await settled();
+  const second = await run("attach az2/lr1 ts2 --yes --timeout=5");
+  expect(second.stderr).toMatch(/Applied, but it caused errors:\n {2}az2: .*\(IC0404\)/);
+  expect(second.status).toBe(2);
+});
+
+test("a rejected transaction releases the reserved address, and a rerun converges", async () => {
+  const { sandbox, run, settled } = await startDeployment();
+  await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
+  await claimGatewayPorts(sandbox, "az1", "gw1");
+  await settled();
+  const setReadOnly = (...words: string[]) =>
+    sandbox.run("ovn-appctl", ["-t", join(sandbox.dir, "az1", "ovnnb_db.ctl"), ...words], "az1");
+  // A backup server rejects all writes.
+  await setReadOnly("ovsdb-server/set-active-ovsdb-server", "unix:/nowhere.sock");
+  await setReadOnly("ovsdb-server/connect-active-ovsdb-server");
+  const failed = await run("attach az1/lr1 ts2 --yes --json");
+  expect(failed.stderr).toContain("Nothing was written.");
+  expect(parseJsonOutput(failed.stdout)).toMatchObject({
+    status: "failed",
+    steps: [{ written: false }, { written: false }],
+  });
+  expect(await selectRows(sandbox, "ic.nb", "Transit_Switch", "external_ids")).toEqual([[{}], [{}]]);
+
+  const manifest = join(createTempDirectory(), "ic.yaml");
+  writeFileSync(
+    manifest,
+    "{version: 1, transit_switches: {ts3: }, zones: {az1: {options: {ic-route-adv-default: 'true'}}}}",
+  );
+  const partial = await run(`apply ${manifest} --yes`);
+  expect(partial.stderr).toContain("Written: OVN_IC_Northbound\nNot written: az1 OVN_Northbound\n");
+  expect(partial.status).toBe(1);
+
+  await setReadOnly("ovsdb-server/disconnect-active-ovsdb-server");
+  for (const line of [`apply ${manifest}`, "attach az1/lr1 ts2"]) {
+    expect(await run(`${line} --yes`)).toMatchObject({ stderr: "", status: 0 });
+    expect(await run(`${line} --dry-run`)).toMatchObject({ stdout: "No changes.\n", status: 0 });
+  }
+});
+
+test("the plan for a zone with six gateways is the same in every run", async () => {
+  const { sandbox, run, sbctl, settled } = await startDeployment();
+  await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
+  for (const n of [3, 4, 5, 6, 7])
+    await sbctl(
+      "az1",
+      ...joinCtlCommands(
+        `chassis-add gw${n} geneve 10.255.0.${n}`,
+        `set Chassis gw${n} other_config:is-interconn=true`,
+      ),
+    );
+  await settled();
+  const [first, second] = await Promise.all([1, 2].map(() => run("attach az1/lr1 ts2 --dry-run --json")));
+  expect(first?.stdout).toBe(second?.stdout);
+});
+
+test("only the pipeline commits an edit", () => {
+  const files = execFileSync("grep", ["-rlE", "commitEdit\\(", "src/commands"], {
+    cwd: ROOT,
+    encoding: "utf8",
+  });
+  expect(files).toBe("src/commands/shared/change/commit-steps.ts\n");
+});
