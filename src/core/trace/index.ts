@@ -1,7 +1,8 @@
 /** Traces a packet and its reply across zones. */
 export type { TraceEndpoint } from "./endpoints.ts";
 export { findTraceEndpoints } from "./endpoints.ts";
-export type { TraceService } from "./packet.ts";
+export type { TracePacket, TraceService } from "./packet.ts";
+export { lookupRoutes } from "./route-lookup.ts";
 export type { TraceObstacle, TraceStep } from "./steps.ts";
 export type { PacketPath, TraceDirection, TraceResult } from "./trace.ts";
 export { TRACE_TABLES, tracePacket } from "./trace.ts";

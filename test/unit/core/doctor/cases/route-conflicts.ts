@@ -88,6 +88,12 @@ const addReturnRoute = (nexthop: string) =>
       .set("az2.nb", "Logical_Router", "lr2", { static_routes: ["10.0.1.1/24", "back"] }),
   );
 
+/** Connects az2's router to more networks. */
+const addPeerNetworks =
+  (...networks: string[]) =>
+  (fixture: FleetFixture) =>
+    fixture.set("az2.nb", "Logical_Router_Port", "lr2-ls1", { networks: ["10.0.2.1/24", ...networks] });
+
 const addNat = (database: "az1.nb" | "az2.nb", router: string, address: string) => (fixture: FleetFixture) =>
   fixture
     .add(database, "NAT", { _uuid: "nat", type: "snat", external_ip: address, logical_ip: "10.0.0.0/8" })
@@ -159,6 +165,19 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
     addReturnRoute("169.254.100.2"),
     ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-adv=10.9.0.0/16"],
     addReturnRoute("10.0.1.9"),
+  ],
+  [
+    "IC0619",
+    // The connected network covers only a part of the prefix, so traffic to the other addresses loops.
+    combine(addReturnRoute("169.254.100.2"), addPeerNetworks("10.9.0.1/24")),
+    ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-adv=10.9.0.0/16"],
+    combine(addReturnRoute("169.254.100.2"), addPeerNetworks("10.9.0.1/16")),
+  ],
+  [
+    "IC0619",
+    combine(addReturnRoute("169.254.100.2"), addPeerNetworks("10.9.0.1/8")),
+    ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-adv=10.9.0.0/16"],
+    combine(addReturnRoute("169.254.100.2"), addPeerNetworks("10.9.0.1/17", "10.9.128.1/17")),
   ],
   [
     "IC0620",
