@@ -1,3 +1,5 @@
+import type { DoctorProblem } from "../doctor/index.ts";
+import { findInconsistentZones } from "../doctor/index.ts";
 import type { FleetState } from "../state/fleet-state.ts";
 import type { ChangePlan, ChangeProblem, ChangeRequest, PlanStep } from "./change.ts";
 import { describeEdit } from "./describe-edit.ts";
@@ -10,6 +12,7 @@ import {
   findDeletedInUseErrors,
   findDependencyErrors,
   findMismatchErrors,
+  findOtherIcNbErrors,
   listAffectedZones,
 } from "./validate.ts";
 
@@ -41,7 +44,11 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
   if (steps.length === 0) return { steps, impact: [], unknownZones: [], errors: [], warnings, outcome: null };
 
   const edited = simulation.getState();
-  const editErrors = [...findMismatchErrors(edited), ...findDeletedInUseErrors(edited, steps)];
+  const editErrors = [
+    ...findOtherIcNbErrors(fleet, retiredZones),
+    ...findMismatchErrors(edited),
+    ...findDeletedInUseErrors(edited, steps),
+  ];
   const current = { forwarding: summarizeForwarding(fleet), problems: findProblems(fleet) };
   const directDiff = diffForwarding(current.forwarding, summarizeForwarding(edited));
 
@@ -56,6 +63,10 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
   const deletedDirectly = [...directDiff.removed].filter(([key]) => !forwarding.has(key));
   const diff = { added, removed: new Map([...removed, ...deletedDirectly]) };
   const newProblems = subtractProblems(problems, [...baseline.problems, ...current.problems]);
+  // The checks skip a zone while its IC databases are lost. Restoring the IC databases therefore reveals the
+  // zone's existing problems, which must not prevent the recovery.
+  const isRecovery = steps.every(({ edit }) => edit.zone === null) && findInconsistentZones(fleet).size > 0;
+  const isError = (problem: DoctorProblem) => !isRecovery && isBlocking(problem);
   const unknown = listAffectedZones(fleet, steps, diff).filter(
     ({ name, view }) => view === null && !retiredZones.includes(name),
   );
@@ -68,10 +79,10 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
       ...editErrors,
       ...(converged ? [] : [NOT_CONVERGING]),
       ...findDependencyErrors(after, forwarding, diff),
-      ...newProblems.filter(isBlocking).map(toChangeProblem),
+      ...newProblems.filter(isError).map(toChangeProblem),
       ...unknown.map(createUnreadableZoneError),
     ],
-    warnings: [...warnings, ...newProblems.filter((problem) => !isBlocking(problem)).map(toChangeProblem)],
+    warnings: [...warnings, ...newProblems.filter((problem) => !isError(problem)).map(toChangeProblem)],
     outcome: {
       before: current.forwarding,
       diff,

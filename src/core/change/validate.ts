@@ -1,5 +1,6 @@
 /** Finds the reasons to refuse a change that no doctor check can see, because they depend on both states. */
 import { findInconsistentZones } from "../doctor/index.ts";
+import { IC_NB_UUID_KEY, isIcNbReplaced } from "../model/index.ts";
 import type { RowDescription } from "../reconcile/index.ts";
 import { describeUnreachable, isDatabaseDump } from "../state/database-dump.ts";
 import type { FleetState, ZoneState } from "../state/fleet-state.ts";
@@ -142,4 +143,18 @@ export function createUnreadableZoneError({ name, dumps }: ZoneState): ChangePro
  */
 export function findMismatchErrors(edited: FleetState): ChangeProblem[] {
   return [...findInconsistentZones(edited)].map(([zone, text]) => ({ zone, text, hint: "ovn-icctl doctor" }));
+}
+
+/**
+ * Reports zones whose controllers use another IC-NB. `findMismatchErrors` misses that case if both databases
+ * have transit switches with the same names.
+ */
+export function findOtherIcNbErrors(fleet: FleetState, retiredZones: readonly string[]): ChangeProblem[] {
+  // A change may repair an inconsistent zone, so `findMismatchErrors` judges these zones after the edits.
+  const skipped = new Set([...findInconsistentZones(fleet).keys(), ...retiredZones]);
+  const text = "the zone last used another IC-NB, so the configured IC-NB may belong to another deployment";
+  const hint = `check the IC-NB remotes; if IC-NB was recreated, run in the zone: ovn-nbctl remove NB_Global . external_ids ${IC_NB_UUID_KEY}`;
+  return [...fleet.zones.values()].flatMap(({ name: zone, view }) =>
+    view !== null && !skipped.has(zone) && isIcNbReplaced(view) ? { zone, text, hint } : [],
+  );
 }

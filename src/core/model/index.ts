@@ -130,6 +130,7 @@ export {
   getNumericZoneOption,
   getZoneFilter,
   isDrained,
+  isDrainReverted,
   isStrict,
   nbGlobalRef,
   parseOptionNumber,

@@ -37,8 +37,14 @@ export function createPrefixFilter(
  */
 export const DRAINED_OPTION = "ovn-ic-drained";
 
+/** Checks whether `ovn-icctl az drain` has disabled advertising, and advertising is still disabled. */
 export function isDrained(options: ReadonlyMap<string, string>): boolean {
-  return options.has(DRAINED_OPTION);
+  return options.has(DRAINED_OPTION) && !isTrue(options.get("ic-route-adv"));
+}
+
+/** Checks whether another client has enabled advertising again after `ovn-icctl az drain`. */
+export function isDrainReverted(options: ReadonlyMap<string, string>): boolean {
+  return options.has(DRAINED_OPTION) && !isDrained(options);
 }
 
 /**
