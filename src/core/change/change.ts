@@ -19,6 +19,11 @@ export interface ChangeRequest {
    * nothing is written, because an earlier run may have been interrupted while it was waiting.
    */
   readonly findPendingReason?: (fleet: FleetState) => string | null;
+  /**
+   * Returns a problem if another client has overwritten the change. If this function is set, verification
+   * lasts long enough to observe a client that rewrites its settings every second.
+   */
+  readonly findRevert?: (fleet: FleetState) => ChangeProblem | null;
 }
 
 /** A reason to refuse a change, or a warning about it. */

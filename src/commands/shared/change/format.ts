@@ -89,6 +89,7 @@ const VERDICTS = {
   unverified: "Applied, but not fully verified",
   pending: "Applied, but not in effect yet",
   failed: "Applied, but it caused errors",
+  reverted: "Applied, but another client reverted it",
 } as const;
 
 /** Formats the result of verification. The observed impact is listed only if it differs from the plan. */

@@ -10,6 +10,8 @@ import type { ChangeSession } from "./session.ts";
 const GATEWAY_CLAIM_WAIT_MS = 2000;
 /** How long a zone may be without an active controller, for example during a failover, before the wait ends. */
 const CONTROLLER_START_WAIT_MS = 2000;
+/** How long to watch for a client that reverts a change. kube-ovn rewrites its options every second. */
+const REVERT_WAIT_MS = 2000;
 /** How often the wait checks its time limits while no database changes. */
 const POLL_INTERVAL_MS = 250;
 /** How long to collect database updates before the state is evaluated again. */
@@ -22,8 +24,9 @@ export interface Verification {
    * - `unverified`: part of the result cannot be observed, but no traffic is known to be affected
    * - `pending`: a predicted change is still missing
    * - `failed`: the change has caused an error that was not predicted
+   * - `reverted`: another client has overwritten the change
    */
-  readonly result: "verified" | "unverified" | "pending" | "failed";
+  readonly result: "verified" | "unverified" | "pending" | "failed" | "reverted";
   /** The observed effects of the change. */
   readonly impact: readonly Impact[];
   /** Why the result is not `verified`. */
@@ -43,7 +46,7 @@ const NOTHING_OBSERVED: Observation = {
 export async function waitForOutcome(
   session: ChangeSession,
   { outcome, unknownZones }: ChangePlan,
-  { findPendingReason }: ChangeRequest,
+  { findPendingReason, findRevert }: ChangeRequest,
   timeoutMs: number,
 ): Promise<Verification> {
   const signals = new TerminationSignals();
@@ -53,6 +56,7 @@ export async function waitForOutcome(
   let seenVersion = -1;
   let observed = NOTHING_OBSERVED;
   let reason: string | null = null;
+  let revert: ChangeProblem | null = null;
   try {
     for (;;) {
       if (seenVersion !== session.watcher.version) {
@@ -60,6 +64,7 @@ export async function waitForOutcome(
         const fleet = session.fleet();
         if (outcome !== null) observed = observeOutcome(fleet, outcome);
         reason = findPendingReason?.(fleet) ?? null;
+        revert = findRevert?.(fleet) ?? null;
       }
       const { impact, errors, unclaimed } = observed;
       const pending =
@@ -71,7 +76,10 @@ export async function waitForOutcome(
       const finish = (result: Verification["result"], problems: readonly ChangeProblem[], status: number) => {
         return { result, impact, problems, exitStatus: signals.firstSignal ? signals.exitStatus : status };
       };
+      const mayBeReverted =
+        findRevert !== undefined && outcome !== null && Date.now() - start < REVERT_WAIT_MS;
 
+      if (revert !== null) return finish("reverted", [revert], EXIT_STATUS.findings);
       if (pending.length > 0) {
         const stopped =
           isOver || idleMs >= CONTROLLER_START_WAIT_MS ? await findStoppedControllers(session, pending) : [];
@@ -81,7 +89,7 @@ export async function waitForOutcome(
           return finish("pending", [...stopped, ...pending], EXIT_STATUS.timeout);
       } else if (errors.length > 0) {
         if (isOver) return finish("failed", errors, EXIT_STATUS.findings);
-      } else if (unclaimed.length === 0 || isOver || idleMs >= GATEWAY_CLAIM_WAIT_MS) {
+      } else if (isOver || (!mayBeReverted && (unclaimed.length === 0 || idleMs >= GATEWAY_CLAIM_WAIT_MS))) {
         const unknown = unknownZones.map((zone) => ({ zone, text: "the zone's databases were not read" }));
         const problems = [...unclaimed, ...unknown];
         return finish(problems.length > 0 ? "unverified" : "verified", problems, EXIT_STATUS.ok);
