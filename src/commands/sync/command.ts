@@ -12,7 +12,7 @@ import { validateRemotes } from "../shared/remotes.ts";
 import { TerminationSignals } from "../shared/termination-signals.ts";
 import type { SyncReport } from "./format.ts";
 import type { SyncCommandOptions } from "./options.ts";
-import { buildConnectOptions, defineSyncCommand } from "./options.ts";
+import { buildConnectOptions, defineSyncCommand, requireSelectedZone } from "./options.ts";
 import { buildFailureOutcome, checkZoneParticipation } from "./outcomes.ts";
 import { printSyncResult, runControllerUntil, SyncRunLog } from "./run-controller.ts";
 import { applySavedPlan, savePlanFile } from "./saved-plan.ts";
@@ -31,6 +31,7 @@ async function runSync(options: SyncCommandOptions): Promise<void> {
   try {
     const { remotes, readFrom, tls } = buildConnectOptions(options);
     validateRemotes([...Object.values(remotes), ...Object.values(readFrom ?? {})], tls);
+    await requireSelectedZone(options, signals.abortSignal);
     if (options.watch) await runSyncWatch(options, signals);
     else await printSyncResult(options, signals, await runToCompletion(options, signals));
   } catch (error) {

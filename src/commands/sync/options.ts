@@ -4,12 +4,13 @@ import type { ControllerConnectOptions } from "#core/controller/index";
 import { getDefaultRemote } from "#core/util/default-remotes";
 import { extractTlsOptions } from "../shared/connection-options.ts";
 import type { DatabaseEndpoint } from "../shared/databases/config-file.ts";
-import type { EndpointOptions } from "../shared/databases/endpoints.ts";
+import type { EndpointOptions, FleetEndpoints, ZoneEndpoints } from "../shared/databases/endpoints.ts";
 import { addEndpointOptions, resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
+import { readZoneName, requireMatchingLabel } from "../shared/databases/zone-name.ts";
 import { CommandError } from "../shared/index.ts";
 import { collectNames, requireKnownNames } from "../shared/names.ts";
 import { requireSandboxZone } from "../shared/sandbox-zone.ts";
-import { parseSeconds } from "../shared/seconds.ts";
+import { parseSeconds, toTimeoutMs } from "../shared/seconds.ts";
 
 /** The parsed options. The object also holds the TLS options, which `extractTlsOptions` reads. */
 export interface SyncCommandOptions extends EndpointOptions {
@@ -71,9 +72,8 @@ type SyncEndpoints = Pick<ControllerConnectOptions, "remotes" | "tls">;
 export function buildConnectOptions(
   options: SyncCommandOptions,
 ): SyncEndpoints & Pick<ControllerConnectOptions, "readFrom" | "maxMessageSize"> {
-  const usesConfig = (options.config ?? options.zone ?? options.az) !== undefined;
   return {
-    ...(usesConfig ? resolveConfiguredZone(options) : resolveLocalZone(options)),
+    ...(usesConfig(options) ? resolveConfiguredZone(options) : resolveLocalZone(options)),
     readFrom: { icNb: options.icNbRead, icSb: options.icSbRead },
     maxMessageSize: options.maxMessageSize,
   };
@@ -92,8 +92,31 @@ function resolveLocalZone(options: SyncCommandOptions): SyncEndpoints {
   };
 }
 
-function resolveConfiguredZone(options: SyncCommandOptions): SyncEndpoints {
-  const { icNb, icSb, zones } = resolveFleetEndpoints(options, process.env);
+/**
+ * Checks that the NB of a zone that was selected by its configured name belongs to that zone.
+ *
+ * @throws CommandError if the NB belongs to another zone or cannot be read
+ */
+export async function requireSelectedZone(options: SyncCommandOptions, signal: AbortSignal): Promise<void> {
+  if (!usesConfig(options)) return;
+  const endpoints = resolveFleetEndpoints(options, process.env);
+  const label = selectZone(endpoints, options)?.name ?? null;
+  if (label === null) return;
+  const { remotes, tls = {} } = resolveConfiguredZone(options);
+  const name = await readZoneName(
+    { remotes: remotes.nb, tls },
+    { timeout: toTimeoutMs(options.timeout), signal },
+  );
+  if (typeof name !== "string")
+    throw new CommandError(`cannot read the NB of zone ${label}: ${name.message}`);
+  requireMatchingLabel(endpoints, { label, name, remotes: remotes.nb });
+}
+
+function usesConfig({ config, zone, az }: SyncCommandOptions): boolean {
+  return (config ?? zone ?? az) !== undefined;
+}
+
+function selectZone({ zones }: FleetEndpoints, options: SyncCommandOptions): ZoneEndpoints | undefined {
   requireKnownNames(
     "zone",
     options.zone,
@@ -104,7 +127,13 @@ function resolveConfiguredZone(options: SyncCommandOptions): SyncEndpoints {
     throw new CommandError(
       `cannot reconcile several zones in one run: ${selected.map(({ name }) => name).join(", ")}\nhint: select one with --zone`,
     );
-  const [zone] = selected;
+  return selected[0];
+}
+
+function resolveConfiguredZone(options: SyncCommandOptions): SyncEndpoints {
+  const endpoints = resolveFleetEndpoints(options, process.env);
+  const { icNb, icSb } = endpoints;
+  const zone = selectZone(endpoints, options);
   const resolve = (database: "nb" | "sb", remotes: string | undefined): DatabaseEndpoint => {
     const configured = zone?.[database] ?? null;
     if (remotes !== undefined) return { remotes, tls: (configured ?? icSb).tls };

@@ -19,6 +19,7 @@ import {
   resolveFleetEndpoints,
 } from "../shared/databases/endpoints.ts";
 import { readFleetForPrefix } from "../shared/databases/read-prefix.ts";
+import { readZoneName } from "../shared/databases/zone-name.ts";
 import { formatCause } from "../shared/format/route-explanation.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
 import { collectNames, requireKnownNames } from "../shared/names.ts";
@@ -102,17 +103,14 @@ async function buildGoals(
   const registered = options.all === true ? await listRegisteredZones(ic, options, signal) : [];
   requireKnownNames("zone", options.except, registered);
   const names = new Set([...zones, ...registered.filter((name) => !options.except.includes(name))]);
+  const routeGoals: WaitCondition[] = [];
+  for (const { prefix, zone, router } of options.route.map(parseRouteOption)) {
+    const nb = await requireNbEndpoint(endpoints, zone, { timeout: toTimeoutMs(options.timeout), signal });
+    routeGoals.push(routePresentCondition(clients.open("nb", nb), prefix, zone, router));
+  }
   return [
     ...[...names].map((zone) => zoneAcknowledgedCondition(ic, zone)),
-    ...options.route.map((text) => {
-      const { prefix, zone, router } = parseRouteOption(text);
-      return routePresentCondition(
-        clients.open("nb", requireNbEndpoint(endpoints, zone)),
-        prefix,
-        zone,
-        router,
-      );
-    }),
+    ...routeGoals,
     ...options.port.map((port) => portBoundCondition(ic, port)),
     ...options.gone.map((zone) => zoneRemovedCondition(ic, zone)),
   ];
@@ -158,12 +156,23 @@ async function listRegisteredZones(
   }
 }
 
-/** @throws CommandError */
-function requireNbEndpoint({ zones }: FleetEndpoints, zone: string): DatabaseEndpoint {
-  // If no configured zone has this name, fall back to the local zone, whose name is null in the
-  // configuration. The wait condition later checks the zone name stored in NB.
-  const found = zones.find(({ name }) => name === zone) ?? zones.find(({ name }) => name === null);
-  if (found?.nb != null) return found.nb;
+/**
+ * Returns the NB of a zone. The wait condition checks the zone's name in that NB, so a wrong label is reported.
+ *
+ * @throws CommandError if the zone is not configured
+ */
+async function requireNbEndpoint(
+  { zones }: FleetEndpoints,
+  zone: string,
+  limits: Parameters<typeof readZoneName>[1],
+): Promise<DatabaseEndpoint> {
+  // The local zone has no label.
+  const labelled = zones.find(({ name }) => name === zone) ?? zones.find(({ name }) => name === null);
+  if (labelled?.nb != null) return labelled.nb;
+  // A renamed zone may still be configured under its old name.
+  const names = await Promise.all(zones.map(({ nb }) => nb && readZoneName(nb, limits)));
+  const renamed = zones[names.indexOf(zone)]?.nb;
+  if (renamed != null) return renamed;
   throw createUnconfiguredZoneError(zone, zones);
 }
 

@@ -8,6 +8,7 @@ import type { ChangeProblem } from "./change.ts";
  * Checks that cannot judge a change. Most of them report the progress of a daemon or compare tunnel keys,
  * which are not simulated. `nexthop-unreachable` would prevent attaching the first of two zones whose static
  * routes point at each other; `findDependencyErrors` reports the static routes that a change breaks.
+ * `az rename` reports `zone-label-mismatch` itself, with the line of the config file.
  */
 const SKIPPED_CHECKS = new Set([
   "controller-not-responding",
@@ -16,6 +17,7 @@ const SKIPPED_CHECKS = new Set([
   "datapath-key-mismatch",
   "port-key-mismatch",
   "nexthop-unreachable",
+  "zone-label-mismatch",
 ]);
 
 /** Warnings about invalid values. An existing value may be harmless, but a command must not write a new one. */

@@ -94,6 +94,7 @@ export { nbSbMismatch } from "./checks/zones/nb-sb-mismatch.ts";
 export { northdBehind } from "./checks/zones/northd-behind.ts";
 export { transitSwitchMissing } from "./checks/zones/transit-switch-missing.ts";
 export { zoneEmpty } from "./checks/zones/zone-empty.ts";
+export { zoneLabelMismatch } from "./checks/zones/zone-label-mismatch.ts";
 export { zoneNameMissing } from "./checks/zones/zone-name-missing.ts";
 export { zoneNotRegistered } from "./checks/zones/zone-not-registered.ts";
 export { zoneOutOfDate } from "./checks/zones/zone-out-of-date.ts";

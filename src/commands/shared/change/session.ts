@@ -10,12 +10,12 @@ import type { MonitoredDatabase } from "#core/state/fleet-monitor";
 import type { FleetState } from "#core/state/fleet-state";
 import type { TableSelection } from "#core/state/table-selection";
 import { isControllerRunning } from "#core/status/controller-lock";
-import { toPrintable } from "#core/util/printable";
 import { setUpV8 } from "#platform/v8-tuning";
 import { withClients } from "../databases/client-pool.ts";
 import type { FleetEndpoints, ZoneEndpoints } from "../databases/endpoints.ts";
-import { createUnconfiguredZoneError, describeRelabeling } from "../databases/endpoints.ts";
+import { createUnconfiguredZoneError } from "../databases/endpoints.ts";
 import { FleetWatcher } from "../databases/fleet-watcher.ts";
+import { requireMatchingLabel } from "../databases/zone-name.ts";
 import { CommandError } from "../index.ts";
 import { toTimeoutMs } from "../seconds.ts";
 import type { QueryOptions } from "./options.ts";
@@ -101,11 +101,7 @@ export class ChangeSession {
     const { name: label = null, nb = null } = this.getZoneEndpoints(zone) ?? {};
     if (label === null) return;
     const [global] = this.#open("nb", this.fleet().getConfigIndex(zone)).table("NB_Global");
-    const name = global?.name ?? "";
-    if (name === "" || name === label) return;
-    const message = `zone ${label} is configured at ${nb?.remotes}, but that database belongs to zone ${name}`;
-    const hint = `correct the remotes, or if the zone was renamed, ${describeRelabeling(this.endpoints, label, name)}`;
-    throw new CommandError(`${toPrintable(message)}\nhint: ${toPrintable(hint)}`);
+    requireMatchingLabel(this.endpoints, { label, name: global?.name ?? "", remotes: nb?.remotes ?? "" });
   }
 
   #open<D extends DatabaseName>(database: D, zone: number | null): OpenDatabase<D> {

@@ -283,4 +283,11 @@ export const ZONE_CASES: readonly CheckCase[] = [
         .add("ic.sb", "Availability_Zone", { name: "az3" })
         .set("ic.sb", "Gateway", "gw1", { availability_zone: "az3" }),
   ],
+  [
+    "IC0214",
+    (fixture) => fixture.set("az2.nb", "NB_Global", "az2", { name: "west" }),
+    [],
+    // IC0202 reports two zones with the same name.
+    (fixture) => fixture.set("az2.nb", "NB_Global", "az2", { name: "az1" }),
+  ],
 ];
