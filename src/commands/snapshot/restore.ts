@@ -3,12 +3,12 @@ import { Command, InvalidArgumentError, Option } from "commander";
 import type { MemoryDatabase, OvsSchema, Transaction } from "ovsdb-client-ts";
 import type { DatabaseEdit, RestoreSource } from "#core/admin/index";
 import { isZoneOwnedTable, planSharedRestore, planZoneRestores, simulateEdit } from "#core/admin/index";
-import type { ChangeProblem } from "#core/change/index";
+import type { ChangeProblem, ChangeRequest } from "#core/change/index";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
 import { loadDump } from "#core/state/database-dump";
 import type { FleetDumps } from "#core/state/fleet-state";
-import { iterateDumps } from "#core/state/fleet-state";
+import { FleetState, iterateDumps } from "#core/state/fleet-state";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote } from "#core/util/printable";
 import type { WriteOptions } from "../shared/change/options.ts";
@@ -19,6 +19,7 @@ import { readDumpFile } from "../shared/databases/dump-files.ts";
 import { CommandError } from "../shared/index.ts";
 import { collectNames, requireKnownNames } from "../shared/names.ts";
 import { runSubcommand } from "../shared/output.ts";
+import { checkSameDeployment, listUnrestorablePorts } from "./restore-checks.ts";
 
 interface RestoreCommandOptions extends WriteOptions {
   readonly only?: readonly string[];
@@ -52,33 +53,43 @@ export function restoreCommand(): Command {
 async function runRestore(file: string, options: RestoreCommandOptions): Promise<number> {
   const dumps = await readDumpFile(file);
   const { only, except = [] } = options;
-  return withChangeSession(options, async (session) => {
-    const edits: DatabaseEdit[] = [];
-    const warnings: ChangeProblem[] = [];
-    for (const database of IC_DATABASES) {
-      const target = session[database];
-      const stored: RestoreSource = {
-        database,
-        rows: loadSnapshotRows(dumps, database),
-        server: target.serverSchema,
-        isWanted: (table) => only === undefined || only.includes(table),
-        // The probe transaction works with either schema.
-        keepUuids: await supportsClientUuids(
-          target.replica.transaction() as unknown as Transaction<OvsSchema>,
+  const rows = { icNb: loadSnapshotRows(dumps, "icNb"), icSb: loadSnapshotRows(dumps, "icSb") };
+  const snapshot = new FleetState(dumps);
+  const isWanted = (table: string) => only === undefined || only.includes(table);
+  requireKnownNames("zone", except, snapshot.zones.keys());
+  return withChangeSession(options, (session) => {
+    const buildRequest = async (): Promise<ChangeRequest> => {
+      const edits: DatabaseEdit[] = [];
+      const warnings: ChangeProblem[] = [];
+      for (const database of IC_DATABASES) {
+        const target = session[database];
+        const source: RestoreSource = {
           database,
-        ),
-      };
-      edits.push(planSharedRestore(stored));
-      const zones = planZoneRestores(stored);
-      if (database === "icSb") requireKnownNames("zone", except, zones.keys());
-      for (const [name, edit] of zones) {
-        if (except.includes(name)) continue;
-        if ((await simulateEdit(edit, session.openTarget(edit))).changes.length > 0)
-          warnings.push(describeRestoredZone(name, stored.rows));
-        edits.push(edit);
+          rows: rows[database],
+          server: target.serverSchema,
+          isWanted,
+          // The probe transaction works with either schema.
+          keepUuids: await supportsClientUuids(
+            target.replica.transaction() as unknown as Transaction<OvsSchema>,
+            database,
+          ),
+        };
+        edits.push(planSharedRestore(source));
+        for (const [name, edit] of planZoneRestores(source)) {
+          if (except.includes(name)) continue;
+          if ((await simulateEdit(edit, session.openTarget(edit))).changes.length > 0)
+            warnings.push(describeRestoredZone(name, source.rows));
+          edits.push(edit);
+        }
       }
-    }
-    return await runChange("snapshot restore", session, () => ({ edits, warnings }), options);
+      const live = session.fleet();
+      const errors = checkSameDeployment(snapshot, live);
+      const lostPorts =
+        errors.length === 0 && isWanted("Transit_Switch") ? listUnrestorablePorts(snapshot, live) : [];
+      const portWarnings = lostPorts.filter(({ zone }) => !except.includes(zone ?? ""));
+      return { edits, errors, warnings: [...warnings, ...portWarnings] };
+    };
+    return runChange("snapshot restore", session, buildRequest, options);
   });
 }
 

@@ -1,0 +1,116 @@
+// Compares a snapshot with the live deployment before it is restored.
+
+import type { ChangeProblem } from "#core/change/index";
+import { IC_NB_UUID_KEY } from "#core/model/index";
+import type { FleetState, ZoneState } from "#core/state/fleet-state";
+import { shellQuote } from "#core/util/printable";
+import { summarizeNames } from "#core/util/summarize-names";
+
+/** Returns an error unless the snapshot was taken from the live deployment. */
+export function checkSameDeployment(snapshot: FleetState, live: FleetState): ChangeProblem[] {
+  const reason = describeDeploymentMismatch(snapshot, live);
+  if (reason === null) return [];
+  const text = `the snapshot appears to belong to another deployment: ${reason}`;
+  return [
+    { zone: null, text, hint: "check the file with ovn-icctl snapshot show, and the IC database remotes" },
+  ];
+}
+
+/**
+ * Compares row UUIDs, because two deployments can use the same names. Recreated IC databases have new UUIDs, so
+ * the zones' NBs identify the deployment in that case. Zone names are the last resort.
+ */
+function describeDeploymentMismatch(snapshot: FleetState, live: FleetState): string | null {
+  const overlaps = (list: (fleet: FleetState) => string[]) => {
+    const saved = new Set(list(snapshot));
+    return list(live).some((value) => saved.has(value));
+  };
+  if (overlaps(listIcUuids)) return null;
+  const [savedZones, liveZones] = [listRegisteredZones(snapshot), listRegisteredZones(live)];
+  if (liveZones.length > 0 && !overlaps(listRegisteredZones)) {
+    const [saved = "no zones"] = summarizeNames("zone", savedZones);
+    return `it has ${saved}, but IC-SB has ${summarizeNames("zone", liveZones)}`;
+  }
+  if (overlaps(listZoneUuids)) return null;
+  if (overlaps(listReadableZones)) return "its zones have the same names, but different NB databases";
+  if (listReadableZones(live).length > 0 && !overlaps(({ zones }) => [...zones.keys()]))
+    return "it has none of the configured zones";
+  const { Transit_Switch, Transit_Router } = live.ic.icNb;
+  return Transit_Switch.size + Transit_Router.size > 0 ? "IC-NB is not empty and has none of its rows" : null;
+}
+
+function listIcUuids({ ic: { icNb, icSb } }: FleetState): string[] {
+  return [...icNb.IC_NB_Global, ...icNb.Transit_Switch, ...icSb.IC_SB_Global, ...icSb.Availability_Zone].map(
+    ({ _uuid }) => _uuid,
+  );
+}
+
+function listRegisteredZones({ ic }: FleetState): string[] {
+  return [...ic.icSb.Availability_Zone].map(({ name }) => name).sort();
+}
+
+function listReadableZones({ zones }: FleetState): string[] {
+  return [...zones.values()].flatMap(({ name, view }) => (view === null ? [] : name));
+}
+
+/** Returns the UUIDs of the zones' NB_Global rows, and of the IC_NB_Global rows that the zones have used. */
+function listZoneUuids({ ic, zones }: FleetState): string[] {
+  const globals = [...zones.values()].flatMap(({ rows }) => [...(rows?.nb.table("NB_Global") ?? [])]);
+  return [
+    ...[...ic.icNb.IC_NB_Global, ...globals].map(({ _uuid }) => _uuid),
+    ...globals.flatMap(({ external_ids }) => external_ids.get(IC_NB_UUID_KEY) ?? []),
+  ];
+}
+
+/**
+ * Warns about the snapshot's transit switch ports that no longer exist in their zones. A controller deletes
+ * these ports together with their transit switch, and a restore does not write to the zones.
+ */
+export function listUnrestorablePorts(snapshot: FleetState, live: FleetState): ChangeProblem[] {
+  const { icSb, icNbIndexes } = snapshot.ic;
+  const bindings = [...icSb.Port_Binding].sort((a, b) => (a.logical_port < b.logical_port ? -1 : 1));
+  return bindings.flatMap(({ logical_port: port, transit_switch: transitSwitch, availability_zone }) => {
+    const saved = snapshot.zones.get(icSb.Availability_Zone.get(availability_zone)?.name ?? "");
+    // The controllers recreate the ports that IC-NB declares.
+    const isZonePort =
+      icNbIndexes.transitSwitchByName.has(transitSwitch) && !icNbIndexes.transitSwitchPortByName.has(port);
+    if (saved === undefined || !isZonePort) return [];
+    const zone = live.zones.get(saved.name);
+    const view = zone?.view ?? null;
+    const isPresent =
+      view === null
+        ? live.ic.icNbIndexes.transitSwitchByName.has(transitSwitch) ||
+          live.ic.icSbIndexes.portByName.has(port)
+        : view.nbIndexes.switchPortByName.has(port);
+    if (isPresent) return [];
+    const state = view === null ? "may have been deleted from" : "is missing from";
+    const text = `cannot restore port ${port} on ${transitSwitch}, which ${state} the zone's NB`;
+    return [{ zone: saved.name, text, hint: describePortRecovery(saved, zone, transitSwitch, port) }];
+  });
+}
+
+function describePortRecovery(
+  saved: ZoneState,
+  live: ZoneState | undefined,
+  transitSwitch: string,
+  port: string,
+): string {
+  const indexes = saved.view?.nbIndexes;
+  const routerPort = indexes?.routerPortByName.get(
+    indexes.switchPortByName.get(port)?.options.get("router-port") ?? "",
+  );
+  const router = routerPort && indexes?.routerByPort.get(routerPort._uuid);
+  if (routerPort === undefined || router === undefined)
+    return `after the restore, recreate the port with ovn-icctl attach, or restore a backup of the zone's NB`;
+  const { name, mac, networks } = routerPort;
+  // The router port survives the deletion of a transit switch, with its addresses, gateways and filters.
+  if (live?.view?.nbIndexes.routerPortByName.has(name) !== false) {
+    const columns = ["type=router", "addresses=router", `options:router-port=${name}`];
+    const argv = ["ovn-nbctl", "lsp-add", transitSwitch, port, "--", "set", "Logical_Switch_Port", port];
+    return `after the restore, run in ${saved.name}: ${shellQuote([...argv, ...columns])}`;
+  }
+  const names = [`--router-port=${name}`, `--switch-port=${port}`];
+  const addresses = [`--address=${networks.join(",")}`, `--mac=${mac}`];
+  const argv = ["ovn-icctl", "attach", `${saved.name}/${router.name}`, transitSwitch, ...names, ...addresses];
+  return `after the restore, run: ${shellQuote(argv)}`;
+}
