@@ -2,7 +2,7 @@ import { Command } from "commander";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { addQueryOptions, addWriteOptions } from "../shared/change/options.ts";
 import { runSubcommand } from "../shared/output.ts";
-import { adoptZone, decommissionZone, drainZone, renameZone } from "./lifecycle.ts";
+import { adoptZone, decommissionZone, drainZone, renameZone, undrainZone } from "./lifecycle.ts";
 import { checkSafeToRemove, listZones } from "./queries.ts";
 
 export function azCommand(): Command {
@@ -27,7 +27,7 @@ export function azCommand(): Command {
     runSubcommand("az drain", () => drainZone(zone, options)),
   );
   addWriteOptions(undrain).action((zone: string, options: WriteOptions) =>
-    runSubcommand("az undrain", () => drainZone(zone, options, true)),
+    runSubcommand("az undrain", () => undrainZone(zone, options)),
   );
   addWriteOptions(decommission).action((zone: string, options: WriteOptions) =>
     runSubcommand("az decommission", () => decommissionZone(zone, options)),

@@ -1,8 +1,10 @@
+import { summarizeForwarding } from "#core/change/index";
 import { buildBackendZoneArgs } from "#core/diagnostics/fixes";
 import { getLearnedRouteSource } from "#core/model/index";
+import { hostKey } from "#core/net/port-addresses";
 import type { FleetState } from "#core/state/fleet-state";
 import { formatCountedNoun } from "#core/util/counted-noun";
-import { shellQuote } from "#core/util/printable";
+import { summarizeNames } from "#core/util/summarize-names";
 
 /** The resources that removing a zone would affect. */
 export interface ZoneDependents {
@@ -13,7 +15,7 @@ export interface ZoneDependents {
    * are omitted.
    */
   readonly learned: ReadonlyMap<string, number>;
-  /** Whether any zone has learned routes that are no longer advertised. */
+  /** Whether any zone still has a withdrawn route whose next hop belongs to no registered zone. */
   readonly hasStaleRoutes: boolean;
   /** The load balancer backends located in this zone, grouped by the zone that monitors their health. */
   readonly backends: ReadonlyMap<string, readonly string[]>;
@@ -37,7 +39,12 @@ export function findZoneDependents({ ic, zones }: FleetState, name: string): Zon
       const from = getLearnedRouteSource(route);
       if (from === undefined) continue;
       if (own.has(from)) many++;
-      else hasStaleRoutes ||= !advertised.has(from);
+      else if (!advertised.has(from)) {
+        // The route has been withdrawn, so only its next hop identifies the zone that advertised it.
+        const ports = ic.icSbIndexes.portByAddress.find(hostKey(route.nexthop) ?? "");
+        if (ports.some((port) => port.availability_zone === row?._uuid)) many++;
+        hasStaleRoutes ||= ports.length === 0;
+      }
     }
     if (many > 0) learned.set(other, many);
     const monitored = [...view.sb.Service_Monitor].filter(({ options }) => options.get("az-name") === name);
@@ -74,17 +81,13 @@ export function listBackendRenameCommands(
   );
 }
 
-/** Describes each resource that depends on the zone. Returns [] if there are none. */
+/** Describes the advertised routes, learned routes and load balancers that depend on the zone. */
 export function describeDependents(
   { advertised, learned, backends }: ZoneDependents,
   name: string,
 ): string[] {
   return [
-    ...(advertised > 0
-      ? [
-          `${name} advertises ${formatCountedNoun(advertised, "route")} (withdraw with \`${shellQuote(["ovn-icctl", "az", "drain", name])}\`)`,
-        ]
-      : []),
+    ...(advertised > 0 ? [`${name} advertises ${formatCountedNoun(advertised, "route")}`] : []),
     ...[...learned].map(
       ([zone, many]) => `${zone} has learned ${formatCountedNoun(many, "route")} from ${name}`,
     ),
@@ -92,4 +95,27 @@ export function describeDependents(
       ([zone, list]) => `load balancers in ${zone} use backends in ${name}: ${list.join(", ")}`,
     ),
   ];
+}
+
+/** Describes the static routes and policies of other zones whose next hop is a port of the zone. */
+export function describeNexthopDependents(fleet: FleetState, name: string): string[] {
+  const { portByName, zoneByName } = fleet.ic.icSbIndexes;
+  const row = zoneByName.get(name);
+  if (row === undefined) return [];
+  const entries = [...summarizeForwarding(fleet).values()].filter(
+    ({ zone, nexthopPort = "" }) =>
+      zone !== name && portByName.get(nexthopPort)?.availability_zone === row._uuid,
+  );
+  return [...fleet.zones.keys()].flatMap((other) => {
+    const listNames = (wanted: string) =>
+      [
+        ...new Set(
+          entries.flatMap((entry) => (entry.zone === other && entry.kind === wanted ? entry.name : [])),
+        ),
+      ].sort();
+    return [
+      ...summarizeNames("static route", listNames("static-route")),
+      ...summarizeNames("policy", listNames("policy"), "policies"),
+    ].map((items) => `${other} has ${items} with a next hop in ${name}`);
+  });
 }

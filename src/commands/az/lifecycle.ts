@@ -4,26 +4,87 @@
 import type { DatabaseEdit } from "#core/admin/index";
 import { adoptZoneRow, deleteZoneRows, setZoneDrained, setZoneName } from "#core/admin/index";
 import type { ChangeProblem, ChangeRequest } from "#core/change/index";
+import { DRAINED_OPTION, isDrainReverted, isTrue } from "#core/model/index";
 import type { FleetState } from "#core/state/fleet-state";
 import { formatCountedNoun } from "#core/util/counted-noun";
+import { findClosestMatch } from "#core/util/nearest";
 import { shellQuote } from "#core/util/printable";
+import { summarizeNames } from "#core/util/summarize-names";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { runChange } from "../shared/change/run-change.ts";
-import type { ChangeSession } from "../shared/change/session.ts";
 import { withChangeSession } from "../shared/change/session.ts";
 import { describeRelabeling } from "../shared/databases/endpoints.ts";
 import { CommandError } from "../shared/index.ts";
-import { describeDependents, findZoneDependents, listBackendRenameCommands } from "./dependents.ts";
+import { createControllerCheck } from "./controller-check.ts";
+import {
+  describeDependents,
+  describeNexthopDependents,
+  findZoneDependents,
+  listBackendRenameCommands,
+} from "./dependents.ts";
 
-/** Withdraws a zone's routes and waits until no zone uses them. With `undo`, advertises them again. */
-export function drainZone(zone: string, options: WriteOptions, undo = false): Promise<number> {
-  const edit: DatabaseEdit<"nb"> = { database: "nb", zone, fill: (txn) => setZoneDrained(txn, undo) };
-  const request: ChangeRequest = {
-    edits: [edit],
-    findPendingReason: (fleet) => (undo ? null : describeRemainingRoutes(fleet, zone)),
-  };
-  const command = undo ? "az undrain" : "az drain";
-  return withChangeSession(options, (session) => runChange(command, session, () => request, options));
+/** The default name of the router that kube-ovn creates in every zone. */
+const KUBE_OVN_ROUTER = "ovn-cluster";
+const KUBE_OVN_HINT =
+  "set auto-route to false in kube-ovn's ovn-ic-config ConfigMap; this also stops route learning";
+
+/** Withdraws a zone's routes and waits until no other zone has them. */
+export function drainZone(zone: string, options: WriteOptions): Promise<number> {
+  const edit: DatabaseEdit<"nb"> = { database: "nb", zone, fill: (txn) => setZoneDrained(txn) };
+  return withChangeSession(options, (session) => {
+    const buildRequest = (): ChangeRequest => {
+      const routers = [...session.openZone("nb", zone).table("Logical_Router")];
+      const isKubeOvn = routers.some(({ name }) => name === KUBE_OVN_ROUTER);
+      const hint = isKubeOvn
+        ? KUBE_OVN_HINT
+        : "stop the client that sets the option, and drain the zone again";
+      const isReverted = (fleet: FleetState) => isDrainReverted(getZoneOptions(fleet, zone));
+      const warnings: ChangeProblem[] = describeNexthopDependents(session.fleet(), zone).map((reason) => ({
+        zone: null,
+        text: `a drain does not move all traffic: ${reason}`,
+      }));
+      if (isKubeOvn)
+        warnings.push({
+          zone,
+          text: "kube-ovn rewrites ic-route-adv every second, which reverts a drain",
+          hint,
+        });
+      else if (isReverted(session.fleet()))
+        warnings.push({
+          zone,
+          text: "another client reverted an earlier drain by setting ic-route-adv=true",
+        });
+      return {
+        edits: [edit],
+        warnings,
+        findPendingReason: (fleet) => describeRemainingRoutes(fleet, zone),
+        findRevert: (fleet) =>
+          isReverted(fleet) ? { zone, text: "not drained: ic-route-adv was set to true again", hint } : null,
+      };
+    };
+    return runChange("az drain", session, buildRequest, options);
+  });
+}
+
+/** Restores the advertising setting that a zone had before it was drained. */
+export function undrainZone(zone: string, options: WriteOptions): Promise<number> {
+  const edit: DatabaseEdit<"nb"> = { database: "nb", zone, fill: (txn) => setZoneDrained(txn, true) };
+  return withChangeSession(options, (session) => {
+    const buildRequest = (): ChangeRequest => {
+      const zoneOptions = getZoneOptions(session.fleet(), zone);
+      const willAdvertise = ["ic-route-adv", DRAINED_OPTION].some((key) => isTrue(zoneOptions.get(key)));
+      const text = "the zone will not advertise routes, because ic-route-adv was not disabled by a drain";
+      const hint = "ovn-nbctl set NB_Global . options:ic-route-adv=true";
+      return { edits: [edit], warnings: willAdvertise ? [] : [{ zone, text, hint }] };
+    };
+    return runChange("az undrain", session, buildRequest, options);
+  });
+}
+
+/** Returns `NB_Global.options`, which is empty if the zone's NB was not read. */
+function getZoneOptions({ zones }: FleetState, zone: string): ReadonlyMap<string, string> {
+  const [global] = zones.get(zone)?.rows?.nb.table("NB_Global") ?? [];
+  return global?.options ?? new Map();
 }
 
 function describeRemainingRoutes(fleet: FleetState, name: string): string | null {
@@ -33,6 +94,7 @@ function describeRemainingRoutes(fleet: FleetState, name: string): string | null
   return zone !== undefined || hasStaleRoutes ? `${zone ?? "a zone"} still has learned routes` : null;
 }
 
+/** Deletes a zone's rows from IC-SB, and waits until no other zone has its routes. */
 export function decommissionZone(zone: string, options: WriteOptions): Promise<number> {
   const edit: DatabaseEdit<"icSb"> = {
     database: "icSb",
@@ -40,17 +102,26 @@ export function decommissionZone(zone: string, options: WriteOptions): Promise<n
     fill: (txn) => deleteZoneRows(txn, zone),
   };
   return withChangeSession(options, (session) => {
+    const checkController = createControllerCheck(session, zone, options);
     const buildRequest = async (): Promise<ChangeRequest> => {
-      const errors = await checkControllerStopped(session, zone);
+      const { errors, warnings } = await checkController();
       const fleet = session.fleet();
-      for (const reason of describeDependents(findZoneDependents(fleet, zone), zone))
-        errors.push({ zone, text: `still in use: ${reason}` });
-      // An interrupted run may have removed the zone already, or the name may be a typo.
-      const unknown = { zone: null, text: `unknown zone "${zone}"`, hint: "ovn-icctl az list" };
+      // The pipeline reports the static routes and policies that would lose their next hop.
+      const dependents = findZoneDependents(fleet, zone);
+      const reasons = describeDependents(dependents, zone);
+      const drain = `run ${shellQuote(["ovn-icctl", "az", "drain", zone])} while the zone's controller is running`;
+      const inUse = {
+        zone,
+        text: `still in use: ${reasons.join("; ")}`,
+        ...(dependents.advertised > 0 && { hint: drain }),
+      };
+      // An unknown name is not an error, because an interrupted run may have removed the zone already.
+      const closest = findClosestMatch(zone, fleet.zones.keys());
+      const hint = closest === undefined ? "ovn-icctl az list" : `did you mean "${closest}"?`;
       return {
         edits: [edit],
-        errors,
-        warnings: fleet.zones.has(zone) ? [] : [unknown],
+        errors: reasons.length === 0 ? errors : [...errors, inUse],
+        warnings: fleet.zones.has(zone) ? warnings : [{ zone: null, text: `unknown zone "${zone}"`, hint }],
         retiredZones: [zone],
         findPendingReason: (live) =>
           live.ic.icSbIndexes.zoneByName.has(zone)
@@ -62,23 +133,17 @@ export function decommissionZone(zone: string, options: WriteOptions): Promise<n
   });
 }
 
-/** Returns an error unless the zone's controller is known to be stopped. It would recreate deleted rows. */
-async function checkControllerStopped(session: ChangeSession, zone: string): Promise<ChangeProblem[]> {
-  const isRunning = await session.isControllerRunning(zone);
-  if (isRunning === false) return [];
-  return isRunning
-    ? [{ zone, text: "its controller is running", hint: "stop the controller first" }]
-    : [{ zone, text: "cannot check whether its controller is running, because its SB cannot be read" }];
-}
-
+/** Changes `NB_Global.name`, and waits until the zone's controller has renamed the zone in IC-SB. */
 export function renameZone(name: string, next: string, options: WriteOptions): Promise<number> {
   return withChangeSession(options, (session) => {
     if (next === "") throw new CommandError("the new zone name must not be empty");
     const buildRequest = (): ChangeRequest => {
       const fleet = session.fleet();
       // An interrupted run may have renamed the zone already.
-      const label = session.getZoneEndpoints(next)?.name;
-      const isRenamed = label === name || (label !== undefined && fleet.getConfigIndex(name) < 0);
+      const isRenamed =
+        fleet.getConfigIndex(name) < 0 &&
+        fleet.getConfigIndex(next) >= 0 &&
+        ![name, next].every((one) => fleet.ic.icSbIndexes.zoneByName.has(one));
       const zone = isRenamed ? next : name;
       const registered = session.icSb.table("Availability_Zone");
       const edit: DatabaseEdit<"nb"> = {
@@ -95,7 +160,7 @@ export function renameZone(name: string, next: string, options: WriteOptions): P
       if (session.getZoneEndpoints(zone)?.name === name)
         warnings.push({
           zone: name,
-          text: "the zone is configured under its old name, so write commands will refuse it after the rename",
+          text: `write commands will refuse zone ${next} while it is configured under its old name`,
           hint: describeRelabeling(session.endpoints, name, next),
         });
       return {
@@ -111,6 +176,7 @@ export function renameZone(name: string, next: string, options: WriteOptions): P
   });
 }
 
+/** Moves the IC-SB rows that are registered under a zone's former name to its current name. */
 export function adoptZone(former: string, name: string, options: WriteOptions): Promise<number> {
   const edit: DatabaseEdit<"icSb"> = {
     database: "icSb",
@@ -120,12 +186,44 @@ export function adoptZone(former: string, name: string, options: WriteOptions): 
   return withChangeSession(options, (session) => {
     if (former === name)
       throw new CommandError("the old and new names are the same\nhint: ovn-icctl az list");
-    const buildRequest = async (): Promise<ChangeRequest> => ({
-      edits: [edit],
-      // Another zone may be using the old name.
-      errors: session.fleet().getConfigIndex(former) < 0 ? [] : await checkControllerStopped(session, former),
-      retiredZones: [former],
-    });
+    const checkController = createControllerCheck(session, former, options);
+    const buildRequest = async (): Promise<ChangeRequest> => {
+      const controller = await checkController();
+      const conflicts = findAdoptionConflicts(session.fleet(), former, name);
+      return {
+        edits: [edit],
+        errors: [...controller.errors, ...conflicts],
+        warnings: controller.warnings,
+        retiredZones: [former],
+      };
+    };
     return runChange("az adopt", session, buildRequest, options);
   });
+}
+
+/** Reports the signs that `former` and `name` are two different zones. */
+function findAdoptionConflicts({ ic, zones }: FleetState, former: string, name: string): ChangeProblem[] {
+  const conflicts: ChangeProblem[] = [];
+  const [global] = zones.get(former)?.rows?.nb.table("NB_Global") ?? [];
+  if (global?.name === former)
+    conflicts.push({
+      zone: former,
+      text: "a configured zone still has this name in its NB",
+      hint: `to rename that zone, run ${shellQuote(["ovn-icctl", "az", "rename", former, name])}`,
+    });
+  // A controller that restarts under a new name registers that name, but the gateways and ports stay with the
+  // former name. A zone that owns gateways or ports is therefore a different zone.
+  const uuid = zones.get(name)?.row?._uuid;
+  const gateways = [...ic.icSb.Gateway].flatMap((row) => (row.availability_zone === uuid ? row.name : []));
+  const ports = [...ic.icSb.Port_Binding].flatMap((row) =>
+    row.availability_zone === uuid ? row.logical_port : [],
+  );
+  const owned = [...summarizeNames("gateway", gateways.sort()), ...summarizeNames("port", ports.sort())];
+  if (owned.length > 0)
+    conflicts.push({
+      zone: name,
+      text: `already registered with ${owned.join(" and ")}, which would be deleted`,
+      hint: `to remove ${former} instead, run ${shellQuote(["ovn-icctl", "az", "decommission", former])}`,
+    });
+  return conflicts;
 }

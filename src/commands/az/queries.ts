@@ -1,8 +1,8 @@
 // The read-only `az` subcommands.
 
-import { isDrained } from "#core/model/index";
+import { isDrained, isDrainReverted } from "#core/model/index";
 import type { FleetState } from "#core/state/fleet-state";
-import { toPrintable } from "#core/util/printable";
+import { shellQuote, toPrintable } from "#core/util/printable";
 import type { QueryOptions } from "../shared/change/options.ts";
 import { selectPalette } from "../shared/colours.ts";
 import { readFleet } from "../shared/databases/read-fleet.ts";
@@ -11,7 +11,7 @@ import { formatTextTable } from "../shared/format/table.ts";
 import { CommandError } from "../shared/index.ts";
 import { requireKnownNames } from "../shared/names.ts";
 import { EXIT_STATUS, print, printJson } from "../shared/output.ts";
-import { describeDependents, findZoneDependents } from "./dependents.ts";
+import { describeDependents, describeNexthopDependents, findZoneDependents } from "./dependents.ts";
 
 /** @throws CommandError if IC-SB is unavailable */
 async function readZones(options: QueryOptions): Promise<FleetState> {
@@ -39,43 +39,52 @@ export async function listZones(options: QueryOptions): Promise<number> {
           : [...ic.icSb.Port_Binding].filter((candidate) => candidate.availability_zone === row._uuid).length,
       routes: count(ic.icSbIndexes.routeByZone),
       drained: view === null ? null : isDrained(view.options),
+      drainReverted: view === null ? null : isDrainReverted(view.options),
     };
   });
   if (options.json === true) printJson("az list", { zones: listed });
   else if (listed.length === 0) print("No zones found.\n\nNext: ovn-icctl doctor --join ZONE\n");
   else {
-    const rows = listed.map(({ name, registered, gateways, ports, routes, drained }) => [
+    const rows = listed.map(({ name, registered, gateways, ports, routes, drained, drainReverted }) => [
       name,
       String(gateways),
       String(ports),
       String(routes),
-      registered ? (drained === true ? "drained" : "") : "not registered",
+      registered ? describeDrain(routes, drained, drainReverted) : "not registered",
     ]);
     print(formatTextTable(["ZONE", "GATEWAYS", "PORTS", "ROUTES", ""], rows));
   }
   return reportUnreadableZones("az list", dumps, EXIT_STATUS.ok);
 }
 
+function describeDrain(routes: number, drained: boolean | null, reverted: boolean | null): string {
+  if (reverted) return "drain reverted by another client";
+  if (!drained) return "";
+  return routes > 0 ? "drain pending" : "drained";
+}
+
 export async function checkSafeToRemove(name: string, options: QueryOptions): Promise<number> {
   const fleet = await readZones(options);
   requireKnownNames("zone", [name], fleet.zones.keys());
   const dependents = findZoneDependents(fleet, name);
-  const reasons = describeDependents(dependents, name);
+  const reasons = [...describeDependents(dependents, name), ...describeNexthopDependents(fleet, name)];
   const { unknown } = dependents;
   const isRegistered = fleet.ic.icSbIndexes.zoneByName.has(name);
-  if (options.json === true)
-    printJson("az safe-to-remove", { zone: name, safe: reasons.length === 0, reasons, unknown });
+  const safe = reasons.length === 0 && unknown.length === 0;
+  if (options.json === true) printJson("az safe-to-remove", { zone: name, safe, reasons, unknown });
   else {
-    const known = unknown.length === 0 ? "" : ` (not checked: ${unknown.join(", ")})`;
     const nothing = isRegistered
       ? `Nothing depends on ${name}`
       : `Zone ${name} is not registered, and nothing depends on it`;
-    const verdict = reasons.length === 0 ? `${nothing}${known}.` : `${name} is still in use:`;
+    const unchecked = `Cannot confirm that ${name} is unused (not checked: ${unknown.join(", ")}).`;
+    const verdict = reasons.length > 0 ? `${name} is still in use:` : safe ? `${nothing}.` : unchecked;
     const palette = await selectPalette(process.stdout, process.env);
     const style =
       reasons.length > 0 ? palette.failed : unknown.length > 0 ? palette.warning : palette.healthy;
     print(`${palette.wrap(style(toPrintable(verdict)))}\n`);
     for (const reason of reasons) print(`  ${palette.wrap(toPrintable(reason), 2)}\n`);
+    if (dependents.advertised > 0)
+      print(`\nNext: ${toPrintable(shellQuote(["ovn-icctl", "az", "drain", name]))}\n`);
   }
   // Exit with a nonzero status if some zones could not be read, so that a script does not remove the zone
   // based on incomplete data.

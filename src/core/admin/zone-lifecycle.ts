@@ -1,7 +1,7 @@
 /** Transactions that drain, delete, rename and adopt a zone. */
 import type { Transaction } from "ovsdb-client-ts";
 import type { Schemas } from "../model/index.ts";
-import { DRAINED_OPTION, isOwnedByZone, ZONE_OWNED_TABLES } from "../model/index.ts";
+import { DRAINED_OPTION, isDrained, isOwnedByZone, ZONE_OWNED_TABLES } from "../model/index.ts";
 import type { AvailabilityZone } from "../schema/ic-sb.ts";
 import { PreconditionError } from "./edit.ts";
 
@@ -11,16 +11,18 @@ type IcSbTransaction = Transaction<Schemas["icSb"]>;
 const ADVERTISE_OPTION = "ic-route-adv";
 
 /**
- * Disables advertising, so that the controller withdraws all routes. `undo` restores the previous setting.
+ * Disables advertising, so that the controller withdraws all routes. `undo` restores the previous setting,
+ * unless another client has enabled advertising in the meantime.
  */
 export function setZoneDrained(txn: NbTransaction, undo = false): void {
   for (const { _uuid, options } of txn.rows("NB_Global")) {
     const [now, before] = [options.get(ADVERTISE_OPTION), options.get(DRAINED_OPTION)];
     if (undo && before !== undefined) {
       txn.removeKey("NB_Global", _uuid, "options", DRAINED_OPTION);
+      if (!isDrained(options)) continue;
       if (before === "") txn.removeKey("NB_Global", _uuid, "options", ADVERTISE_OPTION);
       else txn.setKey("NB_Global", _uuid, "options", ADVERTISE_OPTION, before);
-    } else if (!undo && before === undefined) {
+    } else if (!undo && !isDrained(options)) {
       txn.setKey("NB_Global", _uuid, "options", DRAINED_OPTION, now ?? "");
       txn.setKey("NB_Global", _uuid, "options", ADVERTISE_OPTION, "false");
     }

@@ -48,6 +48,8 @@ export interface ForwardingEntry {
   readonly location?: string;
   /** The UUID of the static route, policy or NAT rule. */
   readonly uuid?: string;
+  /** The IC-SB port that has the next hop of a route or policy. */
+  readonly nexthopPort?: string;
 }
 
 /** Entries by a key that does not depend on zone names or on the UUIDs that controllers generate. */
@@ -148,7 +150,7 @@ function addRouter(zone: string, view: ZoneView, router: LogicalRouter, findPort
     const kind = isLearnedRoute(route) ? "learned-route" : "static-route";
     const entry = { ...location, name: networkKey(route.ip_prefix), transitSwitch: path.transitSwitch };
     add(
-      { kind, ...entry, uuid: route._uuid },
+      { kind, ...entry, uuid: route._uuid, nexthopPort: path.peer },
       router._uuid,
       route.route_table,
       route.policy ?? "",
@@ -165,6 +167,7 @@ function addRouter(zone: string, view: ZoneView, router: LogicalRouter, findPort
         name: policy.match,
         transitSwitch: path.transitSwitch,
         uuid: policy._uuid,
+        nexthopPort: path.peer,
       };
       add({ kind: "policy", ...entry }, policy._uuid, path.peer);
     }

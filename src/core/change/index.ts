@@ -2,6 +2,7 @@
 
 export type { ChangePlan, ChangeProblem, ChangeRequest, PlanStep } from "./change.ts";
 export { describeEdit, getRowSignature, isDefaultValue } from "./describe-edit.ts";
+export { summarizeForwarding } from "./forwarding-state.ts";
 export type { Impact } from "./impact.ts";
 export { planChange } from "./plan-change.ts";
 export type { Observation } from "./verify.ts";

@@ -10,6 +10,7 @@ import {
   hasRemoteChassis,
   icPortRef,
   isDrained,
+  isDrainReverted,
   isIcNbReplaced,
   isLearnedRoute,
   isLocalChassis,
@@ -362,6 +363,11 @@ function hasPeerWithPort(fleet: FleetState, zone: RegisteredZone): boolean {
 }
 
 function checkAdvertisedRoutes(fleet: FleetState, zone: RegisteredZone, counted: boolean): StageOutcome {
+  if (zone.view !== null && isDrainReverted(zone.view.options))
+    return failed("drain reverted: another client set ic-route-adv=true; drain or undrain the zone", {
+      subject: nbGlobalRef(zone.view),
+      fix: ["ovn-icctl", "az", "drain", zone.name],
+    });
   const advertised = fleet.ic.icSbIndexes.routeByZone.count(zone.row._uuid);
   if (advertised > 0)
     return ok(counted ? `${formatCountedNoun(advertised, "route")} advertised` : "advertises routes");

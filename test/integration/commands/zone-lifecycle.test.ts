@@ -1,21 +1,45 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "vitest";
-import { OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
+import { SCHEMAS } from "#core/model/index";
+import type { Sandbox } from "#sandbox/index";
+import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
-import { listAdvertisedRoutes, listLearnedRoutes, startTwoZones } from "#test/harness/zones/zones";
+import { waitUntil } from "#test/harness/wait";
+import {
+  listAdvertisedRoutes,
+  listLearnedRoutes,
+  selectRows,
+  startTwoZones,
+  writeDatabase,
+} from "#test/harness/zones/zones";
+
+/** Writes a config file that maps each label to the databases of a sandbox zone, and returns its option. */
+function writeConfig(sandbox: Sandbox, zonesByLabel: Readonly<Record<string, string>>): string {
+  const file = join(createTempDirectory(), "config.toml");
+  const sections = Object.entries(zonesByLabel).map(([label, zone]) => {
+    const { nb, sb } = sandbox.azs.get(zone) ?? {};
+    return `[zones.${label}]\nnb = "${nb}"\nsb = "${sb}"\n`;
+  });
+  writeFileSync(file, sections.join(""));
+  return `--config=${file}`;
+}
+
+const refusedWith = (text: string) => ({ status: 1, stderr: expect.stringContaining(text) });
 
 test("draining, restoring and decommissioning a zone leaves no trace in other zones", async () => {
-  const { sandbox, az2 } = await startTwoZones({}, { schemas: writeNewestSchemas() });
+  const { sandbox, az2, nbctl } = await startTwoZones();
   const az = (...args: string[]) => runOvnIc(sandbox, "az", ...args);
   expect(await az("safe-to-remove", "az2")).toMatchObject({
     status: 2,
     stdout: expect.stringContaining("az2 advertises 1 route"),
   });
-  expect((await az("decommission", "az2", "--yes")).stderr).toContain(
-    "az2: still in use: az2 advertises 1 route",
+  expect(await az("decommission", "az2", "--yes")).toMatchObject(
+    refusedWith("az2: still in use: az2 advertises 1 route"),
   );
   expect(await az("drain", "az2", "--yes")).toMatchObject({
     status: 0,
-    stdout: expect.stringContaining("Routes withdrawn from all zones.\n"),
+    stdout: expect.stringMatching(/az1 loses 1 route via ts1.*Applied and verified/s),
   });
   expect(await listLearnedRoutes(sandbox, "az1")).toEqual([]);
   expect((await runOvnIc(sandbox, "route", "explain", "10.0.2.0/24")).stdout).toContain(
@@ -26,21 +50,114 @@ test("draining, restoring and decommissioning a zone leaves no trace in other zo
     stdout: "Nothing depends on az2.\n",
     stderr: "",
   });
-  expect(await az("undrain", "az2", "--yes")).toMatchObject({ status: 0 });
-  expect(await az("drain", "az2", "--yes")).toMatchObject({ status: 0 });
-  expect(await az("decommission", "az2", "--yes")).toMatchObject({
-    status: 1,
-    stderr: expect.stringContaining("az2: its controller is running; stop it first"),
+  expect(await az("undrain", "az2", "--yes")).toMatchObject({ status: 0, stderr: "" });
+  expect(await listLearnedRoutes(sandbox, "az1")).toHaveLength(1);
+  await nbctl("az2", "remove", "NB_Global", ".", "options", "ic-route-adv");
+  expect((await az("undrain", "az2", "--yes")).stderr).toContain("the zone will not advertise routes");
+  expect(await az("decommission", "az2", "--yes")).toMatchObject(
+    refusedWith("az2: its controller is running"),
+  );
+  await az2.close();
+  expect(await az("decommission", "az2", "--yes")).toMatchObject({ status: 0, stderr: "" });
+  expect((await az("list")).stdout).toMatch(/^ZONE.*\naz1 .*\naz2 +0 +0 +0 +not registered\n$/);
+  const again = { status: 0, stdout: "No changes.\n" };
+  expect(await az("decommission", "az2", "--yes")).toEqual({ ...again, stderr: "" });
+  expect(await az("decommission", "az22", "--yes")).toEqual({
+    ...again,
+    stderr: 'warning: unknown zone "az22"\n    hint: did you mean "az2"?\n',
+  });
+});
+
+test("a zone is in use while another zone has a static route or policy with a next hop in it", async () => {
+  const { sandbox, az2, nbctl, settled } = await startTwoZones();
+  const az = (...args: string[]) => runOvnIc(sandbox, "az", ...args);
+  await nbctl("az1", "lr-route-add", "lr1", "10.0.2.0/24", "169.254.100.2");
+  await nbctl("az1", "lr-policy-add", "lr1", "10", "ip4.src == 10.0.1.7", "reroute", "169.254.100.2");
+  await settled();
+  // az2 learns its own network from az1, but its connected route takes precedence.
+  expect(await runOvnIc(sandbox, "doctor", "--check=IC0619")).toMatchObject({ status: 0 });
+  expect((await az("drain", "az2", "--dry-run")).stderr).toContain("a drain does not move all traffic");
+  await nbctl("az2", "set", "NB_Global", ".", "options:ic-route-adv=false");
+  await settled();
+  expect(await az("safe-to-remove", "az2")).toMatchObject({
+    status: 2,
+    stdout:
+      "az2 is still in use:\n  az1 has static route 10.0.2.0/24 with a next hop in az2\n" +
+      "  az1 has policy ip4.src == 10.0.1.7 with a next hop in az2\n",
   });
   await az2.close();
-  expect(await az("decommission", "az2", "--yes", "--timeout=3")).toMatchObject({ status: 0 });
-  expect((await az("list")).stdout).toMatch(/^ZONE.*\naz1 .*\naz2 +0 +0 +0 +not registered\n$/);
-  const again = { status: 0, stdout: expect.stringMatching(/^No changes\.\nRoutes withdrawn/) };
-  expect(await az("decommission", "az2", "--yes")).toMatchObject({ ...again, stderr: "" });
-  expect(await az("decommission", "az22", "--yes")).toMatchObject({
-    ...again,
-    stderr: 'ovn-icctl az decommission: unknown zone "az22"\nhint: ovn-icctl az list\n',
+  const { status, stderr } = await az("decommission", "az2", "--yes");
+  expect(stderr.match(/^error: .*?\(/gm)).toEqual([
+    "error: az1: router lr1 has 1 static route (",
+    "error: az1: router lr1 has 1 policy (",
+  ]);
+  expect(status).toBe(1);
+});
+
+test("drain, list and status report a drain that another client reverts", async () => {
+  const { sandbox, nbctl, sbctl, settled } = await startTwoZones();
+  await nbctl("az2", "--wait=sb", "lrp-set-gateway-chassis", "lr1-ts1", "gw2");
+  await sbctl("az2", "lsp-bind", "cr-lr1-ts1", "gw2");
+  await settled();
+  const az = (...args: string[]) => runOvnIc(sandbox, "az", ...args);
+  const getOption = () => nbctl("az2", "get", "NB_Global", ".", "options:ic-route-adv");
+  const draining = az("drain", "az2", "--yes");
+  await waitUntil(
+    async () => (await listLearnedRoutes(sandbox, "az1")).length === 0,
+    "the route is withdrawn",
+  );
+  await writeDatabase(SCHEMAS.nb, sandbox.azs.get("az2")?.nb ?? "", (txn) => {
+    for (const { _uuid } of txn.rows("NB_Global"))
+      txn.setKey("NB_Global", _uuid, "options", "ic-route-adv", "true");
   });
+  expect(await draining).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining("another client reverted it:\n  az2: not drained"),
+  });
+  expect((await az("list")).stdout).toMatch(/\naz2 .* drain reverted by another client\n$/);
+  expect((await runOvnIc(sandbox, "status")).stdout).toContain("drain reverted");
+  await nbctl("az2", "lr-add", "ovn-cluster");
+  expect(await az("drain", "az2", "--yes")).toMatchObject({
+    status: 0,
+    stderr: expect.stringContaining("warning: az2: kube-ovn rewrites ic-route-adv every second"),
+  });
+  expect(await getOption()).toBe('"false"\n');
+  expect((await az("list")).stdout).toMatch(/\naz2 +1 +1 +0 +drained\n$/);
+  expect(await az("undrain", "az2", "--yes")).toMatchObject({ status: 0 });
+  expect(await getOption()).toBe('"true"\n');
+});
+
+test("no command writes to a zone whose configured name belongs to another zone", async () => {
+  const { sandbox, nbctl } = await startTwoZones();
+  const config = writeConfig(sandbox, { az1: "az2", az2: "az1" });
+  const manifest = join(createTempDirectory(), "manifest.yaml");
+  writeFileSync(manifest, 'version: 1\nzones:\n  az1:\n    options: {ic-route-learn: "false"}\n');
+  await nbctl("az2", "set", "NB_Global", ".", "options:ic-route-adv=false", "options:ovn-ic-drained=true");
+  const readZones = () =>
+    Promise.all(
+      (["az1.nb", "az2.nb"] as const).flatMap((database) => [
+        selectRows(sandbox, database, "NB_Global", "name,options"),
+        selectRows(sandbox, database, "Logical_Router_Port", "name,options"),
+      ]),
+    );
+  const before = await readZones();
+  const forced = [
+    ["az", "drain", "az1"],
+    ["az", "undrain", "az2"],
+    ["az", "rename", "az1", "rome"],
+    ["apply", manifest],
+    ["attach", "az1/lr1", "ts1", "--tag=red"],
+    ["detach", "az1/lr1", "ts1"],
+  ].map((args) => [...args, "--yes", "--force"]);
+  for (const args of [...forced, ["sync", "--zone=az1"]])
+    expect(await runOvnIc(sandbox, ...args, config), args.join(" ")).toMatchObject({
+      status: 1,
+      stderr: expect.stringMatching(
+        /zone (az\d) is configured at \S+, but that database belongs to zone (?!\1)/,
+      ),
+    });
+  expect(await readZones()).toEqual(before);
+  expect((await runOvnIc(sandbox, "doctor", "--check=IC0214", config)).stdout).toContain("change az2 to az1");
 });
 
 test("a command exits if it fails while connecting", async () => {
@@ -54,38 +171,62 @@ test("a command exits if it fails while connecting", async () => {
   });
 });
 
-test("a renamed zone keeps the rows registered under its old name", async () => {
-  const { sandbox, az2, nbctl } = await startTwoZones({}, { schemas: writeNewestSchemas() });
-  const az = (...args: string[]) => runOvnIc(sandbox, "az", ...args);
-  expect((await az("rename", "az2", "az1", "--yes")).stderr).toContain("zone name az1 is already in use");
-  expect((await az("rename", "az2", "", "--yes")).stderr).toContain("the new zone name must not be empty");
-  expect((await az("adopt", "az1", "az2", "--yes")).stderr).toContain("az1: its controller is running");
-  expect(await az("rename", "az2", "rome", "--yes")).toMatchObject({ status: 0 });
+test("a renamed zone keeps its rows, and rename names the line of the config file to edit", async () => {
+  const { sandbox, az2, nbctl } = await startTwoZones();
+  const config = writeConfig(sandbox, { az1: "az1", az2: "az2" });
+  const file = config.slice("--config=".length);
+  const az = (...args: string[]) => runOvnIc(sandbox, "az", ...args, "--yes", config);
+  expect(await az("rename", "az2", "az1")).toMatchObject(refusedWith("zone name az1 is already in use"));
+  expect(await az("rename", "az2", "")).toMatchObject(refusedWith("the new zone name must not be empty"));
+  const edit = `change az2 to rome in the config file at ${file}:4\n`;
+  const stderr = `warning: az2: write commands will refuse zone rome while it is configured under its old name\n    hint: ${edit}`;
+  expect(await az("rename", "az2", "rome")).toMatchObject({ status: 0, stderr });
   expect(await listAdvertisedRoutes(sandbox, "rome")).toHaveLength(1);
+  expect(await az("rename", "az2", "rome")).toEqual({ status: 0, stdout: "No changes.\n", stderr });
+  expect(await az("rename", "rome", "paris")).toMatchObject(refusedWith(edit));
+  expect(await runOvnIc(sandbox, "wait", "--route=10.0.1.0/24@rome", config)).toMatchObject({ status: 0 });
+  writeFileSync(file, readFileSync(file, "utf8").replace("zones.az2", "zones.rome"));
+  expect(await az("rename", "az2", "rome")).toEqual({ status: 0, stdout: "No changes.\n", stderr: "" });
+
+  expect(await az("adopt", "az1", "paris")).toMatchObject(refusedWith("az1: its controller is running"));
   await az2.close();
+  const stolen = await az("adopt", "rome", "az1");
+  expect(stolen).toMatchObject(refusedWith("rome: a configured zone still has this name in its NB"));
+  expect(stolen.stderr).toContain("az1: already registered with gateway gw1 and port ts1-az1");
   await nbctl("az2", "set", "NB_Global", ".", "name=paris");
-  expect(await az("adopt", "rome", "paris", "--yes", "--timeout=3")).toMatchObject({ status: 0 });
+  // These schemas have no nb_ic_cfg, and no SB is configured for the old name.
+  expect(await az("adopt", "rome", "paris")).toMatchObject(
+    refusedWith("rome: cannot check whether its controller is running"),
+  );
+  expect(await az("adopt", "rome", "paris", "--force")).toMatchObject({ status: 0 });
   expect(await listAdvertisedRoutes(sandbox, "paris")).toHaveLength(1);
-  expect((await az("adopt", "rome", "london", "--yes")).stderr).toContain(
-    "neither zone rome nor zone london is registered",
+  expect(await az("adopt", "rome", "london")).toMatchObject(
+    refusedWith("neither zone rome nor zone london is registered"),
   );
 });
 
-test("removing a zone's rows requires force if the schema cannot show controller liveness", async () => {
-  const { sandbox, settled } = await startTwoZones();
-  expect(await runOvnIc(sandbox, "az", "drain", "az2", "--yes")).toMatchObject({ status: 0 });
+test("adopt and decommission use nb_ic_cfg to detect the controller of an unconfigured zone", async () => {
+  const { sandbox, az2, nbctl, settled } = await startTwoZones({}, { schemas: writeNewestSchemas() });
+  const config = writeConfig(sandbox, { az1: "az1" });
+  const az = (...args: string[]) => runOvnIc(sandbox, "az", ...args, config);
+  await nbctl("az2", "set", "NB_Global", ".", "options:ic-route-adv=false");
+  await settled();
+  expect(await az("decommission", "az2", "--dry-run")).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining("its controller was not checked"),
+  });
+  expect(await selectRows(sandbox, "ic.nb", "IC_NB_Global", "nb_ic_cfg")).toEqual([[0]]);
   for (const args of [
     ["decommission", "az2"],
     ["adopt", "az2", "az3"],
-  ]) {
-    const { status, stderr } = await runOvnIc(sandbox, "az", ...args, "--yes");
-    expect(stderr).toContain(
-      "az2: cannot check whether its controller is running: the IC database schemas are too old",
-    );
-    expect(status).toBe(1);
-  }
-  await settled();
-  expect((await runOvnIc(sandbox, "az", "list")).stdout).toMatch(/\naz2 +1 +1 +0 +drained\n$/);
+  ])
+    expect(await az(...args, "--yes")).toMatchObject(refusedWith("az2: its controller is running"));
+  await az2.close();
+  expect(await az("decommission", "az2", "--yes", "--timeout=3")).toMatchObject({
+    status: 0,
+    stderr: expect.stringContaining("its controller is assumed to be stopped"),
+  });
+  expect(await selectRows(sandbox, "ic.sb", "Availability_Zone", "name")).toEqual([["az1"]]);
 });
 
 test("zone commands report unreachable databases without guessing their contents", async () => {

@@ -1,0 +1,74 @@
+import { OvsdbError } from "ovsdb-client-ts";
+import type { ChangeProblem } from "#core/change/index";
+import { pingControllers } from "#core/status/ping-controllers";
+import type { WriteOptions } from "../shared/change/options.ts";
+import type { ChangeSession } from "../shared/change/session.ts";
+import { withClients } from "../shared/databases/client-pool.ts";
+import { toTimeoutMs } from "../shared/seconds.ts";
+
+/** The longest wait for a controller to acknowledge nb_ic_cfg. A stopped controller takes the full time. */
+const MAX_PING_WAIT_MS = 10_000;
+
+interface ControllerProblems {
+  readonly errors: readonly ChangeProblem[];
+  readonly warnings: readonly ChangeProblem[];
+}
+
+const NO_PROBLEMS: ControllerProblems = { errors: [], warnings: [] };
+
+/**
+ * Creates a function that reports an error if a registered zone's controller may be running. A running
+ * controller would recreate the rows that a command deletes or renames.
+ *
+ * The function probes the zone lock in the zone's SB. If that SB cannot be read, it increments nb_ic_cfg in
+ * IC-NB, once per command, and waits for the controller's acknowledgement.
+ */
+export function createControllerCheck(
+  session: ChangeSession,
+  zone: string,
+  options: WriteOptions,
+): () => Promise<ControllerProblems> {
+  const running = {
+    errors: [{ zone, text: "its controller is running", hint: "stop the controller first" }],
+    warnings: [],
+  };
+  const warn = (text: string) => ({ errors: [], warnings: [{ zone, text }] });
+  const unknown = (reason: string) => {
+    const text = `cannot check whether its controller is running: its SB cannot be read, and ${reason}`;
+    return { errors: [{ zone, text, hint: "configure the zone's SB, or make it reachable" }], warnings: [] };
+  };
+
+  const ping = async (): Promise<ControllerProblems> => {
+    const hasSequenceNumbers = [
+      session.icNb.serverSchema?.tables.get("IC_NB_Global"),
+      session.icSb.serverSchema?.tables.get("Availability_Zone"),
+    ].every((table) => table?.columns.has("nb_ic_cfg"));
+    if (!hasSequenceNumbers) return unknown("the IC database schemas are older than OVN 24.03");
+    if (options.dryRun || options.force)
+      return warn("its controller was not checked, because its SB cannot be read");
+    const waitMs = Math.min(toTimeoutMs(options.timeout), MAX_PING_WAIT_MS);
+    try {
+      const results = await withClients(options, (clients, endpoints) =>
+        pingControllers(clients.openIc(endpoints, false), waitMs),
+      );
+      const responseMs = results.get(zone);
+      if (responseMs === undefined) return unknown("IC-NB has no IC_NB_Global row");
+      if (responseMs !== null) return running;
+      return warn(
+        `its controller is assumed to be stopped: its SB cannot be read, and it did not acknowledge nb_ic_cfg within ${waitMs / 1000} s`,
+      );
+    } catch (error) {
+      if (error instanceof OvsdbError) return unknown(`the nb_ic_cfg request failed: ${error.message}`);
+      throw error;
+    }
+  };
+
+  let pingResult: Promise<ControllerProblems> | undefined;
+  return async () => {
+    if (!session.fleet().ic.icSbIndexes.zoneByName.has(zone)) return NO_PROBLEMS;
+    const isRunning = await session.isControllerRunning(zone);
+    if (isRunning !== null) return isRunning ? running : NO_PROBLEMS;
+    pingResult ??= ping();
+    return pingResult;
+  };
+}
