@@ -3,6 +3,7 @@ import type { DatabaseEdit, SimulatedEdit } from "../admin/index.ts";
 import type { RowDescription } from "../reconcile/index.ts";
 import type { FleetState } from "../state/fleet-state.ts";
 import type { Impact } from "./impact.ts";
+import type { ChangeProblem } from "./problem.ts";
 import type { PredictedOutcome } from "./verify.ts";
 
 /** The change that a command requests. */
@@ -24,17 +25,6 @@ export interface ChangeRequest {
    * lasts long enough to observe a client that rewrites its settings every second.
    */
   readonly findRevert?: (fleet: FleetState) => ChangeProblem | null;
-}
-
-/** A reason to refuse a change, or a warning about it. */
-export interface ChangeProblem {
-  /** The affected zone; null for the IC databases or for several zones. */
-  readonly zone: string | null;
-  readonly text: string;
-  /** The code of the doctor check that found the problem, if any. */
-  readonly code?: string;
-  /** What the operator can do about the problem. */
-  readonly hint?: string;
 }
 
 /** One transaction of a plan. */

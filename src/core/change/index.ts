@@ -1,10 +1,11 @@
 /** Plans, validates and verifies the changes of all commands that write. */
 
-export type { ChangePlan, ChangeProblem, ChangeRequest, PlanStep } from "./change.ts";
+export type { ChangePlan, ChangeRequest, PlanStep } from "./change.ts";
 export { describeEdit, getRowSignature, isDefaultValue } from "./describe-edit.ts";
 export { summarizeForwarding } from "./forwarding-state.ts";
 export type { Impact } from "./impact.ts";
 export { computeZoneImpact } from "./impact.ts";
 export { planChange } from "./plan-change.ts";
+export type { ChangeProblem } from "./problem.ts";
 export type { Observation } from "./verify.ts";
 export { observeOutcome } from "./verify.ts";

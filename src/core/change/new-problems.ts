@@ -2,7 +2,7 @@
 import type { DoctorProblem } from "../doctor/index.ts";
 import { DOCTOR_CHECKS, getCheckGroup, runChecks } from "../doctor/index.ts";
 import type { FleetState } from "../state/fleet-state.ts";
-import type { ChangeProblem } from "./change.ts";
+import type { ChangeProblem } from "./problem.ts";
 
 /**
  * Checks that cannot judge a change. Most of them report the progress of a daemon or compare tunnel keys,

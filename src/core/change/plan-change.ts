@@ -1,11 +1,12 @@
 import type { DoctorProblem } from "../doctor/index.ts";
 import { findInconsistentZones } from "../doctor/index.ts";
 import type { FleetState } from "../state/fleet-state.ts";
-import type { ChangePlan, ChangeProblem, ChangeRequest, PlanStep } from "./change.ts";
+import type { ChangePlan, ChangeRequest, PlanStep } from "./change.ts";
 import { describeEdit } from "./describe-edit.ts";
 import { diffForwarding, summarizeForwarding } from "./forwarding-state.ts";
 import { summarizeImpact } from "./impact.ts";
 import { findProblems, isBlocking, subtractProblems, toChangeProblem } from "./new-problems.ts";
+import type { ChangeProblem } from "./problem.ts";
 import { SimulatedFleet } from "./simulated-fleet.ts";
 import {
   createUnreadableZoneError,
@@ -63,10 +64,10 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
   const deletedDirectly = [...directDiff.removed].filter(([key]) => !forwarding.has(key));
   const diff = { added, removed: new Map([...removed, ...deletedDirectly]) };
   const newProblems = subtractProblems(problems, [...baseline.problems, ...current.problems]);
-  // The checks skip a zone while its IC databases are lost. Restoring the IC databases therefore reveals the
-  // zone's existing problems, which must not prevent the recovery.
-  const isRecovery = steps.every(({ edit }) => edit.zone === null) && findInconsistentZones(fleet).size > 0;
-  const isError = (problem: DoctorProblem) => !isRecovery && isBlocking(problem);
+  // Most checks cannot see a zone that is disconnected from the IC databases. Restoring the IC databases
+  // reveals the zone's existing problems, which must not prevent the recovery.
+  const recovering = steps.every(({ edit }) => edit.zone === null) ? listDisconnectedZones(fleet) : [];
+  const isError = (problem: DoctorProblem) => isBlocking(problem) && !recovering.includes(problem.zone ?? "");
   const unknown = listAffectedZones(fleet, steps, diff).filter(
     ({ name, view }) => view === null && !retiredZones.includes(name),
   );
@@ -90,6 +91,16 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
       retiredZones,
     },
   };
+}
+
+/** Returns the zones that have no port in IC-SB, or whose rows do not match the IC databases. */
+function listDisconnectedZones(fleet: FleetState): string[] {
+  const inconsistent = findInconsistentZones(fleet);
+  return [...fleet.zones.values()].flatMap(({ name, row }) =>
+    row === undefined || !fleet.ic.icSbIndexes.portByZone.has(row._uuid) || inconsistent.has(name)
+      ? name
+      : [],
+  );
 }
 
 /** Returns the state that the controllers reach without the change, or null if it is the current state. */

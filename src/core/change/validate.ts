@@ -5,9 +5,10 @@ import type { RowDescription } from "../reconcile/index.ts";
 import { describeUnreachable, isDatabaseDump } from "../state/database-dump.ts";
 import type { FleetState, ZoneState } from "../state/fleet-state.ts";
 import { formatCountedNoun } from "../util/counted-noun.ts";
-import type { ChangeProblem, PlanStep } from "./change.ts";
+import type { PlanStep } from "./change.ts";
 import type { ForwardingDiff, ForwardingEntry, ForwardingState } from "./forwarding-state.ts";
 import { summarizeImpact } from "./impact.ts";
+import type { ChangeProblem } from "./problem.ts";
 
 /** Returns the names of the transit switches and transit routers that a plan deletes. */
 function listDeletedTransitNames(steps: readonly PlanStep[]): string[] {

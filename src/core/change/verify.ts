@@ -2,13 +2,13 @@
 import type { DoctorProblem } from "../doctor/index.ts";
 import { joinKey } from "../model/index.ts";
 import { FleetState } from "../state/fleet-state.ts";
-import type { ChangeProblem } from "./change.ts";
 import type { ForwardingDiff, ForwardingEntry, ForwardingState } from "./forwarding-state.ts";
 import { diffForwarding, summarizeForwarding } from "./forwarding-state.ts";
 import type { Impact } from "./impact.ts";
 import { affectsTraffic, summarizeImpact } from "./impact.ts";
 import type { KeyedProblem } from "./new-problems.ts";
 import { findProblems, subtractProblems, toChangeProblem } from "./new-problems.ts";
+import type { ChangeProblem } from "./problem.ts";
 
 /** The predicted result of a plan. */
 export interface PredictedOutcome {
