@@ -34,6 +34,8 @@ export interface RunChangeOptions extends WriteOptions {
    * and the result. Warnings and errors are always printed.
    */
   readonly omit?: "unchanged" | "all";
+  /** Receives the JSON output instead of standard output, for commands that embed it in their own document. */
+  readonly onResult?: (result: object) => void;
 }
 
 /** Builds the request from the current rows. It is called again whenever the databases have changed. */
@@ -218,8 +220,9 @@ class ChangeRun {
   }
 
   #finish(status: ChangeStatus, exitStatus: number, verification?: Verification): number {
-    const { json = false, omit } = this.#options;
-    if (json && omit !== "all") printJson(this.#command, this.#toJson(status, verification));
+    const { json = false, omit, onResult } = this.#options;
+    if (onResult !== undefined) onResult(this.#toJson(status, verification));
+    else if (json && omit !== "all") printJson(this.#command, this.#toJson(status, verification));
     return exitStatus;
   }
 
