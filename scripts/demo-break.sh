@@ -43,7 +43,7 @@ run in_az1 ovn-nbctl lsp-set-options ts1-lr1 router-port=lr1-ts
 settle
 found ovn-icctl doctor
 expect "ovn-icctl doctor" "$output" "IC0401 port-without-router"
-run ovn-icctl doctor --fix --yes
+run in_az1 ovn-nbctl set Logical_Switch_Port ts1-lr1 options:router-port=lr1-ts1
 run in_az1 ovn-icctl sync
 settle
 

@@ -1,14 +1,14 @@
-import { setTimeout as delay } from "node:timers/promises";
 import { Command } from "commander";
-import type { DoctorCheck, DoctorReport, MuteState } from "#core/doctor/index";
+import type { DoctorCheck, DoctorReport } from "#core/doctor/index";
 import { applyMutes, DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
-import type { FleetDumps } from "#core/state/fleet-state";
+import type { FleetState } from "#core/state/fleet-state";
+import type { WriteOptions } from "../shared/change/options.ts";
+import { addPlanOptions } from "../shared/change/options.ts";
 import { selectPalette } from "../shared/colours.ts";
-import { resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
-import { CommandError, writeEscaped } from "../shared/index.ts";
+import { CommandError } from "../shared/index.ts";
 import { getMuteFilePath, readMutes } from "../shared/mute-file.ts";
 import type { FailOnSeverity } from "../shared/output.ts";
 import {
@@ -19,23 +19,23 @@ import {
   printJson,
   runSubcommand,
 } from "../shared/output.ts";
-import { confirmFixes, isFixable, runFixCommands } from "./fix.ts";
-import { formatDiagnosis } from "./format.ts";
+import type { FixResult } from "./fix.ts";
+import { formatDiagnosis, formatManualCount } from "./format.ts";
 import { muteCommands } from "./mute-command.ts";
 import { parseCheck, parseChecks } from "./parse-checks.ts";
 import { runJoinChecklist } from "./zone-join-checklist.ts";
 
-interface Options extends FleetOptions {
+interface Options extends FleetOptions, WriteOptions {
   readonly check?: readonly DoctorCheck[];
   readonly skip?: readonly DoctorCheck[];
   readonly join?: string;
   readonly explain?: DoctorCheck;
   readonly fix?: boolean;
-  readonly yes?: boolean;
   readonly verbose?: boolean;
-  readonly json?: boolean;
   readonly failOn: FailOnSeverity;
 }
+
+const FIX_ONLY_OPTIONS = ["dryRun", "force", "commands", "out", "overwrite", "plan"] as const;
 
 export function doctorCommand(): Command {
   const command = new Command("doctor")
@@ -43,8 +43,10 @@ export function doctorCommand(): Command {
     .option("--skip <CHECK,...>", "Skip these checks", parseChecks)
     .option("--explain <CHECK>", "Show the documentation of a check", parseCheck)
     .option("--join <ZONE>", "Show the checklist for joining a zone to the interconnection")
-    .option("--fix", "Run the suggested fixes that need no further input, after confirmation")
-    .option("-y, --yes", "Do not ask for confirmation")
+    .option("--fix", "Apply the fixes that cannot lose traffic or configuration, after confirmation")
+    .option("--dry-run", "With --fix, print the planned changes without writing; exit 2 if there are any")
+    .option("-y, --yes", "Do not ask for confirmation");
+  addPlanOptions(command)
     .option("-v, --verbose", "Show every finding, without truncating long lists")
     .option("--json", "Print JSON")
     .addOption(failOnOption());
@@ -54,6 +56,9 @@ export function doctorCommand(): Command {
 }
 
 async function doctor(options: Options): Promise<number> {
+  const misplaced = FIX_ONLY_OPTIONS.find((name) => options[name] !== undefined);
+  if (misplaced !== undefined && options.fix !== true)
+    throw new CommandError(`--${misplaced === "dryRun" ? "dry-run" : misplaced} requires --fix`);
   if (options.explain !== undefined) {
     const { renderMarkdown } = await import("../shared/format/markdown.ts");
     const page = readCheckDocumentation(options.explain.code);
@@ -61,14 +66,18 @@ async function doctor(options: Options): Promise<number> {
     return EXIT_STATUS.ok;
   }
   if (options.join !== undefined) return runJoinChecklist(options.join, options, options.json === true);
-  const found = await diagnose(options);
-  const { diagnosis, mutes, dumps } = options.fix === true ? await fix(options, found) : found;
-  if (options.json === true) printJson("doctor", { ...diagnosis, mutes });
+  const fixed = options.fix === true ? await fix(options) : undefined;
+  const fleet = await readFleet(options, process.env);
+  const { diagnosis, mutes } = diagnose(fleet, options);
+  if (options.json === true)
+    printJson("doctor", { ...diagnosis, mutes, ...(fixed && { change: fixed.change }) });
   else {
     const palette = await selectPalette(process.stdout, process.env);
     print(formatDiagnosis(diagnosis, mutes, palette, options.verbose === true));
+    if (fixed !== undefined) print(formatManualCount(diagnosis));
   }
-  return reportUnreadableZones("doctor", dumps, exitStatus(diagnosis, options.failOn));
+  const status = reportUnreadableZones("doctor", fleet.dumps, exitStatus(diagnosis, options.failOn));
+  return fixed?.exitStatus || status;
 }
 
 /** Returns the help page of a check. The build embeds the pages. */
@@ -78,52 +87,21 @@ function readCheckDocumentation(code: string): string {
   return typeof page === "string" ? page : "";
 }
 
-interface MutedReport {
-  readonly diagnosis: DoctorReport;
-  readonly mutes: readonly MuteState[];
-  readonly dumps: FleetDumps;
-}
-
-async function diagnose(options: Options): Promise<MutedReport> {
-  const { check = DOCTOR_CHECKS, skip = [], config } = options;
-  const mutes = readMutes(getMuteFilePath(config, process.env));
+/** Runs the selected checks, and hides the muted findings. */
+function diagnose(fleet: FleetState, { check = DOCTOR_CHECKS, skip = [], config, verbose = false }: Options) {
   const chosen = check.filter((one) => !skip.includes(one));
-  const fleet = await readFleet(options, process.env);
-  const muted = applyMutes(
-    runChecks(fleet, chosen, { verbose: options.verbose === true }),
+  const mutes = readMutes(getMuteFilePath(config, process.env));
+  return applyMutes(
+    runChecks(fleet, chosen, { verbose }),
     mutes.filter(({ code }) => chosen.some((one) => one.code === code)),
     new Date(),
   );
-  return { ...muted, dumps: fleet.dumps };
 }
 
-/**
- * How long to wait for a problem to disappear after its fix has run. The problem disappears only after
- * ovn-northd and the controllers have processed the change.
- */
-const FIX_TIMEOUT_MS = 10_000;
-const FIX_POLL_INTERVAL_MS = 250;
-
-/** Runs the fixes that the user confirms, then repeats the checks. */
-async function fix(options: Options, before: MutedReport): Promise<MutedReport> {
+async function fix(options: Options): Promise<FixResult> {
   if (options.from !== undefined) throw new CommandError("--fix cannot be used with --from");
-  const endpoints = resolveFleetEndpoints(options, process.env);
-  const wanted = before.diagnosis.problems.filter(isFixable);
-  if (wanted.length === 0 || !(await confirmFixes(wanted, options.yes === true))) return before;
-  // The databases may have changed while the prompt was waiting for input. Repeat the checks, and fix a
-  // problem only if it has not changed since it was shown to the user.
-  const now = await diagnose(options);
-  const same = wanted.filter((problem) =>
-    now.diagnosis.problems.some((one) => JSON.stringify(one) === JSON.stringify(problem)),
-  );
-  if (same.length < wanted.length)
-    writeEscaped(2, "ovn-icctl doctor: skipping findings that changed since they were shown\n");
-  const fixedIds = new Set(same.filter((problem) => runFixCommands(problem, endpoints)).map(({ id }) => id));
-  for (const end = performance.now() + FIX_TIMEOUT_MS; ; await delay(FIX_POLL_INTERVAL_MS)) {
-    const after = await diagnose(options);
-    const isLeft = after.diagnosis.problems.some(({ id }) => fixedIds.has(id));
-    if (!isLeft || performance.now() > end) return after;
-  }
+  const { applyFixes } = await import("./fix.ts");
+  return applyFixes(options, (fleet) => diagnose(fleet, options).diagnosis.problems);
 }
 
 function exitStatus({ problems, skipped }: DoctorReport, failOn: FailOnSeverity): number {

@@ -1,86 +1,100 @@
-import { spawnSync } from "node:child_process";
-import type { TlsOptions } from "ovsdb-client-ts";
-import type { DoctorProblem, Fix } from "#core/doctor/index";
-import { shellQuote, toPrintable } from "#core/util/printable";
-import { selfExecCommand } from "#platform/self-exec";
-import { promptConfirmation } from "../shared/confirm.ts";
-import type { FleetEndpoints } from "../shared/databases/endpoints.ts";
-import { formatFix } from "../shared/format/shell-command.ts";
-import { TLS_OPTIONS, writeEscaped } from "../shared/index.ts";
+// `doctor --fix`: applies the automatic fixes through the change pipeline.
 
-/** Returns whether a problem's fix can run on this host without input from the operator. */
-export function isFixable({ fix }: DoctorProblem): boolean {
-  const isSure = ({ placeholders, condition, host }: Fix) =>
-    placeholders === undefined && condition === undefined && host === undefined;
-  return fix.length > 0 && fix.every(isSure);
+import type { DatabaseEdit } from "#core/admin/index";
+import { PreconditionError } from "#core/admin/index";
+import type { ChangeProblem, ChangeRequest } from "#core/change/index";
+import { planChange } from "#core/change/index";
+import { listFixEdits } from "#core/diagnostics/automatic-fixes";
+import type { DoctorProblem } from "#core/doctor/index";
+import type { FleetState } from "#core/state/fleet-state";
+import { toPrintable } from "#core/util/printable";
+import type { WriteOptions } from "../shared/change/options.ts";
+import { runChange } from "../shared/change/run-change.ts";
+import type { ChangeSession } from "../shared/change/session.ts";
+import { withChangeSession } from "../shared/change/session.ts";
+import { CommandError, writeEscaped } from "../shared/index.ts";
+import { formatJsonOutput } from "../shared/json-output.ts";
+import { EXIT_STATUS, print } from "../shared/output.ts";
+
+export interface FixResult {
+  /** The JSON output of the change pipeline. */
+  readonly change: object;
+  readonly exitStatus: number;
 }
 
 /**
- * Prints the fixes and asks for confirmation.
+ * Applies the automatic fixes. A fix that fails validation is reported and skipped, and the others are applied.
  *
- * @throws CommandError if there is no terminal and `yes` is false
+ * @param findProblems runs the selected checks; it is called again whenever the change is planned again
+ * @throws CommandError if the change cannot be planned
  */
-export async function confirmFixes(problems: readonly DoctorProblem[], yes: boolean): Promise<boolean> {
-  const lines = problems.flatMap(({ code, name, fix }) => [
-    `  ${code} ${name}\n`,
-    ...fix.map((command) => `    ${formatFix(command)}\n`),
-  ]);
-  writeEscaped(1, `Planned fixes:\n${lines.join("")}`);
-  return yes || promptConfirmation("Run these commands?", "cannot prompt without a terminal; use --yes");
-}
-
-/**
- * Runs the commands that fix a problem, and stops at the first failure. Returns whether all commands
- * succeeded.
- */
-export function runFixCommands({ fix }: DoctorProblem, endpoints: FleetEndpoints): boolean {
-  for (const { zone, argv } of fix) {
-    writeEscaped(1, `$ ${shellQuote(argv)}\n`);
-    const [program = "", ...words] = argv;
-    const { tls, environment } = buildConnectionSettings(endpoints, zone, program);
-    // Do not look up this program in PATH, because the `ovn-ic` found there may be OVN's own daemon.
-    const { file, args, options } =
-      program === "ovn-ic" || program === "ovn-icctl"
-        ? selfExecCommand([...words, ...tls])
-        : { file: program, args: [...tls, ...words], options: {} };
-    const { status, error, stderr } = spawnSync(file, args, {
+export function applyFixes(
+  options: WriteOptions,
+  findProblems: (fleet: FleetState) => readonly DoctorProblem[],
+): Promise<FixResult> {
+  return withChangeSession(options, async (session) => {
+    let change: object | undefined;
+    let hasRefused = false;
+    let shown = "";
+    const buildRequest = async (): Promise<ChangeRequest> => {
+      const fixable = findProblems(session.fleet()).filter(({ fix }) => listFixEdits(fix).length > 0);
+      const refusals = await findRefusals(session, fixable, options.force === true);
+      const accepted = fixable.filter((problem) => !refusals.has(problem));
+      hasRefused = refusals.size > 0;
+      const list = accepted.map(({ code, text }) => `  ${code} ${toPrintable(text)}\n`).join("");
+      if (options.json !== true && list !== shown && list !== "") print(`Findings to fix:\n${list}\n`);
+      shown = list;
+      return { edits: listEdits(accepted), warnings: [...refusals].flatMap(describeRefusal) };
+    };
+    const onResult = (result: object) => {
+      change = JSON.parse(formatJsonOutput("doctor", result));
+    };
+    const status = await runChange("doctor", session, buildRequest, {
       ...options,
-      env: { ...process.env, ...environment },
-      encoding: "utf8",
-      stdio: ["ignore", "ignore", "pipe"],
+      omit: "unchanged",
+      onResult,
+    }).catch((error: unknown) => {
+      // The findings are still reported after a failed change, because part of it may have been written.
+      if (!(error instanceof CommandError) || change === undefined) throw error;
+      writeEscaped(2, `ovn-icctl doctor: ${error.message}\n`);
+      return EXIT_STATUS.unknown;
     });
-    if (status === 0) continue;
-    const reason = error?.message ?? (stderr.trim() || `command exited with status ${status}`);
-    writeEscaped(2, `ovn-icctl doctor: ${toPrintable(reason)}\n`);
-    return false;
-  }
-  return true;
+    if (options.json !== true && shown !== "") print("\n");
+    return { change: change ?? {}, exitStatus: status || (hasRefused ? EXIT_STATUS.unknown : status) };
+  });
 }
 
-/**
- * Returns the TLS arguments and environment variables that a program needs to connect to a zone's databases.
- */
-function buildConnectionSettings(endpoints: FleetEndpoints, name: string | null, program: string) {
-  const zone =
-    endpoints.zones.find((candidate) => candidate.name === name) ??
-    (endpoints.zones.length === 1 ? endpoints.zones[0] : undefined);
-  const { icNb, icSb } = endpoints;
-  const remotes = {
-    OVN_IC_NB_DB: icNb.remotes,
-    OVN_IC_SB_DB: icSb.remotes,
-    OVN_NB_DB: zone?.nb?.remotes,
-    OVN_SB_DB: zone?.sb?.remotes,
+function listEdits(problems: readonly DoctorProblem[]): DatabaseEdit[] {
+  return problems.flatMap(({ fix }) => listFixEdits(fix));
+}
+
+/** Returns the problems whose fixes the pipeline would refuse, with the reasons. */
+async function findRefusals(session: ChangeSession, problems: readonly DoctorProblem[], force: boolean) {
+  const validate = async (edits: DatabaseEdit[]): Promise<readonly ChangeProblem[]> => {
+    try {
+      for (const edit of edits) session.openTarget(edit);
+      const { errors } = await planChange(session.fleet(), { edits });
+      return force ? [] : errors;
+    } catch (error) {
+      if (!(error instanceof CommandError || error instanceof PreconditionError)) throw error;
+      const [text = "", hint] = error.message.split("\nhint: ");
+      return [{ zone: null, text, ...(hint === undefined ? {} : { hint }) }];
+    }
   };
-  const daemons = { OVN_IC_NB_DAEMON: "", OVN_IC_SB_DAEMON: "", OVN_NB_DAEMON: "", OVN_SB_DAEMON: "" };
-  const endpoint = { "ovn-ic-nbctl": icNb, "ovn-ic-sbctl": icSb, "ovn-sbctl": zone?.sb }[program] ?? zone?.nb;
-  const known = Object.fromEntries(Object.entries(remotes).filter(([, value]) => value !== undefined));
-  return { tls: formatTlsArguments(endpoint?.tls ?? {}), environment: { ...known, ...daemons } };
+  const refusals = new Map<DoctorProblem, readonly ChangeProblem[]>();
+  // Each validation simulates all zones, so validate the fixes separately only if they fail together.
+  if ((await validate(listEdits(problems))).length === 0) return refusals;
+  for (const problem of problems) {
+    const reasons = await validate(listEdits([problem]));
+    if (reasons.length > 0) refusals.set(problem, reasons);
+  }
+  return refusals;
 }
 
-/** Formats the TLS options that all OVN programs accept. */
-function formatTlsArguments(tls: TlsOptions): string[] {
-  return TLS_OPTIONS.flatMap((option) => {
-    const value = tls[option.member];
-    return typeof value === "string" ? [`--${option.name}=${value}`] : [];
+function describeRefusal([problem, reasons]: [DoctorProblem, readonly ChangeProblem[]]): ChangeProblem[] {
+  return reasons.map((reason) => {
+    const location = reason.zone === null || reason.zone === problem.zone ? "" : `in ${reason.zone}, `;
+    const text = `not fixing ${problem.code} (${problem.text}): ${location}${reason.text}`;
+    return { ...reason, zone: problem.zone, text };
   });
 }

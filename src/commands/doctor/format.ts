@@ -1,3 +1,4 @@
+import { listFixEdits } from "#core/diagnostics/automatic-fixes";
 import type { Severity } from "#core/diagnostics/severity";
 import { SEVERITIES } from "#core/diagnostics/severity";
 import type { DoctorProblem, DoctorReport, MuteState, SkippedChecks } from "#core/doctor/index";
@@ -33,6 +34,12 @@ export function formatDiagnosis(
     formatNextStep(diagnosis, palette),
   ];
   return `${paragraphs.filter((paragraph) => paragraph !== "").join("\n\n")}\n`;
+}
+
+/** Formats the number of findings that `--fix` cannot fix; returns an empty string if there are none. */
+export function formatManualCount({ problems }: DoctorReport): string {
+  const count = problems.filter(({ fix }) => listFixEdits(fix).length === 0).length;
+  return count === 0 ? "" : `\n--fix left ${formatCountedNoun(count, "finding")} for manual action.\n`;
 }
 
 const SEVERITY_LABELS: Readonly<Record<Severity, string>> = {

@@ -59,7 +59,6 @@ export function chassisSettingFix(
   options: FixOptions = {},
 ): Fix {
   const argv = ["ovs-vsctl", "set", "Open_vSwitch", ".", `external_ids:${setting}`];
-  // Always set a host, because --fix would otherwise run the command on the local machine.
   return { zone, argv, host: hostname || name || "the gateway", ...options };
 }
 
@@ -206,16 +205,6 @@ export function listGatewayChassis({ view }: Pick<LoadedZone, "view">): Chassis[
   return [...view.sb.Chassis]
     .filter((chassis) => isOn(chassis, "is-interconn") && !isOn(chassis, "is-remote"))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
-}
-
-/**
- * Assigns the zone's first gateway to a router port. If the zone has no gateway, the command contains a
- * placeholder instead.
- */
-export function setGatewayFix(zone: LoadedZone, routerPort: RowRef | undefined): Fix {
-  const [chassis] = listGatewayChassis(zone);
-  const argv = ["lrp-set-gateway-chassis", routerPort?.name ?? "PORT", chassis?.name ?? "CHASSIS"];
-  return nbctlFix(zone.name, argv, chassis === undefined ? { placeholders: ["CHASSIS"] } : {});
 }
 
 /**

@@ -3,7 +3,8 @@
  * same state.
  */
 
-import { chassisSettingFix, setGatewayFix } from "../diagnostics/fixes.ts";
+import { chassisSettingFix } from "../diagnostics/fixes.ts";
+import { addGatewayFix } from "../diagnostics/gateway-fixes.ts";
 import type { RowRef, ZoneView } from "../model/index.ts";
 import { routerPortRef } from "../model/index.ts";
 import type { Address } from "../net/prefix.ts";
@@ -165,7 +166,7 @@ export function checkPortGateway(
     mistake.reason === "gateway-not-interconn" && chassis !== undefined
       ? { fix: chassisSettingFix(name, chassis, "ovn-is-interconn=true") }
       : mistake.reason === "no-gateway-chassis"
-        ? { fix: setGatewayFix(zone, row) }
+        ? { fix: addGatewayFix(zone, port) }
         : mistake.reason === "gateway-not-bound"
           ? { fix: { zone: null, argv: ["ovn-icctl", "doctor", "--explain", "IC0404"] } }
           : {};

@@ -1,3 +1,4 @@
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { getZoneEnv } from "#sandbox/environment";
@@ -215,22 +216,26 @@ test("the suggested fixes repair misdirected routes and stale rows", async () =>
 test("--fix requires confirmation, and muted findings are hidden", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
-  const options = ["options:ic-route-denylist=10.0.0.0/8", "options:ic-route-blacklist=11.0.0.0/8"];
-  await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", ...options], "az1");
+  await sandbox.run("ovn-ic-sbctl", [
+    "create",
+    "Datapath_Binding",
+    "transit_switch=ts9",
+    "tunnel_key=16711999",
+  ]);
   const problems = async (...args: string[]) => {
     const output = parseJsonOutput((await doctor(sandbox, "--json", ...args)).stdout);
     if (typeof output !== "object" || output === null || !("problems" in output))
       throw new Error("no output");
     return JSON.stringify(output.problems).match(/IC0\d+(?=","name")/g) ?? [];
   };
-  expect(await problems()).toEqual(["IC0204", "IC0505", "IC0303"]);
+  expect(await problems()).toEqual(["IC0204", "IC0708", "IC0303"]);
 
-  const unasked = await doctor(sandbox, "--fix", "--check=IC0505");
+  const unasked = await doctor(sandbox, "--fix", "--check=IC0708");
   expect(unasked).toMatchObject({ status: 1, stderr: expect.stringContaining("use --yes") });
-  expect(await problems()).toContain("IC0505");
-  const fixed = await doctor(sandbox, "--fix", "--yes", "--check=IC0505");
+  expect(await problems()).toContain("IC0708");
+  const fixed = await doctor(sandbox, "--fix", "--yes", "--check=IC0708");
   expect([fixed.stderr, fixed.status]).toEqual(["", 0]);
-  expect(fixed.stdout).toContain("$ ovn-nbctl remove NB_Global . options ic-route-blacklist\n");
+  expect(fixed.stdout).toContain("Applied and verified.\n");
   expect(fixed.stdout).toContain("No problems found.");
 
   const mute = (...args: string[]) =>
@@ -245,6 +250,70 @@ test("--fix requires confirmation, and muted findings are hidden", async () => {
     status: 1,
     stderr: "ovn-icctl doctor mute: nothing to mute: no current finding matches IC0801\n",
   });
+});
+
+test("--fix skips a mislabelled zone, fixes the other zone, and prints one JSON document", async () => {
+  const sandbox = await startTwoSyncedZones();
+  const az2 = sandbox.azs.get("az2");
+  if (az2 === undefined) throw new Error("there is no az2");
+  const stale = "chassis-add old geneve 10.255.0.9 -- set Chassis old other_config:is-remote=true";
+  await misconfigure(sandbox, [
+    ["IC0702", "az1", "ovn-sbctl", stale],
+    ["IC0702", "az2", "ovn-sbctl", stale],
+    ["IC0301", "az2", "ovn-nbctl", "create Logical_Switch name=ts1"],
+  ]);
+  const listStale = () =>
+    Promise.all(
+      ["az1", "az2"].map(async (zone) =>
+        (
+          await sandbox.run("ovn-sbctl", ["--bare", "--columns=name", "find", "Chassis", "name=old"], zone)
+        ).trim(),
+      ),
+    );
+  const config = join(createTempDirectory(), "config.toml");
+  const original = readFileSync(sandbox.env["OVN_IC_CONFIG"] ?? "", "utf8");
+  writeFileSync(config, original.replace('zones."az1"', 'zones."east"'));
+  // The environment names az2's databases, which must not receive az1's fix.
+  const fix = (...args: string[]) =>
+    runProgram([...OVN_IC_COMMAND, "doctor", "--fix", "--check=IC0702,IC0301", ...args], {
+      ...process.env,
+      ...sandbox.env,
+      ...getZoneEnv(az2),
+    });
+
+  const plan = join(createTempDirectory(), "plan.json");
+  expect(await fix("--dry-run")).toMatchObject({ status: 2, stderr: "" });
+  expect(await listStale()).toEqual(["old", "old"]);
+
+  const partial = await fix("--config", config, "--yes", "--json");
+  expect(partial.status).toBe(1);
+  expect(partial.stderr).toMatch(/az1: not fixing IC0702 .*zone east is configured at/s);
+  expect(parseJsonOutput(partial.stdout)).toMatchObject({
+    change: { status: "applied", steps: [{ zone: "az2", written: true }] },
+    problems: [{ code: "IC0301" }, { code: "IC0702", zone: "az1" }],
+  });
+  expect(await listStale()).toEqual(["old", ""]);
+
+  expect(await fix("--dry-run", "--out", plan)).toMatchObject({ status: 2, stderr: "" });
+  const rest = await fix("--plan", plan);
+  expect(rest).toMatchObject({ status: 0, stderr: "" });
+  expect(rest.stdout).toMatch(/IC0301 switch-name-conflict.*--fix left 1 finding for manual action\.\n$/s);
+  expect(await listStale()).toEqual(["", ""]);
+});
+
+test("--fix assigns a gateway and deletes unused rows", async () => {
+  const sandbox = await startTwoSyncedZones({ schemas: writeNewestSchemas() });
+  const unused = [
+    ...MISCONFIGURATIONS.filter(([code]) => code.startsWith("IC07")),
+    ...LEFTOVER_MISCONFIGURATIONS,
+  ];
+  await misconfigure(sandbox, unused);
+  const checks = `--check=IC0403,${unused.map(([code]) => code).join()}`;
+  const { stdout } = await doctor(sandbox, checks, "--fix", "--yes", "--json");
+  expect(parseJsonOutput(stdout)).toMatchObject({ change: { status: "applied" }, problems: [] });
+  expect(await sandbox.run("ovn-nbctl", ["lrp-get-gateway-chassis", "lr1-ts1"], "az2")).toMatch(
+    /^lr1-ts1-gw2 +0/,
+  );
 });
 
 test("a check's help page needs no database, and an unknown check is an error", async () => {

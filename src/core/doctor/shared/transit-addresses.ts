@@ -1,8 +1,11 @@
+import type { Fix } from "#core/diagnostics/fixes";
+import { nbctlFix, quoteCtlValue } from "#core/diagnostics/fixes";
 import type { ZoneView } from "#core/model/index";
+import { listReservations } from "#core/model/index";
 import { findLowestFreeAddress, rankNetworksByUsage } from "#core/net/address-allocation";
-import { parsePortAddresses } from "#core/net/port-addresses";
+import { hostKey, hostKeys, parsePortAddresses } from "#core/net/port-addresses";
 import type { Prefix } from "#core/net/prefix";
-import { formatAddress, formatPrefix } from "#core/net/prefix";
+import { clearHostBits, formatAddress, formatPrefix } from "#core/net/prefix";
 import type { PortBinding } from "#core/schema/ic-sb";
 
 /** Returns all ports on a transit switch except the given port. */
@@ -16,18 +19,56 @@ export function listOtherPorts(
     .filter(({ logical_port: name }) => name !== except);
 }
 
-function listIpv4Addresses(ports: readonly PortBinding[]): Prefix[] {
-  return ports.flatMap(({ address }) => parsePortAddresses(address)?.ipv4 ?? []);
+function listAddresses(ports: readonly PortBinding[], family: 4 | 6): Prefix[] {
+  return ports.flatMap(({ address }) => parsePortAddresses(address)?.[family === 4 ? "ipv4" : "ipv6"] ?? []);
 }
 
 /**
- * Suggests a free IPv4 address in the most common network among a transit switch's ports. Returns null if
- * there is no such address. If several networks are equally common, the tie is broken by sorting their
- * prefixes, so that every zone gets the same suggestion.
+ * Returns the most common network of an IP family among a transit switch's ports. If several networks are
+ * equally common, the tie is broken by sorting their prefixes, so that every zone gets the same result.
  */
-export function suggestFreeAddress(view: ZoneView, transitSwitch: string, port: string): string | null {
-  const taken = new Set(listIpv4Addresses(listOtherPorts(view, transitSwitch, port)).map(formatAddress));
-  const [network] = rankNetworksByUsage(listIpv4Addresses(view.icSbIndexes.portBySwitch.find(transitSwitch)));
-  const free = network && findLowestFreeAddress(network, (address) => taken.has(formatAddress(address)));
+export function findCommonNetwork(view: ZoneView, transitSwitch: string, family: 4 | 6): Prefix | undefined {
+  return rankNetworksByUsage(listAddresses(view.icSbIndexes.portBySwitch.find(transitSwitch), family))[0];
+}
+
+/**
+ * Suggests an address in `network` that no other port uses, that no other zone has reserved, and that Incus has
+ * not allocated. Returns null if there is no such address.
+ */
+export function suggestFreeAddress(view: ZoneView, port: PortBinding, network: Prefix): string | null {
+  const { transit_switch: transitSwitch, logical_port: name } = port;
+  const ids =
+    view.icNbIndexes.transitSwitchByName.get(transitSwitch)?.external_ids ?? new Map<string, string>();
+  const taken = new Set([
+    ...hostKeys(listOtherPorts(view, transitSwitch, name).map(({ address }) => address)),
+    ...[
+      ...listReservations(ids).flatMap(({ address, owner }) =>
+        owner.startsWith(`${view.identity.name}/`) ? [] : address,
+      ),
+      ...[...ids].flatMap(([key, value]) => (key.startsWith("incus-allocation-") ? value.split(",") : [])),
+    ].map((address) => hostKey(address)),
+  ]);
+  const free = findLowestFreeAddress(clearHostBits(network), (address) => taken.has(formatAddress(address)));
   return free ? formatPrefix(free) : null;
+}
+
+/** Returns the `ovn-nbctl` commands that change one element of a router port's `networks`, and keep the others. */
+export function buildNetworkCommands(port: string, added: string, removed?: string): string[][] {
+  const build = (verb: string, network: string) => [
+    verb,
+    "Logical_Router_Port",
+    port,
+    "networks",
+    quoteCtlValue(network),
+  ];
+  return [build("add", added), ...(removed === undefined ? [] : [build("remove", removed)])];
+}
+
+/** Joins `ovn-nbctl` commands into one transaction, and marks the placeholders that it contains. */
+export function buildAddressFix(zone: string, commands: readonly string[][]): Fix {
+  const argv = commands.flatMap((command) => ["--", ...command]).slice(1);
+  const placeholders = ["PORT", "MAC", "ADDRESS", "OLD_ADDRESS"].filter((word) =>
+    argv.some((one) => one.split("=").at(-1) === word),
+  );
+  return nbctlFix(zone, argv, placeholders.length === 0 ? {} : { placeholders });
 }

@@ -2,6 +2,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { planChange } from "#core/change/index";
+import { listFixEdits } from "#core/diagnostics/automatic-fixes";
 import type { DoctorProblem, Fix } from "#core/doctor/index";
 import { DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
 import { FleetState } from "#core/state/fleet-state";
@@ -36,6 +38,43 @@ test.each(CASES)("%s", (code, wrong, fix, almost) => {
   expect(findProblems(good).filter((problem) => problem.code === code)).toEqual([]);
 });
 
+/** The checks whose fixes `doctor --fix` can apply. See src/core/diagnostics/automatic-fixes.ts for the rules. */
+const AUTOMATIC_CHECKS = "IC0403 IC0409 IC0701 IC0702 IC0706 IC0707 IC0708 IC0801 IC0806".split(" ");
+
+const MANUAL_CHECKS = `
+  IC0101 IC0102 IC0103 IC0104 IC0105 IC0106 IC0107 IC0201 IC0202 IC0203 IC0204 IC0205 IC0206 IC0207
+  IC0208 IC0209 IC0210 IC0211 IC0212 IC0213 IC0301 IC0302 IC0303 IC0304 IC0401 IC0402 IC0404 IC0405
+  IC0406 IC0407 IC0408 IC0410 IC0411 IC0412 IC0413 IC0414 IC0501 IC0502 IC0503 IC0504 IC0505 IC0506
+  IC0507 IC0508 IC0509 IC0510 IC0601 IC0602 IC0603 IC0604 IC0605 IC0606 IC0607 IC0608 IC0609 IC0610
+  IC0611 IC0612 IC0613 IC0614 IC0615 IC0616 IC0617 IC0618 IC0619 IC0620 IC0621 IC0622 IC0703 IC0704
+  IC0705 IC0802 IC0803 IC0804 IC0805 IC0807 IC0901 IC0902 IC0903 IC0904 IC0905 IC0906 IC0907 IC0908
+  IC0909 IC0910 IC0911 IC0912
+`
+  .trim()
+  .split(/\s+/);
+
+test("every check is classified as automatic or manual", () => {
+  expect([...AUTOMATIC_CHECKS, ...MANUAL_CHECKS].sort()).toEqual(DOCTOR_CHECKS.map(({ code }) => code));
+});
+
+test("only the automatic checks have edits, and each edit passes validation and stays out of JSON", async () => {
+  const automatic = new Set<string>();
+  for (const [caseCode, wrong] of CASES) {
+    const fixture = new FleetFixture();
+    wrong(fixture);
+    for (const { code, fix } of findProblems(fixture)) {
+      const edits = listFixEdits(fix);
+      if (edits.length === 0) continue;
+      automatic.add(code);
+      if (code !== caseCode) continue;
+      const { steps, errors } = await planChange(new FleetState(fixture.dumps), { edits });
+      expect([steps.length, errors], code).toEqual([edits.length, []]);
+      expect(JSON.stringify(fix)).toBe(JSON.stringify(fix, ["zone", "argv"]));
+    }
+  }
+  expect([...automatic].sort()).toEqual(AUTOMATIC_CHECKS);
+});
+
 test("suggests readdressing only one of two ports in different subnets", () => {
   const fixture = new FleetFixture();
   fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { networks: ["169.254.101.1/24"] });
@@ -43,7 +82,9 @@ test("suggests readdressing only one of two ports in different subnets", () => {
   fixture.set("ic.sb", "Route", "az1", { nexthop: "169.254.101.1" });
   const problems = findProblems(fixture).filter(({ code }) => code === "IC0410");
   expect(problems.map(({ fix }) => fix.map(formatFix))).toEqual([
-    ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 networks=169.254.100.1/24"],
+    [
+      "az1: ovn-nbctl add Logical_Router_Port lr1-ts1 networks 169.254.100.1/24 -- remove Logical_Router_Port lr1-ts1 networks 169.254.101.1/24",
+    ],
     [],
   ]);
 });

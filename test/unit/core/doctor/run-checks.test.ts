@@ -197,7 +197,7 @@ describe("ovn-northd stopped before processing a port's gateway chassis", () => 
   });
 });
 
-test("sets a host on chassis fixes in a zone without chassis, so that --fix does not run them locally", () => {
+test("sets a host on chassis fixes in a zone without chassis", () => {
   const fixture = new FleetFixture()
     .drop("ic.sb", "Gateway", "gw1")
     .drop("ic.sb", "Encap", "gw1")

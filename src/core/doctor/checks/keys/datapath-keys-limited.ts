@@ -1,4 +1,5 @@
-import { nbctlFix, recomputeNorthdFix, uniqueNameOrUuid } from "#core/diagnostics/fixes";
+import { removeKeyFix } from "#core/diagnostics/automatic-fixes";
+import { recomputeNorthdFix, uniqueNameOrUuid } from "#core/diagnostics/fixes";
 import type { ZoneCheck } from "#core/doctor/framework/check";
 import { getMaxDatapathKeys } from "#core/doctor/shared/tunnel-keys";
 import { switchRef } from "#core/model/index";
@@ -39,7 +40,7 @@ export const datapathKeysLimited: ZoneCheck = {
       fix: [
         ...marked.map((row) => {
           const record = uniqueNameOrUuid(row, view.nb.Logical_Switch);
-          return nbctlFix(name, ["remove", "Logical_Switch", record, "other_config", VXLAN_MODE_KEY]);
+          return removeKeyFix(name, switchRef(row), VXLAN_MODE_KEY, record);
         }),
         ...(used < keys ? [] : [recomputeNorthdFix(name)]),
       ],

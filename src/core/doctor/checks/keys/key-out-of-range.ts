@@ -1,11 +1,10 @@
-import { nbctlFix } from "#core/diagnostics/fixes";
+import { removeKeyFix } from "#core/diagnostics/automatic-fixes";
 import type { ZoneCheck } from "#core/doctor/framework/check";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { routerPortRef, routerRef, switchPortRef, switchRef } from "#core/model/index";
 
 interface KeyRequest {
   readonly subject: RowRef;
-  readonly column: "other_config" | "options";
   readonly key: string | undefined;
   /** Largest key that the SB schema allows. */
   readonly max: number;
@@ -22,14 +21,14 @@ export const keyOutOfRange: ZoneCheck = {
   severity: "error",
   title: "a requested tunnel key is out of range and blocks ovn-northd",
   *findIn({ name: zone, view }) {
-    for (const { subject, column, key, max } of listKeyRequests(view)) {
+    for (const { subject, key, max } of listKeyRequests(view)) {
       if (key === undefined || !(Number(key) > max)) continue;
-      const { table, uuid, name } = subject;
+      const { table, name } = subject;
       yield {
         zone,
         text: `${table} ${name} requests tunnel key ${key}, but the maximum is ${max}: all ovn-northd transactions fail`,
         rows: [subject],
-        fix: [nbctlFix(zone, ["remove", table, uuid, column, "requested-tnl-key"])],
+        fix: [removeKeyFix(zone, subject, "requested-tnl-key")],
       };
     }
   },
@@ -41,12 +40,12 @@ function* listKeyRequests({ nb, schemas }: ZoneView): Generator<KeyRequest> {
   const [ofDatapaths, ofPorts] = [getMaxKey("Datapath_Binding"), getMaxKey("Port_Binding")];
   for (const row of nb.Logical_Switch) {
     const key = row.other_config.get(option);
-    yield { subject: switchRef(row), column: "other_config", key, max: ofDatapaths };
+    yield { subject: switchRef(row), key, max: ofDatapaths };
   }
   for (const row of nb.Logical_Router)
-    yield { subject: routerRef(row), column: "options", key: row.options.get(option), max: ofDatapaths };
+    yield { subject: routerRef(row), key: row.options.get(option), max: ofDatapaths };
   for (const row of nb.Logical_Switch_Port)
-    yield { subject: switchPortRef(row), column: "options", key: row.options.get(option), max: ofPorts };
+    yield { subject: switchPortRef(row), key: row.options.get(option), max: ofPorts };
   for (const row of nb.Logical_Router_Port)
-    yield { subject: routerPortRef(row), column: "options", key: row.options.get(option), max: ofPorts };
+    yield { subject: routerPortRef(row), key: row.options.get(option), max: ofPorts };
 }

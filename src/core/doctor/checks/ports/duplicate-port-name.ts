@@ -10,6 +10,11 @@ export const duplicatePortName = defineDiagnosticCheck({
   getKey: ({ subject }) => subject.name,
   fix: ({ subject: { database, table, uuid, name } }, zone) =>
     database === "nb" && uuid !== ""
-      ? [nbctlFix(zone.name, ["set", table, uuid, `name=${quoteCtlValue(`${zone.name}-${name}`)}`])]
+      ? [
+          {
+            ...nbctlFix(zone.name, ["set", table, uuid, `name=${quoteCtlValue(`${zone.name}-${name}`)}`]),
+            condition: "no interface, port or CMS refers to the port by name",
+          },
+        ]
       : [],
 });

@@ -1,6 +1,12 @@
 import { nbctlFix } from "#core/diagnostics/fixes";
 import type { ZoneCheck } from "#core/doctor/framework/check";
-import { listAttachedTransitSwitches, listTransitPorts, routerPortRef } from "#core/model/index";
+import { deleteExtraSwitchPortFix, listExtraSwitchPorts } from "#core/doctor/shared/extra-switch-ports";
+import {
+  listAttachedTransitSwitches,
+  listTransitPorts,
+  routerPortRef,
+  switchPortRef,
+} from "#core/model/index";
 
 /**
  * If a router has several ports on one transit switch, OVN's ovn-ic learns a copy of each route for every
@@ -14,7 +20,19 @@ export const duplicateRouterPort: ZoneCheck = {
   *findIn({ name: zone, view }) {
     for (const router of view.nb.Logical_Router) {
       for (const transitSwitch of listAttachedTransitSwitches(view, router._uuid)) {
-        const [first, ...others] = listTransitPorts(view, router, transitSwitch);
+        const ports = listTransitPorts(view, router, transitSwitch);
+        const distinct = new Map(ports.map((port) => [port.routerPort.name, port]));
+        for (const [name, { routerPort }] of distinct) {
+          const extra = listExtraSwitchPorts(view, name);
+          if (extra.length === 0) continue;
+          yield {
+            zone,
+            text: `port ${name} of router ${router.name} is connected to more than one switch port (extra: ${extra.map((port) => port.name).join(", ")})`,
+            rows: [...extra.map(switchPortRef), routerPortRef(routerPort)],
+            fix: extra.map((port) => deleteExtraSwitchPortFix(zone, port.name)),
+          };
+        }
+        const [first, ...others] = distinct.values();
         if (first === undefined || others.length === 0) continue;
         const all = [first, ...others].map(({ routerPort }) => routerPort);
         yield {

@@ -1,10 +1,17 @@
 import type { Fix } from "#core/diagnostics/fixes";
-import { nbctlFix, quoteCtlValue } from "#core/diagnostics/fixes";
+import { quoteCtlValue } from "#core/diagnostics/fixes";
 import type { FleetCheck } from "#core/doctor/framework/check";
-import { listOtherPorts, suggestFreeAddress } from "#core/doctor/shared/transit-addresses";
+import { deleteExtraSwitchPortFix, listExtraSwitchPorts } from "#core/doctor/shared/extra-switch-ports";
+import {
+  buildAddressFix,
+  buildNetworkCommands,
+  listOtherPorts,
+  suggestFreeAddress,
+} from "#core/doctor/shared/transit-addresses";
 import type { ZoneView } from "#core/model/index";
 import { icPortRef, listReservations } from "#core/model/index";
 import { hostKey, hostKeys, isMacKey } from "#core/net/port-addresses";
+import { parsePrefix } from "#core/net/prefix";
 import type { PortBinding } from "#core/schema/ic-sb";
 import type { FleetState } from "#core/state/fleet-state";
 
@@ -37,17 +44,34 @@ export const duplicateTransitAddress: FleetCheck = {
         conflict.addresses.push(String(address));
       }
     }
-    for (const { first, second, addresses } of conflicts.values())
+    for (const { first, second, addresses } of conflicts.values()) {
+      const extra = findExtraSwitchPort(fleet.zones.get(nameOf(second))?.view ?? null, first, second);
       yield {
         zone: nameOf(second),
         text:
           `ports ${first.logical_port} of zone ${nameOf(first)} and ${second.logical_port} of zone ${nameOf(second)} ` +
-          `on ${second.transit_switch} both have ${addresses.join(" and ")}`,
+          `on ${second.transit_switch} both have ${addresses.join(" and ")}` +
+          (extra === undefined ? "" : ", because they are connected to the same router port"),
         rows: [first, second].map(icPortRef),
-        fix: [changeAddressFix(fleet, second, nameOf(second), addresses)],
+        fix: [
+          extra === undefined
+            ? changeAddressFix(fleet, second, nameOf(second), addresses)
+            : deleteExtraSwitchPortFix(nameOf(second), extra),
+        ],
       };
+    }
   },
 };
+
+/** Returns the name of the extra switch port if two ports are connected to the same router port. */
+function findExtraSwitchPort(view: ZoneView | null, ...ports: readonly PortBinding[]): string | undefined {
+  const names = ports.map(({ logical_port: name }) => name);
+  const [one, other] = names.map((name) =>
+    view?.nbIndexes.switchPortByName.get(name)?.options.get("router-port"),
+  );
+  if (view === null || one === undefined || one !== other) return undefined;
+  return listExtraSwitchPorts(view, one).findLast(({ name }) => names.includes(name))?.name;
+}
 
 /**
  * Sorts ports that have the same address. The first port in the result should keep the address. If a port's
@@ -81,20 +105,19 @@ function changeAddressFix(
 ): Fix {
   const view = fleet.zones.get(zone)?.view ?? null;
   const name = view?.nbIndexes.switchPortByName.get(port.logical_port)?.options.get("router-port");
-  const known = view !== null && name !== undefined;
-  const mac = addresses.some(isMacKey)
-    ? [`mac=${quoteCtlValue(known ? suggestFreeMac(view, port.transit_switch, port.logical_port) : "MAC")}`]
-    : [];
-  const ip = addresses.every(isMacKey)
-    ? []
-    : [
-        `networks=${quoteCtlValue((known && suggestFreeAddress(view, port.transit_switch, port.logical_port)) || "ADDRESS")}`,
-      ];
-  const argv = ["set", "Logical_Router_Port", name ?? "PORT", ...mac, ...ip];
-  const placeholders = ["PORT", "MAC", "ADDRESS"].filter((word) =>
-    argv.some((one) => one.split("=").at(-1) === word),
-  );
-  return nbctlFix(zone, argv, placeholders.length === 0 ? {} : { placeholders });
+  const record = name ?? "PORT";
+  const networks = view?.nbIndexes.routerPortByName.get(record)?.networks ?? [];
+  const commands = addresses.flatMap((address) => {
+    if (isMacKey(address)) {
+      const mac = view === null ? "MAC" : suggestFreeMac(view, port.transit_switch, port.logical_port);
+      return [["set", "Logical_Router_Port", record, `mac=${quoteCtlValue(mac)}`]];
+    }
+    const old = networks.find((network) => hostKey(network) === address);
+    const network = parsePrefix(old ?? "");
+    const free = view && network && suggestFreeAddress(view, port, network);
+    return buildNetworkCommands(record, free ?? "ADDRESS", old ?? "OLD_ADDRESS");
+  });
+  return buildAddressFix(zone, commands);
 }
 
 /** Suggests an unused MAC address by changing the last byte of another port's MAC address. */

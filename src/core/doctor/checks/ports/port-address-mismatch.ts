@@ -1,3 +1,4 @@
+import { useRouterAddressesFix } from "#core/diagnostics/automatic-fixes";
 import { nbctlFix } from "#core/diagnostics/fixes";
 import type { ZoneCheck } from "#core/doctor/framework/check";
 import { findTransitSwitchOfPort, routerPortRef, switchPortRef } from "#core/model/index";
@@ -22,11 +23,16 @@ export const portAddressMismatch: ZoneCheck = {
       );
       if (fits) continue;
       const configured = port.addresses.join(", ") || "none";
+      const kept = port.addresses.filter((text) => text === "unknown");
       yield {
         zone: name,
         text: `switch port ${port.name} has address ${configured}, but router port ${routerPort.name} has ${routerPort.mac}`,
         rows: [switchPortRef(port), routerPortRef(routerPort)],
-        fix: [nbctlFix(name, ["lsp-set-addresses", port.name, "router"])],
+        fix: [
+          port.addresses.length === 0
+            ? useRouterAddressesFix(name, port)
+            : nbctlFix(name, ["lsp-set-addresses", port.name, "router", ...kept]),
+        ],
       };
     }
   },

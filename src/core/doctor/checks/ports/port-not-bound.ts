@@ -1,5 +1,7 @@
-import { setGatewayFix } from "#core/diagnostics/fixes";
+import type { Fix } from "#core/diagnostics/fixes";
+import { addGatewayFix, findUnassignedGateway } from "#core/diagnostics/gateway-fixes";
 import { defineDiagnosticCheck } from "#core/doctor/framework/diagnostic-check";
+import { listPortGateways } from "#core/model/index";
 
 export const portNotBound = defineDiagnosticCheck({
   code: "IC0404",
@@ -7,11 +9,22 @@ export const portNotBound = defineDiagnosticCheck({
   severity: "error",
   title: "a transit switch port is not claimed by any gateway chassis",
   reasons: ["gateway-not-bound"],
-  fix: ({ decidedBy }, zone) => [
-    {
-      ...setGatewayFix(zone, decidedBy),
-      condition:
-        "the chassis is not yet assigned to the port; otherwise, start ovn-controller on the chassis",
-    },
-  ],
+  fix: ({ decidedBy }, zone): Fix[] => {
+    const { view, name } = zone;
+    const port = view.nb.Logical_Router_Port.get(decidedBy?.uuid ?? "");
+    if (port === undefined) return [];
+    const [assigned] = listPortGateways(view, port).flatMap(({ chassis }) =>
+      [...view.sb.Chassis].filter((row) => row.name === chassis),
+    );
+    if (assigned === undefined) return [addGatewayFix(zone, port)];
+    const start = {
+      zone: name,
+      argv: ["/usr/share/ovn/scripts/ovn-ctl", "start_controller"],
+      host: assigned.hostname || assigned.name,
+      condition: "ovn-controller is stopped",
+    };
+    return findUnassignedGateway(zone, port) === undefined
+      ? [start]
+      : [start, { ...addGatewayFix(zone, port), condition: `${assigned.name} cannot be recovered` }];
+  },
 });

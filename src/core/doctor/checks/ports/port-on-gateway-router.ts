@@ -1,5 +1,7 @@
-import { nbctlFix, setGatewayFix, uniqueNameOrUuid } from "#core/diagnostics/fixes";
+import { nbctlFix, uniqueNameOrUuid } from "#core/diagnostics/fixes";
+import { addGatewayFix, translatesAddresses } from "#core/diagnostics/gateway-fixes";
 import { defineDiagnosticCheck } from "#core/doctor/framework/diagnostic-check";
+import { listPortGateways } from "#core/model/index";
 
 export const portOnGatewayRouter = defineDiagnosticCheck({
   code: "IC0406",
@@ -7,20 +9,21 @@ export const portOnGatewayRouter = defineDiagnosticCheck({
   severity: "error",
   title: "a gateway router is attached to a transit switch",
   reasons: ["gateway-router"],
+  formatMessage: (fact, { decidedBy }, { view }) => {
+    const router = view.nbIndexes.routerByPort.get(decidedBy?.uuid ?? "");
+    return router !== undefined && translatesAddresses(router)
+      ? `${fact}; the router's NAT rules or load balancers depend on that option, so attach a separate distributed router instead`
+      : fact;
+  },
   fix: ({ decidedBy }, zone) => {
-    const router = zone.view.nbIndexes.routerByPort.get(decidedBy?.uuid ?? "");
-    const free =
-      router === undefined
-        ? []
-        : [
-            nbctlFix(zone.name, [
-              "remove",
-              "Logical_Router",
-              uniqueNameOrUuid(router, zone.view.nb.Logical_Router),
-              "options",
-              "chassis",
-            ]),
-          ];
-    return [...free, setGatewayFix(zone, decidedBy)];
+    const { nb, nbIndexes } = zone.view;
+    const port = nb.Logical_Router_Port.get(decidedBy?.uuid ?? "");
+    const router = port && nbIndexes.routerByPort.get(port._uuid);
+    if (port === undefined || router === undefined || translatesAddresses(router)) return [];
+    const record = uniqueNameOrUuid(router, nb.Logical_Router);
+    const unpin = nbctlFix(zone.name, ["remove", "Logical_Router", record, "options", "chassis"]);
+    const commands =
+      listPortGateways(zone.view, port).length > 0 ? [unpin] : [unpin, addGatewayFix(zone, port)];
+    return commands.map((fix) => ({ ...fix, condition: "the router does not have to run on one chassis" }));
   },
 });

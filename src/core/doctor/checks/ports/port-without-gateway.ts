@@ -1,6 +1,11 @@
-import { setGatewayFix } from "#core/diagnostics/fixes";
+import { assignFirstGatewayFix } from "#core/diagnostics/automatic-fixes";
+import type { Fix } from "#core/diagnostics/fixes";
+import { addGatewayFix, findUnassignedGateway, translatesAddresses } from "#core/diagnostics/gateway-fixes";
 import { defineDiagnosticCheck } from "#core/doctor/framework/diagnostic-check";
 import { isGatewayBindingPending } from "#core/doctor/shared/northd-progress";
+import { hasGatewayChassis } from "#core/model/index";
+import type { LogicalRouterPort } from "#core/schema/nb";
+import type { LoadedZone } from "#core/state/fleet-state";
 
 export const portWithoutGateway = defineDiagnosticCheck({
   code: "IC0403",
@@ -14,5 +19,25 @@ export const portWithoutGateway = defineDiagnosticCheck({
     const port = view.nb.Logical_Router_Port.get(decidedBy?.uuid ?? "");
     return port !== undefined && isGatewayBindingPending(view, port);
   },
-  fix: ({ decidedBy }, zone) => [setGatewayFix(zone, decidedBy)],
+  fix: ({ decidedBy }, zone) => {
+    const port = zone.view.nb.Logical_Router_Port.get(decidedBy?.uuid ?? "");
+    return port === undefined ? [] : [buildAutomaticFix(zone, port) ?? addGatewayFix(zone, port)];
+  },
 });
+
+/**
+ * Returns null if a gateway could affect traffic that works now: traffic that the router translates, or traffic
+ * to another port of this zone on the transit switch, which does not pass through a gateway yet.
+ */
+function buildAutomaticFix(zone: LoadedZone, port: LogicalRouterPort): Fix | null {
+  const { nb, nbIndexes } = zone.view;
+  const router = nbIndexes.routerByPort.get(port._uuid);
+  const chassis = findUnassignedGateway(zone, port);
+  if (router === undefined || chassis === undefined) return null;
+  if (hasGatewayChassis(port) || translatesAddresses(router)) return null;
+  const localPorts = nbIndexes.switchPortByRouterPort
+    .find(port.name)
+    .flatMap(({ _uuid }) => nbIndexes.switchByPort.get(_uuid)?.ports ?? [])
+    .filter((uuid) => nb.Logical_Switch_Port.get(uuid)?.type !== "remote");
+  return localPorts.length === 1 ? assignFirstGatewayFix(zone.name, router, port, chassis) : null;
+}

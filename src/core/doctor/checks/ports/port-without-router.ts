@@ -1,5 +1,5 @@
 import type { Fix } from "#core/diagnostics/fixes";
-import { nbctlFix } from "#core/diagnostics/fixes";
+import { nbctlFix, quoteCtlValue } from "#core/diagnostics/fixes";
 import { defineDiagnosticCheck } from "#core/doctor/framework/diagnostic-check";
 import type { Diagnostic } from "#core/model/index";
 import type { LoadedZone } from "#core/state/fleet-state";
@@ -19,8 +19,15 @@ export const portWithoutRouter = defineDiagnosticCheck({
  */
 function setRouterPortFixes({ subject }: Diagnostic, { name, view }: LoadedZone): Fix[] {
   const isFree = (port: string) => !view.nbIndexes.switchPortByRouterPort.has(port);
-  const [free, ...others] = [...view.nb.Logical_Router_Port].filter((port) => isFree(port.name));
+  const [free, ...others] = [...view.nb.Logical_Router_Port].filter(
+    (port) => port.peer === null && isFree(port.name),
+  );
   const sure = free !== undefined && others.length === 0 ? free.name : undefined;
-  const argv = ["lsp-set-options", subject.name, `router-port=${sure ?? "ROUTER_PORT"}`];
+  const argv = [
+    "set",
+    "Logical_Switch_Port",
+    subject.name,
+    `options:router-port=${quoteCtlValue(sure ?? "ROUTER_PORT")}`,
+  ];
   return [nbctlFix(name, argv, sure === undefined ? { placeholders: ["ROUTER_PORT"] } : {})];
 }

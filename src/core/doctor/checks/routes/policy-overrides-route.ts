@@ -80,6 +80,10 @@ function allowPolicyFixes(
   networks: readonly string[],
 ): Fix[] {
   if (networks.length > MAX_NETWORKS_PER_FIX || Number(priority) >= MAX_POLICY_PRIORITY) return [];
+  // The order of overlapping policies with the same priority is undefined.
+  const policies = router.policies.flatMap((uuid) => view.nb.Logical_Router_Policy.get(uuid) ?? []);
+  if (policies.some((one) => Number(one.priority) === Number(priority) + 1 && one.action !== "allow"))
+    return [];
   const before = String(Number(priority) + 1);
   const record = uniqueNameOrUuid(router, view.nb.Logical_Router);
   return ([4, 6] as const).flatMap((family): Fix[] => {

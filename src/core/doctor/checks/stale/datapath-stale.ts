@@ -1,4 +1,4 @@
-import { icSbctlFix } from "#core/diagnostics/fixes";
+import { deleteDatapathFix } from "#core/diagnostics/automatic-fixes";
 import { defineStaleRowCheck } from "#core/doctor/framework/stale-row-check";
 
 export const datapathStale = defineStaleRowCheck({
@@ -10,5 +10,11 @@ export const datapathStale = defineStaleRowCheck({
   what: "stale datapath",
   why: "left by a deleted transit switch or router",
   isShared: true,
-  remove: ({ uuid }) => [icSbctlFix("--if-exists", "destroy", "Datapath_Binding", uuid)],
+  remove: ({ uuid }, { view }) => {
+    const row = view.icSb.Datapath_Binding.get(uuid);
+    if (row === undefined) return [];
+    const fix = deleteDatapathFix(row);
+    const hasPorts = view.icSbIndexes.portBySwitch.has(row.transit_switch);
+    return [hasPorts ? { ...fix, condition: "its ports are no longer needed" } : fix];
+  },
 });

@@ -1,9 +1,11 @@
-import { removeRouteFixes } from "#core/diagnostics/fixes";
+import { deleteRouteFix } from "#core/diagnostics/automatic-fixes";
+import { uniqueNameOrUuid } from "#core/diagnostics/fixes";
 import { defineStaleRowCheck } from "#core/doctor/framework/stale-row-check";
 import type { AdvertiseResult } from "#core/explain/index";
 import { evaluateAdvertising, listFailedRules } from "#core/explain/index";
-import type { RowRef } from "#core/model/index";
-import { isTrue, networkKey } from "#core/model/index";
+import type { RowRef, ZoneView } from "#core/model/index";
+import { findRoutersByStaticRoute, isTrue, networkKey } from "#core/model/index";
+import { hostKey, hostKeys } from "#core/net/port-addresses";
 import type { FleetState, LoadedZone } from "#core/state/fleet-state";
 import { withMemoization } from "#core/state/fleet-state";
 
@@ -17,11 +19,31 @@ export const learnedRouteStale = defineStaleRowCheck({
   why: "(no longer advertised or accepted)",
   filterRows: excludePendingRoutes,
   remove: ({ uuid }, { name, view }, fleet) => {
-    const [unread] = [...fleet.zones.values()].filter((zone) => zone.view === null);
-    const options = { condition: `zone ${unread?.name} no longer has this network` };
-    return removeRouteFixes(name, view, uuid, unread === undefined ? {} : options);
+    const route = view.nb.Logical_Router_Static_Route.get(uuid);
+    if (route === undefined) return [];
+    const [router, ...others] = findRoutersByStaticRoute(view, route);
+    if (router === undefined || others.length > 0) return [];
+    const fix = deleteRouteFix(name, router, uniqueNameOrUuid(router, view.nb.Logical_Router), route);
+    const unread = [...fleet.zones.values()].find((zone) => zone.view === null);
+    if (unread !== undefined)
+      return [{ ...fix, condition: `zone ${unread.name} no longer has this network` }];
+    return [
+      isAddressInUse(view, route.nexthop)
+        ? { ...fix, condition: "the route no longer carries traffic" }
+        : fix,
+    ];
   },
 });
+
+/** Returns whether a port in IC-SB or in the zone's NB has an address. A route via such a port may still work. */
+function isAddressInUse({ nb, icSbIndexes }: ZoneView, address: string): boolean {
+  const key = hostKey(address) ?? "";
+  return (
+    icSbIndexes.portByAddress.has(key) ||
+    [...nb.Logical_Switch_Port].some(({ addresses }) => hostKeys(addresses).includes(key)) ||
+    [...nb.Logical_Router_Port].some(({ networks }) => networks.some((network) => hostKey(network) === key))
+  );
+}
 
 /**
  * Filters a list of stale learned routes. A route is omitted if another zone is about to advertise the same

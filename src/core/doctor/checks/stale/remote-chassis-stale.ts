@@ -1,4 +1,5 @@
-import { listGatewayChassis, sbctlFix } from "#core/diagnostics/fixes";
+import { deleteChassisFix } from "#core/diagnostics/automatic-fixes";
+import { listGatewayChassis } from "#core/diagnostics/fixes";
 import { defineStaleRowCheck } from "#core/doctor/framework/stale-row-check";
 import type { RowRef } from "#core/model/index";
 import type { FleetState, LoadedZone } from "#core/state/fleet-state";
@@ -12,7 +13,15 @@ export const remoteChassisStale = defineStaleRowCheck({
   what: "chassis",
   why: "left by a deleted remote gateway",
   filterRows: excludeLiveGateways,
-  remove: ({ name: chassis }, { name }) => [sbctlFix(name, "--if-exists", "chassis-del", chassis)],
+  remove: ({ uuid }, { name, view }, { zones }) => {
+    const row = view.sb.Chassis.get(uuid);
+    if (row === undefined) return [];
+    const fix = deleteChassisFix(name, row);
+    const bound = [...view.sb.Port_Binding].find(({ chassis }) => chassis === uuid);
+    if (bound !== undefined) return [{ ...fix, condition: `port ${bound.logical_port} no longer uses it` }];
+    const unread = [...zones.values()].find((zone) => zone.view === null);
+    return [unread === undefined ? fix : { ...fix, condition: `it is not a gateway of zone ${unread.name}` }];
+  },
 });
 
 /** Omits chassis that are still gateways in another zone and only need to be registered again. */

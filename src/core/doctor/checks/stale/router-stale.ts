@@ -1,4 +1,4 @@
-import { nbctlFix } from "#core/diagnostics/fixes";
+import { deleteRouterFix } from "#core/diagnostics/automatic-fixes";
 import { defineStaleRowCheck } from "#core/doctor/framework/stale-row-check";
 
 export const routerStale = defineStaleRowCheck({
@@ -9,5 +9,13 @@ export const routerStale = defineStaleRowCheck({
   table: "Logical_Router",
   what: "logical router",
   why: "left by a deleted transit router",
-  remove: ({ uuid }, { name }) => [nbctlFix(name, ["--if-exists", "lr-del", uuid])],
+  remove: ({ uuid }, { name, view }) => {
+    const row = view.nb.Logical_Router.get(uuid);
+    if (row === undefined) return [];
+    const fix = deleteRouterFix(name, row);
+    const isEmpty = [row.ports, row.static_routes, row.policies, row.nat].every(({ length }) => length === 0);
+    return [
+      isEmpty ? fix : { ...fix, condition: "its ports, routes, policies and NAT rules are no longer needed" },
+    ];
+  },
 });

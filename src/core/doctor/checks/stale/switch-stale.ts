@@ -1,4 +1,4 @@
-import { nbctlFix } from "#core/diagnostics/fixes";
+import { deleteSwitchFix } from "#core/diagnostics/automatic-fixes";
 import { defineStaleRowCheck } from "#core/doctor/framework/stale-row-check";
 
 export const switchStale = defineStaleRowCheck({
@@ -9,5 +9,12 @@ export const switchStale = defineStaleRowCheck({
   table: "Logical_Switch",
   what: "logical switch",
   why: "left by a deleted transit switch",
-  remove: ({ uuid }, { name }) => [nbctlFix(name, ["--if-exists", "ls-del", uuid])],
+  remove: ({ uuid }, { name, view: { nb } }) => {
+    const row = nb.Logical_Switch.get(uuid);
+    if (row === undefined) return [];
+    const fix = deleteSwitchFix(name, row);
+    const isUnused =
+      row.acls.length === 0 && row.ports.every((port) => nb.Logical_Switch_Port.get(port)?.type === "remote");
+    return [isUnused ? fix : { ...fix, condition: "its ports and ACLs are no longer needed" }];
+  },
 });

@@ -17,7 +17,12 @@ export const switchNameConflict: ZoneCheck = {
         zone,
         text: `two logical switches are named ${name}: the transit switch and an unrelated local switch`,
         rows: [row, ...(transit === undefined ? [] : [transit])].map(switchRef),
-        fix: [nbctlFix(zone, ["set", "Logical_Switch", uuid, `name=${quoteCtlValue(`${zone}-${name}`)}`])],
+        fix: [
+          {
+            ...nbctlFix(zone, ["set", "Logical_Switch", uuid, `name=${quoteCtlValue(`${zone}-${name}`)}`]),
+            condition: "no CMS refers to the switch by name",
+          },
+        ],
       };
     }
   },

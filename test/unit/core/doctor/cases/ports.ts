@@ -51,7 +51,7 @@ export const PORT_CASES: readonly CheckCase[] = [
   [
     "IC0301",
     (fixture) => fixture.add("az1.nb", "Logical_Switch", { _uuid: "mine", name: "ts1" }),
-    [`az1: ovn-nbctl set Logical_Switch ${nbUuid("Logical_Switch", "mine")} name=az1-ts1`],
+    [`az1: ovn-nbctl set Logical_Switch ${nbUuid("Logical_Switch", "mine")} name=az1-ts1 ?`],
     (fixture) => fixture.add("az1.nb", "Logical_Switch", { name: "ts2" }),
   ],
   [
@@ -83,7 +83,7 @@ export const PORT_CASES: readonly CheckCase[] = [
     "IC0401",
     (fixture) =>
       fixture.set("az1.nb", "Logical_Switch_Port", "ts1-az1", { options: { "router-port": "lr1-ts9" } }),
-    ["az1: ovn-nbctl lsp-set-options ts1-az1 router-port=ROUTER_PORT ?"],
+    ["az1: ovn-nbctl set Logical_Switch_Port ts1-az1 options:router-port=ROUTER_PORT ?"],
     (fixture) =>
       fixture.add("az1.nb", "Logical_Router_Port").add("az1.nb", "Logical_Router", { name: "lr9" }),
   ],
@@ -102,7 +102,7 @@ export const PORT_CASES: readonly CheckCase[] = [
   [
     "IC0404",
     (fixture) => fixture.set("az1.sb", "Port_Binding", "cr-lr1-ts1", { chassis: null }),
-    ["az1: ovn-nbctl lrp-set-gateway-chassis lr1-ts1 gw1 ?"],
+    ["az1: ovn-nbctl lrp-set-gateway-chassis lr1-ts1 gw1"],
     noChange,
   ],
   [
@@ -122,8 +122,8 @@ export const PORT_CASES: readonly CheckCase[] = [
         .set("az1.nb", "Logical_Router", "lr1", { options: { chassis: "gw1" } })
         .drop("az1.sb", "Port_Binding", "cr-lr1-ts1"),
     [
-      `az1: ovn-nbctl remove Logical_Router lr1 options chassis`,
-      "az1: ovn-nbctl lrp-set-gateway-chassis lr1-ts1 gw1",
+      `az1: ovn-nbctl remove Logical_Router lr1 options chassis ?`,
+      "az1: ovn-nbctl lrp-set-gateway-chassis lr1-ts1 gw1 ?",
     ],
     (fixture) => fixture.add("az1.nb", "Logical_Router", { name: "edge", options: { chassis: "gw1" } }),
   ],
@@ -134,14 +134,18 @@ export const PORT_CASES: readonly CheckCase[] = [
         availability_zone: "az2",
         external_ids: { "router-id": undefined },
       }),
-    [`az1: ovn-nbctl set Logical_Switch_Port ${nbUuid("Logical_Switch_Port", "ts1-az1")} name=az1-ts1-az1`],
+    [`az1: ovn-nbctl set Logical_Switch_Port ${nbUuid("Logical_Switch_Port", "ts1-az1")} name=az1-ts1-az1 ?`],
     noChange,
   ],
   [
     "IC0408",
     (fixture) =>
-      fixture.set("ic.sb", "Port_Binding", "ts1-az2", { address: "aa:aa:aa:aa:aa:01 169.254.100.1/24" }),
-    ['az2: ovn-nbctl set Logical_Router_Port lr2-ts1 mac="aa:aa:aa:aa:aa:02" networks=169.254.100.2/24'],
+      fixture
+        .set("az2.nb", "Logical_Router_Port", "lr2-ts1", { networks: ["169.254.100.1/24", "fd00::2/64"] })
+        .set("ic.sb", "Port_Binding", "ts1-az2", { address: "aa:aa:aa:aa:aa:01 169.254.100.1/24" }),
+    [
+      'az2: ovn-nbctl set Logical_Router_Port lr2-ts1 mac="aa:aa:aa:aa:aa:02" -- add Logical_Router_Port lr2-ts1 networks 169.254.100.2/24 -- remove Logical_Router_Port lr2-ts1 networks 169.254.100.1/24',
+    ],
     // The same address on a different switch is not a conflict.
     (fixture) =>
       fixture.add("ic.sb", "Port_Binding", {
@@ -161,7 +165,9 @@ export const PORT_CASES: readonly CheckCase[] = [
           external_ids: { "ovn-ic-address:169.254.100.1/24": "az2/lr2" },
         })
         .set("ic.sb", "Port_Binding", "ts1-az2", { address: "aa:aa:aa:aa:aa:02 169.254.100.1/24" }),
-    ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 networks=169.254.100.2/24"],
+    [
+      "az1: ovn-nbctl add Logical_Router_Port lr1-ts1 networks 169.254.100.2/24 -- remove Logical_Router_Port lr1-ts1 networks 169.254.100.1/24",
+    ],
     noChange,
   ],
   [
@@ -177,9 +183,17 @@ export const PORT_CASES: readonly CheckCase[] = [
       }),
   ],
   [
+    "IC0409",
+    (fixture) => fixture.set("az1.nb", "Logical_Switch_Port", "ts1-az1", { addresses: [] }),
+    ["az1: ovn-nbctl lsp-set-addresses ts1-az1 router"],
+    noChange,
+  ],
+  [
     "IC0410",
     (fixture) => fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { networks: ["169.254.101.1/24"] }),
-    ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 networks=169.254.100.1/24"],
+    [
+      "az1: ovn-nbctl add Logical_Router_Port lr1-ts1 networks 169.254.100.1/24 -- remove Logical_Router_Port lr1-ts1 networks 169.254.101.1/24",
+    ],
     (fixture) => fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { networks: ["169.254.100.1/16"] }),
   ],
   [

@@ -34,7 +34,7 @@ export const STALE_ROW_CASES: readonly CheckCase[] = [
         .drop("ic.sb", "Route", "az2")
         .set("az2.nb", "Logical_Router_Port", "lr2-ls1", { networks: ["10.0.9.1/24"] }),
     [
-      `az1: ovn-nbctl remove Logical_Router lr1 static_routes ${nbUuid("Logical_Router_Static_Route", "10.0.2.1/24")}`,
+      `az1: ovn-nbctl remove Logical_Router lr1 static_routes ${nbUuid("Logical_Router_Static_Route", "10.0.2.1/24")} ?`,
     ],
     (fixture) =>
       fixture
@@ -50,11 +50,24 @@ export const STALE_ROW_CASES: readonly CheckCase[] = [
         .drop("ic.sb", "Route", "az2")
         .set("az2.nb", "NB_Global", "az2", { options: { "ic-route-adv": "false" } }),
     [
-      `az1: ovn-nbctl remove Logical_Router lr1 static_routes ${nbUuid("Logical_Router_Static_Route", "10.0.2.1/24")}`,
+      `az1: ovn-nbctl remove Logical_Router lr1 static_routes ${nbUuid("Logical_Router_Static_Route", "10.0.2.1/24")} ?`,
     ],
     // az2 withdrew the route by mistake but still has the network, so the learned route still works.
     (fixture) =>
       fixture.drop("ic.sb", "Route", "az2").drop("ic.sb", "Gateway", "gw2").drop("ic.sb", "Encap", "gw2"),
+  ],
+  [
+    // No port has the address of the next hop.
+    "IC0701",
+    (fixture) =>
+      fixture
+        .drop("ic.sb", "Route", "az2")
+        .set("az2.nb", "Logical_Router_Port", "lr2-ls1", { networks: ["10.0.9.1/24"] })
+        .set("az1.nb", "Logical_Router_Static_Route", "10.0.2.1/24", { nexthop: "169.254.100.9" }),
+    [
+      `az1: ovn-nbctl remove Logical_Router lr1 static_routes ${nbUuid("Logical_Router_Static_Route", "10.0.2.1/24")}`,
+    ],
+    noChange,
   ],
   [
     "IC0702",
@@ -76,7 +89,7 @@ export const STALE_ROW_CASES: readonly CheckCase[] = [
         .drop("ic.sb", "Gateway", "gw2")
         .drop("ic.sb", "Encap", "gw2")
         .set("az2.sb", "Chassis", "gw2", { other_config: { "is-interconn": undefined } }),
-    ["az1: ovn-sbctl --if-exists chassis-del gw2"],
+    ["az1: ovn-sbctl --if-exists chassis-del gw2 ?"],
     // The gateway exists but is not registered, so the tunnel still works.
     (fixture) => fixture.drop("ic.sb", "Gateway", "gw2").drop("ic.sb", "Encap", "gw2"),
   ],

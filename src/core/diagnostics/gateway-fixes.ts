@@ -1,0 +1,66 @@
+/** Builds the commands that assign a gateway chassis to a router port. */
+import type { ZoneView } from "../model/index.ts";
+import { hasGatewayChassis, listNatPorts, listPortGateways, listRouterPorts } from "../model/index.ts";
+import type { LogicalRouter, LogicalRouterPort } from "../schema/nb.ts";
+import type { LoadedZone } from "../state/fleet-state.ts";
+import type { Fix } from "./fixes.ts";
+import { listGatewayChassis, nbctlFix, uniqueNameOrUuid } from "./fixes.ts";
+
+/** Returns whether a router has NAT rules or load balancers, both of which depend on its gateway ports. */
+export function translatesAddresses({ nat, load_balancer, load_balancer_group }: LogicalRouter): boolean {
+  return nat.length + load_balancer.length + load_balancer_group.length > 0;
+}
+
+/** Returns the name of the zone's first gateway that is not assigned to a port yet. */
+export function findUnassignedGateway(zone: LoadedZone, port: LogicalRouterPort): string | undefined {
+  const assigned = listPortGateways(zone.view, port).map(({ chassis }) => chassis);
+  return listGatewayChassis(zone).find(({ name }) => !assigned.includes(name))?.name;
+}
+
+/**
+ * Adds a gateway to a port, with a lower priority than the port's other gateways. The gateway joins the port's
+ * HA chassis group if there is one, because ovn-northd then ignores Gateway_Chassis rows. If the zone has no
+ * unassigned gateway, the command contains a placeholder.
+ */
+export function addGatewayFix(zone: LoadedZone, port: LogicalRouterPort): Fix {
+  const { view } = zone;
+  const chassis = findUnassignedGateway(zone, port);
+  const lowest = listPortGateways(view, port).at(-1)?.priority;
+  const priority = lowest === undefined ? [] : [String(Math.max(lowest - 1, 0))];
+  const group = view.nb.HA_Chassis_Group.get(port.ha_chassis_group ?? "");
+  const argv =
+    group === undefined
+      ? ["lrp-set-gateway-chassis", port.name, chassis ?? "CHASSIS", ...priority]
+      : [
+          "ha-chassis-group-add-chassis",
+          uniqueNameOrUuid(group, view.nb.HA_Chassis_Group),
+          chassis ?? "CHASSIS",
+          priority[0] ?? "0",
+        ];
+  const { natArgs = [], condition } = hasGatewayChassis(port) ? {} : planNatChanges(view, port);
+  return {
+    ...nbctlFix(zone.name, [...argv, ...natArgs], chassis === undefined ? { placeholders: ["CHASSIS"] } : {}),
+    ...(condition === undefined ? {} : { condition }),
+  };
+}
+
+/**
+ * Determines how a router's NAT rules and load balancers are affected when `port` becomes a gateway port.
+ * `natArgs` keeps each rule at the port where it applies now, and `condition` states what cannot be preserved.
+ */
+function planNatChanges(view: ZoneView, port: LogicalRouterPort): { natArgs?: string[]; condition?: string } {
+  const router = view.nbIndexes.routerByPort.get(port._uuid);
+  if (router === undefined || !translatesAddresses(router)) return {};
+  const ports = listRouterPorts(view, router);
+  const [uplink, ...others] = ports.filter(hasGatewayChassis);
+  if (uplink === undefined)
+    return { condition: "the router's NAT rules and load balancers should apply to traffic between zones" };
+  if (others.length > 0) return {};
+  const natArgs = router.nat
+    .flatMap((uuid) => view.nb.NAT.get(uuid) ?? [])
+    .filter((rule) => rule.gateway_port === null && listNatPorts(router, ports, rule).includes(uplink))
+    .flatMap(({ _uuid }) => ["--", "set", "NAT", _uuid, `gateway_port=${uplink._uuid}`]);
+  return router.load_balancer.length + router.load_balancer_group.length === 0
+    ? { natArgs }
+    : { natArgs, condition: "ovn-northd supports load balancers with two gateway ports (23.03 does not)" };
+}
