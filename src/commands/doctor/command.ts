@@ -1,6 +1,6 @@
 import { Command } from "commander";
 import type { DoctorCheck, DoctorReport } from "#core/doctor/index";
-import { applyMutes, DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
+import { applyMutes, DOCTOR_CHECKS, getCheckGroup, runChecks } from "#core/doctor/index";
 import type { FleetState } from "#core/state/fleet-state";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { addPlanOptions } from "../shared/change/options.ts";
@@ -101,7 +101,9 @@ function diagnose(fleet: FleetState, { check = DOCTOR_CHECKS, skip = [], config,
 async function fix(options: Options): Promise<FixResult> {
   if (options.from !== undefined) throw new CommandError("--fix cannot be used with --from");
   const { applyFixes } = await import("./fix.ts");
-  return applyFixes(options, (fleet) => diagnose(fleet, options).diagnosis.problems);
+  // The server checks need schemas and probes that a change session does not read. Their fixes are all manual.
+  const check = (options.check ?? DOCTOR_CHECKS).filter(({ code }) => getCheckGroup(code) !== "servers");
+  return applyFixes(options, (fleet) => diagnose(fleet, { ...options, check }).diagnosis.problems);
 }
 
 function exitStatus({ problems, skipped }: DoctorReport, failOn: FailOnSeverity): number {

@@ -216,24 +216,23 @@ test("the suggested fixes repair misdirected routes and stale rows", async () =>
 test("--fix requires confirmation, and muted findings are hidden", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
-  await sandbox.run("ovn-ic-sbctl", [
-    "create",
-    "Datapath_Binding",
-    "transit_switch=ts9",
-    "tunnel_key=16711999",
-  ]);
+  await sandbox.run(
+    "ovn-nbctl",
+    ["create", "Logical_Router", "name=lr1", "options:requested-tnl-key=99999999"],
+    "az1",
+  );
   const problems = async (...args: string[]) => {
-    const output = parseJsonOutput((await doctor(sandbox, "--json", ...args)).stdout);
+    const output = parseJsonOutput((await doctor(sandbox, "--json", "--skip=northd-behind", ...args)).stdout);
     if (typeof output !== "object" || output === null || !("problems" in output))
       throw new Error("no output");
     return JSON.stringify(output.problems).match(/IC0\d+(?=","name")/g) ?? [];
   };
-  expect(await problems()).toEqual(["IC0204", "IC0708", "IC0303"]);
+  expect(await problems()).toEqual(["IC0204", "IC0806", "IC0303"]);
 
-  const unasked = await doctor(sandbox, "--fix", "--check=IC0708");
+  const unasked = await doctor(sandbox, "--fix", "--check=IC0806");
   expect(unasked).toMatchObject({ status: 1, stderr: expect.stringContaining("use --yes") });
-  expect(await problems()).toContain("IC0708");
-  const fixed = await doctor(sandbox, "--fix", "--yes", "--check=IC0708");
+  expect(await problems()).toContain("IC0806");
+  const fixed = await doctor(sandbox, "--fix", "--yes", "--check=IC0806");
   expect([fixed.stderr, fixed.status]).toEqual(["", 0]);
   expect(fixed.stdout).toContain("Applied and verified.\n");
   expect(fixed.stdout).toContain("No problems found.");
@@ -309,8 +308,9 @@ test("--fix assigns a gateway and deletes unused rows", async () => {
   ];
   await misconfigure(sandbox, unused);
   const checks = `--check=IC0403,${unused.map(([code]) => code).join()}`;
-  const { stdout } = await doctor(sandbox, checks, "--fix", "--yes", "--json");
-  expect(parseJsonOutput(stdout)).toMatchObject({ change: { status: "applied" }, problems: [] });
+  const { stdout } = await doctor(sandbox, "--fix", "--yes", "--json");
+  expect(parseJsonOutput(stdout)).toMatchObject({ change: { status: "applied" } });
+  expect(parseJsonOutput((await doctor(sandbox, checks, "--json")).stdout)).toMatchObject({ problems: [] });
   expect(await sandbox.run("ovn-nbctl", ["lrp-get-gateway-chassis", "lr1-ts1"], "az2")).toMatch(
     /^lr1-ts1-gw2 +0/,
   );
