@@ -38,7 +38,7 @@ export type ClientOptions<S extends OvsSchema> = Omit<SessionOptions, "database"
    * The relays that send updates to the replicas (ovsdb(7), "Relay Service Model"). If this option is set,
    * the servers at `remotes` handle only locks, transactions and `select`. Committed changes are still
    * visible in the replicas when `commit` resolves. Replication falls back to `remotes` while no relay is
-   * usable.
+   * usable. A server is unusable if it is not a relay or does not show the client's committed changes.
    */
   readonly readFrom?: string | readonly string[];
   /**
@@ -342,6 +342,7 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
         relays,
         source: parseRemotes(options.remotes).map(formatRemote),
         timing: options,
+        log: this.#log,
         writeSession: this.session,
         readSession: client.session,
         createProbeSession: () => new Session({ ...onRelays, database: this.database, retry: false }),
@@ -423,6 +424,7 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
   }
 
   #createTransactionLink(): TransactionLink {
+    const relays = this.#relayReader?.relays;
     return {
       database: this.database,
       connection: () => (this.#ready ? this.#connection : null),
@@ -431,7 +433,7 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
       table: (name) => this.#getWritableTable(name),
       rowSchema: (name) => this.#clientSchema?.tables.get(name) ?? this.#getWritableTable(name),
       ended: (transaction) => this.#diagnostics.recordTransaction(transaction),
-      ...(this.#relayReader === null ? {} : { committed: (options) => this.sync(options) }),
+      ...(relays === undefined ? {} : { committed: (rows, options) => relays.waitForCommit(rows, options) }),
     };
   }
 

@@ -1,7 +1,6 @@
 // The text and JSON output of `sync`. The version of the JSON format changes when a property is renamed or
 // removed, but not when a property is added.
 
-import { writeSync } from "node:fs";
 import type { DatabaseName, Diagnostic } from "#core/model/index";
 import { DATABASE_NAMES, SCHEMAS } from "#core/model/index";
 import type { RowCounts, RowDescription, WorkItemProblem } from "#core/reconcile/index";
@@ -11,6 +10,7 @@ import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colours.ts";
 import { formatDatabaseDiff, formatPlanTotals } from "../shared/format/row-diff.ts";
 import { formatJsonOutput } from "../shared/json-output.ts";
+import { printError } from "../shared/output.ts";
 
 /** The outcome of a run. */
 export type SyncStatus = "in-sync" | "changes" | "conflict" | "standby" | "not-converged" | "error";
@@ -113,5 +113,5 @@ function formatCounts({ inserted, updated, deleted }: RowCounts): string {
 
 /** Prints a warning to stderr. */
 export function printSyncWarning(text: string): void {
-  writeSync(2, `ovn-icctl sync: ${toPrintable(text)}\n`);
+  printError(`ovn-icctl sync: ${toPrintable(text)}\n`);
 }

@@ -10,6 +10,7 @@ import { CommandError } from "../shared/index.ts";
 import { collectNames, requireKnownNames } from "../shared/names.ts";
 import { requireSandboxZone } from "../shared/sandbox-zone.ts";
 import { parseSeconds } from "../shared/seconds.ts";
+import { printSyncWarning } from "./format.ts";
 
 /** The parsed options. The object also holds the TLS options, which `extractTlsOptions` reads. */
 export interface SyncCommandOptions extends EndpointOptions {
@@ -70,12 +71,16 @@ type SyncEndpoints = Pick<ControllerConnectOptions, "remotes" | "tls">;
  */
 export function buildConnectOptions(
   options: SyncCommandOptions,
-): SyncEndpoints & Pick<ControllerConnectOptions, "readFrom" | "maxMessageSize"> {
+): SyncEndpoints & Pick<ControllerConnectOptions, "readFrom" | "maxMessageSize" | "log"> {
   const usesConfig = (options.config ?? options.zone ?? options.az) !== undefined;
   return {
     ...(usesConfig ? resolveConfiguredZone(options) : resolveLocalZone(options)),
     readFrom: { icNb: options.icNbRead, icSb: options.icSbRead },
     maxMessageSize: options.maxMessageSize,
+    // These warnings report rejected relays. Connection errors are part of the run's result instead.
+    log: (level, module, text) => {
+      if (level === "warn" && module === "ovsdb_cs") printSyncWarning(text);
+    },
   };
 }
 

@@ -104,6 +104,13 @@ describe("a read relay", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(JSON.parse(again.stdout)).toMatchObject({ status: "in-sync", transactions: 0 });
   });
 
+  it("that is a standalone server is rejected with a warning, and the pass reads from the source", async () => {
+    const sandbox = await startTestSandbox({ azs: ["az1"] });
+    const { status, stderr } = await runSyncCommand(sandbox, `--ic-sb-read=${sandbox.icSb}`);
+    expect(status).toBe(0);
+    expect(stderr).toContain(`${sandbox.icSb}: not a relay (service model: standalone)`);
+  });
+
   it("appears in the daemon's status, also when unreachable", async () => {
     const sandbox = await startTestSandbox({ azs: ["az1"] });
     const { direct, relay } = await startDatabaseRelay(sandbox, "icSb");

@@ -7,7 +7,6 @@
  * the source, and replies only after receiving all earlier updates from the source.
  */
 import type { Connection } from "../jsonrpc/connection.ts";
-import { stringifyJson } from "../jsonrpc/json.ts";
 import { queryTransactionHistory } from "../replica/empty-monitor.ts";
 import { ZERO_UUID } from "../schema/atom.ts";
 import type { DatabaseSchema } from "../schema/schema.ts";
@@ -63,25 +62,4 @@ export async function waitForRelayCatchUp(
       pause = Math.min(2 * pause, POLL_INTERVAL_MS.max);
     }
   }
-}
-
-/**
- * Checks whether two servers serve the same database, by comparing the row UUIDs of single-row tables.
- * Transaction IDs cannot be used for this check, because standalone servers do not have transaction IDs.
- *
- * @throws ConnectionError if either connection is lost; `signal.reason`.
- */
-export async function hasSameDatabase(
-  source: Session,
-  relay: Session,
-  schema: DatabaseSchema,
-  options: WaitOptions,
-): Promise<boolean> {
-  const tables = [...schema.tables].filter(([, { maxRows }]) => maxRows === 1);
-  const select = (table: string) => ({ op: "select", table, where: [], columns: ["_uuid"] });
-  const params = [schema.name, ...tables.map(([name]) => select(name))];
-  const [sourceRows, relayRows] = await Promise.all(
-    [source, relay].map((session) => session.request("transact", params, options)),
-  );
-  return stringifyJson(sourceRows ?? null) === stringifyJson(relayRows ?? null);
 }

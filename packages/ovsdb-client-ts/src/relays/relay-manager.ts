@@ -10,7 +10,8 @@
  *
  * Invariant: replication runs only while both the read session and the write session are connected, and
  * starts only after the relay has caught up with the source. If a relay lags by more than one probe interval,
- * the client switches to the next relay.
+ * the client switches to the next relay. The client also rejects a server that is not a relay, serves another
+ * database or does not show the client's own committed writes.
  */
 
 import { watchSchemaChanges } from "../replica/empty-monitor.ts";
@@ -18,11 +19,13 @@ import type { OutstandingRequest } from "../replica/monitor.ts";
 import type { DatabaseSchema } from "../schema/schema.ts";
 import { parseSchema } from "../schema/schema.ts";
 import type { Session } from "../session/session.ts";
-import type { SessionOptions, SessionState } from "../session/types.ts";
+import type { Log, SessionOptions, SessionState } from "../session/types.ts";
 import { monotonicNow, startTimer } from "../support/clock.ts";
 import { ConnectionError, ProtocolError, RequestError } from "../support/errors.ts";
 import type { WaitOptions } from "../support/wait.ts";
-import { hasSameDatabase, waitForRelayCatchUp } from "./catch-up.ts";
+import { waitForRelayCatchUp } from "./catch-up.ts";
+import type { CommittedRow, RelayComparison } from "./verify-relay.ts";
+import { hasSameDatabase, showsCommittedRows } from "./verify-relay.ts";
 
 /** Returns the maximum allowed relay lag: the probe interval, or 5 s if probes are disabled. */
 function getMaxLagMs(probeInterval = 0): number {
@@ -35,6 +38,11 @@ function getMaxLagMs(probeInterval = 0): number {
  * replies after losing the connection to its source server.
  */
 const MIN_PROGRESS_BYTES = 256 * 1024;
+
+/** The maximum number of rows of a committed transaction that are compared between the relay and the source. */
+const MAX_COMPARED_ROWS = 10;
+
+const MISSING_WRITES_REASON = "does not show writes that the source has confirmed";
 
 /** Default for `ClientOptions.relayRetryInterval`. */
 const RETRY_INTERVAL_MS = 64_000;
@@ -59,6 +67,7 @@ export interface RelayManagerOptions {
   readonly relays: readonly string[];
   readonly source: readonly string[];
   readonly timing: Pick<SessionOptions, "probeInterval"> & { readonly relayRetryInterval?: number };
+  readonly log: Log;
   /** Session for transactions and locks. */
   readonly writeSession: Session;
   /** Session for replication. It initially connects to the relays. */
@@ -88,6 +97,10 @@ export class RelayManager {
   #failures = 0;
   #previousState: SessionState = "void";
   #lagMs: number | null = null;
+  /** Rows from the last verified commit. A relay must show these rows before replication starts. */
+  #committedRows: readonly CommittedRow[] = [];
+  /** Whether to verify the next commit. To limit the load on the source, one commit per lag check is verified. */
+  #isVerificationDue = true;
   /**
    * The AbortController for the tasks that run during replication. The tasks are aborted when the relay or
    * the source server becomes unusable. This field is then null until both servers are usable again.
@@ -158,6 +171,45 @@ export class RelayManager {
   }
 
   /**
+   * Like `waitForCatchUp`, but also disconnects from a relay that does not show the committed rows.
+   *
+   * @throws ConnectionError if either connection is lost; TimeoutError; `signal.reason`.
+   */
+  async waitForCommit(rows: readonly CommittedRow[], options: WaitOptions): Promise<void> {
+    const schema = this.#options.ready()?.to;
+    if (!this.#usingRelay || !this.#isVerificationDue || rows.length === 0 || schema === undefined)
+      return this.waitForCatchUp(options);
+    this.#isVerificationDue = false;
+    this.#committedRows = rows.slice(0, MAX_COMPARED_ROWS);
+    const run = this.#run;
+    const isShown = await showsCommittedRows(this.#compareReadSession(schema, options), this.#committedRows);
+    if (!isShown && run === this.#run) this.#rejectServer(MISSING_WRITES_REASON);
+  }
+
+  #compareReadSession(schema: DatabaseSchema, options: WaitOptions): RelayComparison {
+    const { writeSession: source, readSession: relay } = this.#options;
+    const queryRelay: RelayComparison["queryRelay"] = (params) => {
+      const reply = relay.request("transact", params, options);
+      return reply.finally(this.#startLagTimer(() => relay.forceReconnect("server is not responding")));
+    };
+    return { source, relay, schema, options, queryRelay, catchUp: () => this.waitForCatchUp(options) };
+  }
+
+  /** Waits for a server to catch up. Returns the reason why it cannot be used as a relay, or null if it can. */
+  async #findRejectionReason(comparison: RelayComparison): Promise<string | null> {
+    const { model } = comparison.relay;
+    if (model !== "relay") return `not a relay (service model: ${model ?? "unknown"})`;
+    if (!(await hasSameDatabase(comparison))) return "database differs from the source's";
+    return (await showsCommittedRows(comparison, this.#committedRows)) ? null : MISSING_WRITES_REASON;
+  }
+
+  #rejectServer(reason: string): void {
+    const { readSession, log } = this.#options;
+    log("warn", "ovsdb_cs", `${readSession.remote}: ${reason}; not reading from this server`);
+    readSession.forceReconnect(reason);
+  }
+
+  /**
    * Calls `onTimeout` when the server used for replication exceeds the maximum lag. The deadline is extended
    * in three cases: the source server is unresponsive, replicas are loading their initial contents, or many
    * rows are arriving after a change of monitor conditions.
@@ -221,17 +273,17 @@ export class RelayManager {
   async #startReplication(source: DatabaseSchema, signal: AbortSignal): Promise<void> {
     try {
       await watchSchemaChanges(this.#options.writeSession, source);
-      await this.waitForCatchUp({ signal });
-      const { writeSession: to, readSession: from } = this.#options;
-      if (!(await hasSameDatabase(to, from, source, { signal }))) {
-        from.forceReconnect("database differs from the source's");
-        return;
-      }
+      signal.throwIfAborted();
+      if (this.#usingRelay) {
+        const reason = await this.#findRejectionReason(this.#compareReadSession(source, { signal }));
+        if (reason !== null) return this.#rejectServer(reason);
+      } else await this.waitForCatchUp({ signal });
     } catch {
       // The error can be ignored, because `update` tries to start replication again on the next connection.
       return;
     }
     this.#failures = 0;
+    this.#isVerificationDue = true;
     this.#options.setReplicationEnabled(true);
     this.#scheduleLagCheck(signal);
   }
@@ -245,6 +297,7 @@ export class RelayManager {
     this.#timer = setTimeout(
       async () => {
         this.#timer = undefined;
+        this.#isVerificationDue = true;
         try {
           if (this.#usingRelay) await this.waitForCatchUp({ signal });
           else if (monotonicNow() - this.#switchedAt >= this.#retryIntervalMs) await this.#tryRelays(signal);
@@ -270,8 +323,16 @@ export class RelayManager {
       const schema = parseSchema(await session.request("get_schema", [source.name], options));
       if (schema.version !== source.version) return;
       // Switch back to the relay only after the relay has caught up with the source server.
-      await waitForRelayCatchUp(to, session, source, { timeout: this.#maxLagMs, signal });
-      if (await hasSameDatabase(to, session, source, { signal })) this.#switchSource(true);
+      const limits = { timeout: this.#maxLagMs, signal };
+      const comparison: RelayComparison = {
+        source: to,
+        relay: session,
+        schema: source,
+        options: limits,
+        catchUp: () => waitForRelayCatchUp(to, session, source, limits),
+        queryRelay: (params) => session.request("transact", params, limits),
+      };
+      if ((await this.#findRejectionReason(comparison)) === null) this.#switchSource(true);
     } catch {
       // No relay is usable yet.
     } finally {
@@ -296,7 +357,9 @@ export class RelayManager {
     this.#failures = 0;
     // Do not count the intentional disconnect as a failure.
     this.#previousState = "void";
-    const { readSession: from, relays, source } = this.#options;
+    const { readSession: from, relays, source, log } = this.#options;
+    if (!relayed)
+      log("warn", "ovsdb_cs", `no usable relay in ${relays.join()}; reading from ${source.join()}`);
     from.setRemotes(relayed ? relays : source);
   }
 }

@@ -131,6 +131,16 @@ export class Session {
     return this.#lastError;
   }
 
+  /**
+   * The database's service model on the current server: "standalone", "clustered" or "relay". Null if the
+   * session is disconnected or the server does not report a model.
+   *
+   * @internal
+   */
+  get model(): string | null {
+    return this.#status?.model ?? null;
+  }
+
   /** Starts connecting. Later calls have no effect. */
   start(): void {
     if (this.#state !== "void") return;

@@ -1,5 +1,6 @@
 /** Adds transactions to a replica. The transactions can read the replica's rows. */
 
+import type { CommittedRow } from "../relays/verify-relay.ts";
 import { ReadReplica } from "../replica/replica.ts";
 import type { ReplicaHost, ReplicaOptions, TableRequests } from "../replica/types.ts";
 import type { Uuid } from "../schema/atom.ts";
@@ -21,7 +22,7 @@ export type TransactionLink = Pick<TransactionHost, "table" | "rowSchema"> &
      * Waits until the replica contains the committed changes. This function is provided only when the client
      * replicates from relays.
      */
-    readonly committed?: (options: WaitOptions) => Promise<void>;
+    readonly committed?: (rows: readonly CommittedRow[], options: WaitOptions) => Promise<void>;
   };
 
 export class Replica<S extends OvsSchema = OvsSchema> extends ReadReplica<S> {
@@ -81,9 +82,13 @@ export class Replica<S extends OvsSchema = OvsSchema> extends ReadReplica<S> {
         const result = await commit(host, ...work);
         if (committed === undefined || result.status !== "committed") return result;
         const { signal, timeout } = withRemainingTimeout(work[1], startedAt);
+        const rows = work[0].rows.map(({ table, uuid }) => ({
+          table: table.name,
+          uuid: result.uuids.get(uuid) ?? uuid,
+        }));
         // If the wait for the relay fails, the replica is out of sync. The replica will receive the committed
         // changes when it reloads.
-        await committed({ signal, timeout }).catch(() => undefined);
+        await committed(rows, { signal, timeout }).catch(() => undefined);
         return result;
       },
       row: (table, uuid) => this.store(table)?.get(uuid),

@@ -1,11 +1,12 @@
 // Tests the `readFrom` option. With this option, replicas read from relays, and writes go to the source
 // server.
+import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import type { SessionOptions } from "ovsdb-client-ts";
+import type { Log, OvsSchema, SessionOptions } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type { Cluster, Server } from "../fixtures/index.ts";
@@ -69,6 +70,16 @@ async function connect(
   });
   onTestFinished(() => client.close());
   return client;
+}
+
+async function startServer(schema: OvsSchema = zoo): Promise<Server> {
+  const server = await startStandalone({ schema });
+  onTestFinished(() => server.stop());
+  return server;
+}
+
+function collectWarnings(warnings: string[]): Log {
+  return (level, _module, text) => void (level === "warn" && warnings.push(text));
 }
 
 /** Writes a later version of the schema to a file and returns the file's path. */
@@ -310,6 +321,48 @@ describe("a relay", () => {
     const replica = await client.replica({ Keeper: {} }).synced(WAIT_OPTIONS);
     expect([...replica.table("Keeper")]).toEqual([]);
     expect(client.replicationSource).toMatchObject({ remote: ours.remote, isRelay: false });
+  });
+
+  test("is not replaced by a standalone server with the same schema", async () => {
+    const [source, other] = [await startServer(), await startServer()];
+    const warnings: string[] = [];
+    const client = await connect(source.remote, [other], { log: collectWarnings(warnings) });
+    await client.replica({ Keeper: {} }).synced(WAIT_OPTIONS);
+    expect(client.replicationSource).toMatchObject({ remote: source.remote, isRelay: false });
+    expect(warnings).toContain(
+      `${other.remote}: not a relay (service model: standalone); not reading from this server`,
+    );
+    expect(warnings).toContain(`no usable relay in ${other.remote}; reading from ${source.remote}`);
+  });
+
+  test("of a copy with the same row UUIDs is not used", async () => {
+    const owner = { columns: { name: { type: "string" } }, isRoot: true, maxRows: 1 } as const;
+    const schema = { ...zoo, tables: { ...zoo.tables, Owner: owner } };
+    const [source, copy] = [await startServer(schema), await startServer(schema)];
+    const insert = { op: "insert", table: "Owner", row: {}, uuid: randomUUID() };
+    for (const { remote } of [source, copy]) await transact(remote, "Zoo", insert);
+    const relay = await startRelay({ of: copy });
+    onTestFinished(() => relay.stop());
+    const client = await connect(source.remote, [relay]);
+    await client.replica({ Keeper: {} }).synced(WAIT_OPTIONS);
+    expect(client.replicationSource).toMatchObject({ remote: source.remote, isRelay: false });
+  });
+
+  test("that does not show a confirmed write is dropped", async () => {
+    const [source, other] = [await startServer(), await startServer()];
+    const relays = [await startRelay({ of: other }), await startRelay({ of: other })];
+    for (const relay of relays) onTestFinished(() => relay.stop());
+    const warnings: string[] = [];
+    const client = await connect(source.remote, relays, { log: collectWarnings(warnings) });
+    const replica = await client.replica({ Keeper: {} }).synced(WAIT_OPTIONS);
+    expect(client.replicationSource?.isRelay).toBe(true);
+    const txn = replica.transaction();
+    txn.insert("Keeper", { name: "new" });
+    expect((await txn.commit()).status).toBe("committed");
+    await replica.when((it) => it.table("Keeper").index(["name"]).get("new"), WAIT_OPTIONS);
+    expect(client.replicationSource).toMatchObject({ remote: source.remote, isRelay: false });
+    for (const { remote } of relays)
+      expect(warnings.join("\n")).toContain(`${remote}: does not show writes that the source has confirmed`);
   });
 
   test("is used when the client requires a cluster ID", async () => {

@@ -1,0 +1,98 @@
+/** Detects a relay that serves another database than the source, such as an old copy of the database. */
+import type { JsonObject, JsonValue } from "../jsonrpc/json.ts";
+import { isJsonArray, isJsonObject, stringifyJson } from "../jsonrpc/json.ts";
+import type { DatabaseSchema } from "../schema/schema.ts";
+import type { Session } from "../session/session.ts";
+import type { WaitOptions } from "../support/wait.ts";
+
+/** A row that a committed transaction inserted, modified or deleted. */
+export interface CommittedRow {
+  readonly table: string;
+  readonly uuid: string;
+}
+
+/** The servers to compare. */
+export interface RelayComparison {
+  readonly source: Session;
+  readonly relay: Session;
+  readonly schema: DatabaseSchema;
+  /** Waits until the relay reports that it has caught up with the source. */
+  readonly catchUp: () => Promise<void>;
+  /** Sends a `transact` request to the relay. */
+  readonly queryRelay: (params: readonly JsonValue[]) => Promise<JsonValue>;
+  readonly options: WaitOptions;
+}
+
+/**
+ * Checks whether two servers serve the same database, by comparing the rows of single-row tables.
+ *
+ * A copy of a database has the same row UUIDs. A copy of a cluster lacks the source's transaction IDs and
+ * therefore never catches up. A standalone server has no transaction IDs, but it assigns random row versions
+ * when it loads a database. The relay forwards a transaction with a `commit` operation to its own source, so
+ * the reply contains the row versions of that server.
+ *
+ * @throws ConnectionError if either connection is lost; `signal.reason`.
+ */
+export function hasSameDatabase(comparison: RelayComparison): Promise<boolean> {
+  const isStandalone = comparison.source.model === "standalone";
+  const columns = isStandalone ? ["_uuid", "_version"] : ["_uuid"];
+  const selects = [...comparison.schema.tables]
+    .filter(([, { maxRows }]) => maxRows === 1)
+    .map(([table]) => ({ op: "select", table, where: [], columns }));
+  return hasSameRows(
+    comparison,
+    isStandalone ? [...selects, { op: "commit", durable: false }] : selects,
+    columns,
+  );
+}
+
+/**
+ * Checks whether the relay has the source's current contents of rows that the client wrote.
+ *
+ * @throws ConnectionError if either connection is lost; `signal.reason`.
+ */
+export async function showsCommittedRows(
+  comparison: RelayComparison,
+  rows: readonly CommittedRow[],
+): Promise<boolean> {
+  if (rows.length === 0) return true;
+  const selects = rows.map(({ table, uuid }) => ({
+    op: "select",
+    table,
+    where: [["_uuid", "==", ["uuid", uuid]]],
+  }));
+  // Each server assigns its own row versions, so `_version` is not compared.
+  const columns = rows.flatMap(({ table }) => [
+    ...(comparison.schema.tables.get(table)?.columns.keys() ?? []),
+  ]);
+  return hasSameRows(
+    comparison,
+    selects,
+    columns.filter((column) => column !== "_version"),
+  );
+}
+
+/**
+ * Runs a query on both servers and compares the given columns. A difference counts only if the source's reply
+ * is the same before and after the relay's reply, because another client may change the rows in the meantime.
+ */
+async function hasSameRows(
+  { source, schema, catchUp, queryRelay, options }: RelayComparison,
+  operations: readonly JsonObject[],
+  columns: readonly string[],
+): Promise<boolean> {
+  const params = [schema.name, ...operations];
+  const before = await source.request("transact", params, options);
+  await catchUp();
+  if (formatRows(await queryRelay(params), columns) === formatRows(before, columns)) return true;
+  return stringifyJson(await source.request("transact", params, options)) !== stringifyJson(before);
+}
+
+/** Formats the selected rows of a `transact` reply, independently of the order of their columns. */
+function formatRows(reply: JsonValue, columns: readonly string[]): string {
+  const results = (isJsonArray(reply) ? reply : []).map((result) => {
+    const rows = isJsonObject(result) && isJsonArray(result["rows"]) ? result["rows"] : [];
+    return rows.map((row) => columns.map((column) => (isJsonObject(row) ? (row[column] ?? null) : null)));
+  });
+  return stringifyJson(results);
+}
