@@ -3,6 +3,7 @@ import type { DoctorCheck, Mute } from "#core/doctor/index";
 import { matchesMute, runChecks } from "#core/doctor/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
+import { loadConfig } from "../shared/databases/config-file.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
@@ -58,6 +59,8 @@ async function muteProblem({ check, row }: MuteTarget, options: MuteOptions): Pr
 }
 
 function unmuteProblem({ check, row }: MuteTarget, { config }: Pick<FleetOptions, "config">): number {
+  // A misspelled config path must not select the mutes of another directory.
+  loadConfig(config, process.env);
   const file = getMuteFilePath(config, process.env);
   const mutes = readMutes(file);
   const left = mutes.filter((one) => one.code !== check.code || one.row !== row);

@@ -32,12 +32,15 @@ export function setTlsOption(tls: TlsOptions, { member }: Pick<TlsOption, "membe
 /**
  * Returns a copy of the TLS settings in which all paths are absolute. The CA certificate value "none" is left
  * unchanged, because it disables verification and is not a path.
+ *
+ * @param directory the base of relative paths; by default, the working directory
  */
-export function resolveTlsPaths(tls: Readonly<TlsOptions>): TlsOptions {
+export function resolveTlsPaths(tls: Readonly<TlsOptions>, directory = "."): TlsOptions {
   const absolute = { ...tls };
   for (const member of ["privateKey", "certificate", "caCert", "bootstrapCaCert"] as const) {
     const path = tls[member];
-    if (path !== undefined && !(member === "caCert" && path === "none")) absolute[member] = resolve(path);
+    if (path !== undefined && !(member === "caCert" && path === "none"))
+      absolute[member] = resolve(directory, path);
   }
   return absolute;
 }

@@ -7,7 +7,7 @@ import type { TlsOptions } from "ovsdb-client-ts";
 import { parse, TomlError } from "smol-toml";
 import type { Environment } from "#core/util/default-remotes";
 import { describeErrno } from "#core/util/system-error";
-import { setTlsOption, TLS_OPTIONS } from "../index.ts";
+import { CommandError, resolveTlsPaths, setTlsOption, TLS_OPTIONS } from "../index.ts";
 import { resolveRemotePaths } from "../remotes.ts";
 
 /** The remotes and TLS settings of a database. */
@@ -28,7 +28,7 @@ export interface FleetConfig {
 export const EMPTY_CONFIG: FleetConfig = { icNb: null, icSb: null, zones: new Map() };
 
 /** The error thrown when a config file is unreadable or invalid. */
-export class ConfigError extends Error {}
+class ConfigError extends Error {}
 
 const SYSTEM_CONFIG_PATH = "/etc/ovn/ovn-ic.toml";
 
@@ -44,7 +44,24 @@ export function getDefaultConfigPath(environment: Environment, systemPath = SYST
 }
 
 /**
- * Reads a config file.
+ * Reads the config file given by `--config`, `$OVN_IC_CONFIG` or the default locations. Only a file in a
+ * default location may be missing.
+ *
+ * @throws CommandError
+ */
+export function loadConfig(option: string | undefined, environment: Environment): FleetConfig {
+  const isFromEnvironment = option === undefined && Boolean(environment.OVN_IC_CONFIG);
+  try {
+    return readConfig(option ?? getDefaultConfigPath(environment), option !== undefined || isFromEnvironment);
+  } catch (error) {
+    if (!(error instanceof ConfigError)) throw error;
+    const hint = isFromEnvironment ? "\nhint: $OVN_IC_CONFIG names this config file" : "";
+    throw new CommandError(`${error.message}${hint}`);
+  }
+}
+
+/**
+ * Reads a config file. Relative paths in the file are resolved against the file's directory.
  *
  * @param required whether a missing file is an error
  * @throws ConfigError with the path and, for syntax errors, the line number
@@ -133,7 +150,7 @@ class ConfigParser {
       const text = spec.value === "none" ? "" : this.#expectString(`${where}.${spec.name}`, value);
       setTlsOption(tls, spec, text);
     }
-    return tls;
+    return resolveTlsPaths(tls, this.#directory);
   }
 
   #checkKeys(where: string, table: TomlTable, known: readonly string[]): void {

@@ -10,8 +10,8 @@ import { findClosestMatch } from "#core/util/nearest";
 import { toPrintable } from "#core/util/printable";
 import { createEndpointOptions, extractTlsOptions } from "../connection-options.ts";
 import { CommandError } from "../index.ts";
-import type { DatabaseEndpoint, FleetConfig } from "./config-file.ts";
-import { ConfigError, findZoneHeaderLine, getDefaultConfigPath, readConfig } from "./config-file.ts";
+import type { DatabaseEndpoint } from "./config-file.ts";
+import { findZoneHeaderLine, getDefaultConfigPath, loadConfig } from "./config-file.ts";
 
 export interface EndpointOptions {
   readonly az?: readonly string[];
@@ -28,14 +28,6 @@ export interface EndpointOptions {
 export function addEndpointOptions(command: Command): Command {
   for (const option of createEndpointOptions()) command.addOption(option.hideHelp());
   return command;
-}
-
-function loadConfig({ config }: EndpointOptions, environment: Environment): FleetConfig {
-  try {
-    return readConfig(config ?? getDefaultConfigPath(environment), config !== undefined);
-  } catch (error) {
-    throw error instanceof ConfigError ? new CommandError(error.message) : error;
-  }
 }
 
 export interface ZoneEndpoints {
@@ -59,7 +51,7 @@ export interface FleetEndpoints {
  * @throws CommandError if an option or the config file is invalid
  */
 export function resolveFleetEndpoints(options: EndpointOptions, environment: Environment): FleetEndpoints {
-  const config = loadConfig(options, environment);
+  const config = loadConfig(options.config, environment);
   const tls = extractTlsOptions(options);
   const at = (remotes: string): DatabaseEndpoint => ({ remotes, tls: {} });
   const complete = (endpoint: DatabaseEndpoint): DatabaseEndpoint => ({
