@@ -73,7 +73,7 @@ export function encodeHeartbeatEntry(at: string): string {
  * The number of compressed bytes to read from the start of a file. This amount is always enough to include
  * the header.
  */
-const HEADER_PROBE_BYTES = 4096;
+export const HEADER_PROBE_BYTES = 4096;
 
 /** Detects a recording by decompressing only the start of the file. */
 export function isRecording(bytes: Buffer): boolean {
@@ -87,9 +87,14 @@ export function isRecording(bytes: Buffer): boolean {
   }
 }
 
-/** Parses a recording. @throws SnapshotError if the file is invalid. */
-export async function readRecording(bytes: Buffer): Promise<Recording> {
-  const text = await decompress(bytes);
+/**
+ * Parses a recording.
+ *
+ * @param maxBytes the maximum decompressed size
+ * @throws SnapshotError if the file is invalid or too large.
+ */
+export async function readRecording(bytes: Buffer, maxBytes = MAX_SNAPSHOT_BYTES): Promise<Recording> {
+  const text = await decompress(bytes, maxBytes);
   const [head] = parseLines(text);
   if (!isJsonObject(head) || head.format !== FORMAT) throw new SnapshotError("not a recording");
   const { version, timestamp, zones } = head;
@@ -114,13 +119,15 @@ export async function readRecording(bytes: Buffer): Promise<Recording> {
 }
 
 /** Accepts a gzip stream without a trailer, because the writer may be running or may have been killed. */
-async function decompress(bytes: Buffer): Promise<Buffer> {
+async function decompress(bytes: Buffer, maxBytes: number): Promise<Buffer> {
   try {
     return await promisify(gunzip)(bytes, {
       finishFlush: constants.Z_SYNC_FLUSH,
-      maxOutputLength: MAX_SNAPSHOT_BYTES,
+      maxOutputLength: maxBytes,
     });
   } catch (error) {
+    if (error instanceof RangeError)
+      throw new SnapshotError(`invalid recording: larger than ${maxBytes} bytes when decompressed`);
     throw new SnapshotError(
       `cannot decompress the recording: ${error instanceof Error ? error.message : error}`,
     );

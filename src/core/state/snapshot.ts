@@ -94,10 +94,12 @@ export interface Snapshot {
 /**
  * Parses a file written by `ovn-icctl snapshot save`. See ovn-ic-snapshot(5).
  *
- * @throws SnapshotError if the file is invalid.
+ * @param maxBytes the maximum decompressed size
+ * @throws SnapshotError if the file is invalid or too large.
  * @example const { dumps, timestamp } = await readSnapshot(await readFile(file));
  */
-export async function readSnapshot(bytes: Buffer): Promise<Snapshot> {
+export async function readSnapshot(bytes: Buffer, maxBytes = MAX_SNAPSHOT_BYTES): Promise<Snapshot> {
+  await checkDecompressedSize(bytes, maxBytes);
   const [head, ...lines] = await decodeLines(bytes);
   const timestamp = validateHeader(head);
   const reports = new Map(lines.flatMap(decodeReport));
@@ -118,6 +120,19 @@ export async function readSnapshot(bytes: Buffer): Promise<Snapshot> {
   };
 }
 
+/**
+ * Measures the decompressed size without keeping the data. Parsed JSON needs several times the memory of its
+ * text, so the size must be known before parsing starts.
+ */
+async function checkDecompressedSize(bytes: Buffer, maxBytes: number): Promise<void> {
+  let size = 0;
+  for await (const chunk of decompress(bytes)) {
+    size += chunk.length;
+    if (size > maxBytes)
+      throw new SnapshotError(`invalid snapshot: larger than ${maxBytes} bytes when decompressed`);
+  }
+}
+
 /** The last line: `{"sha256":"…"}`. */
 const CHECKSUM_LINE = /^\{"sha256":"([0-9a-f]{64})"\}\n$/;
 const CHECKSUM_LINE_BYTES = 78;
@@ -131,11 +146,8 @@ async function decodeLines(bytes: Buffer): Promise<JsonValue[]> {
   const lines: JsonValue[] = [];
   const framer = new Framer((line) => lines.push(line), { maxMessageSize: MAX_SNAPSHOT_BYTES });
   const hash = createHash("sha256");
-  let [end, size, isJson]: [Buffer, number, boolean] = [Buffer.alloc(0), 0, true];
+  let [end, isJson]: [Buffer, boolean] = [Buffer.alloc(0), true];
   for await (const chunk of decompress(bytes)) {
-    size += chunk.length;
-    if (size > MAX_SNAPSHOT_BYTES)
-      throw new SnapshotError(`invalid snapshot: larger than ${MAX_SNAPSHOT_BYTES} bytes when decompressed`);
     const held = Buffer.concat([end, chunk]);
     const summed = Math.max(0, held.length - CHECKSUM_LINE_BYTES);
     hash.update(held.subarray(0, summed));

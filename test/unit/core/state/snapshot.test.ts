@@ -5,6 +5,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { SnapshotError } from "#core/state/dump-codec";
 import { FleetState } from "#core/state/fleet-state";
+import { readRecording } from "#core/state/recording";
 import { readSnapshot, writeSnapshot } from "#core/state/snapshot";
 import { computeStatus } from "#core/status/status";
 import { buildFleetDumps, buildUnreachable } from "./dump-fixtures.ts";
@@ -25,6 +26,17 @@ test("preserves 64-bit integers", async () => {
   const dumps = buildFleetDumps({ icNb: { IC_NB_Global: [{ nb_ic_cfg: big }] } });
   const { dumps: again } = await readSnapshot(await writeSnapshot(dumps, DUMP_TIME));
   expect(new FleetState(again).ic.icNb.IC_NB_Global.first()?.nb_ic_cfg).toBe(big);
+});
+
+test.each([
+  ["snapshot", readSnapshot],
+  ["recording", readRecording],
+])("rejects a %s that exceeds the size limit when decompressed", async (kind, read) => {
+  const bytes = await compress("{}\n".repeat(1000));
+  await expect(read(bytes, 2999)).rejects.toThrow(
+    `invalid ${kind}: larger than 2999 bytes when decompressed`,
+  );
+  await expect(read(bytes, 3000)).rejects.not.toThrow("larger than");
 });
 
 describe("invalid files", () => {
