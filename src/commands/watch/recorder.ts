@@ -1,7 +1,18 @@
 // Writes a recording and rotates its files. Only complete lines are appended, so the recording can be read at
 // any time.
 
-import { appendFileSync, existsSync, renameSync, statSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  closeSync,
+  existsSync,
+  lstatSync,
+  openSync,
+  readSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { gzipSync } from "node:zlib";
 import type { FleetMonitor } from "#core/state/fleet-monitor";
 import {
@@ -9,6 +20,8 @@ import {
   encodeHeartbeatEntry,
   encodeRecordingHeader,
   encodeRowsEntry,
+  HEADER_PROBE_BYTES,
+  isRecording,
 } from "#core/state/recording";
 import { describeErrno } from "#core/util/system-error";
 import type { FleetChangeBatch } from "../shared/databases/fleet-watcher.ts";
@@ -25,6 +38,8 @@ export interface RecordingWriterOptions {
 export class RecordingWriter {
   readonly #options: RecordingWriterOptions;
   readonly #monitor: FleetMonitor;
+  /** The inode of the file that this writer started. */
+  #inode = 0;
 
   constructor(options: RecordingWriterOptions, monitor: FleetMonitor) {
     this.#options = options;
@@ -43,35 +58,67 @@ export class RecordingWriter {
     this.#withWriteErrors(() => {
       const temporaryFile = `${file}.${process.pid}.tmp`;
       const head = encodeRecordingHeader(at, zones);
-      writeFileSync(temporaryFile, gzipSync([head, ...lines].join("")), { mode: 0o600, flag: "wx" });
-      this.#rotate();
-      renameSync(temporaryFile, file);
+      try {
+        writeFileSync(temporaryFile, gzipSync([head, ...lines].join("")), { mode: 0o600, flag: "wx" });
+        this.#rotate();
+        renameSync(temporaryFile, file);
+      } finally {
+        rmSync(temporaryFile, { force: true });
+      }
+      this.#inode = statSync(file).ino;
     });
   }
 
   /** Appends a batch of changes. @throws CommandError */
   async add({ at, touched, loaded }: FleetChangeBatch): Promise<void> {
-    if (loaded.length > 0) return this.startFile();
+    const { file, maxSize } = this.#options;
+    const status = this.#withWriteErrors(() => lstatSync(file, { throwIfNoEntry: false }));
+    // Another program, such as logrotate, may have moved or emptied the file. The new file needs a header.
+    if (loaded.length > 0 || status === undefined || status.size === 0) return this.startFile();
+    if (status.ino !== this.#inode)
+      throw new CommandError(`${file}: recording stopped: another program replaced the file`);
     const lines = [...touched].map(([database, rows]) => encodeRowsEntry(at, database, rows));
-    this.#append(lines.length === 0 ? encodeHeartbeatEntry(at) : lines.join(""));
-    if (statSync(this.#options.file).size > this.#options.maxSize) await this.startFile();
+    const bytes = gzipSync(lines.length === 0 ? encodeHeartbeatEntry(at) : lines.join(""));
+    this.#withWriteErrors(() => appendFileSync(file, bytes, { mode: 0o600 }));
+    if (status.size + bytes.length > maxSize) await this.startFile();
   }
 
-  #append(lines: string): void {
-    this.#withWriteErrors(() => appendFileSync(this.#options.file, gzipSync(lines)));
-  }
-
+  /** Renames FILE to FILE.1, FILE.1 to FILE.2 and so on. Renames nothing if any of them is not a recording. */
   #rotate(): void {
     const { file, keep } = this.#options;
     const name = (n: number) => (n === 0 ? file : `${file}.${n}`);
+    for (let n = 0; n <= keep; n++) {
+      if (!isReplaceable(name(n)))
+        throw new CommandError(
+          `${name(n)} exists and is not a recording\nhint: move it, or record to another file`,
+        );
+    }
+    // An empty file must not displace the oldest recording.
+    if (!existsSync(file) || statSync(file).size === 0) return;
     for (let n = keep - 1; n >= 0; n--) if (existsSync(name(n))) renameSync(name(n), name(n + 1));
   }
 
-  #withWriteErrors(work: () => void): void {
+  #withWriteErrors<T>(work: () => T): T {
     try {
-      work();
+      return work();
     } catch (error) {
+      if (error instanceof CommandError) throw error;
       throw new CommandError(`${this.#options.file}: could not be written (${describeErrno(error)})`);
     }
+  }
+}
+
+/** Checks whether a path is unused, an empty regular file or a recording. Symbolic links are not followed. */
+function isReplaceable(path: string): boolean {
+  const status = lstatSync(path, { throwIfNoEntry: false });
+  if (status === undefined) return true;
+  if (!status.isFile()) return false;
+  const descriptor = openSync(path, "r");
+  try {
+    const start = Buffer.alloc(HEADER_PROBE_BYTES);
+    const length = readSync(descriptor, start);
+    return length === 0 || isRecording(start.subarray(0, length));
+  } finally {
+    closeSync(descriptor);
   }
 }

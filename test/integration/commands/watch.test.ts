@@ -1,10 +1,22 @@
 import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
-import { readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
+import { gzipSync } from "node:zlib";
 import { expect, onTestFinished, test } from "vitest";
+import { encodeRecordingHeader } from "#core/state/recording";
 import type { Sandbox } from "#sandbox/index";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { programCommand } from "#test/harness/programs/built-programs";
@@ -45,9 +57,10 @@ const WITHDRAWN = [
 test("watch reports the effects of a new filter with their cause, live and from a recording", async () => {
   const { sandbox, nbctl, settled } = await startTwoZones();
   const file = join(createTempDirectory(), "rec");
-  writeFileSync(file, "what was there before");
+  const earlier = gzipSync(encodeRecordingHeader("2026-12-18T14:05:30Z", []));
+  writeFileSync(file, earlier);
   const { lines, says, end } = await startWatch(sandbox, "--record", file);
-  expect(readFileSync(`${file}.1`, "utf8")).toBe("what was there before");
+  expect(readFileSync(`${file}.1`)).toEqual(earlier);
   expect(statSync(file).mode & 0o777).toBe(0o600);
   await nbctl("az2", "set", "Logical_Router", "lr1", "options:ic-route-deny-adv=10.0.0.0/8");
   await says(...WITHDRAWN);
@@ -67,6 +80,29 @@ test("watch reports the effects of a new filter with their cause, live and from 
   const before = new Date(Date.parse(at) - 1).toISOString();
   const diff = await runOvnIc(sandbox, "snapshot", "diff", `${file}@${before}`, `${file}@${at}`);
   expect(diff.stdout).toContain("az2: route 10.0.2.1/24 via 169.254.100.2 on ts1 withdrawn\n");
+});
+
+test("watch --record leaves other files alone, and starts a new recording if its file is moved", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  const directory = createTempDirectory();
+  const path = (name: string) => join(directory, name);
+  mkdirSync(path("directory"));
+  symlinkSync("/dev/null", path("link"));
+  for (const name of ["notes", "old.5"]) writeFileSync(path(name), "text");
+  for (const name of ["directory", "link", "notes", "old"]) {
+    expect(await runOvnIc(sandbox, "watch", "--record", path(name))).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining("exists and is not a recording"),
+    });
+  }
+  expect(readdirSync(directory).sort()).toEqual(["directory", "link", "notes", "old.5"]);
+  const { end } = await startWatch(sandbox, "--record", path("rec"));
+  renameSync(path("rec"), path("moved"));
+  await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
+  await waitUntil(() => existsSync(path("rec")), "a new recording");
+  await end();
+  expect(statSync(path("rec")).mode & 0o777).toBe(0o600);
+  expect(await runOvnIc(sandbox, "replay", path("rec"))).toMatchObject({ status: 0, stderr: "" });
 });
 
 test("a recording truncated at any offset replays its complete records", async () => {
