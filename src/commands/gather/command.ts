@@ -6,11 +6,11 @@ import { join } from "node:path";
 import { Command } from "commander";
 import { DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
 import type { FleetDumps } from "#core/state/fleet-state";
-import type { SnapshotReports } from "#core/state/snapshot";
+import { redactDumps } from "#core/state/redact";
 import { getRunDirectory } from "#core/util/default-remotes";
 import { callUnixctl } from "#daemon/unixctl-client";
 import { addFleetOptions, buildFleetState } from "../shared/databases/read-fleet.ts";
-import type { SaveSnapshotOptions } from "../shared/databases/save-snapshot.ts";
+import type { SaveSnapshotOptions, SnapshotContents } from "../shared/databases/save-snapshot.ts";
 import { saveSnapshot } from "../shared/databases/save-snapshot.ts";
 import { formatJsonOutput } from "../shared/json-output.ts";
 import { runSubcommand } from "../shared/output.ts";
@@ -20,16 +20,19 @@ export function gatherCommand(): Command {
     .argument("<FILE>", "File to write")
     .option("--overwrite", "Replace an existing file");
   return addFleetOptions(command, true).action((file: string, options: SaveSnapshotOptions) =>
-    runSubcommand("gather", () => saveSnapshot("gather", file, options, collectReports)),
+    runSubcommand("gather", () => saveSnapshot("gather", file, options, buildBundle)),
   );
 }
 
-async function collectReports(dumps: FleetDumps): Promise<SnapshotReports> {
-  return new Map([
+async function buildBundle(unredacted: FleetDumps): Promise<SnapshotContents> {
+  // The checks run on the redacted rows, because findings can quote values.
+  const dumps = redactDumps(unredacted);
+  const reports = new Map([
     ["doctor", formatJsonOutput("doctor", runChecks(buildFleetState(dumps), DOCTOR_CHECKS))],
     ["versions", formatJsonOutput("versions", collectVersions())],
     ["controller", await queryControllers()],
   ]);
+  return { dumps, reports };
 }
 
 function collectVersions(): object {

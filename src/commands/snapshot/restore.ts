@@ -9,6 +9,7 @@ import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
 import { loadDump } from "#core/state/database-dump";
 import type { FleetDumps } from "#core/state/fleet-state";
 import { iterateDumps } from "#core/state/fleet-state";
+import { hasRedactedValues } from "#core/state/redact";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote } from "#core/util/printable";
 import type { WriteOptions } from "../shared/change/options.ts";
@@ -51,6 +52,10 @@ export function restoreCommand(): Command {
 
 async function runRestore(file: string, options: RestoreCommandOptions): Promise<number> {
   const dumps = await readDumpFile(file);
+  if (IC_DATABASES.some((database) => hasRedactedValues(dumps[database])))
+    throw new CommandError(
+      `${file} is a support bundle with redacted values\nhint: restore a file from \`ovn-icctl snapshot save\``,
+    );
   const { only, except = [] } = options;
   return withChangeSession(options, async (session) => {
     const edits: DatabaseEdit[] = [];

@@ -7,9 +7,10 @@ import {
   createTempDirectory,
   DetachedDaemon,
   OVN_IC_COMMAND,
+  runOvnIc,
   runProgram,
 } from "#test/harness/programs/ic-daemon";
-import { startTwoSyncedZones } from "#test/harness/zones/zones";
+import { startTestSandbox, startTwoSyncedZones } from "#test/harness/zones/zones";
 
 test("gather writes a snapshot with findings, versions and controller status", async () => {
   const sandbox = await startTwoSyncedZones();
@@ -29,4 +30,41 @@ test("gather writes a snapshot with findings, versions and controller status", a
   expect(parseJsonOutput(await show("--report=doctor"))).toMatchObject({ command: "doctor" });
   expect(await show("--report=controller")).toMatch(/^\$ ovn-appctl -t \S+ status\nStatus: standby$/m);
   expect(await runProgram([...OVN_IC_COMMAND, "status", "--from", file], env)).toMatchObject({ stderr: "" });
+});
+
+test("gather redacts secrets, and restore refuses the redacted bundle", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  await sandbox.run("ovn-ic-nbctl", [
+    "ts-add",
+    "ts1",
+    "--",
+    "set",
+    "Transit_Switch",
+    "ts1",
+    "external_ids:db-password=hunter2",
+  ]);
+  const file = join(createTempDirectory(), "case.snap");
+  expect(await runOvnIc(sandbox, "gather", file)).toMatchObject({ status: 0 });
+  const text = gunzipSync(readFileSync(file)).toString();
+  expect(text).toContain('["db-password","<redacted>"]');
+  expect(text).not.toContain("hunter2");
+  expect(await runOvnIc(sandbox, "snapshot", "restore", file, "--yes")).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining("is a support bundle with redacted values"),
+  });
+});
+
+test("gather and snapshot save do not replace a file while a database is unreadable", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  const file = join(createTempDirectory(), "daily.snap");
+  expect(await runOvnIc(sandbox, "snapshot", "save", file)).toMatchObject({ status: 0 });
+  const complete = readFileSync(file);
+  await sandbox.processes.get("ic-nb")?.stop();
+  for (const command of [["gather"], ["snapshot", "save"]]) {
+    expect(await runOvnIc(sandbox, ...command, file, "--overwrite")).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining("was not replaced: the new snapshot is incomplete"),
+    });
+  }
+  expect(readFileSync(file)).toEqual(complete);
 });

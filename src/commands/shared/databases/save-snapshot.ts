@@ -1,3 +1,4 @@
+import { existsSync, statSync } from "node:fs";
 import type { DumpResult } from "#core/state/database-dump";
 import { isDatabaseDump } from "#core/state/database-dump";
 import type { FleetDumps } from "#core/state/fleet-state";
@@ -15,18 +16,25 @@ export interface SaveSnapshotOptions extends FleetOptions {
   readonly overwrite?: boolean;
 }
 
+/** The data that is stored in a snapshot file. */
+export interface SnapshotContents {
+  readonly dumps: FleetDumps;
+  readonly reports?: SnapshotReports;
+}
+
 /**
- * Saves all readable databases to a file, atomically.
+ * Saves all readable databases to a file, atomically. If a configured database is unreadable, an existing file
+ * is not replaced.
  *
  * @param command the subcommand's name, for messages
- * @param report produces additional reports to store with the databases
+ * @param prepare returns the dumps and the additional reports to store; by default, the unchanged dumps
  * @returns the exit status: 1 if a database is missing from the snapshot
  */
 export async function saveSnapshot(
   command: string,
   file: string,
   options: SaveSnapshotOptions,
-  report?: (dumps: FleetDumps) => Promise<SnapshotReports>,
+  prepare?: (dumps: FleetDumps) => Promise<SnapshotContents>,
 ): Promise<number> {
   checkOverwrite(file, options.overwrite === true);
   const dumps = await readDatabases(options, process.env);
@@ -40,14 +48,22 @@ export async function saveSnapshot(
   }
   const successfulDumps = [...iterateDumps(dumps)];
   if (successfulDumps.length === 0) throw new CommandError("cannot read any database; no file was written");
-  const reports = await report?.(dumps);
-  const bytes = await writeSnapshot(dumps, new Date().toISOString(), reports);
+  if (unreachable.some(([, { remote }]) => remote !== null) && hasContents(file))
+    throw new CommandError(
+      `${file} was not replaced: the new snapshot is incomplete\nhint: save it under another name`,
+    );
+  const { dumps: stored, reports }: SnapshotContents = (await prepare?.(dumps)) ?? { dumps };
+  const bytes = await writeSnapshot(stored, new Date().toISOString(), reports);
   writeFileAtomically(file, bytes);
   const also = reports === undefined ? "" : `, reports ${[...reports.keys()].join(", ")}`;
   print(
     `${toPrintable(file)}: ${successfulDumps.length} databases${also}, ${Math.ceil(bytes.length / 1024)} KiB\n`,
   );
   return unreachable.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.unknown;
+}
+
+function hasContents(file: string): boolean {
+  return existsSync(file) && statSync(file).size > 0;
 }
 
 export function flattenDumps({ icNb, icSb, zones }: FleetDumps): (readonly [string | null, DumpResult])[] {

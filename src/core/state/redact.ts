@@ -1,0 +1,62 @@
+/** Removes secrets from database dumps, for support bundles. ovn-icctl-gather(8) documents the rules. */
+import type { JsonValue } from "ovsdb-client-ts";
+import { isJsonObject } from "ovsdb-client-ts";
+import type { DumpResult } from "./database-dump.ts";
+import { isDatabaseDump } from "./database-dump.ts";
+import type { FleetDumps } from "./fleet-state.ts";
+
+/** The text that replaces a secret. */
+const REDACTED = "<redacted>";
+
+/** The substrings that mark a secret anywhere in a key. */
+const SECRET_SUBSTRINGS = /passw|passphrase|secret|token|credential|psk|(?:api|access|auth|priv|private)key/;
+
+/** The words that mark a secret only as whole words. OVN's tunnel keys are identifiers, not secrets. */
+const SECRET_WORDS = /\b(?:pass|pwd|auth|authorization|community|(?<!\b(?:tnl|tunnel) )keys?)\b/;
+
+function isSecretKey(key: string): boolean {
+  const words = key.replace(/([a-z])([A-Z])/g, "$1 $2").replace(/[^a-z]+/gi, " ");
+  return SECRET_SUBSTRINGS.test(key.toLowerCase()) || SECRET_WORDS.test(words.toLowerCase());
+}
+
+/** Returns a copy of the dumps in which each map value whose key suggests a secret is replaced. */
+export function redactDumps({ icNb, icSb, zones }: FleetDumps): FleetDumps {
+  return {
+    icNb: redactDump(icNb),
+    icSb: redactDump(icSb),
+    zones: zones.map((zone) => ({ ...zone, nb: redactDump(zone.nb), sb: redactDump(zone.sb) })),
+  };
+}
+
+/** Checks whether `redactDumps` has replaced a value in the dump. */
+export function hasRedactedValues(dump: DumpResult): boolean {
+  const rows = isDatabaseDump(dump) ? Object.values(dump.tables).flat() : [];
+  return rows
+    .flatMap((row) => (isJsonObject(row) ? Object.values(row) : []))
+    .some((datum) => getMapPairs(datum)?.some((pair) => Array.isArray(pair) && pair[1] === REDACTED));
+}
+
+function redactDump(dump: DumpResult): DumpResult {
+  if (!isDatabaseDump(dump)) return dump;
+  const tables = Object.entries(dump.tables).map(([name, rows]) => [name, rows.map(redactRow)] as const);
+  return { ...dump, tables: Object.fromEntries(tables) };
+}
+
+function redactRow(row: JsonValue): JsonValue {
+  if (!isJsonObject(row)) return row;
+  const columns = Object.entries(row).map(([column, datum]) => {
+    const pairs = getMapPairs(datum);
+    return [column, pairs === null ? datum : ["map", pairs.map(redactPair)]];
+  });
+  return Object.fromEntries(columns);
+}
+
+function redactPair(pair: JsonValue): JsonValue {
+  const [key, value] = Array.isArray(pair) ? pair : [];
+  return typeof key === "string" && typeof value === "string" && isSecretKey(key) ? [key, REDACTED] : pair;
+}
+
+/** Returns the pairs of a map in wire format (RFC 7047 §5.1), or null if the datum is not a map. */
+function getMapPairs(datum: JsonValue | undefined): readonly JsonValue[] | null {
+  return Array.isArray(datum) && datum[0] === "map" && Array.isArray(datum[1]) ? datum[1] : null;
+}
