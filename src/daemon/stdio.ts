@@ -1,21 +1,43 @@
 import { writeSync } from "node:fs";
+import { basename } from "node:path";
+import { describeErrno } from "#core/util/system-error";
+import { IS_STANDALONE_EXECUTABLE } from "#platform/self-exec";
+
+let hasStdoutFailed = false;
 
 /**
  * Writes to stdout or stderr synchronously, so that no output is lost on exit. As in OVN's utilities, a
- * closed pipe (`| head`) is not an error.
+ * closed pipe (`| head`) is not an error. Any other error on stdout is reported on stderr, discards all later
+ * output and makes the program exit with status 1. The program is not stopped, because stopping could leave a
+ * change half applied.
  *
- * @returns false if the reader has closed the pipe.
+ * @returns false if the text could not be written.
  */
 export function writeStdio(descriptor: 1 | 2, text: string): boolean {
+  if (descriptor === 1 && hasStdoutFailed) return false;
   const bytes = Buffer.from(text);
   for (let at = 0; at < bytes.length; ) {
     try {
       at += writeSync(descriptor, bytes, at);
     } catch (error) {
-      if (!(error instanceof Error && "code" in error) || error.code !== "EAGAIN") return false;
+      const code = error instanceof Error && "code" in error ? error.code : undefined;
+      if (code !== "EAGAIN") {
+        if (descriptor === 1 && code !== "EPIPE") reportStdoutFailure(error);
+        return false;
+      }
       // The non-blocking pipe is full. Sleep briefly without yielding to the event loop.
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2);
     }
   }
   return true;
+}
+
+function reportStdoutFailure(error: unknown): void {
+  hasStdoutFailed = true;
+  const program = basename(IS_STANDALONE_EXECUTABLE ? process.argv0 : (process.argv[1] ?? ""));
+  writeStdio(2, `${program}: cannot write to standard output: ${describeErrno(error)}\n`);
+  // An exit listener overrides any status that the command sets later.
+  process.once("exit", () => {
+    process.exitCode = 1;
+  });
 }

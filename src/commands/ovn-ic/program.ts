@@ -1,4 +1,5 @@
 import { Command } from "commander";
+import { print } from "../shared/output.ts";
 import { addHelpFooter, formatMainHelp } from "./help.ts";
 import type { Subcommand } from "./subcommands.ts";
 import { loadCommand, SUBCOMMANDS } from "./subcommands.ts";
@@ -30,6 +31,9 @@ function configureSubcommand(command: Command, path: string): Command {
 
 function configureErrors(command: Command, name: string): void {
   command
-    .configureOutput({ outputError: (text, write) => write(text.replace(/^error: /, `${name}: `)) })
+    .configureOutput({
+      writeOut: print,
+      outputError: (text, write) => write(text.replace(/^error: /, `${name}: `)),
+    })
     .showHelpAfterError(`hint: run \`${name} --help\` for usage`);
 }

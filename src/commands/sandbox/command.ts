@@ -20,6 +20,7 @@ import {
   toShellName,
 } from "#sandbox/index";
 import { collectNames } from "../shared/names.ts";
+import { print } from "../shared/output.ts";
 import { getSignalNumber, TerminationSignals } from "../shared/termination-signals.ts";
 import { createExampleTopology, MAX_EXAMPLE_ZONES } from "./example-topology.ts";
 
@@ -110,8 +111,6 @@ async function runSandbox(command: readonly string[], options: SandboxCommandOpt
   if (options.keep && command.length > 0) {
     throw new Error("--keep cannot be used with a COMMAND");
   }
-  // Ignore EPIPE, e.g. from `| head -1`, so that the servers keep running.
-  process.stdout.on("error", () => {});
   closeInspector();
   const signals = new TerminationSignals();
   const started = performance.now();
@@ -203,7 +202,7 @@ function printEnvironment(description: SandboxLayout, options: SandboxCommandOpt
   const text = options.json
     ? `${JSON.stringify({ dir, icNb, icSb, azs, env }, undefined, 2)}\n`
     : formatShellExports(description);
-  process.stdout.write(text);
+  print(text);
 }
 
 async function waitForSignal(

@@ -41,7 +41,7 @@ export function writeFileAtomically(file: string, content: Buffer | string): voi
 function replaceFile(file: string, content: Buffer | string): void {
   const temporary = `${file}.${process.pid}.tmp`;
   try {
-    writeFileSync(temporary, content, { mode: 0o600, flag: "wx" });
+    writeFileSync(temporary, content, { mode: 0o600, flag: "wx", flush: true });
     renameSync(temporary, file);
   } catch (error) {
     rmSync(temporary, { force: true });

@@ -60,8 +60,6 @@ export function printJson(command: string, body: object): void {
 
 /** Runs a subcommand and sets the exit status. Prints a `CommandError` on standard error. */
 export async function runSubcommand(name: string, work: () => Promise<number>): Promise<void> {
-  // Ignore EPIPE, e.g. from `| head -1`.
-  process.stdout.on("error", () => {});
   try {
     process.exitCode = await work();
   } catch (error) {

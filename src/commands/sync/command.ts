@@ -26,8 +26,6 @@ export function syncCommand(): Command {
 async function runSync(options: SyncCommandOptions): Promise<void> {
   setUpV8();
   const signals = new TerminationSignals();
-  // Ignore EPIPE, e.g. from `| head -1`, so that the run completes.
-  process.stdout.on("error", () => {});
   try {
     const { remotes, readFrom, tls } = buildConnectOptions(options);
     validateRemotes([...Object.values(remotes), ...Object.values(readFrom ?? {})], tls);

@@ -10,7 +10,7 @@ import type { Simulation } from "#core/simulation/index";
 import { toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
 import { FindingTracker } from "../shared/finding-tracker.ts";
-import { EXIT_STATUS } from "../shared/output.ts";
+import { EXIT_STATUS, print } from "../shared/output.ts";
 import { ProgressLine } from "../shared/progress.ts";
 import { toTimeoutMs } from "../shared/seconds.ts";
 import type { TerminationSignals } from "../shared/termination-signals.ts";
@@ -134,8 +134,8 @@ export async function printSyncResult(
   signals: TerminationSignals,
   result: SyncReport,
 ): Promise<void> {
-  if (options.json) process.stdout.write(formatSyncJson(result, options.dryRun ?? false));
-  else if (!options.quiet && result.zone !== "") process.stdout.write(await formatText(options, result));
+  if (options.json) print(formatSyncJson(result, options.dryRun ?? false));
+  else if (!options.quiet && result.zone !== "") print(await formatText(options, result));
   if (result.message !== undefined && !(options.quiet && result.status === "standby"))
     printSyncWarning(result.message);
   if (!options.quiet) printFindings(result.findings);

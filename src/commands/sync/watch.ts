@@ -7,6 +7,7 @@ import { toPrintable, toPrintableJson } from "#core/util/printable";
 import { LogRateLimiter } from "#daemon/log-rate-limiter";
 import { closeInspector } from "#platform/inspector";
 import { FindingTracker } from "../shared/finding-tracker.ts";
+import { print } from "../shared/output.ts";
 import type { TerminationSignals } from "../shared/termination-signals.ts";
 import type { SyncReport } from "./format.ts";
 import { formatSyncJson, formatSyncSummary, printSyncWarning } from "./format.ts";
@@ -68,11 +69,11 @@ function printCommit(
     findings: [],
     problems: [],
   };
-  process.stdout.write(options.json ? formatSyncJson(result, true) : formatSyncSummary(result));
+  print(options.json ? formatSyncJson(result, true) : formatSyncSummary(result));
 }
 
 function printState(options: SyncCommandOptions, controller: Controller, state: ControllerState): void {
   if (options.quiet) return;
   const zone = controller.status.zone;
-  process.stdout.write(options.json ? `${toPrintableJson({ version: 1, zone, state })}\n` : `${state}\n`);
+  print(options.json ? `${toPrintableJson({ version: 1, zone, state })}\n` : `${state}\n`);
 }
