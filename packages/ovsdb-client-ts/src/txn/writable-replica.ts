@@ -1,6 +1,5 @@
 /** Adds transactions to a replica. The transactions can read the replica's rows. */
 
-import type { CommittedRow } from "../relays/verify-relay.ts";
 import { ReadReplica } from "../replica/replica.ts";
 import type { ReplicaHost, ReplicaOptions, TableRequests } from "../replica/types.ts";
 import type { Uuid } from "../schema/atom.ts";
@@ -22,7 +21,10 @@ export type TransactionLink = Pick<TransactionHost, "table" | "rowSchema"> &
      * Waits until the replica contains the committed changes. This function is provided only when the client
      * replicates from relays.
      */
-    readonly committed?: (rows: readonly CommittedRow[], options: WaitOptions) => Promise<void>;
+    readonly committed?: (
+      rows: readonly { table: string; uuid: Uuid }[],
+      options: WaitOptions,
+    ) => Promise<void>;
   };
 
 export class Replica<S extends OvsSchema = OvsSchema> extends ReadReplica<S> {
