@@ -11,6 +11,7 @@ import { CommandError } from "../shared/index.ts";
 import { collectNames, requireKnownNames } from "../shared/names.ts";
 import { requireSandboxZone } from "../shared/sandbox-zone.ts";
 import { parseSeconds, toTimeoutMs } from "../shared/seconds.ts";
+import { printSyncWarning } from "./format.ts";
 
 /** The parsed options. The object also holds the TLS options, which `extractTlsOptions` reads. */
 export interface SyncCommandOptions extends EndpointOptions {
@@ -71,11 +72,15 @@ type SyncEndpoints = Pick<ControllerConnectOptions, "remotes" | "tls">;
  */
 export function buildConnectOptions(
   options: SyncCommandOptions,
-): SyncEndpoints & Pick<ControllerConnectOptions, "readFrom" | "maxMessageSize"> {
+): SyncEndpoints & Pick<ControllerConnectOptions, "readFrom" | "maxMessageSize" | "log"> {
   return {
     ...(usesConfig(options) ? resolveConfiguredZone(options) : resolveLocalZone(options)),
     readFrom: { icNb: options.icNbRead, icSb: options.icSbRead },
     maxMessageSize: options.maxMessageSize,
+    // These warnings report rejected relays. Connection errors are part of the run's result instead.
+    log: (level, module, text) => {
+      if (level === "warn" && module === "ovsdb_cs") printSyncWarning(text);
+    },
   };
 }
 
