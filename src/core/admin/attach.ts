@@ -10,6 +10,7 @@ import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort
 import { deriveMac } from "./address-pool.ts";
 import { PreconditionError } from "./edit.ts";
 import { diffGateways } from "./gateways.ts";
+import { pinNatRules } from "./nat-rules.ts";
 
 type NbTransaction = Transaction<Schemas["nb"]>;
 
@@ -142,6 +143,7 @@ export function ensureLocalSwitch(txn: NbTransaction, name: string): void {
 }
 
 export interface AttachResult {
+  readonly router: Uuid<"Logical_Router">;
   readonly routerPort: Uuid<"Logical_Router_Port">;
   readonly switchPort: Uuid<"Logical_Switch_Port">;
   readonly isNew: boolean;
@@ -163,12 +165,12 @@ export function ensureAttachment(txn: NbTransaction, spec: AttachmentSpec): Atta
   for (const [option, value] of spec.options)
     if (value === null) txn.removeKey("Logical_Router_Port", routerPort, "options", option);
     else txn.setKey("Logical_Router_Port", routerPort, "options", option, value);
-  setPortGateways(txn, routerPort, spec);
+  setPortGateways(txn, attachment.router._uuid, routerPort, spec);
   if (spec.routes)
     for (const { _uuid, options } of txn.rows("NB_Global"))
       for (const option of ["ic-route-adv", "ic-route-learn"])
         if (!options.has(option)) txn.setKey("NB_Global", _uuid, "options", option, "true");
-  return { routerPort, switchPort, isNew: known === undefined };
+  return { router: attachment.router._uuid, routerPort, switchPort, isNew: known === undefined };
 }
 
 function addRouterPort(
@@ -178,6 +180,10 @@ function addRouterPort(
 ): Uuid<"Logical_Router_Port"> {
   const { routerPort: name, networks, mac } = spec;
   const [known] = txn.find("Logical_Router_Port", "name", name);
+  if (known !== undefined && known.peer !== null)
+    throw new PreconditionError(
+      `router port ${name} is already connected to its peer ${known.peer}; choose another name`,
+    );
   // Reuse a router port whose switch port was deleted manually.
   const isFree = !getLinkIndex(txn).peers.has(name);
   if (known !== undefined && isFree && router.ports.includes(known._uuid)) return known._uuid;
@@ -215,10 +221,11 @@ function addSwitchPort(
 /**
  * Sets a router port's gateway chassis to `gateways`. If `gateways` is null and the port has neither gateway
  * chassis nor an HA chassis group, `suggested` is used instead. Setting gateway chassis clears the HA chassis
- * group, which would otherwise take precedence.
+ * group, which would otherwise take precedence. The router's NAT rules stay on their current ports.
  */
 export function setPortGateways(
   txn: NbTransaction,
+  router: Uuid<"Logical_Router">,
   uuid: Uuid<"Logical_Router_Port">,
   spec: Pick<AttachmentSpec, "gateways" | "suggested">,
 ): void {
@@ -228,6 +235,7 @@ export function setPortGateways(
   const hasSome = now.length > 0 || (port.ha_chassis_group ?? null) !== null;
   const gateways = spec.gateways ?? (hasSome ? null : spec.suggested);
   if (gateways === null) return;
+  if (gateways.length > 0) pinNatRules(txn, router, uuid);
   const { left, kept, missing } = diffGateways(now, gateways);
   if (left.length > 0) txn.mutate("Logical_Router_Port", uuid, "gateway_chassis", "delete", left);
   for (const [one, priority] of kept) txn.update("Gateway_Chassis", one, { priority });

@@ -166,7 +166,7 @@ export function connectRouter(txn: NbTransaction, spec: RouterPeerSpec): void {
     if (networks !== null) txn.update("Logical_Router_Port", port, { networks });
     if (mac !== null) txn.update("Logical_Router_Port", port, { mac });
   }
-  setPortGateways(txn, port, spec);
+  setPortGateways(txn, router._uuid, port, spec);
   txn.update("Logical_Router_Port", copy._uuid, { peer: name });
 }
 

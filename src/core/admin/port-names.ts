@@ -1,0 +1,26 @@
+/** The default names of the ports that attach a router. */
+import { isNeutronRouter } from "../model/index.ts";
+import type { LogicalRouter } from "../schema/nb.ts";
+
+export interface DefaultPortNames {
+  readonly routerPort: string;
+  readonly switchPort: string;
+}
+
+/**
+ * Returns the default names of a router's ports on a transit switch or transit router.
+ *
+ * The switch port name contains the zone, because the name must be unique in IC-SB and several zones can have
+ * a router with the same name. The port of a Neutron router avoids the prefix `lrp-`, because the db-sync of
+ * Neutron 21 deletes unknown ports with that prefix.
+ */
+export function getDefaultPortNames(
+  zone: string,
+  router: Pick<LogicalRouter, "name" | "external_ids">,
+  transit: string,
+): DefaultPortNames {
+  return {
+    routerPort: `${isNeutronRouter(router) ? "ic" : "lrp"}-${router.name}-${transit}`,
+    switchPort: `lsp-${transit}-${zone}-${router.name}`,
+  };
+}
