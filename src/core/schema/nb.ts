@@ -163,6 +163,7 @@ export const nb = {
           type: { key: { type: "uuid", refTable: "Load_Balancer_Group" }, min: 0, max: "unlimited" },
         },
         options: { type: { key: "string", value: "string", min: 0, max: "unlimited" } },
+        external_ids: { type: { key: "string", value: "string", min: 0, max: "unlimited" } },
       },
       isRoot: true,
     },
