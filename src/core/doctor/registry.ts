@@ -28,6 +28,7 @@ export { transitKeysLow } from "./checks/keys/transit-keys-low.ts";
 export { duplicatePortName } from "./checks/ports/duplicate-port-name.ts";
 export { duplicateRouterPort } from "./checks/ports/duplicate-router-port.ts";
 export { duplicateTransitAddress } from "./checks/ports/duplicate-transit-address.ts";
+export { gatewayChassisUnusable } from "./checks/ports/gateway-chassis-unusable.ts";
 export { portAddressMismatch } from "./checks/ports/port-address-mismatch.ts";
 export { portBindingMissing } from "./checks/ports/port-binding-missing.ts";
 export { portDisabled } from "./checks/ports/port-disabled.ts";
@@ -51,7 +52,9 @@ export { learnedOverConnected } from "./checks/routes/learned-over-connected.ts"
 export { learningOff } from "./checks/routes/learning-off.ts";
 export { loadBalancerNotAdvertised } from "./checks/routes/load-balancer-not-advertised.ts";
 export { loadBalancerNotLearned } from "./checks/routes/load-balancer-not-learned.ts";
+export { loadBalancerOnOnePort } from "./checks/routes/load-balancer-on-one-port.ts";
 export { localRoutePreferred } from "./checks/routes/local-route-preferred.ts";
+export { natRuleIgnored } from "./checks/routes/nat-rule-ignored.ts";
 export { nexthopUnreachable } from "./checks/routes/nexthop-unreachable.ts";
 export { originUnknown } from "./checks/routes/origin-unknown.ts";
 export { policyOverridesRoute } from "./checks/routes/policy-overrides-route.ts";

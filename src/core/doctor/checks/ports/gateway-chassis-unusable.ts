@@ -1,0 +1,53 @@
+import type { Fix } from "#core/diagnostics/fixes";
+import { nbctlFix } from "#core/diagnostics/fixes";
+import type { ZoneCheck } from "#core/doctor/framework/check";
+import { listInterconnectionPorts } from "#core/doctor/shared/interconnection-ports";
+import type { ZoneView } from "#core/model/index";
+import { isLocalChassis, isTrue, listPortGateways, routerPortRef } from "#core/model/index";
+import type { LogicalRouterPort } from "#core/schema/nb";
+
+export const gatewayChassisUnusable: ZoneCheck = {
+  code: "IC0415",
+  name: "gateway-chassis-unusable",
+  severity: "warning",
+  title: "a transit port lists a gateway chassis that cannot carry traffic between zones",
+  leadsTo: "IC0404",
+  *findIn({ name: zone, view }) {
+    for (const router of view.nb.Logical_Router)
+      for (const port of listInterconnectionPorts(view, router))
+        for (const { chassis } of listPortGateways(view, port)) {
+          const reason = describeUnusableChassis(view, port, chassis);
+          if (reason === null) continue;
+          yield {
+            zone,
+            text: `gateway chassis ${chassis} of port ${port.name} on router ${router.name} ${reason}`,
+            rows: [routerPortRef(port)],
+            key: `${port.name} ${chassis}`,
+            fix: [removeChassisFix(zone, view, port, chassis)],
+          };
+        }
+  },
+};
+
+/** Returns why a chassis cannot serve a transit port, or null if it can or if IC0405 reports the chassis. */
+function describeUnusableChassis(view: ZoneView, port: LogicalRouterPort, name: string): string | null {
+  const chassis = view.sbIndexes.chassisByName.get(name);
+  if (chassis === undefined) return "does not exist in the zone's SB";
+  if (!isLocalChassis(view, name)) return "belongs to another zone";
+  if (isTrue(chassis.other_config.get("is-interconn"))) return null;
+  const isActive = view.sbIndexes.portByName.get(`cr-${port.name}`)?.chassis === chassis._uuid;
+  return isActive && port.peer === null ? null : "is not an interconnection gateway";
+}
+
+function removeChassisFix(zone: string, view: ZoneView, port: LogicalRouterPort, chassis: string): Fix {
+  const group = view.nb.HA_Chassis_Group.get(port.ha_chassis_group ?? "");
+  const argv =
+    group === undefined
+      ? ["lrp-del-gateway-chassis", port.name, chassis]
+      : ["ha-chassis-group-remove-chassis", group.name, chassis];
+  const condition = `${chassis} will not become an interconnection gateway of this zone`;
+  return {
+    ...nbctlFix(zone, argv),
+    condition: group === undefined ? condition : `${condition}, and no other port in the group needs it`,
+  };
+}
