@@ -36,8 +36,8 @@ export function attachCommand(): Command {
       parseRouteFilter,
     )
     .option("--tag <TAG>", "Tag for advertised routes (ic-route-tag); `none` removes it")
-    .option("--router-port <NAME>", "Router port name (default: lrp-ROUTER-TS)")
-    .option("--switch-port <NAME>", "Switch port name (default: lsp-TS-ROUTER)")
+    .option("--router-port <NAME>", "Router port name (default: lrp-ROUTER-TS; ic-ROUTER-TS for Neutron)")
+    .option("--switch-port <NAME>", "Switch port name (default: lsp-TS-ZONE-ROUTER)")
     .option("--no-routes", "Do not enable ic-route-adv and ic-route-learn in the zone")
     .option("--wait", "Also wait until the routes are usable, and report how each one propagated");
   return addWriteOptions(command).action((router: string, ts: string, options: AttachOptions) =>
@@ -48,12 +48,7 @@ export function attachCommand(): Command {
 function attachRouter(target: string, ts: string, options: AttachOptions): Promise<number> {
   return withRouter(target, options, async (context) => {
     const plan = isTransitRouter(context, ts) ? planTransitRouterAttach : planSwitchAttach;
-    const status = await runChange(
-      "attach",
-      context.session,
-      () => ({ edits: plan(context, ts, options) }),
-      options,
-    );
+    const status = await runChange("attach", context.session, () => plan(context, ts, options), options);
     if (status !== EXIT_STATUS.ok || options.dryRun === true || options.wait !== true) return status;
     return waitForRoutePropagation(context, ts, options);
   });

@@ -1,8 +1,11 @@
 import { InvalidArgumentError } from "commander";
+import type { ChangeProblem } from "#core/change/index";
 import type { GatewayPriority } from "#core/model/index";
 import { isTrue } from "#core/model/index";
 import { parsePrefix } from "#core/net/prefix";
 import { parsePrefixList } from "#core/net/prefix-list";
+import type { LogicalRouterPort } from "#core/schema/nb";
+import { shellQuote } from "#core/util/printable";
 import type { AttachmentContext, AttachmentOptions } from "../shared/admin/attachment.ts";
 
 export interface AttachOptions extends AttachmentOptions {
@@ -89,4 +92,23 @@ export function suggestGateways({ nb, sb }: AttachmentContext): GatewayPriority[
     .map(({ name }) => name)
     .sort((a, b) => (load.get(a) ?? 0) - (load.get(b) ?? 0) || (a < b ? -1 : 1))
     .map((chassis, i) => ({ chassis, priority: Math.max(1, 20 - i) }));
+}
+
+/** Reports that --gateway would replace the HA chassis group of an existing port. A platform may own the group. */
+export function findChassisGroupErrors(
+  { zone, nb }: AttachmentContext,
+  port: LogicalRouterPort | undefined,
+  { gateway: [first] = [] }: AttachOptions,
+): ChangeProblem[] {
+  const group = nb.table("HA_Chassis_Group").get(port?.ha_chassis_group ?? "");
+  if (port === undefined || group === undefined || first === undefined) return [];
+  const command = [
+    "ovn-nbctl",
+    "ha-chassis-group-add-chassis",
+    group.name,
+    first.chassis,
+    String(first.priority),
+  ];
+  const text = `--gateway would remove HA chassis group ${group.name} from port ${port.name}`;
+  return [{ zone, text, hint: `change the group instead: ${shellQuote(command)}` }];
 }

@@ -4,8 +4,10 @@ import {
   connectRouter,
   connectSwitch,
   ensureLocalTransitRouterPort,
+  getDefaultPortNames,
   PreconditionError,
 } from "#core/admin/index";
+import type { ChangeRequest } from "#core/change/index";
 import { findLowestFreeAddress } from "#core/net/address-allocation";
 import { clearHostBits, formatPrefix, isSameAddress, parsePrefix } from "#core/net/prefix";
 import type { AttachmentContext } from "../shared/admin/attachment.ts";
@@ -18,7 +20,7 @@ import {
 } from "../shared/admin/transit-router-ports.ts";
 import { findUnusedNetworkAddress } from "./addresses.ts";
 import type { AttachOptions } from "./options.ts";
-import { suggestGateways } from "./options.ts";
+import { findChassisGroupErrors, suggestGateways } from "./options.ts";
 
 /**
  * Plans a link from a transit router to a zone's logical switch or logical router.
@@ -29,7 +31,7 @@ export function planTransitRouterAttach(
   context: AttachmentContext,
   tr: string,
   options: AttachOptions,
-): DatabaseEdit[] {
+): ChangeRequest {
   const { advertise, learn, tag, wait, gateway = [] } = options;
   if ([advertise, learn, tag].some((candidate) => candidate !== undefined) || wait === true)
     throw new PreconditionError(
@@ -37,8 +39,11 @@ export function planTransitRouterAttach(
     );
   if (gateway.length > 1) throw new PreconditionError("a transit router port accepts only one --gateway");
   return isLogicalRouter(context)
-    ? planRouterLink(context, tr, options)
-    : planSwitchLink(context, tr, options);
+    ? {
+        edits: planRouterLink(context, tr, options),
+        errors: findChassisGroupErrors(context, findPeeredRouterPort(context, tr), options),
+      }
+    : { edits: planSwitchLink(context, tr, options) };
 }
 
 function normalizeAttachOptions({ address = [], mac = "", gateway = [] }: AttachOptions) {
@@ -76,11 +81,14 @@ function planSwitchLink(context: AttachmentContext, tr: string, options: AttachO
 }
 
 function planRouterLink(context: AttachmentContext, tr: string, options: AttachOptions): DatabaseEdit[] {
-  const { zone, router } = context;
+  const { zone, router, nb } = context;
   const { address, mac, gateway } = normalizeAttachOptions(options);
   const own = findPeeredRouterPort(context, tr);
   const peer = choosePeerPortName(context, tr);
-  const name = options.routerPort ?? own?.name ?? `lrp-${router}-${tr}`;
+  const [row, duplicate] = nb.table("Logical_Router").index(["name"]).find(router);
+  if (row === undefined || duplicate !== undefined)
+    throw new PreconditionError(`expected exactly one router named ${router} in zone ${zone}`);
+  const name = options.routerPort ?? own?.name ?? getDefaultPortNames(zone, row, tr).routerPort;
   const existing = listTransitRouterPorts(context, tr).find((port) => port.name === peer);
   // The transit router port may exist without its peer port if an earlier run was interrupted. In that case,
   // choose addresses in the networks of the existing port.

@@ -1,14 +1,19 @@
-import type { Transaction } from "ovsdb-client-ts";
 import { datumEquals } from "ovsdb-client-ts";
-import type { AttachmentSpec, DatabaseEdit } from "#core/admin/index";
-import { ensureAttachment, ensureLocalSwitch, findAttachment } from "#core/admin/index";
-import type { Schemas } from "#core/model/index";
+import type { AttachmentPorts, AttachmentSpec, DatabaseEdit } from "#core/admin/index";
+import {
+  ensureAttachment,
+  ensureLocalSwitch,
+  getDefaultPortNames,
+  PreconditionError,
+} from "#core/admin/index";
+import type { ChangeRequest } from "#core/change/index";
+import { shellQuote } from "#core/util/printable";
 import { requireAddressPool } from "../shared/admin/address-pool.ts";
 import type { AttachmentContext } from "../shared/admin/attachment.ts";
-import { buildReservationEdit } from "../shared/admin/attachment.ts";
-import { chooseAddresses, validateAttachOptions } from "./addresses.ts";
+import { buildReservationEdit, readAttachment } from "../shared/admin/attachment.ts";
+import { chooseAddresses } from "./addresses.ts";
 import type { AttachOptions } from "./options.ts";
-import { suggestGateways } from "./options.ts";
+import { findChassisGroupErrors, suggestGateways } from "./options.ts";
 
 /**
  * Plans the attachment of a router to a transit switch.
@@ -19,38 +24,74 @@ export function planSwitchAttach(
   context: AttachmentContext,
   ts: string,
   options: AttachOptions,
-): DatabaseEdit[] {
-  const { zone, router, nb } = context;
+): ChangeRequest {
+  const { zone, nb } = context;
   const { pool } = requireAddressPool(context, ts);
-  // The zone's controller normally creates the logical switch that represents the transit switch.
-  const prerequisite = (txn: Transaction<Schemas["nb"]>): void => ensureLocalSwitch(txn, ts);
-  const txn = nb.replica.transaction();
-  prerequisite(txn);
-  const [ports = null] = findAttachment(txn, router, ts).ports;
-  validateAttachOptions(context, ts, ports, pool, options);
+  const { router, ports: allPorts } = readAttachment(context, ts);
+  const ports = selectPorts(context, ts, allPorts, options);
+  const defaults = getDefaultPortNames(zone, router, ts);
+  const routerPort = ports?.router.name ?? options.routerPort ?? defaults.routerPort;
+  // The router port can exist without a switch port, for example after the transit switch was recreated.
+  const existing = nb.table("Logical_Router_Port").index(["name"]).get(routerPort);
   const { address = [], mac = "" } = options;
-  const hasExplicitAddress = address.length > 0;
-  const networks = hasExplicitAddress ? address : ports === null ? chooseAddresses(context, ts, pool) : null;
+  const networks = address.length > 0 ? address : (existing?.networks ?? chooseAddresses(context, ts, pool));
+  const isUnchanged = existing !== undefined && datumEquals([...networks].sort(), existing.networks);
   const desired: AttachmentSpec = {
-    router,
+    router: router.name,
     transitSwitch: ts,
-    routerPort: options.routerPort ?? `lrp-${router}-${ts}`,
-    switchPort: options.switchPort ?? chooseSwitchPortName(context, ts),
-    networks,
+    routerPort,
+    isNamed: ports !== undefined,
+    switchPort: options.switchPort ?? defaults.switchPort,
+    networks: address.length === 0 && existing !== undefined ? null : networks,
     mac: mac === "" ? null : mac,
     gateways: options.gateway?.length ? options.gateway : null,
     suggested: suggestGateways(context),
     options: buildRouteFilterOptions(options),
     routes: options.routes,
   };
-  const fill: DatabaseEdit<"nb">["fill"] = (txn) => {
-    ensureAttachment(txn, desired);
+  const attachEdit: DatabaseEdit<"nb"> = {
+    database: "nb",
+    zone,
+    // The zone's controller normally creates the logical switch that represents the transit switch.
+    prerequisite: (txn) => ensureLocalSwitch(txn, ts),
+    fill: (txn) => void ensureAttachment(txn, desired),
   };
-  const attachEdit: DatabaseEdit<"nb"> = { database: "nb", zone, prerequisite, fill };
-  if (networks === null || (ports !== null && datumEquals([...networks].sort(), ports.router.networks)))
-    return [attachEdit];
+  const errors = findChassisGroupErrors(context, existing, options);
+  if (isUnchanged) return { edits: [attachEdit], errors };
+  const kept = allPorts.flatMap((other) => (other === ports ? [] : other.router.networks));
   // Reserve the addresses first, so that a concurrent command cannot allocate them.
-  return [buildReservationEdit(context, ts, networks, ports?.switch.name), attachEdit];
+  const reservation = buildReservationEdit(context, ts, { wanted: networks, kept, port: ports?.switch.name });
+  return { edits: [reservation, attachEdit], errors };
+}
+
+/**
+ * Selects the existing ports that the options refer to. Returns undefined if the router is not attached.
+ *
+ * @throws PreconditionError if the router is attached with other ports, or if several ports match
+ */
+function selectPorts(
+  { zone, router }: AttachmentContext,
+  ts: string,
+  all: readonly AttachmentPorts[],
+  { routerPort, switchPort }: AttachOptions,
+): AttachmentPorts | undefined {
+  const matches = all.filter(
+    (ports) =>
+      (routerPort ?? ports.router.name) === ports.router.name &&
+      (switchPort ?? ports.switch.name) === ports.switch.name,
+  );
+  const listNames = (list: readonly AttachmentPorts[]) =>
+    [...new Set(list.map((ports) => ports.router.name))].sort();
+  if (listNames(matches).length > 1)
+    throw new PreconditionError(
+      `${router} has several ports on ${ts}: ${listNames(matches).join(", ")}\nhint: select one with --router-port`,
+    );
+  const [first] = all;
+  if (first !== undefined && matches.length === 0)
+    throw new PreconditionError(
+      `the router is already attached with port ${first.router.name} and switch port ${first.switch.name}\nhint: ${shellQuote(["ovn-icctl", "detach", `${zone}/${router}`, ts])}`,
+    );
+  return matches[0];
 }
 
 /** Returns the router port options to set. A null value removes the option. */
@@ -61,12 +102,4 @@ function buildRouteFilterOptions({ advertise, learn, tag }: AttachOptions): Map<
     ["ic-route-tag", tag === "none" ? null : tag],
   ] as const;
   return new Map(requested.flatMap(([option, value]) => (value === undefined ? [] : [[option, value]])));
-}
-
-/** Port names must be unique across all zones. */
-function chooseSwitchPortName({ zone, router, icSb }: AttachmentContext, ts: string): string {
-  const name = `lsp-${ts}-${router}`;
-  const port = icSb.table("Port_Binding").index(["logical_port"]).get(name);
-  const owner = port === undefined ? undefined : icSb.table("Availability_Zone").get(port.availability_zone);
-  return owner === undefined || owner.name === zone ? name : `lsp-${ts}-${zone}-${router}`;
 }

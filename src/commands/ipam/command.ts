@@ -107,13 +107,13 @@ function listAllocations(name: string, options: IpamOptions): Promise<number> {
     });
     if (options.json === true) printJson("ipam list", { transitSwitch: name, networks, allocations });
     else {
-      const rows = allocations.map(({ address, owner, reserved }) => [
+      const rows = allocations.map(({ address, owner, reserved, managedBy }) => [
         address,
-        reserved ? "reserved" : "port",
+        managedBy ?? (reserved ? "reserved" : "port"),
         owner,
       ]);
       print(`${toPrintable(name)}: ${networks.join(", ") || "no network"}\n`);
-      if (rows.length > 0) print(`\n${formatTextTable(["ADDRESS", "", "BY"], rows)}`);
+      if (rows.length > 0) print(`\n${formatTextTable(["ADDRESS", "TYPE", "OWNER"], rows)}`);
     }
     return EXIT_STATUS.ok;
   });
@@ -123,9 +123,16 @@ function releaseReservation(name: string, what: string, options: IpamOptions): P
   return withIcDatabases(options, (ic) => {
     const fill: DatabaseEdit<"icNb">["fill"] = (transaction) => {
       const { ts, pool } = requireAddressPool(ic, name);
-      for (const { address, owner, reserved } of pool.allocations)
-        if (reserved && (owner === what || address === what || address.startsWith(`${what}/`)))
-          transaction.removeKey("Transit_Switch", ts._uuid, "external_ids", formatReservationKey(address));
+      const matches = pool.allocations.filter(
+        ({ address, owner, reserved }) =>
+          reserved && (owner === what || address === what || address.startsWith(`${what}/`)),
+      );
+      if (matches.length > 0 && matches.every(({ managedBy }) => managedBy === "incus"))
+        throw new PreconditionError(
+          `cannot release ${toPrintable(what)}: the allocation belongs to Incus\nhint: delete the network peer in Incus`,
+        );
+      for (const { address } of matches)
+        transaction.removeKey("Transit_Switch", ts._uuid, "external_ids", formatReservationKey(address));
     };
     const edit: DatabaseEdit<"icNb"> = { database: "icNb", zone: null, fill };
     return runChange("ipam free", ic, () => ({ edits: [edit] }), options);

@@ -26,7 +26,8 @@ export async function createExampleTopology(sandbox: Sandbox, signal: AbortSigna
   await sandbox.run("ovn-ic-nbctl", set);
   await Promise.all(zones.map(({ name, n }) => addNetwork(sandbox, name, n)));
   // Attach the routers one at a time, so that addresses are allocated in zone order.
-  for (const { name, n } of zones) await ovnIc("attach", `${name}/lr${n}`, "ts1", "--yes");
+  for (const { name, n } of zones)
+    await ovnIc("attach", `${name}/lr${n}`, "ts1", `--switch-port=lsp-ts1-lr${n}`, "--yes");
   await Promise.all(zones.map(({ name, n }) => bindPorts(sandbox, name, n)));
   const learned = zones.flatMap(({ name, n }) =>
     zones.filter((other) => other.n !== n).map((other) => `--route=10.0.${other.n}.0/24@${name}/lr${n}`),

@@ -1,10 +1,14 @@
 /**
  * Allocates addresses on a transit switch. An address is in use if a port has it or if it is reserved in the
- * switch's external_ids, which all zones can read.
+ * switch's external_ids, which all zones can read. Incus records its own allocations in the same column.
  */
 
-import { listReservations } from "../model/index.ts";
-import { findLowestFreeAddress, rankNetworksByUsage } from "../net/address-allocation.ts";
+import { listIncusAllocations, listReservations } from "../model/index.ts";
+import {
+  findHighestFreeAddress,
+  findLowestFreeAddress,
+  rankNetworksByUsage,
+} from "../net/address-allocation.ts";
 import { hostKey, hostKeys } from "../net/port-addresses.ts";
 import type { Prefix } from "../net/prefix.ts";
 import { clearHostBits, formatAddress, formatPrefix, isMulticast, parsePrefix } from "../net/prefix.ts";
@@ -16,18 +20,24 @@ export interface AddressAllocation {
   /** The port that has the address, or the owner of the reservation. */
   readonly owner: string;
   readonly reserved: boolean;
+  /** Set if Incus made the reservation. Only Incus may release it. */
+  readonly managedBy?: "incus";
 }
 
 export class AddressPool {
   readonly networks: readonly Prefix[];
   readonly allocations: readonly AddressAllocation[];
   readonly #hosts: ReadonlySet<string>;
+  readonly #isIncusManaged: boolean;
 
   /** @param ports the ports of all zones on the switch */
-  constructor({ other_config, external_ids }: TransitSwitch, ports: readonly PortBinding[]) {
-    const reserved = listReservations(external_ids).map(
-      (one): AddressAllocation => ({ ...one, reserved: true }),
-    );
+  constructor(ts: TransitSwitch, ports: readonly PortBinding[]) {
+    const { other_config, external_ids } = ts;
+    const reserved: AddressAllocation[] = [
+      ...listReservations(external_ids).map((entry) => ({ ...entry, reserved: true })),
+      ...listIncusAllocations(ts).map((entry) => ({ ...entry, reserved: true, managedBy: "incus" as const })),
+    ];
+    this.#isIncusManaged = external_ids.get("incus-managed") === "true";
     const bound = ports.flatMap(({ address, logical_port: owner }): AddressAllocation[] =>
       parseAddresses(address).map((one) => ({ address: one, owner, reserved: false })),
     );
@@ -36,7 +46,12 @@ export class AddressPool {
       ...hostKeys(ports.map(({ address }) => address)),
       ...reserved.flatMap(({ address }) => hostKey(address) ?? []),
     ]);
-    const subnets = (other_config.get("subnet") ?? external_ids.get("subnet") ?? "").split(/[\s,]+/);
+    const incusSubnets = ["incus-subnet-ipv4", "incus-subnet-ipv6"]
+      .map((key) => external_ids.get(key))
+      .join();
+    const subnets = (other_config.get("subnet") ?? external_ids.get("subnet") ?? incusSubnets).split(
+      /[\s,]+/,
+    );
     const named = subnets.flatMap((text) => parsePrefix(text) ?? []);
     this.networks = named.length > 0 ? named.map(clearHostBits) : findMostUsedNetworks(this.allocations);
   }
@@ -44,20 +59,26 @@ export class AddressPool {
   /** Lists the addresses that `owner` has reserved, in network order. */
   reservedBy(owner: string): string[] {
     return this.allocations
-      .filter((entry) => entry.reserved && entry.owner === owner)
+      .filter((entry) => entry.reserved && entry.managedBy === undefined && entry.owner === owner)
       .map(({ address }) => address);
   }
 
-  /** Finds the owner of an address, ignoring its prefix length. Returns null if it is free. */
-  findOwner(address: string): string | null {
+  /** Finds an owner of an address other than `except`, ignoring the prefix length. */
+  findOtherOwner(address: string, except: readonly string[]): string | undefined {
     const host = hostKey(address);
-    return this.allocations.find((one) => hostKey(one.address) === host)?.owner ?? null;
+    return this.allocations.find((entry) => hostKey(entry.address) === host && !except.includes(entry.owner))
+      ?.owner;
   }
 
-  /** Returns the lowest free address of each network, or null for a network that has no free address. */
+  /**
+   * Returns the lowest free address of each network, or null for a network that has no free address. On a switch
+   * that Incus manages, returns the highest, because Incus takes the lowest address that it has not allocated
+   * itself, even if a port has that address.
+   */
   nextFreeAddresses(): (string | null)[] {
+    const findFreeAddress = this.#isIncusManaged ? findHighestFreeAddress : findLowestFreeAddress;
     return this.networks.map((network) => {
-      const free = findLowestFreeAddress(network, (address) => this.#hosts.has(formatAddress(address)));
+      const free = findFreeAddress(network, (address) => this.#hosts.has(formatAddress(address)));
       return free && formatPrefix(free);
     });
   }

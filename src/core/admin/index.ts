@@ -1,7 +1,7 @@
 /** Administrative changes: attaching routers, allocating addresses, zone lifecycle and restore. */
 
 export { AddressPool, deriveMac } from "./address-pool.ts";
-export type { AttachmentPorts, AttachmentSpec } from "./attach.ts";
+export type { AttachmentPorts, AttachmentSpec, RouterAttachment } from "./attach.ts";
 export { ensureAttachment, ensureLocalSwitch, findAttachment, removeAttachment } from "./attach.ts";
 export { commitEdit } from "./commit-edit.ts";
 export type { DatabaseEdit, SimulatedEdit } from "./edit.ts";

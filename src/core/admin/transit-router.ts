@@ -157,6 +157,12 @@ export function connectRouter(txn: NbTransaction, spec: RouterPeerSpec): void {
   const [known] = txn.find("Logical_Router_Port", "name", name);
   if (known !== undefined && (known.peer !== peer || !router.ports.includes(known._uuid)))
     throw new PreconditionError(`router port ${name} already exists; choose another name`);
+  if (
+    copy.peer !== null &&
+    copy.peer !== name &&
+    [...txn.find("Logical_Router_Port", "name", copy.peer)].length > 0
+  )
+    throw new PreconditionError(`transit router port ${peer} is already connected to its peer ${copy.peer}`);
   const [first = ""] = networks ?? [];
   const port =
     known?._uuid ??

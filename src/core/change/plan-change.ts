@@ -1,4 +1,5 @@
 import type { FleetState } from "../state/fleet-state.ts";
+import { findAttachmentProblems } from "./attachment-problems.ts";
 import type { ChangePlan, ChangeProblem, ChangeRequest, PlanStep } from "./change.ts";
 import { describeEdit } from "./describe-edit.ts";
 import { diffForwarding, summarizeForwarding } from "./forwarding-state.ts";
@@ -42,6 +43,7 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
 
   const edited = simulation.getState();
   const editErrors = [...findMismatchErrors(edited), ...findDeletedInUseErrors(edited, steps)];
+  const attachments = findAttachmentProblems(fleet, edited);
   const current = { forwarding: summarizeForwarding(fleet), problems: findProblems(fleet) };
   const directDiff = diffForwarding(current.forwarding, summarizeForwarding(edited));
 
@@ -66,12 +68,17 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
     errors: [
       ...errors,
       ...editErrors,
+      ...attachments.errors,
       ...(converged ? [] : [NOT_CONVERGING]),
       ...findDependencyErrors(after, forwarding, diff),
       ...newProblems.filter(isBlocking).map(toChangeProblem),
       ...unknown.map(createUnreadableZoneError),
     ],
-    warnings: [...warnings, ...newProblems.filter((problem) => !isBlocking(problem)).map(toChangeProblem)],
+    warnings: [
+      ...warnings,
+      ...attachments.warnings,
+      ...newProblems.filter((problem) => !isBlocking(problem)).map(toChangeProblem),
+    ],
     outcome: {
       before: current.forwarding,
       diff,

@@ -2,6 +2,7 @@
  * Address reservations on a transit switch. The reservations are stored in the switch's `external_ids` column
  * in IC-NB.
  */
+import type { TransitSwitch } from "../schema/ic-nb.ts";
 
 /**
  * The prefix of the `external_ids` keys that reserve addresses on a transit switch, as in
@@ -23,4 +24,22 @@ export function listReservations(
       ? [{ address: key.slice(RESERVATION_KEY_PREFIX.length), owner }]
       : [],
   );
+}
+
+/** The prefix of the keys in which Incus records a zone's addresses, as in `incus-allocation-az1="IPV4,IPV6"`. */
+const INCUS_ALLOCATION_KEY_PREFIX = "incus-allocation-";
+
+/**
+ * Returns the addresses that Incus has allocated, without a prefix length. The owner is `SWITCH-ZONE`, the name
+ * that Incus gives to the zone's switch port.
+ */
+export function listIncusAllocations({
+  name,
+  external_ids,
+}: TransitSwitch): { address: string; owner: string }[] {
+  return [...external_ids].flatMap(([key, value]) => {
+    if (!key.startsWith(INCUS_ALLOCATION_KEY_PREFIX)) return [];
+    const owner = `${name}-${key.slice(INCUS_ALLOCATION_KEY_PREFIX.length)}`;
+    return (value.match(/[^\s,]+/g) ?? []).map((address) => ({ address, owner }));
+  });
 }

@@ -56,8 +56,9 @@ export type TableKey = `${DatabaseName}.${string}`;
 export const SERVER_CONFIG_TABLES: ReadonlySet<string> = new Set(["Connection", "SSL"]);
 
 /**
- * The tables and columns that affect only packet forwarding. Controllers do not monitor them, because no
- * reconciler needs them. In addition, port groups and ACLs change whenever a VM is added or removed.
+ * The tables and columns that only commands read, mostly about packet forwarding. Controllers do not monitor
+ * them, because no reconciler needs them. In addition, port groups and ACLs change whenever a VM is added or
+ * removed.
  */
 export const DATA_PLANE_COLUMNS: Readonly<Record<TableKey, readonly string[] | "all">> = {
   "nb.ACL": "all",
@@ -68,7 +69,7 @@ export const DATA_PLANE_COLUMNS: Readonly<Record<TableKey, readonly string[] | "
   "nb.Logical_Router_Policy": "all",
   "nb.NAT": "all",
   "nb.Load_Balancer": ["protocol"],
-  "nb.Logical_Router": ["nat", "policies"],
+  "nb.Logical_Router": ["external_ids", "nat", "policies"],
   "nb.Logical_Router_Port": ["enabled", "gateway_chassis", "ha_chassis_group", "peer"],
   "nb.Logical_Router_Static_Route": ["bfd"],
   "nb.Logical_Switch": ["acls", "load_balancer", "load_balancer_group"],

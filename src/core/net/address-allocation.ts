@@ -1,6 +1,6 @@
 /** Selects a subnet and a free address for a new port. */
 import type { Prefix } from "./prefix.ts";
-import { clearHostBits, formatPrefix, parsePrefix, prefixContains } from "./prefix.ts";
+import { clearHostBits, formatPrefix, isSameAddress, parsePrefix, prefixContains } from "./prefix.ts";
 
 /**
  * Returns the networks of the given addresses. The network that contains the most addresses comes first. Ties
@@ -33,6 +33,28 @@ export function findLowestFreeAddress(network: Prefix, isTaken: (address: Prefix
       return null;
     if (!isTaken(address)) return address;
   }
+}
+
+/** Returns the highest free host address of a network, or null if there is none. */
+export function findHighestFreeAddress(
+  network: Prefix,
+  isTaken: (address: Prefix) => boolean,
+): Prefix | null {
+  // Inverting the host bits reverses the order of the addresses.
+  const invertHostBits = (address: Prefix): Prefix => ({
+    ...address,
+    words: address.words.map((word, i) => {
+      const hostBits = Math.min(32, Math.max(0, 32 * (i + 1) - network.length));
+      return (word ^ (2 ** hostBits - 1)) >>> 0;
+    }),
+  });
+  const free = findLowestFreeAddress(network, (address) => {
+    const inverted = invertHostBits(address);
+    // The first address of an IPv6 network is the anycast address of its routers.
+    const isAnycast = network.family === 6 && network.length < 127 && isSameAddress(inverted, network);
+    return isAnycast || isTaken(inverted);
+  });
+  return free && invertHostBits(free);
 }
 
 function addHostOffset(network: Prefix, host: number): Prefix {

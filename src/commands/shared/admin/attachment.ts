@@ -1,8 +1,8 @@
 // Database access and address reservations for `attach` and `detach`.
 
-import type { DatabaseEdit } from "#core/admin/index";
-import { ConflictError } from "#core/admin/index";
-import { formatReservationKey } from "#core/model/index";
+import type { DatabaseEdit, RouterAttachment } from "#core/admin/index";
+import { ConflictError, ensureLocalSwitch, findAttachment } from "#core/admin/index";
+import { formatReservationKey, getNeutronRouterName } from "#core/model/index";
 import type { Environment } from "#core/util/default-remotes";
 import type { WriteOptions } from "../change/options.ts";
 import type { ChangeSession, OpenDatabase } from "../change/session.ts";
@@ -41,8 +41,31 @@ export async function withRouter(
     const zone = named ?? inferZone(session, router, process.env);
     const nb = session.openZone("nb", zone);
     const sb = session.fleet().zones.get(zone)?.view ? session.openZone("sb", zone) : null;
-    return work({ session, zone, router, nb, sb, icNb: session.icNb, icSb: session.icSb });
+    return work({
+      session,
+      zone,
+      router: resolveName(nb, router),
+      nb,
+      sb,
+      icNb: session.icNb,
+      icSb: session.icSb,
+    });
   });
+}
+
+/** Returns the NB names that a name can refer to. An exact match takes precedence over Neutron's router names. */
+function findNames(nb: OpenDatabase<"nb">, name: string): string[] {
+  const routers = [...nb.table("Logical_Router")];
+  if ([...routers, ...nb.table("Logical_Switch")].some((row) => row.name === name)) return [name];
+  return routers.filter((router) => getNeutronRouterName(router) === name).map((router) => router.name);
+}
+
+/** Translates a Neutron router name to its NB name. @throws CommandError if the name is ambiguous */
+function resolveName(nb: OpenDatabase<"nb">, name: string): string {
+  const names = findNames(nb, name).sort();
+  if (names.length > 1)
+    throw new CommandError(`several Neutron routers are named ${name}\nhint: use one of ${names.join(", ")}`);
+  return names[0] ?? name;
 }
 
 /**
@@ -61,10 +84,9 @@ function inferZone(session: ChangeSession, router: string, environment: Environm
     throw new CommandError(
       "no zone is configured\nhint: set OVN_NB_DB, create a config file or pass --az ZONE,nb=REMOTES",
     );
-  const [found, ...others] = zones.filter((zone) => {
-    const nb = session.openZone("nb", zone);
-    return [...nb.table("Logical_Router"), ...nb.table("Logical_Switch")].some(({ name }) => name === router);
-  });
+  const [found, ...others] = zones.filter(
+    (zone) => findNames(session.openZone("nb", zone), router).length > 0,
+  );
   if (found !== undefined && others.length === 0) return found;
   throw new CommandError(
     found === undefined
@@ -76,19 +98,30 @@ function inferZone(session: ChangeSession, router: string, environment: Environm
 /** Returns the name under which a router reserves addresses. */
 export const getReservationOwner = ({ zone, router }: AttachmentContext) => `${zone}/${router}`;
 
+/** The addresses that a router's port gets and gives up. */
+export interface ReservationChange {
+  readonly wanted: readonly string[];
+  /** The addresses of the router's other ports on the switch, which stay reserved. */
+  readonly kept: readonly string[];
+  /** The existing switch port, which may already have some of the wanted addresses. */
+  readonly port?: string | undefined;
+}
+
 /**
- * Builds the edit that sets the router's address reservations on a transit switch to exactly `wanted`.
- *
- * @param port the router's existing port on the switch, which may already have some of the wanted addresses
+ * Builds the edit that reserves the wanted addresses for the router, and releases the router's other
+ * reservations on the transit switch. An address that already has another owner is not reserved; validation
+ * reports it.
  */
 export function buildReservationEdit(
   context: AttachmentContext,
   name: string,
-  wanted: readonly string[],
-  port?: string,
+  { wanted, kept, port }: ReservationChange,
 ): DatabaseEdit<"icNb"> {
   const owner = getReservationOwner(context);
-  const original = requireAddressPool(context, name).pool.reservedBy(owner);
+  const ownNames = port === undefined ? [owner] : [owner, port];
+  const { pool: plannedPool } = requireAddressPool(context, name);
+  const original = plannedPool.reservedBy(owner);
+  const free = wanted.filter((address) => plannedPool.findOtherOwner(address, ownNames) === undefined);
   const rollback: DatabaseEdit<"icNb">["fill"] = (txn) => {
     const { ts, pool } = requireAddressPool(context, name);
     for (const address of pool.reservedBy(owner))
@@ -98,16 +131,22 @@ export function buildReservationEdit(
   const fill: DatabaseEdit<"icNb">["fill"] = (txn) => {
     const { ts, pool } = requireAddressPool(context, name);
     txn.verify("Transit_Switch", ts._uuid, ["external_ids"]);
-    const taken = pool.allocations.find(
-      ({ address, owner: holder }) => wanted.includes(address) && holder !== owner && holder !== port,
-    );
-    if (taken !== undefined)
-      throw new ConflictError(`${taken.address} was just allocated to ${taken.owner}; run the command again`);
     for (const address of pool.reservedBy(owner))
-      if (!wanted.includes(address))
+      if (!wanted.includes(address) && !kept.includes(address))
         txn.removeKey("Transit_Switch", ts._uuid, "external_ids", formatReservationKey(address));
-    for (const address of wanted)
+    for (const address of free) {
+      const other = pool.findOtherOwner(address, ownNames);
+      if (other !== undefined)
+        throw new ConflictError(`${address} was just allocated to ${other}; run the command again`);
       txn.setKey("Transit_Switch", ts._uuid, "external_ids", formatReservationKey(address), owner);
+    }
   };
   return { database: "icNb", zone: null, fill, rollback };
+}
+
+/** Finds the router's ports on a transit switch, even if the controller has not created the switch yet. */
+export function readAttachment({ nb, router }: AttachmentContext, ts: string): RouterAttachment {
+  const txn = nb.replica.transaction();
+  ensureLocalSwitch(txn, ts);
+  return findAttachment(txn, router, ts);
 }

@@ -1,0 +1,117 @@
+/** Validates the ports and addresses that a change adds to transit switches. */
+import type { ZoneView } from "../model/index.ts";
+import {
+  findTransitSwitchOfRouterPort,
+  isNeutronRouter,
+  listIncusAllocations,
+  listReservations,
+  listRouterPorts,
+  memoizeByRow,
+} from "../model/index.ts";
+import { hostKey } from "../net/port-addresses.ts";
+import { parsePrefix, prefixesOverlap } from "../net/prefix.ts";
+import type { TransitSwitch } from "../schema/ic-nb.ts";
+import type { LogicalRouter, LogicalRouterPort } from "../schema/nb.ts";
+import type { FleetState } from "../state/fleet-state.ts";
+import { groupByKeys } from "../util/group-by.ts";
+import { shellQuote } from "../util/printable.ts";
+import type { ChangeProblem } from "./change.ts";
+
+/** A router port on a transit switch that a change attaches or gives new addresses. */
+interface ChangedPort {
+  readonly zone: string;
+  readonly view: ZoneView;
+  readonly router: LogicalRouter;
+  readonly port: LogicalRouterPort;
+  readonly transitSwitch: string;
+  readonly isNew: boolean;
+  /** The addresses that the port did not have on the transit switch before the change. */
+  readonly addresses: readonly string[];
+}
+
+/**
+ * Reports new addresses that are reserved for another owner or that overlap another network of the router, and
+ * warns about new ports of Neutron routers. These are not doctor checks, because they can be intended: a port
+ * that was created manually may use the address that `ipam next` reserved under any name.
+ *
+ * @param edited the state after the edits, before the controllers react
+ */
+export function findAttachmentProblems(
+  before: FleetState,
+  edited: FleetState,
+): { readonly errors: ChangeProblem[]; readonly warnings: ChangeProblem[] } {
+  const ports = [...listChangedPorts(before, edited)];
+  return {
+    errors: ports.flatMap((port) => [...findReservedAddresses(edited, port), ...findOverlaps(port)]),
+    warnings: ports.filter(({ isNew, router }) => isNew && isNeutronRouter(router)).map(createNeutronWarning),
+  };
+}
+
+function* listChangedPorts(before: FleetState, edited: FleetState): Generator<ChangedPort> {
+  // A change can rename a zone, so zones are matched by their position in the configuration.
+  const oldViews = new Map([...before.zones].map(([name, { view }]) => [before.getConfigIndex(name), view]));
+  for (const { name: zone, view } of edited.zones.values()) {
+    const oldView = oldViews.get(edited.getConfigIndex(zone)) ?? null;
+    if (view === null || oldView === null) continue;
+    for (const router of view.nb.Logical_Router)
+      for (const port of listRouterPorts(view, router)) {
+        const transitSwitch = findTransitSwitchOfRouterPort(view, port);
+        if (transitSwitch === undefined) continue;
+        const old = oldView.nbIndexes.routerPortByName.get(port.name);
+        const isNew = old === undefined || findTransitSwitchOfRouterPort(oldView, old) !== transitSwitch;
+        const addresses = port.networks.filter((address) => isNew || !old.networks.includes(address));
+        if (addresses.length > 0) yield { zone, view, router, port, transitSwitch, isNew, addresses };
+      }
+  }
+}
+
+/** Returns the reservations and the Incus allocations of a transit switch, by `hostKey`. */
+const getReservationsByHost = memoizeByRow((ts: TransitSwitch) =>
+  groupByKeys([...listReservations(ts.external_ids), ...listIncusAllocations(ts)], ({ address }) =>
+    [hostKey(address) ?? []].flat(),
+  ),
+);
+
+function findReservedAddresses({ ic }: FleetState, changed: ChangedPort): ChangeProblem[] {
+  const { zone, view, router, port, transitSwitch, addresses } = changed;
+  const ts = ic.icNbIndexes.transitSwitchByName.get(transitSwitch);
+  if (ts === undefined) return [];
+  const switchPorts = view.nbIndexes.switchPortByRouterPort.find(port.name).map(({ name }) => name);
+  const ownNames = [`${zone}/${router.name}`, ...switchPorts];
+  return addresses.flatMap((address) => {
+    const reservations = getReservationsByHost(ts).get(hostKey(address) ?? "") ?? [];
+    const other = reservations.find(({ owner }) => !ownNames.includes(owner));
+    if (other === undefined) return [];
+    const text = `address ${address} of port ${port.name} is already allocated to ${other.owner}`;
+    return [{ zone, text, hint: shellQuote(["ovn-icctl", "ipam", "list", transitSwitch]) }];
+  });
+}
+
+function findOverlaps({ zone, view, router, port, transitSwitch, addresses }: ChangedPort): ChangeProblem[] {
+  // Ports on the same transit switch share a network by design.
+  const others = listRouterPorts(view, router).filter(
+    (other) => findTransitSwitchOfRouterPort(view, other) !== transitSwitch,
+  );
+  return addresses.flatMap((address) => {
+    const prefix = parsePrefix(address);
+    const other = others.find(({ networks }) =>
+      networks
+        .flatMap((network) => parsePrefix(network) ?? [])
+        .some((network) => prefix !== null && prefixesOverlap(network, prefix)),
+    );
+    if (other === undefined) return [];
+    const text = `address ${address} of port ${port.name} overlaps the network of port ${other.name} on ${router.name}`;
+    return [{ zone, text }];
+  });
+}
+
+function createNeutronWarning({ zone, router, port }: ChangedPort): ChangeProblem {
+  const effect = port.name.startsWith("lrp-")
+    ? `deletes port ${port.name} and the learned routes`
+    : `aborts at port ${port.name}`;
+  return {
+    zone,
+    text: `router ${router.name} is managed by Neutron; in repair mode, an old neutron-ovn-db-sync-util ${effect}`,
+    hint: "do not run the repair mode with Neutron 21; Neutron 29 is not affected",
+  };
+}
