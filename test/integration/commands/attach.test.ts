@@ -12,14 +12,16 @@ import {
   settle,
   startTestSandbox,
   startTwoZones,
-  syncOnce,
   writeDatabase,
 } from "#test/harness/zones/zones";
 
 const NO_CHANGES = { stdout: "No changes.\n", stderr: "", status: 0 };
 
-/** Extracts the commands from a printed plan. */
-const getPlanCommands = (plan: string): string => plan.split("\n").slice(1).join("\n");
+/** Extracts the commands from a plan that was printed with --commands. */
+const getPlanCommands = (plan: string): string => plan.slice(0, plan.indexOf("\nPlan:"));
+
+/** The result of a successful attach. The sandbox has no ovn-controller that could claim the new port. */
+const UNCLAIMED = { status: 0, stderr: expect.stringMatching(/^Applied, but not fully verified:\n.*claim/) };
 
 test("attach fails immediately if a database is missing", { timeout: 20_000 }, async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
@@ -35,14 +37,14 @@ test("two attached routers learn each other's routes, and attach is idempotent",
   const { sandbox } = await startTwoZones();
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
   const args = ["az1/lr1", "ts2"];
-  const planned = await runOvnIc(sandbox, "attach", ...args, "--dry-run");
+  const planned = await runOvnIc(sandbox, "attach", ...args, "--dry-run", "--commands");
   expect(planned).toMatchObject({ stderr: "", status: 2 });
   expect(planned.stdout).toContain("--id=@new1 create Logical_Router_Port name=lrp-lr1-ts2");
   expect(await runOvnIc(sandbox, "attach", ...args)).toMatchObject({
     status: 1,
     stderr: expect.stringContaining("use --yes"),
   });
-  expect(await runOvnIc(sandbox, "attach", ...args, "--yes")).toMatchObject({ stderr: "", status: 0 });
+  expect(await runOvnIc(sandbox, "attach", ...args, "--yes")).toMatchObject(UNCLAIMED);
   expect(await runOvnIc(sandbox, "attach", ...args, "--yes")).toEqual(NO_CHANGES);
   const alone = await runOvnIc(sandbox, "attach", ...args, "--yes", "--wait");
   expect(alone.stdout).toMatch(
@@ -50,19 +52,19 @@ test("two attached routers learn each other's routes, and attach is idempotent",
   );
   expect(alone.status).toBe(0);
   const second = await runOvnIc(sandbox, "attach", "az2/lr1", "ts2", "--yes", "--wait");
-  expect(second.stdout).toMatch(/Done\.\n10\.0\.2\.0\/24 is learned by az1\/lr1\.\n$/);
+  expect(second.stdout).toMatch(/\n10\.0\.2\.0\/24 is learned by az1\/lr1\.\n$/);
   expect(second.status).toBe(0);
   const json = parseJsonOutput(
     (await runOvnIc(sandbox, "attach", ...args, "--mac=0a:00:00:00:00:99", "--dry-run", "--json")).stdout,
   );
-  expect(json).toEqual({
-    version: 1,
+  expect(json).toMatchObject({
     command: "attach",
-    done: false,
-    commands: [
+    status: "planned",
+    steps: [
       {
         zone: "az1",
         argv: ["ovn-nbctl", "set", "Logical_Router_Port", "lrp-lr1-ts2", 'mac="0a:00:00:00:00:99"'],
+        written: false,
       },
     ],
   });
@@ -79,7 +81,7 @@ test("attach accepts explicit defaults, and a new address replaces the reserved 
       ([name]) => name === "lrp-lr1-ts2",
     );
   const auto = ["--address=auto", "--mac=auto", "--gateway=auto", "--advertise=all", "--learn=all"];
-  expect(await attach(...auto)).toMatchObject({ status: 0, stderr: "" });
+  expect(await attach(...auto)).toMatchObject(UNCLAIMED);
   const made = ["lrp-lr1-ts2", "169.254.101.1/24", "0a:00:a9:fe:65:01", {}];
   expect(await port()).toEqual(made);
   expect(await attach(...auto)).toEqual(NO_CHANGES);
@@ -105,12 +107,12 @@ test("the printed commands have the same effect as attach", async () => {
     "other_config:subnet=169.254.7.0/24,fd00:7::/64",
   ]);
   const args = ["az1/lr1", "ts2", "--gateway=gw1:7", "--advertise=10.0.0.0/8", "--tag=a b"];
-  const { stdout } = await runOvnIc(sandbox, "attach", ...args, "--dry-run");
+  const { stdout } = await runOvnIc(sandbox, "attach", ...args, "--dry-run", "--commands");
   const type = (script: string) =>
     execFileSync("in_az1", ["bash", "-ec", script], { env: { ...process.env, ...sandbox.env } });
   type(getPlanCommands(stdout));
   expect(await runOvnIc(sandbox, "attach", ...args, "--yes")).toEqual(NO_CHANGES);
-  const away = await runOvnIc(sandbox, "detach", "az1/lr1", "ts2", "--dry-run");
+  const away = await runOvnIc(sandbox, "detach", "az1/lr1", "ts2", "--dry-run", "--commands");
   expect(away.stdout).toContain("--id=@old1 get Logical_Router_Port lrp-lr1-ts2 \\\n");
   type(getPlanCommands(away.stdout));
   expect(await runOvnIc(sandbox, "detach", "az1/lr1", "ts2", "--yes")).toEqual(NO_CHANGES);
@@ -174,7 +176,9 @@ test("attach creates the same rows as OVN's tutorial", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], routes: false });
   await addRouter(sandbox, "az1", 1);
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
-  await syncOnce(sandbox, "az1");
+  const controller = createTestController(sandbox, "az1");
+  controller.start();
+  await settle(sandbox, controller);
   const columns = {
     NB_Global: "name,options",
     Logical_Router: "name,options,static_routes",
@@ -189,35 +193,39 @@ test("attach creates the same rows as OVN's tutorial", async () => {
   const nbctl = (...lines: string[]) => sandbox.run("ovn-nbctl", joinCtlCommands(...lines), "az1");
   const tutorial = [
     "lrp-add lr1 lrp-lr1-ts1 aa:aa:aa:aa:aa:01 169.254.100.1/24",
-    "lsp-add ts1 lsp-ts1-lr1",
-    "lsp-set-addresses lsp-ts1-lr1 router",
-    "lsp-set-type lsp-ts1-lr1 router",
-    "lsp-set-options lsp-ts1-lr1 router-port=lrp-lr1-ts1",
+    "lsp-add ts1 lsp-ts1-az1-lr1",
+    "lsp-set-addresses lsp-ts1-az1-lr1 router",
+    "lsp-set-type lsp-ts1-az1-lr1 router",
+    "lsp-set-options lsp-ts1-az1-lr1 router-port=lrp-lr1-ts1",
     "lrp-set-gateway-chassis lrp-lr1-ts1 gw1 20",
     "set NB_Global . options:ic-route-adv=true",
     "set NB_Global . options:ic-route-learn=true",
   ];
   for (const line of tutorial) await nbctl(line);
+  await settle(sandbox, controller);
   const byHand = await all();
   await nbctl(
     "lrp-del lrp-lr1-ts1",
-    "lsp-del lsp-ts1-lr1",
+    "lsp-del lsp-ts1-az1-lr1",
     "remove NB_Global . options ic-route-adv ic-route-learn",
   );
+  await settle(sandbox, controller);
   expect(await all()).toEqual(before);
-  expect(await runOvnIc(sandbox, "attach", "lr1", "ts1", "--mac=aa:aa:aa:aa:aa:01", "--yes")).toMatchObject({
-    status: 0,
-    stderr: "",
-  });
+  expect(await runOvnIc(sandbox, "attach", "lr1", "ts1", "--mac=aa:aa:aa:aa:aa:01", "--yes")).toMatchObject(UNCLAIMED);
+  await settle(sandbox, controller);
   expect(await all()).toEqual(byHand);
 });
 
 test("concurrently attached routers get distinct addresses, and switches get distinct subnets", async () => {
-  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  const sandbox = await startTestSandbox({ azs: ["az1"] });
+  await addRouter(sandbox, "az1", 1);
+  await sandbox.run("ovn-nbctl", ["lr-del", "lr1"], "az1");
   const routers = ["r1", "r2", "r3", "r 4"];
   for (const router of routers) await sandbox.run("ovn-nbctl", ["lr-add", router], "az1");
   for (const ts of ["ts1", "ts2"]) await sandbox.run("ovn-ic-nbctl", ["ts-add", ts]);
-  await syncOnce(sandbox, "az1");
+  const controller = createTestController(sandbox, "az1");
+  controller.start();
+  await settle(sandbox, controller);
   const all = await Promise.all(routers.map((router) => runOvnIc(sandbox, "attach", router, "ts1", "--yes")));
   expect(all.map(({ status }) => status)).toEqual([0, 0, 0, 0]);
   expect(await runOvnIc(sandbox, "attach", "r1", "ts2", "--yes")).toMatchObject({ status: 0 });
@@ -229,16 +237,17 @@ test("concurrently attached routers get distinct addresses, and switches get dis
 test("attach rejects settings that are invalid for the router before writing", async () => {
   const { sandbox } = await startTwoZones();
   const output = async (option: string) =>
-    (await runOvnIc(sandbox, "attach", "az1/lr1", "ts1", option, "--dry-run")).stderr;
+    (await runOvnIc(sandbox, "attach", "az1/lr1", "ts1", option, "--dry-run")).stderr.replace(/\s+/g, " ");
   expect(await output("--mac=nonsense")).toContain("Expected a MAC address");
   expect(await output("--gateway=gw1:99999")).toContain("up to 32767");
-  expect(await output("--gateway=gw9")).toContain("chassis gw9 not found in zone az1");
+  expect(await output("--gateway=gw9")).toContain("gw9 of port lr1-ts1 on router lr1 does not exist");
+  expect(await output("--gateway=gw2")).toContain("gw2 of port lr1-ts1 on router lr1 belongs to another zone");
   expect(await output("--advertise=all,10.0.0.0/8")).toContain("Expected comma-separated CIDRs");
   expect(await output("--address=169.254.100.2/24")).toContain(
-    "169.254.100.2/24 is already allocated to ts1-az2",
+    "ts1-az2 of zone az2 on ts1 both have 169.254.100.2",
   );
   expect(await output("--address=10.0.1.7/24")).toContain(
-    "10.0.1.7/24 overlaps the network of port lr1-ls1 on lr1",
+    "10.0.1.7/24 of port lr1-ts1 overlaps the network of port lr1-ls1 on lr1",
   );
   expect(await output("--router-port=other")).toContain("already attached with port lr1-ts1");
 });
@@ -322,4 +331,29 @@ test("routers attached to a transit router get peer ports that controllers prese
   await settled();
   const left = await selectRows(sandbox, "az1.nb", "Logical_Router_Port", "name");
   expect(left).toEqual([["lr1-ls1"], ["lr1-ts1"]]);
+});
+
+test("detach --router-port removes only that port and its reservation", async () => {
+  const { sandbox, nbctl, settled } = await startTwoZones();
+  const second = joinCtlCommands(
+    "lrp-add lr1 second aa:aa:aa:aa:aa:09 169.254.100.9/24",
+    "lsp-add ts1 ts1-second",
+    "set Logical_Switch_Port ts1-second type=router addresses=router options:router-port=second",
+  );
+  await nbctl("az1", ...second);
+  const reservations = [1, 9].map((n) => `external_ids:"ovn-ic-address:169.254.100.${n}/24"=az1/lr1`);
+  await sandbox.run("ovn-ic-nbctl", ["set", "Transit_Switch", "ts1", ...reservations]);
+  await settled();
+  const run = (command: string, ...options: string[]) => runOvnIc(sandbox, command, "az1/lr1", "ts1", "--yes", ...options);
+  expect((await run("attach")).stderr).toContain("lr1 has several ports on ts1: lr1-ts1, second");
+  expect(await run("detach", "--router-port=third")).toEqual({
+    status: 1,
+    stdout: "",
+    stderr: "ovn-icctl detach: lr1 has no port third on ts1\nhint: its ports on ts1 are lr1-ts1, second\n",
+  });
+  expect(await run("detach", "--router-port=second")).toMatchObject({ status: 0, stderr: "" });
+  expect(await selectRows(sandbox, "az1.nb", "Logical_Router_Port", "name")).toEqual([["lr1-ls1"], ["lr1-ts1"]]);
+  expect(await selectRows(sandbox, "ic.nb", "Transit_Switch", "external_ids")).toEqual([
+    [{ "ovn-ic-address:169.254.100.1/24": "az1/lr1" }],
+  ]);
 });

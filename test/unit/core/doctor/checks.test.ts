@@ -6,6 +6,7 @@ import type { DoctorProblem, Fix } from "#core/doctor/index";
 import { DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
 import { FleetState } from "#core/state/fleet-state";
 import { ROOT } from "#test/harness/programs/ic-daemon";
+import { GATEWAY_PORT_CASES } from "./cases/gateway-ports.ts";
 import { PORT_CASES } from "./cases/ports.ts";
 import { ROUTE_CONFLICT_CASES } from "./cases/route-conflicts.ts";
 import { ROUTE_CASES } from "./cases/routes.ts";
@@ -13,7 +14,7 @@ import { STALE_ROW_CASES } from "./cases/stale-rows.ts";
 import { ZONE_CASES } from "./cases/zones.ts";
 import { FleetFixture } from "./fleet-fixture.ts";
 
-const CASES = [...ZONE_CASES, ...PORT_CASES, ...ROUTE_CASES, ...ROUTE_CONFLICT_CASES, ...STALE_ROW_CASES];
+const CASES = [...ZONE_CASES, ...PORT_CASES, ...GATEWAY_PORT_CASES, ...ROUTE_CASES, ...ROUTE_CONFLICT_CASES, ...STALE_ROW_CASES];
 
 const findProblems = (fixture: FleetFixture): readonly DoctorProblem[] =>
   runChecks(new FleetState(fixture.dumps), DOCTOR_CHECKS, { verbose: true }).problems;

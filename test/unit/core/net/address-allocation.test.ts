@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { findLowestFreeAddress } from "#core/net/address-allocation";
+import { findHighestFreeAddress, findLowestFreeAddress } from "#core/net/address-allocation";
 import { clearHostBits, formatPrefix, parsePrefix } from "#core/net/prefix";
 
 test.each([
@@ -18,5 +18,18 @@ test.each([
     clearHostBits(taken),
     (one) => formatPrefix(one) === formatPrefix(taken),
   );
+  expect(free && formatPrefix(free)).toBe(expected);
+});
+
+test.each([
+  ["169.254.0.16/28", [], "169.254.0.30/28"],
+  ["169.254.0.16/28", ["169.254.0.30/28"], "169.254.0.29/28"],
+  ["169.254.0.0/31", [], "169.254.0.1/31"],
+  ["169.254.0.0/30", ["169.254.0.1/30", "169.254.0.2/30"], null],
+  ["fd00::/64", [], "fd00::ffff:ffff:ffff:fffe/64"],
+  ["fd00::/126", ["fd00::1/126", "fd00::2/126"], null],
+])("the highest free address of %s without %j is %s", (text, taken: string[], expected) => {
+  const network = parsePrefix(text);
+  const free = network && findHighestFreeAddress(network, (address) => taken.includes(formatPrefix(address)));
   expect(free && formatPrefix(free)).toBe(expected);
 });

@@ -1,0 +1,53 @@
+/** Cases for the gateway chassis of transit ports, and for routers with several gateway ports. */
+
+import type { FleetFixture } from "../fleet-fixture.ts";
+import type { CheckCase } from "./mutations.ts";
+import { nbUuid, setZoneOptions } from "./mutations.ts";
+
+const setGateway = (port: string, chassis: string) => (fixture: FleetFixture) =>
+  fixture
+    .add("az1.nb", "Gateway_Chassis", { name: `${port}-${chassis}`, chassis_name: chassis })
+    .set("az1.nb", "Logical_Router_Port", port, { gateway_chassis: [`${port}-${chassis}`] });
+
+const setGroup = (chassis: string) => (fixture: FleetFixture) =>
+  fixture
+    .add("az1.nb", "HA_Chassis", { _uuid: "member", chassis_name: chassis })
+    .add("az1.nb", "HA_Chassis_Group", { name: "group1", ha_chassis: ["member"] })
+    .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { ha_chassis_group: "group1" });
+
+const addHypervisor = (fixture: FleetFixture) =>
+  setGateway("lr1-ts1", "hv")(fixture)
+    .add("az1.sb", "Encap", { _uuid: "hv", type: "geneve", ip: "10.255.0.8", chassis_name: "hv" })
+    .add("az1.sb", "Chassis", { name: "hv", encaps: ["hv"] });
+
+const addTwoGateways = (fixture: FleetFixture) =>
+  setGateway("lr1-ls1", "gw1")(setGateway("lr1-ts1", "gw1")(fixture));
+
+const addSnat = (columns: object) => (fixture: FleetFixture) =>
+  addTwoGateways(fixture)
+    .add("az1.nb", "NAT", { _uuid: "snat", type: "snat", external_ip: "203.0.113.5", logical_ip: "10.9.0.0/24", ...columns })
+    .set("az1.nb", "Logical_Router", "lr1", { nat: ["snat"] });
+
+const addLoadBalancer = (release: string) => (fixture: FleetFixture) =>
+  setZoneOptions({ northd_internal_version: `${release}-20.27.0-70.6` })(addTwoGateways(fixture))
+    .add("az1.nb", "Load_Balancer", { name: "web", vips: { "203.0.113.80:80": "10.0.1.2:80" } })
+    .set("az1.nb", "Logical_Router", "lr1", { load_balancer: ["web"] });
+
+export const GATEWAY_PORT_CASES: readonly CheckCase[] = [
+  ["IC0415", setGateway("lr1-ts1", "gw9"), ["az1: ovn-nbctl lrp-del-gateway-chassis lr1-ts1 gw9 ?"], setGateway("lr1-ls1", "gw9")],
+  ["IC0415", setGroup("gw2"), ["az1: ovn-nbctl ha-chassis-group-remove-chassis group1 gw2 ?"], setGroup("gw1")],
+  [
+    "IC0415",
+    addHypervisor,
+    ["az1: ovn-nbctl lrp-del-gateway-chassis lr1-ts1 hv ?"],
+    // IC0405 reports the active chassis.
+    (fixture) => addHypervisor(fixture).set("az1.sb", "Port_Binding", "cr-lr1-ts1", { chassis: "hv" }),
+  ],
+  [
+    "IC0623",
+    addSnat({}),
+    [`az1: ovn-nbctl -- --id=@port get Logical_Router_Port lr1-ls1 -- set NAT ${nbUuid("NAT", "snat")} gateway_port=@port ?`],
+    addSnat({ gateway_port: "lr1-ls1" }),
+  ],
+  ["IC0624", addLoadBalancer("23.03.1"), [], addLoadBalancer("26.03.1")],
+];
