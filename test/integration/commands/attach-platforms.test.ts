@@ -5,7 +5,13 @@ import { joinCtlCommands } from "#test/harness/command-line";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { runOvnIc } from "#test/harness/programs/ic-daemon";
 import { ensureSidOvn, INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
-import { addRouter, createTestController, selectRows, settle, startTestSandbox } from "#test/harness/zones/zones";
+import {
+  addRouter,
+  createTestController,
+  selectRows,
+  settle,
+  startTestSandbox,
+} from "#test/harness/zones/zones";
 
 let sidRoot = "";
 beforeAll(async () => {
@@ -14,7 +20,10 @@ beforeAll(async () => {
 
 /** Starts a zone with router lr1, gateway gw1 and an empty transit switch ts1. */
 async function startZone(release = "23.03") {
-  const sandbox = await startTestSandbox({ azs: ["az1"], ...(release === "23.03" ? {} : { ovnRoot: sidRoot }) });
+  const sandbox = await startTestSandbox({
+    azs: ["az1"],
+    ...(release === "23.03" ? {} : { ovnRoot: sidRoot }),
+  });
   const controller = createTestController(sandbox, "az1");
   controller.start();
   await Promise.all([addRouter(sandbox, "az1", 1), sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"])]);
@@ -54,11 +63,15 @@ const refusal = (text: string) => ({ status: 1, problems: expect.stringContainin
 
 test.each(["23.03", "26.03"])("attach keeps SNAT to a routed address working on OVN %s", async (release) => {
   const { sandbox, nbctl } = await startZone(release);
-  await nbctl(...UPLINK, "lrp-set-gateway-chassis lr1-ext gw1", "lr-nat-add lr1 snat 198.51.100.2 10.0.9.0/24");
-  await nbctl("set Logical_Switch_Port upstream addresses=unknown");
-  const [[datapath] = []] = (await selectRows(sandbox, "az1.sb", "Port_Binding", "datapath,logical_port")).filter(
-    ([, name]) => name === "lr1-ext",
+  await nbctl(
+    ...UPLINK,
+    "lrp-set-gateway-chassis lr1-ext gw1",
+    "lr-nat-add lr1 snat 198.51.100.2 10.0.9.0/24",
   );
+  await nbctl("set Logical_Switch_Port upstream addresses=unknown");
+  const [[datapath] = []] = (
+    await selectRows(sandbox, "az1.sb", "Port_Binding", "datapath,logical_port")
+  ).filter(([, name]) => name === "lr1-ext");
   const neighbor = `create MAC_Binding logical_port=lr1-ext ip=198.51.100.1 mac="aa:aa:aa:aa:0e:02" datapath=${datapath}`;
   await sandbox.run("ovn-sbctl", joinCtlCommands(neighbor), "az1");
   expect(await traceToUplink(sandbox)).toContain("(203.0.113.5)");
@@ -98,12 +111,23 @@ test("attach avoids the addresses that Incus has allocated or will allocate next
     'incus-subnet-ipv6="fd42:7::/64"',
     'incus-allocation-az3="169.254.7.17,fd42:7::1"',
   ];
-  await sandbox.run("ovn-ic-nbctl", ["set", "Transit_Switch", "ts1", ...ids.map((id) => `external_ids:${id}`)]);
+  await sandbox.run("ovn-ic-nbctl", [
+    "set",
+    "Transit_Switch",
+    "ts1",
+    ...ids.map((id) => `external_ids:${id}`),
+  ]);
   expect(parseJsonOutput((await runOvnIc(sandbox, "ipam", "list", "ts1", "--json")).stdout)).toMatchObject({
     networks: ["169.254.7.16/28", "fd42:7::/64"],
-    allocations: ["169.254.7.17", "fd42:7::1"].map((address) => ({ address, owner: "ts1-az3", managedBy: "incus" })),
+    allocations: ["169.254.7.17", "fd42:7::1"].map((address) => ({
+      address,
+      owner: "ts1-az3",
+      managedBy: "incus",
+    })),
   });
-  expect((await runOvnIc(sandbox, "ipam", "free", "ts1", "169.254.7.17")).stderr).toContain("belongs to Incus");
+  expect((await runOvnIc(sandbox, "ipam", "free", "ts1", "169.254.7.17")).stderr).toContain(
+    "belongs to Incus",
+  );
   expect(await planAttach(sandbox, "lr1", "--address=169.254.7.17/28")).toEqual(
     refusal("is already allocated to ts1-az3 hint: ovn-icctl ipam list ts1"),
   );
@@ -135,13 +159,17 @@ test("attach keeps a port's peer, and an unattached port's addresses and HA chas
     "--id=@group create HA_Chassis_Group name=group1 ha_chassis=@chassis",
     "set Logical_Router_Port spare ha_chassis_group=@group",
   );
-  expect(await planAttach(sandbox, "lr1", "--router-port=peered")).toEqual(refusal("connected to its peer other"));
+  expect(await planAttach(sandbox, "lr1", "--router-port=peered")).toEqual(
+    refusal("connected to its peer other"),
+  );
   expect(await planAttach(sandbox, "lr1", "--router-port=spare", "--gateway=gw1")).toEqual(
     refusal("--gateway would remove HA chassis group group1"),
   );
   const readPort = () => nbctl("list Logical_Router_Port spare");
   const before = await readPort();
-  expect(await runOvnIc(sandbox, "attach", "lr1", "ts1", "--router-port=spare", "--yes")).toMatchObject({ status: 0 });
+  expect(await runOvnIc(sandbox, "attach", "lr1", "ts1", "--router-port=spare", "--yes")).toMatchObject({
+    status: 0,
+  });
   expect(await readPort()).toBe(before);
 });
 

@@ -211,7 +211,9 @@ test("attach creates the same rows as OVN's tutorial", async () => {
   );
   await settle(sandbox, controller);
   expect(await all()).toEqual(before);
-  expect(await runOvnIc(sandbox, "attach", "lr1", "ts1", "--mac=aa:aa:aa:aa:aa:01", "--yes")).toMatchObject(UNCLAIMED);
+  expect(await runOvnIc(sandbox, "attach", "lr1", "ts1", "--mac=aa:aa:aa:aa:aa:01", "--yes")).toMatchObject(
+    UNCLAIMED,
+  );
   await settle(sandbox, controller);
   expect(await all()).toEqual(byHand);
 });
@@ -241,7 +243,9 @@ test("attach rejects settings that are invalid for the router before writing", a
   expect(await output("--mac=nonsense")).toContain("Expected a MAC address");
   expect(await output("--gateway=gw1:99999")).toContain("up to 32767");
   expect(await output("--gateway=gw9")).toContain("gw9 of port lr1-ts1 on router lr1 does not exist");
-  expect(await output("--gateway=gw2")).toContain("gw2 of port lr1-ts1 on router lr1 belongs to another zone");
+  expect(await output("--gateway=gw2")).toContain(
+    "gw2 of port lr1-ts1 on router lr1 belongs to another zone",
+  );
   expect(await output("--advertise=all,10.0.0.0/8")).toContain("Expected comma-separated CIDRs");
   expect(await output("--address=169.254.100.2/24")).toContain(
     "ts1-az2 of zone az2 on ts1 both have 169.254.100.2",
@@ -344,7 +348,8 @@ test("detach --router-port removes only that port and its reservation", async ()
   const reservations = [1, 9].map((n) => `external_ids:"ovn-ic-address:169.254.100.${n}/24"=az1/lr1`);
   await sandbox.run("ovn-ic-nbctl", ["set", "Transit_Switch", "ts1", ...reservations]);
   await settled();
-  const run = (command: string, ...options: string[]) => runOvnIc(sandbox, command, "az1/lr1", "ts1", "--yes", ...options);
+  const run = (command: string, ...options: string[]) =>
+    runOvnIc(sandbox, command, "az1/lr1", "ts1", "--yes", ...options);
   expect((await run("attach")).stderr).toContain("lr1 has several ports on ts1: lr1-ts1, second");
   expect(await run("detach", "--router-port=third")).toEqual({
     status: 1,
@@ -352,7 +357,10 @@ test("detach --router-port removes only that port and its reservation", async ()
     stderr: "ovn-icctl detach: lr1 has no port third on ts1\nhint: its ports on ts1 are lr1-ts1, second\n",
   });
   expect(await run("detach", "--router-port=second")).toMatchObject({ status: 0, stderr: "" });
-  expect(await selectRows(sandbox, "az1.nb", "Logical_Router_Port", "name")).toEqual([["lr1-ls1"], ["lr1-ts1"]]);
+  expect(await selectRows(sandbox, "az1.nb", "Logical_Router_Port", "name")).toEqual([
+    ["lr1-ls1"],
+    ["lr1-ts1"],
+  ]);
   expect(await selectRows(sandbox, "ic.nb", "Transit_Switch", "external_ids")).toEqual([
     [{ "ovn-ic-address:169.254.100.1/24": "az1/lr1" }],
   ]);

@@ -10,7 +10,10 @@ async function attachRouter(release: string, externalIp: string, hasGateway: boo
   const schemas = JSON.parse(readFileSync(`test/harness/schemas/${release}.json`, "utf8"));
   const fixture = new FixtureDatabase("nb", SCHEMAS.nb, schemas.nb);
   fixture.edit([
-    { insert: "NAT", row: { _uuid: "snat", type: "snat", external_ip: externalIp, logical_ip: "10.0.1.0/24" } },
+    {
+      insert: "NAT",
+      row: { _uuid: "snat", type: "snat", external_ip: externalIp, logical_ip: "10.0.1.0/24" },
+    },
     { insert: "Gateway_Chassis", row: { name: "ext-gw1", chassis_name: "gw1" } },
     {
       insert: "Logical_Router_Port",

@@ -14,7 +14,14 @@ import { STALE_ROW_CASES } from "./cases/stale-rows.ts";
 import { ZONE_CASES } from "./cases/zones.ts";
 import { FleetFixture } from "./fleet-fixture.ts";
 
-const CASES = [...ZONE_CASES, ...PORT_CASES, ...GATEWAY_PORT_CASES, ...ROUTE_CASES, ...ROUTE_CONFLICT_CASES, ...STALE_ROW_CASES];
+const CASES = [
+  ...ZONE_CASES,
+  ...PORT_CASES,
+  ...GATEWAY_PORT_CASES,
+  ...ROUTE_CASES,
+  ...ROUTE_CONFLICT_CASES,
+  ...STALE_ROW_CASES,
+];
 
 const findProblems = (fixture: FleetFixture): readonly DoctorProblem[] =>
   runChecks(new FleetState(fixture.dumps), DOCTOR_CHECKS, { verbose: true }).problems;

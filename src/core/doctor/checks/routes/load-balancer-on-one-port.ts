@@ -4,7 +4,7 @@ import { loadBalancerRef } from "#core/doctor/shared/load-balancers";
 import { detectNorthdRelease } from "#core/explain/index";
 import { hasGatewayChassis, listLoadBalancers, listRouterPorts, routerRef } from "#core/model/index";
 
-/** The first release that is assumed to serve a load balancer on all gateway ports. See the help page. */
+/** The oldest release that was observed to serve a load balancer on all gateway ports. */
 const FIRST_FIXED_RELEASE = "25.03";
 
 export const loadBalancerOnOnePort: ZoneCheck = {

@@ -16,7 +16,10 @@ const setGroup = (chassis: string) => (fixture: FleetFixture) =>
     .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { ha_chassis_group: "group1" });
 
 const addHypervisor = (fixture: FleetFixture) =>
-  setGateway("lr1-ts1", "hv")(fixture)
+  setGateway(
+    "lr1-ts1",
+    "hv",
+  )(fixture)
     .add("az1.sb", "Encap", { _uuid: "hv", type: "geneve", ip: "10.255.0.8", chassis_name: "hv" })
     .add("az1.sb", "Chassis", { name: "hv", encaps: ["hv"] });
 
@@ -25,7 +28,13 @@ const addTwoGateways = (fixture: FleetFixture) =>
 
 const addSnat = (columns: object) => (fixture: FleetFixture) =>
   addTwoGateways(fixture)
-    .add("az1.nb", "NAT", { _uuid: "snat", type: "snat", external_ip: "203.0.113.5", logical_ip: "10.9.0.0/24", ...columns })
+    .add("az1.nb", "NAT", {
+      _uuid: "snat",
+      type: "snat",
+      external_ip: "203.0.113.5",
+      logical_ip: "10.9.0.0/24",
+      ...columns,
+    })
     .set("az1.nb", "Logical_Router", "lr1", { nat: ["snat"] });
 
 const addLoadBalancer = (release: string) => (fixture: FleetFixture) =>
@@ -34,8 +43,18 @@ const addLoadBalancer = (release: string) => (fixture: FleetFixture) =>
     .set("az1.nb", "Logical_Router", "lr1", { load_balancer: ["web"] });
 
 export const GATEWAY_PORT_CASES: readonly CheckCase[] = [
-  ["IC0415", setGateway("lr1-ts1", "gw9"), ["az1: ovn-nbctl lrp-del-gateway-chassis lr1-ts1 gw9 ?"], setGateway("lr1-ls1", "gw9")],
-  ["IC0415", setGroup("gw2"), ["az1: ovn-nbctl ha-chassis-group-remove-chassis group1 gw2 ?"], setGroup("gw1")],
+  [
+    "IC0415",
+    setGateway("lr1-ts1", "gw9"),
+    ["az1: ovn-nbctl lrp-del-gateway-chassis lr1-ts1 gw9 ?"],
+    setGateway("lr1-ls1", "gw9"),
+  ],
+  [
+    "IC0415",
+    setGroup("gw2"),
+    ["az1: ovn-nbctl ha-chassis-group-remove-chassis group1 gw2 ?"],
+    setGroup("gw1"),
+  ],
   [
     "IC0415",
     addHypervisor,
@@ -46,7 +65,9 @@ export const GATEWAY_PORT_CASES: readonly CheckCase[] = [
   [
     "IC0623",
     addSnat({}),
-    [`az1: ovn-nbctl -- --id=@port get Logical_Router_Port lr1-ls1 -- set NAT ${nbUuid("NAT", "snat")} gateway_port=@port ?`],
+    [
+      `az1: ovn-nbctl -- --id=@port get Logical_Router_Port lr1-ls1 -- set NAT ${nbUuid("NAT", "snat")} gateway_port=@port ?`,
+    ],
     addSnat({ gateway_port: "lr1-ls1" }),
   ],
   ["IC0624", addLoadBalancer("23.03.1"), [], addLoadBalancer("26.03.1")],
