@@ -15,7 +15,7 @@ import type { LogicalRouter, LogicalRouterPort } from "../schema/nb.ts";
 import type { FleetState } from "../state/fleet-state.ts";
 import { groupByKeys } from "../util/group-by.ts";
 import { shellQuote } from "../util/printable.ts";
-import type { ChangeProblem } from "./change.ts";
+import type { ChangeProblem } from "./problem.ts";
 
 /** A router port on a transit switch that a change attaches or gives new addresses. */
 interface ChangedPort {

@@ -1,16 +1,20 @@
+import type { DoctorProblem } from "../doctor/index.ts";
+import { findInconsistentZones } from "../doctor/index.ts";
 import type { FleetState } from "../state/fleet-state.ts";
 import { findAttachmentProblems } from "./attachment-problems.ts";
-import type { ChangePlan, ChangeProblem, ChangeRequest, PlanStep } from "./change.ts";
+import type { ChangePlan, ChangeRequest, PlanStep } from "./change.ts";
 import { describeEdit } from "./describe-edit.ts";
 import { diffForwarding, summarizeForwarding } from "./forwarding-state.ts";
 import { summarizeImpact } from "./impact.ts";
 import { findProblems, isBlocking, subtractProblems, toChangeProblem } from "./new-problems.ts";
+import type { ChangeProblem } from "./problem.ts";
 import { SimulatedFleet } from "./simulated-fleet.ts";
 import {
   createUnreadableZoneError,
   findDeletedInUseErrors,
   findDependencyErrors,
   findMismatchErrors,
+  findOtherIcNbErrors,
   listAffectedZones,
 } from "./validate.ts";
 
@@ -42,7 +46,11 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
   if (steps.length === 0) return { steps, impact: [], unknownZones: [], errors: [], warnings, outcome: null };
 
   const edited = simulation.getState();
-  const editErrors = [...findMismatchErrors(edited), ...findDeletedInUseErrors(edited, steps)];
+  const editErrors = [
+    ...findOtherIcNbErrors(fleet, retiredZones),
+    ...findMismatchErrors(edited),
+    ...findDeletedInUseErrors(edited, steps),
+  ];
   const attachments = findAttachmentProblems(fleet, edited);
   const current = { forwarding: summarizeForwarding(fleet), problems: findProblems(fleet) };
   const directDiff = diffForwarding(current.forwarding, summarizeForwarding(edited));
@@ -58,6 +66,10 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
   const deletedDirectly = [...directDiff.removed].filter(([key]) => !forwarding.has(key));
   const diff = { added, removed: new Map([...removed, ...deletedDirectly]) };
   const newProblems = subtractProblems(problems, [...baseline.problems, ...current.problems]);
+  // Most checks cannot see a zone that is disconnected from the IC databases. Restoring the IC databases
+  // reveals the zone's existing problems, which must not prevent the recovery.
+  const recovering = steps.every(({ edit }) => edit.zone === null) ? listDisconnectedZones(fleet) : [];
+  const isError = (problem: DoctorProblem) => isBlocking(problem) && !recovering.includes(problem.zone ?? "");
   const unknown = listAffectedZones(fleet, steps, diff).filter(
     ({ name, view }) => view === null && !retiredZones.includes(name),
   );
@@ -71,13 +83,13 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
       ...attachments.errors,
       ...(converged ? [] : [NOT_CONVERGING]),
       ...findDependencyErrors(after, forwarding, diff),
-      ...newProblems.filter(isBlocking).map(toChangeProblem),
+      ...newProblems.filter(isError).map(toChangeProblem),
       ...unknown.map(createUnreadableZoneError),
     ],
     warnings: [
       ...warnings,
       ...attachments.warnings,
-      ...newProblems.filter((problem) => !isBlocking(problem)).map(toChangeProblem),
+      ...newProblems.filter((problem) => !isError(problem)).map(toChangeProblem),
     ],
     outcome: {
       before: current.forwarding,
@@ -86,6 +98,16 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
       retiredZones,
     },
   };
+}
+
+/** Returns the zones that have no port in IC-SB, or whose rows do not match the IC databases. */
+function listDisconnectedZones(fleet: FleetState): string[] {
+  const inconsistent = findInconsistentZones(fleet);
+  return [...fleet.zones.values()].flatMap(({ name, row }) =>
+    row === undefined || !fleet.ic.icSbIndexes.portByZone.has(row._uuid) || inconsistent.has(name)
+      ? name
+      : [],
+  );
 }
 
 /** Returns the state that the controllers reach without the change, or null if it is the current state. */

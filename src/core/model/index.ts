@@ -131,6 +131,7 @@ export {
   getNumericZoneOption,
   getZoneFilter,
   isDrained,
+  isDrainReverted,
   isStrict,
   nbGlobalRef,
   parseOptionNumber,
