@@ -102,9 +102,11 @@ class ChangeRun {
       try {
         return await this.#attempt(savedDigest);
       } catch (error) {
-        if (error instanceof ConflictError && savedDigest === null && attempt < MAX_PLAN_ATTEMPTS)
+        const canReplan =
+          error instanceof ConflictError && savedDigest === null && attempt < MAX_PLAN_ATTEMPTS;
+        if (!canReplan) throw await this.#handleFailure(error);
+        if (this.#options.omit !== "all")
           writeEscaped(2, `ovn-icctl ${this.#command}: the databases changed concurrently; replanning\n`);
-        else throw await this.#handleFailure(error);
       }
     }
   }
