@@ -40,7 +40,7 @@ const UPLINK = [
   "lsp-add ext ext-lr1",
   "set Logical_Switch_Port ext-lr1 type=router addresses=router options:router-port=lr1-ext",
   "lsp-add ext upstream",
-  'set Logical_Switch_Port upstream addresses="aa:aa:aa:aa:0e:02"',
+  "lsp-set-addresses upstream unknown",
   "lsp-add ls1 vm1",
   "lr-route-add lr1 0.0.0.0/0 198.51.100.1",
   "lr-nat-add lr1 snat 203.0.113.5 10.0.1.0/24",
@@ -68,7 +68,6 @@ test.each(["23.03", "26.03"])("attach keeps SNAT to a routed address working on 
     "lrp-set-gateway-chassis lr1-ext gw1",
     "lr-nat-add lr1 snat 198.51.100.2 10.0.9.0/24",
   );
-  await nbctl("set Logical_Switch_Port upstream addresses=unknown");
   const [[datapath] = []] = (
     await selectRows(sandbox, "az1.sb", "Port_Binding", "datapath,logical_port")
   ).filter(([, name]) => name === "lr1-ext");
@@ -85,12 +84,14 @@ test.each(["23.03", "26.03"])("attach keeps SNAT to a routed address working on 
   expect(await runOvnIc(sandbox, "attach", "lr1", "ts1", "--yes")).toMatchObject({ status: 0 });
   await nbctl("sync");
   expect(await traceToUplink(sandbox)).toContain("(203.0.113.5)");
-  const unpinned = await nbctl("--bare --columns=external_ip find NAT gateway_port=[]");
-  expect(unpinned.trim()).toBe("198.51.100.2");
+  const rules = await selectRows(sandbox, "az1.nb", "NAT", "external_ip,_uuid,gateway_port");
+  expect(rules.map(([address, , port]) => [address, typeof port === "string"])).toEqual([
+    ["198.51.100.2", false],
+    ["203.0.113.5", true],
+  ]);
 
   // Without gateway_port, ovn-northd ignores the rule, and doctor reports it.
-  const rule = (await nbctl("--bare --columns=_uuid find NAT external_ip=203.0.113.5")).trim();
-  await nbctl(`clear NAT ${rule} gateway_port`);
+  await nbctl(`clear NAT ${rules[1]?.[1]} gateway_port`);
   expect(await traceToUplink(sandbox)).not.toContain("203.0.113.5");
   expect((await runOvnIc(sandbox, "doctor", "--check=IC0623")).stdout).toContain("ignores snat 203.0.113.5");
 });

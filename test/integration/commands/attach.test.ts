@@ -1,6 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { SCHEMAS } from "#core/model/index";
+import type { Sandbox } from "#sandbox/index";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { runOvnIc } from "#test/harness/programs/ic-daemon";
@@ -22,6 +23,12 @@ const getPlanCommands = (plan: string): string => plan.slice(0, plan.indexOf("\n
 
 /** The result of a successful attach. The sandbox has no ovn-controller that could claim the new port. */
 const UNCLAIMED = { status: 0, stderr: expect.stringMatching(/^Applied, but not fully verified:\n.*claim/) };
+
+/** Claims a gateway port as soon as it exists, as ovn-controller would. */
+async function claimPort(sandbox: Sandbox, zone: string, port: string, chassis: string): Promise<void> {
+  await sandbox.run("ovn-sbctl", ["wait-until", "Port_Binding", `cr-${port}`], zone);
+  await sandbox.run("ovn-sbctl", ["lsp-bind", `cr-${port}`, chassis], zone);
+}
 
 test("attach fails immediately if a database is missing", { timeout: 20_000 }, async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
@@ -51,7 +58,11 @@ test("two attached routers learn each other's routes, and attach is idempotent",
     /\n10\.0\.1\.0\/24 is advertised by az1\/lr1, but there is no other router to learn it\.\n$/,
   );
   expect(alone.status).toBe(0);
-  const second = await runOvnIc(sandbox, "attach", "az2/lr1", "ts2", "--yes", "--wait");
+  // The new routes share their prefixes with the routes via ts1, so attach waits for the gateway.
+  const [second] = await Promise.all([
+    runOvnIc(sandbox, "attach", "az2/lr1", "ts2", "--yes", "--wait"),
+    claimPort(sandbox, "az2", "lrp-lr1-ts2", "gw2"),
+  ]);
   expect(second.stdout).toMatch(/\n10\.0\.2\.0\/24 is learned by az1\/lr1\.\n$/);
   expect(second.status).toBe(0);
   const json = parseJsonOutput(
@@ -228,7 +239,10 @@ test("concurrently attached routers get distinct addresses, and switches get dis
   const controller = createTestController(sandbox, "az1");
   controller.start();
   await settle(sandbox, controller);
-  const all = await Promise.all(routers.map((router) => runOvnIc(sandbox, "attach", router, "ts1", "--yes")));
+  const [all] = await Promise.all([
+    Promise.all(routers.map((router) => runOvnIc(sandbox, "attach", router, "ts1", "--yes"))),
+    ...routers.map((router) => claimPort(sandbox, "az1", `lrp-${router}-ts1`, "gw1")),
+  ]);
   expect(all.map(({ status }) => status)).toEqual([0, 0, 0, 0]);
   expect(await runOvnIc(sandbox, "attach", "r1", "ts2", "--yes")).toMatchObject({ status: 0 });
   const networks = await selectRows(sandbox, "az1.nb", "Logical_Router_Port", "networks");

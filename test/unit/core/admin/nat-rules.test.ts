@@ -14,7 +14,7 @@ async function attachRouter(release: string, externalIp: string, hasGateway: boo
       insert: "NAT",
       row: { _uuid: "snat", type: "snat", external_ip: externalIp, logical_ip: "10.0.1.0/24" },
     },
-    { insert: "Gateway_Chassis", row: { name: "ext-gw1", chassis_name: "gw1" } },
+    ...(hasGateway ? [{ insert: "Gateway_Chassis", row: { name: "ext-gw1", chassis_name: "gw1" } }] : []),
     {
       insert: "Logical_Router_Port",
       row: { name: "ext", networks: ["198.51.100.2/24"], gateway_chassis: hasGateway ? ["ext-gw1"] : [] },

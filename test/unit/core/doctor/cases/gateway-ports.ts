@@ -68,7 +68,7 @@ export const GATEWAY_PORT_CASES: readonly CheckCase[] = [
     [
       `az1: ovn-nbctl -- --id=@port get Logical_Router_Port lr1-ls1 -- set NAT ${nbUuid("NAT", "snat")} gateway_port=@port ?`,
     ],
-    addSnat({ gateway_port: "lr1-ls1" }),
+    addSnat({ external_ip: "10.0.1.9" }),
   ],
   ["IC0624", addLoadBalancer("23.03.1"), [], addLoadBalancer("26.03.1")],
 ];
