@@ -1,11 +1,12 @@
 /** Administrative changes: attaching routers, allocating addresses, zone lifecycle and restore. */
 
 export { AddressPool, deriveMac } from "./address-pool.ts";
-export type { AttachmentPorts, AttachmentSpec } from "./attach.ts";
+export type { AttachmentPorts, AttachmentSpec, RouterAttachment } from "./attach.ts";
 export { ensureAttachment, ensureLocalSwitch, findAttachment, removeAttachment } from "./attach.ts";
 export { commitEdit } from "./commit-edit.ts";
 export type { DatabaseEdit, SimulatedEdit } from "./edit.ts";
 export { applyEdit, ConflictError, PreconditionError, simulateEdit } from "./edit.ts";
+export { getDefaultPortNames } from "./port-names.ts";
 export type { RestoreSource } from "./restore.ts";
 export { isZoneOwnedTable, planSharedRestore, planZoneRestores } from "./restore.ts";
 export {

@@ -1,6 +1,7 @@
 import type { DoctorProblem } from "../doctor/index.ts";
 import { findInconsistentZones } from "../doctor/index.ts";
 import type { FleetState } from "../state/fleet-state.ts";
+import { findAttachmentProblems } from "./attachment-problems.ts";
 import type { ChangePlan, ChangeRequest, PlanStep } from "./change.ts";
 import { describeEdit } from "./describe-edit.ts";
 import { diffForwarding, summarizeForwarding } from "./forwarding-state.ts";
@@ -50,6 +51,7 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
     ...findMismatchErrors(edited),
     ...findDeletedInUseErrors(edited, steps),
   ];
+  const attachments = findAttachmentProblems(fleet, edited);
   const current = { forwarding: summarizeForwarding(fleet), problems: findProblems(fleet) };
   const directDiff = diffForwarding(current.forwarding, summarizeForwarding(edited));
 
@@ -78,12 +80,17 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
     errors: [
       ...errors,
       ...editErrors,
+      ...attachments.errors,
       ...(converged ? [] : [NOT_CONVERGING]),
       ...findDependencyErrors(after, forwarding, diff),
       ...newProblems.filter(isError).map(toChangeProblem),
       ...unknown.map(createUnreadableZoneError),
     ],
-    warnings: [...warnings, ...newProblems.filter((problem) => !isError(problem)).map(toChangeProblem)],
+    warnings: [
+      ...warnings,
+      ...attachments.warnings,
+      ...newProblems.filter((problem) => !isError(problem)).map(toChangeProblem),
+    ],
     outcome: {
       before: current.forwarding,
       diff,
