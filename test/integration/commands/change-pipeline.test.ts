@@ -139,7 +139,7 @@ test("an unclaimed port is an error only if existing traffic is routed to it", a
   await claimGatewayPorts(sandbox, "az1", "gw1");
   await settled();
   const second = await run("attach az2/lr1 ts2 --yes --timeout=5");
-  expect(second.stderr).toMatch(/Applied, but it caused errors:\n {2}az2: .*\(IC0404\)/);
+  expect(second.stderr).toMatch(/Applied, but new errors have appeared:\n {2}az2: .*\(IC0404\)/);
   expect(second.status).toBe(2);
 });
 

@@ -160,7 +160,7 @@ test(
     const undo = async () => {
       await nbctl(
         "az1",
-        ...joinCtlCommands("--if-exists lrp-del lrp-lr1-ts2", "--if-exists lsp-del lsp-ts2-lr1"),
+        ...joinCtlCommands("--if-exists lrp-del lrp-lr1-ts2", "--if-exists lsp-del lsp-ts2-az1-lr1"),
       );
       await sandbox.run("ovn-ic-nbctl", ["clear", "Transit_Switch", "ts2", "external_ids"]);
     };

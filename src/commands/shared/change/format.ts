@@ -79,7 +79,7 @@ const VERDICTS = {
   verified: "Applied and verified",
   unverified: "Applied, but not fully verified",
   pending: "Applied, but not in effect yet",
-  failed: "Applied, but it caused errors",
+  failed: "Applied, but new errors have appeared",
   reverted: "Applied, but another client reverted it",
 } as const;
 

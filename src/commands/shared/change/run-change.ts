@@ -26,7 +26,7 @@ import type { Verification } from "./wait-for-outcome.ts";
 import { waitForOutcome } from "./wait-for-outcome.ts";
 
 /** Limits replanning after concurrent changes. */
-const MAX_PLAN_ATTEMPTS = 20;
+const MAX_PLAN_ATTEMPTS = 100;
 
 export interface RunChangeOptions extends WriteOptions {
   /**

@@ -23,7 +23,7 @@ export interface Verification {
    * - `verified`: every predicted change is visible, and there is no new error
    * - `unverified`: part of the result cannot be observed, but no traffic is known to be affected
    * - `pending`: a predicted change is still missing
-   * - `failed`: the change has caused an error that was not predicted
+   * - `failed`: an error has appeared that was not predicted
    * - `reverted`: another client has overwritten the change
    */
   readonly result: "verified" | "unverified" | "pending" | "failed" | "reverted";
