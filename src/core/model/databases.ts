@@ -70,7 +70,7 @@ export const DATA_PLANE_COLUMNS: Readonly<Record<TableKey, readonly string[] | "
   "nb.NAT": "all",
   "nb.Load_Balancer": ["protocol"],
   "nb.Logical_Router": ["external_ids", "nat", "policies"],
-  "nb.Logical_Router_Port": ["enabled", "gateway_chassis", "ha_chassis_group", "peer"],
+  "nb.Logical_Router_Port": ["enabled", "external_ids", "gateway_chassis", "ha_chassis_group", "peer"],
   "nb.Logical_Router_Static_Route": ["bfd"],
   "nb.Logical_Switch": ["acls", "load_balancer", "load_balancer_group"],
   "nb.Logical_Switch_Port": ["dynamic_addresses", "enabled", "port_security"],

@@ -185,6 +185,7 @@ export const nb = {
         mac: { type: "string" },
         peer: { type: { key: "string", min: 0, max: 1 } },
         enabled: { type: { key: "boolean", min: 0, max: 1 } },
+        external_ids: { type: { key: "string", value: "string", min: 0, max: "unlimited" } },
       },
       indexes: [["name"]],
     },
