@@ -1,7 +1,6 @@
 import { InvalidArgumentError } from "commander";
 import type { ChangeProblem } from "#core/change/index";
 import type { GatewayPriority } from "#core/model/index";
-import { isTrue } from "#core/model/index";
 import { parsePrefix } from "#core/net/prefix";
 import { parsePrefixList } from "#core/net/prefix-list";
 import type { LogicalRouterPort } from "#core/schema/nb";
@@ -71,27 +70,6 @@ export function parseGateway(text: string, before: readonly GatewayPriority[] = 
       `Expected CHASSIS or CHASSIS:PRIORITY, with a priority up to ${HIGHEST_PRIORITY}.`,
     );
   return [...before, { chassis, priority }];
-}
-
-/**
- * Returns the zone's IC gateways, least loaded first. A gateway's load is the number of ports for which it is
- * the primary gateway.
- */
-export function suggestGateways({ nb, sb }: AttachmentContext): GatewayPriority[] {
-  const load = new Map<string, number>();
-  for (const { gateway_chassis } of nb.table("Logical_Router_Port")) {
-    const all = gateway_chassis.flatMap((uuid) => nb.table("Gateway_Chassis").get(uuid) ?? []);
-    const [best] = all.sort((a, b) => b.priority - a.priority);
-    if (best !== undefined) load.set(best.chassis_name, (load.get(best.chassis_name) ?? 0) + 1);
-  }
-  return [...(sb?.table("Chassis") ?? [])]
-    .filter(
-      ({ other_config }) =>
-        isTrue(other_config.get("is-interconn")) && !isTrue(other_config.get("is-remote")),
-    )
-    .map(({ name }) => name)
-    .sort((a, b) => (load.get(a) ?? 0) - (load.get(b) ?? 0) || (a < b ? -1 : 1))
-    .map((chassis, i) => ({ chassis, priority: Math.max(1, 20 - i) }));
 }
 
 /** Reports that --gateway would replace the HA chassis group of an existing port. A platform may own the group. */

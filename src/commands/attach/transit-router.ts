@@ -6,6 +6,7 @@ import {
   ensureLocalTransitRouterPort,
   getDefaultPortNames,
   PreconditionError,
+  suggestGateways,
 } from "#core/admin/index";
 import type { ChangeRequest } from "#core/change/index";
 import { findLowestFreeAddress } from "#core/net/address-allocation";
@@ -20,7 +21,7 @@ import {
 } from "../shared/admin/transit-router-ports.ts";
 import { findUnusedNetworkAddress } from "./addresses.ts";
 import type { AttachOptions } from "./options.ts";
-import { findChassisGroupErrors, suggestGateways } from "./options.ts";
+import { findChassisGroupErrors } from "./options.ts";
 
 /**
  * Plans a link from a transit router to a zone's logical switch or logical router.

@@ -5,6 +5,7 @@ import {
   ensureLocalSwitch,
   getDefaultPortNames,
   PreconditionError,
+  suggestGateways,
 } from "#core/admin/index";
 import type { ChangeRequest } from "#core/change/index";
 import { shellQuote } from "#core/util/printable";
@@ -13,7 +14,7 @@ import type { AttachmentContext } from "../shared/admin/attachment.ts";
 import { buildReservationEdit, readAttachment } from "../shared/admin/attachment.ts";
 import { chooseAddresses } from "./addresses.ts";
 import type { AttachOptions } from "./options.ts";
-import { findChassisGroupErrors, suggestGateways } from "./options.ts";
+import { findChassisGroupErrors } from "./options.ts";
 
 /**
  * Plans the attachment of a router to a transit switch.
