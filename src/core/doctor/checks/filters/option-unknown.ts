@@ -6,6 +6,13 @@ import { findClosestMatch } from "#core/util/nearest";
 
 const KNOWN_OPTIONS = [...ROUTE_OPTIONS, STRICT_OPTION];
 
+/** The tables in which an option has an effect. An option that is not listed has an effect in all three. */
+const OPTION_TABLES: readonly (readonly [option: RegExp, tables: readonly string[]])[] = [
+  [/^ic-(strict|route-(denylist|blacklist|(adv|learn)(-default|-lb)?))$/, ["NB_Global"]],
+  [/^ic-route-(filter-(adv|learn)|deny-adv|ipv4-next-hop-ipv6)$/, ["Logical_Router", "Logical_Router_Port"]],
+  [/^ic-route-(filter-)?tag$/, ["Logical_Router_Port"]],
+];
+
 export const optionUnknown: ZoneCheck = {
   code: "IC0509",
   name: "option-unknown",
@@ -22,11 +29,18 @@ export const optionUnknown: ZoneCheck = {
       for (const [option, value] of options) {
         // Other OVN options use underscores, so also detect misspellings such as `ic_route_adv`.
         const plain = option.toLowerCase().replaceAll("_", "-");
-        if (!/^ic-(route-|strict)/.test(plain) || KNOWN_OPTIONS.includes(option)) continue;
-        const meant = KNOWN_OPTIONS.includes(plain) ? plain : findClosestMatch(plain, KNOWN_OPTIONS);
+        const isKnown = KNOWN_OPTIONS.includes(option);
+        const tables = OPTION_TABLES.find(([pattern]) => isKnown && pattern.test(option))?.[1];
+        if (isKnown && (tables?.includes(subject.table) ?? true)) continue;
+        const meant = isKnown || !/ic|route/.test(plain) ? undefined : findClosestMatch(plain, KNOWN_OPTIONS);
+        if (meant === undefined && !/^ic-(route-|strict)/.test(plain)) continue;
+        const problem =
+          tables === undefined
+            ? `unknown option ${option}=${value}`
+            : `option ${option}=${value}, which applies only to ${tables.join(" and ")}`;
         yield {
           zone,
-          text: `${subject.table} ${subject.name} has unknown option ${option}=${value}`,
+          text: `${subject.table} ${subject.name} has ${problem}`,
           rows: [subject],
           key: `${subject.uuid} ${option}`,
           fix: [
