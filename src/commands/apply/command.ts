@@ -1,19 +1,32 @@
 import { Command } from "commander";
-import type { Manifest, ZoneManifest } from "#core/admin/manifest/index";
+import { suggestGateways } from "#core/admin/index";
+import type { Manifest, ZoneManifest, ZoneRequest } from "#core/admin/manifest/index";
 import {
+  getManifestName,
   listDesiredAttachments,
   planChassisGroupPrune,
   planIcApply,
   planIcPrune,
   planZoneApply,
 } from "#core/admin/manifest/index";
-import type { ChangeRequest } from "#core/change/index";
+import type { ChangeProblem, ChangeRequest } from "#core/change/index";
+import type { ZoneView } from "#core/model/index";
+import { findTransitSwitchOfRouterPort, listRouterPorts } from "#core/model/index";
+import { findClosestMatch } from "#core/util/nearest";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { addWriteOptions } from "../shared/change/options.ts";
 import { runChange } from "../shared/change/run-change.ts";
-import type { ChangeSession, OpenDatabase } from "../shared/change/session.ts";
+import type { ChangeSession } from "../shared/change/session.ts";
 import { withChangeSession } from "../shared/change/session.ts";
+import { createUnknownNameError } from "../shared/names.ts";
 import { runSubcommand } from "../shared/output.ts";
+import {
+  findAttachmentErrors,
+  findDrainWarnings,
+  findIcErrors,
+  findUnmanagedOptions,
+  requireKnownReferences,
+} from "./validate.ts";
 
 interface ApplyOptions extends WriteOptions {
   readonly prune?: boolean;
@@ -23,7 +36,7 @@ interface ApplyOptions extends WriteOptions {
 export function applyCommand(): Command {
   const command = new Command("apply")
     .argument("<FILE>", "Manifest in YAML or JSON, or - for standard input")
-    .option("--prune", "Delete objects that an earlier manifest created and this one omits")
+    .option("--prune", "Delete objects that this manifest created and no longer lists")
     .option("--check", "Like --dry-run, but print nothing if the databases match the manifest");
   return addWriteOptions(command).action((file: string, options: ApplyOptions) =>
     runSubcommand("apply", async () => {
@@ -37,35 +50,65 @@ function runApply(manifest: Manifest, options: ApplyOptions): Promise<number> {
   const runOptions =
     options.check === true ? { ...options, dryRun: true, omit: "unchanged" as const } : options;
   return withChangeSession(options, (session) =>
-    runChange("apply", session, () => buildRequest(session, manifest, options.prune === true), runOptions),
+    runChange("apply", session, () => buildRequest(session, manifest, options), runOptions),
   );
 }
 
-function buildRequest(session: ChangeSession, manifest: Manifest, prune: boolean): ChangeRequest {
-  const switches = new Set([
-    ...[...session.icNb.table("Transit_Switch")].map(({ name }) => name),
-    ...Object.keys(manifest.transit_switches ?? {}),
-  ]);
-  const zones = Object.entries(manifest.zones ?? {})
-    .map(([name, zone]) => ({
-      zone,
-      edit: planZoneApply(name, zone, switches, prune),
-      joins: addsPorts(zone, session.openZone("nb", name)),
-    }))
-    // Apply filter-only changes first, so that they are in effect before new ports bring in routes.
-    .sort((a, b) => Number(a.joins) - Number(b.joins));
-  const pruning = [
-    ...zones.map(({ edit, zone }) => planChassisGroupPrune(edit, zone)),
-    planIcPrune(manifest),
-  ];
-  return { edits: [planIcApply(manifest), ...zones.map(({ edit }) => edit), ...(prune ? pruning : [])] };
+function buildRequest(session: ChangeSession, manifest: Manifest, options: ApplyOptions): ChangeRequest {
+  const { prune = false, check = false } = options;
+  const fleet = session.fleet();
+  const specs = new Map(Object.entries(manifest.zones ?? {}));
+  for (const zone of specs.keys()) requireReadableZone(session, zone);
+  const errors = [findIcErrors(manifest, fleet)];
+  const warnings: (ChangeProblem | ChangeProblem[])[] = [];
+  const filterChanges: ZoneRequest[] = [];
+  const portAdditions: ZoneRequest[] = [];
+  // A zone that the manifest omits may still have keys and rows from an earlier version of the manifest.
+  for (const { name: zone, view, rows } of fleet.zones.values()) {
+    if (rows === null) continue;
+    if (view === null) {
+      warnings.push({
+        zone,
+        text: "cannot read the zone; any settings that this manifest made there remain",
+      });
+      continue;
+    }
+    const spec = specs.get(zone) ?? {};
+    requireKnownReferences(manifest, spec, zone, view);
+    errors.push(findAttachmentErrors(spec, zone, view));
+    if (specs.has(zone)) warnings.push((check ? findUnmanagedOptions : findDrainWarnings)(spec, zone, view));
+    const defaultGateways = suggestGateways(rows);
+    const request = { zone, owner: getManifestName(manifest), spec, prune, defaultGateways };
+    (addsAttachment(spec, view) ? portAdditions : filterChanges).push(request);
+  }
+  // Write filters first, so that they are in effect before new ports bring in routes.
+  const zones = [...filterChanges, ...portAdditions];
+  const deletions = prune ? [...zones.map(planChassisGroupPrune), planIcPrune(manifest)] : [];
+  return {
+    edits: [planIcApply(manifest), ...zones.map(planZoneApply), ...deletions],
+    errors: errors.flat(),
+    warnings: warnings.flat(),
+  };
 }
 
-/** Reports whether the manifest adds a router port to the zone. */
-function addsPorts(zone: ZoneManifest | null, rows: OpenDatabase<"nb">): boolean {
-  const ports = rows.table("Logical_Router_Port");
-  const names = new Set([...ports].map(({ name }) => name));
-  return listDesiredAttachments(zone).some(
-    ({ router, transitSwitch, spec }) => !names.has(spec.router_port ?? `lrp-${router}-${transitSwitch}`),
-  );
+/** @throws CommandError if the zone is unknown, or if its NB or SB cannot be read */
+function requireReadableZone(session: ChangeSession, zone: string): void {
+  const names = [...session.fleet().zones.keys()];
+  const isKnown = names.includes(zone) || session.endpoints.zones.some(({ name }) => name === zone);
+  if (!isKnown && findClosestMatch(zone, names) !== undefined)
+    throw createUnknownNameError("zone", zone, names);
+  for (const database of ["nb", "sb"] as const) session.openZone(database, zone);
+}
+
+/** Checks whether the manifest adds a port on a transit switch. */
+function addsAttachment(spec: ZoneManifest, view: ZoneView): boolean {
+  return listDesiredAttachments(spec).some(({ router, transitSwitch, spec: { router_port } }) => {
+    const row = view.nb.Logical_Router.index("name").get(router);
+    const ports = row === undefined ? [] : listRouterPorts(view, row);
+    return !ports.some(
+      (port) =>
+        port.name === (router_port ?? port.name) &&
+        findTransitSwitchOfRouterPort(view, port) === transitSwitch,
+    );
+  });
 }

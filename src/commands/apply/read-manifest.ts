@@ -1,7 +1,8 @@
 import type { ErrorObject } from "ajv/dist/2020.js";
 import { Ajv2020 } from "ajv/dist/2020.js";
-import { isMap, isNode, isScalar, LineCounter, parseDocument } from "yaml";
+import { isMap, isNode, isScalar, LineCounter, parseDocument, visit } from "yaml";
 import type { Manifest } from "#core/admin/manifest/index";
+import { findClosestMatch } from "#core/util/nearest";
 import schema from "../../../json-schema/interconnection.json" with { type: "json" };
 import { readInputFile } from "../shared/files.ts";
 import { CommandError } from "../shared/index.ts";
@@ -17,6 +18,7 @@ export function readManifest(file: string): Manifest {
   const document = parseDocument(readInputFile(file === "-" ? 0 : file).toString("utf8"), {
     lineCounter: lines,
     prettyErrors: false,
+    stringKeys: true,
   });
   const at = (offset: number) => {
     const { line, col } = lines.linePos(offset);
@@ -24,6 +26,12 @@ export function readManifest(file: string): Manifest {
   };
   const [error] = document.errors;
   if (error !== undefined) throw new CommandError(`${at(error.pos[0])}: ${error.message}`);
+  // YAML reads 010 as 10 and 1.10 as 1.1. Keep the spelling of such values, which may be names or tags.
+  visit(document, {
+    Scalar(_key, node) {
+      if (typeof node.value === "number" && String(node.value) !== node.source) node.value = node.source;
+    },
+  });
   const content: unknown = document.toJS();
   const validate = new Ajv2020({
     allErrors: true,
@@ -44,10 +52,15 @@ export function readManifest(file: string): Manifest {
     const found = path.length === 0 ? document.contents : document.getIn(path, true);
     const keys = isMap(found) ? found.items.map(({ key }) => key) : [];
     const node = keys.find((key) => isScalar(key) && String(key.value) === unknown) ?? found;
-    const what = unknown === null ? describeSchemaError(error) : `unknown key "${unknown}"`;
-    return `${at((isNode(node) && node.range?.[0]) || 0)}: ${path.length === 0 ? "" : `${path.join(".")}: `}${what}`;
+    const reason = unknown === null ? describeSchemaError(error) : describeUnknownKey(unknown, error);
+    return `${at((isNode(node) && node.range?.[0]) || 0)}: ${path.length === 0 ? "" : `${path.join(".")}: `}${reason}`;
   });
   throw new CommandError([...new Set(messages)].join("\n"));
+}
+
+function describeUnknownKey(key: string, { parentSchema }: ErrorObject): string {
+  const closest = findClosestMatch(key, Object.keys(parentSchema?.["properties"] ?? {}));
+  return `unknown key "${key}"${closest === undefined ? "" : `; did you mean "${closest}"?`}`;
 }
 
 function describeSchemaError({ keyword, message = "", params, parentSchema }: ErrorObject): string {
@@ -56,5 +69,6 @@ function describeSchemaError({ keyword, message = "", params, parentSchema }: Er
     return `must be ${parentSchema["description"]}`;
   if (keyword === "type" && params["type"] === "object")
     return "must be a mapping (see `ovn-icctl export` for an example)";
+  if (keyword === "minItems") return "must not be an empty list; use null to unset the key";
   return message;
 }

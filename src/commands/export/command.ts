@@ -4,7 +4,7 @@ import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
-import { EXIT_STATUS, print, runSubcommand } from "../shared/output.ts";
+import { EXIT_STATUS, runSubcommand } from "../shared/output.ts";
 
 interface ExportOptions extends FleetOptions {
   readonly json?: boolean;
@@ -24,10 +24,10 @@ async function runExport(options: ExportOptions): Promise<number> {
   if (!fleet.isAvailable("icNb"))
     throw new CommandError("cannot read IC-NB\nhint: run `ovn-icctl status` for details");
   const manifest = exportManifest(fleet);
-  if (options.json === true) print(`${JSON.stringify(manifest, null, 2)}\n`);
+  if (options.json === true) writeEscaped(1, `${JSON.stringify(manifest, null, 2)}\n`);
   else {
     const { toYaml } = await import("./format.ts");
-    print(toYaml(manifest));
+    writeEscaped(1, toYaml(manifest));
   }
   const unread = [...fleet.zones.values()].filter(({ view }) => view === null).map(({ name }) => name);
   if (unread.length > 0)

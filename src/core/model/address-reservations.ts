@@ -15,6 +15,11 @@ export function formatReservationKey(address: string): string {
   return `${RESERVATION_KEY_PREFIX}${address}`;
 }
 
+/** Checks whether an `external_ids` key reserves an address. */
+export function isReservationKey(key: string): boolean {
+  return key.startsWith(RESERVATION_KEY_PREFIX);
+}
+
 /** Returns the reserved addresses and their owners. `attach` writes the owner as `ZONE/ROUTER`. */
 export function listReservations(
   externalIds: ReadonlyMap<string, string>,

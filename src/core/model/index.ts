@@ -5,7 +5,12 @@
 
 export { groupByKeys } from "../util/group-by.ts";
 export { summarizeNames } from "../util/summarize-names.ts";
-export { formatReservationKey, listIncusAllocations, listReservations } from "./address-reservations.ts";
+export {
+  formatReservationKey,
+  isReservationKey,
+  listIncusAllocations,
+  listReservations,
+} from "./address-reservations.ts";
 export type { RowSource } from "./counted-tables.ts";
 export type { DatabaseName, RowOf, Schemas, TableKey, TableOf } from "./databases.ts";
 export { DATA_PLANE_COLUMNS, DATABASE_NAMES, SCHEMAS, SERVER_CONFIG_TABLES } from "./databases.ts";

@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
-import { selectRows, startTwoZones } from "#test/harness/zones/zones";
+import { listLearnedRoutes, selectRows, startTwoZones } from "#test/harness/zones/zones";
 
 const MANIFEST = `version: 1
 transit_switches:
@@ -10,31 +10,57 @@ transit_switches:
   ts3:
 zones:
   az1:
-    options: { ic-route-denylist: 192.0.2.0/24 }
+    options: { ic-route-adv: true, ic-route-learn: true, ic-route-denylist: 192.0.2.0/24 }
     routers:
       lr1:
         transit_switches:
           ts2: { networks: [169.254.2.1/24], gateway_chassis: { gw1: 5 } }
   az2:
+    options: { ic-route-adv: true, ic-route-learn: true }
     routers:
       lr1:
         transit_switches:
-          ts2: { networks: [169.254.2.2/24], switch_port: lsp-ts2-az2, gateway_chassis: { gw2: 5 } }
+          ts2: { networks: [169.254.2.2/24] }
 `;
+
+/** The result of adding a gateway port. No ovn-controller runs in these tests, so no chassis claims the port. */
+const APPLIED_UNCLAIMED = {
+  status: 0,
+  stderr: expect.stringMatching(
+    /^Applied, but not fully verified:\n {2}az1: gateway gw\d has not claimed port /,
+  ),
+};
+
+/** Starts two zones and returns a function that applies a manifest, given without its version line. */
+async function startWithApply() {
+  const zones = await startTwoZones();
+  const directory = createTempDirectory();
+  let count = 0;
+  const apply = (text: string, ...args: string[]) => {
+    const file = join(directory, `${count++}.yaml`);
+    writeFileSync(file, `version: 1\n${text}\n`);
+    return runOvnIc(zones.sandbox, "apply", file, ...args);
+  };
+  return { ...zones, apply };
+}
 
 test("apply creates a manifest's resources, detects drift and prunes removed entries", async () => {
   const { sandbox, nbctl } = await startTwoZones();
   const file = join(createTempDirectory(), "ic.yaml");
   writeFileSync(file, MANIFEST);
-  expect(await runOvnIc(sandbox, "apply", file, "--yes")).toMatchObject({ status: 0, stderr: "" });
+  expect(await runOvnIc(sandbox, "apply", file, "--yes")).toMatchObject(APPLIED_UNCLAIMED);
+  expect(await selectRows(sandbox, "ic.sb", "Port_Binding", "logical_port")).toEqual(
+    expect.arrayContaining([["lsp-ts2-az1-lr1"], ["lsp-ts2-az2-lr1"]]),
+  );
+  expect(await selectRows(sandbox, "az2.nb", "Gateway_Chassis", "chassis_name")).toEqual([["gw2"]]);
   const check = () => runOvnIc(sandbox, "apply", file, "--check");
   expect(await check()).toEqual({ stdout: "", stderr: "", status: 0 });
   await nbctl("az2", "lrp-del", "lrp-lr1-ts2");
   expect(await check()).toMatchObject({
-    stdout: expect.stringContaining("az2: Logical_Router_Port lrp-lr1-ts2 is missing\n"),
+    stdout: expect.stringContaining("+ Logical_Router_Port lrp-lr1-ts2"),
     status: 2,
   });
-  writeFileSync(file, "version: 1\nzones: { az1: , az2: }\n");
+  writeFileSync(file, "version: 1\n");
   expect(await runOvnIc(sandbox, "apply", file, "--prune", "--yes")).toMatchObject({ status: 0, stderr: "" });
   expect(await sandbox.run("ovn-ic-nbctl", ["ts-list"])).toMatch(/^\S+ \(ts1\)\n$/);
 });
@@ -47,18 +73,16 @@ test("apply keeps unmanaged resources and their transit switch", async () => {
     return runOvnIc(sandbox, "apply", file, ...args);
   };
   const port = "{ networks: [169.254.2.1/24], ha_chassis_group: edge }";
-  const made = `version: 1
+  const manifest = `version: 1
 transit_switches: { ts2: }
 zones: { az1: { ha_chassis_groups: { edge: { gw1: 5 } }, routers: { lr1: { transit_switches: { ts2: ${port} } } } } }
 `;
-  expect(await apply(made, "--yes")).toMatchObject({ status: 0, stderr: "" });
+  expect(await apply(manifest, "--yes")).toMatchObject(APPLIED_UNCLAIMED);
   await nbctl("az1", "lr-add", "own");
   expect(await runOvnIc(sandbox, "attach", "az1/own", "ts2", "--yes")).toMatchObject({ status: 0 });
-  const nothing = "version: 1\nzones: { az1: }\n";
-  expect(await apply(nothing, "--prune", "--yes")).toEqual({
-    stdout: "",
-    stderr:
-      "ovn-icctl apply: cannot prune ts2: router own of zone az1 is still attached; run ovn-icctl detach first\n",
+  const nothing = "version: 1\n";
+  expect(await apply(nothing, "--prune", "--yes")).toMatchObject({
+    stderr: expect.stringContaining("az1: ts2 would be deleted, but port lsp-ts2-az1-own is still attached"),
     status: 1,
   });
   expect(await runOvnIc(sandbox, "detach", "az1/own", "ts2", "--yes")).toMatchObject({ status: 0 });
@@ -96,7 +120,7 @@ test("of two concurrent applies, only one makes changes", async () => {
   const file = join(createTempDirectory(), "ic.yaml");
   writeFileSync(
     file,
-    "version: 1\ntransit_switches: { ts5: , ts6: }\nzones:\n  az1: { options: { ic-route-denylist: 192.0.2.0/24 } }\n",
+    "version: 1\ntransit_switches: { ts5: , ts6: }\nzones:\n  az1: { options: { ic-route-adv: true, ic-route-learn: true, ic-route-denylist: 192.0.2.0/24 } }\n",
   );
   const both = await Promise.all([1, 2].map(() => runOvnIc(sandbox, "apply", file, "--yes")));
   expect(both.map(({ status }) => status)).toEqual([0, 0]);
@@ -110,4 +134,126 @@ test("of two concurrent applies, only one makes changes", async () => {
     stderr: "",
     status: 0,
   });
+});
+
+test("removing a filter from the manifest restores the routes without --prune", async () => {
+  const { sandbox, nbctl, apply } = await startWithApply();
+  const filtered = "zones: { az1: { options: { ic-route-denylist: [10.0.2.0/24, 192.0.2.0/24] } } }";
+  expect(await apply(filtered, "--yes")).toMatchObject({ status: 0 });
+  expect(await listLearnedRoutes(sandbox, "az1")).toEqual([]);
+  expect(await apply("name: other", "--prune", "--check")).toEqual({ stdout: "", stderr: "", status: 0 });
+  expect(await apply("", "--yes")).toMatchObject({ status: 0 });
+  expect(await listLearnedRoutes(sandbox, "az1")).toEqual(["10.0.2.0/24 169.254.100.2"]);
+
+  await nbctl("az1", "set", "Logical_Router_Port", "lr1-ts1", "options:ic-route-tag=manual");
+  const port = (options: string) =>
+    `zones: { az1: { options: { ic-route-adv: true, ic-route-learn: true }, routers: { lr1: { transit_switches: { ts1: { gateway_chassis: {}, options: ${options} } } } } } }`;
+  expect(await apply(port("{}"), "--check")).toEqual({
+    stdout: "",
+    stderr: "warning: az1: ic-route-tag=manual on port lr1-ts1 is not in the manifest\n",
+    status: 0,
+  });
+  expect(await apply(port("{ ic-route-tag: 010, 010: 5 }"), "--yes")).toMatchObject({ status: 0 });
+  expect(await nbctl("az1", "get", "Logical_Router_Port", "lr1-ts1", "options")).toBe(
+    '{"010"="5", ic-route-tag="010"}\n',
+  );
+});
+
+test("apply keeps a zone drained, and export omits the drain and address allocations", async () => {
+  const { sandbox, nbctl, apply } = await startWithApply();
+  const getAdvertise = () => nbctl("az1", "get", "NB_Global", ".", "options:ic-route-adv");
+  const before = (await runOvnIc(sandbox, "export")).stdout;
+  const allocations = ["incus-allocation-az9=169.254.100.9", '"ovn-ic-address:169.254.100.8/24"=az9/lr1'];
+  await sandbox.run("ovn-ic-nbctl", [
+    "set",
+    "Transit_Switch",
+    "ts1",
+    ...allocations.map((pair) => `external_ids:${pair}`),
+  ]);
+  expect(await runOvnIc(sandbox, "az", "drain", "az1", "--yes")).toMatchObject({ status: 0 });
+  expect((await runOvnIc(sandbox, "export")).stdout).toBe(before);
+  expect(await apply(before.replace("version: 1\n", ""), "--yes")).toMatchObject({
+    stdout: "No changes.\n",
+    stderr: expect.stringContaining("az1: the zone stays drained"),
+    status: 0,
+  });
+  expect(await getAdvertise()).toBe('"false"\n');
+});
+
+test("apply refuses invalid addresses, gateways, options and names", async () => {
+  const { sandbox, apply } = await startWithApply();
+  const router = (zone: string, spec: string) => `${zone}: { routers: { lr1: ${spec} } }`;
+  const newPort = (zone: string, spec: string) => router(zone, `{ transit_switches: { ts2: { ${spec} } } }`);
+  const zones = (...specs: string[]) => `transit_switches: { ts2: }\nzones: { ${specs.join(", ")} }`;
+  const port = (spec: string) => zones(router("az1", `{ transit_switches: { ts1: { ${spec} } } }`));
+  const address = "networks: [169.254.2.1/24]";
+  const cases: [manifest: string, error: string][] = [
+    [port("networks: [169.254.100.2/24]"), "both have 169.254.100.2"],
+    [zones(newPort("az1", address), newPort("az2", address)), "(IC0408)"],
+    [port("networks: [169.254.100.1/33]"), "is not a valid address"],
+    [zones(newPort("az1", "networks: [10.0.1.9/24]")), "overlaps the network of port lr1-ls1"],
+    [port("gateway_chassis: { nowhere: 1 }"), "nowhere"],
+    [port("gateway_chassis: { gw2: 1 }"), "gw2"],
+    [port("options: { ic-route-filter-adv: 10.0.0.0/33 }"), "has no valid prefix"],
+    [zones("az1: { options: { ic-route-denylist: [10.0.0.0/33] } }"), "invalid prefix"],
+    [zones("az1: { options: { ic-rotue-adv: true } }"), "unknown option ic-rotue-adv"],
+    [
+      zones(router("az1", "{ options: { ic-route-filtr-adv: 10.0.0.0/8 } }")),
+      "unknown option ic-route-filtr-adv",
+    ],
+    [zones(router("az1", "{ options: { ic-route-denylist: 10.0.0.0/8 } }")), "applies only to NB_Global"],
+    [port("options: { ic-route-tga: blue }"), "unknown option ic-route-tga"],
+    [port("options: { route-table: blue }"), 'did you mean "route_table"?'],
+    ["options: { vxlan-mode: true }", 'did you mean "vxlan_mode"?'],
+    ["options: { ic-route-adv: true }", "has no effect on IC_NB_Global"],
+    ["transit_switches: { ts1: { other_config: { subnets: 10.9.0.0/24 } } }", 'did you mean "subnet"?'],
+    [port("options: { ic-route-filter-adv: [] }"), "must not be an empty list"],
+    [port("network: []"), 'did you mean "networks"?'],
+    [zones("az11: "), 'did you mean "az1"?'],
+    [zones("az1: { routers: { lr11: } }"), 'did you mean "lr1"?'],
+    [zones(router("az1", "{ transit_switches: { ts11: } }")), 'did you mean "ts1"?'],
+  ];
+  const before = (await runOvnIc(sandbox, "export")).stdout;
+  for (const [manifest, error] of cases) {
+    const { status, stderr } = await apply(manifest, "--yes");
+    const errors = stderr.replace(/\s+/g, " ").replace(/^warning: .*?(?=error: )/, "");
+    expect.soft({ status, errors }, manifest).toEqual({ status: 1, errors: expect.stringContaining(error) });
+  }
+  expect((await runOvnIc(sandbox, "export")).stdout).toBe(before);
+});
+
+test("apply --prune keeps a transit switch that is in use when IC-SB has lost its ports", async () => {
+  const { sandbox, az1, az2, apply } = await startWithApply();
+  expect(await apply("transit_switches: { ts2: }", "--yes")).toMatchObject({ status: 0 });
+  expect(await runOvnIc(sandbox, "attach", "az1/lr1", "ts2", "--yes")).toMatchObject({ status: 0 });
+  await Promise.all([az1.close(), az2.close()]);
+  await sandbox.run("ovn-ic-sbctl", ["--all", "destroy", "Port_Binding"]);
+  expect(await apply("", "--prune", "--yes")).toMatchObject({
+    stderr: expect.stringContaining("ts2 would be deleted"),
+    status: 1,
+  });
+});
+
+test("apply restores an exported port with six gateways without replanning", async () => {
+  const { sandbox, sbctl, settled, apply } = await startWithApply();
+  for (const n of [3, 4, 5, 6, 7])
+    await sbctl(
+      "az1",
+      "chassis-add",
+      `gw${n}`,
+      "geneve",
+      `10.255.0.${n}`,
+      "--",
+      "set",
+      "Chassis",
+      `gw${n}`,
+      "other_config:is-interconn=true",
+    );
+  await settled();
+  const manifest = "zones: { az1: { routers: { lr1: { transit_switches: { ts1: } } } } }";
+  expect(await apply(manifest, "--yes")).toMatchObject(APPLIED_UNCLAIMED);
+  const exported = (await runOvnIc(sandbox, "export")).stdout.replace("version: 1\n", "");
+  expect(await runOvnIc(sandbox, "detach", "az1/lr1", "ts1", "--yes")).toMatchObject({ status: 0 });
+  expect(await apply(exported, "--yes")).toMatchObject(APPLIED_UNCLAIMED);
+  expect(await selectRows(sandbox, "az1.nb", "Gateway_Chassis", "chassis_name")).toHaveLength(6);
 });

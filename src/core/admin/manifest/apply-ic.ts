@@ -1,134 +1,124 @@
-/**
- * Plans the IC-NB edits for a manifest: transit switches, transit routers and their ports. Rows created from
- * a manifest carry `MANAGED_MARKER`, and only those are pruned.
- */
-import type { OvsSchema, Transaction, Uuid } from "ovsdb-client-ts";
+/** Plans the IC-NB edits for a manifest: global options, transit switches, transit routers and their ports. */
+import type { AnyRow, Uuid } from "ovsdb-client-ts";
 import type { DatabaseEdit } from "../edit.ts";
 import { PreconditionError } from "../edit.ts";
-import type { Manifest } from "./manifest.ts";
-import { isManaged, MANAGED_MARKER } from "./manifest.ts";
+import type { KeyValues, Manifest } from "./manifest.ts";
+import { getManifestName } from "./manifest.ts";
+import type { AnyTransaction, DeclaredKeys } from "./ownership.ts";
+import { applyKeys, CREATOR_KEY, getCreator, getRecordColumn } from "./ownership.ts";
 
-/**
- * Transit switches and transit routers are handled by the same code, but their port tables store
- * `MANAGED_MARKER` in different columns.
- */
+/** Transit switches and transit routers are handled by the same code. */
 const TRANSIT_KINDS = [
   {
     table: "Transit_Switch",
-    said: "transit_switches",
-    ports: "Transit_Switch_Port",
-    mark: "external_ids",
-    removal: "tsp-del",
+    section: "transit_switches",
+    portTable: "Transit_Switch_Port",
+    deleteCommand: "tsp-del",
   },
   {
     table: "Transit_Router",
-    said: "transit_routers",
-    ports: "Transit_Router_Port",
-    mark: "other_config",
-    removal: "trp-del",
+    section: "transit_routers",
+    portTable: "Transit_Router_Port",
+    deleteCommand: "trp-del",
   },
 ] as const;
 
 type TransitKind = (typeof TRANSIT_KINDS)[number];
 
-/** A transaction without table types, so that the same code can edit the switch and router tables. */
-type AnyTransaction = Transaction<OvsSchema>;
+/** The columns that a manifest declares for a port of a transit switch or transit router. */
+type PortColumns = Readonly<Record<string, string | readonly string[] | KeyValues>>;
 
 function createIcNbEdit(fill: (txn: AnyTransaction) => void): DatabaseEdit<"icNb"> {
   return { database: "icNb", zone: null, fill: (txn) => fill(txn as unknown as AnyTransaction) };
 }
 
+/** Plans everything in IC-NB except the deletion of rows. */
 export function planIcApply(manifest: Manifest): DatabaseEdit<"icNb"> {
+  const owner = getManifestName(manifest);
   return createIcNbEdit((txn) => {
-    for (const { _uuid } of txn.rows("IC_NB_Global"))
-      writeColumns(txn, "IC_NB_Global", _uuid, { options: manifest.options ?? {} });
-    for (const kind of TRANSIT_KINDS) applyTransits(txn, manifest, kind);
+    const declared = new Map<Uuid, DeclaredKeys>();
+    for (const { _uuid } of txn.rows("IC_NB_Global")) declared.set(_uuid, { options: manifest.options });
+    for (const kind of TRANSIT_KINDS) applyTransits(txn, manifest, kind, declared);
+    for (const table of ["IC_NB_Global", ...TRANSIT_KINDS.flatMap((kind) => [kind.table, kind.portTable])])
+      for (const row of [...txn.rows(table)]) {
+        const keys = declared.get(row._uuid);
+        // A row that the manifest created keeps its keys until it is pruned.
+        if (keys !== undefined || getCreator(table, row) !== owner)
+          applyKeys(txn, { table, uuid: row._uuid, location: "IC-NB" }, owner, keys ?? {});
+      }
   });
 }
 
-function applyTransits(txn: AnyTransaction, manifest: Manifest, kind: TransitKind): void {
-  for (const [name, declared] of Object.entries(manifest[kind.said] ?? {})) {
-    const [known] = txn.find(kind.table, "name", name);
-    const uuid =
-      known?._uuid ?? txn.insert(kind.table, { name, external_ids: Object.fromEntries([MANAGED_MARKER]) });
-    const { ports = {}, other_config = {}, external_ids = {} } = declared ?? {};
-    writeColumns(txn, kind.table, uuid, { other_config, external_ids });
-    const own = new Set(toUuidList(known?.["ports"]));
-    for (const [port, spec] of Object.entries<Columns | null>(ports)) {
-      const [there] = txn.find(kind.ports, "name", port);
-      if (there !== undefined && !own.has(there._uuid))
+/** Creates the missing rows, writes all columns except maps, and adds the maps to `declared`. */
+function applyTransits(
+  txn: AnyTransaction,
+  manifest: Manifest,
+  { table, section, portTable, deleteCommand }: TransitKind,
+  declared: Map<Uuid, DeclaredKeys>,
+): void {
+  const creator = { [CREATOR_KEY]: getManifestName(manifest) };
+  for (const [name, spec] of Object.entries(manifest[section] ?? {})) {
+    const [existing] = txn.find(table, "name", name);
+    const uuid = existing?._uuid ?? txn.insert(table, { name, external_ids: creator });
+    const { ports = {}, other_config, external_ids } = spec ?? {};
+    declared.set(uuid, { other_config, external_ids });
+    const portUuids = new Set(listPorts(txn, portTable, existing).map(({ _uuid }) => _uuid));
+    for (const [portName, columns] of Object.entries<PortColumns | null>(ports)) {
+      const [existingPort] = txn.find(portTable, "name", portName);
+      if (existingPort !== undefined && !portUuids.has(existingPort._uuid))
         throw new PreconditionError(
-          `port ${port} already exists but is not on ${name}; remove it with: ovn-ic-nbctl ${kind.removal} ${port}`,
+          `port ${portName} already exists but is not on ${name}; remove it with: ovn-ic-nbctl ${deleteCommand} ${portName}`,
         );
-      const made = there?._uuid ?? addPort(txn, kind, uuid, port);
-      writeColumns(txn, kind.ports, made, spec);
+      const parent = table === "Transit_Router" ? { tr_uuid: uuid } : {};
+      const port =
+        existingPort?._uuid ??
+        txn.insert(portTable, { name: portName, [getRecordColumn(portTable)]: creator, ...parent });
+      if (existingPort === undefined) txn.mutate(table, uuid, "ports", "insert", [port]);
+      const maps: Record<string, KeyValues> = {};
+      for (const [column, value] of Object.entries(columns ?? {}))
+        if (typeof value === "string" || isList(value)) txn.update(portTable, port, { [column]: value });
+        else maps[column] = value;
+      declared.set(port, maps);
     }
   }
-}
-
-function addPort(
-  txn: AnyTransaction,
-  { table, ports, mark }: TransitKind,
-  transit: Uuid,
-  name: string,
-): Uuid {
-  const back = table === "Transit_Router" ? { tr_uuid: transit } : {};
-  const port = txn.insert(ports, { name, [mark]: Object.fromEntries([MANAGED_MARKER]), ...back });
-  txn.mutate(table, transit, "ports", "insert", [port]);
-  return port;
-}
-
-type Columns = Readonly<Record<string, string | readonly string[] | Readonly<Record<string, string>>>>;
-
-/** Writes columns. In map columns, keys that are not listed keep their values. */
-function writeColumns(txn: AnyTransaction, table: string, uuid: Uuid, columns: Columns | null): void {
-  for (const [column, value] of Object.entries(columns ?? {}))
-    if (typeof value === "string" || isList(value)) txn.update(table, uuid, { [column]: value });
-    else for (const [key, one] of Object.entries(value)) txn.setKey(table, uuid, column, key, one);
 }
 
 function isList(value: object): value is readonly string[] {
   return Array.isArray(value);
 }
 
-function toUuidList(value: unknown): unknown[] {
-  return Array.isArray(value) ? value : [];
+function listPorts(txn: AnyTransaction, portTable: string, transit: AnyRow | undefined): AnyRow[] {
+  const uuids = transit?.["ports"];
+  return Array.isArray(uuids) ? uuids.flatMap((uuid) => txn.get(portTable, String(uuid)) ?? []) : [];
 }
 
 /**
- * Plans the deletion of the managed rows that are no longer in the manifest. Apply this edit after detaching
- * the routers.
+ * Plans the deletion of the rows that the manifest created and no longer lists. Apply this edit after
+ * detaching the routers.
  */
 export function planIcPrune(manifest: Manifest): DatabaseEdit<"icNb"> {
+  const owner = getManifestName(manifest);
   return createIcNbEdit((txn) => {
-    for (const { table, said, ports, mark } of TRANSIT_KINDS)
+    for (const { table, section, portTable } of TRANSIT_KINDS) {
+      const specs = new Map(Object.entries(manifest[section] ?? {}));
       for (const row of [...txn.rows(table)]) {
         const name = String(row["name"]);
-        const kept = new Map(Object.entries(manifest[said] ?? {})).get(name);
-        if (kept === undefined && isManaged(row["external_ids"])) {
-          const own = [...txn.rows(ports)].filter(({ _uuid }) => toUuidList(row["ports"]).includes(_uuid));
-          const other = own.find((port) => !isManaged(port[mark]));
-          if (other !== undefined)
+        const ports = listPorts(txn, portTable, row);
+        if (!specs.has(name) && getCreator(table, row) === owner) {
+          const foreign = ports.find((port) => getCreator(portTable, port) !== owner);
+          if (foreign !== undefined)
             throw new PreconditionError(
-              `cannot prune ${name}: its port ${String(other["name"])} was not created from a manifest`,
+              `cannot prune ${name}: its port ${String(foreign["name"])} was not created from this manifest`,
             );
           txn.delete(table, row._uuid);
           continue;
         }
-        const left = [...txn.rows(ports)].filter(
-          (port) =>
-            toUuidList(row["ports"]).includes(port._uuid) &&
-            isManaged(port[mark]) &&
-            !Object.hasOwn(kept?.ports ?? {}, String(port["name"])),
-        );
-        if (left.length > 0)
-          txn.mutate(
-            table,
-            row._uuid,
-            "ports",
-            "delete",
-            left.map(({ _uuid }) => _uuid),
-          );
+        const declaredPorts = specs.get(name)?.ports ?? {};
+        const obsolete = ports
+          .filter((port) => getCreator(portTable, port) === owner)
+          .flatMap((port) => (Object.hasOwn(declaredPorts, String(port["name"])) ? [] : port._uuid));
+        if (obsolete.length > 0) txn.mutate(table, row._uuid, "ports", "delete", obsolete);
       }
+    }
   });
 }

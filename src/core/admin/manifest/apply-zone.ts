@@ -1,17 +1,30 @@
-/**
- * Plans the NB edits for a zone of a manifest: options, HA chassis groups and router attachments. Rows
- * created from a manifest carry `MANAGED_MARKER`, and only those are pruned.
- */
-import type { Transaction } from "ovsdb-client-ts";
-import type { Schemas } from "#core/model/index";
+/** Plans the NB edits for a zone of a manifest: options, HA chassis groups and router attachments. */
+import type { Transaction, Uuid } from "ovsdb-client-ts";
+import type { GatewayPriority, Schemas } from "#core/model/index";
 import { ensureAttachment, ensureLocalSwitch, findAttachment, removeAttachment } from "../attach.ts";
 import type { DatabaseEdit } from "../edit.ts";
 import { PreconditionError } from "../edit.ts";
 import { diffGateways } from "../gateways.ts";
-import type { AttachmentManifest, ZoneManifest } from "./manifest.ts";
-import { isManaged, MANAGED_MARKER } from "./manifest.ts";
+import { pinNatRules } from "../nat-rules.ts";
+import { getDefaultPortNames } from "../port-names.ts";
+import type { AttachmentManifest, ChassisPriorities, ZoneManifest } from "./manifest.ts";
+import type { AnyTransaction, DeclaredKeys } from "./ownership.ts";
+import { applyKeys, CREATOR_KEY } from "./ownership.ts";
 
 type NbTransaction = Transaction<Schemas["nb"]>;
+
+/** The part of a manifest that concerns one zone. */
+export interface ZoneRequest {
+  readonly zone: string;
+  /** The manifest's name. */
+  readonly owner: string;
+  /** Empty if the manifest omits the zone. */
+  readonly spec: ZoneManifest;
+  /** Whether to delete the attachments that the manifest created and no longer lists. */
+  readonly prune: boolean;
+  /** The zone's interconnection gateways, in order of preference. */
+  readonly defaultGateways: readonly GatewayPriority[];
+}
 
 /** A router's attachment to a transit switch, as declared in the manifest. */
 export interface DesiredAttachment {
@@ -20,192 +33,187 @@ export interface DesiredAttachment {
   readonly spec: AttachmentManifest;
 }
 
-export function listDesiredAttachments(manifest: ZoneManifest | null): DesiredAttachment[] {
-  return Object.entries(manifest?.routers ?? {}).flatMap(([router, declared]) =>
+/** Returns the attachments of all routers of a zone. */
+export function listDesiredAttachments(zone: ZoneManifest): DesiredAttachment[] {
+  return Object.entries(zone.routers ?? {}).flatMap(([router, declared]) =>
     Object.entries(declared?.transit_switches ?? {}).flatMap(([transitSwitch, specs]) =>
       [specs].flat().map((spec) => ({ router, transitSwitch, spec: spec ?? {} })),
     ),
   );
 }
 
-/** @param transitSwitches the transit switches that exist or are about to be created */
-export function planZoneApply(
-  zone: string,
-  manifest: ZoneManifest | null,
-  transitSwitches: ReadonlySet<string>,
-  prune: boolean,
-): DatabaseEdit<"nb"> {
-  const { options = {}, routers = {}, ha_chassis_groups: groups = {} } = manifest ?? {};
-  const attachments = listDesiredAttachments(manifest);
+/** Plans everything in a zone except the deletion of HA chassis groups. */
+export function planZoneApply(request: ZoneRequest): DatabaseEdit<"nb"> {
+  const attachments = listDesiredAttachments(request.spec);
   return {
     database: "nb",
-    zone,
+    zone: request.zone,
     prerequisite: (txn) => {
-      for (const { transitSwitch } of attachments)
-        if (transitSwitches.has(transitSwitch)) ensureLocalSwitch(txn, transitSwitch);
+      for (const { transitSwitch } of attachments) ensureLocalSwitch(txn, transitSwitch);
     },
-    fill: (txn) => {
-      for (const { _uuid } of txn.rows("NB_Global"))
-        for (const [key, value] of Object.entries(options))
-          txn.setKey("NB_Global", _uuid, "options", key, value);
-      for (const [name, declared] of Object.entries(routers)) {
-        const [router] = txn.find("Logical_Router", "name", name);
-        if (router === undefined)
-          throw new PreconditionError(
-            `router ${name} not found in zone ${zone}; create it with: ovn-nbctl lr-add ${name}`,
-          );
-        for (const [key, value] of Object.entries(declared?.options ?? {}))
-          txn.setKey("Logical_Router", router._uuid, "options", key, value);
+    fill: (txn) => applyZone(txn, request, attachments),
+  };
+}
+
+function applyZone(
+  txn: NbTransaction,
+  request: ZoneRequest,
+  attachments: readonly DesiredAttachment[],
+): void {
+  const { zone, owner, spec, prune } = request;
+  const declared = new Map<Uuid, DeclaredKeys>();
+  if (Object.keys(spec).length > 0)
+    for (const { _uuid } of txn.rows("NB_Global")) declared.set(_uuid, { options: spec.options });
+  for (const [name, routerSpec] of Object.entries(spec.routers ?? {})) {
+    const [router, duplicate] = txn.find("Logical_Router", "name", name);
+    if (router === undefined) throw new PreconditionError(`router ${name} not found in zone ${zone}`);
+    if (duplicate !== undefined)
+      throw new PreconditionError(`more than one router in zone ${zone} is named ${name}`);
+    declared.set(router._uuid, { options: routerSpec?.options });
+  }
+  for (const [name, priorities] of Object.entries(spec.ha_chassis_groups ?? {}))
+    applyChassisGroup(txn, owner, name, priorities ?? {});
+
+  // An omitted attachment keeps its filters until it is pruned, and so do its omitted router and zone.
+  // Otherwise the attachment would start to exchange the filtered routes.
+  const retained = new Set<Uuid>();
+  for (const { router, transitSwitch, port } of listObsoleteAttachments(txn, owner, attachments))
+    if (prune) removeAttachment(txn, router.name, transitSwitch, port.name);
+    else for (const { _uuid } of [port, router, ...txn.rows("NB_Global")]) retained.add(_uuid);
+
+  for (const [index, desired] of attachments.entries()) {
+    const port = applyAttachment(txn, request, desired, attachments, index);
+    declared.set(port, { options: desired.spec.options });
+  }
+  for (const table of ["NB_Global", "Logical_Router", "Logical_Router_Port"] as const)
+    for (const { _uuid: uuid } of [...txn.rows(table)])
+      if (declared.has(uuid) || !retained.has(uuid)) {
+        const row = { table, uuid, location: `zone ${zone}` };
+        applyKeys(txn as unknown as AnyTransaction, row, owner, declared.get(uuid) ?? {});
       }
-      for (const [name, chassis] of Object.entries(groups)) applyChassisGroup(txn, name, chassis ?? {});
-      if (prune) pruneAttachments(txn, attachments);
-      for (const desired of attachments) applyAttachment(txn, desired, attachments);
-    },
-  };
 }
 
-/**
- * Deletes unused managed HA chassis groups. This needs a separate transaction, because the server refuses to
- * delete a group in the transaction that removes the last port that refers to it.
- *
- * @param before the result of `planZoneApply`
- */
-export function planChassisGroupPrune(
-  before: DatabaseEdit<"nb">,
-  manifest: ZoneManifest | null,
-): DatabaseEdit<"nb"> {
-  return {
-    database: "nb",
-    zone: before.zone,
-    prerequisite: (txn) => {
-      before.prerequisite?.(txn);
-      before.fill(txn);
-    },
-    fill: (txn) => pruneChassisGroups(txn, manifest?.ha_chassis_groups ?? {}),
-  };
-}
-
+/** Creates or updates an attachment, except for its options. `index` is its position in `attachments`. */
 function applyAttachment(
   txn: NbTransaction,
-  desired: DesiredAttachment,
-  all: readonly DesiredAttachment[],
-): void {
-  const { router, transitSwitch, spec } = desired;
-  const { router_port: name, gateway_chassis: chassis, ha_chassis_group: group } = spec;
-  const { ports } = findAttachment(txn, router, transitSwitch);
-  const other = ports.find(
-    (port) => !all.some((one) => matchesAttachment(one, router, transitSwitch, port.router.name)),
-  );
-  if (other !== undefined && !ports.some((port) => port.router.name === name))
+  { zone, owner, defaultGateways }: ZoneRequest,
+  { router, transitSwitch, spec }: DesiredAttachment,
+  attachments: readonly DesiredAttachment[],
+  index: number,
+): Uuid<"Logical_Router_Port"> {
+  const { router_port: name, gateway_chassis: priorities, ha_chassis_group: groupName } = spec;
+  const { router: routerRow, ports } = findAttachment(txn, router, transitSwitch);
+  const unlisted = ports.find((port) => !isDeclared(attachments, router, transitSwitch, port.router.name));
+  if (unlisted !== undefined && !ports.some((port) => port.router.name === name))
     throw new PreconditionError(
-      `router ${router} is already attached to ${transitSwitch} through port ${other.router.name}, but the manifest expects port ${name}; run ovn-icctl detach first`,
+      `router ${router} is already attached to ${transitSwitch} through port ${unlisted.router.name}, but the manifest expects port ${name}; run ovn-icctl detach first`,
     );
-  const port = ensureAttachment(txn, {
+  const defaults = getDefaultPortNames(zone, routerRow, transitSwitch);
+  const result = ensureAttachment(txn, {
     router,
     transitSwitch,
-    routerPort: name ?? `lrp-${router}-${transitSwitch}`,
+    routerPort: name ?? defaults.routerPort,
     isNamed: name !== undefined,
-    switchPort: spec.switch_port ?? `lsp-${transitSwitch}-${router}`,
+    switchPort: spec.switch_port ?? defaults.switchPort,
     networks: spec.networks ?? null,
     mac: spec.mac ?? null,
-    gateways:
-      chassis === undefined
-        ? null
-        : Object.entries(chassis).map(([one, priority]) => ({ chassis: one, priority })),
-    suggested: [],
-    options: new Map(Object.entries(spec.options ?? {})),
+    gateways: priorities === undefined ? null : toGateways(priorities),
+    suggested: groupName === undefined ? rotateGateways(defaultGateways, index) : [],
+    options: new Map(),
     routes: false,
   });
-  if (port.isNew) txn.setKey("Logical_Switch_Port", port.switchPort, "external_ids", ...MANAGED_MARKER);
-  if (group === undefined) return;
-  const [known] = txn.find("HA_Chassis_Group", "name", group);
-  if (known === undefined)
-    throw new PreconditionError(`ha_chassis_group ${group} not found in the manifest or in the zone`);
-  txn.update("Logical_Router_Port", port.routerPort, { ha_chassis_group: known._uuid });
+  if (result.isNew) txn.setKey("Logical_Switch_Port", result.switchPort, "external_ids", CREATOR_KEY, owner);
+  if (groupName !== undefined) {
+    const [group] = txn.find("HA_Chassis_Group", "name", groupName);
+    if (group === undefined)
+      throw new PreconditionError(
+        `ha_chassis_group ${groupName} not found in the manifest or in zone ${zone}`,
+      );
+    pinNatRules(txn, result.router, result.routerPort);
+    txn.update("Logical_Router_Port", result.routerPort, { ha_chassis_group: group._uuid });
+  }
+  return result.routerPort;
 }
 
-/**
- * Whether a declared attachment refers to a router port. An attachment without `router_port` matches any
- * port.
- */
-function matchesAttachment(
-  one: DesiredAttachment,
+/** Shifts the chassis by `offset` priorities, so that consecutive ports are active on different chassis. */
+function rotateGateways(gateways: readonly GatewayPriority[], offset: number): GatewayPriority[] {
+  return gateways.map(({ chassis, priority }, i) => ({
+    chassis: gateways[(i + offset) % gateways.length]?.chassis ?? chassis,
+    priority,
+  }));
+}
+
+function toGateways(priorities: ChassisPriorities): GatewayPriority[] {
+  return Object.entries(priorities).map(([chassis, priority]) => ({ chassis, priority }));
+}
+
+/** Checks whether the manifest lists a router port. An attachment without `router_port` matches any port. */
+function isDeclared(
+  attachments: readonly DesiredAttachment[],
   router: string,
   transitSwitch: string,
   port: string,
 ): boolean {
-  const name = one.spec.router_port ?? port;
-  return one.router === router && one.transitSwitch === transitSwitch && name === port;
-}
-
-function pruneAttachments(txn: NbTransaction, kept: readonly DesiredAttachment[]): void {
-  for (const { router, transitSwitch, port, isKept } of [...listExistingAttachments(txn, kept)])
-    if (!isKept) removeAttachment(txn, router, transitSwitch, port);
-}
-
-interface ExistingAttachment {
-  readonly router: string;
-  readonly transitSwitch: string;
-  /** The name of the router port. */
-  readonly port: string;
-  /**
-   * Whether the attachment survives pruning, because it is in the manifest or was not created from a
-   * manifest.
-   */
-  readonly isKept: boolean;
-}
-
-function* listExistingAttachments(
-  txn: NbTransaction,
-  desired: readonly DesiredAttachment[],
-): Generator<ExistingAttachment> {
-  const routers = new Map(
-    [...txn.rows("Logical_Router")].flatMap(({ name, ports }) => ports.map((uuid) => [uuid, name])),
+  return attachments.some(
+    (desired) =>
+      desired.router === router &&
+      desired.transitSwitch === transitSwitch &&
+      (desired.spec.router_port ?? port) === port,
   );
-  for (const { other_config, ports } of txn.rows("Logical_Switch")) {
+}
+
+/** Returns the attachments that the manifest `owner` created and no longer lists. */
+function listObsoleteAttachments(txn: NbTransaction, owner: string, desired: readonly DesiredAttachment[]) {
+  const routerByPort = new Map(
+    [...txn.rows("Logical_Router")].flatMap((router) => router.ports.map((uuid) => [uuid, router])),
+  );
+  return [...txn.rows("Logical_Switch")].flatMap(({ other_config, ports }) => {
     const transitSwitch = other_config.get("interconn-ts");
-    if (transitSwitch === undefined) continue;
-    for (const uuid of ports) {
-      const { options, external_ids } = txn.get("Logical_Switch_Port", uuid) ?? {};
-      const [behind] = txn.find("Logical_Router_Port", "name", options?.get("router-port") ?? "");
-      const router = behind && routers.get(behind._uuid);
-      if (behind === undefined || router === undefined) continue;
-      const { name: port } = behind;
-      const isKept =
-        !isManaged(external_ids) ||
-        desired.some((one) => matchesAttachment(one, router, transitSwitch, port));
-      yield { router, transitSwitch, port, isKept };
-    }
-  }
+    if (transitSwitch === undefined) return [];
+    return ports.flatMap((uuid) => {
+      const switchPort = txn.get("Logical_Switch_Port", uuid);
+      if (switchPort?.external_ids.get(CREATOR_KEY) !== owner) return [];
+      const [port] = txn.find("Logical_Router_Port", "name", switchPort.options.get("router-port") ?? "");
+      const router = port && routerByPort.get(port._uuid);
+      if (port === undefined || router === undefined) return [];
+      return isDeclared(desired, router.name, transitSwitch, port.name)
+        ? []
+        : { router, transitSwitch, port };
+    });
+  });
 }
 
 function applyChassisGroup(
   txn: NbTransaction,
+  owner: string,
   name: string,
-  desired: Readonly<Record<string, number>>,
+  priorities: ChassisPriorities,
 ): void {
-  const [known] = txn.find("HA_Chassis_Group", "name", name);
+  const [existing] = txn.find("HA_Chassis_Group", "name", name);
   const uuid =
-    known?._uuid ??
-    txn.insert("HA_Chassis_Group", { name, external_ids: Object.fromEntries([MANAGED_MARKER]) });
-  const now = (known?.ha_chassis ?? []).flatMap((one) => txn.get("HA_Chassis", one) ?? []);
-  const gateways = Object.entries(desired).map(([chassis, priority]) => ({ chassis, priority }));
-  const { left, kept, missing } = diffGateways(now, gateways);
-  if (left.length > 0) txn.mutate("HA_Chassis_Group", uuid, "ha_chassis", "delete", left);
-  for (const [one, priority] of kept) txn.update("HA_Chassis", one, { priority });
+    existing?._uuid ?? txn.insert("HA_Chassis_Group", { name, external_ids: { [CREATOR_KEY]: owner } });
+  const members = (existing?.ha_chassis ?? []).flatMap((member) => txn.get("HA_Chassis", member) ?? []);
+  const { left: obsolete, kept, missing } = diffGateways(members, toGateways(priorities));
+  if (obsolete.length > 0) txn.mutate("HA_Chassis_Group", uuid, "ha_chassis", "delete", obsolete);
+  for (const [member, priority] of kept) txn.update("HA_Chassis", member, { priority });
   for (const { chassis: chassis_name, priority } of missing) {
-    const made = txn.insert("HA_Chassis", { chassis_name, priority });
-    txn.mutate("HA_Chassis_Group", uuid, "ha_chassis", "insert", [made]);
+    const member = txn.insert("HA_Chassis", { chassis_name, priority });
+    txn.mutate("HA_Chassis_Group", uuid, "ha_chassis", "insert", [member]);
   }
 }
 
-function pruneChassisGroups(txn: NbTransaction, kept: NonNullable<ZoneManifest["ha_chassis_groups"]>): void {
-  // Collect the ports from the routers instead of from the port table, because a removed port stays in that
-  // table until the server garbage-collects it.
-  const ports = [...txn.rows("Logical_Router")].flatMap((router) => router.ports);
-  const used = new Set(ports.map((uuid) => txn.get("Logical_Router_Port", uuid)?.ha_chassis_group));
-  for (const { _uuid, name, external_ids } of [...txn.rows("HA_Chassis_Group")]) {
-    if (isManaged(external_ids) && !used.has(_uuid) && !Object.hasOwn(kept, name))
-      txn.delete("HA_Chassis_Group", _uuid);
-  }
+/**
+ * Plans the deletion of the unused HA chassis groups that the manifest created and no longer lists. This needs
+ * a separate transaction, because the server refuses to delete a group together with its last port.
+ */
+export function planChassisGroupPrune({ zone, owner, spec }: ZoneRequest): DatabaseEdit<"nb"> {
+  const fill = (txn: NbTransaction): void => {
+    const used = new Set([...txn.rows("Logical_Router_Port")].map((port) => port.ha_chassis_group));
+    for (const { _uuid, name, external_ids } of [...txn.rows("HA_Chassis_Group")]) {
+      const isListed = Object.hasOwn(spec.ha_chassis_groups ?? {}, name);
+      if (external_ids.get(CREATOR_KEY) === owner && !used.has(_uuid) && !isListed)
+        txn.delete("HA_Chassis_Group", _uuid);
+    }
+  };
+  return { database: "nb", zone, fill };
 }

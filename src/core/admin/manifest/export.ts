@@ -1,8 +1,14 @@
+import {
+  findTransitSwitchOfRouterPort,
+  hasGatewayChassis,
+  isReservationKey,
+  listRouterPorts,
+} from "#core/model/index";
 import type { TransitSwitch } from "#core/schema/ic-nb";
 import type { FleetState, ZoneState } from "#core/state/fleet-state";
 import { UNNAMED_ZONE } from "#core/state/fleet-state";
 import type { AttachmentManifest, Manifest, ZoneManifest } from "./manifest.ts";
-import { MANAGED_MARKER } from "./manifest.ts";
+import { getUndrainedOptions, isOwnershipKey } from "./ownership.ts";
 
 /** Exports the current configuration as a manifest. Omits unnamed and unavailable zones. */
 export function exportManifest({ ic, zones }: FleetState): Manifest {
@@ -23,14 +29,14 @@ export function exportManifest({ ic, zones }: FleetState): Manifest {
     );
     return [row.name, exportTransit(row, described)] as const;
   });
-  const known = [...zones.values()].filter(({ name, view }) => view !== null && name !== UNNAMED_ZONE);
+  const readable = [...zones.values()].filter(({ name, view }) => view !== null && name !== UNNAMED_ZONE);
   return {
     version: 1,
     ...omitEmpty({
       options: exportMap(IC_NB_Global.first()?.options ?? new Map()),
       transit_switches: toSortedRecord(switches),
       transit_routers: toSortedRecord(routers),
-      zones: toSortedRecord(known.map((zone) => [zone.name, exportZone(zone)] as const)),
+      zones: toSortedRecord(readable.map((zone) => [zone.name, exportZone(zone)] as const)),
     }),
   };
 }
@@ -48,29 +54,30 @@ const IC_OPTION_PATTERN = /^ic-/;
 function exportZone({ view }: ZoneState): ZoneManifest {
   if (view === null) return {};
   const groups = new Map<string, Record<string, number>>();
-  const routers = [...view.nb.Logical_Router].flatMap(({ name, ports, options }) => {
+  const routers = [...view.nb.Logical_Router].flatMap((router) => {
+    const { name, options } = router;
     const attachments = new Map<string, AttachmentManifest[]>();
-    const own = ports.flatMap((uuid) => view.nb.Logical_Router_Port.get(uuid) ?? []);
-    for (const port of own.sort((a, b) => (a.name < b.name ? -1 : 1))) {
-      const other = view.nbIndexes.switchPortByRouterPort.get(port.name);
-      const localSwitch = [...view.nb.Logical_Switch].find(
-        (one) => other !== undefined && one.ports.includes(other._uuid),
-      );
-      const transitSwitch = localSwitch?.other_config.get("interconn-ts");
-      if (other === undefined || transitSwitch === undefined) continue;
+    for (const port of listRouterPorts(view, router).sort((a, b) => (a.name < b.name ? -1 : 1))) {
+      const switchPort = view.nbIndexes.switchPortByRouterPort.get(port.name);
+      const transitSwitch = findTransitSwitchOfRouterPort(view, port);
+      if (switchPort === undefined || transitSwitch === undefined) continue;
       const group = view.nb.HA_Chassis_Group.get(port.ha_chassis_group ?? "");
-      const gateways = port.gateway_chassis.flatMap((one) => view.nb.Gateway_Chassis.get(one) ?? []);
-      const shared = group?.ha_chassis.flatMap((one) => view.nb.HA_Chassis.get(one) ?? []) ?? [];
-      if (group !== undefined) groups.set(group.name, exportPriorities(shared));
-      const attachment = omitEmpty({
-        router_port: port.name,
-        switch_port: other.name,
-        networks: port.networks,
-        mac: port.mac,
-        gateway_chassis: exportPriorities(gateways),
-        ha_chassis_group: group?.name ?? "",
-        options: exportMap(port.options),
-      });
+      const gateways = port.gateway_chassis.flatMap((uuid) => view.nb.Gateway_Chassis.get(uuid) ?? []);
+      const members = group?.ha_chassis.flatMap((uuid) => view.nb.HA_Chassis.get(uuid) ?? []) ?? [];
+      if (group !== undefined) groups.set(group.name, exportPriorities(members));
+      const attachment = {
+        ...omitEmpty({
+          router_port: port.name,
+          switch_port: switchPort.name,
+          networks: port.networks,
+          mac: port.mac,
+          gateway_chassis: exportPriorities(gateways),
+          ha_chassis_group: group?.name ?? "",
+          options: exportMap(port.options),
+        }),
+        // Without an explicit empty value, `apply` would give the port the default gateways.
+        ...(hasGatewayChassis(port) ? {} : { gateway_chassis: {} }),
+      };
       attachments.set(transitSwitch, [...(attachments.get(transitSwitch) ?? []), attachment]);
     }
     const joined = [...attachments].map(([ts, [first = {}, ...more]]) => {
@@ -83,7 +90,7 @@ function exportZone({ view }: ZoneState): ZoneManifest {
     return Object.keys(exported).length === 0 ? [] : [[name, exported] as const];
   });
   const zone = { ha_chassis_groups: toSortedRecord([...groups]), routers: toSortedRecord(routers) };
-  return omitEmpty({ options: exportMap(view.options, IC_OPTION_PATTERN), ...zone });
+  return omitEmpty({ options: exportMap(getUndrainedOptions(view.options), IC_OPTION_PATTERN), ...zone });
 }
 
 function exportPriorities(
@@ -92,9 +99,14 @@ function exportPriorities(
   return toSortedRecord(gateways.map(({ chassis_name, priority }) => [chassis_name, priority] as const));
 }
 
-/** Exports the entries that match `keys`, except for `MANAGED_MARKER`. */
+/** Checks whether a key records the state of a tool instead of configuration. */
+function isBookkeepingKey(key: string): boolean {
+  return isOwnershipKey(key) || isReservationKey(key) || key.startsWith("incus-allocation-");
+}
+
+/** Exports the entries that match `keys`, except for bookkeeping keys. */
 function exportMap(map: ReadonlyMap<string, string>, keys = /^/): Record<string, string> {
-  return toSortedRecord([...map].filter(([key]) => keys.test(key) && key !== MANAGED_MARKER[0]));
+  return toSortedRecord([...map].filter(([key]) => keys.test(key) && !isBookkeepingKey(key)));
 }
 
 function toSortedRecord<T>(entries: readonly (readonly [string, T])[]): Record<string, T> {

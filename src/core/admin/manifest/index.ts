@@ -1,10 +1,9 @@
 /** Applies and exports the declarative interconnection manifest. */
 
 export { planIcApply, planIcPrune } from "./apply-ic.ts";
-export {
-  listDesiredAttachments,
-  planChassisGroupPrune,
-  planZoneApply,
-} from "./apply-zone.ts";
+export type { ZoneRequest } from "./apply-zone.ts";
+export { listDesiredAttachments, planChassisGroupPrune, planZoneApply } from "./apply-zone.ts";
 export { exportManifest } from "./export.ts";
-export type { Manifest, ZoneManifest } from "./manifest.ts";
+export type { KeyValues, Manifest, ZoneManifest } from "./manifest.ts";
+export { getManifestName } from "./manifest.ts";
+export { ADVERTISE_OPTION, isOwnedOption } from "./ownership.ts";

@@ -1,44 +1,39 @@
 /** The manifest format. Keep it in sync with `json-schema/interconnection.json`. */
 
-/**
- * The key and value that mark a row as created from a manifest. The marker is stored in external_ids if the
- * table has that column.
- */
-export const MANAGED_MARKER = ["ovn-ic-apply", "true"] as const;
-
-export function isManaged(ids: unknown): boolean {
-  return ids instanceof Map && ids.get(MANAGED_MARKER[0]) === MANAGED_MARKER[1];
-}
-
 type Named<T> = Readonly<Record<string, T | null>>;
-type StringMap = Readonly<Record<string, string>>;
+
+/** The value of a map key. A list is joined with commas, and null means that the key must not be set. */
+export type KeyValue = string | number | boolean | readonly (string | number)[] | null;
+
+/** The keys that a manifest declares in a map column, such as `options`. */
+export type KeyValues = Readonly<Record<string, KeyValue>>;
 
 export interface TransitSwitchManifest {
-  readonly other_config?: StringMap;
-  readonly external_ids?: StringMap;
+  readonly other_config?: KeyValues;
+  readonly external_ids?: KeyValues;
   readonly ports?: Named<{
     readonly type?: string;
     readonly peer?: string;
     readonly chassis?: string;
     readonly addresses?: readonly string[];
-    readonly other_config?: StringMap;
-    readonly external_ids?: StringMap;
+    readonly other_config?: KeyValues;
+    readonly external_ids?: KeyValues;
   }>;
 }
 
 export interface TransitRouterManifest {
-  readonly other_config?: StringMap;
-  readonly external_ids?: StringMap;
+  readonly other_config?: KeyValues;
+  readonly external_ids?: KeyValues;
   readonly ports?: Named<{
     readonly mac?: string;
     readonly chassis?: string;
     readonly networks?: readonly string[];
-    readonly other_config?: StringMap;
+    readonly other_config?: KeyValues;
   }>;
 }
 
 /** Priority by chassis name. The chassis with the highest priority is active. */
-type ChassisPriorities = Readonly<Record<string, number>>;
+export type ChassisPriorities = Readonly<Record<string, number>>;
 
 export interface AttachmentManifest {
   readonly router_port?: string;
@@ -48,14 +43,14 @@ export interface AttachmentManifest {
   readonly gateway_chassis?: ChassisPriorities;
   /** The name of an HA chassis group. */
   readonly ha_chassis_group?: string;
-  readonly options?: StringMap;
+  readonly options?: KeyValues;
 }
 
 export interface ZoneManifest {
-  readonly options?: StringMap;
+  readonly options?: KeyValues;
   readonly ha_chassis_groups?: Named<ChassisPriorities>;
   readonly routers?: Named<{
-    readonly options?: StringMap;
+    readonly options?: KeyValues;
     /**
      * The router's attachments, by transit switch name. The value is an array if the router has several ports
      * on that switch.
@@ -66,8 +61,15 @@ export interface ZoneManifest {
 
 export interface Manifest {
   readonly version: 1;
-  readonly options?: StringMap;
+  /** Identifies the manifest as the owner of rows and keys. */
+  readonly name?: string;
+  readonly options?: KeyValues;
   readonly transit_switches?: Named<TransitSwitchManifest>;
   readonly transit_routers?: Named<TransitRouterManifest>;
   readonly zones?: Named<ZoneManifest>;
+}
+
+/** Returns the name under which a manifest owns rows and keys. */
+export function getManifestName({ name = "default" }: Manifest): string {
+  return name;
 }

@@ -176,7 +176,7 @@ function buildFleet(given: GeneratedManifest, isThere: boolean): MemoryZone {
   });
 }
 
-const MANAGED_KEY = "ovn-ic-apply";
+const OWNERSHIP_PREFIX = "ovn-ic-apply";
 
 /** Serializes all rows, with references as names instead of UUIDs. */
 function normalizeRows(database: DatabaseName, rowsOf: (table: string) => Iterable<AnyRow>): string[] {
@@ -186,7 +186,7 @@ function normalizeRows(database: DatabaseName, rowsOf: (table: string) => Iterab
     all.map(([, row]) => [row._uuid, `<${String(row["name"] ?? row["chassis_name"])}>`]),
   );
   const cell = (value: Datum): unknown => {
-    if (value instanceof Map) return [...value].filter(([key]) => key !== MANAGED_KEY).sort();
+    if (value instanceof Map) return [...value].filter(([key]) => !key.startsWith(OWNERSHIP_PREFIX)).sort();
     if (Array.isArray(value)) return value.map((one) => cell(one)).sort();
     return typeof value === "string" && isUuid(value) ? (called.get(value) ?? "a uuid") : value;
   };
@@ -207,7 +207,13 @@ test("applying an exported manifest recreates the configuration", async () => {
       expect(normalizeRows("icNb", (table) => global.rows.table(table))).toEqual(
         normalizeRows("icNb", (table) => whole.icNb.store(table)),
       );
-      const edit = planZoneApply("az1", file.zones?.["az1"] ?? null, new Set(given.switches), false);
+      const edit = planZoneApply({
+        zone: "az1",
+        owner: "default",
+        spec: file.zones?.["az1"] ?? {},
+        prune: false,
+        defaultGateways: [{ chassis: "unused", priority: 1 }],
+      });
       const zone = await simulateEdit(edit, empty.nb);
       expect(normalizeRows("nb", (table) => zone.rows.table(table))).toEqual(
         normalizeRows("nb", (table) => whole.nb.store(table)),
