@@ -76,7 +76,9 @@ test("recognizes every route option in the manual page", () => {
   fixture.set("az1.nb", "Logical_Router", "lr1", {
     options: Object.fromEntries(options.map((option) => [option, ""])),
   });
-  expect(findProblems(fixture).filter(({ code }) => code === "IC0509")).toEqual([]);
+  // All options are set in one row, so some of them are reported as belonging in another table.
+  const problems = findProblems(fixture).filter(({ code }) => code === "IC0509");
+  expect(problems.filter(({ text }) => !text.includes("which applies only to"))).toEqual([]);
 });
 
 test("every check has a case, except the server checks in servers.test.ts", () => {
