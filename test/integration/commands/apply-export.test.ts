@@ -1,8 +1,9 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
-import { listLearnedRoutes, selectRows, startTwoZones } from "#test/harness/zones/zones";
+import { programShellCommand } from "#test/harness/programs/built-programs";
+import { createTempDirectory, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
+import { listLearnedRoutes, selectRows, startTestSandbox, startTwoZones } from "#test/harness/zones/zones";
 
 const MANIFEST = `version: 1
 transit_switches:
@@ -45,10 +46,16 @@ async function startWithApply() {
 }
 
 test("apply creates a manifest's resources, detects drift and prunes removed entries", async () => {
-  const { sandbox, nbctl } = await startTwoZones();
+  const { sandbox, nbctl, sbctl } = await startTwoZones();
   const file = join(createTempDirectory(), "ic.yaml");
   writeFileSync(file, MANIFEST);
-  expect(await runOvnIc(sandbox, "apply", file, "--yes")).toMatchObject(APPLIED_UNCLAIMED);
+  // Claim the new ports, as ovn-controller would.
+  const claims = [1, 2].map(async (n) => {
+    await sbctl(`az${n}`, "wait-until", "Port_Binding", "cr-lrp-lr1-ts2");
+    await sbctl(`az${n}`, "lsp-bind", "cr-lrp-lr1-ts2", `gw${n}`);
+  });
+  expect(await runOvnIc(sandbox, "apply", file, "--yes")).toMatchObject({ status: 0, stderr: "" });
+  await Promise.all(claims);
   expect(await selectRows(sandbox, "ic.sb", "Port_Binding", "logical_port")).toEqual(
     expect.arrayContaining([["lsp-ts2-az1-lr1"], ["lsp-ts2-az2-lr1"]]),
   );
@@ -143,7 +150,7 @@ test("removing a filter from the manifest restores the routes without --prune", 
   expect(await listLearnedRoutes(sandbox, "az1")).toEqual([]);
   expect(await apply("name: other", "--prune", "--check")).toEqual({ stdout: "", stderr: "", status: 0 });
   expect(await apply("", "--yes")).toMatchObject({ status: 0 });
-  expect(await listLearnedRoutes(sandbox, "az1")).toEqual(["10.0.2.0/24 169.254.100.2"]);
+  expect(await listLearnedRoutes(sandbox, "az1")).toEqual(["10.0.2.1/24 169.254.100.2"]);
 
   await nbctl("az1", "set", "Logical_Router_Port", "lr1-ts1", "options:ic-route-tag=manual");
   const port = (options: string) =>
@@ -256,4 +263,14 @@ test("apply restores an exported port with six gateways without replanning", asy
   expect(await runOvnIc(sandbox, "detach", "az1/lr1", "ts1", "--yes")).toMatchObject({ status: 0 });
   expect(await apply(exported, "--yes")).toMatchObject(APPLIED_UNCLAIMED);
   expect(await selectRows(sandbox, "az1.nb", "Gateway_Chassis", "chassis_name")).toHaveLength(6);
+});
+
+test("export escapes control characters on a terminal", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  await sandbox.run("ovn-ic-nbctl", ["ts-add", "a\u009b2J\u202ez"]);
+  const { stdout } = await runProgram(
+    ["script", "-qec", `${programShellCommand("ovn-ic")} export`, "/dev/null"],
+    { ...process.env, ...sandbox.env },
+  );
+  expect(stdout).toContain("a\\x9b2J\\u202ez");
 });

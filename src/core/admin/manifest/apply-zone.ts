@@ -85,6 +85,7 @@ function applyZone(
     const port = applyAttachment(txn, request, desired, attachments, index);
     declared.set(port, { options: desired.spec.options });
   }
+  if (prune) pruneOrphanedSwitchPorts(txn, owner);
   for (const table of ["NB_Global", "Logical_Router", "Logical_Router_Port"] as const)
     for (const { _uuid: uuid } of [...txn.rows(table)])
       if (declared.has(uuid) || !retained.has(uuid)) {
@@ -181,6 +182,20 @@ function listObsoleteAttachments(txn: NbTransaction, owner: string, desired: rea
         : { router, transitSwitch, port };
     });
   });
+}
+
+/** Deletes the switch ports that the manifest `owner` created and whose router port no longer exists. */
+function pruneOrphanedSwitchPorts(txn: NbTransaction, owner: string): void {
+  for (const { _uuid, other_config, ports } of [...txn.rows("Logical_Switch")]) {
+    if (!other_config.has("interconn-ts")) continue;
+    const orphans = ports.filter((uuid) => {
+      const port = txn.get("Logical_Switch_Port", uuid);
+      if (port?.external_ids.get(CREATOR_KEY) !== owner) return false;
+      const [routerPort] = txn.find("Logical_Router_Port", "name", port.options.get("router-port") ?? "");
+      return routerPort === undefined;
+    });
+    if (orphans.length > 0) txn.mutate("Logical_Switch", _uuid, "ports", "delete", orphans);
+  }
 }
 
 function applyChassisGroup(
