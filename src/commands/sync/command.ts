@@ -1,5 +1,7 @@
 import type { Command } from "commander";
 import { ConnectionError } from "ovsdb-client-ts";
+import type { Impact } from "#core/change/index";
+import { computeZoneImpact } from "#core/change/index";
 import type { ControllerOptions } from "#core/controller/index";
 import { Controller } from "#core/controller/index";
 import { describeProblem } from "#core/reconcile/index";
@@ -12,7 +14,7 @@ import { validateRemotes } from "../shared/remotes.ts";
 import { TerminationSignals } from "../shared/termination-signals.ts";
 import type { SyncReport } from "./format.ts";
 import type { SyncCommandOptions } from "./options.ts";
-import { buildConnectOptions, defineSyncCommand } from "./options.ts";
+import { buildConnectOptions, defineSyncCommand, requireSelectedZone } from "./options.ts";
 import { buildFailureOutcome, checkZoneParticipation } from "./outcomes.ts";
 import { printSyncResult, runControllerUntil, SyncRunLog } from "./run-controller.ts";
 import { applySavedPlan, savePlanFile } from "./saved-plan.ts";
@@ -31,6 +33,7 @@ async function runSync(options: SyncCommandOptions): Promise<void> {
   try {
     const { remotes, readFrom, tls } = buildConnectOptions(options);
     validateRemotes([...Object.values(remotes), ...Object.values(readFrom ?? {})], tls);
+    await requireSelectedZone(options, signals.abortSignal);
     if (options.watch) await runSyncWatch(options, signals);
     else await printSyncResult(options, signals, await runToCompletion(options, signals));
   } catch (error) {
@@ -126,7 +129,8 @@ async function runDryRun(
     rules: SIMULATION_RULES,
     readOnly: true,
   });
-  return runControllerUntil(
+  let impact: readonly Impact[] = [];
+  const report = await runControllerUntil(
     options,
     signals,
     controller,
@@ -139,10 +143,12 @@ async function runDryRun(
         warn: (note) => record.warn(note),
         finding: findings.finding,
       });
-      const { rows, problems, unfinished } = record.simulation;
+      const { rows, problems, unfinished, view } = record.simulation;
+      impact = computeZoneImpact(controller.view, view);
       for (const problem of problems) record.printWarning(describeProblem(problem));
       if (unfinished !== null) return { status: "error", message: unfinished };
       return checkZoneParticipation(controller) ?? { status: rows.length === 0 ? "in-sync" : "changes" };
     },
   );
+  return { ...report, impact };
 }

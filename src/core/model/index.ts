@@ -136,6 +136,7 @@ export {
   getNumericZoneOption,
   getZoneFilter,
   isDrained,
+  isDrainReverted,
   isStrict,
   nbGlobalRef,
   parseOptionNumber,

@@ -11,7 +11,7 @@ import { formatCountedNoun } from "#core/util/counted-noun";
 import { selectPalette } from "../colours.ts";
 import { promptConfirmation } from "../confirm.ts";
 import { checkOverwrite, writeFileAtomically } from "../files.ts";
-import { formatDatabaseName } from "../format/row-diff.ts";
+import { formatDatabaseName } from "../format/plan.ts";
 import { CommandError, writeEscaped } from "../index.ts";
 import { formatJsonOutput } from "../json-output.ts";
 import { EXIT_STATUS, print, printError, printJson } from "../output.ts";
@@ -34,6 +34,8 @@ export interface RunChangeOptions extends WriteOptions {
    * and the result. Warnings and errors are always printed.
    */
   readonly omit?: "unchanged" | "all";
+  /** Receives the JSON output instead of standard output, for commands that embed it in their own document. */
+  readonly onResult?: (result: object) => void;
 }
 
 /** Builds the request from the current rows. It is called again whenever the databases have changed. */
@@ -100,9 +102,11 @@ class ChangeRun {
       try {
         return await this.#attempt(savedDigest);
       } catch (error) {
-        if (error instanceof ConflictError && savedDigest === null && attempt < MAX_PLAN_ATTEMPTS)
+        const canReplan =
+          error instanceof ConflictError && savedDigest === null && attempt < MAX_PLAN_ATTEMPTS;
+        if (!canReplan) throw await this.#handleFailure(error);
+        if (this.#options.omit !== "all")
           writeEscaped(2, `ovn-icctl ${this.#command}: the databases changed concurrently; replanning\n`);
-        else throw await this.#handleFailure(error);
       }
     }
   }
@@ -218,8 +222,9 @@ class ChangeRun {
   }
 
   #finish(status: ChangeStatus, exitStatus: number, verification?: Verification): number {
-    const { json = false, omit } = this.#options;
-    if (json && omit !== "all") printJson(this.#command, this.#toJson(status, verification));
+    const { json = false, omit, onResult } = this.#options;
+    if (onResult !== undefined) onResult(this.#toJson(status, verification));
+    else if (json && omit !== "all") printJson(this.#command, this.#toJson(status, verification));
     return exitStatus;
   }
 
