@@ -17,6 +17,7 @@ import { createTempDirectory, OVN_IC_COMMAND, runProgram } from "#test/harness/p
 import { createRandom, SEED } from "#test/harness/random";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { HOUR_MS } from "#test/harness/wait";
+import { claimGatewayPorts } from "#test/harness/zones/gateway-claims";
 import { settle, startTwoSyncedZones, startTwoZones, syncOnce } from "#test/harness/zones/zones";
 
 const KILLS = Number(process.env.OVSDB_TEST_KILLS ?? 2);
@@ -194,6 +195,7 @@ test(
   "apply",
   async () => {
     const { sandbox, settled, nbctl } = await startTwoZones();
+    for (const n of [1, 2]) await claimGatewayPorts(sandbox, `az${n}`, `gw${n}`);
     const file = join(createTempDirectory(), "ic.yaml");
     writeFileSync(file, MANIFEST);
     const undo = async () => {

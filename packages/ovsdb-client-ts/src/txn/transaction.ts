@@ -231,7 +231,10 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
       throw new SchemaError(`table ${table}: cannot verify row ${uuid}: not in the replica`);
     const key = `${table} ${uuid}`;
     const done = this.#verified.get(key);
-    const known = columns.filter((name) => schema.columns.has(name) && done?.has(name) !== true);
+    // The server rejects a `wait` that lists a column twice.
+    const known = [...new Set(columns)].filter(
+      (name) => schema.columns.has(name) && done?.has(name) !== true,
+    );
     if (done !== undefined && known.length === 0) return;
     const unseen = known.find((name) => !this.#host.isMonitored(table, name));
     if (unseen !== undefined)

@@ -78,7 +78,7 @@ export function applyKeys(
   const write = (column: string, key: string, value: string | undefined): void => {
     const current = toMap(row[column]);
     // A concurrent drain or another manifest must not change the row between the check and the commit.
-    txn.verify(table, uuid, [...new Set([column, recordColumn])]);
+    txn.verify(table, uuid, [column, recordColumn]);
     if (isZoneOptions(column) && key === ADVERTISE_OPTION && current.has(DRAINED_OPTION)) {
       txn.setKey(table, uuid, column, DRAINED_OPTION, value ?? "");
       if (isDrained(current)) return;

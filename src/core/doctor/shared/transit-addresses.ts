@@ -1,8 +1,12 @@
 import type { Fix } from "#core/diagnostics/fixes";
 import { nbctlFix, quoteCtlValue } from "#core/diagnostics/fixes";
 import type { ZoneView } from "#core/model/index";
-import { listReservations } from "#core/model/index";
-import { findLowestFreeAddress, rankNetworksByUsage } from "#core/net/address-allocation";
+import { isTrue, listReservations } from "#core/model/index";
+import {
+  findHighestFreeAddress,
+  findLowestFreeAddress,
+  rankNetworksByUsage,
+} from "#core/net/address-allocation";
 import { hostKey, hostKeys, parsePortAddresses } from "#core/net/port-addresses";
 import type { Prefix } from "#core/net/prefix";
 import { clearHostBits, formatAddress, formatPrefix } from "#core/net/prefix";
@@ -48,7 +52,9 @@ export function suggestFreeAddress(view: ZoneView, port: PortBinding, network: P
       ...[...ids].flatMap(([key, value]) => (key.startsWith("incus-allocation-") ? value.split(",") : [])),
     ].map((address) => hostKey(address)),
   ]);
-  const free = findLowestFreeAddress(clearHostBits(network), (address) => taken.has(formatAddress(address)));
+  // Incus allocates from the bottom of the subnet, and does not look at existing ports.
+  const findFreeAddress = isTrue(ids.get("incus-managed")) ? findHighestFreeAddress : findLowestFreeAddress;
+  const free = findFreeAddress(clearHostBits(network), (address) => taken.has(formatAddress(address)));
   return free ? formatPrefix(free) : null;
 }
 
