@@ -74,6 +74,14 @@ describe("concurrently deleted rows", () => {
     expect(await client.select("Cage")).toEqual([]);
   });
 
+  test("are verified once if a column is listed twice", async () => {
+    const uuid = await makeCage("");
+    const transaction = replica.transaction();
+    transaction.verify("Cage", uuid, ["label", "label"]);
+    transaction.update("Cage", uuid, { weight: 1 });
+    expect(await transaction.commit()).toMatchObject({ status: "committed" });
+  });
+
   test("are detected by verify even if the columns have default values", async () => {
     const uuid = await makeCage("");
     const columns = [

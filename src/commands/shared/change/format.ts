@@ -83,7 +83,7 @@ const VERDICTS = {
   reverted: "Applied, but another client reverted it",
 } as const;
 
-/** Formats the result of verification. The observed impact is listed only if it differs from the plan. */
+/** Formats the result of verification. If the change is in effect, only the unplanned impact is listed. */
 export function formatVerification(
   { result, impact, problems }: Verification,
   plan: ChangePlan,
@@ -93,8 +93,11 @@ export function formatVerification(
   const verdict = plan.steps.length === 0 ? "An earlier change is not in effect yet" : VERDICTS[result];
   const style =
     result === "verified" ? palette.healthy : result === "unverified" ? palette.warning : palette.failed;
-  const isAsPlanned = JSON.stringify(impact) === JSON.stringify(plan.impact);
-  const observed = isAsPlanned || impact.length === 0 ? [] : ["Observed:", ...formatImpact(impact, palette)];
+  const planned = new Set(plan.impact.map((effect) => JSON.stringify(effect)));
+  const isInEffect = result === "verified" || result === "unverified";
+  const shown = isInEffect ? impact.filter((effect) => !planned.has(JSON.stringify(effect))) : impact;
+  const heading = isInEffect ? "Observed, but not planned:" : "Observed:";
+  const observed = shown.length === 0 ? [] : [heading, ...formatImpact(shown, palette)];
   return [
     `${style(`${verdict}${problems.length === 0 ? "." : ":"}`)}\n`,
     ...problems.map((problem) => formatProblem("  ", problem, palette)),
