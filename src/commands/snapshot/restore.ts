@@ -91,8 +91,8 @@ async function runRestore(file: string, options: RestoreCommandOptions): Promise
       const errors = checkSameDeployment(snapshot, live);
       const lostPorts =
         errors.length === 0 && isWanted("Transit_Switch") ? listUnrestorablePorts(snapshot, live) : [];
-      const portWarnings = lostPorts.filter(({ zone }) => !except.includes(zone ?? ""));
-      return { edits, errors, warnings: [...warnings, ...portWarnings] };
+      const manualSteps = lostPorts.filter(({ zone }) => !except.includes(zone ?? ""));
+      return { edits, errors, warnings, manualSteps };
     };
     return runChange("snapshot restore", session, buildRequest, options);
   });

@@ -13,6 +13,8 @@ export interface ChangeRequest {
   /** Command-specific reasons to refuse the change. `--force` overrides them. */
   readonly errors?: readonly ChangeProblem[];
   readonly warnings?: readonly ChangeProblem[];
+  /** Problems that remain after the change and that the operator must correct. They cause exit status 2. */
+  readonly manualSteps?: readonly ChangeProblem[];
   /** Zones whose controllers stay stopped. They are not simulated, and they need not be readable. */
   readonly retiredZones?: readonly string[];
   /**

@@ -55,6 +55,8 @@ export interface ForwardingEntry {
   readonly uuid?: string;
   /** The IC-SB port that has the next hop of a route or policy. */
   readonly nexthopPort?: string;
+  /** The next hop of a route. It is the last part of the entry's key. */
+  readonly nexthop?: string;
 }
 
 /** Entries by a key that does not depend on zone names or on the UUIDs that controllers generate. */
@@ -91,7 +93,10 @@ function summarizeViews(
 ): ForwardingState {
   const entries = new Map<string, ForwardingEntry>();
   const add: AddEntry = (entry, ...identity) =>
-    entries.set(joinKey(entry.kind, entry.name, entry.transitSwitch ?? "", ...identity), entry);
+    entries.set(
+      joinKey(entry.kind, entry.name, entry.transitSwitch ?? "", ...identity, entry.nexthop ?? ""),
+      entry,
+    );
   const getZoneName = (uuid: string) => icSb.Availability_Zone.get(uuid)?.name ?? "";
   const portsByAddress = new Map<string, string>();
   const findPort: FindPort = (transitSwitch, address) =>
@@ -110,7 +115,7 @@ function summarizeViews(
     const { transit_switch: transitSwitch, nexthop } = route;
     const [zone, name] = [getZoneName(route.availability_zone), networkKey(route.ip_prefix)];
     const port = findPort(transitSwitch, nexthop) ?? nexthop;
-    add({ kind: "advertisement", zone, name, transitSwitch }, route.route_table, port);
+    add({ kind: "advertisement", zone, name, transitSwitch, nexthop }, route.route_table, port);
   }
   for (const { name: zone, id, view } of zones) {
     const addInZone: AddEntry = (entry, ...identity) => add(entry, String(id), ...identity);
@@ -173,9 +178,11 @@ function addRouter(zone: string, view: ZoneView, router: LogicalRouter, findPort
     const path = resolveNexthop(route.nexthop, route.output_port);
     if (path === null) continue;
     const kind = isLearnedRoute(route) ? "learned-route" : "static-route";
+    // The controller updates the next hop of a learned route, but a static route keeps its next hop.
+    const nexthop = kind === "learned-route" ? route.nexthop : "";
     const entry = { ...location, name: networkKey(route.ip_prefix), transitSwitch: path.transitSwitch };
     add(
-      { kind, ...entry, uuid: route._uuid, nexthopPort: path.peer },
+      { kind, ...entry, uuid: route._uuid, nexthopPort: path.peer, nexthop },
       router._uuid,
       route.route_table,
       route.policy ?? "",

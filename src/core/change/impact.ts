@@ -2,13 +2,14 @@
 import type { ZoneView } from "../model/index.ts";
 import { groupByKeys, joinKey } from "../model/index.ts";
 import { formatCountedNoun } from "../util/counted-noun.ts";
-import type { ForwardingDiff, ForwardingEntry, ForwardingKind } from "./forwarding-state.ts";
+import type { ForwardingDiff, ForwardingEntry, ForwardingKind, ForwardingState } from "./forwarding-state.ts";
 import { diffForwarding, summarizeZoneForwarding } from "./forwarding-state.ts";
 
 /** Entries of one kind that a zone gains or loses on one transit switch or port. */
 export interface Impact {
   readonly kind: ForwardingKind;
-  readonly effect: "added" | "removed";
+  /** `changed` means that a route leads to the same port as before, but the port has a new address. */
+  readonly effect: "added" | "removed" | "changed";
   readonly zone: string;
   readonly transitSwitch: string | null;
   /** The routers that are affected; empty for rows of IC-SB. */
@@ -31,8 +32,13 @@ const IMPACT_TEXTS: Partial<Record<ForwardingKind, Partial<Record<Impact["effect
   advertisement: {
     added: counted("advertises", "route", "on"),
     removed: counted("withdraws", "route", "from"),
+    changed: counted("advertises a new next hop for", "route", "on"),
   },
-  "learned-route": { added: counted("learns", "route", "via"), removed: counted("loses", "route", "via") },
+  "learned-route": {
+    added: counted("learns", "route", "via"),
+    removed: counted("loses", "route", "via"),
+    changed: counted("changes the next hop of", "route", "via"),
+  },
   "connected-route": { added: counted("gains", "network", "on"), removed: counted("loses", "network", "on") },
   "static-route": {
     added: counted("can reach the next hop of", "static route", "via"),
@@ -59,9 +65,10 @@ export function affectsTraffic({ kind }: ForwardingEntry): boolean {
 
 /** Groups the entries that affect traffic. The result is sorted by zone, with losses first. */
 export function summarizeImpact(diff: ForwardingDiff): Impact[] {
-  const impact = (["removed", "added"] as const).flatMap((effect) =>
+  const entriesByEffect = pairChangedNexthops(diff);
+  const impact = (["removed", "changed", "added"] as const).flatMap((effect) =>
     Object.entries(IMPACT_TEXTS).flatMap(([kind, { [effect]: describe }]) => {
-      const groups = groupByKeys(diff[effect].values(), (entry) =>
+      const groups = groupByKeys(entriesByEffect[effect], (entry) =>
         entry.kind === kind ? [joinKey(entry.zone, entry.location ?? "", entry.transitSwitch ?? "")] : [],
       );
       return [...groups]
@@ -78,6 +85,26 @@ export function summarizeImpact(diff: ForwardingDiff): Impact[] {
     }),
   );
   return impact.sort((a, b) => (a.zone === b.zone ? 0 : a.zone < b.zone ? -1 : 1));
+}
+
+/** Treats a removed and an added route as one changed route if they differ only in the next hop. */
+function pairChangedNexthops({
+  added,
+  removed,
+}: ForwardingDiff): Record<Impact["effect"], ForwardingEntry[]> {
+  const omitNexthop = ([key, { nexthop = "" }]: [string, ForwardingEntry]) =>
+    key.slice(0, key.length - nexthop.length);
+  const select = (entries: ForwardingState, others: ForwardingState, isPaired: boolean) => {
+    const otherKeys = new Set([...others].map(omitNexthop));
+    return [...entries]
+      .filter((pair) => otherKeys.has(omitNexthop(pair)) === isPaired)
+      .map(([, entry]) => entry);
+  };
+  return {
+    removed: select(removed, added, false),
+    changed: select(added, removed, true),
+    added: select(added, removed, false),
+  };
 }
 
 /** Summarizes the difference between two states of one zone's four databases. */

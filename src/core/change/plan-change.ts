@@ -70,6 +70,8 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
   // reveals the zone's existing problems, which must not prevent the recovery.
   const recovering = steps.every(({ edit }) => edit.zone === null) ? listDisconnectedZones(fleet) : [];
   const isError = (problem: DoctorProblem) => isBlocking(problem) && !recovering.includes(problem.zone ?? "");
+  const blocking = newProblems.filter(isError);
+  const isWarning = ({ severity }: DoctorProblem) => severity === "warning";
   const unknown = listAffectedZones(fleet, steps, diff).filter(
     ({ name, view }) => view === null && !retiredZones.includes(name),
   );
@@ -83,7 +85,10 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
       ...attachments.errors,
       ...(converged ? [] : [NOT_CONVERGING]),
       ...findDependencyErrors(after, forwarding, diff),
-      ...newProblems.filter(isError).map(toChangeProblem),
+      // Doctor sorts invalid values last, because they are warnings, but they usually cause the errors.
+      ...[...blocking.filter(isWarning), ...blocking.filter((problem) => !isWarning(problem))].map(
+        toChangeProblem,
+      ),
       ...unknown.map(createUnreadableZoneError),
     ],
     warnings: [

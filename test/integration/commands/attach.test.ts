@@ -35,7 +35,8 @@ test("attach fails immediately if a database is missing", { timeout: 20_000 }, a
   const nowhere = ["--ic-nb-db=unix:/nowhere.sock", "--timeout=60"];
   expect(await runOvnIc(sandbox, "attach", "az1/lr1", "ts1", ...nowhere)).toEqual({
     stdout: "",
-    stderr: "ovn-icctl attach: unix:/nowhere.sock: No such file or directory\n",
+    stderr:
+      "ovn-icctl attach: cannot read OVN_IC_Northbound: unix:/nowhere.sock: No such file or directory\n",
     status: 1,
   });
 });

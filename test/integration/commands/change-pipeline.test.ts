@@ -68,6 +68,19 @@ test("a saved plan is applied only while its rows and impact are unchanged", asy
   expect(await run(`az drain az1 --plan ${file}`)).toMatchObject({ status: 0 });
   expect(await listLearnedRoutes(sandbox, "az2")).toEqual([]);
   expect(await listLearnedRoutes(sandbox, "az1")).toHaveLength(1);
+  // A plan that has nothing left to do must not pass for the reviewed one.
+  expect(await run(`az drain az1 --plan ${file}`)).toMatchObject(mismatch);
+});
+
+test("a new transit address changes the next hop of the routes that lead to it", async () => {
+  const { sandbox, run } = await startDeployment();
+  const { stdout, status } = await run("attach az1/lr1 ts1 --address=169.254.100.9/24 --yes");
+  expect(stdout).toContain(
+    "Impact:\n  az1 advertises a new next hop for 1 route on ts1: 10.0.1.0/24\n" +
+      "  az2 changes the next hop of 1 route via ts1: 10.0.1.0/24\nApplied and verified.\n",
+  );
+  expect(status).toBe(0);
+  expect(await listLearnedRoutes(sandbox, "az2")).toEqual(["10.0.1.1/24 169.254.100.9"]);
 });
 
 test("a change is refused if it affects an unreadable zone, and --force reports the zone as unverified", async () => {

@@ -50,7 +50,8 @@ test("restore preserves UUIDs and tunnel keys, never lowers the sequence number,
   expect(await runOvnIc(sandbox, "snapshot", "restore", file, "--dry-run")).toMatchObject({ status: 2 });
   const { status, stderr } = await runOvnIc(sandbox, "snapshot", "restore", file, "--yes");
   expect(stderr).toContain("az1: cannot restore port ts1-az1 on ts1");
-  expect(status).toBe(0);
+  expect(stderr).toContain("Applied, but manual steps remain:");
+  expect(status).toBe(2);
   for (const [, zone, command = ""] of stderr.matchAll(/run in (\w+): ovn-nbctl (.*)/g))
     await sandbox.run("ovn-nbctl", command.split(" "), zone);
   await settled();

@@ -1,7 +1,9 @@
 // Text and JSON output of the commands that write.
 
+import { isOwnershipKey } from "#core/admin/manifest/index";
 import type { ChangePlan, ChangeProblem, PlanStep } from "#core/change/index";
 import { SCHEMAS } from "#core/model/index";
+import type { RowDescription } from "#core/reconcile/index";
 import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette, TextStyle } from "../colours.ts";
 import type { DatabaseDiff } from "../format/plan.ts";
@@ -42,7 +44,13 @@ export function formatPlan(
 ): string {
   const lines = [
     ...steps.flatMap((step) => [
-      ...(asCommands ? [formatTransaction(step)] : formatDatabaseDiff(step, palette, MAX_ROWS_PER_TABLE)),
+      ...(asCommands
+        ? [formatTransaction(step)]
+        : formatDatabaseDiff(
+            { ...step, rows: step.rows.map(hideOwnershipRecords) },
+            palette,
+            MAX_ROWS_PER_TABLE,
+          )),
       "",
     ]),
     ...formatPlanSummary(
@@ -53,6 +61,18 @@ export function formatPlan(
     ),
   ];
   return `${lines.join("\n")}\n`;
+}
+
+/** Replaces the keys in which `apply` records ownership with a note. `--json` and `--commands` show the keys. */
+function hideOwnershipRecords(row: RowDescription): RowDescription {
+  const all = Object.entries(row.columns);
+  const visible = all.filter(([column]) => !isOwnershipKey(column.slice(column.indexOf(":") + 1)));
+  if (visible.length === all.length) return row;
+  return {
+    ...row,
+    columns: Object.fromEntries(visible),
+    why: "the manifest's ownership records also change",
+  };
 }
 
 /** Formats problems as `error: az1: text (IC0408)`, each followed by its hint. */
@@ -80,6 +100,7 @@ const VERDICTS = {
   unverified: "Applied, but not fully verified",
   pending: "Applied, but not in effect yet",
   failed: "Applied, but new errors have appeared",
+  incomplete: "Applied, but manual steps remain",
   reverted: "Applied, but another client reverted it",
 } as const;
 
@@ -90,11 +111,11 @@ export function formatVerification(
   palette: TerminalPalette,
 ): string {
   if (plan.steps.length === 0 && problems.length === 0) return "";
-  const verdict = plan.steps.length === 0 ? "An earlier change is not in effect yet" : VERDICTS[result];
+  const verdict = plan.steps.length === 0 ? "An earlier change is not fully in effect" : VERDICTS[result];
   const style =
     result === "verified" ? palette.healthy : result === "unverified" ? palette.warning : palette.failed;
   const planned = new Set(plan.impact.map((effect) => JSON.stringify(effect)));
-  const isInEffect = result === "verified" || result === "unverified";
+  const isInEffect = result === "verified" || result === "unverified" || result === "incomplete";
   const shown = isInEffect ? impact.filter((effect) => !planned.has(JSON.stringify(effect))) : impact;
   const heading = isInEffect ? "Observed, but not planned:" : "Observed:";
   const observed = shown.length === 0 ? [] : [heading, ...formatImpact(shown, palette)];

@@ -117,8 +117,11 @@ class ChangeRun {
     const { request, plan, digest } = prepared;
     this.#prepared = prepared;
     await this.#show(prepared);
-    if (plan.steps.length > 0 && savedDigest !== null && savedDigest !== digest)
-      throw new RefusalError(`${planFile} does not match the current plan\nhint: review the plan again`);
+    if (savedDigest !== null && savedDigest !== digest)
+      throw new RefusalError(
+        `saved plan ${planFile} does not match the current plan: the databases or the arguments have changed\n` +
+          "hint: create a new plan with --dry-run --out FILE",
+      );
     if (plan.errors.length > 0 && !force) {
       const hint = "correct the errors, or use --force to apply the changes anyway";
       throw new RefusalError(
@@ -127,7 +130,13 @@ class ChangeRun {
     }
     if (dryRun) {
       const status = plan.steps.length === 0 ? "unchanged" : "planned";
-      if (out !== undefined) writeFileAtomically(out, formatJsonOutput(this.#command, this.#toJson(status)));
+      if (out !== undefined) {
+        writeFileAtomically(out, formatJsonOutput(this.#command, this.#toJson(status)));
+        writeEscaped(
+          2,
+          `Saved the plan to ${out}. To apply it, repeat the command with --plan instead of --dry-run --out.\n`,
+        );
+      }
       return this.#finish(status, plan.steps.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.findings);
     }
     if (plan.steps.length > 0 && !yes && savedDigest === null) {
@@ -160,7 +169,10 @@ class ChangeRun {
     return { request, plan, steps, digest: computePlanDigest(plan, fleet) };
   }
 
-  async #show({ plan, steps }: PreparedPlan): Promise<void> {
+  async #show({ request, plan, steps }: PreparedPlan): Promise<void> {
+    // Without a prompt, the result lists the manual steps a moment later.
+    const isReviewed = this.#options.dryRun === true || this.#options.yes !== true;
+    const manualSteps = isReviewed ? (request.manualSteps ?? []) : [];
     const { json = false, omit, commands = false } = this.#options;
     const [stdout, stderr] = await Promise.all([
       selectPalette(process.stdout, process.env),
@@ -169,7 +181,8 @@ class ChangeRun {
     if (!json && omit !== "all" && steps.length > 0) print(formatPlan(plan, steps, stdout, commands));
     if (!json && omit === undefined && steps.length === 0) print("No changes.\n");
     printError(
-      formatProblems("warning", plan.warnings, stderr) + formatProblems("error", plan.errors, stderr),
+      formatProblems("warning", [...plan.warnings, ...manualSteps], stderr) +
+        formatProblems("error", plan.errors, stderr),
     );
   }
 

@@ -6,7 +6,6 @@ import type { DatabaseEdit } from "#core/admin/index";
 import { PreconditionError } from "#core/admin/index";
 import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
-import type { MonitoredDatabase } from "#core/state/fleet-monitor";
 import type { FleetState } from "#core/state/fleet-state";
 import type { TableSelection } from "#core/state/table-selection";
 import { isControllerRunning } from "#core/status/controller-lock";
@@ -107,15 +106,16 @@ export class ChangeSession {
   #open<D extends DatabaseName>(database: D, zone: number | null): OpenDatabase<D> {
     const monitored = this.watcher.follower.find(database, zone);
     const replica = monitored.getReplica(database);
-    if (replica === null) throw new CommandError(describeUnavailable(monitored, this.#timeout));
+    if (replica === null) {
+      const reason = monitored.connectionError ?? `no response within ${this.#timeout} s`;
+      const label = zone === null ? null : this.endpoints.zones[zone]?.name;
+      const owner = zone === null ? "" : label == null ? " of the local zone" : ` of zone ${label}`;
+      throw new CommandError(`cannot read ${SCHEMAS[database].name}${owner}: ${reason}`);
+    }
     const rows = monitored.rows(database);
     const remote = monitored.dumpResult.remote ?? "";
     return { replica, remote, table: (name) => rows.table(name), serverSchema: rows.serverSchema };
   }
-}
-
-function describeUnavailable({ database, connectionError }: MonitoredDatabase, timeout: number): string {
-  return connectionError ?? `${SCHEMAS[database].name} did not respond within ${timeout} s`;
 }
 
 /**

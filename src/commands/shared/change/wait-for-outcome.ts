@@ -25,8 +25,9 @@ export interface Verification {
    * - `pending`: a predicted change is still missing
    * - `failed`: an error has appeared that was not predicted
    * - `reverted`: another client has overwritten the change
+   * - `incomplete`: the change is in effect, but the request lists manual steps
    */
-  readonly result: "verified" | "unverified" | "pending" | "failed" | "reverted";
+  readonly result: "verified" | "unverified" | "pending" | "failed" | "reverted" | "incomplete";
   /** The observed effects of the change. */
   readonly impact: readonly Impact[];
   /** Why the result is not `verified`. */
@@ -46,7 +47,7 @@ const NOTHING_OBSERVED: Observation = {
 export async function waitForOutcome(
   session: ChangeSession,
   { outcome, unknownZones }: ChangePlan,
-  { findPendingReason, findRevert }: ChangeRequest,
+  { findPendingReason, findRevert, manualSteps = [] }: ChangeRequest,
   timeoutMs: number,
 ): Promise<Verification> {
   const signals = new TerminationSignals();
@@ -83,6 +84,8 @@ export async function waitForOutcome(
       if (pending.length > 0) {
         const stopped =
           isOver || idleMs >= CONTROLLER_START_WAIT_MS ? await findStoppedControllers(session, pending) : [];
+        if (stopped.length > 0 && manualSteps.length > 0)
+          return finish("incomplete", [...manualSteps, ...stopped, ...pending], EXIT_STATUS.findings);
         if (stopped.length > 0 && reason === null && !observed.isTrafficPending)
           return finish("unverified", [...stopped, ...pending], EXIT_STATUS.ok);
         if (stopped.length > 0 || isOver)
@@ -92,6 +95,8 @@ export async function waitForOutcome(
       } else if (isOver || (!mayBeReverted && (unclaimed.length === 0 || idleMs >= GATEWAY_CLAIM_WAIT_MS))) {
         const unknown = unknownZones.map((zone) => ({ zone, text: "the zone's databases were not read" }));
         const problems = [...unclaimed, ...unknown];
+        if (manualSteps.length > 0)
+          return finish("incomplete", [...manualSteps, ...problems], EXIT_STATUS.findings);
         return finish(problems.length > 0 ? "unverified" : "verified", problems, EXIT_STATUS.ok);
       }
       await session.watcher.next(Date.now() + POLL_INTERVAL_MS, signals.abortSignal, BATCH_WINDOW_MS);

@@ -75,7 +75,7 @@ const MAX_IMPACT_ITEMS = 3;
 export function formatImpact(impact: readonly Impact[], palette: TerminalPalette): string[] {
   return impact.map(({ effect, text, items }) => {
     const shown = items.length > MAX_IMPACT_ITEMS ? [...items.slice(0, MAX_IMPACT_ITEMS), "..."] : items;
-    const style = effect === "removed" ? palette.delete : palette.insert;
+    const style = { removed: palette.delete, changed: palette.update, added: palette.insert }[effect];
     return `  ${palette.wrap(`${style(toPrintable(text))}: ${toPrintable(shown.join(", "))}`, 4)}`;
   });
 }

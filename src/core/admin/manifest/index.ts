@@ -6,4 +6,4 @@ export { listDesiredAttachments, planChassisGroupPrune, planZoneApply } from "./
 export { exportManifest } from "./export.ts";
 export type { KeyValues, Manifest, ZoneManifest } from "./manifest.ts";
 export { getManifestName } from "./manifest.ts";
-export { ADVERTISE_OPTION, isOwnedOption } from "./ownership.ts";
+export { ADVERTISE_OPTION, isOwnedOption, isOwnershipKey } from "./ownership.ts";
