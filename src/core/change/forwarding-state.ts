@@ -57,6 +57,7 @@ export interface ForwardingEntry {
   readonly nexthopPort?: string;
   /** The next hop of a route. It is the last part of the entry's key. */
   readonly nexthop?: string;
+  readonly routeTable?: string;
 }
 
 /** Entries by a key that does not depend on zone names or on the UUIDs that controllers generate. */
@@ -182,7 +183,7 @@ function addRouter(zone: string, view: ZoneView, router: LogicalRouter, findPort
     const nexthop = kind === "learned-route" ? route.nexthop : "";
     const entry = { ...location, name: networkKey(route.ip_prefix), transitSwitch: path.transitSwitch };
     add(
-      { kind, ...entry, uuid: route._uuid, nexthopPort: path.peer, nexthop },
+      { kind, ...entry, uuid: route._uuid, nexthopPort: path.peer, nexthop, routeTable: route.route_table },
       router._uuid,
       route.route_table,
       route.policy ?? "",

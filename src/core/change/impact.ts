@@ -8,8 +8,11 @@ import { diffForwarding, summarizeZoneForwarding } from "./forwarding-state.ts";
 /** Entries of one kind that a zone gains or loses on one transit switch or port. */
 export interface Impact {
   readonly kind: ForwardingKind;
-  /** `changed` means that a route leads to the same port as before, but the port has a new address. */
-  readonly effect: "added" | "removed" | "changed";
+  /**
+   * `changed` means that a route leads to the same port as before, but the port has a new address. `reduced`
+   * means that a router loses a path to a prefix, but keeps another path to the same zone.
+   */
+  readonly effect: "added" | "removed" | "changed" | "reduced";
   readonly zone: string;
   readonly transitSwitch: string | null;
   /** The routers that are affected; empty for rows of IC-SB. */
@@ -38,6 +41,7 @@ const IMPACT_TEXTS: Partial<Record<ForwardingKind, Partial<Record<Impact["effect
     added: counted("learns", "route", "via"),
     removed: counted("loses", "route", "via"),
     changed: counted("changes the next hop of", "route", "via"),
+    reduced: counted("loses a redundant path of", "route", "via"),
   },
   "connected-route": { added: counted("gains", "network", "on"), removed: counted("loses", "network", "on") },
   "static-route": {
@@ -64,9 +68,9 @@ export function affectsTraffic({ kind }: ForwardingEntry): boolean {
 }
 
 /** Groups the entries that affect traffic. The result is sorted by zone, with losses first. */
-export function summarizeImpact(diff: ForwardingDiff): Impact[] {
-  const entriesByEffect = pairChangedNexthops(diff);
-  const impact = (["removed", "changed", "added"] as const).flatMap((effect) =>
+export function summarizeImpact(diff: ForwardingDiff, after: ForwardingState): Impact[] {
+  const entriesByEffect = classifyEffects(diff, after);
+  const impact = (["removed", "reduced", "changed", "added"] as const).flatMap((effect) =>
     Object.entries(IMPACT_TEXTS).flatMap(([kind, { [effect]: describe }]) => {
       const groups = groupByKeys(entriesByEffect[effect], (entry) =>
         entry.kind === kind ? [joinKey(entry.zone, entry.location ?? "", entry.transitSwitch ?? "")] : [],
@@ -87,11 +91,11 @@ export function summarizeImpact(diff: ForwardingDiff): Impact[] {
   return impact.sort((a, b) => (a.zone === b.zone ? 0 : a.zone < b.zone ? -1 : 1));
 }
 
-/** Treats a removed and an added route as one changed route if they differ only in the next hop. */
-function pairChangedNexthops({
-  added,
-  removed,
-}: ForwardingDiff): Record<Impact["effect"], ForwardingEntry[]> {
+/** Assigns an effect to each entry. A removed and an added route that differ only in the next hop are paired. */
+function classifyEffects(
+  { added, removed }: ForwardingDiff,
+  after: ForwardingState,
+): Record<Impact["effect"], ForwardingEntry[]> {
   const omitNexthop = ([key, { nexthop = "" }]: [string, ForwardingEntry]) =>
     key.slice(0, key.length - nexthop.length);
   const select = (entries: ForwardingState, others: ForwardingState, isPaired: boolean) => {
@@ -100,8 +104,28 @@ function pairChangedNexthops({
       .filter((pair) => otherKeys.has(omitNexthop(pair)) === isPaired)
       .map(([, entry]) => entry);
   };
+  const portZones = new Map(
+    [...removed.values(), ...after.values()].flatMap(({ kind, name, zone }) =>
+      kind === "port" ? [[name, zone]] : [],
+    ),
+  );
+  const getDestinations = ({
+    kind,
+    zone,
+    router = "",
+    name,
+    routeTable = "",
+    nexthopPort = "",
+  }: ForwardingEntry) =>
+    kind === "learned-route"
+      ? [joinKey(zone, router, routeTable, name, portZones.get(nexthopPort) ?? nexthopPort)]
+      : [];
+  const remaining = new Set([...after.values()].flatMap(getDestinations));
+  const isRedundant = (entry: ForwardingEntry) => getDestinations(entry).some((key) => remaining.has(key));
+  const lost = select(removed, added, false);
   return {
-    removed: select(removed, added, false),
+    removed: lost.filter((entry) => !isRedundant(entry)),
+    reduced: lost.filter(isRedundant),
     changed: select(added, removed, true),
     added: select(added, removed, false),
   };
@@ -109,5 +133,6 @@ function pairChangedNexthops({
 
 /** Summarizes the difference between two states of one zone's four databases. */
 export function computeZoneImpact(before: ZoneView, after: ZoneView): Impact[] {
-  return summarizeImpact(diffForwarding(summarizeZoneForwarding(before), summarizeZoneForwarding(after)));
+  const state = summarizeZoneForwarding(after);
+  return summarizeImpact(diffForwarding(summarizeZoneForwarding(before), state), state);
 }

@@ -77,7 +77,7 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
   );
   return {
     steps,
-    impact: summarizeImpact(diff),
+    impact: summarizeImpact(diff, forwarding),
     unknownZones: unknown.map(({ name }) => name),
     errors: [
       ...errors,

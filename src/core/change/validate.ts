@@ -73,12 +73,15 @@ export function findDependencyErrors(
     if (kind === "policy") return nb?.Logical_Router_Policy.get(uuid) !== undefined;
     return kind === "nat" && transitSwitch === undefined && nb?.NAT.get(uuid) !== undefined;
   };
-  const broken = summarizeImpact({
-    removed: new Map([...removed].filter(([, entry]) => isBroken(entry))),
-    added: new Map(
-      [...added].filter(([, entry]) => entry.kind === "nat" && entry.transitSwitch !== undefined),
-    ),
-  });
+  const broken = summarizeImpact(
+    {
+      removed: new Map([...removed].filter(([, entry]) => isBroken(entry))),
+      added: new Map(
+        [...added].filter(([, entry]) => entry.kind === "nat" && entry.transitSwitch !== undefined),
+      ),
+    },
+    forwarding,
+  );
   return broken.map(({ kind, effect, zone, routers, transitSwitch, items }) => {
     const subject = `router ${routers.join(", ")}`;
     const example = `${items[0]}${items.length > 1 ? ", ..." : ""}`;

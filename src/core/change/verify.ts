@@ -57,7 +57,7 @@ export function observeOutcome(live: FleetState, outcome: PredictedOutcome): Obs
   const isHarmless = ({ name, rows }: DoctorProblem) =>
     name === "port-not-bound" && rows.some((row) => harmlessPorts.has(row.name));
   return {
-    impact: summarizeImpact(diffForwarding(before, state)),
+    impact: summarizeImpact(diffForwarding(before, state), state),
     pending,
     isTrafficPending: [...notAdded, ...notRemoved].some(affectsTraffic),
     errors: newErrors

@@ -154,6 +154,8 @@ test("an unclaimed port is an error only if existing traffic is routed to it", a
   const second = await run("attach az2/lr1 ts2 --yes --timeout=5");
   expect(second.stderr).toMatch(/Applied, but new errors have appeared:\n {2}az2: .*\(IC0404\)/);
   expect(second.status).toBe(2);
+  const detached = await run("detach az2/lr1 ts2 --yes");
+  expect(detached.stdout).toContain("az1 loses a redundant path of 1 route via ts2: 10.0.2.0/24\n");
 });
 
 test("a rejected transaction releases the reserved address, and a rerun converges", async () => {

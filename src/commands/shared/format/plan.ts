@@ -75,7 +75,12 @@ const MAX_IMPACT_ITEMS = 3;
 export function formatImpact(impact: readonly Impact[], palette: TerminalPalette): string[] {
   return impact.map(({ effect, text, items }) => {
     const shown = items.length > MAX_IMPACT_ITEMS ? [...items.slice(0, MAX_IMPACT_ITEMS), "..."] : items;
-    const style = { removed: palette.delete, changed: palette.update, added: palette.insert }[effect];
+    const style = {
+      removed: palette.delete,
+      changed: palette.update,
+      reduced: palette.update,
+      added: palette.insert,
+    }[effect];
     return `  ${palette.wrap(`${style(toPrintable(text))}: ${toPrintable(shown.join(", "))}`, 4)}`;
   });
 }
