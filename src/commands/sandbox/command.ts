@@ -19,9 +19,11 @@ import {
   stopSandbox,
   toShellName,
 } from "#sandbox/index";
+import type { PlatformName } from "#sandbox/layouts/index";
+import { MAX_LAYOUT_ZONES, PLATFORM_LAYOUTS } from "#sandbox/layouts/index";
 import { collectNames } from "../shared/names.ts";
 import { getSignalNumber, TerminationSignals } from "../shared/termination-signals.ts";
-import { createExampleTopology, MAX_EXAMPLE_ZONES } from "./example-topology.ts";
+import { createExampleTopology, createPlatformExample, MAX_EXAMPLE_ZONES } from "./example-topology.ts";
 
 interface ControllerChoice {
   /** The zone for which the controller is chosen. If undefined, the choice is the default for all zones. */
@@ -34,7 +36,7 @@ interface SandboxCommandOptions {
   zone?: string[];
   controller?: ControllerChoice[];
   routes?: boolean;
-  example?: boolean;
+  example?: true | PlatformName;
   northd: boolean;
   ovnRoot?: string;
   schemas?: string;
@@ -65,9 +67,11 @@ export function sandboxCommand(): Command {
       parseController,
     )
     .option("--routes", "Enable route advertisement and learning in every zone")
-    .option(
-      "--example",
-      "Connect one router per zone to a transit switch; implies --controller builtin and --routes",
+    .addOption(
+      new Option(
+        "--example [PLATFORM]",
+        "Connect one router per zone to a transit switch, optionally as PLATFORM does; implies --controller builtin and --routes",
+      ).choices(Object.keys(PLATFORM_LAYOUTS)),
     )
     .addOption(new Option("--no-northd", "Do not run ovn-northd").conflicts("example"))
     .option("--ovn-root <DIR>", "Use the OVN installed under this prefix or root directory")
@@ -148,7 +152,8 @@ async function startWithExample(options: SandboxCommandOptions, signal: AbortSig
     // Add this program to the sandbox's PATH, so that the user can run suggested commands in the sandbox.
     const { file, args } = selfExecCommand([]);
     symlinkSync(args.at(-1) ?? file, join(sandbox.layout.azBin, "ovn-icctl"));
-    if (options.example) await createExampleTopology(sandbox, signal);
+    if (options.example === true) await createExampleTopology(sandbox, signal);
+    else if (options.example) await createPlatformExample(sandbox, PLATFORM_LAYOUTS[options.example], signal);
     return sandbox;
   } catch (error) {
     await sandbox.stop();
@@ -161,13 +166,14 @@ function buildSandboxOptions(
   signal: AbortSignal,
 ): Parameters<typeof startSandbox>[0] {
   const azs = options.zone ?? ["az1", "az2"];
-  const example = options.example ?? false;
+  const example = options.example !== undefined;
   const implied: ControllerChoice[] = example ? [{ az: undefined, kind: "builtin" }] : [];
   const controllers = resolveControllerKinds(azs, [...implied, ...(options.controller ?? [])]);
   if (example && controllers.size < azs.length)
     throw new Error("--example requires a controller in every zone");
-  if (example && azs.length > MAX_EXAMPLE_ZONES)
-    throw new Error(`--example supports at most ${MAX_EXAMPLE_ZONES} zones, got ${azs.length}`);
+  const maxZones = options.example === true ? MAX_EXAMPLE_ZONES : MAX_LAYOUT_ZONES;
+  if (example && azs.length > maxZones)
+    throw new Error(`--example supports at most ${maxZones} zones, got ${azs.length}`);
   const { dir, northd, ovnRoot, schemas, keep } = options;
   const routes = example || options.routes;
   const onUnexpectedEnd = (process: SandboxProcess) => {

@@ -7,7 +7,9 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { selfExecCommand } from "#platform/self-exec";
+import { joinCtlCommands } from "#sandbox/command-line";
 import type { Sandbox } from "#sandbox/index";
+import type { PlatformLayout } from "#sandbox/layouts/index";
 
 /**
  * Maximum number of zones in the example topology. The limit exists because each zone's number is used as an
@@ -17,10 +19,7 @@ export const MAX_EXAMPLE_ZONES = 250;
 
 /** Creates the topology and waits until all routes are learned. Every zone must have a controller. */
 export async function createExampleTopology(sandbox: Sandbox, signal: AbortSignal): Promise<void> {
-  const ovnIc = async (...words: readonly string[]) => {
-    const { file, args, options } = selfExecCommand(words);
-    await promisify(execFile)(file, args, { ...options, env: { ...process.env, ...sandbox.env }, signal });
-  };
+  const ovnIc = (...words: readonly string[]) => runSelf(sandbox, words, signal);
   const zones = [...sandbox.azs.keys()].map((name, index) => ({ name, n: index + 1 }));
   const set = joinCtlCommands("ts-add ts1", "set Transit_Switch ts1 other_config:subnet=169.254.100.0/24");
   await sandbox.run("ovn-ic-nbctl", set);
@@ -32,6 +31,45 @@ export async function createExampleTopology(sandbox: Sandbox, signal: AbortSigna
     zones.filter((other) => other.n !== n).map((other) => `--route=10.0.${other.n}.0/24@${name}/lr${n}`),
   );
   if (learned.length > 0) await ovnIc("wait", ...learned);
+}
+
+/** Creates a platform's layout instead of the default topology, and waits until all routes are learned. */
+export async function createPlatformExample(
+  sandbox: Sandbox,
+  layout: PlatformLayout,
+  signal: AbortSignal,
+): Promise<void> {
+  const zones = [...sandbox.azs.keys()].map((name, index) => ({
+    name,
+    ...layout.describeZone(name, index + 1),
+  }));
+  const allocations = zones.flatMap(({ attachment }) => attachment.icNbCommands);
+  await sandbox.run("ovn-ic-nbctl", joinCtlCommands(...layout.icNbCommands, ...allocations));
+  const learned: string[] = [];
+  for (const { name, router, vm, uplink, gateways, attachment, sbCommands, nbCommands } of zones) {
+    const prefixes = zones.flatMap((other) => (other.name === name ? [] : other.subnets));
+    const policies = prefixes.flatMap((prefix) => layout.followLearnedRoute?.(prefix, "added") ?? []);
+    const bindings = [
+      `lsp-bind ${vm.name} ${vm.chassis}`,
+      `lsp-bind cr-${attachment.routerPort} ${attachment.gateway}`,
+      ...(uplink.neighbor === null ? [] : [`lsp-bind cr-${uplink.neighbor.routerPort} ${gateways[0]}`]),
+    ];
+    await sandbox.run("ovn-sbctl", joinCtlCommands(...sbCommands), name);
+    await sandbox.run("ovn-nbctl", ["wait-until", "Logical_Switch", layout.transitSwitch], name);
+    await sandbox.run(
+      "ovn-nbctl",
+      ["--wait=sb", ...joinCtlCommands(...nbCommands, ...attachment.nbCommands, ...policies)],
+      name,
+    );
+    await sandbox.run("ovn-sbctl", joinCtlCommands(...bindings), name);
+    for (const prefix of prefixes) learned.push(`--route=${prefix}@${name}/${router}`);
+  }
+  if (learned.length > 0) await runSelf(sandbox, ["wait", ...learned], signal);
+}
+
+async function runSelf(sandbox: Sandbox, words: readonly string[], signal: AbortSignal): Promise<void> {
+  const { file, args, options } = selfExecCommand(words);
+  await promisify(execFile)(file, args, { ...options, env: { ...process.env, ...sandbox.env }, signal });
 }
 
 async function addNetwork(sandbox: Sandbox, zone: string, n: number): Promise<void> {
@@ -70,9 +108,4 @@ async function bindPorts(sandbox: Sandbox, zone: string, n: number): Promise<voi
     joinCtlCommands(`lsp-bind cr-lrp-lr${n}-ts1 gw${n}`, `lsp-bind vm${n} gw${n}`),
     zone,
   );
-}
-
-/** Joins ctl commands into one transaction. Arguments must not contain spaces. */
-function joinCtlCommands(...lines: readonly string[]): string[] {
-  return lines.flatMap((line, index) => [...(index === 0 ? [] : ["--"]), ...line.split(" ")]);
 }

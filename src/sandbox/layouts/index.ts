@@ -1,0 +1,13 @@
+// The rows that cloud platforms write, for tests and for example sandboxes.
+
+import { INCUS_LAYOUT } from "./incus.ts";
+import { KUBE_OVN_LAYOUT } from "./kube-ovn.ts";
+import { NEUTRON_LAYOUT } from "./neutron.ts";
+
+export type { PlatformLayout, ZoneLayout, ZoneVariation } from "./layout.ts";
+export { MAX_LAYOUT_ZONES } from "./layout.ts";
+
+/** The layouts by platform name. */
+export const PLATFORM_LAYOUTS = { "kube-ovn": KUBE_OVN_LAYOUT, incus: INCUS_LAYOUT, neutron: NEUTRON_LAYOUT };
+
+export type PlatformName = keyof typeof PLATFORM_LAYOUTS;
