@@ -62,7 +62,7 @@ export function addChassisGroup(name: string, routerPort: string, chassis: reado
   ];
 }
 
-/** Plans an uplink with NAT. All zones share the uplink's subnet, 198.51.100.0/24. */
+/** Plans an uplink with NAT. */
 export function planNatUplink(
   n: number,
   router: string,
@@ -70,8 +70,9 @@ export function planNatUplink(
   vm: string,
   variation: ZoneVariation,
 ) {
-  const address = `198.51.100.${n}0`;
-  const nexthop = "198.51.100.1";
+  const uplink = variation.sharedUplink ? "198.51.100" : `198.19.${n}`;
+  const address = `${uplink}.${n}0`;
+  const nexthop = `${uplink}.1`;
   const snat = variation.offLinkSnat ? `203.0.113.${n}0` : address;
   const floatingIp = variation.floatingIp ? snat.replace(/0$/, "5") : null;
   return {

@@ -8,6 +8,8 @@ export const MAX_LAYOUT_ZONES = 9;
 
 /** Variations of a zone. A platform ignores the variations that it does not offer. */
 export interface ZoneVariation {
+  /** Whether the uplink is in the subnet that all zones with this variation share. */
+  readonly sharedUplink?: boolean;
   /** Whether the SNAT address lies outside the uplink's subnet. */
   readonly offLinkSnat?: boolean;
   /** Whether the VM has a floating IP. */
