@@ -31,7 +31,11 @@ process.once("exit", () => rmSync(directory, { recursive: true, force: true }));
 process.env.OVSDB_TEST_SEED ??= "1";
 
 /** The test files that use module mocks. These files cannot share a process with other test files. */
-const REPLACING = ["test/oracle/ctl/differential-*.test.ts", "test/oracle/ctl/generated.test.ts"];
+const REPLACING = [
+  "test/oracle/ctl/differential-*.test.ts",
+  "test/oracle/ctl/generated.test.ts",
+  "test/oracle/change/*.test.ts",
+];
 
 /**
  * Defines a test project. Test files share worker processes to avoid reloading modules. Files that use module

@@ -113,14 +113,16 @@ export class Lab {
     await Promise.all(this.#sandboxes.map((one) => one.stop()));
   }
 
-  /** Starts a controller in every zone. */
-  async startControllers(getImplementation: (zone: string) => ControllerImplementation): Promise<void> {
+  /** Starts a controller in every zone for which `getImplementation` does not return null. */
+  async startControllers(
+    getImplementation: (zone: string) => ControllerImplementation | null,
+  ): Promise<void> {
     this.#written = [];
     await Promise.all(
       this.#active.map(async (zone) => {
-        if (getImplementation(zone) === "upstream")
-          this.#upstreamDaemons.push(await this.#startUpstream(zone));
-        else this.#controllers.push(this.#startController(zone));
+        const implementation = getImplementation(zone);
+        if (implementation === "upstream") this.#upstreamDaemons.push(await this.#startUpstream(zone));
+        else if (implementation !== null) this.#controllers.push(this.#startController(zone));
       }),
     );
   }
@@ -171,6 +173,13 @@ export class Lab {
       },
     ]);
     return controller;
+  }
+
+  /** Starts ovn-trace from the zone's OVN release as a daemon. The daemon reads the zone's SB only once. */
+  startTracer(zone: string): Promise<UpstreamDaemon> {
+    const { dir, sb } = this.#findZone(zone);
+    const args = ["ovn-trace", `--db=${sb}`, "--no-friendly-names"];
+    return UpstreamDaemon.start(this.#shell(zone), args, join(dir, "ovn-trace"));
   }
 
   #startController(zone: string): Controller {

@@ -56,6 +56,12 @@ test("a fresh deployment gets no note and no next step", async () => {
   expect(status).toBe(0);
 });
 
+test.each(["kube-ovn", "incus", "neutron"])("status reports the %s example as healthy", async (platform) => {
+  const status = [...OVN_IC_COMMAND, "status"];
+  const { stdout } = await runProgram([...OVN_IC_COMMAND, "sandbox", `--example=${platform}`, "--", ...status]);
+  expect(stdout).toMatch(/^All 2 zones are healthy\.$/m);
+});
+
 test("status and doctor accept a zone without transit ports", async () => {
   const ovnIc = programShellCommand("ovn-ic");
   const script = `${ovnIc} detach --yes az2/lr2 ts1 && ${ovnIc} status && ${ovnIc} doctor`;

@@ -1,0 +1,83 @@
+/** Decides whether the impact of a plan announced the loss of a flow. */
+import { BlockList, isIP } from "node:net";
+import type { Impact } from "#core/change/index";
+import type { Flow, FlowPath, Leg } from "./flows.ts";
+
+/** A flow that worked before a command, and that is lost or has another source address afterwards. */
+export interface BrokenFlow {
+  readonly flow: Flow;
+  readonly before: readonly FlowPath[];
+  readonly after: readonly FlowPath[];
+}
+
+/**
+ * Returns the entry that names a broken flow, if there is one. Only the following entries of a zone on the
+ * flow's path count:
+ *
+ * - a removed route or policy on a transit switch that the flow crossed, if it covers the destination or source
+ * - an added route or policy that covers the destination, if the flow is now diverted to its transit switch
+ * - a removed NAT rule that translated the flow, or an added NAT rule that translates it now
+ * - the gateway of a transit port that the flow crossed, if no other gateway takes the port over
+ *
+ * @param impact the entries, with zone IDs instead of zone names
+ */
+export function findNamingImpact(
+  impact: readonly Impact[],
+  { flow, before, after }: BrokenFlow,
+): Impact | undefined {
+  const { source, destination } = flow.packet;
+  const [oldLegs, newLegs] = [before.flatMap(({ legs }) => legs), after.flatMap(({ legs }) => legs)];
+  const isRebound = (port: string) =>
+    impact.some(
+      ({ kind, effect, items }) => kind === "gateway" && effect === "added" && items.includes(port),
+    );
+
+  return impact.find(({ kind, effect, zone, transitSwitch, items }) => {
+    const legs = (effect === "removed" ? oldLegs : newLegs).filter((leg) => leg.zone === zone);
+    const leavesOverSwitch = ({ exit }: Leg) => exit?.transitSwitch === transitSwitch;
+    const covers = (address: string) => items.some((item) => mentionsPrefixOf(item, address));
+    switch (kind) {
+      case "learned-route":
+      case "static-route":
+      case "policy":
+        if (effect === "removed")
+          return legs.length > 0 && oldLegs.some(leavesOverSwitch) && (covers(destination) || covers(source));
+        return (
+          covers(destination) &&
+          legs.some(
+            (leg) =>
+              leavesOverSwitch(leg) &&
+              !oldLegs.some((old) => old.zone === zone && old.outport === leg.outport),
+          )
+        );
+      case "nat":
+        // An item has the form "snat EXTERNAL for LOGICAL".
+        return items.some((item) =>
+          legs.some(({ translated }) => translated.includes(item.split(" ")[1] ?? "")),
+        );
+      case "gateway":
+        return (
+          effect === "removed" &&
+          items.some(
+            (port) =>
+              !isRebound(port) &&
+              oldLegs.some(({ exit, outport }) => exit !== null && [exit.port, outport].includes(port)),
+          )
+        );
+      default:
+        return false;
+    }
+  });
+}
+
+/** Checks whether a prefix, or a match expression, contains a prefix that covers an address. */
+function mentionsPrefixOf(text: string, address: string): boolean {
+  const family = isIP(address) === 6 ? "ipv6" : "ipv4";
+  return text.split(/[\s(){},]+/).some((word) => {
+    const [network = "", length = family === "ipv6" ? 128 : 32] = word.split("/");
+    if (isIP(network) !== isIP(address)) return false;
+    const prefix = new BlockList();
+    prefix.addSubnet(network, Number(length), family);
+    return prefix.check(address, family);
+  });
+}

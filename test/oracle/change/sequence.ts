@@ -1,0 +1,179 @@
+/** Runs one random sequence of write commands, and checks the flows after each command. */
+import type { ChangeProblem, Impact } from "#core/change/index";
+import type { PlatformName } from "#sandbox/layouts/index";
+import { diffRows } from "#test/harness/databases/normalize";
+import { Choices } from "./choices.ts";
+import type { Deployment, ZoneSetup } from "./deployment.ts";
+import type { Flow, FlowPath, FlowTracer } from "./flows.ts";
+import { formatPaths, getArrivalSource, listFlows } from "./flows.ts";
+import { runIcctl } from "./in-process.ts";
+import { findNamingImpact } from "./named-by-impact.ts";
+import type { Step, StepContext, StepKind } from "./steps.ts";
+import { exportManifest, STEP_GENERATORS, WEIGHTED_STEP_KINDS } from "./steps.ts";
+
+/** What the sequences have exercised. */
+export class Coverage {
+  sequences = 0;
+  /** The commands that changed a row, by kind. */
+  readonly applied: Partial<Record<StepKind, number>> = {};
+  /** The commands that were applied with `--force` although their plan had errors. */
+  forced = 0;
+  refused = 0;
+  unchanged = 0;
+  /** The flows that worked before a command that changed a row. */
+  judgedFlows = 0;
+  /** The broken flows that the impact named, by the kind of the entry. */
+  readonly excusedFlows: Partial<Record<Impact["kind"], number>> = {};
+}
+
+/** The part of a write command's `--json` output that the test reads. */
+interface ChangeOutput {
+  readonly status?: string;
+  readonly impact?: readonly Impact[];
+  readonly errors?: readonly ChangeProblem[];
+  readonly verification?: { readonly result: string; readonly problems: readonly ChangeProblem[] };
+}
+
+type FlowPaths = ReadonlyMap<Flow, readonly FlowPath[]>;
+
+export class Sequence {
+  readonly #deployment: Deployment;
+  readonly #tracer: FlowTracer;
+  readonly #coverage: Coverage;
+  readonly #choices: Choices;
+  readonly #transcript: string[] = [];
+  #flows: readonly Flow[] = [];
+
+  constructor(deployment: Deployment, tracer: FlowTracer, coverage: Coverage, seed: number) {
+    this.#deployment = deployment;
+    this.#tracer = tracer;
+    this.#coverage = coverage;
+    this.#choices = new Choices(seed);
+  }
+
+  /** @throws Error with the transcript of the sequence if a command violates the property */
+  async run(platform: PlatformName): Promise<void> {
+    const [deployment, choices] = [this.#deployment, this.#choices];
+    const log = (line: string) => void this.#transcript.push(line);
+    const setups = Array.from({ length: choices.pick([2, 2, 3]) }, () =>
+      generateZoneSetup(platform, choices),
+    );
+    const kinds = Array.from({ length: choices.pick([2, 3, 4]) }, () => choices.pick(WEIGHTED_STEP_KINDS));
+    for (const [i, setup] of setups.entries()) log(`az${i + 1}: ${JSON.stringify(setup)}`);
+    await deployment.build(platform, setups);
+    this.#flows = listFlows(deployment.zones);
+    this.#failOn(findLayoutViolations(await this.#tracer.traceAll(this.#flows)));
+
+    const snapshot = deployment.getPath("snapshot");
+    if (kinds.includes("restore")) {
+      const { status, stderr } = await runIcctl(["snapshot", "save", "--overwrite", snapshot]);
+      if (status !== 0) this.#failOn([stderr]);
+    }
+    const initial = { snapshot, manifest: kinds.includes("apply") ? await exportManifest() : "" };
+    for (const kind of kinds) {
+      const context = { deployment, choices, zone: choices.pick(deployment.zones), initial, log };
+      await this.#runStep(kind, await STEP_GENERATORS[kind](context), context);
+    }
+    this.#coverage.sequences++;
+  }
+
+  async #runStep(kind: StepKind, step: Step, { zone, log }: StepContext): Promise<void> {
+    const [deployment, choices, coverage] = [this.#deployment, this.#choices, this.#coverage];
+    if (step.isControllerStopped) await deployment.settle();
+    // A running controller would immediately undo a forced decommission.
+    const canForce = kind !== "fix" && step.isControllerStopped !== false;
+    const options = [
+      ...choices.maybe(canForce ? 0.3 : 0, "--force"),
+      ...choices.maybe(kind === "fix" ? 0 : 0.04, "--dry-run"),
+    ];
+    const args = [...step.args, ...options, "--yes", ...(kind === "fix" ? [] : ["--json"])];
+    const [rowsBefore, before] = await Promise.all([
+      deployment.listRows(),
+      this.#tracer.traceAll(this.#flows),
+    ]);
+
+    const { status, stdout, stderr } = await runIcctl(args);
+    const output: ChangeOutput = kind === "fix" || stdout === "" ? {} : JSON.parse(stdout);
+    const { impact = [], errors = [], verification } = output;
+    log(`$ ovn-icctl ${args.join(" ")}: ${output.status ?? "no plan"}, exit status ${status}`);
+    const details = [
+      ...impact.map(({ text, items }) => `impact: ${text}: ${items.join(", ")}`),
+      ...`${kind === "fix" ? stdout : ""}${stderr}`.split("\n"),
+    ];
+    for (const line of details) if (line !== "") log(`    ${line}`);
+    await deployment.settle();
+    const changedRows = diffRows(rowsBefore, await deployment.listRows(), ["before", "after"]);
+
+    const zoneIds = new Map(deployment.zones.map(({ name, id }) => [name, id]));
+    if (step.newName !== undefined && output.status === "applied") {
+      zoneIds.set(step.newName, zone.id);
+      zone.name = step.newName;
+      deployment.writeConfig();
+    }
+    if (changedRows.length === 0) coverage[status === 1 ? "refused" : "unchanged"]++;
+    else {
+      if (kind !== "fix" && output.status !== "applied")
+        this.#failOn(["the command was not applied, but rows changed", ...changedRows]);
+      coverage.applied[kind] = (coverage.applied[kind] ?? 0) + 1;
+      if (errors.length > 0) coverage.forced++;
+      // `doctor --fix` has no impact here, so that it cannot excuse any flow.
+      const entries = impact.map((entry) => ({ ...entry, zone: zoneIds.get(entry.zone) ?? entry.zone }));
+      this.#failOn(this.#judgeFlows(before, await this.#tracer.traceAll(this.#flows), entries));
+    }
+    if (verification?.result === "pending" || verification?.result === "failed")
+      this.#failOn([`the outcome differs from the plan: verification ${verification.result}`]);
+    if (step.isControllerStopped) {
+      log(`start the controller of ${zone.name}`);
+      await deployment.restartControllers();
+      await deployment.settle();
+    }
+  }
+
+  /** Describes the flows that a command broke although its impact did not name them. */
+  #judgeFlows(allBefore: FlowPaths, allAfter: FlowPaths, impact: readonly Impact[]): string[] {
+    const coverage = this.#coverage;
+    return [...allBefore].flatMap(([flow, before]) => {
+      const source = getArrivalSource(before);
+      if (source === null) return [];
+      coverage.judgedFlows++;
+      const after = allAfter.get(flow) ?? [];
+      if (getArrivalSource(after) === source) return [];
+      const entry = findNamingImpact(impact, { flow, before, after });
+      if (entry === undefined)
+        return [
+          `broken flow ${flow.name}\n  before: ${formatPaths(before)}\n  after:  ${formatPaths(after)}`,
+        ];
+      coverage.excusedFlows[entry.kind] = (coverage.excusedFlows[entry.kind] ?? 0) + 1;
+      return [];
+    });
+  }
+
+  #failOn(violations: readonly string[]): void {
+    if (violations.length > 0) throw new Error([...violations, "", ...this.#transcript].join("\n"));
+  }
+}
+
+function generateZoneSetup(platform: PlatformName, choices: Choices): ZoneSetup {
+  const hasNat = platform !== "kube-ovn";
+  return {
+    attached: choices.chance(0.8),
+    routing: choices.pick(["learned", "learned", "learned", "learned", "static", "policy"] as const),
+    sharedUplink: hasNat && choices.chance(0.3),
+    offLinkSnat: hasNat && choices.chance(0.4),
+    floatingIp: hasNat && choices.chance(0.3),
+    pinnedRouter: platform === "neutron" && choices.chance(0.2),
+  };
+}
+
+/** Compares the flows of a new deployment with the flows that its layout promises. */
+function findLayoutViolations(flows: FlowPaths): string[] {
+  return [...flows].flatMap(([{ name, from, to, packet, target }, paths]) => {
+    const isConnected = from === to || (from.setup.attached && to.setup.attached);
+    // A pinned router also applies SNAT to traffic between zones.
+    const isTranslated = target.port === from.uplink.name || (from !== to && from.setup.pinnedRouter);
+    const expected = isConnected ? (isTranslated ? from.uplink.source : packet.source) : null;
+    return getArrivalSource(paths) === expected
+      ? []
+      : [`flow ${name} of the layout: expected source ${expected}, got ${formatPaths(paths)}`];
+  });
+}
