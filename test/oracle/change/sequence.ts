@@ -165,13 +165,17 @@ function generateZoneSetup(platform: PlatformName, choices: Choices): ZoneSetup 
   };
 }
 
+/** A pinned router has no chassisredirect port, so its transit port is published without a gateway. */
+function hasTransitGateway({ attached, pinnedRouter }: ZoneSetup): boolean {
+  return attached && !pinnedRouter;
+}
+
 /** Compares the flows of a new deployment with the flows that its layout promises. */
 function findLayoutViolations(flows: FlowPaths): string[] {
   return [...flows].flatMap(([{ name, from, to, packet, target }, paths]) => {
-    const isConnected = from === to || (from.setup.attached && to.setup.attached);
-    // A pinned router also applies SNAT to traffic between zones.
-    const isTranslated = target.port === from.uplink.name || (from !== to && from.setup.pinnedRouter);
-    const expected = isConnected ? (isTranslated ? from.uplink.source : packet.source) : null;
+    const isConnected = from === to || (hasTransitGateway(from.setup) && hasTransitGateway(to.setup));
+    const source = target.port === from.uplink.name ? from.uplink.source : packet.source;
+    const expected = isConnected ? source : null;
     return getArrivalSource(paths) === expected
       ? []
       : [`flow ${name} of the layout: expected source ${expected}, got ${formatPaths(paths)}`];
