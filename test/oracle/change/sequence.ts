@@ -79,26 +79,26 @@ export class Sequence {
 
   async #runStep(kind: StepKind, step: Step, { zone, log }: StepContext): Promise<void> {
     const [deployment, choices, coverage] = [this.#deployment, this.#choices, this.#coverage];
-    if (step.isControllerStopped) await deployment.settle();
     // A running controller would immediately undo a forced decommission.
     const canForce = kind !== "fix" && step.isControllerStopped !== false;
     const options = [
       ...choices.maybe(canForce ? 0.3 : 0, "--force"),
-      ...choices.maybe(kind === "fix" ? 0 : 0.04, "--dry-run"),
+      ...choices.maybe(0.04, "--dry-run"),
     ];
-    const args = [...step.args, ...options, "--yes", ...(kind === "fix" ? [] : ["--json"])];
+    const args = [...step.args, ...options, "--yes", "--json"];
     const [rowsBefore, before] = await Promise.all([
       deployment.listRows(),
       this.#tracer.traceAll(this.#flows),
     ]);
 
     const { status, stdout, stderr } = await runIcctl(args);
-    const output: ChangeOutput = kind === "fix" || stdout === "" ? {} : JSON.parse(stdout);
+    const json: ChangeOutput & { readonly change?: ChangeOutput } = JSON.parse(stdout || "{}");
+    const output = json.change ?? json;
     const { impact = [], errors = [], verification } = output;
     log(`$ ovn-icctl ${args.join(" ")}: ${output.status ?? "no plan"}, exit status ${status}`);
     const details = [
       ...impact.map(({ text, items }) => `impact: ${text}: ${items.join(", ")}`),
-      ...`${kind === "fix" ? stdout : ""}${stderr}`.split("\n"),
+      ...stderr.split("\n"),
     ];
     for (const line of details) if (line !== "") log(`    ${line}`);
     await deployment.settle();
@@ -112,12 +112,12 @@ export class Sequence {
     }
     if (changedRows.length === 0) coverage[status === 1 ? "refused" : "unchanged"]++;
     else {
-      if (kind !== "fix" && output.status !== "applied")
+      if (output.status !== "applied")
         this.#failOn(["the command was not applied, but rows changed", ...changedRows]);
       coverage.applied[kind] = (coverage.applied[kind] ?? 0) + 1;
       if (errors.length > 0) coverage.forced++;
-      // `doctor --fix` has no impact here, so that it cannot excuse any flow.
-      const entries = impact.map((entry) => ({ ...entry, zone: zoneIds.get(entry.zone) ?? entry.zone }));
+      // `doctor --fix` must not break any flow, even if its impact names the flow.
+      const entries = (kind === "fix" ? [] : impact).map((entry) => ({ ...entry, zone: zoneIds.get(entry.zone) ?? entry.zone }));
       this.#failOn(this.#judgeFlows(before, await this.#tracer.traceAll(this.#flows), entries));
     }
     if (verification?.result === "pending" || verification?.result === "failed")

@@ -110,13 +110,10 @@ const undrain: StepGenerator = async ({ deployment, choices, zone, log }) => {
   return { args: ["az", "undrain", zone.name] };
 };
 
-const decommission: StepGenerator = async ({ deployment, choices, zone, log }) => {
-  const isControllerStopped = choices.chance(0.8);
-  if (isControllerStopped) {
-    log(`stop the controller of ${zone.name}`);
-    await deployment.restartControllers(zone);
-  }
-  return { args: ["az", "decommission", zone.name], isControllerStopped };
+const decommission: StepGenerator = async (context) => {
+  const isControllerStopped = context.choices.chance(0.8);
+  if (isControllerStopped) await stopController(context);
+  return { args: ["az", "decommission", context.zone.name], isControllerStopped };
 };
 
 const rename: StepGenerator = (context) => {
@@ -136,7 +133,7 @@ const restore: StepGenerator = async (context) => {
   return { args: ["snapshot", "restore", initial.snapshot] };
 };
 
-const fix: StepGenerator = async (context) => {
+const fixConfiguration: StepGenerator = async (context) => {
   const { choices, zone } = context;
   const { id, router, attachment, gateways } = zone;
   const other = pickOtherZone(context);
@@ -145,7 +142,8 @@ const fix: StepGenerator = async (context) => {
   const setSwitchPort = `${id} --if-exists set Logical_Switch_Port ${attachment.switchPort}`;
   const setIpv4 = (cidr = "") =>
     `${setRouterPort} networks=${[cidr, ...otherFamilies].map((one) => `"${one}"`).join()}`;
-  await injectFault(context, [
+  const repairable = [`${setSwitchPort} addresses=[]`, `${setRouterPort} gateway_chassis=[] ha_chassis_group=[]`];
+  await injectFault(context, choices.chance(0.5) ? repairable : [
     `${id} remove NB_Global . options ${choices.pick(["ic-route-adv", "ic-route-learn"])}`,
     `${id} set NB_Global . options:${choices.pick(["ic-route-lern=true", "ic-route-adv=yes", "ic_route_learn_default=true"])}`,
     `${id} set NB_Global . options:${choices.pick(["ic-route-denylist", "ic-route-denylst"])}=${other.subnets[0]}`,
@@ -153,15 +151,34 @@ const fix: StepGenerator = async (context) => {
     `${id} --may-exist lr-policy-add ${router} 32000 'ip4.dst == ${other.subnets[0]}' drop`,
     `${id} --may-exist lr-route-add ${router} 172.16.0.0/16 ${network.replace(/\d+\/\d+/, "28")}`,
     `${id}.sb set Chassis ${choices.pick(gateways)} other_config:is-interconn=false`,
-    `${setRouterPort} gateway_chassis=[] ha_chassis_group=[]`,
     `${setRouterPort} enabled=false`,
     setIpv4(other.attachment.networks[0]),
     setIpv4(network.replace(/\d+$/, choices.pick(["16", "32"]))),
-    `${setSwitchPort} ${choices.pick(["addresses=[]", "options:router-port=missing", 'type=""'])}`,
+    `${setSwitchPort} ${choices.pick(['addresses="02:00:00:aa:00:02"', "options:router-port=missing", 'type=""'])}`,
     `ic.sb create Availability_Zone name=stale-${choices.pick([...Array(1000).keys()])}`,
   ]);
   return { args: ["doctor", "--fix"] };
 };
+
+/** Leaves stale rows in a zone whose controller is stopped. Some of these rows still carry traffic. */
+const fixStaleRows: StepGenerator = async (context) => {
+  const { deployment, choices } = context;
+  const other = pickOtherZone(context);
+  await stopController(context);
+  await injectFault(context, [
+    `ic --if-exists ts-del ${choices.pick([SPARE_SWITCH, deployment.layout.transitSwitch])}`,
+    `${other.id} remove NB_Global . options ic-route-adv`,
+    `${other.id}.sb set Chassis ${choices.pick(other.gateways)} other_config:is-interconn=false`,
+    `${other.id} --if-exists lsp-del ${other.attachment.switchPort}`,
+  ]);
+  return { args: ["doctor", "--fix"], isControllerStopped: true };
+};
+
+async function stopController({ deployment, zone, log }: StepContext): Promise<void> {
+  log(`stop the controller of ${zone.name}`);
+  await deployment.restartControllers(zone);
+  await deployment.settle();
+}
 
 async function injectFault(
   { deployment, choices, log }: StepContext,
@@ -183,7 +200,7 @@ export const STEP_GENERATORS = {
   rename,
   decommission,
   restore,
-  fix,
+  fix: (context) => (context.choices.chance(0.3) ? fixStaleRows : fixConfiguration)(context),
 } satisfies Record<string, StepGenerator>;
 
 export type StepKind = keyof typeof STEP_GENERATORS;
