@@ -58,7 +58,13 @@ test("a fresh deployment gets no note and no next step", async () => {
 
 test.each(["kube-ovn", "incus", "neutron"])("status reports the %s example as healthy", async (platform) => {
   const status = [...OVN_IC_COMMAND, "status"];
-  const { stdout } = await runProgram([...OVN_IC_COMMAND, "sandbox", `--example=${platform}`, "--", ...status]);
+  const { stdout } = await runProgram([
+    ...OVN_IC_COMMAND,
+    "sandbox",
+    `--example=${platform}`,
+    "--",
+    ...status,
+  ]);
   expect(stdout).toMatch(/^All 2 zones are healthy\.$/m);
 });
 

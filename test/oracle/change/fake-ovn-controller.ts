@@ -68,7 +68,8 @@ export class FakeOvnController {
       return readSet(findReferencedRow(groups, port.ha_chassis_group)?.ha_chassis)
         .map((uuid) => findReferencedRow(members, uuid) ?? {})
         .sort((a, b) => Number(b.priority) - Number(a.priority))
-        .map((member) => findReferencedRow(local, member.chassis)).find((row) => row !== undefined);
+        .map((member) => findReferencedRow(local, member.chassis))
+        .find((row) => row !== undefined);
     };
     const updates = ports.flatMap((port): JsonValue[] => {
       if (port.type !== "chassisredirect" && port.type !== "l3gateway") return [];

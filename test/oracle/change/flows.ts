@@ -62,7 +62,8 @@ export function listFlows(zones: readonly DeployedZone[]): Flow[] {
     });
     return [
       createFlow(vm, vmAddress, EXTERNAL_HOST, from, { port: uplink.name, address: EXTERNAL_HOST }),
-      ...(uplink.floatingIp === null
+      // ovn-trace stops at the un-SNAT action of a pinned router, so it cannot follow inbound packets there.
+      ...(uplink.floatingIp === null || from.setup.pinnedRouter
         ? []
         : [
             createFlow(uplink, EXTERNAL_HOST, uplink.floatingIp, from, { port: vm.name, address: vmAddress }),

@@ -81,10 +81,7 @@ export class Sequence {
     const [deployment, choices, coverage] = [this.#deployment, this.#choices, this.#coverage];
     // A running controller would immediately undo a forced decommission.
     const canForce = kind !== "fix" && step.isControllerStopped !== false;
-    const options = [
-      ...choices.maybe(canForce ? 0.3 : 0, "--force"),
-      ...choices.maybe(0.04, "--dry-run"),
-    ];
+    const options = [...choices.maybe(canForce ? 0.3 : 0, "--force"), ...choices.maybe(0.04, "--dry-run")];
     const args = [...step.args, ...options, "--yes", "--json"];
     const [rowsBefore, before] = await Promise.all([
       deployment.listRows(),
@@ -117,7 +114,10 @@ export class Sequence {
       coverage.applied[kind] = (coverage.applied[kind] ?? 0) + 1;
       if (errors.length > 0) coverage.forced++;
       // `doctor --fix` must not break any flow, even if its impact names the flow.
-      const entries = (kind === "fix" ? [] : impact).map((entry) => ({ ...entry, zone: zoneIds.get(entry.zone) ?? entry.zone }));
+      const entries = (kind === "fix" ? [] : impact).map((entry) => ({
+        ...entry,
+        zone: zoneIds.get(entry.zone) ?? entry.zone,
+      }));
       this.#failOn(this.#judgeFlows(before, await this.#tracer.traceAll(this.#flows), entries));
     }
     if (verification?.result === "pending" || verification?.result === "failed")
@@ -173,8 +173,10 @@ function hasTransitGateway({ attached, pinnedRouter }: ZoneSetup): boolean {
 /** Compares the flows of a new deployment with the flows that its layout promises. */
 function findLayoutViolations(flows: FlowPaths): string[] {
   return [...flows].flatMap(([{ name, from, to, packet, target }, paths]) => {
-    const isConnected = from === to || (hasTransitGateway(from.setup) && hasTransitGateway(to.setup));
-    const source = target.port === from.uplink.name ? from.uplink.source : packet.source;
+    const isConnected = from === to || (from.setup.attached && hasTransitGateway(to.setup));
+    // A pinned router also applies SNAT to traffic between zones.
+    const isTranslated = target.port === from.uplink.name || (from !== to && from.setup.pinnedRouter);
+    const source = isTranslated ? from.uplink.source : packet.source;
     const expected = isConnected ? source : null;
     return getArrivalSource(paths) === expected
       ? []

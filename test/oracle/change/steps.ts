@@ -142,21 +142,29 @@ const fixConfiguration: StepGenerator = async (context) => {
   const setSwitchPort = `${id} --if-exists set Logical_Switch_Port ${attachment.switchPort}`;
   const setIpv4 = (cidr = "") =>
     `${setRouterPort} networks=${[cidr, ...otherFamilies].map((one) => `"${one}"`).join()}`;
-  const repairable = [`${setSwitchPort} addresses=[]`, `${setRouterPort} gateway_chassis=[] ha_chassis_group=[]`];
-  await injectFault(context, choices.chance(0.5) ? repairable : [
-    `${id} remove NB_Global . options ${choices.pick(["ic-route-adv", "ic-route-learn"])}`,
-    `${id} set NB_Global . options:${choices.pick(["ic-route-lern=true", "ic-route-adv=yes", "ic_route_learn_default=true"])}`,
-    `${id} set NB_Global . options:${choices.pick(["ic-route-denylist", "ic-route-denylst"])}=${other.subnets[0]}`,
-    `${id} set Logical_Router ${router} options:ic-route-filter-adv=10.0.0.0/33`,
-    `${id} --may-exist lr-policy-add ${router} 32000 'ip4.dst == ${other.subnets[0]}' drop`,
-    `${id} --may-exist lr-route-add ${router} 172.16.0.0/16 ${network.replace(/\d+\/\d+/, "28")}`,
-    `${id}.sb set Chassis ${choices.pick(gateways)} other_config:is-interconn=false`,
-    `${setRouterPort} enabled=false`,
-    setIpv4(other.attachment.networks[0]),
-    setIpv4(network.replace(/\d+$/, choices.pick(["16", "32"]))),
-    `${setSwitchPort} ${choices.pick(['addresses="02:00:00:aa:00:02"', "options:router-port=missing", 'type=""'])}`,
-    `ic.sb create Availability_Zone name=stale-${choices.pick([...Array(1000).keys()])}`,
-  ]);
+  const repairable = [
+    `${setSwitchPort} addresses=[]`,
+    `${setRouterPort} gateway_chassis=[] ha_chassis_group=[]`,
+  ];
+  await injectFault(
+    context,
+    choices.chance(0.5)
+      ? repairable
+      : [
+          `${id} remove NB_Global . options ${choices.pick(["ic-route-adv", "ic-route-learn"])}`,
+          `${id} set NB_Global . options:${choices.pick(["ic-route-lern=true", "ic-route-adv=yes", "ic_route_learn_default=true"])}`,
+          `${id} set NB_Global . options:${choices.pick(["ic-route-denylist", "ic-route-denylst"])}=${other.subnets[0]}`,
+          `${id} set Logical_Router ${router} options:ic-route-filter-adv=10.0.0.0/33`,
+          `${id} --may-exist lr-policy-add ${router} 32000 'ip4.dst == ${other.subnets[0]}' drop`,
+          `${id} --may-exist lr-route-add ${router} 172.16.0.0/16 ${network.replace(/\d+\/\d+/, "28")}`,
+          `${id}.sb set Chassis ${choices.pick(gateways)} other_config:is-interconn=false`,
+          `${setRouterPort} enabled=false`,
+          setIpv4(other.attachment.networks[0]),
+          setIpv4(network.replace(/\d+$/, choices.pick(["16", "32"]))),
+          `${setSwitchPort} ${choices.pick(['addresses="02:00:00:aa:00:02"', "options:router-port=missing", 'type=""'])}`,
+          `ic.sb create Availability_Zone name=stale-${choices.pick([...Array(1000).keys()])}`,
+        ],
+  );
   return { args: ["doctor", "--fix"] };
 };
 
