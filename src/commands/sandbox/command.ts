@@ -22,6 +22,7 @@ import {
 import type { PlatformName } from "#sandbox/layouts/index";
 import { MAX_LAYOUT_ZONES, PLATFORM_LAYOUTS } from "#sandbox/layouts/index";
 import { collectNames } from "../shared/names.ts";
+import { print } from "../shared/output.ts";
 import { getSignalNumber, TerminationSignals } from "../shared/termination-signals.ts";
 import { createExampleTopology, createPlatformExample, MAX_EXAMPLE_ZONES } from "./example-topology.ts";
 
@@ -114,8 +115,6 @@ async function runSandbox(command: readonly string[], options: SandboxCommandOpt
   if (options.keep && command.length > 0) {
     throw new Error("--keep cannot be used with a COMMAND");
   }
-  // Ignore EPIPE, e.g. from `| head -1`, so that the servers keep running.
-  process.stdout.on("error", () => {});
   closeInspector();
   const signals = new TerminationSignals();
   const started = performance.now();
@@ -209,7 +208,7 @@ function printEnvironment(description: SandboxLayout, options: SandboxCommandOpt
   const text = options.json
     ? `${JSON.stringify({ dir, icNb, icSb, azs, env }, undefined, 2)}\n`
     : formatShellExports(description);
-  process.stdout.write(text);
+  print(text);
 }
 
 async function waitForSignal(
