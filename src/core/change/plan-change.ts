@@ -1,6 +1,6 @@
 import type { DoctorProblem } from "../doctor/index.ts";
 import { findInconsistentZones } from "../doctor/index.ts";
-import type { FleetState } from "../state/fleet-state.ts";
+import { FleetState } from "../state/fleet-state.ts";
 import type { ChangePlan, ChangeRequest, PlanStep } from "./change.ts";
 import { describeEdit } from "./describe-edit.ts";
 import { diffForwarding, summarizeForwarding } from "./forwarding-state.ts";
@@ -50,7 +50,10 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
     ...findMismatchErrors(edited),
     ...findDeletedInUseErrors(edited, steps),
   ];
-  const current = { forwarding: summarizeForwarding(fleet), problems: findProblems(fleet) };
+  // The simulated states omit the databases of retired zones. Their rows must not count as removed.
+  const remaining =
+    retiredZones.length === 0 ? fleet : new FleetState(fleet.dumps, fleet.rows, new Set(retiredZones));
+  const current = { forwarding: summarizeForwarding(remaining), problems: findProblems(fleet) };
   const directDiff = diffForwarding(current.forwarding, summarizeForwarding(edited));
 
   const { converged } = await simulation.converge();
