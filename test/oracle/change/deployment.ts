@@ -2,6 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { vi } from "vitest";
+import { connectRouter } from "#sandbox/layouts/commands";
 import type { PlatformLayout, PlatformName, ZoneLayout, ZoneVariation } from "#sandbox/layouts/index";
 import { PLATFORM_LAYOUTS } from "#sandbox/layouts/index";
 import { DatabaseClients } from "#test/harness/databases/database-clients";
@@ -14,11 +15,13 @@ import type { OvnRelease } from "#test/harness/programs/ovn-sid";
 import { FakeOvnController } from "./fake-ovn-controller.ts";
 import { readKey, readSet } from "./wire-values.ts";
 
-/** A second transit switch, to which no router is attached at first. */
+/** A second transit switch, which the platform does not manage. */
 export const SPARE_SWITCH = "ts-spare";
 
 export interface ZoneSetup extends ZoneVariation {
   readonly attached: boolean;
+  /** Whether an attached router also has a port on `SPARE_SWITCH`. Two such zones have ECMP routes. */
+  readonly spareLink: boolean;
   /** How the router reaches the other zones. */
   readonly routing: "learned" | "static" | "policy";
 }
@@ -94,7 +97,11 @@ export class Deployment {
     await lab.settle();
     for (const zone of zones) {
       const attachment = zone.setup.attached
-        ? [...zone.attachment.nbCommands, ...this.#routeManually(zone, attached)]
+        ? [
+            ...zone.attachment.nbCommands,
+            ...this.#linkToSpareSwitch(zone),
+            ...this.#routeManually(zone, attached),
+          ]
         : [];
       await this.run(zone.id, [...zone.nbCommands, ...attachment]);
       if (zone.setup.attached) await this.#setNatGatewayPort(zone);
@@ -148,6 +155,21 @@ export class Deployment {
       );
     });
     return (await Promise.all(lines)).flat();
+  }
+
+  #linkToSpareSwitch(zone: DeployedZone): string[] {
+    if (!zone.setup.spareLink) return [];
+    const n = this.zones.indexOf(zone) + 1;
+    const link = {
+      routerPort: `lrp-spare-${zone.id}`,
+      switchPort: `lsp-spare-${zone.id}`,
+      mac: `02:00:00:bb:00:0${n}`,
+      networks: [`169.254.200.${n}/24`],
+    };
+    return [
+      ...connectRouter(zone.router, SPARE_SWITCH, link),
+      `lrp-set-gateway-chassis ${link.routerPort} ${zone.gateways[0]} 1`,
+    ];
   }
 
   /** Returns the commands that replace learned routes with static routes or reroute policies. */

@@ -120,6 +120,8 @@ export class Sequence {
       }));
       this.#failOn(this.#judgeFlows(before, await this.#tracer.traceAll(this.#flows), entries));
     }
+    if (kind === "decommission" && impact.some((entry) => entry.kind === "nat"))
+      this.#failOn(["the impact names a NAT rule, but the command changes no router"]);
     if (verification?.result === "pending" || verification?.result === "failed")
       this.#failOn([`the outcome differs from the plan: verification ${verification.result}`]);
     if (step.isControllerStopped) {
@@ -155,7 +157,7 @@ export class Sequence {
 
 function generateZoneSetup(platform: PlatformName, choices: Choices): ZoneSetup {
   const hasNat = platform !== "kube-ovn";
-  return {
+  const setup = {
     attached: choices.chance(0.8),
     routing: choices.pick(["learned", "learned", "learned", "learned", "static", "policy"] as const),
     sharedUplink: hasNat && choices.chance(0.3),
@@ -163,6 +165,7 @@ function generateZoneSetup(platform: PlatformName, choices: Choices): ZoneSetup 
     floatingIp: hasNat && choices.chance(0.3),
     pinnedRouter: platform === "neutron" && choices.chance(0.2),
   };
+  return { ...setup, spareLink: setup.routing === "learned" && !setup.pinnedRouter && choices.chance(0.4) };
 }
 
 /** A pinned router has no chassisredirect port, so its transit port is published without a gateway. */
