@@ -1,6 +1,7 @@
 import type { DoctorProblem } from "../doctor/index.ts";
 import { findInconsistentZones } from "../doctor/index.ts";
 import { FleetState } from "../state/fleet-state.ts";
+import { findAttachmentProblems } from "./attachment-problems.ts";
 import type { ChangePlan, ChangeRequest, PlanStep } from "./change.ts";
 import { describeEdit } from "./describe-edit.ts";
 import { diffForwarding, summarizeForwarding } from "./forwarding-state.ts";
@@ -54,6 +55,7 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
   const remaining =
     retiredZones.length === 0 ? fleet : new FleetState(fleet.dumps, fleet.rows, new Set(retiredZones));
   const current = { forwarding: summarizeForwarding(remaining), problems: findProblems(fleet) };
+  const attachments = findAttachmentProblems(fleet, edited);
   const directDiff = diffForwarding(current.forwarding, summarizeForwarding(edited));
 
   const { converged } = await simulation.converge();
@@ -81,12 +83,17 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
     errors: [
       ...errors,
       ...editErrors,
+      ...attachments.errors,
       ...(converged ? [] : [NOT_CONVERGING]),
       ...findDependencyErrors(after, forwarding, diff),
       ...newProblems.filter(isError).map(toChangeProblem),
       ...unknown.map(createUnreadableZoneError),
     ],
-    warnings: [...warnings, ...newProblems.filter((problem) => !isError(problem)).map(toChangeProblem)],
+    warnings: [
+      ...warnings,
+      ...attachments.warnings,
+      ...newProblems.filter((problem) => !isError(problem)).map(toChangeProblem),
+    ],
     outcome: {
       before: current.forwarding,
       diff,

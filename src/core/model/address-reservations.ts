@@ -2,6 +2,7 @@
  * Address reservations on a transit switch. The reservations are stored in the switch's `external_ids` column
  * in IC-NB.
  */
+import type { TransitSwitch } from "../schema/ic-nb.ts";
 
 /**
  * The prefix of the `external_ids` keys that reserve addresses on a transit switch, as in
@@ -14,6 +15,11 @@ export function formatReservationKey(address: string): string {
   return `${RESERVATION_KEY_PREFIX}${address}`;
 }
 
+/** Checks whether an `external_ids` key reserves an address. */
+export function isReservationKey(key: string): boolean {
+  return key.startsWith(RESERVATION_KEY_PREFIX);
+}
+
 /** Returns the reserved addresses and their owners. `attach` writes the owner as `ZONE/ROUTER`. */
 export function listReservations(
   externalIds: ReadonlyMap<string, string>,
@@ -23,4 +29,22 @@ export function listReservations(
       ? [{ address: key.slice(RESERVATION_KEY_PREFIX.length), owner }]
       : [],
   );
+}
+
+/** The prefix of the keys in which Incus records a zone's addresses, as in `incus-allocation-az1="IPV4,IPV6"`. */
+const INCUS_ALLOCATION_KEY_PREFIX = "incus-allocation-";
+
+/**
+ * Returns the addresses that Incus has allocated, without a prefix length. The owner is `SWITCH-ZONE`, the name
+ * that Incus gives to the zone's switch port.
+ */
+export function listIncusAllocations({
+  name,
+  external_ids,
+}: TransitSwitch): { address: string; owner: string }[] {
+  return [...external_ids].flatMap(([key, value]) => {
+    if (!key.startsWith(INCUS_ALLOCATION_KEY_PREFIX)) return [];
+    const owner = `${name}-${key.slice(INCUS_ALLOCATION_KEY_PREFIX.length)}`;
+    return (value.match(/[^\s,]+/g) ?? []).map((address) => ({ address, owner }));
+  });
 }

@@ -17,6 +17,7 @@ import { createTempDirectory, OVN_IC_COMMAND, runProgram } from "#test/harness/p
 import { createRandom, SEED } from "#test/harness/random";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { HOUR_MS } from "#test/harness/wait";
+import { claimGatewayPorts } from "#test/harness/zones/gateway-claims";
 import { settle, startTwoSyncedZones, startTwoZones, syncOnce } from "#test/harness/zones/zones";
 
 const KILLS = Number(process.env.OVSDB_TEST_KILLS ?? 2);
@@ -160,7 +161,7 @@ test(
     const undo = async () => {
       await nbctl(
         "az1",
-        ...joinCtlCommands("--if-exists lrp-del lrp-lr1-ts2", "--if-exists lsp-del lsp-ts2-lr1"),
+        ...joinCtlCommands("--if-exists lrp-del lrp-lr1-ts2", "--if-exists lsp-del lsp-ts2-az1-lr1"),
       );
       await sandbox.run("ovn-ic-nbctl", ["clear", "Transit_Switch", "ts2", "external_ids"]);
     };
@@ -194,6 +195,7 @@ test(
   "apply",
   async () => {
     const { sandbox, settled, nbctl } = await startTwoZones();
+    for (const n of [1, 2]) await claimGatewayPorts(sandbox, `az${n}`, `gw${n}`);
     const file = join(createTempDirectory(), "ic.yaml");
     writeFileSync(file, MANIFEST);
     const undo = async () => {

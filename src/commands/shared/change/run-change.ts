@@ -26,7 +26,7 @@ import type { Verification } from "./wait-for-outcome.ts";
 import { waitForOutcome } from "./wait-for-outcome.ts";
 
 /** Limits replanning after concurrent changes. */
-const MAX_PLAN_ATTEMPTS = 20;
+const MAX_PLAN_ATTEMPTS = 100;
 
 export interface RunChangeOptions extends WriteOptions {
   /**
@@ -102,9 +102,11 @@ class ChangeRun {
       try {
         return await this.#attempt(savedDigest);
       } catch (error) {
-        if (error instanceof ConflictError && savedDigest === null && attempt < MAX_PLAN_ATTEMPTS)
+        const canReplan =
+          error instanceof ConflictError && savedDigest === null && attempt < MAX_PLAN_ATTEMPTS;
+        if (!canReplan) throw await this.#handleFailure(error);
+        if (this.#options.omit !== "all")
           writeEscaped(2, `ovn-icctl ${this.#command}: the databases changed concurrently; replanning\n`);
-        else throw await this.#handleFailure(error);
       }
     }
   }
