@@ -70,10 +70,13 @@ export class Sequence {
       if (status !== 0) this.#failOn([stderr]);
     }
     const initial = { snapshot, manifest: kinds.includes("apply") ? await exportManifest() : "" };
-    for (const kind of kinds) {
+    const runRandomStep = async (kind: StepKind) => {
       const context = { deployment, choices, zone: choices.pick(deployment.zones), initial, log };
       await this.#runStep(kind, await STEP_GENERATORS[kind](context), context);
-    }
+    };
+    for (const kind of kinds) await runRandomStep(kind);
+    // Most random commands break nothing. A final removal tests the impact on the state that they leave.
+    if (choices.chance(0.6)) await runRandomStep(choices.pick(["detach", "drain"] as const));
     this.#coverage.sequences++;
   }
 
