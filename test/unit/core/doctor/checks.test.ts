@@ -97,6 +97,14 @@ test("suggests readdressing only one of two ports in different subnets", () => {
   ]);
 });
 
+test("reports an IC-SB route with a link-local next hop as invalid, not as stale", () => {
+  const fixture = new FleetFixture();
+  fixture.set("ic.sb", "Route", "az1", { ip_prefix: "fd00:1::1/64", nexthop: "fe80::ff:fe00:1" });
+  const codes = findProblems(fixture).map(({ code }) => code);
+  expect(codes).toContain("IC0607");
+  expect(codes).not.toContain("IC0703");
+});
+
 test("reports a disabled router as disabled, not as missing a gateway", () => {
   const fixture = new FleetFixture();
   fixture.set("az1.nb", "Logical_Router", "lr1", { enabled: false });
