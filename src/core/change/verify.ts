@@ -1,6 +1,7 @@
 /** Compares the live databases with the predicted result of a change. */
 import type { DoctorProblem } from "../doctor/index.ts";
-import { joinKey } from "../model/index.ts";
+import { groupByKeys, joinKey } from "../model/index.ts";
+import { parsePrefix, prefixContains } from "../net/prefix.ts";
 import { FleetState } from "../state/fleet-state.ts";
 import type { ForwardingDiff, ForwardingEntry, ForwardingState } from "./forwarding-state.ts";
 import { diffForwarding, summarizeForwarding } from "./forwarding-state.ts";
@@ -47,7 +48,12 @@ export function observeOutcome(live: FleetState, outcome: PredictedOutcome): Obs
     missing.filter((e) => !isGateway(e)),
     remaining.filter((e) => !isGateway(e)),
   ];
-  const pending = [...describePending(notAdded, "added"), ...describePending(notRemoved, "removed")];
+  const outdatedGateways = findOutdatedGateways(fleet, diff);
+  const pending = [
+    ...describePending(notAdded, "added"),
+    ...describePending(notRemoved, "removed"),
+    ...outdatedGateways,
+  ];
 
   const unclaimed = missing.filter(isGateway);
   const newErrors = pending.length > 0 ? [] : subtractProblems(findProblems(fleet), knownProblems);
@@ -59,7 +65,10 @@ export function observeOutcome(live: FleetState, outcome: PredictedOutcome): Obs
   return {
     impact: summarizeImpact(diffForwarding(before, state)),
     pending,
-    isTrafficPending: [...notAdded, ...notRemoved].some(affectsTraffic),
+    isTrafficPending:
+      [...notAdded, ...notRemoved].some(affectsTraffic) ||
+      hasOutdatedPort(notAdded, diff) ||
+      outdatedGateways.length > 0,
     errors: newErrors
       .filter((problem) => problem.severity === "error" && !isHarmless(problem))
       .map(toChangeProblem),
@@ -72,19 +81,59 @@ export function observeOutcome(live: FleetState, outcome: PredictedOutcome): Obs
 }
 
 /**
+ * Reports the zones whose controllers have not passed on the move of a port to another gateway. The port's own
+ * zone copies the gateway from its SB to IC-SB, and every other zone copies it from IC-SB to its own SB.
+ */
+function findOutdatedGateways(fleet: FleetState, { removed }: ForwardingDiff): ChangeProblem[] {
+  const moved = new Set([...removed.values()].flatMap(({ kind, name }) => (kind === "gateway" ? name : [])));
+  const bindings = [...fleet.ic.icSb.Port_Binding].filter(({ logical_port }) => moved.has(logical_port));
+  return bindings.flatMap(({ logical_port: port, gateway }) =>
+    [...fleet.zones.values()].flatMap(({ name: zone, view }) => {
+      if (view === null) return [];
+      const routerPort = view.nbIndexes.switchPortByName.get(port)?.options.get("router-port");
+      const binding = view.sbIndexes.portByName.get(routerPort === undefined ? port : `cr-${routerPort}`);
+      const chassis = view.sb.Chassis.get(binding?.chassis ?? "")?.name;
+      if (chassis === undefined || chassis === gateway) return [];
+      if (routerPort !== undefined)
+        return { zone, text: `gateway ${chassis} of port ${port} has not been published in IC-SB` };
+      return gateway === ""
+        ? []
+        : { zone, text: `port ${port} is still bound to its old gateway ${chassis}` };
+    }),
+  );
+}
+
+/**
+ * Checks whether a port whose MAC or IP addresses have changed is still published with the old ones. Other
+ * zones then send their traffic to an address that no longer exists.
+ */
+function hasOutdatedPort(notAdded: readonly ForwardingEntry[], { removed }: ForwardingDiff): boolean {
+  const isPort = ({ kind }: ForwardingEntry) => kind === "port" || kind === "remote-port";
+  const replaced = new Set([...removed.values()].filter(isPort).map(({ name }) => name));
+  return notAdded.some((entry) => isPort(entry) && replaced.has(entry.name));
+}
+
+/**
  * Checks whether traffic that worked before the change depends on a port. That is the case if the port was
- * bound before, or if a new route on its transit switch shares a prefix with an existing route.
+ * bound before, or if a new route on its transit switch has the same prefix as an existing route between
+ * zones, or a more specific one.
  */
 function carriesExistingTraffic(port: ForwardingEntry, { before, diff }: PredictedOutcome): boolean {
   const entries = [...before.values()];
   if (entries.some(({ kind, name }) => kind === "gateway" && name === port.name)) return true;
-  const getRouteKeys = ({ kind, zone, router = "", name }: ForwardingEntry) =>
-    kind === "learned-route" || kind === "static-route" ? [joinKey(zone, router, name)] : [];
-  const existing = new Set(entries.flatMap(getRouteKeys));
-  return [...diff.added.values()].some(
-    (entry) =>
-      entry.transitSwitch === port.transitSwitch && getRouteKeys(entry).some((key) => existing.has(key)),
+  const added = listRoutes([...diff.added.values()].filter((e) => e.transitSwitch === port.transitSwitch));
+  const existing = groupByKeys(listRoutes(entries), ({ router }) => [router]);
+  return added.some(({ router, prefix }) =>
+    existing.get(router)?.some((route) => prefixContains(route.prefix, prefix)),
   );
+}
+
+/** Returns the prefix of each learned or static route, with a key that identifies the route's router. */
+function listRoutes(entries: readonly ForwardingEntry[]) {
+  return entries.flatMap(({ kind, zone, router = "", name }) => {
+    const prefix = kind === "learned-route" || kind === "static-route" ? parsePrefix(name) : null;
+    return prefix === null ? [] : { router: joinKey(zone, router), prefix };
+  });
 }
 
 const PENDING_NOUNS: Readonly<Record<ForwardingEntry["kind"], string>> = {

@@ -127,6 +127,55 @@ test("a stopped controller gives exit status 4 instead of success", async () => 
   expect(status).toBe(4);
 });
 
+test("a new MAC address that a stopped controller has not copied gives exit status 4", async () => {
+  const { run, az2 } = await startDeployment();
+  await az2.close();
+  const { stderr, status } = await run("attach az1/lr1 ts1 --mac=02:00:00:aa:aa:aa --yes");
+  expect(stderr).toContain("Applied, but not in effect yet:\n  az2: no controller is running\n");
+  expect(status).toBe(4);
+});
+
+test.each([
+  ["az1", "az1: gateway gw3 of port ts1-az1 has not been published in IC-SB"],
+  ["az2", "az2: port ts1-az1 is still bound to its old gateway gw1"],
+] as const)(
+  "moving a gateway while the controller of %s is stopped gives exit status 4",
+  async (zone, text) => {
+    const deployment = await startDeployment();
+    const { run, nbctl, sbctl, settled } = deployment;
+    await sbctl("az1", "chassis-add", "gw3", "geneve", "192.0.2.33");
+    await sbctl("az1", "set", "Chassis", "gw3", "other_config:is-interconn=true");
+    await settled();
+    await deployment[zone].close();
+    const old = (await nbctl("az1", "get", "Logical_Router_Port", "lr1-ts1", "gateway_chassis")).trim();
+    const result = run("attach az1/lr1 ts1 --gateway=gw3 --yes");
+    await Promise.race([
+      result,
+      nbctl("az1", "wait-until", "Logical_Router_Port", "lr1-ts1", `gateway_chassis!=${old}`),
+    ]);
+    await sbctl("az1", "lsp-unbind", "cr-lr1-ts1", "--", "lsp-bind", "cr-lr1-ts1", "gw3");
+    const { stderr, status } = await result;
+    expect(stderr).toContain(`Applied, but not in effect yet:\n  ${zone}: no controller is running\n`);
+    expect(stderr).toContain(text);
+    expect(status).toBe(4);
+  },
+);
+
+test("an unclaimed port is an error if its route is more specific than a route in use", async () => {
+  const { sandbox, run, nbctl, settled } = await startDeployment();
+  await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
+  await nbctl("az1", "set", "Logical_Router_Port", "lr1-ts1", "options:ic-route-filter-learn=192.168.0.0/16");
+  await nbctl("az1", "lr-route-add", "lr1", "10.0.2.0/23", "169.254.100.2");
+  await settled();
+  await run("attach az1/lr1 ts2 --advertise=192.168.0.0/16 --yes");
+  await claimGatewayPorts(sandbox, "az1", "gw1");
+  await settled();
+  const { stdout, stderr, status } = await run("attach az2/lr1 ts2 --yes --timeout=5");
+  expect(stdout).toContain("az1 learns 1 route via ts2: 10.0.2.0/24");
+  expect(stderr).toMatch(/Applied, but new errors have appeared:\n {2}az2: .*\(IC0404\)/);
+  expect(status).toBe(2);
+});
+
 test("an unclaimed port is an error only if existing traffic is routed to it", async () => {
   const { sandbox, run, settled } = await startDeployment();
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
