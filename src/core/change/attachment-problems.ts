@@ -17,7 +17,7 @@ import { groupByKeys } from "../util/group-by.ts";
 import { shellQuote } from "../util/printable.ts";
 import type { ChangeProblem } from "./problem.ts";
 
-/** A router port on a transit switch that a change attaches or gives new addresses. */
+/** A router port on a transit switch that a change attaches or gives a new MAC or IP address. */
 interface ChangedPort {
   readonly zone: string;
   readonly view: ZoneView;
@@ -32,7 +32,8 @@ interface ChangedPort {
 /**
  * Reports new addresses that are reserved for another owner or that overlap another network of the router, and
  * warns about new ports of Neutron routers. These are not doctor checks, because they can be intended: a port
- * that was created manually may use the address that `ipam next` reserved under any name.
+ * that was created manually may use the address that `ipam next` reserved under any name. Also reports
+ * multicast MAC addresses.
  *
  * @param edited the state after the edits, before the controllers react
  */
@@ -42,7 +43,11 @@ export function findAttachmentProblems(
 ): { readonly errors: ChangeProblem[]; readonly warnings: ChangeProblem[] } {
   const ports = [...listChangedPorts(before, edited)];
   return {
-    errors: ports.flatMap((port) => [...findReservedAddresses(edited, port), ...findOverlaps(port)]),
+    errors: ports.flatMap((port) => [
+      ...findReservedAddresses(edited, port),
+      ...findOverlaps(port),
+      ...findMulticastMac(port),
+    ]),
     warnings: ports.filter(({ isNew, router }) => isNew && isNeutronRouter(router)).map(createNeutronWarning),
   };
 }
@@ -60,7 +65,8 @@ function* listChangedPorts(before: FleetState, edited: FleetState): Generator<Ch
         const old = oldView.nbIndexes.routerPortByName.get(port.name);
         const isNew = old === undefined || findTransitSwitchOfRouterPort(oldView, old) !== transitSwitch;
         const addresses = port.networks.filter((address) => isNew || !old.networks.includes(address));
-        if (addresses.length > 0) yield { zone, view, router, port, transitSwitch, isNew, addresses };
+        if (addresses.length > 0 || port.mac !== old?.mac)
+          yield { zone, view, router, port, transitSwitch, isNew, addresses };
       }
   }
 }
@@ -103,6 +109,12 @@ function findOverlaps({ zone, view, router, port, transitSwitch, addresses }: Ch
     const text = `address ${address} of port ${port.name} overlaps the network of port ${other.name} on ${router.name}`;
     return [{ zone, text }];
   });
+}
+
+function findMulticastMac({ zone, port }: ChangedPort): ChangeProblem[] {
+  if ((Number.parseInt(port.mac, 16) & 1) === 0) return [];
+  const text = `MAC address ${port.mac} of port ${port.name} is a multicast address, so OVN would drop the port's packets`;
+  return [{ zone, text, hint: "choose an address whose first byte is even" }];
 }
 
 function createNeutronWarning({ zone, router, port }: ChangedPort): ChangeProblem {

@@ -127,6 +127,15 @@ test("a stopped controller gives exit status 4 instead of success", async () => 
   expect(status).toBe(4);
 });
 
+test("a multicast MAC address is refused", async () => {
+  const { run } = await startDeployment();
+  const { stderr, status } = await run("attach az1/lr1 ts1 --mac=01:00:5e:00:00:01 --yes");
+  expect(stderr).toContain(
+    "error: az1: MAC address 01:00:5e:00:00:01 of port lr1-ts1 is a multicast address",
+  );
+  expect(status).toBe(1);
+});
+
 test("a new MAC address that a stopped controller has not copied gives exit status 4", async () => {
   const { run, az2 } = await startDeployment();
   await az2.close();
