@@ -1,8 +1,14 @@
 // The `az` subcommands that write. They change the zone's NB if its controller is expected to act, and IC-SB
-// if the controller is gone.
+// if the controller is gone. Address reservations in IC-NB follow the zone's name.
 
 import type { DatabaseEdit } from "#core/admin/index";
-import { adoptZoneRow, deleteZoneRows, setZoneDrained, setZoneName } from "#core/admin/index";
+import {
+  adoptZoneRow,
+  deleteZoneRows,
+  moveZoneReservations,
+  setZoneDrained,
+  setZoneName,
+} from "#core/admin/index";
 import type { ChangeProblem, ChangeRequest } from "#core/change/index";
 import { DRAINED_OPTION, isDrainReverted, isTrue } from "#core/model/index";
 import type { FleetState } from "#core/state/fleet-state";
@@ -94,7 +100,11 @@ function describeRemainingRoutes(fleet: FleetState, name: string): string | null
   return zone !== undefined || hasStaleRoutes ? `${zone ?? "a zone"} still has learned routes` : null;
 }
 
-/** Deletes a zone's rows from IC-SB, and waits until no other zone has its routes. */
+function buildReservationMove(zone: string, next: string | null): DatabaseEdit<"icNb"> {
+  return { database: "icNb", zone: null, fill: (txn) => moveZoneReservations(txn, zone, next) };
+}
+
+/** Deletes a zone's rows from IC-SB, releases its addresses, and waits until no other zone has its routes. */
 export function decommissionZone(zone: string, options: WriteOptions): Promise<number> {
   const edit: DatabaseEdit<"icSb"> = {
     database: "icSb",
@@ -118,10 +128,18 @@ export function decommissionZone(zone: string, options: WriteOptions): Promise<n
       // An unknown name is not an error, because an interrupted run may have removed the zone already.
       const closest = findClosestMatch(zone, fleet.zones.keys());
       const hint = closest === undefined ? "ovn-icctl az list" : `did you mean "${closest}"?`;
+      const reminder = {
+        zone,
+        text: "the zone is still configured",
+        hint: "after decommissioning, remove it from the config file or the --az option, and from any manifests",
+      };
+      const reminders = session.getZoneEndpoints(zone)?.name === zone ? [reminder] : [];
       return {
-        edits: [edit],
+        edits: [edit, buildReservationMove(zone, null)],
         errors: reasons.length === 0 ? errors : [...errors, inUse],
-        warnings: fleet.zones.has(zone) ? warnings : [{ zone: null, text: `unknown zone "${zone}"`, hint }],
+        warnings: fleet.zones.has(zone)
+          ? [...warnings, ...reminders]
+          : [{ zone: null, text: `unknown zone "${zone}"`, hint }],
         retiredZones: [zone],
         findPendingReason: (live) =>
           live.ic.icSbIndexes.zoneByName.has(zone)
@@ -163,8 +181,14 @@ export function renameZone(name: string, next: string, options: WriteOptions): P
           text: `write commands will refuse zone ${next} while it is configured under its old name`,
           hint: describeRelabeling(session.endpoints, name, next),
         });
+      if (!isRenamed)
+        warnings.push({
+          zone: name,
+          text: "manifests that use the old name will no longer apply",
+          hint: `change ${name} to ${next} under "zones" in each manifest`,
+        });
       return {
-        edits: [edit],
+        edits: [edit, buildReservationMove(name, next)],
         warnings,
         findPendingReason: ({ ic: { icSbIndexes } }) =>
           icSbIndexes.zoneByName.has(next) && !icSbIndexes.zoneByName.has(name)
@@ -191,7 +215,7 @@ export function adoptZone(former: string, name: string, options: WriteOptions): 
       const controller = await checkController();
       const conflicts = findAdoptionConflicts(session.fleet(), former, name);
       return {
-        edits: [edit],
+        edits: [edit, buildReservationMove(former, name)],
         errors: [...controller.errors, ...conflicts],
         warnings: controller.warnings,
         retiredZones: [former],

@@ -19,4 +19,10 @@ export {
   ensureLocalTransitRouterPort,
   removeTransitRouterPort,
 } from "./transit-router.ts";
-export { adoptZoneRow, deleteZoneRows, setZoneDrained, setZoneName } from "./zone-lifecycle.ts";
+export {
+  adoptZoneRow,
+  deleteZoneRows,
+  moveZoneReservations,
+  setZoneDrained,
+  setZoneName,
+} from "./zone-lifecycle.ts";

@@ -1,7 +1,14 @@
 /** Transactions that drain, delete, rename and adopt a zone. */
 import type { Transaction } from "ovsdb-client-ts";
 import type { Schemas } from "../model/index.ts";
-import { DRAINED_OPTION, isDrained, isOwnedByZone, ZONE_OWNED_TABLES } from "../model/index.ts";
+import {
+  DRAINED_OPTION,
+  formatReservationKey,
+  isDrained,
+  isOwnedByZone,
+  listReservations,
+  ZONE_OWNED_TABLES,
+} from "../model/index.ts";
 import type { AvailabilityZone } from "../schema/ic-sb.ts";
 import { PreconditionError } from "./edit.ts";
 
@@ -65,4 +72,20 @@ export function adoptZoneRow(txn: IcSbTransaction, former: string, name: string)
   deleteZoneRows(txn, name);
   txn.verify("Availability_Zone", row._uuid, ["name"]);
   txn.update("Availability_Zone", row._uuid, { name });
+}
+
+/** Moves the address reservations of a zone's routers to the zone name `next`, or releases them if it is null. */
+export function moveZoneReservations(
+  txn: Transaction<Schemas["icNb"]>,
+  zone: string,
+  next: string | null,
+): void {
+  for (const { _uuid, external_ids } of [...txn.rows("Transit_Switch")])
+    for (const { address, owner } of listReservations(external_ids)) {
+      if (!owner.startsWith(`${zone}/`)) continue;
+      const key = formatReservationKey(address);
+      txn.verify("Transit_Switch", _uuid, ["external_ids"]);
+      if (next === null) txn.removeKey("Transit_Switch", _uuid, "external_ids", key);
+      else txn.setKey("Transit_Switch", _uuid, "external_ids", key, next + owner.slice(zone.length));
+    }
 }

@@ -2,6 +2,7 @@
 import type { ZoneView } from "../model/index.ts";
 import {
   findTransitSwitchOfRouterPort,
+  formatReservationKey,
   isNeutronRouter,
   listIncusAllocations,
   listReservations,
@@ -83,7 +84,11 @@ function findReservedAddresses({ ic }: FleetState, changed: ChangedPort): Change
     const other = reservations.find(({ owner }) => !ownNames.includes(owner));
     if (other === undefined) return [];
     const text = `address ${address} of port ${port.name} is already allocated to ${other.owner}`;
-    return [{ zone, text, hint: shellQuote(["ovn-icctl", "ipam", "list", transitSwitch]) }];
+    const list = shellQuote(["ovn-icctl", "ipam", "list", transitSwitch]);
+    const free = shellQuote(["ovn-icctl", "ipam", "free", transitSwitch, other.address]);
+    // `ipam free` cannot release an Incus allocation.
+    const canFree = ts.external_ids.has(formatReservationKey(other.address));
+    return [{ zone, text, hint: canFree ? `run ${list}; if the reservation is stale, run ${free}` : list }];
   });
 }
 

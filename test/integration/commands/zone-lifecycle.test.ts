@@ -25,6 +25,17 @@ function writeConfig(sandbox: Sandbox, zonesByLabel: Readonly<Record<string, str
   return `--config=${file}`;
 }
 
+/** Reserves 169.254.100.11, .12 and so on for the owners. */
+function reserveAddresses(sandbox: Sandbox, ...owners: string[]): Promise<string> {
+  const keys = owners.map((owner, i) => `external_ids:"ovn-ic-address:169.254.100.${11 + i}/24"=${owner}`);
+  return sandbox.run("ovn-ic-nbctl", ["set", "Transit_Switch", "ts1", ...keys]);
+}
+
+async function listReservationOwners(sandbox: Sandbox): Promise<unknown[]> {
+  const rows = await selectRows(sandbox, "ic.nb", "Transit_Switch", "external_ids");
+  return rows.flatMap(([ids]) => Object.values(ids ?? {}));
+}
+
 const refusedWith = (text: string) => ({ status: 1, stderr: expect.stringContaining(text) });
 
 test("draining, restoring and decommissioning a zone leaves no trace in other zones", async () => {
@@ -58,10 +69,15 @@ test("draining, restoring and decommissioning a zone leaves no trace in other zo
     refusedWith("az2: its controller is running"),
   );
   await az2.close();
-  expect(await az("decommission", "az2", "--yes")).toMatchObject({ status: 0, stderr: "" });
+  await reserveAddresses(sandbox, "az2/lr1", "az20/lr1");
+  const stderr =
+    "warning: az2: the zone is still configured\n" +
+    "    hint: after decommissioning, remove it from the config file or the --az option, and from any manifests\n";
+  expect(await az("decommission", "az2", "--yes")).toMatchObject({ status: 0, stderr });
+  expect(await listReservationOwners(sandbox)).toEqual(["az20/lr1"]);
   expect((await az("list")).stdout).toMatch(/^ZONE.*\naz1 .*\naz2 +0 +0 +0 +not registered\n$/);
   const again = { status: 0, stdout: "No changes.\n" };
-  expect(await az("decommission", "az2", "--yes")).toEqual({ ...again, stderr: "" });
+  expect(await az("decommission", "az2", "--yes")).toEqual({ ...again, stderr });
   expect(await az("decommission", "az22", "--yes")).toEqual({
     ...again,
     stderr: 'warning: unknown zone "az22"\n    hint: did you mean "az2"?\n',
@@ -180,7 +196,16 @@ test("a renamed zone keeps its rows, and rename names the line of the config fil
   expect(await az("rename", "az2", "")).toMatchObject(refusedWith("the new zone name must not be empty"));
   const edit = `change az2 to rome in the config file at ${file}:4\n`;
   const stderr = `warning: az2: write commands will refuse zone rome while it is configured under its old name\n    hint: ${edit}`;
+  const reminder =
+    "warning: az2: manifests that use the old name will no longer apply\n" +
+    '    hint: change az2 to rome under "zones" in each manifest\n';
+  await reserveAddresses(sandbox, "az2/lr1", "az20/lr1");
+  expect(await az("rename", "az2", "rome")).toMatchObject({ status: 0, stderr: stderr + reminder });
+  expect(await listReservationOwners(sandbox)).toEqual(["rome/lr1", "az20/lr1"]);
+  // A run that is interrupted after its first transaction leaves the reservation under the old name.
+  await reserveAddresses(sandbox, "az2/lr1");
   expect(await az("rename", "az2", "rome")).toMatchObject({ status: 0, stderr });
+  expect(await listReservationOwners(sandbox)).toEqual(["rome/lr1", "az20/lr1"]);
   expect(await listAdvertisedRoutes(sandbox, "rome")).toHaveLength(1);
   expect(await az("rename", "az2", "rome")).toEqual({ status: 0, stdout: "No changes.\n", stderr });
   expect(await az("rename", "rome", "paris")).toMatchObject(refusedWith(edit));
@@ -200,6 +225,7 @@ test("a renamed zone keeps its rows, and rename names the line of the config fil
   );
   expect(await az("adopt", "rome", "paris", "--force")).toMatchObject({ status: 0 });
   expect(await listAdvertisedRoutes(sandbox, "paris")).toHaveLength(1);
+  expect(await listReservationOwners(sandbox)).toEqual(["paris/lr1", "az20/lr1"]);
   expect(await az("adopt", "rome", "london")).toMatchObject(
     refusedWith("neither zone rome nor zone london is registered"),
   );
