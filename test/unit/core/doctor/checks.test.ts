@@ -117,6 +117,20 @@ test("suggests removing only the zero-length entry from a deny list", () => {
   ]);
 });
 
+test("describes an invalid prefix, a port without an address and a switch with one zone", () => {
+  const fixture = new FleetFixture();
+  fixture.set("az1.nb", "NB_Global", "az1", { options: { "ic-route-denylist": "10.0.3.0/33" } });
+  fixture.set("az1.nb", "Logical_Switch_Port", "ts1-az1", { addresses: [] });
+  fixture.drop("ic.sb", "Port_Binding", "ts1-az2");
+  expect(findProblems(fixture).map(({ text }) => text)).toEqual(
+    expect.arrayContaining([
+      expect.stringMatching(/: "10.0.3.0\/33" is not a valid prefix$/),
+      expect.stringContaining("switch port ts1-az1 has no address, but"),
+      "transit switch ts1 connects only one zone (az1)",
+    ]),
+  );
+});
+
 test("recognizes every route option in the manual page", () => {
   const page = readFileSync(join(ROOT, "src/commands/daemon/manual.mdoc"), "utf8");
   const options = [...new Set(page.match(/\bic-route-[a-z0-9-]+/g))];

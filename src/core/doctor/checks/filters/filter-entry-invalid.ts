@@ -24,7 +24,7 @@ export const filterEntryInvalid: ZoneCheck = {
       const blocksAll = prefixes.length === 0 && ALLOW_LIST_OPTIONS.includes(filter.option);
       if (invalid.length === 0 || blocksAll) continue;
       const entries = invalid.map((entry) => JSON.stringify(entry)).join(", ");
-      const text = `${describeFilter(filter)}: ignoring invalid ${invalid.length === 1 ? "prefix" : "prefixes"} ${entries}`;
+      const text = `${describeFilter(filter)}: ${entries} ${invalid.length === 1 ? "is not a valid prefix" : "are not valid prefixes"}`;
       yield createFilterFinding(name, filter, text, [replaceInvalidEntriesFix({ name, view }, filter)]);
     }
   },

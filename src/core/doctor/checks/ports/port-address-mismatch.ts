@@ -22,11 +22,11 @@ export const portAddressMismatch: ZoneCheck = {
         (text) => text === "router" || hostKey(parsePortAddresses(text)?.mac ?? "") === own,
       );
       if (fits) continue;
-      const configured = port.addresses.join(", ") || "none";
+      const configured = port.addresses.length === 0 ? "no address" : `address ${port.addresses.join(", ")}`;
       const kept = port.addresses.filter((text) => text === "unknown");
       yield {
         zone: name,
-        text: `switch port ${port.name} has address ${configured}, but router port ${routerPort.name} has ${routerPort.mac}`,
+        text: `switch port ${port.name} has ${configured}, but router port ${routerPort.name} has ${routerPort.mac}`,
         rows: [switchPortRef(port), routerPortRef(routerPort)],
         fix: [
           port.addresses.length === 0

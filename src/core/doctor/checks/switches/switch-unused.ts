@@ -19,11 +19,11 @@ export const switchUnused: FleetCheck = {
       const [only] = zones;
       const what =
         only === undefined
-          ? "no zone has a port"
-          : `only zone ${ic.icSb.Availability_Zone.get(only)?.name ?? "?"} has a port`;
+          ? "is unused: no zone has a port on it"
+          : `connects only one zone (${ic.icSb.Availability_Zone.get(only)?.name ?? "?"})`;
       yield {
         zone: null,
-        text: `transit switch ${name} is unused: ${what} on it`,
+        text: `transit switch ${name} ${what}`,
         rows: [{ database: "icNb", table: "Transit_Switch", uuid, name }],
         fix:
           ports.length === 0
