@@ -117,8 +117,7 @@ function findCandidatePorts(
  */
 export function findAttachment(txn: NbTransaction, name: string, transitSwitch: string): RouterAttachment {
   const [router, other] = [...txn.find("Logical_Router", "name", name)];
-  if (router === undefined)
-    throw new PreconditionError(`router ${name} not found; create it with: ovn-nbctl lr-add ${name}`);
+  if (router === undefined) throw new PreconditionError(`router ${name} not found`);
   if (other !== undefined) throw new PreconditionError(`more than one router is named ${name}`);
   const end = findLocalSwitch(txn, transitSwitch);
   if (end === undefined)

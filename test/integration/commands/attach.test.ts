@@ -47,6 +47,13 @@ test("two attached routers learn each other's routes, and attach is idempotent",
   const planned = await runOvnIc(sandbox, "attach", ...args, "--dry-run", "--commands");
   expect(planned).toMatchObject({ stderr: "", status: 2 });
   expect(planned.stdout).toContain("--id=@new1 create Logical_Router_Port name=lrp-lr1-ts2");
+  expect((await runOvnIc(sandbox, "attach", "az1/lr11", "ts2")).stderr).toBe(
+    'ovn-icctl attach: unknown router "lr11" in zone az1\n' +
+      'hint: did you mean "lr1"? To create lr11 instead, run ovn-nbctl lr-add lr11\n',
+  );
+  expect((await runOvnIc(sandbox, "attach", "az1/lr1", "ts11")).stderr).toContain(
+    'hint: did you mean "ts1"?',
+  );
   expect(await runOvnIc(sandbox, "attach", ...args)).toMatchObject({
     status: 1,
     stderr: expect.stringContaining("use --yes"),
@@ -104,6 +111,9 @@ test("attach accepts explicit defaults, and a new address replaces the reserved 
     all.filter(([, name]) => name === "ts2"),
   );
   expect(ids?.[0]).toEqual({ "ovn-ic-address:169.254.101.9/24": "az1/lr1" });
+  expect((await runOvnIc(sandbox, "attach", "az2/lr1", "ts2", address, "--dry-run")).stderr).toContain(
+    "if the reservation is stale, run ovn-icctl ipam free ts2 169.254.101.9/24",
+  );
 });
 
 test("the printed commands have the same effect as attach", async () => {
@@ -166,7 +176,7 @@ test("an invalid request prints a one-line error and writes nothing", async () =
   // The zone is inferred if only one zone has the router.
   for (const router of ["lr1", "az1/lr1"])
     expect(await output("attach", router, "ts1", "--yes")).toMatch(
-      /^ovn-icctl attach: transit switch ts1 not found\nhint: ovn-ic-nbctl ts-add ts1\n$/,
+      /^ovn-icctl attach: unknown transit switch "ts1"\nhint: ovn-ic-nbctl ts-add ts1\n$/,
     );
   expect(await output("attach", "lr9", "ts1")).toBe(
     'ovn-icctl attach: unknown router "lr9"\nhint: searched zones az1, az2\n',

@@ -1,7 +1,7 @@
 import { AddressPool, PreconditionError } from "#core/admin/index";
 import type { TransitSwitch } from "#core/schema/ic-nb";
-import { shellQuote } from "#core/util/printable";
 import type { OpenDatabase } from "../change/session.ts";
+import { formatCreationHint } from "../names.ts";
 
 export interface OpenIcDatabases {
   readonly icNb: OpenDatabase<"icNb">;
@@ -18,9 +18,10 @@ export function requireAddressPool(
   name: string,
 ): { readonly ts: TransitSwitch; readonly pool: AddressPool } {
   const ts = icNb.table("Transit_Switch").index(["name"]).get(name);
-  if (ts === undefined)
-    throw new PreconditionError(
-      `transit switch ${name} not found\nhint: ${shellQuote(["ovn-ic-nbctl", "ts-add", name])}`,
-    );
+  if (ts === undefined) {
+    const known = [...icNb.table("Transit_Switch")].map((row) => row.name);
+    const hint = formatCreationHint(name, known, ["ovn-ic-nbctl", "ts-add", name]);
+    throw new PreconditionError(`unknown transit switch "${name}"\nhint: ${hint}`);
+  }
   return { ts, pool: new AddressPool(ts, icSb.table("Port_Binding").index(["transit_switch"]).find(name)) };
 }

@@ -1,13 +1,14 @@
 // Database access and address reservations for `attach` and `detach`.
 
 import type { DatabaseEdit, RouterAttachment } from "#core/admin/index";
-import { ConflictError, ensureLocalSwitch, findAttachment } from "#core/admin/index";
+import { ConflictError, ensureLocalSwitch, findAttachment, PreconditionError } from "#core/admin/index";
 import { formatReservationKey, getNeutronRouterName } from "#core/model/index";
 import type { Environment } from "#core/util/default-remotes";
 import type { WriteOptions } from "../change/options.ts";
 import type { ChangeSession, OpenDatabase } from "../change/session.ts";
 import { withChangeSession } from "../change/session.ts";
 import { CommandError } from "../index.ts";
+import { formatCreationHint } from "../names.ts";
 import { requireAddressPool } from "./address-pool.ts";
 
 /** Options that `attach` and `detach` have in common. */
@@ -144,8 +145,17 @@ export function buildReservationEdit(
   return { database: "icNb", zone: null, fill, rollback };
 }
 
-/** Finds the router's ports on a transit switch, even if the controller has not created the switch yet. */
-export function readAttachment({ nb, router }: AttachmentContext, ts: string): RouterAttachment {
+/**
+ * Finds the router's ports on a transit switch, even if the controller has not created the switch yet.
+ *
+ * @throws PreconditionError if the router does not exist
+ */
+export function readAttachment({ nb, zone, router }: AttachmentContext, ts: string): RouterAttachment {
+  const known = [...nb.table("Logical_Router")].map(({ name }) => name);
+  if (!known.includes(router)) {
+    const hint = formatCreationHint(router, known, ["ovn-nbctl", "lr-add", router]);
+    throw new PreconditionError(`unknown router "${router}" in zone ${zone}\nhint: ${hint}`);
+  }
   const txn = nb.replica.transaction();
   ensureLocalSwitch(txn, ts);
   return findAttachment(txn, router, ts);
