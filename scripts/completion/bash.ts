@@ -241,6 +241,7 @@ const COMPLETERS_BY_PLACEHOLDER: Readonly<Record<string, string>> = {
   PREFIXES: "_ovn_ic_list prefixes",
   FILE: "_ovn_ic_files -f",
   FILE2: "_ovn_ic_files -f",
+  MANIFEST: "_ovn_ic_files -f",
   "ZONE[/ROUTER]": "_ovn_ic_names zones-and-routers",
   "PREFIX@ZONE[/ROUTER]": "_ovn_ic_arrival",
   "PREFIX|IP": "_ovn_ic_names prefixes",

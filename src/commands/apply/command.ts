@@ -19,11 +19,12 @@ import { runChange } from "../shared/change/run-change.ts";
 import type { ChangeSession } from "../shared/change/session.ts";
 import { withChangeSession } from "../shared/change/session.ts";
 import { createUnknownNameError } from "../shared/names.ts";
-import { runSubcommand } from "../shared/output.ts";
+import { EXIT_STATUS, runSubcommand } from "../shared/output.ts";
 import {
   findAttachmentErrors,
   findDrainWarnings,
   findIcErrors,
+  findObsoleteObjects,
   findUnmanagedOptions,
   requireKnownReferences,
 } from "./validate.ts";
@@ -35,7 +36,7 @@ interface ApplyOptions extends WriteOptions {
 
 export function applyCommand(): Command {
   const command = new Command("apply")
-    .argument("<FILE>", "Manifest in YAML or JSON, or - for standard input")
+    .argument("<MANIFEST>", "Manifest in YAML or JSON, or - for standard input")
     .option("--prune", "Delete objects that this manifest created and no longer lists")
     .option("--check", "Like --dry-run, but print nothing if the databases match the manifest");
   return addWriteOptions(command).action((file: string, options: ApplyOptions) =>
@@ -49,12 +50,23 @@ export function applyCommand(): Command {
 function runApply(manifest: Manifest, options: ApplyOptions): Promise<number> {
   const runOptions =
     options.check === true ? { ...options, dryRun: true, omit: "unchanged" as const } : options;
-  return withChangeSession(options, (session) =>
-    runChange("apply", session, () => buildRequest(session, manifest, options), runOptions),
-  );
+  return withChangeSession(options, async (session) => {
+    let hasObsoleteObjects = false;
+    const build = () => {
+      const request = buildRequest(session, manifest, options);
+      hasObsoleteObjects = request.hasObsoleteObjects;
+      return request;
+    };
+    const status = await runChange("apply", session, build, runOptions);
+    return options.check === true && hasObsoleteObjects ? EXIT_STATUS.findings : status;
+  });
 }
 
-function buildRequest(session: ChangeSession, manifest: Manifest, options: ApplyOptions): ChangeRequest {
+function buildRequest(
+  session: ChangeSession,
+  manifest: Manifest,
+  options: ApplyOptions,
+): ChangeRequest & { readonly hasObsoleteObjects: boolean } {
   const { prune = false, check = false } = options;
   const fleet = session.fleet();
   const specs = new Map(Object.entries(manifest.zones ?? {}));
@@ -84,10 +96,12 @@ function buildRequest(session: ChangeSession, manifest: Manifest, options: Apply
   // Write filters first, so that they are in effect before new ports bring in routes.
   const zones = [...filterChanges, ...portAdditions];
   const deletions = prune ? [...zones.map(planChassisGroupPrune), planIcPrune(manifest)] : [];
+  const obsolete = prune ? [] : findObsoleteObjects(session, manifest, zones);
   return {
     edits: [planIcApply(manifest), ...zones.map(planZoneApply), ...deletions],
     errors: errors.flat(),
-    warnings: warnings.flat(),
+    warnings: [...warnings.flat(), ...obsolete],
+    hasObsoleteObjects: obsolete.length > 0,
   };
 }
 

@@ -1,13 +1,22 @@
 // Finds the mistakes in a manifest that doctor's checks cannot find in the simulated result.
 
-import type { KeyValues, Manifest, ZoneManifest } from "#core/admin/manifest/index";
-import { ADVERTISE_OPTION, isOwnedOption, listDesiredAttachments } from "#core/admin/manifest/index";
+import type { KeyValues, Manifest, ZoneManifest, ZoneRequest } from "#core/admin/manifest/index";
+import {
+  ADVERTISE_OPTION,
+  isOwnedOption,
+  listDesiredAttachments,
+  listObsoleteIcObjects,
+  listObsoleteZoneObjects,
+} from "#core/admin/manifest/index";
 import type { ChangeProblem } from "#core/change/index";
 import type { ZoneView } from "#core/model/index";
 import { findTransitSwitchOfRouterPort, isDrained, listRouterPorts } from "#core/model/index";
 import { parsePrefix } from "#core/net/prefix";
 import type { FleetState } from "#core/state/fleet-state";
+import { formatCountedNoun } from "#core/util/counted-noun";
 import { findClosestMatch } from "#core/util/nearest";
+import { summarizeNames } from "#core/util/summarize-names";
+import type { ChangeSession } from "../shared/change/session.ts";
 import { requireKnownNames } from "../shared/names.ts";
 
 /** The options of IC_NB_Global, from ovn-ic-nb(5). */
@@ -24,7 +33,7 @@ export function requireKnownReferences(
   view: ZoneView,
 ): void {
   const routers = [...view.nb.Logical_Router].map(({ name }) => name);
-  requireKnownNames(`router of zone ${zone}`, Object.keys(spec.routers ?? {}), routers);
+  requireKnownNames("router", Object.keys(spec.routers ?? {}), routers, zone);
   requireKnownNames(
     "transit switch",
     listDesiredAttachments(spec).map(({ transitSwitch }) => transitSwitch),
@@ -124,4 +133,34 @@ export function findDrainWarnings(spec: ZoneManifest, zone: string, view: ZoneVi
   if (!isDrained(view.options) || spec.options?.[ADVERTISE_OPTION] === undefined) return [];
   const text = `the zone stays drained; the manifest's ${ADVERTISE_OPTION} takes effect after ovn-icctl az undrain`;
   return [{ zone, text }];
+}
+
+/** Reports the objects that the manifest created and no longer lists, which only `--prune` deletes. */
+export function findObsoleteObjects(
+  session: ChangeSession,
+  manifest: Manifest,
+  requests: readonly ZoneRequest[],
+): ChangeProblem[] {
+  const ic = listObsoleteIcObjects(session.icNb.replica.transaction(), manifest);
+  const zones = requests.map((request) =>
+    listObsoleteZoneObjects(session.openZone("nb", request.zone).replica.transaction(), request),
+  );
+  const ports = [ic, ...zones].flatMap((objects) => objects.ports);
+  const groups = zones.flatMap(({ chassisGroups }) => chassisGroups).sort();
+  const count = [ic.transit_switches, ic.transit_routers, groups, ports].flat().length;
+  if (count === 0) return [];
+  const subject = [
+    ...summarizeNames("transit switch", ic.transit_switches, "transit switches"),
+    ...summarizeNames("transit router", ic.transit_routers),
+    ...summarizeNames("HA chassis group", groups),
+    ...(ports.length === 0 ? [] : [formatCountedNoun(ports.length, "port")]),
+  ].join(" and ");
+  const [verb, pronoun] = count === 1 ? ["is", "it"] : ["are", "them"];
+  return [
+    {
+      zone: null,
+      text: `${subject} ${verb} no longer in the manifest`,
+      hint: `use --prune to delete ${pronoun}`,
+    },
+  ];
 }

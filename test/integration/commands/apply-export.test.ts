@@ -62,6 +62,17 @@ test("apply creates a manifest's resources, detects drift and prunes removed ent
   expect(await selectRows(sandbox, "az2.nb", "Gateway_Chassis", "chassis_name")).toEqual([["gw2"]]);
   const check = () => runOvnIc(sandbox, "apply", file, "--check");
   expect(await check()).toEqual({ stdout: "", stderr: "", status: 0 });
+  const older = join(createTempDirectory(), "older.yaml");
+  writeFileSync(older, "version: 1\ntransit_switches: { ts3: }\n");
+  const stderr =
+    "warning: transit switch ts2 and 2 ports are no longer in the manifest\n    hint: use --prune to delete them\n";
+  expect(await runOvnIc(sandbox, "apply", older, "--check")).toEqual({ stdout: "", stderr, status: 2 });
+  expect(await runOvnIc(sandbox, "apply", older, "--yes")).toEqual({
+    stdout: "No changes.\n",
+    stderr,
+    status: 0,
+  });
+  expect((await runOvnIc(sandbox, "apply", "--plan=plan.json")).stderr).toContain("argument 'MANIFEST'");
   await nbctl("az2", "lrp-del", "lrp-lr1-ts2");
   expect(await check()).toMatchObject({
     stdout: expect.stringContaining("+ Logical_Router_Port lrp-lr1-ts2"),
@@ -202,7 +213,7 @@ test("apply refuses invalid addresses, gateways, options and names", async () =>
     [port("gateway_chassis: { nowhere: 1 }"), "nowhere"],
     [port("gateway_chassis: { gw2: 1 }"), "gw2"],
     [port("options: { ic-route-filter-adv: 10.0.0.0/33 }"), "has no valid prefix"],
-    [zones("az1: { options: { ic-route-denylist: [10.0.0.0/33] } }"), "invalid prefix"],
+    [zones("az1: { options: { ic-route-denylist: [10.0.0.0/33] } }"), "is not a valid prefix"],
     [zones("az1: { options: { ic-rotue-adv: true } }"), "unknown option ic-rotue-adv"],
     [
       zones(router("az1", "{ options: { ic-route-filtr-adv: 10.0.0.0/8 } }")),
@@ -217,7 +228,7 @@ test("apply refuses invalid addresses, gateways, options and names", async () =>
     [port("options: { ic-route-filter-adv: [] }"), "must not be an empty list"],
     [port("network: []"), 'did you mean "networks"?'],
     [zones("az11: "), 'did you mean "az1"?'],
-    [zones("az1: { routers: { lr11: } }"), 'did you mean "lr1"?'],
+    [zones("az1: { routers: { lr11: } }"), 'unknown router "lr11" in zone az1 hint: did you mean "lr1"?'],
     [zones(router("az1", "{ transit_switches: { ts11: } }")), 'did you mean "ts1"?'],
   ];
   const before = (await runOvnIc(sandbox, "export")).stdout;

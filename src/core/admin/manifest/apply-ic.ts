@@ -1,5 +1,6 @@
 /** Plans the IC-NB edits for a manifest: global options, transit switches, transit routers and their ports. */
-import type { AnyRow, Uuid } from "ovsdb-client-ts";
+import type { AnyRow, Transaction, Uuid } from "ovsdb-client-ts";
+import type { Schemas } from "#core/model/index";
 import type { DatabaseEdit } from "../edit.ts";
 import { PreconditionError } from "../edit.ts";
 import type { KeyValues, Manifest } from "./manifest.ts";
@@ -113,12 +114,48 @@ export function planIcPrune(manifest: Manifest): DatabaseEdit<"icNb"> {
           txn.delete(table, row._uuid);
           continue;
         }
-        const declaredPorts = specs.get(name)?.ports ?? {};
-        const obsolete = ports
-          .filter((port) => getCreator(portTable, port) === owner)
-          .flatMap((port) => (Object.hasOwn(declaredPorts, String(port["name"])) ? [] : port._uuid));
+        const obsolete = selectObsolete(portTable, ports, owner, specs.get(name)?.ports).map(
+          ({ _uuid }) => _uuid,
+        );
         if (obsolete.length > 0) txn.mutate(table, row._uuid, "ports", "delete", obsolete);
       }
     }
   });
+}
+
+/** Returns the names of the rows in IC-NB that the manifest created and no longer lists. */
+export function listObsoleteIcObjects(
+  transaction: Transaction<Schemas["icNb"]>,
+  manifest: Manifest,
+): Record<TransitKind["section"] | "ports", string[]> {
+  const txn = transaction as unknown as AnyTransaction;
+  const owner = getManifestName(manifest);
+  const getName = (row: AnyRow) => String(row["name"]);
+  const names: ReturnType<typeof listObsoleteIcObjects> = {
+    transit_switches: [],
+    transit_routers: [],
+    ports: [],
+  };
+  for (const { table, section, portTable } of TRANSIT_KINDS) {
+    const rows = [...txn.rows(table)];
+    names[section] = selectObsolete(table, rows, owner, manifest[section]).map(getName).sort();
+    for (const row of rows) {
+      const declared = manifest[section]?.[getName(row)]?.ports;
+      for (const port of selectObsolete(portTable, listPorts(txn, portTable, row), owner, declared))
+        names.ports.push(getName(port));
+    }
+  }
+  return names;
+}
+
+/** Selects the rows that the manifest `owner` created and whose names are not keys of `declared`. */
+function selectObsolete(
+  table: string,
+  rows: readonly AnyRow[],
+  owner: string,
+  declared: object = {},
+): AnyRow[] {
+  return rows.filter(
+    (row) => getCreator(table, row) === owner && !Object.hasOwn(declared, String(row["name"])),
+  );
 }

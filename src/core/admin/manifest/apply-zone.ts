@@ -109,6 +109,13 @@ function applyAttachment(
     throw new PreconditionError(
       `router ${router} is already attached to ${transitSwitch} through port ${unlisted.router.name}, but the manifest expects port ${name}; run ovn-icctl detach first`,
     );
+  const switchPorts = ports.flatMap((port) =>
+    port.router.name === (name ?? port.router.name) ? port.switch.name : [],
+  );
+  if (spec.switch_port !== undefined && switchPorts.length > 0 && !switchPorts.includes(spec.switch_port))
+    throw new PreconditionError(
+      `router ${router} is already attached to ${transitSwitch} through switch port ${switchPorts[0]}, but the manifest expects switch port ${spec.switch_port}; run ovn-icctl detach first`,
+    );
   const defaults = getDefaultPortNames(zone, routerRow, transitSwitch);
   const result = ensureAttachment(txn, {
     router,
@@ -221,14 +228,31 @@ function applyChassisGroup(
  * Plans the deletion of the unused HA chassis groups that the manifest created and no longer lists. This needs
  * a separate transaction, because the server refuses to delete a group together with its last port.
  */
-export function planChassisGroupPrune({ zone, owner, spec }: ZoneRequest): DatabaseEdit<"nb"> {
+export function planChassisGroupPrune(request: ZoneRequest): DatabaseEdit<"nb"> {
   const fill = (txn: NbTransaction): void => {
-    const used = new Set([...txn.rows("Logical_Router_Port")].map((port) => port.ha_chassis_group));
-    for (const { _uuid, name, external_ids } of [...txn.rows("HA_Chassis_Group")]) {
-      const isListed = Object.hasOwn(spec.ha_chassis_groups ?? {}, name);
-      if (external_ids.get(CREATOR_KEY) === owner && !used.has(_uuid) && !isListed)
-        txn.delete("HA_Chassis_Group", _uuid);
-    }
+    for (const { _uuid } of listObsoleteChassisGroups(txn, request)) txn.delete("HA_Chassis_Group", _uuid);
   };
-  return { database: "nb", zone, fill };
+  return { database: "nb", zone: request.zone, fill };
+}
+
+function listObsoleteChassisGroups(txn: NbTransaction, { owner, spec }: ZoneRequest) {
+  const used = new Set([...txn.rows("Logical_Router_Port")].map((port) => port.ha_chassis_group));
+  return [...txn.rows("HA_Chassis_Group")].filter(
+    ({ _uuid, name, external_ids }) =>
+      external_ids.get(CREATOR_KEY) === owner &&
+      !used.has(_uuid) &&
+      !Object.hasOwn(spec.ha_chassis_groups ?? {}, name),
+  );
+}
+
+/** Returns the names of the router ports and unused HA chassis groups that the manifest created and no longer lists. */
+export function listObsoleteZoneObjects(
+  txn: NbTransaction,
+  request: ZoneRequest,
+): { ports: string[]; chassisGroups: string[] } {
+  const attachments = listObsoleteAttachments(txn, request.owner, listDesiredAttachments(request.spec));
+  return {
+    ports: attachments.map(({ port }) => port.name),
+    chassisGroups: listObsoleteChassisGroups(txn, request).map(({ name }) => name),
+  };
 }

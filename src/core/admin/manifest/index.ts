@@ -1,8 +1,13 @@
 /** Applies and exports the declarative interconnection manifest. */
 
-export { planIcApply, planIcPrune } from "./apply-ic.ts";
+export { listObsoleteIcObjects, planIcApply, planIcPrune } from "./apply-ic.ts";
 export type { ZoneRequest } from "./apply-zone.ts";
-export { listDesiredAttachments, planChassisGroupPrune, planZoneApply } from "./apply-zone.ts";
+export {
+  listDesiredAttachments,
+  listObsoleteZoneObjects,
+  planChassisGroupPrune,
+  planZoneApply,
+} from "./apply-zone.ts";
 export { exportManifest } from "./export.ts";
 export type { KeyValues, Manifest, ZoneManifest } from "./manifest.ts";
 export { getManifestName } from "./manifest.ts";

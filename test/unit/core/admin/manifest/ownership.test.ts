@@ -106,3 +106,13 @@ test("IC-NB keys and rows are removed only by the manifest that wrote them", asy
   expect(await apply({ name: "other" })).toEqual(["subnet", "ts1", "ts2", "vxlan_mode"]);
   expect(await apply({})).toEqual(["ts1"]);
 });
+
+test.each(["router_port", "switch_port"])("a changed %s is refused", async (key) => {
+  const { apply } = createZone();
+  const withName = (name: string) => ({
+    routers: { lr1: { transit_switches: { ts1: { networks: ["169.254.0.1/24"], [key]: name } } } },
+  });
+  await apply(withName("old"));
+  expect((await apply(withName("old"))).changes).toEqual([]);
+  await expect(apply(withName("new"))).rejects.toThrow(/port old, but the manifest expects .*port new/);
+});
