@@ -108,15 +108,15 @@ function summarizeViews(
     const { logical_port: name, transit_switch: transitSwitch, address, gateway } = binding;
     const port = { zone: getZoneName(binding.availability_zone), name, transitSwitch };
     const addresses = hostKeys([address]).sort();
-    add({ kind: "port", ...port }, ...addresses);
+    // OVN 26.03 leaves the binding of a deleted transit router port in IC-SB, where it has no effect.
+    if (binding.type !== "transit-router-port") add({ kind: "port", ...port }, ...addresses);
     if (gateway !== "") add({ kind: "gateway", ...port, location: gateway }, gateway);
     for (const key of addresses) portsByAddress.set(joinKey(transitSwitch, key), name);
   }
   for (const route of icSb.Route) {
     const { transit_switch: transitSwitch, nexthop } = route;
     const [zone, name] = [getZoneName(route.availability_zone), networkKey(route.ip_prefix)];
-    const port = findPort(transitSwitch, nexthop) ?? nexthop;
-    add({ kind: "advertisement", zone, name, transitSwitch, nexthop }, route.route_table, port);
+    add({ kind: "advertisement", zone, name, transitSwitch, nexthop }, route.route_table);
   }
   for (const { name: zone, id, view } of zones) {
     const addInZone: AddEntry = (entry, ...identity) => add(entry, String(id), ...identity);

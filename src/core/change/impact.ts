@@ -96,8 +96,8 @@ function classifyEffects(
   { added, removed }: ForwardingDiff,
   after: ForwardingState,
 ): Record<Impact["effect"], ForwardingEntry[]> {
-  const omitNexthop = ([key, { nexthop = "" }]: [string, ForwardingEntry]) =>
-    key.slice(0, key.length - nexthop.length);
+  const omitNexthop = ([key, { zone, nexthop = "" }]: [string, ForwardingEntry]) =>
+    joinKey(zone, key.slice(0, key.length - nexthop.length));
   const select = (entries: ForwardingState, others: ForwardingState, isPaired: boolean) => {
     const otherKeys = new Set([...others].map(omitNexthop));
     return [...entries]

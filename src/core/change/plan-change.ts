@@ -101,6 +101,7 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
     ],
     outcome: {
       before: current.forwarding,
+      after: forwarding,
       diff,
       knownProblems: [...current.problems, ...problems],
       retiredZones,

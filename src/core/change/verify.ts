@@ -15,6 +15,7 @@ import type { ChangeProblem } from "./problem.ts";
 export interface PredictedOutcome {
   /** The state before the change. */
   readonly before: ForwardingState;
+  readonly after: ForwardingState;
   readonly diff: ForwardingDiff;
   /** The problems that existed before the change or that the plan reported. */
   readonly knownProblems: readonly KeyedProblem[];
@@ -29,7 +30,7 @@ export interface Observation {
   readonly pending: readonly ChangeProblem[];
   /** Whether any of the pending changes alters the path of traffic. */
   readonly isTrafficPending: boolean;
-  /** Errors that were neither present before the change nor predicted. Empty while changes are pending. */
+  /** Errors and losses that were neither present before the change nor predicted. */
   readonly errors: readonly ChangeProblem[];
   /** Ports that their predicted gateway has not claimed, without any loss of existing traffic. */
   readonly unclaimed: readonly ChangeProblem[];
@@ -69,15 +70,29 @@ export function observeOutcome(live: FleetState, outcome: PredictedOutcome): Obs
       [...notAdded, ...notRemoved].some(affectsTraffic) ||
       hasOutdatedPort(notAdded, diff) ||
       outdatedGateways.length > 0,
-    errors: newErrors
-      .filter((problem) => problem.severity === "error" && !isHarmless(problem))
-      .map(toChangeProblem),
+    errors: [
+      ...newErrors
+        .filter((problem) => problem.severity === "error" && !isHarmless(problem))
+        .map(toChangeProblem),
+      ...findUnplannedLosses(state, outcome),
+    ],
     unclaimed: unclaimed.map(({ zone, name, location }) => ({
       zone,
       text: `gateway ${location} has not claimed port ${name}`,
       hint: `check that ovn-controller is running on ${location}`,
     })),
   };
+}
+
+/** Reports the routes and NAT rules that were predicted to remain, but that are gone. */
+function findUnplannedLosses(state: ForwardingState, { before, after }: PredictedOutcome): ChangeProblem[] {
+  const removed = new Map(
+    [...before].filter(([key, { router }]) => router !== undefined && after.has(key) && !state.has(key)),
+  );
+  const losses = summarizeImpact({ added: new Map(), removed }, state).filter(
+    ({ effect }) => effect === "removed",
+  );
+  return losses.map(({ text }) => ({ zone: null, text: `${text}, which was not planned` }));
 }
 
 /**

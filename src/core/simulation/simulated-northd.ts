@@ -73,15 +73,17 @@ function serializeLink(view: ZoneView, switchPort: string): string {
 }
 
 /**
- * Predicts which chassis claims a gateway port. If the port's gateways are unchanged, the current chassis
+ * Predicts which chassis claims a gateway port. If the order of the gateways is unchanged, the current chassis
  * keeps the port, because a chassis with a higher priority may be down.
  */
 function selectActiveChassis(view: ZoneView, original: ZoneView, port: LogicalRouterPort) {
   const gateways = listPortGateways(view, port);
   const oldPort = original.nbIndexes.routerPortByName.get(port.name);
   const current = view.sbIndexes.portByName.get(`cr-${port.name}`)?.chassis ?? null;
+  const oldGateways = oldPort === undefined ? [] : listPortGateways(original, oldPort);
   const isUnchanged =
-    oldPort && JSON.stringify(listPortGateways(original, oldPort)) === JSON.stringify(gateways);
+    oldGateways.length === gateways.length &&
+    gateways.every(({ chassis }, i) => chassis === oldGateways[i]?.chassis);
   if (isUnchanged && current !== null) return current;
   const best = gateways.find(({ chassis }) => isLocalChassis(view, chassis));
   return view.sbIndexes.chassisByName.get(best?.chassis ?? "")?._uuid ?? null;

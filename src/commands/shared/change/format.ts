@@ -123,5 +123,6 @@ export function formatVerification(
     `${style(`${verdict}${problems.length === 0 ? "." : ":"}`)}\n`,
     ...problems.map((problem) => formatProblem("  ", problem, palette)),
     ...observed.map((line) => `${line}\n`),
+    ...(result === "pending" || result === "failed" ? ["Next: ovn-icctl doctor\n"] : []),
   ].join("");
 }
