@@ -11,6 +11,7 @@ import { readFleetForPrefix } from "../shared/databases/read-prefix.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { CommandError } from "../shared/index.ts";
 import { requireKnownNames } from "../shared/names.ts";
+import { createNameAnnotator, resolveRouterName } from "../shared/neutron-names.ts";
 import type { FailOnSeverity } from "../shared/output.ts";
 import {
   EXIT_STATUS,
@@ -61,8 +62,8 @@ function parseZoneRouter(text: string): RouterSelector {
 
 async function runRouteExplain(text: string, options: ExplainOptions): Promise<number> {
   const { fleet, knownPrefixes } = await readFleetForPrefix(text, options);
-  const { source = null, to = null } = options;
-  for (const location of [source, to]) if (location !== null) requireKnownLocation(fleet, location);
+  const source = options.source ? resolveLocation(fleet, options.source) : null;
+  const to = options.to ? resolveLocation(fleet, options.to) : null;
   const found: RouteExplanation = explainRoute(fleet, { text, from: source, to }, knownPrefixes);
   // A database row can contain an invalid prefix, and the user may ask about it. Therefore reject an invalid
   // prefix only if no row contains it.
@@ -71,7 +72,7 @@ async function runRouteExplain(text: string, options: ExplainOptions): Promise<n
   if (options.json === true) printJson("route explain", found);
   else {
     const palette = await selectPalette(process.stdout, process.env);
-    print(formatRouteExplanation(found, options.verbose === true, palette));
+    print(formatRouteExplanation(found, options.verbose === true, palette, createNameAnnotator(fleet)));
   }
   const isWrong = found.verdict === "rejected" || found.verdict === "not-found";
   const status =
@@ -83,14 +84,21 @@ async function runRouteExplain(text: string, options: ExplainOptions): Promise<n
   );
 }
 
-/** @throws CommandError if the readable databases show that the zone or router does not exist */
-function requireKnownLocation(fleet: FleetState, { zone, router }: RouterSelector): void {
+/**
+ * Translates a Neutron router name to its NB name.
+ *
+ * @throws CommandError if the readable databases show that the zone or router does not exist
+ */
+function resolveLocation(fleet: FleetState, { zone, router }: RouterSelector): RouterSelector {
   if (fleet.isAvailable("icSb")) requireKnownNames("zone", [zone], fleet.zones.keys());
   const view = fleet.zones.get(zone)?.view ?? null;
-  if (router === null || view === null) return;
+  if (router === null || view === null) return { zone, router };
+  const routers = [...view.nb.Logical_Router];
+  const resolved = resolveRouterName(routers, router);
   requireKnownNames(
     "router",
-    [router],
-    [...view.nb.Logical_Router].map(({ name }) => name),
+    [resolved],
+    routers.map(({ name }) => name),
   );
+  return { zone, router: resolved };
 }

@@ -18,6 +18,7 @@ import {
   suggestRouteCommands,
 } from "../shared/format/route-explanation.ts";
 import { formatTextTable } from "../shared/format/table.ts";
+import type { NameAnnotator } from "../shared/neutron-names.ts";
 
 /**
  * Formats a route explanation: the verdict, the rule results for each path, the competing routes and the next
@@ -27,6 +28,7 @@ export function formatRouteExplanation(
   found: RouteExplanation,
   verbose: boolean,
   palette: TerminalPalette,
+  annotate: NameAnnotator = (text) => text,
 ): string {
   const style = {
     learned: palette.healthy,
@@ -35,7 +37,7 @@ export function formatRouteExplanation(
     "not-found": palette.failed,
     unknown: palette.warning,
   }[found.verdict];
-  const parts = [`${palette.wrap(style(formatRouteVerdict(found)))}\n`];
+  const parts = [`${palette.wrap(style(annotate(formatRouteVerdict(found))))}\n`];
   const shown = verbose ? found.paths : selectRelevantPaths(found.paths);
   const rows = shown.flatMap((path) => formatPathRows(path, verbose));
   const more = found.paths.length - shown.length;

@@ -1,4 +1,5 @@
 import { Command, InvalidArgumentError } from "commander";
+import { isDatabaseDump } from "#core/state/database-dump";
 import type { FleetState } from "#core/state/fleet-state";
 import { listUnavailableDatabases } from "#core/state/fleet-state";
 import type { TraceEndpoint, TraceResult, TraceService } from "#core/trace/index";
@@ -9,8 +10,9 @@ import { resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
-import { CommandError } from "../shared/index.ts";
+import { CommandError, writeEscaped } from "../shared/index.ts";
 import { requireKnownNames } from "../shared/names.ts";
+import { createNameAnnotator } from "../shared/neutron-names.ts";
 import type { FailOnSeverity } from "../shared/output.ts";
 import {
   EXIT_STATUS,
@@ -60,7 +62,7 @@ async function runTrace(source: string, target: string, options: TraceCommandOpt
   const service = parseServiceOptions(options);
   if (options.ovnTrace === true && options.from !== undefined)
     throw new CommandError("--ovn-trace cannot be used with --from: snapshots contain no logical flows");
-  const fleet = await readFleet(options, process.env, TRACE_TABLES);
+  const fleet = (await readFleet(options, process.env, TRACE_TABLES)).withOptionalIc();
   const [from, to] = [requireTraceEndpoint(fleet, source), requireTraceEndpoint(fleet, target)];
   const found = tracePacket(fleet, from, to, service);
   if (found === null)
@@ -71,15 +73,28 @@ async function runTrace(source: string, target: string, options: TraceCommandOpt
   if (options.json === true) printJson("trace", { ...found, ovnTrace: compared });
   else {
     const palette = await selectPalette(process.stdout, process.env);
-    print(formatTrace(found, { source, target }, options.verbose === true, palette));
-    if (compared !== null) print(`\n${formatOvnTraceComparison(compared)}`);
+    const annotate = createNameAnnotator(fleet);
+    print(formatTrace(found, { source, target, annotate }, options.verbose === true, palette));
+    if (compared !== null) print(`\n${formatOvnTraceComparison(found, compared, annotate)}`);
   }
+  const isPartial = reportUnreadableIcDatabases(fleet);
   const isUnknown = found.verdict === "unknown" || compared?.some(({ agrees }) => !agrees);
   const status =
     found.verdict !== "reachable" && meetsFailThreshold("error", options.failOn)
       ? EXIT_STATUS.findings
-      : EXIT_STATUS.ok;
+      : isPartial
+        ? EXIT_STATUS.unknown
+        : EXIT_STATUS.ok;
   return reportUnreadableZones("trace", fleet.dumps, isUnknown ? EXIT_STATUS.unknown : status);
+}
+
+/** Prints each unreadable IC database on standard error. Returns true if there is such a database. */
+function reportUnreadableIcDatabases({ dumps }: FleetState): boolean {
+  const problems = Object.entries({ "IC-NB": dumps.icNb, "IC-SB": dumps.icSb }).flatMap(([name, dump]) =>
+    isDatabaseDump(dump) ? [] : `cannot read ${name}: ${dump.reason}`,
+  );
+  for (const problem of problems) writeEscaped(2, `ovn-icctl trace: ${toPrintable(problem)}\n`);
+  return problems.length > 0;
 }
 
 function runOvnTraceComparison(

@@ -4,11 +4,13 @@ import { shellQuote, toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colours.ts";
 import { formatRouteVerdict, suggestRouteCommands } from "../shared/format/route-explanation.ts";
 import { formatTextTable } from "../shared/format/table.ts";
+import type { NameAnnotator } from "../shared/neutron-names.ts";
 import type { OvnTraceComparison } from "./ovn-trace.ts";
 
 interface EndpointNames {
   readonly source: string;
   readonly target: string;
+  readonly annotate: NameAnnotator;
 }
 
 /** Formats the verdict, the hops of the request and the reply, and the next steps. */
@@ -19,12 +21,14 @@ export function formatTrace(
   palette: TerminalPalette,
 ): string {
   const { forward, return: back } = found;
-  const next = [...new Set([forward, back].flatMap((direction) => suggestCommands(direction, palette)))];
+  const next = [
+    ...new Set([forward, back].flatMap((direction) => suggestCommands(direction, palette, names.annotate))),
+  ];
   const rows = [
     ...formatDirectionRows("forward", forward, verbose),
     [],
     ...formatDirectionRows("return", back, verbose),
-  ];
+  ].map((row) => row.map(names.annotate));
   const style = {
     reachable: palette.healthy,
     unreachable: palette.failed,
@@ -42,21 +46,41 @@ export function formatTrace(
   ].join("\n");
 }
 
-/** Formats a comparison of the `ovn-trace` result and the predicted result for each zone. */
-export function formatOvnTraceComparison(compared: readonly OvnTraceComparison[]): string {
-  const rows = compared.map(({ zone, expected, found, agrees }) => {
-    const actual = found.length === 0 ? "dropped" : `to ${found.join(", ")}`;
-    const predicted = expected.map((port) => (port === null ? "dropped" : `to ${port}`)).join(" or ");
-    return [zone, agrees ? "agrees" : "DISAGREES", agrees ? actual : `${actual} (expected: ${predicted})`];
+/**
+ * Formats a comparison of the `ovn-trace` result and the predicted result for each direction and zone. A zone
+ * that the packet crosses is listed even if it could not be compared.
+ */
+export function formatOvnTraceComparison(
+  { forward, return: back }: TraceResult,
+  compared: readonly OvnTraceComparison[],
+  annotate: NameAnnotator,
+): string {
+  const rows = Object.entries({ forward, return: back }).flatMap(([direction, { paths }]) => {
+    const own = compared.filter((comparison) => comparison.direction === direction);
+    const zones = new Set([...paths.flatMap(({ steps }) => steps), ...own].map(({ zone }) => zone));
+    return [...zones].flatMap((zone) => {
+      const results = own.filter((comparison) => comparison.zone === zone).map(formatComparisonCells);
+      return (results.length > 0 ? results : [["not compared", ""]]).map((cells) => [
+        zone,
+        direction,
+        ...cells.map(annotate),
+      ]);
+    });
   });
   if (rows.length === 0) return "No hops to compare with ovn-trace.\n";
   const wrong = compared.filter(({ agrees }) => !agrees).map(({ argv }) => `See: ${shellQuote(argv)}\n`);
-  return [formatTextTable(["ZONE", "OVN-TRACE", "PACKET"], rows), ...wrong].join("\n");
+  return [formatTextTable(["ZONE", "DIRECTION", "OVN-TRACE", "PACKET"], rows), ...wrong].join("\n");
+}
+
+function formatComparisonCells({ expected, found, agrees }: OvnTraceComparison): string[] {
+  const actual = found.length === 0 ? "dropped" : `to ${found.join(", ")}`;
+  const predicted = expected.map((port) => (port === null ? "dropped" : `to ${port}`)).join(" or ");
+  return agrees ? ["agrees", actual] : ["DISAGREES", `${actual} (expected: ${predicted})`];
 }
 
 function formatHeadline(
   { verdict, forward, return: back }: TraceResult,
-  { source, target }: EndpointNames,
+  { source, target, annotate }: EndpointNames,
 ): string {
   const [from, to] = [
     formatEndpointName(source, forward.source),
@@ -65,7 +89,7 @@ function formatHeadline(
   const broken = forward.verdict === "reachable" ? back : forward;
   const [reason] = broken.paths.flatMap(({ obstacles }) => findDecisiveObstacle(obstacles) ?? []);
   const where = reason === undefined || reason.zone === null ? "" : `in ${reason.zone}, `;
-  const because = reason === undefined ? "" : `: ${toPrintable(where + reason.text)}`;
+  const because = reason === undefined ? "" : `: ${toPrintable(where + annotate(reason.text))}`;
   const subject = forward.verdict === "reachable" ? `${from} reaches ${to}` : `${from} to ${to}`;
   switch (verdict) {
     case "reachable":
@@ -190,12 +214,16 @@ function formatChassisSuffix(chassis: string | null): string {
 }
 
 /** Suggests fixes for the first problem on each path. */
-function suggestCommands({ paths }: TraceDirection, palette: TerminalPalette): string[] {
+function suggestCommands(
+  { paths }: TraceDirection,
+  palette: TerminalPalette,
+  annotate: NameAnnotator,
+): string[] {
   return selectDistinctPaths(paths).flatMap(({ obstacles }) => {
     const first = findDecisiveObstacle(obstacles);
     if (first?.explanation !== undefined)
       return [
-        palette.wrap(`Route: ${formatRouteVerdict(first.explanation)}`),
+        palette.wrap(`Route: ${annotate(formatRouteVerdict(first.explanation))}`),
         ...suggestRouteCommands(first.explanation),
       ];
     if (first?.fix === undefined) return [];

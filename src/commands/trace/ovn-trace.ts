@@ -9,6 +9,7 @@ import { CommandError } from "../shared/index.ts";
 /** The predicted result and the result of ovn-trace(8) for one packet in one zone. */
 export interface OvnTraceComparison {
   readonly zone: string;
+  readonly direction: "forward" | "return";
   /** The ovn-trace command line. */
   readonly argv: readonly string[];
   /** The predicted output ports. null means that the packet is dropped. */
@@ -44,19 +45,31 @@ export async function compareWithOvnTrace(
   { findSbEndpoint, timeout }: OvnTraceOptions,
 ): Promise<OvnTraceComparison[]> {
   const compared: OvnTraceComparison[] = [];
-  for (const segments of groupByPacket(found).slice(0, MAX_COMPARED_PACKETS)) {
+  const routerReplies = listRouterReplySegments(found);
+  const traced = [...found.forward.paths, ...found.return.paths].flatMap(({ segments }) => segments);
+  const replaced = new Set(routerReplies.map(getPacketKey));
+  const all = traced.flatMap((segment) =>
+    replaced.has(getPacketKey(segment)) && !segment.certain
+      ? routerReplies.filter((reply) => getPacketKey(reply) === getPacketKey(segment))
+      : segment,
+  );
+  for (const segments of groupByPacket(all).slice(0, MAX_COMPARED_PACKETS)) {
     const [{ zone, microflow, isReply }] = segments;
     const endpoint = findSbEndpoint(zone);
     if (endpoint === null) continue;
     // ovn-trace uses one --ct option for each lookup in the connection tracker.
     const states = Array.from({ length: 8 }, () => (isReply ? "--ct=est,rpl" : "--ct=new"));
     const server = [`--db=${endpoint.remotes}`, "--no-leader-only", ...formatTlsArguments(endpoint)];
-    const argv = ["ovn-trace", "--minimal", ...server, ...states, microflow];
+    const argv = ["ovn-trace", "--minimal", "--no-friendly-names", ...server, ...states, microflow];
     const ports = parseOutputPorts(await execOvnTrace(argv, timeout));
     const expected = [...new Set(segments.map(({ port }) => port))];
     const agrees =
       ports.length === 0 ? expected.includes(null) : ports.every((candidate) => expected.includes(candidate));
-    compared.push({ zone, argv, expected, found: ports, agrees });
+    const comparison = { zone, argv, expected, found: ports, agrees };
+    compared.push({ ...comparison, direction: isReply ? "return" : "forward" });
+    // One run covers both directions if a router in this zone replies to the request.
+    if (segments.some((segment) => routerReplies.includes(segment)))
+      compared.push({ ...comparison, direction: "return" });
   }
   return compared;
 }
@@ -64,15 +77,38 @@ export async function compareWithOvnTrace(
 type ZoneTraversals = readonly [ZoneSegment, ...ZoneSegment[]];
 
 /** Groups the segments of all paths by packet. Omits packets whose result is uncertain. */
-function groupByPacket({ forward, return: back }: TraceResult): ZoneTraversals[] {
+function groupByPacket(segments: readonly ZoneSegment[]): ZoneTraversals[] {
   const packets = new Map<string, ZoneTraversals>();
-  for (const { segments } of [...forward.paths, ...back.paths])
-    for (const segment of segments) {
-      const key = `${segment.zone} ${segment.isReply} ${segment.microflow}`;
-      const known = packets.get(key);
-      packets.set(key, known === undefined ? [segment] : [...known, segment]);
-    }
-  return [...packets.values()].filter((segments) => segments.every(({ certain }) => certain));
+  for (const segment of segments) {
+    const key = getPacketKey(segment);
+    const known = packets.get(key);
+    packets.set(key, known === undefined ? [segment] : [...known, segment]);
+  }
+  return [...packets.values()].filter((group) => group.every(({ certain }) => certain));
+}
+
+function getPacketKey({ zone, isReply, microflow }: ZoneSegment): string {
+  return `${zone} ${isReply} ${microflow}`;
+}
+
+/**
+ * Predicts the result of ovn-trace for a ping to a router. ovn-trace follows the router's reply in the same
+ * run, so the expected output port is the port through which the reply leaves the zone or is delivered.
+ * Returns no segments unless the request has a single path and both directions are free of obstacles and NAT.
+ */
+function listRouterReplySegments({ verdict, forward, return: back }: TraceResult): ZoneSegment[] {
+  const [request, ...others] = forward.paths;
+  const [segment, delivery] = [request?.segments.at(-1), request?.steps.at(-1)];
+  if (verdict !== "reachable" || others.length > 0 || delivery?.row.table !== "Logical_Router") return [];
+  if (segment?.zone !== delivery.zone || !/ icmp[46]\.type==/.test(segment.microflow)) return [];
+  const steps = [...forward.paths, ...back.paths].flatMap((path) => path.steps);
+  if (steps.some(({ kind, zone }) => zone === segment.zone && (kind === "nat" || kind === "load-balancer")))
+    return [];
+  return back.paths.map((path) => {
+    const exit = path.steps.find(({ kind }) => kind === "transit" || kind === "delivery");
+    const port = exit?.kind === "transit" ? exit.port : (exit?.row.name ?? null);
+    return { ...segment, port, certain: exit !== undefined && exit.row.table !== "Logical_Router" };
+  });
 }
 
 function formatTlsArguments({ tls: { privateKey, certificate, caCert } }: DatabaseEndpoint): string[] {

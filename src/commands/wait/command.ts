@@ -23,6 +23,7 @@ import { readZoneName } from "../shared/databases/zone-name.ts";
 import { formatCause } from "../shared/format/route-explanation.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
 import { collectNames, requireKnownNames } from "../shared/names.ts";
+import { resolveRouterName } from "../shared/neutron-names.ts";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "../shared/output.ts";
 import { parseSeconds, toTimeoutMs } from "../shared/seconds.ts";
 import { TerminationSignals } from "../shared/termination-signals.ts";
@@ -135,9 +136,9 @@ async function findUnsatisfiableReason(options: WaitCommandOptions): Promise<str
   for (const route of options.route) {
     const { prefix, zone, router } = parseRouteOption(route);
     const { fleet, knownPrefixes } = await readFleetForPrefix(prefix, options);
-    const stop = findBlockingOption(
-      explainRoute(fleet, { text: prefix, from: null, to: { zone, router } }, knownPrefixes),
-    );
+    const routers = fleet.zones.get(zone)?.view?.nb.Logical_Router ?? [];
+    const to = { zone, router: router && resolveRouterName(routers, router) };
+    const stop = findBlockingOption(explainRoute(fleet, { text: prefix, from: null, to }, knownPrefixes));
     if (stop !== null) return `${route} is blocked by the configuration: ${formatCause(stop)}`;
   }
   return null;

@@ -102,10 +102,10 @@ export function explainRoute(
   return withMemoization(fleet, () => {
     const networks = createLazyNetworks(fleet, written);
     const network = resolveQueryNetwork(networks, text);
-    const offers =
-      network === null
-        ? []
-        : [...fleet.zones.values()].flatMap((zone) => evaluateAdvertising(fleet, zone, network));
+    // The rules would reject every route if they were evaluated against an IC database that was not read.
+    const hasIc = fleet.isAvailable("icNb") && fleet.isAvailable("icSb");
+    const zones = [...fleet.zones.values()].filter(({ view }) => hasIc || view === null);
+    const offers = network === null ? [] : zones.flatMap((zone) => evaluateAdvertising(fleet, zone, network));
     const paths = buildRoutePaths(fleet, offers, query);
     // Skip the search for more specific routes if the query is an address, because an address already
     // resolves to its longest matching prefix.

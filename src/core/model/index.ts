@@ -69,7 +69,7 @@ export {
   listLoadBalancerUuids,
 } from "./load-balancers.ts";
 export { memoizeByRow, memoizePerPass } from "./memoize.ts";
-export { getNeutronRouterName, isNeutronRouter } from "./neutron.ts";
+export { findRoutersByName, getNeutronPortName, getNeutronRouterName, isNeutronRouter } from "./neutron.ts";
 export type { ReasonCode } from "./reason-codes.ts";
 export { REASON_CODES } from "./reason-codes.ts";
 export type { ZoneOwnedRow } from "./reassigned-rows.ts";

@@ -1,5 +1,5 @@
 /** Recognizes the rows that OpenStack Neutron creates. */
-import type { LogicalRouter } from "../schema/nb.ts";
+import type { LogicalRouter, LogicalSwitchPort } from "../schema/nb.ts";
 
 /** Returns the name that OpenStack shows for a router. The router's name in NB is `neutron-UUID`. */
 export function getNeutronRouterName(router: Pick<LogicalRouter, "external_ids">): string | undefined {
@@ -9,4 +9,22 @@ export function getNeutronRouterName(router: Pick<LogicalRouter, "external_ids">
 /** Checks whether Neutron manages a router. */
 export function isNeutronRouter(router: Pick<LogicalRouter, "external_ids">): boolean {
   return getNeutronRouterName(router) !== undefined;
+}
+
+/** Returns the name that OpenStack shows for a port. The port's name in NB is a UUID. */
+export function getNeutronPortName(port: Pick<LogicalSwitchPort, "external_ids">): string | undefined {
+  return port.external_ids.get("neutron:port_name");
+}
+
+/**
+ * Finds the routers that a name refers to. A name in NB takes precedence over a Neutron name. Neutron names are
+ * not unique, so the caller must handle several results.
+ */
+export function findRoutersByName<R extends Pick<LogicalRouter, "name" | "external_ids">>(
+  routers: Iterable<R>,
+  name: string,
+): R[] {
+  const all = [...routers];
+  const exact = all.filter((router) => router.name === name);
+  return exact.length > 0 ? exact : all.filter((router) => getNeutronRouterName(router) === name);
 }

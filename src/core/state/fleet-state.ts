@@ -30,7 +30,7 @@ export interface ZoneState {
   readonly dumps: ZoneDumps | null;
   /** @internal The rows of the zone's databases. */
   readonly rows: FleetRows["zones"][number] | null;
-  /** @internal The databases as the zone's controller sees them; null unless all four were read. */
+  /** @internal The databases as the zone's controller sees them; null unless all four were read, but see `withOptionalIc`. */
   readonly view: ZoneView | null;
 }
 
@@ -78,12 +78,19 @@ export class FleetState {
    * @internal
    * @param rows the rows to use instead of the rows in `dumps`
    * @param excludedZones the zones whose `view` is set to null even though their databases were read
+   * @param requiresIc whether a zone has a `view` only if both IC databases were read; default: true
    */
-  constructor(dumps: FleetDumps, rows: FleetRows | undefined, excludedZones?: ReadonlySet<string>);
+  constructor(
+    dumps: FleetDumps,
+    rows: FleetRows | undefined,
+    excludedZones?: ReadonlySet<string>,
+    requiresIc?: boolean,
+  );
   constructor(
     dumps: FleetDumps,
     rows: FleetRows = loadFleetRows(dumps),
     excludedZones: ReadonlySet<string> = new Set(),
+    requiresIc = true,
   ) {
     this.dumps = filterFleetDumps(dumps, NO_TABLES);
     this.rows = rows;
@@ -93,7 +100,17 @@ export class FleetState {
       nb: createEmptyRowSource("nb"),
       sb: createEmptyRowSource("sb"),
     });
-    this.zones = this.#findZones(excludedZones);
+    this.zones = this.#findZones(excludedZones, requiresIc);
+  }
+
+  /**
+   * @internal Returns a state in which each zone with a readable NB and SB has a `view`, even if an IC database
+   * is unavailable. An unavailable database appears empty, so the caller must check `isAvailable` before it
+   * reports a row as missing.
+   */
+  withOptionalIc(): FleetState {
+    const isComplete = this.isAvailable("icNb") && this.isAvailable("icSb");
+    return isComplete ? this : new FleetState(this.dumps, this.rows, new Set(), false);
   }
 
   /** Whether an IC database was read. */
@@ -107,7 +124,7 @@ export class FleetState {
     return dumps === null ? -1 : this.dumps.zones.indexOf(dumps);
   }
 
-  #findZones(excludedZones: ReadonlySet<string>): Map<string, ZoneState> {
+  #findZones(excludedZones: ReadonlySet<string>, requiresIc: boolean): Map<string, ZoneState> {
     const { icNb, icSb, zones } = this.rows;
     const found = new Map<string, ZoneState>();
     for (const [i, { nb, sb }] of zones.entries()) {
@@ -116,7 +133,8 @@ export class FleetState {
       const own = nb.table("NB_Global")[Symbol.iterator]().next().value?.name;
       // If two zones have the same NB_Global.name, the second one uses its configured name.
       const name = pickUniqueName([own, dumps.name], found);
-      const all = [dumps.nb, dumps.sb, this.dumps.icNb, this.dumps.icSb].every(isDatabaseDump);
+      const ic = requiresIc ? [this.dumps.icNb, this.dumps.icSb] : [];
+      const all = [dumps.nb, dumps.sb, ...ic].every(isDatabaseDump);
       const view = all && !excludedZones.has(name) ? new ZoneView({ nb, sb, icNb, icSb }) : null;
       view?.refreshIdentity();
       found.set(name, {

@@ -1,7 +1,7 @@
 /** The conditions for `ovn-icctl wait`. Each condition monitors only the rows that it needs. */
 import type { OvsdbClient } from "ovsdb-client-ts";
 import type { Schemas } from "../model/index.ts";
-import { networkKey } from "../model/index.ts";
+import { findRoutersByName, getNeutronRouterName, networkKey } from "../model/index.ts";
 import { configLag } from "./config-lag.ts";
 
 export interface WaitResult {
@@ -128,7 +128,7 @@ export function routePresentCondition(
 ): WaitCondition {
   const north = nb.replica({
     NB_Global: { columns: ["name"] },
-    Logical_Router: { columns: ["name", "static_routes"] },
+    Logical_Router: { columns: ["name", "static_routes", "external_ids"] },
     Logical_Router_Static_Route: { columns: ["ip_prefix"] },
   });
   const network = networkKey(prefix);
@@ -137,9 +137,11 @@ export function routePresentCondition(
     const [own] = north.table("NB_Global");
     if (own?.name !== zone)
       return missingResult(`the NB configured for zone ${zone} has NB_Global.name "${own?.name ?? ""}"`);
-    const routers = [...north.table("Logical_Router")].filter(
-      ({ name }) => router === null || name === router,
-    );
+    const all = [...north.table("Logical_Router")];
+    const routers = router === null ? all : findRoutersByName(all, router);
+    const names = [...new Set(routers.map(({ name }) => name))].sort();
+    if (router !== null && names.length > 1)
+      return missingResult(`${where} is ambiguous: it matches ${names.join(", ")}`);
     if (router !== null && routers.length === 0) return missingResult(`${where} not found`);
     const routes = north.table("Logical_Router_Static_Route");
     const found = routers.find(({ static_routes }) =>
@@ -148,8 +150,10 @@ export function routePresentCondition(
         return route !== undefined && networkKey(route.ip_prefix) === network;
       }),
     );
-    return found === undefined
-      ? missingResult(`no route to ${prefix} in ${where}`)
-      : reachedResult(`router ${found.name} of zone ${zone} has a route to ${prefix}`);
+    if (found === undefined) return missingResult(`no route to ${prefix} in ${where}`);
+    const alias = getNeutronRouterName(found);
+    return reachedResult(
+      `router ${found.name}${alias ? ` (${alias})` : ""} of zone ${zone} has a route to ${prefix}`,
+    );
   });
 }

@@ -1,12 +1,23 @@
 /** Resolves port names, router names and addresses to trace endpoints. */
 import type { RowRef, ZoneView } from "../model/index.ts";
-import { isTransitPort, routerPortRef, routerRef, switchPortRef } from "../model/index.ts";
+import {
+  findRoutersByName,
+  getNeutronPortName,
+  routerPortRef,
+  routerRef,
+  switchPortRef,
+} from "../model/index.ts";
 import { hostKeys } from "../net/port-addresses.ts";
 import type { Address } from "../net/prefix.ts";
 import { formatAddress, parseAddress } from "../net/prefix.ts";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitchPort } from "../schema/nb.ts";
 import type { FleetState, ZoneState } from "../state/fleet-state.ts";
-import { findPeerRouterPort, findPortsByAddressKey, listPortAddresses } from "./port-lookup.ts";
+import {
+  findPeerRouterPort,
+  findPortsByAddressKey,
+  isOnTransitSwitch,
+  listPortAddresses,
+} from "./port-lookup.ts";
 
 /** The source or destination of a trace. */
 export interface TraceEndpoint {
@@ -18,7 +29,7 @@ export interface TraceEndpoint {
 
 /**
  * Finds all endpoints that match `[ZONE/]NAME` or `[ZONE/]ADDRESS`. If no port has the address, the result is
- * an endpoint without a location.
+ * an endpoint without a location. NAME can also be the Neutron name of a router or port.
  */
 export function findTraceEndpoints(fleet: FleetState, text: string): TraceEndpoint[] {
   const zones = [...fleet.zones.values()];
@@ -45,23 +56,29 @@ function findEndpointsInZone({ name: zone, view }: ZoneState, text: string): Tra
       ...view.nbIndexes.routerPortByAddress.find(key).map((port) => endpoint(routerPortRef(port), [address])),
     ];
   }
-  const routers = [...view.nb.Logical_Router].filter((router) => router.name === text);
   const routerPort = view.nbIndexes.routerPortByName.get(text);
-  const switchPort = view.nbIndexes.switchPortByName.get(text);
-  const behind = switchPort && findPeerRouterPort(view, switchPort);
+  const switchPorts = findSwitchPortsByName(view, text).filter(({ type }) => type !== "remote");
+  // A switch port of type `router` resolves to its peer router port.
+  const routerPorts = new Set([routerPort, ...switchPorts.map((port) => findPeerRouterPort(view, port))]);
   return [
-    ...routers.map((router) => endpoint(routerRef(router), listRouterAddresses(view, router))),
-    ...(routerPort === undefined
-      ? []
-      : [endpoint(routerPortRef(routerPort), listRouterPortAddresses(routerPort))]),
-    // A switch port of type `router` resolves to its peer router port.
-    ...(behind === undefined || behind === routerPort
-      ? []
-      : [endpoint(routerPortRef(behind), listRouterPortAddresses(behind))]),
-    ...(switchPort === undefined || behind !== undefined || switchPort.type === "remote"
-      ? []
-      : [endpoint(switchPortRef(switchPort), toAddresses(listPortAddresses(switchPort)))]),
+    ...findRoutersByName(view.nb.Logical_Router, text).map((router) =>
+      endpoint(routerRef(router), listRouterAddresses(view, router)),
+    ),
+    ...[...routerPorts].flatMap((port) =>
+      port ? endpoint(routerPortRef(port), listRouterPortAddresses(port)) : [],
+    ),
+    ...switchPorts
+      .filter((port) => findPeerRouterPort(view, port) === undefined)
+      .map((port) => endpoint(switchPortRef(port), toAddresses(listPortAddresses(port)))),
   ];
+}
+
+/** Finds the switch ports that a name refers to. A name in NB takes precedence over a Neutron name. */
+function findSwitchPortsByName({ nb, nbIndexes }: ZoneView, name: string): LogicalSwitchPort[] {
+  const exact = nbIndexes.switchPortByName.get(name);
+  if (exact !== undefined) return [exact];
+  // Neutron stores an empty name for an unnamed port.
+  return name === "" ? [] : [...nb.Logical_Switch_Port].filter((port) => getNeutronPortName(port) === name);
 }
 
 function findVmPorts(view: ZoneView, key: string): readonly LogicalSwitchPort[] {
@@ -74,7 +91,7 @@ function findVmPorts(view: ZoneView, key: string): readonly LogicalSwitchPort[] 
  */
 function listRouterAddresses(view: ZoneView, router: LogicalRouter): Address[] {
   const ports = router.ports.flatMap((uuid) => view.nb.Logical_Router_Port.get(uuid) ?? []);
-  const isBetween = (port: LogicalRouterPort) => Number(isTransitPort(view, router, port));
+  const isBetween = (port: LogicalRouterPort) => Number(isOnTransitSwitch(view, port));
   return ports.sort((a, b) => isBetween(a) - isBetween(b)).flatMap(listRouterPortAddresses);
 }
 

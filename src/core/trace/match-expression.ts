@@ -17,7 +17,8 @@ export interface MatchContext {
 type Tristate = boolean | null;
 
 /** @example evaluateMatch("ip4.dst == 10.0.0.0/8 && tcp", context) */
-export function evaluateMatch(text: string, context: MatchContext): Tristate {
+export function evaluateMatch(match: string, context: MatchContext): Tristate {
+  const text = match.replace(STRING_OR_COMMENT_PATTERN, (found) => (found.startsWith('"') ? found : " "));
   const tokens = text.match(TOKEN_PATTERN) ?? [];
   // Any text between tokens, other than whitespace, is unsupported syntax.
   if (text.replace(TOKEN_PATTERN, "").trim() !== "") return null;
@@ -27,6 +28,8 @@ export function evaluateMatch(text: string, context: MatchContext): Tristate {
   return evaluator.isInvalid ? false : truth;
 }
 
+/** Matches strings too, because comment markers have no effect in a string. A comment cannot span lines. */
+const STRING_OR_COMMENT_PATTERN = /"(?:[^"\\]|\\.)*"|\/\/.*|\/\*.*?\*\//g;
 const TOKEN_PATTERN = /"(?:[^"\\]|\\.)*"|&&|\|\||[=!<>]=|[!<>(){},]|[$@]?[\w.:/[\]-]+/g;
 const RELATION_PATTERN = /^(?:[=!<>]=|[<>])$/;
 

@@ -26,8 +26,29 @@ export function findZoneByUuid({ zones }: FleetState, uuid: Uuid | undefined): Z
   return uuid === undefined ? undefined : [...zones.values()].find(({ row }) => row?._uuid === uuid);
 }
 
-/** Finds the zone that owns a remote port. */
+/** Whether NB connects a router port to a transit switch. The port need not be registered in IC-SB. */
+export function isOnTransitSwitch(view: ZoneView, { name }: LogicalRouterPort): boolean {
+  return view.nbIndexes.switchPortByRouterPort.find(name).some((port) => isTransitSwitchPort(view, port));
+}
+
+function isTransitSwitchPort(view: ZoneView, port: LogicalSwitchPort): boolean {
+  return findPortSwitch(view, port)?.other_config.has("interconn-ts") === true;
+}
+
+/** Whether a zone's NB has the local end of a transit switch port or transit router port. */
+function hasLocalTransitPort(view: ZoneView, name: string): boolean {
+  const { switchPortByName, routerPortByName, switchPortByRouterPort } = view.nbIndexes;
+  if (routerPortByName.get(name)?.options.has("interconn-tr")) return switchPortByRouterPort.has(name);
+  const port = switchPortByName.get(name);
+  return port !== undefined && port.type !== "remote" && isTransitSwitchPort(view, port);
+}
+
+/** Finds the zone that owns a remote port. If IC-SB is unavailable, searches the NB of each zone instead. */
 export function findPortOwner(fleet: FleetState, name: string): ZoneState | undefined {
+  if (!fleet.isAvailable("icSb")) {
+    const owners = [...fleet.zones.values()].filter(({ view }) => view && hasLocalTransitPort(view, name));
+    return owners.length === 1 ? owners[0] : undefined;
+  }
   return findZoneByUuid(fleet, fleet.ic.icSbIndexes.portByName.get(name)?.availability_zone);
 }
 

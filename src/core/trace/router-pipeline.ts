@@ -1,16 +1,15 @@
 /** Simulates the logical router pipeline. */
 
 import { nbctlFix, uniqueNameOrUuid } from "../diagnostics/fixes.ts";
-import type { RouteExplanation } from "../explain/index.ts";
-import { explainRoute } from "../explain/index.ts";
 import type { RowRef, ZoneView } from "../model/index.ts";
-import { listLoadBalancers, memoizeByRow, routerPortRef, routerRef } from "../model/index.ts";
+import { listLoadBalancers, routerPortRef, routerRef } from "../model/index.ts";
 import { hostKeys } from "../net/port-addresses.ts";
 import type { Address } from "../net/prefix.ts";
 import { formatAddress, parsePrefix, prefixContains } from "../net/prefix.ts";
 import type { LogicalRouter, LogicalRouterPort, LogicalRouterStaticRoute, NAT } from "../schema/nb.ts";
 import type { FleetState } from "../state/fleet-state.ts";
 import { applyLoadBalancers, reverseRewrites, rewriteAddress } from "./address-rewrite.ts";
+import { explainMissingRoute } from "./missed-routes.ts";
 import type { NatMatch } from "./nat.ts";
 import { findDnat, findSnat, isCentralized } from "./nat.ts";
 import { findPortSwitch } from "./port-lookup.ts";
@@ -26,7 +25,7 @@ import {
   findGatewayChassis,
   moveToChassis,
 } from "./trace-state.ts";
-import { crossTransitRouter } from "./zone-crossing.ts";
+import { crossTransitRouter, isPortOwnerUnavailable, reportUnavailableOwner } from "./zone-crossing.ts";
 
 /** The number of routers that a packet can traverse with the usual TTL of 64. */
 const MAX_ROUTER_HOPS = 63;
@@ -71,7 +70,7 @@ export function routePacket(
   const destination = formatAddress(packet.destination);
   if (hostKeys(listRouterPorts(view, router).flatMap(({ networks }) => networks)).includes(destination)) {
     const step = { kind: "delivery", zone: name, row, chassis: trail.chassis?.name ?? null } as const;
-    return endTrace({ ...addSteps(trail, step), deliveredTo: row });
+    return endTrace({ ...addSteps(trail, step), deliveredTo: row, requestPort: port });
   }
   const visitKey = `${router._uuid} ${port?._uuid} ${destination}`;
   if (trail.visited.includes(visitKey))
@@ -140,22 +139,6 @@ function createBfdDownObstacle(
   };
 }
 
-/** Caches route explanations, because many packet paths can fail due to the same missing route. */
-const explanationCache = memoizeByRow((_: FleetState) => new Map<string, RouteExplanation>());
-
-function explainMissingRoute(
-  fleet: FleetState,
-  zone: string,
-  router: string,
-  text: string,
-): RouteExplanation {
-  const key = `${zone} ${router} ${text}`;
-  const known =
-    explanationCache(fleet).get(key) ?? explainRoute(fleet, { text, from: null, to: { zone, router } });
-  explanationCache(fleet).set(key, known);
-  return known;
-}
-
 function forwardToNexthop(
   fleet: FleetState,
   trail: TraceState,
@@ -202,6 +185,8 @@ function leaveRouterPort(
   }
   const crossed = crossTransitRouter(fleet, trail, router, port);
   if (crossed !== null) return leaveRouterPort(fleet, crossed.trail, router, crossed.port, nexthop);
+  if (port.options.has("interconn-tr") && isPortOwnerUnavailable(fleet, port.name))
+    return endTrace(reportUnavailableOwner(trail, routerPortRef(port)));
   const text = `port ${port.name} of router ${router.name} is not connected to a switch`;
   return endTrace(addObstacle(trail, { cause: "no-switch-port", text, row: routerPortRef(port) }));
 }

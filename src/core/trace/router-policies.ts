@@ -19,7 +19,8 @@ export function applyPolicies(
   const { name: zone, view } = trail.zone;
   const outport = legs.length === 1 ? legs[0]?.port?.name : undefined;
   const context = buildMatchContext(view, trail.packet, {
-    ...(port === null ? {} : { inport: port.name }),
+    // A packet that the router originates matches no port name.
+    inport: port?.name ?? "",
     ...(outport === undefined ? {} : { outport }),
   });
   const policies = router.policies

@@ -48,6 +48,11 @@ export interface TraceState {
   readonly visited: readonly string[];
   /** The port or router that received the packet. */
   readonly deliveredTo: RowRef | null;
+  /**
+   * The port on which a router received a request for its own address. The router turns the request into the
+   * reply, so policies and route tables treat this port as the ingress port of the reply.
+   */
+  readonly requestPort: LogicalRouterPort | null;
 }
 
 /** Where a packet goes next. */

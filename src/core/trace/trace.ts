@@ -8,6 +8,7 @@ import type { FleetState, UnavailableDatabase } from "../state/fleet-state.ts";
 import { listUnavailableDatabases } from "../state/fleet-state.ts";
 import type { DatabaseSelection } from "../state/table-selection.ts";
 import type { TraceEndpoint } from "./endpoints.ts";
+import { addMissedRoute } from "./missed-routes.ts";
 import type { TracePacket, TraceService } from "./packet.ts";
 import { reversePacket } from "./packet.ts";
 import type { TraceObstacle, TraceStep } from "./steps.ts";
@@ -70,13 +71,19 @@ export function tracePacket(
   const back =
     deliveries.length === 0
       ? traceFrom(fleet, to, reversePacket(packet), [])
-      : deliveries.flatMap(({ zone, deliveredTo: row, rewritten }, i) =>
-          traceFrom(fleet, row && { at: { zone: zone.name, row } }, replies[i] ?? packet, rewritten),
+      : deliveries.flatMap(({ zone, deliveredTo: row, rewritten, requestPort }, i) =>
+          traceFrom(
+            fleet,
+            row && { at: { zone: zone.name, row } },
+            replies[i] ?? packet,
+            rewritten,
+            requestPort,
+          ),
         );
-  const forward = summarizeDirection(packet, buildPacketPaths(there, from, to));
+  const forward = summarizeDirection(packet, buildPacketPaths(fleet, there, from, to));
   const backward = summarizeDirection(
     replies[0] ?? reversePacket(packet),
-    buildPacketPaths(back, deliveries.length > 0 ? null : to, from),
+    buildPacketPaths(fleet, back, deliveries.length > 0 ? null : to, from),
   );
   return {
     verdict: worstVerdict(forward.verdict, backward.verdict),
@@ -102,6 +109,7 @@ function traceFrom(
   from: Pick<TraceEndpoint, "at"> | null,
   packet: TracePacket,
   requestRewrites: readonly AddressRewrite[],
+  requestPort: TraceState["requestPort"] = null,
 ): TraceState[] {
   const zone = fleet.zones.get(from?.at?.zone ?? "");
   if (from === null || from.at === null || zone === undefined || zone.view === null) return [];
@@ -117,6 +125,7 @@ function traceFrom(
     openSegment: null,
     visited: [],
     deliveredTo: null,
+    requestPort,
   };
   return walkPaths(fleet, trail, from.at.row);
 }
@@ -133,6 +142,7 @@ function listDistinctDeliveries(trails: readonly TraceState[]): TraceState[] {
     const changes = rewritten.map(({ place, side }) => `${place} ${side}`);
     const key = [
       deliveredTo.uuid,
+      trail.requestPort?.name,
       formatAddress(packet.source),
       formatAddress(packet.destination),
       ...changes,
@@ -147,6 +157,7 @@ function listDistinctDeliveries(trails: readonly TraceState[]): TraceState[] {
  * @param from the source endpoint; null for the paths of a reply, which start where the request was delivered
  */
 function buildPacketPaths(
+  fleet: FleetState,
   trails: readonly TraceState[],
   from: TraceEndpoint | null,
   to: TraceEndpoint,
@@ -161,7 +172,8 @@ function buildPacketPaths(
   }
   return trails.map((trail) => {
     const { steps, obstacles, deliveredTo } = trail;
-    if (deliveredTo === null || isDeliveredTo(trail, to)) return toPacketPath(trail, obstacles);
+    if (deliveredTo === null || isDeliveredTo(trail, to))
+      return toPacketPath(trail, addMissedRoute(fleet, trail, to));
     const text = `delivered to ${deliveredTo.name} in zone ${trail.zone.name}, which has the same address as the destination`;
     const other = {
       cause: "duplicate-address",

@@ -56,7 +56,9 @@ function startWalk(fleet: FleetState, trail: TraceState, { table, uuid }: RowRef
   const port = table === "Logical_Switch_Port" ? nb.Logical_Switch_Port.get(uuid) : undefined;
   if (port !== undefined) return startFromVm(fleet, trail, port);
   const router = nb.Logical_Router.get(uuid) ?? nbIndexes.routerByPort.get(uuid);
-  return router === undefined ? [] : routePacket(fleet, reverseRewrites(trail, router._uuid), router, null);
+  return router === undefined
+    ? []
+    : routePacket(fleet, reverseRewrites(trail, router._uuid), router, trail.requestPort);
 }
 
 function startFromVm(fleet: FleetState, trail: TraceState, port: LogicalSwitchPort): NextStage[] {

@@ -46,6 +46,8 @@ export function crossTransitSwitch(
   const { name } = port;
   const owner = findPortOwner(fleet, name);
   const lost = (now: TraceState): ZoneCrossing => ({ trail: now, port: null });
+  if (owner === undefined && !fleet.isAvailable("icSb"))
+    return lost(reportUnavailableOwner(trail, switchPortRef(port)));
   if (owner === undefined)
     return lost(
       addObstacle(trail, {
@@ -127,6 +129,18 @@ export function crossTransitRouter(
   // Do not record the path within the new zone for comparison with ovn-trace(8), because ovn-trace cannot
   // start a trace inside a router.
   return { trail: { ...sent, zone: owner, chassis: chassis ?? null, openSegment: null }, port };
+}
+
+/** Whether a port may belong to a zone whose databases were not read. */
+export function isPortOwnerUnavailable(fleet: FleetState, name: string): boolean {
+  const owner = findPortOwner(fleet, name);
+  return owner === undefined ? !fleet.isAvailable("icSb") : !isLoaded(owner);
+}
+
+/** Records in the trace that the path continues in a zone that could not be identified or read. */
+export function reportUnavailableOwner(trail: TraceState, row: RowRef): TraceState {
+  const text = `cannot find the other end of port ${row.name} in the readable databases`;
+  return addObstacle(trail, { cause: "zone-unavailable", text, row, certain: false });
 }
 
 /**

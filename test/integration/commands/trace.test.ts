@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { joinCtlCommands } from "#test/harness/command-line";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
 import { startTwoZones } from "#test/harness/zones/zones";
@@ -60,4 +61,44 @@ test("trace gives no verdict for missing data or ambiguous arguments", async () 
   expect(status).toBe(2);
   expect(parseJsonOutput(stdout)).toMatchObject({ return: { verdict: "unknown" } });
   expect(await refused("az1/lr1", "vm2")).toMatch(/: cannot locate vm2: cannot read az2 \(/);
+});
+
+test("accepts Neutron names, compares every leg with ovn-trace, and traces without IC-SB", async () => {
+  const { sandbox, nbctl, sbctl, settled } = await startTwoZones();
+  const portOf = (n: number) => `0000000${n}-0000-4000-8000-000000000007`;
+  for (const n of [1, 2]) {
+    const commands = joinCtlCommands(
+      `set Logical_Router lr1 'external_ids:"neutron:router_name"=router${n}'`,
+      `lrp-set-gateway-chassis lr1-ts1 gw${n}`,
+      `lsp-add ls1 ${portOf(n)}`,
+      `lsp-set-addresses ${portOf(n)} 'aa:aa:aa:aa:0${n}:10 10.0.${n}.10'`,
+      `set Logical_Switch_Port ${portOf(n)} 'external_ids:"neutron:port_name"=vm${n}'`,
+    );
+    await nbctl(`az${n}`, "--wait=sb", "--", ...commands);
+    for (const port of ["cr-lr1-ts1", portOf(n)]) await sbctl(`az${n}`, "lsp-bind", port, `gw${n}`);
+  }
+  await settled();
+  for (const target of ["vm2", "router2"]) {
+    const { status, stdout } = await runOvnIc(sandbox, "trace", "vm1", target, "--ovn-trace");
+    expect(status, stdout).toBe(0);
+    expect(stdout).toContain(`port ${portOf(1)} (vm1)`);
+    const legs = [...stdout.matchAll(/^(az\d) +(forward|return) +agrees/gm)].map((row) =>
+      row.slice(1).join(" "),
+    );
+    expect(legs).toEqual(["az1 forward", "az2 forward", "az2 return", "az1 return"]);
+  }
+  const explained = await runOvnIc(sandbox, "route", "explain", "10.0.2.0/24", "--to=az1/router1");
+  expect(explained).toMatchObject({ status: 0, stdout: expect.stringContaining("learned by az1/lr1") });
+  const waited = await runOvnIc(sandbox, "wait", "--route=10.0.2.0/24@az1/router1");
+  expect(waited).toMatchObject({
+    status: 0,
+    stdout: expect.stringContaining("router lr1 (router1) of zone az1"),
+  });
+
+  await sandbox.processes.get("ic-sb")?.stop();
+  expect(await runOvnIc(sandbox, "trace", "vm1", "vm2")).toMatchObject({
+    status: 1,
+    stdout: expect.stringContaining("and the reply returns."),
+    stderr: expect.stringMatching(/^ovn-icctl trace: cannot read IC-SB: /),
+  });
 });

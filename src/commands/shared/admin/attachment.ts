@@ -2,13 +2,14 @@
 
 import type { DatabaseEdit, RouterAttachment } from "#core/admin/index";
 import { ConflictError, ensureLocalSwitch, findAttachment, PreconditionError } from "#core/admin/index";
-import { formatReservationKey, getNeutronRouterName } from "#core/model/index";
+import { findRoutersByName, formatReservationKey } from "#core/model/index";
 import type { Environment } from "#core/util/default-remotes";
 import type { WriteOptions } from "../change/options.ts";
 import type { ChangeSession, OpenDatabase } from "../change/session.ts";
 import { withChangeSession } from "../change/session.ts";
 import { CommandError } from "../index.ts";
 import { formatCreationHint } from "../names.ts";
+import { resolveRouterName } from "../neutron-names.ts";
 import { requireAddressPool } from "./address-pool.ts";
 
 /** Options that `attach` and `detach` have in common. */
@@ -45,7 +46,7 @@ export async function withRouter(
     return work({
       session,
       zone,
-      router: resolveName(nb, router),
+      router: hasSwitch(nb, router) ? router : resolveRouterName(nb.table("Logical_Router"), router),
       nb,
       sb,
       icNb: session.icNb,
@@ -54,19 +55,12 @@ export async function withRouter(
   });
 }
 
-/** Returns the NB names that a name can refer to. An exact match takes precedence over Neutron's router names. */
-function findNames(nb: OpenDatabase<"nb">, name: string): string[] {
-  const routers = [...nb.table("Logical_Router")];
-  if ([...routers, ...nb.table("Logical_Switch")].some((row) => row.name === name)) return [name];
-  return routers.filter((router) => getNeutronRouterName(router) === name).map((router) => router.name);
+function hasSwitch(nb: OpenDatabase<"nb">, name: string): boolean {
+  return [...nb.table("Logical_Switch")].some((row) => row.name === name);
 }
 
-/** Translates a Neutron router name to its NB name. @throws CommandError if the name is ambiguous */
-function resolveName(nb: OpenDatabase<"nb">, name: string): string {
-  const names = findNames(nb, name).sort();
-  if (names.length > 1)
-    throw new CommandError(`several Neutron routers are named ${name}\nhint: use one of ${names.join(", ")}`);
-  return names[0] ?? name;
+function hasRouterOrSwitch(nb: OpenDatabase<"nb">, name: string): boolean {
+  return hasSwitch(nb, name) || findRoutersByName(nb.table("Logical_Router"), name).length > 0;
 }
 
 /**
@@ -85,9 +79,7 @@ function inferZone(session: ChangeSession, router: string, environment: Environm
     throw new CommandError(
       "no zone is configured\nhint: set OVN_NB_DB, create a config file or pass --az ZONE,nb=REMOTES",
     );
-  const [found, ...others] = zones.filter(
-    (zone) => findNames(session.openZone("nb", zone), router).length > 0,
-  );
+  const [found, ...others] = zones.filter((zone) => hasRouterOrSwitch(session.openZone("nb", zone), router));
   if (found !== undefined && others.length === 0) return found;
   throw new CommandError(
     found === undefined

@@ -41,7 +41,7 @@ export function runTrace(
   to = "vm2",
   service: TraceService | null = null,
 ): TraceResult {
-  const fleet = new FleetState(dumps);
+  const fleet = new FleetState(dumps).withOptionalIc();
   const [source, target] = [from, to].map((text): TraceEndpoint => {
     const [end, ...others] = findTraceEndpoints(fleet, text);
     if (end === undefined || others.length > 0)

@@ -29,6 +29,12 @@ const CONTEXT = {
 
 test.each<[match: string, truth: boolean | null]>([
   ["1", true],
+  ["ip6 // || ip4", false],
+  ['ip4.src == 10.0.1.0/24// the "web" tier', true],
+  ["ip4 /* && udp */ && tcp", true],
+  ["ip4 // first line\n&& udp", false],
+  ['inport == "vm1//a" || ip4', true],
+  ["ip4 /* not closed", null],
   ["ip4 && tcp", true],
   ["ip4 && !tcp", false],
   ["!udp", false],

@@ -1,0 +1,39 @@
+// Translates between the names that OpenStack shows and the UUID-based names that Neutron uses in NB.
+
+import { findRoutersByName, getNeutronPortName, getNeutronRouterName } from "#core/model/index";
+import type { LogicalRouter } from "#core/schema/nb";
+import type { FleetState } from "#core/state/fleet-state";
+import { toPrintable } from "#core/util/printable";
+import { CommandError } from "./index.ts";
+
+/**
+ * Translates a Neutron router name to its NB name. Any other name is returned unchanged.
+ *
+ * @throws CommandError if the name is ambiguous
+ */
+export function resolveRouterName(routers: Iterable<LogicalRouter>, name: string): string {
+  const names = [...new Set(findRoutersByName(routers, name).map((router) => router.name))].sort();
+  if (names.length > 1)
+    throw new CommandError(`several Neutron routers are named ${name}\nhint: use one of ${names.join(", ")}`);
+  return names[0] ?? name;
+}
+
+/** Adds the Neutron name, in parentheses, after each router or port name in a text. */
+export type NameAnnotator = (text: string) => string;
+
+/** Creates a `NameAnnotator` for all readable zones. Quoted names, as in match expressions, stay unchanged. */
+export function createNameAnnotator({ zones }: FleetState): NameAnnotator {
+  const names = new Map<string, string | undefined>();
+  // A name is not annotated if rows with that name have different Neutron names.
+  const add = (name: string, alias: string | undefined) =>
+    names.set(name, names.has(name) && names.get(name) !== alias ? undefined : alias);
+  for (const { view } of zones.values()) {
+    for (const router of view?.nb.Logical_Router ?? []) add(router.name, getNeutronRouterName(router));
+    for (const port of view?.nb.Logical_Switch_Port ?? []) add(port.name, getNeutronPortName(port));
+  }
+  return (text) =>
+    text.replace(/"[^"]*"|[\w-]+/g, (word) => {
+      const name = names.get(word);
+      return name ? `${word} (${toPrintable(name)})` : word;
+    });
+}
