@@ -14,6 +14,7 @@ import { CONTROLLER_RULES } from "#core/reconcilers/registry";
 import { simulate } from "#core/simulation/index";
 import { dumpDatabase } from "#core/state/database-dump";
 import { FleetState } from "#core/state/fleet-state";
+import type { TableSelection } from "#core/state/table-selection";
 import { getZoneEnv } from "#sandbox/environment";
 import type { Sandbox, SandboxOptions, SandboxZone } from "#sandbox/index";
 import { startSandbox } from "#sandbox/index";
@@ -369,9 +370,9 @@ export class Lab {
    * Reads the databases of each zone in the current scenario. The databases are read in the same way as in
    * the read-only subcommands.
    */
-  async readFleetState(): Promise<FleetState> {
+  async readFleetState(tables: TableSelection = ROUTE_TABLES): Promise<FleetState> {
     const read = (name: DatabaseName, database: DatabaseId) =>
-      dumpDatabase(name, this.#databases.remote(database), { selection: ROUTE_TABLES[name] });
+      dumpDatabase(name, this.#databases.remote(database), { selection: tables[name] });
     const [icNb, icSb, ...zones] = await Promise.all([
       read("icNb", "ic.nb"),
       read("icSb", "ic.sb"),

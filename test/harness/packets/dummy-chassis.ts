@@ -1,0 +1,243 @@
+/**
+ * A chassis that needs no privileges: ovn-controller, and ovs-vswitchd on dummy devices. The caller injects
+ * frames into the ports and collects the frames that the ports transmit.
+ *
+ *     underlay -- br-phys (tunnel address) -- br-int -- VM ports
+ *                           uplink -- br-ex --+
+ */
+import { closeSync, fstatSync, mkdirSync, openSync, readFileSync, readSync } from "node:fs";
+import { connect } from "node:net";
+import { join } from "node:path";
+import type { JsonValue } from "ovsdb-client-ts";
+import { Connection } from "#client/src/jsonrpc/connection";
+import type { SandboxZone } from "#sandbox/index";
+import type { OvnInstallation } from "#sandbox/installation";
+import { joinCtlCommands } from "../command-line.ts";
+import { ChildDaemon, runOrThrow } from "../programs/process.ts";
+import { WAIT_TIMEOUT_MS, waitUntil } from "../wait.ts";
+
+/** The port that carries tunnel traffic. */
+export const UNDERLAY_PORT = "underlay";
+/** The port to the physical network `uplink`, which a localnet port can name in `options:network_name`. */
+export const UPLINK_PORT = "uplink";
+
+/** The maximum number of requests that an OVS daemon reads from one control connection per main loop iteration. */
+const REQUESTS_PER_ITERATION = 10;
+const PCAP_FILE_HEADER_BYTES = 24;
+const PCAP_RECORD_HEADER_BYTES = 16;
+
+export interface TransmittedFrame {
+  readonly port: string;
+  readonly frame: Buffer;
+}
+
+export class DummyChassis {
+  readonly name: string;
+  readonly zone: SandboxZone;
+  /** The tunnel endpoint address. */
+  readonly address: string;
+  /** The MAC of the tunnel endpoint. */
+  readonly mac: string;
+  readonly #directory: string;
+  readonly #daemons: ChildDaemon[] = [];
+  readonly #connections = new Map<string, Connection>();
+  /** The capture file of each port, and the position of the first unread frame. */
+  readonly #captures = new Map<string, { readonly file: number; position: number }>();
+  #vmPorts: readonly string[] = [];
+
+  /** @param index a number from 1 to 99 that is unique among all chassis */
+  constructor(name: string, zone: SandboxZone, index: number) {
+    this.name = name;
+    this.zone = zone;
+    this.address = `10.255.0.${index}`;
+    this.mac = `02:ff:00:00:00:${String(index).padStart(2, "0")}`;
+    this.#directory = join(zone.dir, name);
+  }
+
+  /** Starts the daemons. ovs-vswitchd and ovn-controller come from `installation`. */
+  async start({ root, loader }: OvnInstallation): Promise<void> {
+    const locate = (name: string, directory: string) =>
+      root === undefined || loader === undefined
+        ? [name]
+        : [loader.file, "--argv0", name, "--library-path", loader.libraries, join(root, directory, name)];
+    mkdirSync(this.#directory);
+    const [file, socket] = [this.#path("conf.db"), this.#path("db.sock")];
+    await runOrThrow(["ovsdb-tool", "create", file, `${root ?? ""}/usr/share/openvswitch/vswitch.ovsschema`]);
+    await this.#startDaemon("ovsdb-server", ["ovsdb-server", `--remote=punix:${socket}`, file], socket);
+    await this.#vsctl(
+      "--no-wait init",
+      "set Open_vSwitch . other_config:n-handler-threads=1 other_config:n-revalidator-threads=1",
+      ...Object.entries({
+        "system-id": this.name,
+        "ovn-remote": this.zone.sb,
+        "ovn-encap-type": "geneve",
+        "ovn-encap-ip": this.address,
+        "ovn-bridge-datapath-type": "dummy",
+        "ovn-bridge-mappings": `${UPLINK_PORT}:br-ex`,
+        "ovn-is-interconn": "true",
+        "ovn-monitor-all": "true",
+      }).map(([key, value]) => `set Open_vSwitch . external_ids:${key}=${value}`),
+      ...["br-phys", "br-ex", "br-int"].flatMap((name) => [
+        `add-br ${name}`,
+        `set Bridge ${name} datapath_type=dummy`,
+      ]),
+      "set Bridge br-int fail_mode=secure",
+      `set Bridge br-phys other_config:hwaddr=${this.mac}`,
+      ...this.#addPortCommands("br-phys", UNDERLAY_PORT),
+      ...this.#addPortCommands("br-ex", UPLINK_PORT),
+    );
+    const dummyOptions = ["--enable-dummy=system", "--disable-system", "--disable-system-route"];
+    const vswitchd = locate("ovs-vswitchd", "usr/lib/openvswitch-switch");
+    await this.#startDaemon("ovs-vswitchd", [...vswitchd, ...dummyOptions, `unix:${socket}`]);
+    await this.waitForSwitch();
+    await this.#appctl("netdev-dummy/ip4addr", "br-phys", `${this.address}/24`);
+    await this.#appctl("ovs/route/add", `${this.address}/24`, "br-phys");
+    await this.#startDaemon("ovn-controller", [...locate("ovn-controller", "usr/bin"), `unix:${socket}`]);
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all(this.#daemons.map((daemon) => daemon.kill()));
+    for (const { file } of this.#captures.values()) closeSync(file);
+    this.#captures.clear();
+  }
+
+  /** Sets the encapsulations, such as `geneve,vxlan`, and replaces the VM ports. */
+  async configure(encapsulations: string, vmPorts: readonly string[]): Promise<void> {
+    const removed = this.#vmPorts.filter((port) => !vmPorts.includes(port));
+    const added = vmPorts.filter((port) => !this.#vmPorts.includes(port));
+    await this.#vsctl(
+      `set Open_vSwitch . external_ids:ovn-encap-type='"${encapsulations}"'`,
+      ...removed.map((port) => `del-port ${port}`),
+      ...added.flatMap((port) => [
+        ...this.#addPortCommands("br-int", port),
+        `set Interface ${port} external_ids:iface-id=${port}`,
+      ]),
+    );
+    this.#vmPorts = vmPorts;
+  }
+
+  /** Waits until ovs-vswitchd has applied the contents of its database. */
+  async waitForSwitch(): Promise<void> {
+    const table = { table: "Open_vSwitch", where: [] };
+    const transact = (operation: JsonValue) =>
+      this.#request("ovsdb-server", "transact", ["Open_vSwitch", operation]);
+    await transact({ op: "mutate", ...table, mutations: [["next_cfg", "+=", 1]] });
+    await waitUntil(async () => {
+      const reply = await transact({ op: "select", ...table, columns: ["cur_cfg", "next_cfg"] });
+      return new Set(JSON.stringify(reply).match(/\d+/g)).size === 1;
+    }, `ovs-vswitchd on ${this.name} is configured`);
+  }
+
+  /** Makes ovn-controller recompute all flows, so that they do not depend on the order of earlier changes. */
+  async recompute(): Promise<void> {
+    await this.#request("ovn-controller", "inc-engine/recompute", []);
+  }
+
+  /** Returns the OpenFlow flows of br-int, sorted and without statistics. */
+  async dumpFlows(): Promise<string> {
+    const flows = await this.#appctl("bridge/dump-flows", "br-int");
+    return flows
+      .replace(/(duration|n_packets|n_bytes)=\w+, /g, "")
+      .split("\n")
+      .sort()
+      .join("\n");
+  }
+
+  /** Discards cached flows, connections and learned MACs, and sets the MACs of the other tunnel endpoints. */
+  async resetDatapath(peers: readonly DummyChassis[]): Promise<void> {
+    await Promise.all([
+      ...peers.map(({ address, mac }) => this.#appctl("tnl/neigh/set", "br-phys", address, mac)),
+      this.#appctl("dpctl/flush-conntrack"),
+      this.#appctl("fdb/flush"),
+    ]);
+    await this.#runMainLoop();
+    await this.#appctl("revalidator/purge");
+    this.#readCaptures();
+  }
+
+  /**
+   * Injects a frame into a port, and returns the frames that the chassis transmits. ovs-vswitchd forwards the
+   * frame in the next iteration of its main loop, so the result is complete however slow the machine is.
+   */
+  async receive(port: string, frame: Buffer): Promise<TransmittedFrame[]> {
+    await Promise.all([
+      this.#appctl("netdev-dummy/receive", port, frame.toString("hex")),
+      this.#runMainLoop(),
+    ]);
+    return this.#readCaptures();
+  }
+
+  /** Sends so many requests that the last one is answered in a later iteration than any earlier request. */
+  async #runMainLoop(): Promise<void> {
+    await Promise.all(Array.from({ length: REQUESTS_PER_ITERATION }, () => this.#appctl("version")));
+  }
+
+  #readCaptures(): TransmittedFrame[] {
+    return [UNDERLAY_PORT, UPLINK_PORT, ...this.#vmPorts].flatMap((port) =>
+      this.#readCapture(port).map((frame) => ({ port, frame })),
+    );
+  }
+
+  #readCapture(port: string): Buffer[] {
+    const capture = this.#captures.get(port) ?? {
+      file: openSync(this.#path(`${port}.pcap`), "r"),
+      position: PCAP_FILE_HEADER_BYTES,
+    };
+    this.#captures.set(port, capture);
+    let unread = Buffer.alloc(Math.max(0, fstatSync(capture.file).size - capture.position));
+    readSync(capture.file, unread, 0, unread.length, capture.position);
+    const frames: Buffer[] = [];
+    while (unread.length >= PCAP_RECORD_HEADER_BYTES) {
+      const end = PCAP_RECORD_HEADER_BYTES + unread.readUInt32LE(8);
+      if (end > unread.length) break;
+      frames.push(unread.subarray(PCAP_RECORD_HEADER_BYTES, end));
+      unread = unread.subarray(end);
+      capture.position += end;
+    }
+    return frames;
+  }
+
+  #addPortCommands(bridge: string, port: string): string[] {
+    return [
+      `add-port ${bridge} ${port}`,
+      `set Interface ${port} type=dummy options:tx_pcap=${this.#path(`${port}.pcap`)}`,
+    ];
+  }
+
+  #path(name: string): string {
+    return join(this.#directory, name);
+  }
+
+  async #vsctl(...commands: string[]): Promise<void> {
+    await runOrThrow(["ovs-vsctl", `--db=unix:${this.#path("db.sock")}`, ...joinCtlCommands(...commands)]);
+  }
+
+  async #appctl(command: string, ...args: string[]): Promise<string> {
+    return String(await this.#request("ovs-vswitchd", command, args));
+  }
+
+  #request(daemon: string, method: string, params: JsonValue[]): Promise<unknown> {
+    const connection = this.#connections.get(daemon);
+    if (connection === undefined) throw new Error(`${daemon} on ${this.name} is not running`);
+    return connection.request(method, params, { timeout: WAIT_TIMEOUT_MS });
+  }
+
+  /** Starts a daemon and connects to `socket`, which defaults to the daemon's control socket. */
+  async #startDaemon(name: string, command: readonly string[], socket?: string): Promise<void> {
+    const env = { ...process.env, OVS_RUNDIR: this.#directory, OVN_RUNDIR: this.#directory };
+    const log = this.#path(`${name}.log`);
+    const daemon = new ChildDaemon([...command, "-vconsole:warn", "-vsyslog:off"], log, { env });
+    this.#daemons.push(daemon);
+    const path = socket ?? this.#path(`${name}.${daemon.pid}.ctl`);
+    const tryConnect = () =>
+      new Promise<boolean>((resolve, reject) => {
+        if (!daemon.running) return reject(new Error(`${name} exited: ${readFileSync(log, "utf8")}`));
+        const stream = connect({ path }, () => {
+          const closed = () => this.#connections.delete(name);
+          this.#connections.set(name, new Connection(stream, { closed }, { remote: path }));
+          resolve(true);
+        }).once("error", () => resolve(false));
+      });
+    await waitUntil(tryConnect, `${name} on ${this.name} accepts connections`);
+  }
+}

@@ -1,0 +1,284 @@
+/**
+ * Sends real packets through real ovn-controller and ovs-vswitchd processes, and reports what each end saw.
+ *
+ * The oracle plays the hosts and the physical networks: it carries each frame from one chassis to the next.
+ * A packet is therefore lost exactly when no frame is left to carry, and no timeout is involved.
+ *
+ * Hosts have static neighbour tables and do not answer ARP or ND. The oracle does not wait for packets that
+ * ovn-controller generates, and does not carry BFD between flows. Give each gateway port one chassis, and give
+ * each next hop a switch port or a Static_MAC_Binding.
+ */
+import { isIPv4 } from "node:net";
+import { isDeepStrictEqual } from "node:util";
+import { findInstallation } from "#sandbox/installation";
+import { DatabaseClients } from "../databases/database-clients.ts";
+import { getSandboxRemotes } from "../databases/names.ts";
+import type { Lab } from "../lab/lab.ts";
+import { startLab } from "../lab/releases.ts";
+import type { OvnRelease } from "../programs/ovn-sid.ts";
+import { ensureSidOvn } from "../programs/ovn-sid.ts";
+import { waitUntil } from "../wait.ts";
+import { DummyChassis, UNDERLAY_PORT, UPLINK_PORT } from "./dummy-chassis.ts";
+import type { FlowProtocol, PacketHeader, Segment } from "./frames.ts";
+import { decodeFrame, encodeFrame, getDestinationMac, reverseHeader } from "./frames.ts";
+
+/** A VM, or a host on the physical uplink network of a zone. */
+export interface PacketHost {
+  /** The name of the host. For a VM, this is the name of its logical switch port. */
+  readonly name: string;
+  readonly zone: string;
+  /** The chassis of a VM, `ZONE-gw1` or `ZONE-gw2`; null for a host on the uplink network. */
+  readonly chassis: string | null;
+  readonly mac: string;
+  /** The addresses, in canonical form and without prefix lengths. */
+  readonly addresses: readonly string[];
+  /** The MAC of the default gateway. Hosts of a zone that have the same gateway reach each other directly. */
+  readonly gatewayMac: string;
+}
+
+export interface PacketDeployment {
+  readonly zones: readonly string[];
+  /** The encapsulations of each zone's chassis, such as `geneve,vxlan`. The default is `geneve`. */
+  readonly encapsulations?: Readonly<Record<string, string>>;
+  /** Commands for `Lab.run`. The controllers become idle after each step. */
+  readonly steps: readonly (readonly string[])[];
+  readonly hosts: readonly PacketHost[];
+}
+
+export interface PacketFlow {
+  /** The name of the client host. */
+  readonly from: string;
+  /** The address that the client contacts. */
+  readonly to: string;
+  readonly protocol: FlowProtocol;
+  /** The destination port for TCP and UDP. Every host listens on every port. */
+  readonly port?: number;
+}
+
+export interface FlowOutcome {
+  /** Whether every packet arrived, and every reply came from the address and port that the client contacted. */
+  readonly works: boolean;
+  /** The first packet that was lost or that did not match the connection, such as `SYN-ACK`. */
+  readonly failedAt: string | null;
+  /** The first packet as the client sent it. */
+  readonly sent: PacketHeader;
+  /** The first packet as the server saw it; null if no host received the packet. */
+  readonly request: (PacketHeader & { readonly host: string }) | null;
+  /** The first reply as the client saw it; null if no reply arrived. */
+  readonly reply: PacketHeader | null;
+}
+
+interface Delivery {
+  readonly host: PacketHost;
+  readonly frame: Buffer;
+}
+
+const CHASSIS_PER_ZONE = 2;
+const FIRST_CLIENT_PORT = 20_000;
+const CLIENT_PORT_COUNT = 40_000;
+/** The limit on frames per packet. The TTL ends a routing loop long before this limit. */
+const MAX_FRAMES = 2000;
+const [SYN, PSH, ACK] = [0x02, 0x08, 0x10];
+
+export class PacketOracle {
+  readonly lab: Lab;
+  readonly #databases: DatabaseClients;
+  readonly #allChassis: readonly DummyChassis[];
+  /** The chassis of the zones in the current deployment. */
+  #chassis: readonly DummyChassis[] = [];
+  #hosts: readonly PacketHost[] = [];
+  #flowCount = 0;
+
+  private constructor(lab: Lab) {
+    this.lab = lab;
+    this.#databases = new DatabaseClients(getSandboxRemotes(lab.sandbox));
+    this.#allChassis = [...lab.sandbox.azs.values()].flatMap((zone, z) =>
+      Array.from(
+        { length: CHASSIS_PER_ZONE },
+        (_, i) => new DummyChassis(`${zone.name}-gw${i + 1}`, zone, z * CHASSIS_PER_ZONE + i + 1),
+      ),
+    );
+  }
+
+  /** Starts a lab in which each zone has the interconnection gateways `ZONE-gw1` and `ZONE-gw2`. */
+  static async start(release: OvnRelease, zones?: readonly string[]): Promise<PacketOracle> {
+    const installation = findInstallation(release === "23.03.1" ? undefined : (await ensureSidOvn()).root);
+    const oracle = new PacketOracle(await startLab(release, zones));
+    const started = await Promise.allSettled(oracle.#allChassis.map((one) => one.start(installation)));
+    const failure = started.find((result) => result.status === "rejected");
+    if (failure === undefined) return oracle;
+    await oracle.stop();
+    throw failure.reason;
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all([this.#databases.close(), ...this.#allChassis.map((one) => one.stop())]);
+    await this.lab.stop();
+  }
+
+  /** Replaces the current deployment, and waits until the chassis forward according to the new one. */
+  async deploy({ zones, encapsulations, steps, hosts }: PacketDeployment): Promise<void> {
+    this.#chassis = this.#allChassis.filter(({ zone }) => zones.includes(zone.name));
+    this.#hosts = hosts;
+    await Promise.all(
+      this.#chassis.map((one) =>
+        one.configure(
+          encapsulations?.[one.zone.name] ?? "geneve",
+          hosts.filter(({ chassis }) => chassis === one.name).map(({ name }) => name),
+        ),
+      ),
+    );
+    await this.lab.reset(zones);
+    await this.#waitForChassis();
+    await this.lab.startControllers(() => "ovn-ic-tools");
+    for (const commands of steps) {
+      await this.lab.run(commands);
+      await this.lab.settle();
+    }
+    await this.#settle();
+  }
+
+  /** Changes the current deployment with commands for `Lab.run`, and waits until the change is in effect. */
+  async change(commands: readonly string[]): Promise<void> {
+    await this.lab.run(commands);
+    await this.#settle();
+  }
+
+  /**
+   * Sends a flow from a new client port: a TCP handshake and one data segment each way, a UDP request and its
+   * reply, or an ICMP echo. Await each flow before sending the next.
+   */
+  async send({ from, to, protocol, port = 0 }: PacketFlow): Promise<FlowOutcome> {
+    const client = this.#hosts.find(({ name }) => name === from);
+    const source = client?.addresses.find((address) => isIPv4(address) === isIPv4(to));
+    if (client === undefined || source === undefined)
+      throw new Error(`no host ${from} that can send to ${to}`);
+    const sourcePort = FIRST_CLIENT_PORT + (this.#flowCount++ % CLIENT_PORT_COUNT);
+    const sent = {
+      source,
+      sourcePort,
+      destination: to,
+      destinationPort: protocol === "icmp" ? sourcePort : port,
+    };
+    let server: { readonly host: PacketHost; readonly header: PacketHeader } | undefined;
+    let reply: PacketHeader | null = null;
+    let deliveries: Delivery[] = [];
+    const finish = (failedAt: string | null): FlowOutcome => {
+      const request = server === undefined ? null : { ...server.header, host: server.host.name };
+      return { works: failedAt === null, failedAt, sent, request, reply };
+    };
+    for (const [name, segment] of listSegments(protocol, sourcePort)) {
+      if (segment.isReply) {
+        // Without a server, the reply can only come from a router, and has then already been delivered.
+        if (server !== undefined)
+          deliveries = await this.#transmit(server.host, reverseHeader(server.header), segment);
+        const header = findReceiver(deliveries, segment, client)?.header ?? null;
+        reply ??= header;
+        if (server === undefined && header === null) return finish(protocol === "tcp" ? "SYN" : "request");
+        if (!isDeepStrictEqual(header, reverseHeader(sent))) return finish(name);
+      } else {
+        deliveries = await this.#transmit(client, sent, segment);
+        const receiver = findReceiver(deliveries, segment, server?.host);
+        server ??= receiver;
+        if (!isDeepStrictEqual(receiver, server)) return finish(name);
+      }
+    }
+    return finish(null);
+  }
+
+  /** Sends a packet from a host, carries the resulting frames, and returns the frames that reach hosts. */
+  async #transmit(sender: PacketHost, header: PacketHeader, segment: Segment): Promise<Delivery[]> {
+    const neighbour = this.#hosts.find(
+      ({ zone, gatewayMac, addresses }) =>
+        zone === sender.zone && gatewayMac === sender.gatewayMac && addresses.includes(header.destination),
+    );
+    const first = encodeFrame(sender.mac, neighbour?.mac ?? sender.gatewayMac, header, segment);
+    const deliveries: Delivery[] = [];
+    const queue: { chassis: DummyChassis; port: string; frame: Buffer }[] = [];
+    const enqueue = (port: string, frame: Buffer, receives: (chassis: DummyChassis) => boolean) =>
+      queue.push(...this.#chassis.filter(receives).map((chassis) => ({ chassis, port, frame })));
+    const deliver = (frame: Buffer, receives: (host: PacketHost) => boolean) =>
+      deliveries.push(...this.#hosts.filter(receives).map((host) => ({ host, frame })));
+    const floodUplink = (frame: Buffer, zone: string, origin?: DummyChassis) => {
+      enqueue(UPLINK_PORT, frame, (chassis) => chassis.zone.name === zone && chassis !== origin);
+      deliver(frame, (host) => host.zone === zone && host.chassis === null);
+    };
+    if (sender.chassis === null) floodUplink(first, sender.zone);
+    else enqueue(sender.name, first, ({ name }) => name === sender.chassis);
+    // The loop also visits the entries that it appends to the queue.
+    for (const { chassis, port: inport, frame: input } of queue) {
+      if (queue.length > MAX_FRAMES) throw new Error(`a packet from ${sender.name} is forwarded endlessly`);
+      for (const { port, frame } of await chassis.receive(inport, input)) {
+        if (port === UNDERLAY_PORT) enqueue(port, frame, ({ mac }) => mac === getDestinationMac(frame));
+        else if (port === UPLINK_PORT) floodUplink(frame, chassis.zone.name, chassis);
+        else deliver(frame, (host) => host.name === port && host.chassis === chassis.name);
+      }
+    }
+    return deliveries;
+  }
+
+  /** Waits until a full round through northd, the controllers and the chassis changes no OpenFlow flow. */
+  async #settle(): Promise<void> {
+    let before: string[] = [];
+    await waitUntil(async () => {
+      await this.lab.settle();
+      await Promise.all(this.#chassis.map((one) => one.waitForSwitch().then(() => one.recompute())));
+      await this.#waitForChassis();
+      const flows = await Promise.all(this.#chassis.map((one) => one.dumpFlows()));
+      const isStable = isDeepStrictEqual(flows, before);
+      before = flows;
+      return isStable;
+    }, "the OpenFlow flows stop changing");
+    await Promise.all(this.#chassis.map((one) => one.resetDatapath(this.#chassis)));
+  }
+
+  /** Waits until every chassis is registered and has installed the flows for the current NB contents. */
+  async #waitForChassis(): Promise<void> {
+    await this.lab.waitForNorthd();
+    await Promise.all(
+      this.#chassis.map(async ({ name, zone }) => {
+        const [global] = await this.#databases.select(`${zone.name}.sb`, "SB_Global");
+        await waitUntil(async () => {
+          const rows = await this.#databases.select(`${zone.name}.sb`, "Chassis_Private");
+          return rows.some((row) => row.name === name && Number(row.nb_cfg) >= Number(global?.nb_cfg));
+        }, `ovn-controller on ${name} has installed its flows`);
+      }),
+    );
+  }
+}
+
+/** Finds the host that accepts a segment. If `only` is given, other hosts are ignored. */
+function findReceiver(deliveries: readonly Delivery[], segment: Segment, only?: PacketHost) {
+  for (const { host, frame } of deliveries) {
+    if (host !== (only ?? host) || host.mac !== getDestinationMac(frame)) continue;
+    const header = decodeFrame(frame, segment);
+    if (header !== null && host.addresses.includes(header.destination)) return { host, header };
+  }
+  return undefined;
+}
+
+/** Lists the packets of a flow by name. `id` distinguishes them from the packets of other flows. */
+function listSegments(protocol: FlowProtocol, id: number): [string, Segment][] {
+  const payload = `flow ${id}`;
+  if (protocol !== "tcp") {
+    return [
+      ["request", { protocol, isReply: false, payload }],
+      // An echo reply repeats the payload. A UDP reply differs, so that a looped request is not mistaken for it.
+      ["reply", { protocol, isReply: true, payload: protocol === "udp" ? `re: ${payload}` : payload }],
+    ];
+  }
+  const [client, server] = [id * 1000, id * 2000];
+  const segment = (isReply: boolean, flags: number, sequence: number, acknowledgment: number): Segment => ({
+    protocol,
+    isReply,
+    payload: flags & PSH ? payload : "",
+    tcp: { flags, sequence, acknowledgment },
+  });
+  return [
+    ["SYN", segment(false, SYN, client, 0)],
+    ["SYN-ACK", segment(true, SYN | ACK, server, client + 1)],
+    ["ACK", segment(false, ACK, client + 1, server + 1)],
+    ["request data", segment(false, PSH | ACK, client + 1, server + 1)],
+    ["reply data", segment(true, PSH | ACK, server + 1, client + 1 + payload.length)],
+  ];
+}
