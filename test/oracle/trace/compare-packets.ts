@@ -1,0 +1,136 @@
+/** Compares `tracePacket` with the packet oracle. */
+import { expect } from "vitest";
+import type { FleetState } from "#core/state/fleet-state";
+import type { PacketPath, TraceDirection, TraceResult } from "#core/trace/index";
+import { findTraceEndpoints, TRACE_TABLES, tracePacket } from "#core/trace/index";
+import type { PacketHeader } from "#test/harness/packets/frames";
+import type {
+  FlowOutcome,
+  PacketDeployment,
+  PacketFlow,
+  PacketOracle,
+} from "#test/harness/packets/packet-oracle";
+
+export interface FlowComparison {
+  readonly flow: PacketFlow;
+  readonly packets: FlowOutcome;
+  readonly trace: TraceResult;
+  /** `ambiguous` means that the verdict depends on a hash, so one flow can neither confirm nor refute it. */
+  readonly result: "agreement" | "ambiguous" | "unknown" | "wrong verdict" | "wrong address";
+}
+
+/** Deploys, then sends and traces each flow. */
+export async function compareFlows(
+  oracle: PacketOracle,
+  deployment: PacketDeployment,
+  flows: readonly PacketFlow[],
+): Promise<FlowComparison[]> {
+  await oracle.deploy(deployment);
+  const fleet = await oracle.lab.readFleetState(TRACE_TABLES);
+  const comparisons: FlowComparison[] = [];
+  for (const flow of flows) {
+    const [packets, trace] = [await oracle.send(flow), traceFlow(fleet, flow)];
+    comparisons.push({ flow, packets, trace, result: classify(packets, trace) });
+  }
+  return comparisons;
+}
+
+/**
+ * Asserts that a flow works or fails as given, and that `trace` reports the same verdict and addresses.
+ *
+ * @example await expectAgreement(oracle, twoZoneDeployment(commands), flow, "unreachable");
+ */
+export async function expectAgreement(
+  oracle: PacketOracle,
+  deployment: PacketDeployment,
+  flow: PacketFlow,
+  verdict: "reachable" | "unreachable",
+): Promise<void> {
+  for (const comparison of await compareFlows(oracle, deployment, [flow])) {
+    const actual = { works: comparison.packets.works, result: comparison.result };
+    expect(actual, formatComparison(comparison)).toEqual({
+      works: verdict === "reachable",
+      result: "agreement",
+    });
+  }
+}
+
+function traceFlow(fleet: FleetState, { from, to, protocol, port = 0 }: PacketFlow): TraceResult {
+  const [[source], [target]] = [findTraceEndpoints(fleet, from), findTraceEndpoints(fleet, to)];
+  const result =
+    source && target && tracePacket(fleet, source, target, protocol === "icmp" ? null : { protocol, port });
+  if (!result) throw new Error(`cannot trace from ${from} to ${to}`);
+  return result;
+}
+
+function classify({ works, request, reply }: FlowOutcome, trace: TraceResult): FlowComparison["result"] {
+  if (trace.verdict === "unknown") return "unknown";
+  if (trace.verdict === (works ? "unreachable" : "reachable")) return "wrong verdict";
+  if (!isPredicted(request, trace.forward) || !isPredicted(reply, trace.return)) return "wrong address";
+  return trace.verdict === "ambiguous" ? "ambiguous" : "agreement";
+}
+
+/**
+ * Whether some path ends with the addresses that a host saw. If the trace continued past an obstacle, it makes
+ * no claim about the addresses, so a direction without a reachable path always passes.
+ */
+function isPredicted(seen: PacketHeader | null, direction: TraceDirection): boolean {
+  if (seen === null || direction.paths.every(({ verdict }) => verdict !== "reachable")) return true;
+  // The paths of a reply can start at different backends, but the trace reports only the first start.
+  const backends = new Set(direction.paths.map(({ steps }) => steps[0]?.row.uuid));
+  return (
+    backends.size > 1 ||
+    direction.paths.some(
+      (path) => formatFinalAddresses(direction, path) === `${seen.source} > ${seen.destination}`,
+    )
+  );
+}
+
+function formatFinalAddresses({ source, destination }: TraceDirection, { steps }: PacketPath): string {
+  const addresses = { source, destination };
+  for (const step of steps) {
+    if (step.kind === "nat") addresses[step.side] = step.to;
+    // A load balancer rewrites the destination of a request and the source of a reply.
+    if (step.kind === "load-balancer")
+      addresses[step.from === addresses.destination ? "destination" : "source"] = step.to;
+  }
+  return `${addresses.source} > ${addresses.destination}`;
+}
+
+/** Lists the causes of the obstacles in a trace that are certain, or of those that are not. */
+export function listCauses(trace: TraceResult, certain: boolean): string[] {
+  const obstacles = [...trace.forward.paths, ...trace.return.paths].flatMap((path) => path.obstacles);
+  return [...new Set(obstacles.filter((one) => one.certain === certain).map(({ cause }) => cause))].sort();
+}
+
+/** Formats a flow and both answers. */
+export function formatComparison({ flow, packets, trace, result }: FlowComparison): string {
+  const formatHeader = (header: PacketHeader | null) =>
+    header === null
+      ? "nothing"
+      : `${header.source} > ${header.destination} (ports ${header.sourcePort} > ${header.destinationPort})`;
+  const formatPaths = (name: string, direction: TraceDirection) =>
+    direction.paths.map((path) => {
+      const obstacles = path.obstacles.map(({ text }) => `; ${text}`).join("");
+      return `    ${name} ${path.verdict}: ${formatFinalAddresses(direction, path)}${obstacles}`;
+    });
+  return [
+    `${result}: ${JSON.stringify(flow)}`,
+    `  packets: ${packets.works ? "reachable" : `failed at ${packets.failedAt}`}`,
+    `    server saw ${formatHeader(packets.request)}`,
+    `    client saw ${formatHeader(packets.reply)}`,
+    `  trace: ${trace.verdict}`,
+    ...new Set([...formatPaths("request", trace.forward), ...formatPaths("reply", trace.return)]),
+  ].join("\n");
+}
+
+/** Formats a deployment. The commands that only connect ports are omitted, because the names imply them. */
+export function formatDeployment({ encapsulations, hosts, steps }: PacketDeployment): string {
+  return [
+    `encapsulations: ${JSON.stringify(encapsulations ?? {})}`,
+    `hosts: ${hosts.map(({ name, chassis }) => `${name} on ${chassis ?? "the uplink"}`).join(", ")}`,
+    ...steps
+      .flat()
+      .filter((command) => !/^\S+ (l[rs]-add|lsp-add|lsp-set-\w+ (?!localnet\d localnet))/.test(command)),
+  ].join("\n");
+}
