@@ -109,7 +109,7 @@ class DeploymentGenerator {
     return [
       `az${n} lr-add lr${n}`,
       ...networks.flatMap((k) => networkCommands(n, k)),
-      ...(hasUplink && this.#chance(0.6) ? localnetCommands(n) : []),
+      ...(hasUplink ? localnetCommands(n) : []),
       ...switches.flatMap((k) => transitCommands(n, k)),
       ...(isGatewayRouter
         ? [`az${n} set Logical_Router lr${n} options:chassis=${pickChassis()}`]
