@@ -1,7 +1,7 @@
 /** Compares `tracePacket` with the packet oracle. */
 import { expect } from "vitest";
 import type { FleetState } from "#core/state/fleet-state";
-import type { PacketPath, TraceDirection, TraceResult } from "#core/trace/index";
+import type { PacketPath, TraceResult } from "#core/trace/index";
 import { findTraceEndpoints, TRACE_TABLES, tracePacket } from "#core/trace/index";
 import type { PacketHeader } from "#test/harness/packets/frames";
 import type {
@@ -10,6 +10,8 @@ import type {
   PacketFlow,
   PacketOracle,
 } from "#test/harness/packets/packet-oracle";
+
+type DirectionName = "forward" | "return";
 
 export interface FlowComparison {
   readonly flow: PacketFlow;
@@ -66,7 +68,7 @@ function traceFlow(fleet: FleetState, { from, to, protocol, port = 0 }: PacketFl
 function classify({ works, request, reply }: FlowOutcome, trace: TraceResult): FlowComparison["result"] {
   if (trace.verdict === "unknown") return "unknown";
   if (trace.verdict === (works ? "unreachable" : "reachable")) return "wrong verdict";
-  if (!isPredicted(request, trace.forward) || !isPredicted(reply, trace.return)) return "wrong address";
+  if (!isPredicted(request, trace, "forward") || !isPredicted(reply, trace, "return")) return "wrong address";
   return trace.verdict === "ambiguous" ? "ambiguous" : "agreement";
 }
 
@@ -74,25 +76,26 @@ function classify({ works, request, reply }: FlowOutcome, trace: TraceResult): F
  * Whether some path ends with the addresses that a host saw. If the trace continued past an obstacle, it makes
  * no claim about the addresses, so a direction without a reachable path always passes.
  */
-function isPredicted(seen: PacketHeader | null, direction: TraceDirection): boolean {
+function isPredicted(seen: PacketHeader | null, trace: TraceResult, name: DirectionName): boolean {
+  const direction = trace[name];
   if (seen === null || direction.paths.every(({ verdict }) => verdict !== "reachable")) return true;
   // The paths of a reply can start at different backends, but the trace reports only the first start.
   const backends = new Set(direction.paths.map(({ steps }) => steps[0]?.row.uuid));
   return (
     backends.size > 1 ||
     direction.paths.some(
-      (path) => formatFinalAddresses(direction, path) === `${seen.source} > ${seen.destination}`,
+      (path) => formatFinalAddresses(trace, name, path) === `${seen.source} > ${seen.destination}`,
     )
   );
 }
 
-function formatFinalAddresses({ source, destination }: TraceDirection, { steps }: PacketPath): string {
+function formatFinalAddresses(trace: TraceResult, name: DirectionName, { steps }: PacketPath): string {
+  const { source, destination } = trace[name];
   const addresses = { source, destination };
   for (const step of steps) {
     if (step.kind === "nat") addresses[step.side] = step.to;
     // A load balancer rewrites the destination of a request and the source of a reply.
-    if (step.kind === "load-balancer")
-      addresses[step.from === addresses.destination ? "destination" : "source"] = step.to;
+    if (step.kind === "load-balancer") addresses[name === "forward" ? "destination" : "source"] = step.to;
   }
   return `${addresses.source} > ${addresses.destination}`;
 }
@@ -109,10 +112,10 @@ export function formatComparison({ flow, packets, trace, result }: FlowCompariso
     header === null
       ? "nothing"
       : `${header.source} > ${header.destination} (ports ${header.sourcePort} > ${header.destinationPort})`;
-  const formatPaths = (name: string, direction: TraceDirection) =>
-    direction.paths.map((path) => {
+  const formatPaths = (name: DirectionName) =>
+    trace[name].paths.map((path) => {
       const obstacles = path.obstacles.map(({ text }) => `; ${text}`).join("");
-      return `    ${name} ${path.verdict}: ${formatFinalAddresses(direction, path)}${obstacles}`;
+      return `    ${name} ${path.verdict}: ${formatFinalAddresses(trace, name, path)}${obstacles}`;
     });
   return [
     `${result}: ${JSON.stringify(flow)}`,
@@ -120,7 +123,7 @@ export function formatComparison({ flow, packets, trace, result }: FlowCompariso
     `    server saw ${formatHeader(packets.request)}`,
     `    client saw ${formatHeader(packets.reply)}`,
     `  trace: ${trace.verdict}`,
-    ...new Set([...formatPaths("request", trace.forward), ...formatPaths("reply", trace.return)]),
+    ...new Set([...formatPaths("forward"), ...formatPaths("return")]),
   ].join("\n");
 }
 
