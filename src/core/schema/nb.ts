@@ -38,6 +38,14 @@ export const nb = {
           type: { key: { type: "uuid", refTable: "Load_Balancer_Group" }, min: 0, max: "unlimited" },
         },
         other_config: { type: { key: "string", value: "string", min: 0, max: "unlimited" } },
+        external_ids: { type: { key: "string", value: "string", min: 0, max: "unlimited" } },
+        forwarding_groups: {
+          type: {
+            key: { type: "uuid", refTable: "Forwarding_Group", refType: "strong" },
+            min: 0,
+            max: "unlimited",
+          },
+        },
       },
       isRoot: true,
     },
@@ -55,6 +63,19 @@ export const nb = {
         external_ids: { type: { key: "string", value: "string", min: 0, max: "unlimited" } },
       },
       indexes: [["name"]],
+    },
+    Network_Function_Group: {
+      columns: {
+        name: { type: "string" },
+        id: { type: { key: { type: "integer", minInteger: 1, maxInteger: 255 } } },
+      },
+      isRoot: true,
+      indexes: [["name"], ["id"]],
+    },
+    Forwarding_Group: {
+      columns: {
+        vip: { type: "string" },
+      },
     },
     Address_Set: {
       columns: {
@@ -89,6 +110,14 @@ export const nb = {
         protocol: {
           type: { key: { type: "string", enum: ["set", ["tcp", "udp", "sctp"]] }, min: 0, max: 1 },
         },
+        health_check: {
+          type: {
+            key: { type: "uuid", refTable: "Load_Balancer_Health_Check", refType: "strong" },
+            min: 0,
+            max: "unlimited",
+          },
+        },
+        options: { type: { key: "string", value: "string", min: 0, max: "unlimited" } },
       },
       isRoot: true,
     },
@@ -106,6 +135,11 @@ export const nb = {
       isRoot: true,
       indexes: [["name"]],
     },
+    Load_Balancer_Health_Check: {
+      columns: {
+        vip: { type: "string" },
+      },
+    },
     ACL: {
       columns: {
         name: { type: { key: { type: "string", maxLength: 63 }, min: 0, max: 1 } },
@@ -118,6 +152,13 @@ export const nb = {
               type: "string",
               enum: ["set", ["allow", "allow-related", "allow-stateless", "drop", "reject", "pass"]],
             },
+          },
+        },
+        network_function_group: {
+          type: {
+            key: { type: "uuid", refTable: "Network_Function_Group", refType: "strong" },
+            min: 0,
+            max: 1,
           },
         },
         tier: { type: { key: { type: "integer", minInteger: 0, maxInteger: 3 } } },
@@ -209,17 +250,34 @@ export const nb = {
         action: { type: { key: { type: "string", enum: ["set", ["allow", "drop", "reroute", "jump"]] } } },
         nexthop: { type: { key: "string", min: 0, max: 1 } },
         nexthops: { type: { key: "string", min: 0, max: "unlimited" } },
+        output_port: {
+          type: { key: { type: "uuid", refTable: "Logical_Router_Port", refType: "weak" }, min: 0, max: 1 },
+        },
+        bfd_sessions: {
+          type: { key: { type: "uuid", refTable: "BFD", refType: "weak" }, min: 0, max: "unlimited" },
+        },
+        options: { type: { key: "string", value: "string", min: 0, max: "unlimited" } },
       },
     },
     NAT: {
       columns: {
         external_ip: { type: "string" },
+        external_mac: { type: { key: "string", min: 0, max: 1 } },
         logical_ip: { type: "string" },
+        logical_port: { type: { key: "string", min: 0, max: 1 } },
         type: { type: { key: { type: "string", enum: ["set", ["dnat", "snat", "dnat_and_snat"]] } } },
+        allowed_ext_ips: {
+          type: { key: { type: "uuid", refTable: "Address_Set", refType: "strong" }, min: 0, max: 1 },
+        },
+        exempted_ext_ips: {
+          type: { key: { type: "uuid", refTable: "Address_Set", refType: "strong" }, min: 0, max: 1 },
+        },
         gateway_port: {
           type: { key: { type: "uuid", refTable: "Logical_Router_Port", refType: "weak" }, min: 0, max: 1 },
         },
+        priority: { type: { key: { type: "integer", minInteger: 0, maxInteger: 32767 } } },
         match: { type: "string" },
+        options: { type: { key: "string", value: "string", min: 0, max: "unlimited" } },
       },
     },
     Gateway_Chassis: {
@@ -272,10 +330,13 @@ export const nb = {
 export type NBGlobal = Row<typeof nb, "NB_Global">;
 export type LogicalSwitch = Row<typeof nb, "Logical_Switch">;
 export type LogicalSwitchPort = Row<typeof nb, "Logical_Switch_Port">;
+export type NetworkFunctionGroup = Row<typeof nb, "Network_Function_Group">;
+export type ForwardingGroup = Row<typeof nb, "Forwarding_Group">;
 export type AddressSet = Row<typeof nb, "Address_Set">;
 export type PortGroup = Row<typeof nb, "Port_Group">;
 export type LoadBalancer = Row<typeof nb, "Load_Balancer">;
 export type LoadBalancerGroup = Row<typeof nb, "Load_Balancer_Group">;
+export type LoadBalancerHealthCheck = Row<typeof nb, "Load_Balancer_Health_Check">;
 export type ACL = Row<typeof nb, "ACL">;
 export type LogicalRouter = Row<typeof nb, "Logical_Router">;
 export type LogicalRouterPort = Row<typeof nb, "Logical_Router_Port">;
