@@ -3,15 +3,16 @@ import type { Severity } from "#core/diagnostics/severity";
 import { SEVERITIES } from "#core/diagnostics/severity";
 import type { DoctorProblem, DoctorReport, MuteState, SkippedChecks } from "#core/doctor/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
+import { groupByKeys } from "#core/util/group-by";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import type { TerminalPalette, TextStyle } from "../shared/colours.ts";
-import { formatFix } from "../shared/format/shell-command.ts";
+import { formatFixLines } from "../shared/format/shell-command.ts";
 
 /** Maximum number of problems shown for each check, unless `--verbose` is given. */
 const MAX_PROBLEMS_PER_CHECK = 10;
 
 /**
- * Formats the `doctor` report: the verdict, the problems (grouped by check), the skipped checks and the
+ * Formats the `doctor` report: the verdict, the problems (grouped by severity and check), the skipped checks and the
  * suggested next step.
  */
 export function formatDiagnosis(
@@ -20,15 +21,10 @@ export function formatDiagnosis(
   palette: TerminalPalette,
   verbose: boolean,
 ): string {
-  const byCode = new Map<string, DoctorProblem[]>();
-  for (const problem of diagnosis.problems) {
-    const group = byCode.get(problem.code) ?? [];
-    byCode.set(problem.code, group);
-    group.push(problem);
-  }
+  const groups = groupByKeys(diagnosis.problems, ({ severity, code }) => [`${severity} ${code}`]);
   const paragraphs = [
     palette.wrap(formatHeadline(diagnosis, palette)),
-    ...[...byCode.values()].map((problems) => formatProblems(problems, palette, verbose)),
+    ...[...groups.values()].map((problems) => formatProblems(problems, palette, verbose)),
     formatCheckSummary(diagnosis, palette, verbose),
     mutes.map((mute) => palette.wrap(formatMute(mute))).join("\n"),
     formatNextStep(diagnosis, palette),
@@ -81,7 +77,7 @@ function formatProblems(
   const label = getSeverityStyle(first.severity, palette)(SEVERITY_LABELS[first.severity]);
   const lines = shown.flatMap((problem) => [
     `  ${palette.wrap(formatProblemText(problem), 2)}`,
-    ...problem.fix.map((fix) => `    ${formatFix(fix, palette)}`),
+    ...problem.fix.flatMap((fix) => formatFixLines(fix, palette)).map((line) => `    ${line}`),
   ]);
   if (shown.length < problems.length) lines.push(`  and ${problems.length - shown.length} more (use -v)`);
   return [`${label} ${palette.heading(`${first.code} ${first.name}`)}`, ...lines].join("\n");

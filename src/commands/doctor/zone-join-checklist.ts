@@ -5,7 +5,7 @@ import { shellQuote, toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { readFleet } from "../shared/databases/read-fleet.ts";
-import { formatFix } from "../shared/format/shell-command.ts";
+import { formatFixLines } from "../shared/format/shell-command.ts";
 import { CommandError } from "../shared/index.ts";
 import { EXIT_STATUS, print, printJson } from "../shared/output.ts";
 
@@ -43,7 +43,7 @@ export async function runJoinChecklist(
     const styles = { done: palette.healthy, todo: palette.warning, unknown: palette.dim };
     const lines = steps.flatMap(({ state, text, fix }) => [
       `${styles[state](STEP_LABELS[state])}  ${palette.wrap(toPrintable(text), 6)}`,
-      ...fix.map((command) => `        ${formatFix(command, palette)}`),
+      ...fix.flatMap((command) => formatFixLines(command, palette)).map((line) => `        ${line}`),
     ]);
     const next = left === 0 ? ["ovn-icctl", "status", name] : ["ovn-icctl", "doctor", "--join", name];
     if (left > 0 || unclear) lines.push("", palette.heading(`Next: ${shellQuote(next)}`));

@@ -1,4 +1,5 @@
 /** Runs doctor's checks on the states before and after a change, and compares the results. */
+import { SEVERITIES } from "../diagnostics/severity.ts";
 import type { DoctorProblem } from "../doctor/index.ts";
 import { DOCTOR_CHECKS, getCheckGroup, runChecks } from "../doctor/index.ts";
 import type { FleetState } from "../state/fleet-state.ts";
@@ -13,6 +14,7 @@ import type { ChangeProblem } from "./problem.ts";
 const SKIPPED_CHECKS = new Set([
   "controller-not-responding",
   "zone-out-of-date",
+  "port-binding-outdated",
   "northd-behind",
   "datapath-key-mismatch",
   "port-key-mismatch",
@@ -47,21 +49,32 @@ export interface KeyedProblem extends DoctorProblem {
  * identified only by its text, so that replacing it with another invalid value is a new problem.
  */
 export function findProblems(fleet: FleetState): KeyedProblem[] {
-  return runChecks(fleet, CHECKS).problems.map((problem) => {
-    const { id, code, name, zone, text, rows } = problem;
-    const rowKey = [code, fleet.getConfigIndex(zone ?? ""), ...rows.map(({ uuid }) => uuid).sort()].join(" ");
-    const otherKeys = INVALID_INPUT_CHECKS.has(name) ? [] : rows.length === 0 ? [id] : [id, rowKey];
-    return { ...problem, keys: [`${code} ${text}`, ...otherKeys] };
-  });
+  const { problems } = runChecks(fleet, CHECKS);
+  return problems
+    .filter(({ severity }) => severity !== "info")
+    .map((problem) => {
+      const { id, code, name, zone, text, rows } = problem;
+      const rowKey = [code, fleet.getConfigIndex(zone ?? ""), ...rows.map(({ uuid }) => uuid).sort()].join(
+        " ",
+      );
+      const otherKeys = INVALID_INPUT_CHECKS.has(name) ? [] : rows.length === 0 ? [id] : [id, rowKey];
+      return { ...problem, keys: [`${code} ${text}`, ...otherKeys] };
+    });
 }
 
-/** Returns the problems that share no key with a known problem. */
+/** Returns the problems that share no key with a known problem of the same or a higher severity. */
 export function subtractProblems(
   problems: readonly KeyedProblem[],
   known: readonly KeyedProblem[],
 ): KeyedProblem[] {
-  const knownKeys = new Set(known.flatMap(({ keys }) => keys));
-  return problems.filter(({ keys }) => !keys.some((key) => knownKeys.has(key)));
+  const knownKeys = new Set(
+    known.flatMap(({ keys, severity }) =>
+      SEVERITIES.slice(0, SEVERITIES.indexOf(severity) + 1).flatMap((covered) =>
+        keys.map((key) => `${covered} ${key}`),
+      ),
+    ),
+  );
+  return problems.filter(({ keys, severity }) => !keys.some((key) => knownKeys.has(`${severity} ${key}`)));
 }
 
 /** Checks whether a new problem is a reason to refuse a change. */

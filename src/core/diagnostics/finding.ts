@@ -1,5 +1,6 @@
 import type { RowRef } from "../model/index.ts";
 import type { Fix } from "./fixes.ts";
+import type { Severity } from "./severity.ts";
 
 /** A problem that was found, with the rows involved and the suggested fix. */
 export interface Finding {
@@ -7,6 +8,8 @@ export interface Finding {
   readonly zone: string | null;
   /** One-sentence description of the problem. */
   readonly text: string;
+  /** The severity of this finding. Default: the severity of the check. */
+  readonly severity?: Severity;
   /** Rows involved, starting with the cause. */
   readonly rows: readonly RowRef[];
   /** Commands to run, in order. */

@@ -1,5 +1,6 @@
 /** Renders doctor findings with their suggested fixes and help pages. */
 import type { DoctorProblem } from "#core/topology/model";
+import { groupByKeys } from "#core/util/group-by";
 import { shellQuote } from "#core/util/printable";
 import { h, icon } from "../util/dom.ts";
 import { formatQuantity } from "../util/format.ts";
@@ -8,20 +9,15 @@ import { renderMarkdown } from "./markdown.ts";
 /** The number of findings shown for each check while the check's group of findings is collapsed. */
 const MAX_VISIBLE_FINDINGS = 10;
 
-/** Renders a list of findings, grouped by check. Returns null if there are no findings. */
+/** Renders a list of findings, grouped by severity and check. Returns null if there are no findings. */
 export function renderFindings(
   problems: readonly DoctorProblem[],
   title: string,
   open = false,
 ): HTMLElement | null {
   if (problems.length === 0) return null;
-  const codes = [...new Set(problems.map(({ code }) => code))];
-  const kinds = codes.map((code) =>
-    renderFindingGroup(
-      problems.filter((problem) => problem.code === code),
-      open,
-    ),
-  );
+  const groups = groupByKeys(problems, ({ severity, code }) => [`${severity} ${code}`]);
+  const kinds = [...groups.values()].map((group) => renderFindingGroup(group, open));
   return h("section", { class: "findings" }, h("h2", {}, title), ...kinds);
 }
 

@@ -4,15 +4,18 @@ import type { TerminalPalette } from "../colours.ts";
 import { PLAIN_PALETTE } from "../colours.ts";
 
 /**
- * Formats a command so that it can be pasted into a shell. A shell comment states where and when to run the
- * command.
+ * Formats a command so that it can be pasted into a shell. A trailing comment states where to run the command,
+ * and a comment line above the command states its condition.
  */
-export function formatFix(fix: Fix, palette: TerminalPalette = PLAIN_PALETTE): string {
-  return shellQuote(fix.argv) + formatComment(fix, palette);
+export function formatFixLines(fix: Fix, palette: TerminalPalette): string[] {
+  const command = shellQuote(fix.argv) + formatComment(fix, palette);
+  return fix.condition === undefined
+    ? [command]
+    : [palette.dim(`# if ${toPrintable(fix.condition)}:`), command];
 }
 
-/** Formats a ctl command line like `formatFix`, but with a continuation line for each `--`. */
-export function formatTransaction(fix: Fix): string {
+/** Formats a ctl command line with a continuation line for each `--`. */
+export function formatTransaction(fix: Omit<Fix, "condition">): string {
   const commands: string[][] = [[]];
   for (const word of fix.argv)
     if (word === "--") commands.push([]);
@@ -20,11 +23,10 @@ export function formatTransaction(fix: Fix): string {
   return commands.map(shellQuote).join(" \\\n    -- ") + formatComment(fix, PLAIN_PALETTE);
 }
 
-function formatComment({ zone, host, condition }: Fix, palette: TerminalPalette): string {
+function formatComment({ zone, host }: Fix, palette: TerminalPalette): string {
   const parts = [
     ...(host === undefined ? [] : [`on ${quoteInComment(host)}`]),
     ...(zone === null ? [] : [`in ${quoteInComment(zone)}`]),
-    ...(condition === undefined ? [] : [`if ${toPrintable(condition)}`]),
   ];
   return parts.length === 0 ? "" : palette.dim(`  # ${parts.join(", ")}`);
 }

@@ -32,6 +32,10 @@ export function getCheckGroup(code: CheckCode): CheckGroup {
 export interface CheckMetadata {
   readonly code: CheckCode;
   readonly name: string;
+  /**
+   * The highest severity that the check reports; a finding can set a lower one. Unintended loss of traffic is
+   * always an error.
+   */
   readonly severity: Severity;
   /** One-line description of the problem. */
   readonly title: string;

@@ -1,6 +1,7 @@
 /** Builds doctor checks from reconciler diagnostics. Each check adds a severity and a suggested fix. */
 
 import type { Fix } from "#core/diagnostics/fixes";
+import type { Severity } from "#core/diagnostics/severity";
 import type { Diagnostic, ReasonCode, RowRef } from "#core/model/index";
 import type { FleetState, LoadedZone } from "#core/state/fleet-state";
 import type { CheckMetadata, ZoneCheck } from "./check.ts";
@@ -19,6 +20,8 @@ interface DiagnosticCheckSpec extends CheckMetadata {
    * view of a single zone.
    */
   readonly formatMessage?: (fact: string, diagnostic: Diagnostic, zone: LoadedZone) => string;
+  /** See `Finding.severity`. */
+  readonly getSeverity?: (diagnostic: Diagnostic, zone: LoadedZone) => Severity;
   /** See `Finding.key`. */
   readonly getKey?: (diagnostic: Diagnostic) => string;
 }
@@ -28,6 +31,7 @@ export function defineDiagnosticCheck({
   fix,
   shouldIgnore,
   formatMessage,
+  getSeverity,
   getKey: keyOf,
   ...about
 }: DiagnosticCheckSpec): ZoneCheck {
@@ -40,6 +44,7 @@ export function defineDiagnosticCheck({
         yield {
           zone: zone.name,
           text: formatMessage?.(fact, diagnostic, zone) ?? fact,
+          severity: getSeverity?.(diagnostic, zone) ?? about.severity,
           rows: decidedBy === undefined ? [subject] : [subject, toRowRef(decidedBy)],
           fix: fix(diagnostic, zone, fleet),
           ...(keyOf === undefined ? {} : { key: keyOf(diagnostic) }),

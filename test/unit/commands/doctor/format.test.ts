@@ -48,3 +48,17 @@ error IC0403 example
 Next: ovn-icctl doctor --explain IC0403
 `);
 });
+
+test("a condition is printed on its own line above the command", () => {
+  const fix = [{ zone: "az1", argv: ["ovn-nbctl", "lrp-del", "lr1-ts1"], condition: "the port is unused" }];
+  expect(format([{ ...PROBLEM, fix }])).toContain(
+    "\n    # if the port is unused:\n    ovn-nbctl lrp-del lr1-ts1  # in az1\n",
+  );
+});
+
+test("the errors and warnings of one check get separate headings", () => {
+  expect(format([PROBLEM, { ...PROBLEM, severity: "warning" }]).match(/^\w+ IC0403/gm)).toEqual([
+    "error IC0403",
+    "warning IC0403",
+  ]);
+});

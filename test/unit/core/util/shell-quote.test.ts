@@ -1,7 +1,8 @@
 import { execFileSync } from "node:child_process";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { formatFix, formatTransaction } from "#commands/shared/format/shell-command";
+import { PLAIN_PALETTE } from "#commands/shared/colours";
+import { formatFixLines, formatTransaction } from "#commands/shared/format/shell-command";
 import { shellQuote } from "#core/util/printable";
 
 const NAMES = [
@@ -52,7 +53,7 @@ describe.each(["bash", "dash", "zsh", "fish"])("%s", (shell) => {
   });
 
   test("does not evaluate a zone name even if comments are disabled", () => {
-    const line = formatFix({ zone: "$(exit 9); exit 9", argv: PRINT_WORDS }).replace("#", "");
-    expect(parse(line)).toEqual(["in", "$(exit 9); exit 9"]);
+    const [line = ""] = formatFixLines({ zone: "$(exit 9); exit 9", argv: PRINT_WORDS }, PLAIN_PALETTE);
+    expect(parse(line.replace("#", ""))).toEqual(["in", "$(exit 9); exit 9"]);
   });
 });
