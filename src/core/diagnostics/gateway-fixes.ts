@@ -64,3 +64,20 @@ function planNatChanges(view: ZoneView, port: LogicalRouterPort): { natArgs?: st
     ? { natArgs }
     : { natArgs, condition: "ovn-northd supports load balancers with two gateway ports (23.03 does not)" };
 }
+
+/** Removes a chassis from a port's gateway chassis, or from the port's HA chassis group if it has one. */
+export function removeGatewayFix(
+  { name: zone, view }: LoadedZone,
+  port: LogicalRouterPort,
+  chassis: string,
+  condition: string,
+): Fix {
+  const group = view.nb.HA_Chassis_Group.get(port.ha_chassis_group ?? "");
+  if (group === undefined)
+    return { ...nbctlFix(zone, ["lrp-del-gateway-chassis", port.name, chassis]), condition };
+  const record = uniqueNameOrUuid(group, view.nb.HA_Chassis_Group);
+  return {
+    ...nbctlFix(zone, ["ha-chassis-group-remove-chassis", record, chassis]),
+    condition: `${condition}, and no other port in the group needs it`,
+  };
+}

@@ -326,3 +326,24 @@ test("a check's help page needs no database, and an unknown check is an error", 
   expect(none).toMatchObject({ status: 1, stdout: "" });
   expect(none.stderr).toMatch(/unknown check "IC9999": expected a code \(IC0101\), a name/);
 });
+
+test("doctor reports an error after a transit switch is deleted, and suggests reattaching the routers", async () => {
+  const sandbox = await startTwoSyncedZones();
+  const syncZones = async () => {
+    for (const zone of ["az1", "az2"]) await syncOnce(sandbox, zone);
+  };
+  for (const [i, zone] of ["az1", "az2"].entries())
+    await sandbox.run("ovn-nbctl", ["lrp-set-gateway-chassis", "lr1-ts1", `gw${i + 1}`], zone);
+  await syncAndClaimPorts(sandbox);
+  for (const command of ["ts-del", "ts-add"]) {
+    await sandbox.run("ovn-ic-nbctl", [command, "ts1"]);
+    await syncZones();
+    const { stdout, status } = await doctor(sandbox);
+    expect(stdout, command).toContain("error IC0414 ");
+    expect(stdout, command).not.toContain("ts-del");
+    expect(stdout, command).toContain(
+      `--router-port lr1-ts1 lr1 ${command === "ts-add" ? "ts1" : "SWITCH"} `,
+    );
+    expect(status, command).toBe(2);
+  }
+});

@@ -13,6 +13,7 @@ import { PORT_CASES } from "./cases/ports.ts";
 import { ROUTE_CONFLICT_CASES } from "./cases/route-conflicts.ts";
 import { ROUTE_CASES } from "./cases/routes.ts";
 import { STALE_ROW_CASES } from "./cases/stale-rows.ts";
+import { TRAFFIC_LOSS_CASES } from "./cases/traffic-loss.ts";
 import { ZONE_CASES } from "./cases/zones.ts";
 import { FleetFixture } from "./fleet-fixture.ts";
 
@@ -23,6 +24,7 @@ const CASES = [
   ...ROUTE_CASES,
   ...ROUTE_CONFLICT_CASES,
   ...STALE_ROW_CASES,
+  ...TRAFFIC_LOSS_CASES,
 ];
 
 const findProblems = (fixture: FleetFixture): readonly DoctorProblem[] =>
@@ -57,6 +59,7 @@ const MANUAL_CHECKS = `
   IC0609 IC0610 IC0611 IC0612 IC0613 IC0614 IC0615 IC0616 IC0617 IC0618 IC0619 IC0620 IC0621 IC0622
   IC0623 IC0624 IC0703 IC0704 IC0705 IC0802 IC0803 IC0804 IC0805 IC0807 IC0901 IC0902 IC0903 IC0904
   IC0905 IC0906 IC0907 IC0908 IC0909 IC0910 IC0911 IC0912
+  IC0305 IC0416 IC0417 IC0627 IC0808
 `
   .trim()
   .split(/\s+/);

@@ -5,6 +5,7 @@ import { formatCountedNoun } from "#core/util/counted-noun";
 
 export const datapathKeysExhausted: ZoneCheck = {
   code: "IC0802",
+  leadsTo: "IC0209",
   name: "datapath-keys-exhausted",
   severity: "error",
   title: "a zone is running out of datapath tunnel keys",
@@ -19,6 +20,7 @@ export const datapathKeysExhausted: ZoneCheck = {
         : "";
     yield {
       zone: name,
+      severity: without === "" ? "warning" : "error",
       text: `zone ${name} uses ${used} of ${keys} datapath tunnel keys${without}`,
       rows: [nbGlobalRef(view)],
       fix: [],

@@ -1,5 +1,4 @@
-import type { Fix } from "#core/diagnostics/fixes";
-import { nbctlFix } from "#core/diagnostics/fixes";
+import { removeGatewayFix } from "#core/diagnostics/gateway-fixes";
 import type { ZoneCheck } from "#core/doctor/framework/check";
 import { listInterconnectionPorts } from "#core/doctor/shared/interconnection-ports";
 import type { ZoneView } from "#core/model/index";
@@ -9,23 +8,30 @@ import type { LogicalRouterPort } from "#core/schema/nb";
 export const gatewayChassisUnusable: ZoneCheck = {
   code: "IC0415",
   name: "gateway-chassis-unusable",
-  severity: "warning",
+  severity: "error",
   title: "a transit port lists a gateway chassis that cannot carry traffic between zones",
   leadsTo: "IC0404",
-  *findIn({ name: zone, view }) {
+  *findIn(zone) {
+    const { view } = zone;
     for (const router of view.nb.Logical_Router)
-      for (const port of listInterconnectionPorts(view, router))
-        for (const { chassis } of listPortGateways(view, port)) {
+      for (const port of listInterconnectionPorts(view, router)) {
+        const gateways = listPortGateways(view, port);
+        const unusable = gateways.flatMap(({ chassis }) => {
           const reason = describeUnusableChassis(view, port, chassis);
-          if (reason === null) continue;
+          return reason === null ? [] : { chassis, reason };
+        });
+        for (const { chassis, reason } of unusable) {
+          const condition = `${chassis} will not become an interconnection gateway of this zone`;
           yield {
-            zone,
+            zone: zone.name,
+            severity: unusable.length === gateways.length ? "error" : "warning",
             text: `gateway chassis ${chassis} of port ${port.name} on router ${router.name} ${reason}`,
             rows: [routerPortRef(port)],
             key: `${port.name} ${chassis}`,
-            fix: [removeChassisFix(zone, view, port, chassis)],
+            fix: [removeGatewayFix(zone, port, chassis, condition)],
           };
         }
+      }
   },
 };
 
@@ -37,17 +43,4 @@ function describeUnusableChassis(view: ZoneView, port: LogicalRouterPort, name: 
   if (isTrue(chassis.other_config.get("is-interconn"))) return null;
   const isActive = view.sbIndexes.portByName.get(`cr-${port.name}`)?.chassis === chassis._uuid;
   return isActive && port.peer === null ? null : "is not an interconnection gateway";
-}
-
-function removeChassisFix(zone: string, view: ZoneView, port: LogicalRouterPort, chassis: string): Fix {
-  const group = view.nb.HA_Chassis_Group.get(port.ha_chassis_group ?? "");
-  const argv =
-    group === undefined
-      ? ["lrp-del-gateway-chassis", port.name, chassis]
-      : ["ha-chassis-group-remove-chassis", group.name, chassis];
-  const condition = `${chassis} will not become an interconnection gateway of this zone`;
-  return {
-    ...nbctlFix(zone, argv),
-    condition: group === undefined ? condition : `${condition}, and no other port in the group needs it`,
-  };
 }

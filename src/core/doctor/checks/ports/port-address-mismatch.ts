@@ -11,7 +11,7 @@ import { hostKey, parsePortAddresses } from "#core/net/port-addresses";
 export const portAddressMismatch: ZoneCheck = {
   code: "IC0409",
   name: "port-address-mismatch",
-  severity: "warning",
+  severity: "error",
   title: "a switch port's address does not match its router port",
   *findIn({ name, view }) {
     for (const port of view.nbIndexes.switchPortByType.find("router")) {
@@ -24,8 +24,14 @@ export const portAddressMismatch: ZoneCheck = {
       if (fits) continue;
       const configured = port.addresses.length === 0 ? "no address" : `address ${port.addresses.join(", ")}`;
       const kept = port.addresses.filter((text) => text === "unknown");
+      const hasLocalPeer = view.nbIndexes.switchByPort
+        .get(port._uuid)
+        ?.ports.some(
+          (uuid) => uuid !== port._uuid && view.nb.Logical_Switch_Port.get(uuid)?.type === "router",
+        );
       yield {
         zone: name,
+        severity: hasLocalPeer === true ? "error" : "warning",
         text: `switch port ${port.name} has ${configured}, but router port ${routerPort.name} has ${routerPort.mac}`,
         rows: [switchPortRef(port), routerPortRef(routerPort)],
         fix: [

@@ -1,5 +1,7 @@
-import { chassisSettingFix } from "#core/diagnostics/fixes";
+import { chassisSettingFix, listGatewayChassis } from "#core/diagnostics/fixes";
+import { addGatewayFix, removeGatewayFix } from "#core/diagnostics/gateway-fixes";
 import { defineDiagnosticCheck } from "#core/doctor/framework/diagnostic-check";
+import { listPortGateways } from "#core/model/index";
 
 export const portOnNonIcGateway = defineDiagnosticCheck({
   code: "IC0405",
@@ -10,6 +12,18 @@ export const portOnNonIcGateway = defineDiagnosticCheck({
   fix: ({ decidedBy }, zone) => {
     const bound = zone.view.sbIndexes.portByName.get(`cr-${decidedBy?.name}`)?.chassis ?? null;
     const chassis = bound === null ? undefined : zone.view.sb.Chassis.get(bound);
-    return chassis === undefined ? [] : [chassisSettingFix(zone.name, chassis, "ovn-is-interconn=true")];
+    if (chassis === undefined) return [];
+    const enable = chassisSettingFix(zone.name, chassis, "ovn-is-interconn=true");
+    const port = zone.view.nb.Logical_Router_Port.get(decidedBy?.uuid ?? "");
+    const assigned = port === undefined ? [] : listPortGateways(zone.view, port).map((one) => one.chassis);
+    const gateways = listGatewayChassis(zone);
+    if (port === undefined || !assigned.includes(chassis.name) || gateways.length === 0) return [enable];
+    const condition = "the port should move to another gateway instead";
+    const hasStandby = gateways.some(({ name }) => assigned.includes(name));
+    return [
+      { ...enable, condition: `${chassis.name} should be an interconnection gateway` },
+      ...(hasStandby ? [] : [{ ...addGatewayFix(zone, port), condition }]),
+      removeGatewayFix(zone, port, chassis.name, condition),
+    ];
   },
 });

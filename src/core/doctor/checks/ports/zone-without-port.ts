@@ -1,38 +1,79 @@
-import { uniqueNameOrUuid } from "#core/diagnostics/fixes";
+import type { Fix } from "#core/diagnostics/fixes";
+import { icNbctlFix, uniqueNameOrUuid } from "#core/diagnostics/fixes";
 import type { ZoneCheck } from "#core/doctor/framework/check";
-import { findTransitSwitchOfPort, hasGatewayChassis, nbGlobalRef } from "#core/model/index";
+import { listDisconnectedGatewayPorts } from "#core/doctor/shared/disconnected-ports";
+import { listInterconnectionPorts } from "#core/doctor/shared/interconnection-ports";
+import type { ZoneView } from "#core/model/index";
+import { networkKey, routerPortRef } from "#core/model/index";
+import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
+import type { LoadedZone } from "#core/state/fleet-state";
 
-/** Reports a zone that has no port on a transit switch. The usual cause is that the port was deleted. */
+/** Reports the router ports that remain after a transit switch or its switch port was deleted. */
 export const zoneWithoutPort: ZoneCheck = {
   code: "IC0414",
   name: "zone-without-port",
-  severity: "warning",
-  title: "a registered zone has no router attached to a transit switch",
-  *findIn({ name: zone, row, view }) {
-    const { nb, nbIndexes, icNb, icSbIndexes } = view;
-    const [first] = [...icNb.Transit_Switch].filter(({ name }) => nbIndexes.switchByTransitSwitch.has(name));
-    if (row === undefined || first === undefined || icSbIndexes.portByZone.has(row._uuid)) return;
-    if (
-      nbIndexes.switchPortByType
-        .find("router")
-        .some((port) => findTransitSwitchOfPort(view, port) !== undefined)
-    )
-      return;
-    // Look for a leftover router port. When a switch port is deleted, the connected router port remains.
-    const left = [...nb.Logical_Router_Port].find(
-      (port) =>
-        hasGatewayChassis(port) && port.peer === null && !nbIndexes.switchPortByRouterPort.has(port.name),
-    );
-    const router = left && nbIndexes.routerByPort.get(left._uuid);
-    // Without a leftover router port, the zone may simply not be attached yet.
-    if (left === undefined || router === undefined) return;
-    const record = uniqueNameOrUuid(router, nb.Logical_Router);
-    const argv = ["ovn-icctl", "attach", "--yes", "--router-port", left.name, record, first.name];
-    yield {
-      zone,
-      text: `zone ${zone} has no port on any transit switch, and port ${left.name} of router ${router.name} is not connected`,
-      rows: [nbGlobalRef(view)],
-      fix: [{ zone, argv, condition: "the router should be attached to this transit switch" }],
-    };
+  severity: "error",
+  title: "a router has lost its connection to a transit switch",
+  *findIn(zone, _planned, { zones }) {
+    const { name, row, view } = zone;
+    const ports = listDisconnectedGatewayPorts(view);
+    if (row === undefined || ports.length === 0) return;
+    const isAttached = (router: LogicalRouter) => listInterconnectionPorts(view, router).length > 0;
+    const isZoneAttached = [...view.nb.Logical_Router].some(isAttached);
+    const peerNetworks = [...zones.values()]
+      .flatMap((peer) =>
+        peer.view === null || peer.name === name ? [] : listDisconnectedGatewayPorts(peer.view),
+      )
+      .flatMap(({ networks }) => networks);
+    for (const port of ports) {
+      const router = view.nbIndexes.routerByPort.get(port._uuid);
+      const transitSwitch = findSwitchWithSubnet(view, port);
+      const hasPeer = transitSwitch !== undefined || sharesSubnet(port, peerNetworks);
+      // A port without a peer in its subnet may be unrelated to the interconnection.
+      if (router === undefined || (isZoneAttached && !hasPeer)) continue;
+      const isCutOff = !isAttached(router);
+      yield {
+        zone: name,
+        severity: isCutOff ? "error" : "warning",
+        text:
+          `port ${port.name} of router ${router.name} is not connected to a switch` +
+          (isCutOff ? ", so the router cannot reach other zones" : ""),
+        rows: [routerPortRef(port)],
+        fix: reattachFixes(zone, router, port, transitSwitch),
+      };
+    }
   },
 };
+
+function sharesSubnet(port: LogicalRouterPort, networks: readonly string[]): boolean {
+  return port.networks.some((own) => networks.some((other) => networkKey(own) === networkKey(other)));
+}
+
+/** Returns the transit switch that has a port in the same subnet as `port`. */
+function findSwitchWithSubnet({ icSb, icNbIndexes }: ZoneView, port: LogicalRouterPort): string | undefined {
+  return [...icSb.Port_Binding].find(
+    ({ address, transit_switch: name }) =>
+      icNbIndexes.transitSwitchByName.has(name) && sharesSubnet(port, address.split(" ").slice(1)),
+  )?.transit_switch;
+}
+
+/** Reattaches a port to `knownSwitch`, or else to an unused transit switch, which may have to be created. */
+function reattachFixes(
+  { name: zone, view }: LoadedZone,
+  router: LogicalRouter,
+  port: LogicalRouterPort,
+  knownSwitch: string | undefined,
+): Fix[] {
+  const unused = [...view.icNb.Transit_Switch].filter(({ name }) => !view.icSbIndexes.portBySwitch.has(name));
+  const target = knownSwitch ?? (unused.length === 1 ? unused[0]?.name : undefined);
+  const record = uniqueNameOrUuid(router, view.nb.Logical_Router);
+  const argv = ["ovn-icctl", "attach", "--yes", "--router-port", port.name, record, target ?? "SWITCH"];
+  const attach = { zone, argv, condition: "the router should be attached to this transit switch" };
+  if (target !== undefined) return [attach];
+  const placeholders = ["SWITCH"];
+  const create = icNbctlFix("--may-exist", "ts-add", "SWITCH");
+  return [
+    { ...create, placeholders, condition: "the transit switch was deleted by mistake" },
+    { ...attach, placeholders },
+  ];
+}

@@ -1,5 +1,6 @@
 import { icNbctlFix } from "#core/diagnostics/fixes";
 import type { FleetCheck } from "#core/doctor/framework/check";
+import { listDisconnectedGatewayPorts } from "#core/doctor/shared/disconnected-ports";
 import { detectForeignIcDatabases } from "#core/doctor/shared/foreign-ic-databases";
 
 export const switchUnused: FleetCheck = {
@@ -12,6 +13,10 @@ export const switchUnused: FleetCheck = {
     // If a zone appears to use a different IC-SB (check IC0211), its ports are probably registered there, and
     // the transit switches only seem to be unused.
     if (detectForeignIcDatabases(rawFleet).length > 0) return;
+    // Check IC0414 may suggest reattaching a disconnected port to an unused switch.
+    const mayBeNeeded = [...rawFleet.zones.values()].some(
+      ({ view }) => view !== null && listDisconnectedGatewayPorts(view).length > 0,
+    );
     for (const { _uuid: uuid, name } of ic.icNb.Transit_Switch) {
       const ports = ic.icSbIndexes.portBySwitch.find(name);
       const zones = new Set(ports.map((port) => port.availability_zone));
@@ -26,7 +31,7 @@ export const switchUnused: FleetCheck = {
         text: `transit switch ${name} ${what}`,
         rows: [{ database: "icNb", table: "Transit_Switch", uuid, name }],
         fix:
-          ports.length === 0
+          ports.length === 0 && !mayBeNeeded
             ? [{ ...icNbctlFix("ts-del", name), condition: "the switch is not needed" }]
             : [],
       };

@@ -1,5 +1,6 @@
 import { syncOnceFix } from "#core/diagnostics/fixes";
 import type { ZoneCheck } from "#core/doctor/framework/check";
+import { hasRemoteChassis } from "#core/model/index";
 
 export const zoneNotRegistered: ZoneCheck = {
   code: "IC0204",
@@ -9,11 +10,18 @@ export const zoneNotRegistered: ZoneCheck = {
   *findIn({ name, row, view }) {
     if (row !== undefined || view.identity.name === "") return;
     const [global] = view.nb.NB_Global;
+    // Only a controller creates remote chassis and transit switches, so the zone was registered before.
+    const wasRegistered =
+      hasRemoteChassis(view) ||
+      [...view.nb.Logical_Switch].some((one) => one.other_config.has("interconn-ts"));
+    const sync = syncOnceFix(name);
     yield {
       zone: name,
-      text: `zone ${name} is not registered in IC-SB: its controller (ovn-ic) has not run`,
+      text: wasRegistered
+        ? `zone ${name} is no longer registered in IC-SB; if it was decommissioned, remove it from the config file or the --az option`
+        : `zone ${name} is not registered in IC-SB: its controller (ovn-ic) has not run`,
       rows: global === undefined ? [] : [{ database: "nb", table: "NB_Global", uuid: global._uuid, name }],
-      fix: [syncOnceFix(name)],
+      fix: [wasRegistered ? { ...sync, condition: "the zone should rejoin the interconnection" } : sync],
     };
   },
 };

@@ -142,7 +142,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
         .drop("ic.sb", "Gateway", "gw1")
         .drop("ic.sb", "Encap", "gw1")
         .drop("ic.sb", "Availability_Zone", "az1"),
-    ["az1: ovn-icctl sync --once"],
+    ["az1: ovn-icctl sync --once ?"],
     (fixture) => fixture.drop("ic.sb", "Route", "az1"),
   ],
   [
