@@ -128,6 +128,14 @@ export {
   listTransitPorts,
   resolveTransitPort,
 } from "./transit-ports.ts";
+export type { ZoneController } from "./zone-controller.ts";
+export {
+  describeController,
+  detectController,
+  getOptionRelease,
+  OPTION_RELEASES,
+  supportsOption,
+} from "./zone-controller.ts";
 export { isSameIdentity } from "./zone-identity.ts";
 export type { OptionRef, PrefixFilter } from "./zone-options.ts";
 export {

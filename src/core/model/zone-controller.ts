@@ -1,0 +1,117 @@
+/** Detects which controller runs a zone, and which options that controller supports. */
+import { isLinkLocalNexthop, parseAddress } from "../net/prefix.ts";
+import type { Route } from "../schema/ic-sb.ts";
+import { compareNatural } from "../util/natural-order.ts";
+import { getRecordedIcNbUuid } from "./ic-database-reset.ts";
+import { memoizePerPass } from "./memoize.ts";
+import type { ZoneView } from "./zone-view.ts";
+
+/** The interconnection controller of a zone. */
+export interface ZoneController {
+  /** `unknown` if no controller has registered the zone. */
+  readonly kind: "ovn-ic-tools" | "ovn" | "unknown";
+  /** The release of OVN's controller, such as `23.03.1`. null for other kinds, or if the release is unknown. */
+  readonly release: string | null;
+}
+
+/**
+ * Infers the controller of a zone from the rows that the controller wrote. The result does not indicate
+ * whether the controller is running.
+ *
+ * This project's controller records the UUID of IC-NB in NB_Global. That marker remains if OVN's controller
+ * takes over, so a route that only OVN's controller writes takes precedence over the marker. Without such a
+ * route, the takeover is not detected until the marker is removed.
+ *
+ * OVN's controller does not report its release, so the release of the zone's ovn-northd is used.
+ */
+export const detectController = memoizePerPass((view: ZoneView): ZoneController => {
+  const routes = view.zone === null ? [] : view.icSbIndexes.routeByZone.find(view.zone);
+  const isOld = routes.some(lacksRouterId);
+  if (getRecordedIcNbUuid(view) !== null && !isOld && !routes.some(hasLinkLocalNexthop))
+    return { kind: "ovn-ic-tools", release: null };
+  if (view.zone === null) return { kind: "unknown", release: null };
+  const release = /^\d+\.\d+\.\d+/.exec(view.options.get("northd_internal_version") ?? "")?.[0] ?? null;
+  const isOlderThanNorthd = isOld && release !== null && compareNatural(release, ROUTER_ID_RELEASE) >= 0;
+  return { kind: "ovn", release: isOlderThanNorthd ? null : release };
+});
+
+/** The first OVN release that writes `external_ids:lr-id` in advertised routes. */
+const ROUTER_ID_RELEASE = "23.09";
+
+function lacksRouterId({ external_ids: ids }: Route): boolean {
+  return ids.has("nb-id") && !ids.has("lr-id");
+}
+
+/** OVN's controller advertises a link-local next hop if the transit port has no IPv6 address. */
+function hasLinkLocalNexthop({ nexthop, external_ids: ids }: Route): boolean {
+  const address = ids.has("nb-id") && nexthop.includes(":") ? parseAddress(nexthop) : null;
+  return address !== null && isLinkLocalNexthop(address);
+}
+
+/** Formats a controller as a noun phrase, such as `OVN's ovn-ic 23.03.1`. */
+export function describeController({ kind, release }: ZoneController): string {
+  if (kind === "ovn") return `OVN's ovn-ic ${release ?? "(release unknown)"}`;
+  return kind === "unknown" ? "an unknown controller" : kind;
+}
+
+/**
+ * The first OVN release that supports each option of NB_Global, a router or a router port. null marks an
+ * extension that only this project's controller supports.
+ *
+ * The programs of OVN 23.03.1 and 26.03.1 were checked for each option. All other releases in this table are
+ * taken from OVN's documentation. `23.03` includes earlier releases.
+ */
+export const OPTION_RELEASES: ReadonlyMap<string, string | null> = new Map([
+  ["ic-route-adv", "23.03"],
+  ["ic-route-adv-default", "23.03"],
+  ["ic-route-blacklist", "23.03"],
+  ["ic-route-learn", "23.03"],
+  ["ic-route-learn-default", "23.03"],
+  ["ic-route-denylist", "24.09"],
+  ["ic-route-filter-tag", "25.03"],
+  ["ic-route-tag", "25.03"],
+  ["ic-route-adv-lb", "25.09"],
+  ["ic-route-filter-adv", "25.09"],
+  ["ic-route-filter-learn", "25.09"],
+  ["ic-route-learn-lb", "25.09"],
+  ["ic-route-deny-adv", "26.03"],
+  ["ic-route-deny-learn", "26.03"],
+  ["ic-as-adv", "26.09"],
+  ["ic-as-learn", "26.09"],
+  ["ic-route-ipv4-next-hop-ipv6", "26.09"],
+  ["ic-encap-filter", null],
+  ["ic-max-gateways", null],
+  ["ic-max-ports", null],
+  ["ic-max-routes", null],
+  ["ic-max-svc-monitors", null],
+  ["ic-port-address-check", null],
+  ["ic-route-learn-check-nexthop", null],
+  ["ic-route-learn-ignore-override", null],
+  ["ic-route-learn-min-plen", null],
+  ["ic-route-learn-min-plen-ipv6", null],
+  ["ic-route-learn-protect-connected", null],
+  ["ic-strict", null],
+  ["ic-svc-monitor-deny", null],
+  ["ic-svc-monitor-learn", null],
+]);
+
+/**
+ * Returns the first OVN release that supports an option in a table. Returns null for an extension of this
+ * project, and undefined if the option is not an interconnection option.
+ */
+export function getOptionRelease(option: string, table: string): string | null | undefined {
+  return option === "ic-route-deny-learn" && table === "NB_Global" ? null : OPTION_RELEASES.get(option);
+}
+
+/** Checks whether a controller supports an option in a table. Returns null if that is unknown. */
+export function supportsOption(
+  { kind, release }: ZoneController,
+  option: string,
+  table: string,
+): boolean | null {
+  const since = getOptionRelease(option, table);
+  if (since === undefined || since === "23.03" || kind === "ovn-ic-tools") return true;
+  if (kind === "unknown") return null;
+  if (since === null) return false;
+  return release === null ? null : compareNatural(release, since) >= 0;
+}
