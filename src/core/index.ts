@@ -15,6 +15,7 @@ export type {
   ControllerState,
   ControllerStatus,
 } from "./controller/index.ts";
+export type { Fix } from "./diagnostics/fixes.ts";
 export type { AdvertiseResult } from "./explain/advertise-results.ts";
 export type { BestRouteSelection, CompetingRoute } from "./explain/best-route.ts";
 export type {
@@ -64,14 +65,7 @@ export type {
 export type { Snapshot, SnapshotReports } from "./state/snapshot.ts";
 export { readSnapshot } from "./state/snapshot.ts";
 export type { DatabaseSelection, RowSelection } from "./state/table-selection.ts";
-export type { PingResults } from "./status/ping-controllers.ts";
-export type {
-  FleetStatus,
-  IcStatus,
-  StageResult,
-  StageState,
-  StatusOptions,
-  StatusStage,
-  ZoneStatus,
-} from "./status/status.ts";
+export type { StatusStage, ZoneMode } from "./status/stages.ts";
+export type { FleetStatus, Health, HealthState, IcStatus, StageResult, ZoneStatus } from "./status/status.ts";
 export { computeStatus } from "./status/status.ts";
+export type { ZoneVersions } from "./status/versions.ts";

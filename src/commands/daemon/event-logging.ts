@@ -6,7 +6,7 @@ import { subscribe } from "node:diagnostics_channel";
 import type { Log as ClientLog, TransactMessage } from "ovsdb-client-ts";
 import { stringifyJson } from "ovsdb-client-ts";
 import type { Controller, ControllerOptions } from "#core/controller/index";
-import { ZONE_LOCK } from "#core/controller/index";
+import { ZONE_LOCK } from "#core/model/index";
 import type { PlannedTransaction } from "#core/reconcile/index";
 import { describeProblem, IC_SB_LOCK } from "#core/reconcile/index";
 import { CONTROLLER_RULES } from "#core/reconcilers/index";

@@ -4,6 +4,8 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Mute } from "#core/doctor/index";
+import { applyMutes, DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
+import type { FleetState } from "#core/state/fleet-state";
 import type { Environment } from "#core/util/default-remotes";
 import { describeErrno } from "#core/util/system-error";
 import { getDefaultConfigPath } from "./databases/config-file.ts";
@@ -31,6 +33,18 @@ export function readMutes(path: string): Mute[] {
   if (!Array.isArray(list) || !list.every(isMute))
     throw new CommandError(`${path}: not a valid list of mutes`);
   return list;
+}
+
+/**
+ * Runs all checks, and hides the findings that are muted for a config file.
+ * @throws CommandError if the list of mutes is unreadable or invalid
+ */
+export function diagnoseWithMutes(
+  fleet: FleetState,
+  config: string | undefined,
+): ReturnType<typeof applyMutes> {
+  const mutes = readMutes(getMuteFilePath(config, process.env));
+  return applyMutes(runChecks(fleet, DOCTOR_CHECKS), mutes, new Date());
 }
 
 /** @throws CommandError on a syntax error */

@@ -1,23 +1,19 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { Command } from "commander";
-import { OvsdbError, SchemaError } from "ovsdb-client-ts";
 import type { Severity } from "#core/diagnostics/severity";
+import type { DoctorReport } from "#core/doctor/index";
 import { describeUnreachable } from "#core/state/database-dump";
 import type { FleetDumps } from "#core/state/fleet-state";
-import type { PingResults } from "#core/status/ping-controllers";
-import { pingControllers } from "#core/status/ping-controllers";
-import type { FleetStatus, StageState } from "#core/status/status";
-import { computeStatus, requiresPortDetails } from "#core/status/status";
-import { COUNTED_STATUS_TABLES, STATUS_TABLES, withPortDetailTables } from "#core/status/tables";
+import type { FleetStatus, HealthState } from "#core/status/status";
+import { deriveStatus } from "#core/status/status";
 import { toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
-import { ClientPool } from "../shared/databases/client-pool.ts";
-import { resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
 import { formatJsonOutput } from "../shared/json-output.ts";
+import { diagnoseWithMutes } from "../shared/mute-file.ts";
 import { requireKnownNames } from "../shared/names.ts";
 import type { FailOnSeverity } from "../shared/output.ts";
 import {
@@ -28,14 +24,12 @@ import {
   printJson,
   runSubcommand,
 } from "../shared/output.ts";
-import { toTimeoutMs } from "../shared/seconds.ts";
 import { TerminationSignals } from "../shared/termination-signals.ts";
 import { formatStatus } from "./format.ts";
 
 interface StatusCommandOptions extends FleetOptions {
   readonly json?: boolean;
   readonly verbose?: boolean;
-  readonly probe?: boolean;
   readonly watch?: boolean;
   readonly failOn: FailOnSeverity;
 }
@@ -43,8 +37,7 @@ interface StatusCommandOptions extends FleetOptions {
 export function statusCommand(): Command {
   const command = new Command("status")
     .argument("[ZONE...]", "Show only these zones, with all stages")
-    .option("-v, --verbose", "Show all stages and the route counts of every zone")
-    .option("--probe", "Measure each controller's response time (writes a sequence number)")
+    .option("-v, --verbose", "Show the stages and software versions of every zone")
     .option("--watch", "Refresh the output on changes until interrupted")
     .option("--json", "Print JSON")
     .addOption(failOnOption());
@@ -55,46 +48,45 @@ export function statusCommand(): Command {
   );
 }
 
-const SEVERITY_BY_STATE: Readonly<Record<StageState, Severity | null>> = {
+const SEVERITY_BY_STATE: Readonly<Record<HealthState, Severity | null>> = {
   failed: "error",
   unknown: "warning",
-  off: "info",
-  ok: null,
+  degraded: "warning",
+  healthy: null,
 };
 
 async function runStatus(names: readonly string[], options: StatusCommandOptions): Promise<number> {
-  const { shown, text, dumps } = await collectStatus(names, options);
+  const { shown, text, dumps, report } = await collectStatus(names, options);
   if (options.json === true) printJson("status", shown);
   else print(text);
   for (const database of shown.unreachable)
     writeEscaped(2, `ovn-icctl status: ${toPrintable(describeUnreachable(database))}\n`);
   const zones = dumps.zones.filter(({ name }) => names.length === 0 || name === null || names.includes(name));
-  return reportUnreadableZones("status", { zones }, computeExitStatus(shown, options.failOn));
+  return reportUnreadableZones("status", { zones }, computeExitStatus(shown, report, options.failOn));
 }
 
 interface StatusOutput {
   readonly shown: FleetStatus;
   readonly dumps: FleetDumps;
+  readonly report: DoctorReport;
   readonly text: string;
 }
 
 async function collectStatus(names: readonly string[], options: StatusCommandOptions): Promise<StatusOutput> {
   const isDetailed = options.verbose === true || names.length > 0;
-  const pings = options.probe === true ? await probeControllers(options) : undefined;
-  const tables = isDetailed ? COUNTED_STATUS_TABLES : STATUS_TABLES;
-  const first = await readFleet(options, process.env, tables);
-  const fleet = requiresPortDetails(first)
-    ? await readFleet(options, process.env, withPortDetailTables(tables))
-    : first;
+  const fleet = await readFleet(options, process.env);
   if (fleet.isAvailable("icSb")) requireKnownNames("zone", names, fleet.zones.keys());
-  const all = computeStatus(fleet, { counted: isDetailed, ...(pings === undefined ? {} : { pings }) });
+  const { diagnosis: report, mutes } = diagnoseWithMutes(fleet, options.config);
+  const muted = mutes.reduce((sum, { state, problems }) => sum + (state === "active" ? problems : 0), 0);
+  const all = deriveStatus(fleet, report);
   const zones = names.length === 0 ? all.zones : all.zones.filter(({ zone }) => names.includes(zone));
   const shown: FleetStatus = { ...all, zones };
   const palette = await selectPalette(process.stdout, process.env);
   return {
     shown,
     dumps: fleet.dumps,
-    text: formatStatus(shown, { verbose: isDetailed, live: options.from === undefined }, palette),
+    report,
+    text: formatStatus(shown, { verbose: isDetailed, live: options.from === undefined, muted }, palette),
   };
 }
 
@@ -124,30 +116,21 @@ async function watchStatus(names: readonly string[], options: StatusCommandOptio
   }
 }
 
-async function probeControllers(options: StatusCommandOptions): Promise<PingResults> {
-  if (options.from !== undefined) throw new CommandError("--probe cannot be used with --from");
-  const clients = new ClientPool(options);
-  try {
-    return await pingControllers(
-      clients.openIc(resolveFleetEndpoints(options, process.env)),
-      toTimeoutMs(options.timeout),
-    );
-  } catch (error) {
-    if (error instanceof SchemaError)
-      throw new CommandError(
-        "--probe requires the sequence numbers of OVN 24.03 or later in the IC databases",
-      );
-    throw error instanceof OvsdbError ? new CommandError(`--probe: ${error.message}`) : error;
-  } finally {
-    await clients.close();
-  }
-}
-
-function computeExitStatus({ zones, unreachable }: FleetStatus, failOn: FailOnSeverity): number {
-  const severities = zones.flatMap(({ state }) => SEVERITY_BY_STATE[state] ?? []);
-  if (severities.includes("error") && meetsFailThreshold("error", failOn)) return EXIT_STATUS.findings;
-  if (unreachable.length > 0) return EXIT_STATUS.unknown;
-  return severities.some((severity) => meetsFailThreshold(severity, failOn))
+/** Returns an exit status that is never better than that of `doctor` for the zones that are shown. */
+function computeExitStatus(
+  { zones, ic }: FleetStatus,
+  { problems, skipped }: DoctorReport,
+  failOn: FailOnSeverity,
+): number {
+  const names = new Set([null, ...zones.map(({ zone }) => zone)]);
+  const states = [ic, ...zones].map(({ state }) => state);
+  const meetsThreshold = (severity: Severity | null) =>
+    severity !== null && meetsFailThreshold(severity, failOn);
+  if (problems.some(({ zone, severity }) => names.has(zone) && meetsThreshold(severity)))
+    return EXIT_STATUS.findings;
+  if (states.includes("failed") && meetsThreshold("error")) return EXIT_STATUS.findings;
+  if (skipped.some(({ zone, failed }) => failed && names.has(zone))) return EXIT_STATUS.unknown;
+  return states.some((state) => meetsThreshold(SEVERITY_BY_STATE[state]))
     ? EXIT_STATUS.findings
     : EXIT_STATUS.ok;
 }

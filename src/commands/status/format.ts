@@ -1,115 +1,110 @@
-import type { FleetStatus, StageState, ZoneStatus } from "#core/status/status";
-import { findDecisiveStage } from "#core/status/status";
+import type { Fix } from "#core/diagnostics/fixes";
+import type { FleetStatus, Health, HealthState, ZoneStatus } from "#core/status/status";
+import { HEALTH_STATES } from "#core/status/status";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import type { TerminalPalette, TextStyle } from "../shared/colours.ts";
+import { formatFix } from "../shared/format/shell-command.ts";
 import { formatTextTable } from "../shared/format/table.ts";
 
 interface FormatOptions {
   readonly verbose: boolean;
   /** False if the data comes from a file. */
   readonly live: boolean;
+  /** The number of findings that are hidden by `doctor mute`. */
+  readonly muted: number;
 }
+
+/** The maximum number of zones that the verdict names, and of problems for which a fix is printed. */
+const MAX_LISTED = 3;
 
 /** Formats the verdict, a table of zones and the suggested next commands. */
 export function formatStatus(
   status: FleetStatus,
-  { verbose, live }: FormatOptions,
+  { verbose, live, muted }: FormatOptions,
   palette: TerminalPalette,
 ): string {
+  const { zones, ic, unreachable } = status;
   const parts = [`${palette.wrap(formatHeadline(status, palette))}\n`];
-  if (status.zones.length > 0)
-    parts.push((verbose ? formatDetailTable : formatOverviewTable)(status.zones, palette));
-  if (status.unreachable.length === 0) parts.push(`${palette.wrap(formatIcSummary(status, verbose))}\n`);
+  if (zones.length > 0) parts.push((verbose ? formatDetailTable : formatOverviewTable)(zones, palette));
+  if (zones.length > 0 && verbose) parts.push(formatVersionTable(zones, palette));
+  const notes = [
+    ...(unreachable.length === 0 ? [`IC databases: ${toPrintable(ic.text)}.`] : []),
+    ...(muted === 0 ? [] : [`${formatCountedNoun(muted, "finding")} muted; see ovn-icctl doctor.`]),
+  ];
+  if (notes.length > 0) parts.push(notes.map((note) => `${palette.wrap(note)}\n`).join(""));
   const next = suggestCommands(status, live, palette);
-  if (next.length > 0) parts.push(`${next.map((line) => palette.heading(line)).join("\n")}\n`);
+  if (next.length > 0) parts.push(`${next.join("\n")}\n`);
   return parts.join("\n");
 }
 
-function formatHeadline({ zones, unreachable }: FleetStatus, palette: TerminalPalette): string {
-  const count = (state: StageState) => zones.filter((zone) => zone.state === state).length;
-  const describe = (matching: number) =>
-    zones.length === 1 ? `Zone ${toPrintable(zones[0]?.zone ?? "")}` : `${matching} of ${zones.length} zones`;
-  const [failed, unknown, off] = [count("failed"), count("unknown"), count("off")];
-  if (failed > 0) return palette.failed(`${describe(failed)} ${failed === 1 ? "is" : "are"} unhealthy.`);
-  // If an IC database is unreachable, do not report any zone as healthy, because zones cannot exchange data
-  // without the IC databases.
-  if (unreachable.length > 0)
+/** The phrases of the verdict for one zone and for several zones, in the order in which they are printed. */
+const VERDICTS = {
+  failed: ["has failed", "have failed"],
+  unknown: ["could not be fully checked", "could not be fully checked"],
+  degraded: ["is degraded", "are degraded"],
+  active: ["is healthy", "are healthy"],
+  drained: ["is drained", "are drained"],
+  unattached: ["is not attached to a transit switch", "are not attached to a transit switch"],
+} as const;
+
+function formatHeadline({ zones, ic, unreachable }: FleetStatus, palette: TerminalPalette): string {
+  const worst = HEALTH_STATES.find((state) => [ic, ...zones].some((one) => one.state === state));
+  if (unreachable.length > 0 && worst !== "failed")
     return palette.warning(
       `Status unknown: cannot read ${unreachable.length === 1 ? "one of " : ""}the IC databases.`,
     );
-  if (zones.length === 0) return palette.warning("No availability zone has registered yet.");
-  if (unknown > 0)
-    return palette.warning(`No failures found. ${describe(unknown)} could not be fully checked.`);
-  if (off > 0)
-    return palette.warning(
-      `No failures found. ${describe(off)} ${off === 1 ? "has" : "have"} a disabled stage.`,
-    );
-  return palette.healthy(
-    zones.length === 1 ? `${describe(1)} is healthy.` : `All ${zones.length} zones are healthy.`,
-  );
+  const clauses = Object.entries(VERDICTS).flatMap(([verdict, [singular, plural]]) => {
+    const names = zones
+      .filter(({ state, mode }) => (state === "healthy" ? mode : state) === verdict)
+      .map(({ zone }) => toPrintable(zone));
+    const phrase = names.length === 1 ? singular : plural;
+    if (names.length === 0) return [];
+    if (names.length === zones.length)
+      return `${names.length === 1 ? `Zone ${names[0]}` : `All ${names.length} zones`} ${phrase}`;
+    const isCounted = verdict === "active" || names.length > MAX_LISTED;
+    return `${isCounted ? formatCountedNoun(names.length, "zone") : names.join(", ")} ${phrase}`;
+  });
+  if (zones.length === 0) clauses.push("No availability zone has registered yet");
+  const sentences = [`${clauses.join("; ")}.`];
+  if (ic.state === "failed") sentences.unshift("The IC databases have an error.");
+  if (ic.state === "degraded") sentences.push("The IC databases have a warning.");
+  const text = sentences.join(" ");
+  if (worst === "failed") return palette.failed(text);
+  return worst === "healthy" && zones.length > 0 ? palette.healthy(text) : palette.warning(text);
 }
 
-const STATE_LABELS: Readonly<Record<StageState, string>> = {
-  ok: "ok",
-  failed: "FAILED",
-  off: "off",
-  unknown: "?",
-};
+function formatState(state: HealthState): string {
+  return state === "failed" ? "FAILED" : state;
+}
 
 function getStateStyles({ healthy, failed, warning }: TerminalPalette): Map<string, TextStyle> {
-  return new Map([
-    [STATE_LABELS.ok, healthy],
-    [STATE_LABELS.failed, failed],
-    [STATE_LABELS.off, warning],
-    [STATE_LABELS.unknown, warning],
-  ]);
+  const styles = { healthy, failed, degraded: warning, unknown: warning };
+  return new Map(HEALTH_STATES.map((state) => [formatState(state), styles[state]]));
 }
 
 function formatOverviewTable(zones: readonly ZoneStatus[], palette: TerminalPalette): string {
-  const rows = zones.map((zone) => {
-    const step = findDecisiveStage(zone.steps);
-    const text = step === undefined ? summarizeZone(zone) : `${step.stage}: ${step.text}`;
-    return [zone.zone, STATE_LABELS[zone.state], text];
-  });
+  const rows = zones.map(({ zone, state, text }) => [zone, formatState(state), text]);
   return formatTextTable(["ZONE", "STATE", "DETAILS"], rows, palette, getStateStyles(palette));
-}
-
-/** Summarizes a healthy zone in one line. */
-function summarizeZone({ steps }: ZoneStatus): string {
-  const summarySteps = steps.filter(({ stage }) =>
-    ["gateways", "ports", "advertised-routes", "learned-routes"].includes(stage),
-  );
-  return summarySteps.map(({ text }) => text).join(", ");
 }
 
 function formatDetailTable(zones: readonly ZoneStatus[], palette: TerminalPalette): string {
   const rows = zones.flatMap(({ zone, steps }) =>
-    steps.map(({ stage, state, text }, i) => [i === 0 ? zone : "", stage, STATE_LABELS[state], text]),
+    steps.map(({ stage, state, text }, i) => [i === 0 ? zone : "", stage, formatState(state), text]),
   );
   return formatTextTable(["ZONE", "STAGE", "STATE", "DETAILS"], rows, palette, getStateStyles(palette));
 }
 
-function formatIcSummary({ ic }: FleetStatus, verbose: boolean): string {
-  const { transitSwitches, transitRouters, routes } = ic;
-  const counts = [
-    formatCountedNoun(transitSwitches, "transit switch", "transit switches"),
-    formatCountedNoun(transitRouters, "transit router"),
-    ...(routes === null ? [] : [formatCountedNoun(routes, "route")]),
-  ];
-  const lines = [`${counts.join(", ")}.`];
-  if (ic.nbIcCfg === null) {
-    lines.push("Controller liveness was not checked (requires OVN 24.03 or later).");
-    if (verbose) lines.push("To check a controller, run this in its zone: ovn-appctl -t ovn-ic status");
-  }
-  return lines.join("\n");
+function formatVersionTable(zones: readonly ZoneStatus[], palette: TerminalPalette): string {
+  const rows = zones.map(({ zone, versions: { controller, northd, nbSchema, sbSchema } }) =>
+    [zone, controller, northd, nbSchema, sbSchema].map((cell) => cell ?? "unknown"),
+  );
+  return formatTextTable(["ZONE", "CONTROLLER", "NORTHD", "NB SCHEMA", "SB SCHEMA"], rows, palette);
 }
 
-function suggestCommands(
-  { zones, ic, unreachable }: FleetStatus,
-  live: boolean,
-  palette: TerminalPalette,
-): string[] {
+function suggestCommands(status: FleetStatus, live: boolean, palette: TerminalPalette): string[] {
+  const { zones, ic, unreachable } = status;
+  const heading = (text: string) => palette.heading(palette.wrap(text));
   if (unreachable.length > 0) {
     if (!live) return [];
     // If both IC databases are unreachable and their addresses are local Unix sockets, the user has probably
@@ -118,9 +113,9 @@ function suggestCommands(
       ({ remote }) => remote === null || remote.startsWith("unix:"),
     );
     if (!usesDefaultRemotes || unreachable.length < 2)
-      return ["Next: check that the database servers are running, then retry"];
+      return [heading("Next: check that the database servers are running, then retry")];
     return [
-      palette.wrap(
+      heading(
         "Next: set OVN_IC_NB_DB and OVN_IC_SB_DB (or --ic-nb-db and --ic-sb-db), or start the IC databases on this host:",
       ),
       "  /usr/share/ovn/scripts/ovn-ctl start_ic_ovsdb",
@@ -128,20 +123,36 @@ function suggestCommands(
   }
   if (zones.length === 0)
     return [
-      "Next: set the zone's name and run its controller:",
+      heading("Next: set the zone's name and run its controller:"),
       "  ovn-nbctl set NB_Global . name=az1",
       "  ovn-icctl sync",
     ];
-  const fixes = zones.flatMap((zone) => {
-    const fix = findDecisiveStage(zone.steps)?.fix;
-    return fix === undefined ? [] : [`Next, in ${toPrintable(zone.zone)}: ${shellQuote(fix)}`];
-  });
-  if (fixes.length > 0) return fixes;
-  // Suggest adding a transit switch only if no zone has ports. If there are ports but no transit switches,
-  // the command is connected to the wrong IC-NB.
-  const hasPorts = zones.some(({ steps }) =>
-    steps.some(({ stage, state }) => stage === "ports" && state === "ok"),
+  const all: readonly (Health & { readonly zone: string })[] = [
+    { ...ic, zone: "the IC databases" },
+    ...zones,
+  ];
+  const problems = HEALTH_STATES.flatMap((state) =>
+    all.filter((one) => one.state === state && one.code !== undefined),
   );
-  if (ic.transitSwitches + ic.transitRouters === 0 && !hasPorts) return ["Next: ovn-ic-nbctl ts-add ts1"];
-  return zones.some(({ state }) => state === "failed") ? ["Next: ovn-icctl doctor"] : [];
+  const fixes = problems
+    .filter(({ fix = [] }) => fix.length > 0 && fix.length <= MAX_LISTED)
+    .slice(0, MAX_LISTED)
+    .flatMap(({ zone, code, fix = [] }) => [
+      heading(`Next, for ${toPrintable(zone)} (${code}):`),
+      ...fix.flatMap((one) => formatCommand(one, palette)),
+    ]);
+  if (problems.length > 0) return [...fixes, heading("For all findings, run: ovn-icctl doctor")];
+  if (ic.transitSwitches + ic.transitRouters === 0) return [heading("Next: ovn-ic-nbctl ts-add ts1")];
+  const unattached = zones.find(({ mode }) => mode === "unattached");
+  return unattached === undefined
+    ? []
+    : [heading(`Next: ${shellQuote(["ovn-icctl", "doctor", "--join", unattached.zone])}`)];
+}
+
+/** Formats a fix as a comment and a command on separate lines, so that the comment can be wrapped. */
+function formatCommand(fix: Fix, palette: TerminalPalette): string[] {
+  const command = shellQuote(fix.argv);
+  const comment = formatFix(fix).slice(command.length).replace(/^ *# /, "");
+  const lines = comment === "" ? [] : palette.wrap(comment, "  # ".length).split("\n");
+  return [...lines.map((line) => palette.dim(`  # ${line.trim()}`)), `  ${command}`];
 }

@@ -1,5 +1,4 @@
 import { Command, Option } from "commander";
-import { DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
 import { compareFleets } from "#core/events/index";
 import type { FleetState } from "#core/state/fleet-state";
 import type { Topology } from "#core/topology/index";
@@ -10,6 +9,7 @@ import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
+import { diagnoseWithMutes } from "../shared/mute-file.ts";
 import { collectNames, requireKnownNames } from "../shared/names.ts";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "../shared/output.ts";
 
@@ -57,7 +57,9 @@ async function topology(options: TopologyOptions): Promise<number> {
     );
   const fleet = await readFleet(options, process.env);
   const all =
-    earlier === undefined ? buildCheckedTopology(fleet) : await compareWithSnapshot(earlier, options, fleet);
+    earlier === undefined
+      ? buildCheckedTopology(fleet, options)
+      : await compareWithSnapshot(earlier, options, fleet);
   requireKnownNames(
     "zone",
     zone,
@@ -83,8 +85,8 @@ async function topology(options: TopologyOptions): Promise<number> {
   );
 }
 
-function buildCheckedTopology(fleet: FleetState): Topology {
-  return buildTopology(fleet, runChecks(fleet, DOCTOR_CHECKS));
+function buildCheckedTopology(fleet: FleetState, { config }: FleetOptions): Topology {
+  return buildTopology(fleet, diagnoseWithMutes(fleet, config).diagnosis);
 }
 
 async function compareWithSnapshot(
@@ -94,8 +96,8 @@ async function compareWithSnapshot(
 ): Promise<Topology> {
   const before = await readFleet({ ...options, from: file }, process.env);
   return overlayTopologies(
-    buildCheckedTopology(before),
-    buildCheckedTopology(now),
+    buildCheckedTopology(before, options),
+    buildCheckedTopology(now, options),
     compareFleets(before, now),
   );
 }

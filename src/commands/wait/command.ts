@@ -2,11 +2,12 @@ import { Command, Option } from "commander";
 import { OvsdbError } from "ovsdb-client-ts";
 import { explainRoute, findBlockingOption } from "#core/explain/index";
 import { parsePrefix } from "#core/net/prefix";
-import type { IcClients, WaitCondition, WaitResult } from "#core/status/wait-conditions";
+import { isControllerRunning } from "#core/state/controller-lock";
+import type { ControllerLiveness, IcClients, WaitCondition, WaitResult } from "#core/status/wait-conditions";
 import {
   portBoundCondition,
   routePresentCondition,
-  zoneAcknowledgedCondition,
+  zoneReadyCondition,
   zoneRemovedCondition,
 } from "#core/status/wait-conditions";
 import { toPrintable } from "#core/util/printable";
@@ -43,7 +44,7 @@ export function waitCommand(): Command {
   const repeatable = (flags: string, description: string, parse = collect) =>
     new Option(flags, description).argParser(parse).default([], "none");
   const command = new Command("wait")
-    .argument("[ZONE...]", "Wait until these zones' controllers have processed all changes")
+    .argument("[ZONE...]", "Wait until these zones' controllers are running and up to date")
     .option("--all", "Wait for all registered zones")
     .addOption(repeatable("--except <ZONES>", "With --all, skip these zones", collectNames))
     .addOption(repeatable("--route <PREFIX@ZONE[/ROUTER]>", "Wait until the zone or router has the route"))
@@ -76,12 +77,15 @@ async function runWait(zones: readonly string[], options: WaitCommandOptions): P
     if (signals.firstSignal !== undefined) return signals.exitStatus;
     const met = end === "met";
     const seconds = (performance.now() - began) / 1000;
-    const results = goals.map((goal) => ({ name: goal.name, ...goal.evaluate() }));
+    const results = goals.map((goal) => {
+      const { state, text } = goal.evaluate();
+      return { name: goal.name, state, text };
+    });
     if (options.json === true) printJson("wait", { met, seconds, goals: results });
     else printResults(results, met, seconds);
     if (met) return EXIT_STATUS.ok;
     if (end === "unsatisfiable") return EXIT_STATUS.unsatisfiable;
-    return results.every(({ state }) => state === "unknown") ? EXIT_STATUS.unknown : EXIT_STATUS.timeout;
+    return results.some(({ state }) => state === "missing") ? EXIT_STATUS.timeout : EXIT_STATUS.unknown;
   } catch (error) {
     // A termination signal aborts the pending requests. Do not report the resulting exception as an error.
     if (signals.firstSignal !== undefined) return signals.exitStatus;
@@ -109,7 +113,7 @@ async function buildGoals(
     routeGoals.push(routePresentCondition(clients.open("nb", nb), prefix, zone, router));
   }
   return [
-    ...[...names].map((zone) => zoneAcknowledgedCondition(ic, zone)),
+    ...[...names].map((zone) => zoneReadyCondition(ic, zone, () => probeController(endpoints, zone, signal))),
     ...routeGoals,
     ...options.port.map((port) => portBoundCondition(ic, port)),
     ...options.gone.map((zone) => zoneRemovedCondition(ic, zone)),
@@ -176,6 +180,28 @@ async function requireNbEndpoint(
   throw createUnconfiguredZoneError(zone, zones);
 }
 
+/** The time limit for each request of a controller probe. A probe that fails is repeated. */
+const PROBE_TIMEOUT_MS = 10_000;
+
+/** Checks whether a zone's controller is running. The zone is found by its label, or else by its name in NB. */
+async function probeController(
+  { zones }: FleetEndpoints,
+  zone: string,
+  signal: AbortSignal,
+): Promise<ControllerLiveness> {
+  const timeout = PROBE_TIMEOUT_MS;
+  let found = zones.find(({ name }) => name === zone);
+  if (found === undefined) {
+    const names = await Promise.all(zones.map(({ nb }) => nb && readZoneName(nb, { timeout, signal })));
+    found = zones[names.indexOf(zone)];
+    if (found === undefined && names.some((name) => name instanceof Error)) return "unreachable";
+  }
+  if (found?.sb == null) return "unconfigured";
+  const isRunning = await isControllerRunning({ ...found.sb, timeout });
+  if (isRunning === null) return "unreachable";
+  return isRunning ? "running" : "stopped";
+}
+
 /** How long a database may take to respond before it is reported as unreachable. */
 const CONNECT_GRACE_MS = 1000;
 
@@ -211,11 +237,16 @@ function waitForGoals(
       const evaluations = goals.map((goal) => [goal, goal.evaluate()] as const);
       const reached = evaluations.filter(([, { state }]) => state === "reached").length;
       if (any === true ? reached > 0 : reached === goals.length) return finish("met");
+      const isHopeless = evaluations.every(
+        ([, { state, isFinal }]) => state === "reached" || isFinal === true,
+      );
       for (const [goal, { state, text }] of evaluations) {
-        if (lastMessages.get(goal) === text || (state === "unknown" && inGracePeriod)) continue;
+        if (lastMessages.get(goal) === text || (state === "unknown" && inGracePeriod && !isHopeless))
+          continue;
         lastMessages.set(goal, text);
         if (state !== "reached") writeEscaped(2, `ovn-icctl wait: ${toPrintable(text)}\n`);
       }
+      if (isHopeless) finish("timeout");
     };
     const giveUp = () => finish("timeout");
     const timeUp = () => {

@@ -1,17 +1,19 @@
 // The HTTP API. It serves the same JSON as the CLI commands, but computes the JSON from the monitored rows.
 
+import type { Mute } from "#core/doctor/index";
 import { applyMutes, DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
 import { explainRoute, listRoutes } from "#core/explain/index";
 import { parsePrefix } from "#core/net/prefix";
 import type { FleetState } from "#core/state/fleet-state";
 import { listUnavailableDatabases } from "#core/state/fleet-state";
-import { computeStatus } from "#core/status/status";
+import { deriveStatus } from "#core/status/status";
 import type { Topology } from "#core/topology/index";
 import { buildTopology } from "#core/topology/index";
 import { toPrintable } from "#core/util/printable";
 import type { HttpResponse } from "#daemon/http-server";
 import { textResponse } from "#daemon/http-server";
 import type { FleetWatcher } from "../shared/databases/fleet-watcher.ts";
+import { CommandError } from "../shared/index.ts";
 import { formatJsonOutput } from "../shared/json-output.ts";
 import { getMuteFilePath, readMutes } from "../shared/mute-file.ts";
 
@@ -35,14 +37,17 @@ export class WebApi {
   constructor(watcher: FleetWatcher) {
     this.#watcher = watcher;
     this.#fleet = this.#cached(() => watcher.follower.fleet(), true);
-    const diagnosis = this.#cached(() => runChecks(this.#fleet(), DOCTOR_CHECKS));
+    const diagnosis = this.#cached(() => {
+      const fleet = this.#fleet();
+      return applyMutes(runChecks(fleet, DOCTOR_CHECKS), readValidMutes(), new Date());
+    });
     this.topology = this.#cached(() => {
       this.#topologyVersion = watcher.version;
-      return buildTopology(this.#fleet(), diagnosis());
+      return buildTopology(this.#fleet(), diagnosis().diagnosis);
     });
     this.#handlers = {
       "/api/v1/status": this.#cached(() =>
-        formatJsonOutput("status", computeStatus(this.#fleet(), { counted: true })),
+        formatJsonOutput("status", deriveStatus(this.#fleet(), diagnosis().diagnosis)),
       ),
       "/api/v1/topology": this.#cached(() => formatJsonOutput("topology", this.topology())),
       "/api/v1/routes": this.#cached(() => {
@@ -53,11 +58,7 @@ export class WebApi {
         });
       }),
       "/api/v1/doctor": this.#cached(() => {
-        const unmuted = applyMutes(
-          diagnosis(),
-          readMutes(getMuteFilePath(undefined, process.env)),
-          new Date(),
-        );
+        const unmuted = diagnosis();
         return formatJsonOutput("doctor", { ...unmuted.diagnosis, mutes: unmuted.mutes });
       }),
     };
@@ -109,6 +110,16 @@ export class WebApi {
       entry = { value, version, end: now + Math.max(MIN_CACHE_TTL_MS, (now - began) * CACHE_TTL_FACTOR) };
       return value;
     };
+  }
+}
+
+/** Returns no mutes if the list is invalid, so that the server keeps running and shows every finding. */
+function readValidMutes(): Mute[] {
+  try {
+    return readMutes(getMuteFilePath(undefined, process.env));
+  } catch (error) {
+    if (error instanceof CommandError) return [];
+    throw error;
   }
 }
 

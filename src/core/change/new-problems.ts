@@ -12,6 +12,7 @@ import type { ChangeProblem } from "./problem.ts";
  */
 const SKIPPED_CHECKS = new Set([
   "controller-not-responding",
+  "controller-not-running",
   "zone-out-of-date",
   "northd-behind",
   "datapath-key-mismatch",

@@ -1,11 +1,9 @@
 import { ConnectionError } from "ovsdb-client-ts";
+import { ZONE_LOCK } from "../model/index.ts";
 import type { CommitOutcome, PlannedTransaction } from "../reconcile/index.ts";
 import { applyOperations } from "../reconcile/index.ts";
 import type { DatabaseConnections } from "./connections.ts";
 import type { ZoneLockLease } from "./zone-lock-lease.ts";
-
-/** The name of the SB lock that is held by a zone's active controller. */
-export const ZONE_LOCK = "ovn_ic";
 
 /**
  * Server errors that are not caused by the contents of the transaction, such as a full disk or a cluster

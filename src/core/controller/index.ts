@@ -1,5 +1,4 @@
 /** Connects the scheduler to the four databases, holds the locks and commits the planned transactions. */
-export { ZONE_LOCK } from "./commit.ts";
 export type { DatabaseConnections } from "./connections.ts";
 export { Controller } from "./controller.ts";
 export type {

@@ -8,8 +8,8 @@
  * write the global rows.
  */
 import type { Lock } from "ovsdb-client-ts";
+import { ZONE_LOCK } from "../model/index.ts";
 import { IC_SB_LOCK } from "../reconcile/index.ts";
-import { ZONE_LOCK } from "./commit.ts";
 import type { DatabaseConnections } from "./connections.ts";
 import { syncRelays } from "./connections.ts";
 import type { ControllerOptions } from "./options.ts";

@@ -90,6 +90,8 @@ export { switchUnused } from "./checks/switches/switch-unused.ts";
 export { switchWithVni } from "./checks/switches/switch-with-vni.ts";
 export { controllerMiswired } from "./checks/zones/controller-miswired.ts";
 export { controllerNotResponding } from "./checks/zones/controller-not-responding.ts";
+export { controllerNotRunning } from "./checks/zones/controller-not-running.ts";
+export { drainReverted } from "./checks/zones/drain-reverted.ts";
 export { duplicateZoneName } from "./checks/zones/duplicate-zone-name.ts";
 export { foreignIcDatabase } from "./checks/zones/foreign-ic-database.ts";
 export { monitorZoneUnknown } from "./checks/zones/monitor-zone-unknown.ts";

@@ -97,9 +97,11 @@ export function runChecks(
         const inconsistency = inconsistent.get(zone.name);
         if (inconsistency !== undefined) skip(check, zone.name, inconsistency, true);
         else if (shared.has(zone.name)) skip(check, zone.name, DUPLICATE_NAME_REASON, true);
-        else if (isLoaded(zone))
-          collectFindings(problems, check, check.findIn(zone, getZonePlan(zone), fleet), verbose);
-        else skip(check, zone.name, ...describeNotLoaded(zone));
+        else if (isLoaded(zone)) {
+          const reason = check.skipReason?.(zone) ?? null;
+          if (reason !== null) skip(check, zone.name, reason, false);
+          else collectFindings(problems, check, check.findIn(zone, getZonePlan(zone), fleet), verbose);
+        } else skip(check, zone.name, ...describeNotLoaded(zone));
       }
   }
   return {

@@ -76,3 +76,6 @@ export const DATA_PLANE_COLUMNS: Readonly<Record<TableKey, readonly string[] | "
   "nb.Logical_Switch_Port": ["dynamic_addresses", "enabled", "port_security"],
   "nb.Port_Group": ["acls", "ports"],
 };
+
+/** The name of the SB lock that is held by a zone's active controller. */
+export const ZONE_LOCK = "ovn_ic";

@@ -11,9 +11,10 @@ export {
   listIncusAllocations,
   listReservations,
 } from "./address-reservations.ts";
+export { configLag } from "./config-lag.ts";
 export type { RowSource } from "./counted-tables.ts";
 export type { DatabaseName, RowOf, Schemas, TableKey, TableOf } from "./databases.ts";
-export { DATA_PLANE_COLUMNS, DATABASE_NAMES, SCHEMAS, SERVER_CONFIG_TABLES } from "./databases.ts";
+export { DATA_PLANE_COLUMNS, DATABASE_NAMES, SCHEMAS, SERVER_CONFIG_TABLES, ZONE_LOCK } from "./databases.ts";
 export {
   findOldAndNewRouterIds,
   findRouterIdByDatapath,

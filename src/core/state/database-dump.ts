@@ -9,6 +9,7 @@ import {
 } from "ovsdb-client-ts";
 import type { DatabaseName } from "../model/index.ts";
 import { SCHEMAS, SERVER_CONFIG_TABLES } from "../model/index.ts";
+import { isControllerRunning } from "./controller-lock.ts";
 import type { ProbeReport, ServerState } from "./probe-servers.ts";
 import { probeServers } from "./probe-servers.ts";
 import type { DatabaseSelection } from "./table-selection.ts";
@@ -27,6 +28,8 @@ export interface DatabaseDump {
   readonly server: ServerState | null;
   /** The status of all servers of the database, if they were probed. */
   readonly probe?: ProbeReport;
+  /** Whether a controller held the zone lock. Set only for an SB, and omitted if the state is unknown. */
+  readonly controllerRunning?: boolean;
   /**
    * The rows in `select` format, keyed by table name. A table is included only if it is supported by both
    * this package and the server.
@@ -71,7 +74,7 @@ export interface DumpOptions {
   readonly timeout?: number;
   /**
    * The tables and columns to read. By default, all tables that this package uses are read, and the status of
-   * each server is probed.
+   * each server and of the zone's controller is probed.
    */
   readonly selection?: DatabaseSelection;
   /** Maximum size of a reply, in bytes. Default 128 MiB. */
@@ -117,7 +120,11 @@ export async function dumpDatabase(
   if (probe === undefined || !isFullDump) return dumpResult;
   if (!isDatabaseDump(dumpResult)) return { ...dumpResult, probe };
   const server = probe.servers.find(({ remote }) => remote === dumpResult.remote)?.state ?? null;
-  return { ...dumpResult, server, probe };
+  const controllerRunning =
+    database === "sb"
+      ? await isControllerRunning({ remotes: reachable?.join(",") || remotes, tls, timeout })
+      : null;
+  return { ...dumpResult, server, probe, ...(controllerRunning === null ? {} : { controllerRunning }) };
 }
 
 async function fetchTables(

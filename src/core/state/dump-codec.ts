@@ -54,7 +54,9 @@ export function decodeDumpResult(json: JsonValue | undefined): DumpResult {
   });
   const server = decodeServerState(getJsonMember(json, "server"));
   const read = { database, remote, timestamp, schema, server, tables: Object.fromEntries(rows) };
-  return { ...read, ...known } satisfies DatabaseDump;
+  const controllerRunning = getJsonMember(json, "controllerRunning");
+  const liveness = typeof controllerRunning === "boolean" ? { controllerRunning } : {};
+  return { ...read, ...known, ...liveness } satisfies DatabaseDump;
 }
 
 /** Returns undefined if the report is missing or invalid. */

@@ -15,6 +15,7 @@ import type {
 import { isJsonObject, OvsdbError, ProtocolError } from "ovsdb-client-ts";
 import type { DatabaseName, RowSource, Schemas } from "../model/index.ts";
 import { SCHEMAS, SERVER_CONFIG_TABLES } from "../model/index.ts";
+import { isControllerRunning } from "./controller-lock.ts";
 import type { DumpResult } from "./database-dump.ts";
 import { isDatabaseDump } from "./database-dump.ts";
 import type { FleetDumps, FleetRows } from "./fleet-state.ts";
@@ -128,6 +129,7 @@ export class MonitoredDatabase implements DatabaseId {
   #wasLoaded = false;
   #schema: JsonObject | null = null;
   #probe: ProbeReport | null = null;
+  #controllerRunning: boolean | null = null;
 
   constructor(
     where: DatabaseId,
@@ -197,13 +199,20 @@ export class MonitoredDatabase implements DatabaseId {
       schema: this.#schema ?? {},
       server: this.#probe?.servers.find((server) => server.remote === remote)?.state ?? null,
       ...probeField,
+      ...(this.#controllerRunning === null ? {} : { controllerRunning: this.#controllerRunning }),
       tables: {},
     };
   }
 
-  /** Probes all of the database's servers. The results are used by the checks that inspect server status. */
+  /** Probes all of the database's servers and, for an SB, the zone's controller. `doctor` uses the results. */
   async refreshProbe(remotes: string, options: ProbeOptions): Promise<void> {
     this.#probe = await probeServers(SCHEMAS[this.database].name, remotes, options);
+    if (this.database !== "sb") return;
+    this.#controllerRunning = await isControllerRunning({
+      remotes,
+      tls: options.tls ?? {},
+      timeout: options.timeout,
+    });
   }
 
   rows<D extends DatabaseName>(database: D): RowSource<Schemas[D]> {

@@ -226,3 +226,8 @@ export function listUnavailableDatabases({ dumps, zones }: FleetState): Unavaila
     ),
   ];
 }
+
+/** Returns whether a controller was active in a zone when its SB was read, or null if that is unknown. */
+export function getControllerRunning({ dumps }: ZoneState): boolean | null {
+  return dumps !== null && isDatabaseDump(dumps.sb) ? (dumps.sb.controllerRunning ?? null) : null;
+}

@@ -2,7 +2,7 @@ import { TimeoutError } from "ovsdb-client-ts";
 import type { IcClients } from "./wait-conditions.ts";
 
 /** Response time of each registered zone, in milliseconds; null on timeout. */
-export type PingResults = ReadonlyMap<string, number | null>;
+type PingResults = ReadonlyMap<string, number | null>;
 
 /**
  * Increments IC_NB_Global.nb_ic_cfg, like `ovn-ic-nbctl --wait=sb`, and waits for each zone's controller to

@@ -1,14 +1,16 @@
 /** The conditions for `ovn-icctl wait`. Each condition monitors only the rows that it needs. */
+import { setTimeout as delay } from "node:timers/promises";
 import type { OvsdbClient } from "ovsdb-client-ts";
 import type { Schemas } from "../model/index.ts";
-import { networkKey } from "../model/index.ts";
-import { configLag } from "./config-lag.ts";
+import { configLag, networkKey } from "../model/index.ts";
 
 export interface WaitResult {
   /** Whether the condition is met. The state is `unknown` if a required database is unavailable. */
   readonly state: "reached" | "missing" | "unknown";
   /** Describes the current state. */
   readonly text: string;
+  /** True if waiting longer cannot change the result. */
+  readonly isFinal?: boolean;
 }
 
 export interface WaitCondition {
@@ -63,7 +65,7 @@ export interface IcClients {
 }
 
 /** Waits until a zone is registered and its controller has acknowledged the current nb_ic_cfg. */
-export function zoneAcknowledgedCondition({ icNb, icSb }: IcClients, zone: string): WaitCondition {
+function zoneAcknowledgedCondition({ icNb, icSb }: IcClients, zone: string): WaitCondition {
   const north = icNb.replica({ IC_NB_Global: {} });
   const south = icSb.replica({ Availability_Zone: { where: [["name", "==", zone]] }, IC_SB_Global: {} });
   return createWaitCondition(
@@ -82,13 +84,58 @@ export function zoneAcknowledgedCondition({ icNb, icSb }: IcClients, zone: strin
       const seen = Number(row.nb_ic_cfg);
       if (configLag({ requested: asked, ackedByAll: answered, ackedByZone: seen }) > 0)
         return missingResult(`zone ${zone} is not responding (nb_ic_cfg ${seen}, expected ${asked})`);
-      return reachedResult(
-        asked === 0 || seen < asked
-          ? `zone ${zone} is registered (no nb_ic_cfg request pending)`
-          : `zone ${zone} acknowledged nb_ic_cfg ${asked}`,
-      );
+      const acknowledged = asked === 0 || seen < asked ? "" : ` and acknowledged nb_ic_cfg ${asked}`;
+      return reachedResult(`zone ${zone} is registered${acknowledged}`);
     },
   );
+}
+
+/** The state of a zone's controller. `unreachable` and `unconfigured` refer to the zone's SB. */
+export type ControllerLiveness = "running" | "stopped" | "unreachable" | "unconfigured";
+
+/** The interval between probes. OVSDB does not report when another client acquires a lock. */
+const PROBE_INTERVAL_MS = 500;
+
+/** Waits until a zone is registered, and its controller is running and has acknowledged nb_ic_cfg. */
+export function zoneReadyCondition(
+  clients: IcClients,
+  zone: string,
+  probe: () => Promise<ControllerLiveness>,
+): WaitCondition {
+  const acknowledged = zoneAcknowledgedCondition(clients, zone);
+  let liveness: ControllerLiveness | null = null;
+  return {
+    name: acknowledged.name,
+    subscribe(listener) {
+      const unsubscribe = acknowledged.subscribe(listener);
+      let isSubscribed = true;
+      const poll = async () => {
+        for (; isSubscribed; await delay(PROBE_INTERVAL_MS, undefined, { ref: false })) {
+          const result = await probe();
+          if (!isSubscribed) return;
+          liveness = result;
+          listener();
+        }
+      };
+      void poll();
+      return () => {
+        isSubscribed = false;
+        unsubscribe();
+      };
+    },
+    evaluate() {
+      const result = acknowledged.evaluate();
+      if (result.state !== "unknown" && liveness === "stopped")
+        return missingResult(`no controller is running in zone ${zone}`);
+      if (result.state !== "reached") return result;
+      if (liveness === "running") return reachedResult(`${result.text}; its controller is running`);
+      const isFinal = liveness === "unconfigured";
+      const reason = isFinal
+        ? "its SB is not configured (use --az or the config file)"
+        : "no response from its SB";
+      return { state: "unknown", text: `cannot check the controller of zone ${zone}: ${reason}`, isFinal };
+    },
+  };
 }
 
 /** Waits until a zone's Availability_Zone row is deleted. */

@@ -2,7 +2,7 @@ import type { DoctorReport } from "../doctor/index.ts";
 import type { FleetState } from "../state/fleet-state.ts";
 import { iterateDumps, listUnavailableDatabases } from "../state/fleet-state.ts";
 import type { ZoneStatus } from "../status/status.ts";
-import { computeStatus } from "../status/status.ts";
+import { deriveStatus } from "../status/status.ts";
 import { compareNatural } from "../util/natural-order.ts";
 import { orderMatrix } from "./matrix-order.ts";
 import type { Topology, TopologyGateway, TopologyZone, TransitDatapath, TransitRoute } from "./model.ts";
@@ -10,10 +10,11 @@ import { ProblemIndex } from "./problem-index.ts";
 import { buildTransitRoutes } from "./routes.ts";
 import { buildTransits } from "./transits.ts";
 
-/** Builds the topology of a fleet. `problems` must come from `runChecks` on the same fleet state. */
-export function buildTopology(fleet: FleetState, { problems }: Pick<DoctorReport, "problems">): Topology {
+/** Builds the topology of a fleet. `report` must come from `runChecks` on the same fleet state. */
+export function buildTopology(fleet: FleetState, report: DoctorReport): Topology {
+  const { problems } = report;
   const problemIndex = new ProblemIndex(problems);
-  const zones = computeStatus(fleet).zones.map((status) => buildZone(fleet, status, problemIndex));
+  const zones = deriveStatus(fleet, report).zones.map((status) => buildZone(fleet, status, problemIndex));
   const transits = buildTransits(fleet, problemIndex);
   const { routes, ruleChains } = buildTransitRoutes(fleet, transits);
   const timestamps = [...iterateDumps(fleet.dumps)].map(([, dump]) => dump.timestamp).sort();

@@ -3,7 +3,7 @@
 import type { DoctorProblem } from "../doctor/index.ts";
 import type { ResourceDiff } from "../events/index.ts";
 import type { RouteState, RuleResult } from "../explain/index.ts";
-import type { StageResult, StageState } from "../status/status.ts";
+import type { HealthState, StageResult } from "../status/status.ts";
 
 /** How an element differs from an earlier topology. */
 export type TopologyChangeKind = "added" | "removed" | "changed";
@@ -25,7 +25,7 @@ export interface TopologyZone extends TopologyElement {
   readonly name: string;
   /** Whether the zone's databases were read. Learned routes are known only if they were. */
   readonly loaded: boolean;
-  readonly state: StageState;
+  readonly state: HealthState;
   /** The zone's stages; see `computeStatus`. */
   readonly steps: readonly StageResult[];
   readonly gateways: readonly TopologyGateway[];
@@ -112,7 +112,7 @@ export interface Topology {
   readonly changes?: TopologyChanges;
 }
 
-export type { DoctorProblem, ResourceDiff, RouteState, RuleResult, StageResult, StageState };
+export type { DoctorProblem, HealthState, ResourceDiff, RouteState, RuleResult, StageResult };
 
 /** An entry of the event log. */
 export interface ActivityEntry {

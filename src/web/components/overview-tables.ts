@@ -2,6 +2,7 @@
  * HTML tables for screen readers. They list the zones and transit switches when the overview matrix is drawn
  * on a canvas.
  */
+
 import type { TopologyZone, TransitDatapath } from "#core/topology/model";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { getTransitLocation } from "../model/topology-index.ts";
@@ -9,6 +10,7 @@ import { icon } from "../util/dom.ts";
 import { formatQuantity } from "../util/format.ts";
 import { renderChangeBadge, renderFindingsBadge, renderLink } from "./link.ts";
 import { renderHtmlTable } from "./table.ts";
+import { HEALTH_ICONS } from "./zone-checks.ts";
 
 export function renderTransitTable(index: TopologyIndex): HTMLElement {
   const { transits } = index.topology;
@@ -31,10 +33,9 @@ export function renderTransitTable(index: TopologyIndex): HTMLElement {
 }
 
 export function renderZoneTable(index: TopologyIndex): HTMLElement {
-  const renderState = ({ loaded: read, state, steps }: TopologyZone) => {
-    if (state === "failed")
-      return [icon("failed"), ` ${steps.find((step) => step.state === "failed")?.text ?? "failed"}`];
-    return read ? [icon("ok"), " healthy"] : [icon("unknown"), " databases unavailable"];
+  const renderState = ({ state, steps }: TopologyZone) => {
+    const reason = state === "healthy" ? undefined : steps.find((step) => step.state === state)?.text;
+    return [icon(HEALTH_ICONS[state]), ` ${reason ?? state}`];
   };
   return renderHtmlTable("Zones", index.topology.zones, [
     {

@@ -3,16 +3,25 @@ import type { TopologyZone } from "#core/topology/model";
 import { shellQuote } from "#core/util/printable";
 import { h, icon } from "../util/dom.ts";
 
-const STATE_LABELS = { ok: "healthy", failed: "failed", off: "off", unknown: "unknown" } as const;
+/** The icon of each health state. */
+export const HEALTH_ICONS = {
+  healthy: "ok",
+  degraded: "warning",
+  failed: "failed",
+  unknown: "unknown",
+} as const;
 
 export function renderZoneChecks({ steps: all }: Pick<TopologyZone, "steps">): HTMLElement {
-  const items = all.map(({ stage: check, state, text, fix }) =>
+  const items = all.map(({ stage: check, state, text, fix = [] }) =>
     h(
       "li",
       { class: state },
-      h("strong", {}, icon(state, STATE_LABELS[state]), h("b", {}, check.replaceAll("-", " "))),
+      h("strong", {}, icon(HEALTH_ICONS[state], state), h("b", {}, check)),
       h("span", {}, text),
-      fix === undefined ? null : h("code", {}, new Text(shellQuote(fix))),
+      // A fix with a condition is shown only in the list of findings, which also shows the condition.
+      fix.length === 1 && fix[0] !== undefined && fix[0].condition === undefined
+        ? h("code", {}, new Text(shellQuote(fix[0].argv)))
+        : null,
     ),
   );
   return h("ol", { class: "steps", "aria-label": "Zone status" }, ...items);

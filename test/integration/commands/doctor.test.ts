@@ -49,6 +49,11 @@ async function syncAndClaimPorts(sandbox: Sandbox): Promise<void> {
   }
 }
 
+/** Mutes the finding that no controller is running, like a deployment that runs `sync` from cron. */
+async function muteStoppedControllers(sandbox: Sandbox): Promise<void> {
+  expect(await doctor(sandbox, "mute", "controller-not-running")).toMatchObject({ status: 0 });
+}
+
 /** Applies fixes until none remain, because one problem can hide another. */
 async function applyFixes(sandbox: Sandbox): Promise<string> {
   for (let round = 1; ; round++) {
@@ -70,7 +75,8 @@ test("the suggested fixes connect two empty zones", async () => {
     expect([joined.stdout.split("\n")[0], joined.status]).toEqual([`Zone ${zone} is fully configured.`, 0]);
   }
   parseJsonOutput((await doctor(sandbox, "--join=az1", "--json")).stdout);
-  expect(await applyFixes(sandbox)).toMatch(/^No problems found \(1 check skipped\)\.\n/);
+  await muteStoppedControllers(sandbox);
+  expect(await applyFixes(sandbox)).toMatch(/^No problems found\.\n/);
 });
 
 test("the suggested fixes give an unnamed zone its configured name", async () => {
@@ -139,7 +145,8 @@ test("doctor finds eight injected faults, and its fixes repair all of them", asy
   for (const [i, zone] of ["az1", "az2"].entries())
     await sandbox.run("ovn-nbctl", ["lrp-set-gateway-chassis", "lr1-ts1", `gw${i + 1}`], zone);
   await syncAndClaimPorts(sandbox);
-  expect(await applyFixes(sandbox)).toMatch(/^No problems found \(1 check skipped\)\.\n/);
+  await muteStoppedControllers(sandbox);
+  expect(await applyFixes(sandbox)).toMatch(/^No problems found\.\n/);
 
   await misconfigure(sandbox, MISCONFIGURATIONS);
   await syncAndClaimPorts(sandbox);

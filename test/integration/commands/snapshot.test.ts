@@ -29,7 +29,7 @@ test("a snapshot gives the same output as live databases and is readable only by
     zones: [
       {
         zone: "az1",
-        steps: expect.arrayContaining([expect.objectContaining({ stage: "learned-routes", state: "ok" })]),
+        steps: expect.arrayContaining([expect.objectContaining({ stage: "routes", state: "healthy" })]),
       },
       { zone: "az2" },
     ],

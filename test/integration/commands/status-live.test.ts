@@ -7,42 +7,8 @@ import { setTimeout as delay } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { programShellCommand } from "#test/harness/programs/built-programs";
 import { OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
-import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { waitUntil } from "#test/harness/wait";
-import { startTestSandbox, startTwoZones } from "#test/harness/zones/zones";
-
-test("--probe reports which controllers respond", async () => {
-  const { sandbox, az2 } = await startTwoZones({}, { schemas: writeNewestSchemas() });
-  await az2.close();
-  const args = ["status", "--probe", "--timeout=1", "-v"];
-  const { stdout, stderr, status } = await runProgram([...OVN_IC_COMMAND, ...args], {
-    ...process.env,
-    ...sandbox.env,
-  });
-  expect([stderr, status]).toEqual(["", 2]);
-  expect(stdout).toMatch(/^az1 .*\n.*\n {6}controller +ok +responded in \d+ ms$/m);
-  expect(stdout).toMatch(/^az2 .*\n.*\n {6}controller +FAILED +ping timed out/m);
-});
-
-test("controller liveness is reported as unknown without sequence numbers", async () => {
-  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
-  const controller = await sandbox.startController("az1", "c");
-  const run = async (...args: string[]) => {
-    const { stdout, stderr } = await runProgram([...OVN_IC_COMMAND, ...args], {
-      ...process.env,
-      ...sandbox.env,
-    });
-    expect(stderr).toBe("");
-    return stdout;
-  };
-  const before = await run("status", "-v");
-  expect(before).toContain("Controller liveness was not checked (requires OVN 24.03 or later).");
-  await controller.stop();
-  expect(await run("status", "-v")).toBe(before);
-  const found = await run("doctor", "--check=IC0205");
-  expect(found).toMatch(/^No problems found \(1 check skipped\)\.\n/);
-  expect(found).toContain("IC0205: controller status is unknown");
-});
+import { startTestSandbox } from "#test/harness/zones/zones";
 
 test("--watch prints changes until it is interrupted", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
@@ -53,9 +19,8 @@ test("--watch prints changes until it is interrupted", async () => {
   const ended = once(watching, "exit");
   const lines = createInterface(watching.stdout);
   for await (const line of lines) {
-    if (line === "0 transit switches, 0 transit routers.")
-      await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
-    if (line === "1 transit switch, 0 transit routers.") break;
+    if (line.includes("0 transit switches")) await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
+    if (line.includes("1 transit switch,")) break;
   }
   watching.kill("SIGINT");
   expect(await ended).toEqual([0, null]);
@@ -94,7 +59,7 @@ test("terminal output is coloured, and control characters in names are escaped",
       NO_COLOR: "",
     },
   );
-  expect(stdout).toContain("\u001b[1mNext, in a\\x1b[2Jz: ovs-vsctl set");
+  expect(stdout).toContain("\u001b[1mNext, for az1 (IC0204):");
   expect(stdout).toContain("a\\x1b[2Jz");
   expect(stdout).not.toContain("\u001b[2J");
 });

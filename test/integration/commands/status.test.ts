@@ -9,19 +9,20 @@ test("status of a new sandbox shows no registered zones and the next step", asyn
   const sandbox = await startTestSandbox();
   const { stdout, stderr, status } = await runOvnIc(sandbox, "status");
   expect([stderr, status]).toEqual(["", 2]);
-  expect(stdout).toContain("2 of 2 zones are unhealthy.\n");
+  expect(stdout).toContain("All 2 zones have failed.\n");
   expect(stdout).toContain(
-    "az1   FAILED  registered: not registered in IC-SB: no controller has run in this zone\n",
+    "az1   FAILED  zone az1 is not registered in IC-SB: it is new or was decommissioned\n",
   );
-  expect(stdout).toContain("Next, in az1: ovn-icctl doctor --join az1\n");
+  expect(stdout).toContain("Next, for az1 (IC0204):\n");
 });
 
 test("status reports an unreadable database and gives no verdict on its zone", async () => {
   const sandbox = await startTwoSyncedZones();
+  await sandbox.run("ovn-ic-sbctl", ["set", "Port_Binding", "ts1-az2", "gateway=gw2"]);
   await sandbox.processes.get("az2/sb")?.stop();
-  const zone = await runOvnIc(sandbox, "status");
-  expect(zone.status).toBe(2);
-  expect(zone.stdout).toMatch(/^az2 +FAILED +databases: SB: .*$/m);
+  const zone = await runOvnIc(sandbox, "status", "az2");
+  expect(zone.status).toBe(1);
+  expect(zone.stdout).toMatch(/^Zone az2 could not be fully checked\.$[\s\S]*^az2 +unknown +SB: .*$/m);
   await sandbox.processes.get("ic-sb")?.stop();
   const global = await runOvnIc(sandbox, "status", "--fail-on=never");
   expect(global.status).toBe(1);
@@ -51,7 +52,7 @@ test("a fresh deployment gets no note and no next step", async () => {
     script,
   ]);
   expect(stdout).toMatch(/^All 2 zones are healthy\.$/m);
-  expect(stdout).toMatch(/\nNo problems found( \(1 check skipped\))?\.\n$/);
+  expect(stdout).toMatch(/\nNo problems found\.\n$/);
   expect(stdout).not.toContain("Next");
   expect(status).toBe(0);
 });
@@ -81,7 +82,7 @@ test("status and doctor accept a zone without transit ports", async () => {
     script,
   ]);
   expect(stdout).toMatch(
-    /^az2 +off +ports: no port on a transit switch or router \(none configured\)$[\s\S]*^No problems found/m,
+    /^1 zone is healthy; az2 is not attached to a transit switch\.$[\s\S]*^No problems found/m,
   );
   expect(status).toBe(0);
 });

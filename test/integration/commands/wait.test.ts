@@ -1,6 +1,8 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { Session } from "ovsdb-client-ts";
 import { expect, onTestFinished, test } from "vitest";
+import { SCHEMAS, ZONE_LOCK } from "#core/model/index";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { OVN_IC_COMMAND, runOvnIc } from "#test/harness/programs/ic-daemon";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
@@ -9,14 +11,23 @@ import { startTestSandbox, startTwoSyncedZones } from "#test/harness/zones/zones
 test("wait returns immediately for a met condition and exits 4 naming an unmet one", async () => {
   const sandbox = await startTwoSyncedZones();
   await sandbox.run("ovn-ic-sbctl", ["set", "Port_Binding", "ts1-az1", "gateway=gw1"]);
+  // Hold each zone's lock in place of a controller, which would reset the gateway of the port.
+  for (const { sb } of sandbox.azs.values()) {
+    const session = new Session({ remotes: sb, database: SCHEMAS.sb.name });
+    onTestFinished(() => session.close());
+    session.start();
+    await session.lock(ZONE_LOCK).acquire();
+  }
   const there = await runOvnIc(
     sandbox,
     ...["wait", "--all", "az1", "--route", "10.0.2.0/24@az1/lr1", "--port", "ts1-az1", "--gone=az9"],
   );
   expect(there).toMatchObject({ status: 0, stderr: "" });
-  expect(there.stdout).toMatch(/^Ready after \d\.\d s:\n {2}zone az1 is registered \(.*\n {2}zone az2 /);
+  expect(there.stdout).toMatch(
+    /^Ready after \d\.\d s:\n {2}zone az1 is registered; its controller is running\n {2}zone az2 /,
+  );
   const [json, late] = await Promise.all([
-    runOvnIc(sandbox, "wait", "az1", "--gone=az2", "--timeout=0.5", "--json"),
+    runOvnIc(sandbox, "wait", "az1", "--gone=az2", "--timeout=2", "--json"),
     runOvnIc(sandbox, "wait", "az9", "--gone=az2", "--route=10.9.9.0/24@az2", "--timeout=0.5"),
   ]);
   expect(parseJsonOutput(json.stdout)).toMatchObject({

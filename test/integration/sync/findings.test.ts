@@ -49,20 +49,20 @@ const MISCONFIGURATIONS: readonly {
   {
     reason: "no-gateway-chassis",
     make: (sandbox) => nbctl(sandbox, "lrp-del-gateway-chassis", "lr1-ts1", "gw1"),
-    text: /^zone az1: router lr1, port lr1-ts1 \(169\.254\.100\.1\/24\) behind ts1-az1 on ts1: unreachable from other zones: no gateway chassis/,
+    text: /^zone az1: port lr1-ts1 of router lr1 on ts1: no gateway chassis, so other zones cannot reach it/,
     mend: (sandbox) => setGateway(sandbox, "az1", "gw1"),
   },
   {
     reason: "gateway-not-bound",
     make: (sandbox) => sandbox.run("ovn-sbctl", ["lsp-unbind", "cr-lr1-ts1"], "az1"),
-    text: /^zone az1: router lr1, port lr1-ts1 .* on ts1: unreachable from other zones: not claimed by any gateway chassis/,
+    text: /^zone az1: port lr1-ts1 of router lr1 on ts1: not claimed by any gateway chassis, so other zones cannot reach it/,
     mend: (sandbox) => sandbox.run("ovn-sbctl", ["lsp-bind", "cr-lr1-ts1", "gw1"], "az1"),
   },
   {
     reason: "gateway-not-interconn",
     make: (sandbox) =>
       sandbox.run("ovn-sbctl", ["remove", "Chassis", "gw1", "other_config", "is-interconn"], "az1"),
-    text: /^zone az1: router lr1, port lr1-ts1 .* on ts1: gateway chassis gw1 is not enabled for interconnection/,
+    text: /^zone az1: port lr1-ts1 of router lr1 on ts1: gateway chassis gw1 is not enabled for interconnection/,
     mend: (sandbox) =>
       sandbox.run("ovn-sbctl", ["set", "Chassis", "gw1", "other_config:is-interconn=true"], "az1"),
   },

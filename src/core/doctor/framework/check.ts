@@ -61,6 +61,8 @@ export interface FleetCheck extends CheckMetadata {
 
 /** A check that runs once for each loaded zone. */
 export interface ZoneCheck extends CheckMetadata {
+  /** Returns a reason to skip the check in a zone, or null if the check should run. */
+  readonly skipReason?: (zone: LoadedZone) => string | null;
   readonly findIn: (zone: LoadedZone, planned: ZoneDryRun, fleet: FleetState) => Iterable<Finding>;
 }
 

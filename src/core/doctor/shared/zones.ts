@@ -1,9 +1,8 @@
 import type { Fix } from "#core/diagnostics/fixes";
 import { nbctlFix, quoteCtlValue } from "#core/diagnostics/fixes";
-import { SEQUENCE_NUMBERS_FEATURE } from "#core/model/index";
+import { configLag, SEQUENCE_NUMBERS_FEATURE } from "#core/model/index";
 import { findFormerZone } from "#core/reconcilers/index";
 import type { FleetState, LoadedZone } from "#core/state/fleet-state";
-import { configLag } from "#core/status/config-lag";
 
 /**
  * Builds a command that sets `NB_Global.name` to `name`. If `name` is null or belongs to another zone, the

@@ -45,8 +45,7 @@ export function reportPortMisconfiguration(
       ? describeMissingRouterPort(name)
       : findGatewayMisconfiguration(view, routerPort, southbound !== undefined);
   if (misconfiguration === null) return;
-  const where =
-    routerPort === undefined ? `port ${port.name}` : describeRouterPort(view, routerPort, port.name);
+  const where = routerPort === undefined ? `port ${port.name}` : describeRouterPort(view, routerPort);
   const { reason, text, advice } = misconfiguration;
   const summary = `${where} on ${transitSwitch}: ${text}`;
   plan.finding(
@@ -60,9 +59,9 @@ export function reportPortMisconfiguration(
   );
 }
 
-function describeRouterPort(view: ZoneView, routerPort: LogicalRouterPort, switchPort: string): string {
+function describeRouterPort(view: ZoneView, routerPort: LogicalRouterPort): string {
   const router = view.nbIndexes.routerByPort.get(routerPort._uuid)?.name ?? "?";
-  return `router ${router}, port ${routerPort.name} (${routerPort.networks.join(" ")}) behind ${switchPort}`;
+  return `port ${routerPort.name} of router ${router}`;
 }
 
 function describeMissingRouterPort(name: string | undefined): Misconfiguration {
@@ -103,14 +102,14 @@ export function findGatewayMisconfiguration(
   if (gateway === undefined)
     return {
       reason: "no-gateway-chassis",
-      text: "unreachable from other zones: no gateway chassis",
+      text: "no gateway chassis, so other zones cannot reach it",
       advice: `ovn-nbctl lrp-set-gateway-chassis ${name} CHASSIS`,
     };
   const chassis = gateway.chassis === null ? undefined : view.sb.Chassis.get(gateway.chassis);
   if (chassis === undefined)
     return {
       reason: "gateway-not-bound",
-      text: "unreachable from other zones: not claimed by any gateway chassis",
+      text: "not claimed by any gateway chassis, so other zones cannot reach it",
       advice: "check that the chassis are running (ovn-sbctl show)",
     };
   if (isTrue(chassis.other_config.get("is-interconn"))) return null;

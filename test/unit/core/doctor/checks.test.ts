@@ -7,6 +7,7 @@ import { listFixEdits } from "#core/diagnostics/automatic-fixes";
 import type { DoctorProblem, Fix } from "#core/doctor/index";
 import { DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
 import { FleetState } from "#core/state/fleet-state";
+import { deriveStatus } from "#core/status/status";
 import { ROOT } from "#test/harness/programs/ic-daemon";
 import { GATEWAY_PORT_CASES } from "./cases/gateway-ports.ts";
 import { PORT_CASES } from "./cases/ports.ts";
@@ -46,6 +47,19 @@ test.each(CASES)("%s", (code, wrong, fix, almost) => {
   expect(findProblems(good).filter((problem) => problem.code === code)).toEqual([]);
 });
 
+test.each(CASES)("status is not healthier than doctor for %s", (_code, wrong) => {
+  const fixture = new FleetFixture();
+  wrong(fixture);
+  const fleet = new FleetState(fixture.dumps);
+  const report = runChecks(fleet, DOCTOR_CHECKS);
+  const { zones, ic } = deriveStatus(fleet, report);
+  for (const { zone, severity, code } of report.problems) {
+    const { state } = zones.find((one) => one.zone === zone) ?? ic;
+    if (severity === "error") expect(state, code).toBe("failed");
+    if (severity === "warning") expect(state, code).not.toBe("healthy");
+  }
+});
+
 /** The checks whose fixes `doctor --fix` can apply. See src/core/diagnostics/automatic-fixes.ts for the rules. */
 const AUTOMATIC_CHECKS = "IC0403 IC0409 IC0701 IC0702 IC0706 IC0707 IC0708 IC0801 IC0806".split(" ");
 
@@ -57,6 +71,7 @@ const MANUAL_CHECKS = `
   IC0609 IC0610 IC0611 IC0612 IC0613 IC0614 IC0615 IC0616 IC0617 IC0618 IC0619 IC0620 IC0621 IC0622
   IC0623 IC0624 IC0703 IC0704 IC0705 IC0802 IC0803 IC0804 IC0805 IC0807 IC0901 IC0902 IC0903 IC0904
   IC0905 IC0906 IC0907 IC0908 IC0909 IC0910 IC0911 IC0912
+  IC0215 IC0216
 `
   .trim()
   .split(/\s+/);

@@ -152,6 +152,11 @@ function buildIcTables(): { readonly icNb: Tables; readonly icSb: Tables } {
 /** Rows of the two IC databases and each zone's NB and SB. */
 export class FleetFixture {
   readonly #tables: ReadonlyMap<DatabaseId, Tables>;
+  /** Whether each zone's controller holds the zone lock. Delete an entry to make the state unknown. */
+  readonly controllers = new Map([
+    ["az1", true],
+    ["az2", true],
+  ]);
 
   constructor() {
     const { icNb, icSb } = buildIcTables();
@@ -207,11 +212,11 @@ export class FleetFixture {
     return {
       icNb: read("ic.nb", "icNb"),
       icSb: read("ic.sb", "icSb"),
-      zones: (["az1", "az2"] as const).map((name) => ({
-        name,
-        nb: read(`${name}.nb`, "nb"),
-        sb: read(`${name}.sb`, "sb"),
-      })),
+      zones: (["az1", "az2"] as const).map((name) => {
+        const controllerRunning = this.controllers.get(name);
+        const liveness = controllerRunning === undefined ? {} : { controllerRunning };
+        return { name, nb: read(`${name}.nb`, "nb"), sb: { ...read(`${name}.sb`, "sb"), ...liveness } };
+      }),
     };
   }
 }

@@ -15,8 +15,6 @@ import {
 import type { FleetDumps } from "#core/state/fleet-state";
 import { FleetState, filterFleetDumps } from "#core/state/fleet-state";
 import type { TableSelection } from "#core/state/table-selection";
-import { computeStatus, requiresPortDetails } from "#core/status/status";
-import { STATUS_TABLES, withPortDetailTables } from "#core/status/tables";
 import { toDatabaseDump } from "#test/harness/memory/dumps";
 import { MemoryZone } from "#test/harness/memory/memory-zone";
 import { SEED } from "#test/harness/random";
@@ -26,7 +24,7 @@ import { RandomSource } from "../reconcilers/random/random-source.ts";
 const SEED_COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 15);
 
 test.each(Array.from({ length: SEED_COUNT }, (_, i) => SEED * 1000 + i))(
-  "selected rows give the same status and explanations for seed %i",
+  "selected rows give the same explanations for seed %i",
   (seed) => {
     const { nb, sb, icNb, icSb } = new MemoryZone(generateInitialRows(new RandomSource(seed))).databases;
     const captures = {
@@ -42,11 +40,6 @@ test.each(Array.from({ length: SEED_COUNT }, (_, i) => SEED * 1000 + i))(
     };
     const read = (selection: TableSelection) => filterFleetDumps(dumps, selection);
     const whole = new FleetState(dumps);
-    const first = new FleetState(read(STATUS_TABLES));
-    const enough = requiresPortDetails(first)
-      ? new FleetState(read(withPortDetailTables(STATUS_TABLES)))
-      : first;
-    expect(computeStatus(enough, { counted: false })).toEqual(computeStatus(whole, { counted: false }));
     const prefixes = new Set(listRoutes(whole).map(({ prefix }) => prefix));
     const written = collectStoredPrefixes(read(PREFIX_TABLES));
     for (const text of [...prefixes, "10.2.0.77", "10.9.9.0/24", "fd02::5"]) {

@@ -1,10 +1,6 @@
 import { syncOnceFix } from "#core/diagnostics/fixes";
 import type { FleetCheck } from "#core/doctor/framework/check";
 import { getControllerLag } from "#core/doctor/shared/zones";
-import { SEQUENCE_NUMBERS_FEATURE } from "#core/model/index";
-
-const NO_SEQUENCE_NUMBERS_REASON =
-  "controller status is unknown with IC schemas older than OVN 24.03; run ovn-appctl -t ovn-ic status in each zone (IC0206 detects a stopped controller once changes are pending)";
 
 export const controllerNotResponding: FleetCheck = {
   code: "IC0205",
@@ -12,7 +8,6 @@ export const controllerNotResponding: FleetCheck = {
   severity: "error",
   title: "a zone's controller is not responding",
   requires: ["icNb", "icSb"],
-  skipReason: ({ ic }) => (ic.supports(SEQUENCE_NUMBERS_FEATURE) ? null : NO_SEQUENCE_NUMBERS_REASON),
   *find(fleet) {
     for (const { _uuid: uuid, name, nb_ic_cfg: seen } of fleet.ic.icSb.Availability_Zone) {
       const backlog = getControllerLag(fleet, name);

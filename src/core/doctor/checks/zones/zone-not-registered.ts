@@ -11,9 +11,9 @@ export const zoneNotRegistered: ZoneCheck = {
     const [global] = view.nb.NB_Global;
     yield {
       zone: name,
-      text: `zone ${name} is not registered in IC-SB: its controller (ovn-ic) has not run`,
+      text: `zone ${name} is not registered in IC-SB: it is new or was decommissioned`,
       rows: global === undefined ? [] : [{ database: "nb", table: "NB_Global", uuid: global._uuid, name }],
-      fix: [syncOnceFix(name)],
+      fix: [{ ...syncOnceFix(name), condition: "the zone should be interconnected" }],
     };
   },
 };

@@ -142,7 +142,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
         .drop("ic.sb", "Gateway", "gw1")
         .drop("ic.sb", "Encap", "gw1")
         .drop("ic.sb", "Availability_Zone", "az1"),
-    ["az1: ovn-icctl sync --once"],
+    ["az1: ovn-icctl sync --once ?"],
     (fixture) => fixture.drop("ic.sb", "Route", "az1"),
   ],
   [
@@ -151,6 +151,24 @@ export const ZONE_CASES: readonly CheckCase[] = [
     ["az1: ovn-icctl sync --once"],
     // A zone is not considered to be lagging if it joined after the most recently acknowledged request.
     (fixture) => fixture.set("ic.sb", "Availability_Zone", "az1", { nb_ic_cfg: 0 }),
+  ],
+  [
+    "IC0215",
+    (fixture) => fixture.controllers.set("az1", false),
+    ["az1: /usr/share/ovn/scripts/ovn-ctl restart_ic"],
+    (fixture) => fixture.controllers.delete("az1"),
+  ],
+  [
+    "IC0216",
+    (fixture) =>
+      fixture.set("az1.nb", "NB_Global", "az1", {
+        options: { "ovn-ic-drained": "true", "ic-route-adv": "true" },
+      }),
+    ["ic: ovn-icctl az drain az1 ?"],
+    (fixture) =>
+      fixture.set("az1.nb", "NB_Global", "az1", {
+        options: { "ovn-ic-drained": "true", "ic-route-adv": "false" },
+      }),
   ],
   [
     "IC0206",

@@ -1,0 +1,104 @@
+// Detection of a stopped controller through the zone lock in SB.
+import { once } from "node:events";
+import { connect, createServer } from "node:net";
+import { join } from "node:path";
+import { Session } from "ovsdb-client-ts";
+import { startCluster } from "ovsdb-client-ts/testing";
+import { expect, onTestFinished, test } from "vitest";
+import { SCHEMAS, ZONE_LOCK } from "#core/model/index";
+import { isControllerRunning } from "#core/state/controller-lock";
+import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
+import { waitUntil } from "#test/harness/wait";
+import { startTestSandbox, startTwoZones } from "#test/harness/zones/zones";
+
+const probe = (remotes: string) => isControllerRunning({ remotes, tls: {}, timeout: 30_000 });
+
+test("status, doctor and wait report a killed ovn-ic, and a snapshot records it", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"] });
+  const controller = await sandbox.startController("az1", "c");
+  const check = ["doctor", "--check=IC0215"];
+  expect(await runOvnIc(sandbox, ...check)).toMatchObject({ status: 0, stdout: "No problems found.\n" });
+  expect(await runOvnIc(sandbox, "wait", "--all")).toMatchObject({ status: 0 });
+  const { stdout } = await runOvnIc(sandbox, "status", "-v");
+  expect(stdout).toMatch(/^ +controller +healthy +running$/m);
+  expect(stdout).toMatch(/^az1 +OVN's ovn-ic [\d.]+( +\d+\.\d+\.\d+){3}$/m);
+
+  controller.kill("SIGKILL");
+  await waitUntil(async () => (await probe(sandbox.azs.get("az1")?.sb ?? "")) === false, "the lock is free");
+  const text = "no controller (ovn-ic) is running in zone az1";
+  const reported = { status: 2, stdout: expect.stringContaining(text) };
+  expect(await runOvnIc(sandbox, ...check)).toMatchObject(reported);
+  expect(await runOvnIc(sandbox, "status", "-v")).toMatchObject(reported);
+  expect(await runOvnIc(sandbox, "wait", "--all", "--timeout=2")).toMatchObject({
+    status: 4,
+    stderr: "ovn-icctl wait: no controller is running in zone az1\n",
+  });
+  const file = join(createTempDirectory(), "a.snap");
+  await runOvnIc(sandbox, "snapshot", "save", file);
+  expect(await runOvnIc(sandbox, ...check, "--from", file)).toMatchObject(reported);
+}, 60_000);
+
+test("a stopped controller of this project is reported until it is muted, and is unknown without its SB", async () => {
+  const { sandbox, az2 } = await startTwoZones();
+  await az2.close();
+  const readStages = async () =>
+    (await runOvnIc(sandbox, "status", "-v")).stdout.match(/(?<= controller +)\S.*/g);
+  expect(await readStages()).toEqual([
+    expect.stringMatching(/^healthy +running$/),
+    expect.stringMatching(/^FAILED +no controller \(ovn-ic\) is running in zone az2$/),
+  ]);
+  await runOvnIc(sandbox, "doctor", "mute", "controller-not-running=az2");
+  expect((await readStages())?.[1]).toMatch(/^healthy +not running \(muted\)$/);
+
+  const { OVN_IC_NB_DB, OVN_IC_SB_DB } = sandbox.env;
+  const env = { OVN_IC_NB_DB, OVN_IC_SB_DB, OVN_RUNDIR: createTempDirectory(), HOME: "/nonexistent" };
+  expect(await runProgram([...OVN_IC_COMMAND, "wait", "az1", "--timeout=0"], env)).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining("cannot check the controller of zone az1: its SB is not configured"),
+  });
+}, 60_000);
+
+test("concurrent probes find no controller, and a suspended probe does not delay a controller", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  const sb = sandbox.azs.get("az1")?.sb ?? "";
+  for (let round = 0; round < 10; round++)
+    expect(await Promise.all([sb, sb, sb, sb].map(probe))).toEqual([false, false, false, false]);
+
+  // The proxy stops forwarding after the request for the zone lock, as if the probing process were suspended.
+  const proxy = createServer((client) => {
+    const server = connect(sb.replace("unix:", ""));
+    onTestFinished(() => void [client.destroy(), server.destroy()]);
+    server.pipe(client);
+    client.on("data", (chunk) => {
+      server.write(chunk);
+      if (!chunk.includes(`["${ZONE_LOCK}"]`)) return;
+      client.pause();
+      server.unpipe(client);
+      proxy.emit("suspended");
+    });
+  });
+  const path = join(createTempDirectory(), "proxy.sock");
+  await once(proxy.listen(path), "listening");
+  onTestFinished(() => void proxy.close());
+  void probe(`unix:${path}`);
+  await once(proxy, "suspended");
+  expect(await probe(sb)).toBe(false);
+  // A controller registers its zone only while it holds the zone lock.
+  await sandbox.startController("az1", "c");
+  expect(await probe(sb)).toBe(true);
+}, 60_000);
+
+test("a probe finds the lock on the leader of a clustered SB, and is unknown with only a follower", async () => {
+  const cluster = await startCluster({ schema: SCHEMAS.sb, electionTimer: 5000 });
+  onTestFinished(() => cluster.stop());
+  const leader = await cluster.leader();
+  const followers = cluster.members.filter((member) => member !== leader).map(({ remote }) => remote);
+  const remotes = [...followers, leader.remote].join();
+  expect(await probe(remotes)).toBe(false);
+  const controller = new Session({ remotes, database: cluster.database, leaderOnly: true });
+  onTestFinished(() => controller.close());
+  controller.start();
+  await controller.lock(ZONE_LOCK).acquire();
+  expect(await probe(remotes)).toBe(true);
+  expect(await probe(followers[0] ?? "")).toBeNull();
+}, 60_000);
