@@ -22,7 +22,9 @@ test("status reports an unreadable database and gives no verdict on its zone", a
   await sandbox.processes.get("az2/sb")?.stop();
   const zone = await runOvnIc(sandbox, "status", "az2");
   expect(zone.status).toBe(1);
-  expect(zone.stdout).toMatch(/^Zone az2 could not be fully checked\.$[\s\S]*^az2 +unknown +SB: .*$/m);
+  expect(zone.stdout).toMatch(
+    /^Zone az2 could not be fully checked\.$[\s\S]*^az2 +databases +unknown +SB: .*$/m,
+  );
   await sandbox.processes.get("ic-sb")?.stop();
   const global = await runOvnIc(sandbox, "status", "--fail-on=never");
   expect(global.status).toBe(1);

@@ -48,7 +48,9 @@ test("two connected zones are healthy", async () => {
 });
 
 test("a stopped controller fails its zone, is shown before its stale rows, and survives a snapshot", async () => {
-  const fixture = new FleetFixture().drop("ic.sb", "Route", "az1");
+  const fixture = new FleetFixture()
+    .set("az2.nb", "Logical_Router", "lr2", { ports: ["lr2-ts1"] })
+    .drop("az2.nb", "Logical_Router_Port", "lr2-ls1");
   fixture.controllers.set("az2", false);
   const { dumps } = await readSnapshot(await writeSnapshot(fixture.dumps, "2026-11-29T00:00:00.000Z"));
   expect(getStatus(dumps).zones[1]).toMatchObject({
@@ -58,6 +60,15 @@ test("a stopped controller fails its zone, is shown before its stale rows, and s
       /^no controller \(ovn-ic\) is running in zone az2 \(and \d more problems?\)$/,
     ),
   });
+});
+
+test("a port that fails over to a chassis without is-interconn fails its zone", () => {
+  const { dumps } = new FleetFixture().set("az1.sb", "Chassis", "gw1", {
+    other_config: { "is-interconn": "false" },
+  });
+  expect(getStatus(dumps).zones[0]?.steps).toContainEqual(
+    expect.objectContaining({ stage: "ports", state: "failed", code: "IC0405" }),
+  );
 });
 
 test("a muted finding does not affect the state", () => {
@@ -102,7 +113,11 @@ test("zones that exchange no routes are degraded, and healthy once they have sta
   ] as const) {
     const prefix = `10.0.${other}.0/24`;
     fixture
-      .add(`az${n}.nb`, "Logical_Router_Static_Route", { ip_prefix: prefix, nexthop: `169.254.100.${other}` })
+      .add(`az${n}.nb`, "Logical_Router_Static_Route", {
+        _uuid: prefix,
+        ip_prefix: prefix,
+        nexthop: `169.254.100.${other}`,
+      })
       .set(`az${n}.nb`, "Logical_Router", `lr${n}`, { static_routes: [prefix] });
   }
   const healthy = { state: "healthy", text: "1 gateway, 1 port, 1 static route" };
