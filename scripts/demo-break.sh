@@ -21,11 +21,14 @@ found() {
   ((status == 2)) || fail "$*: exit status $status, not 2"
 }
 
+title "These zones use sync instead of a daemon, so mute the check for a running controller"
+run ovn-icctl doctor mute controller-not-running
+
 title "Fault 1: az2 stops advertising routes. Find the zone and the fix"
 run in_az2 ovn-nbctl remove NB_Global . options ic-route-adv
 settle
-found ovn-icctl status
-expect "ovn-icctl status" "$output" "az2   off" "Next, in az2: ovn-nbctl set NB_Global . options:ic-route-adv=true"
+found ovn-icctl status --fail-on=warning
+expect "ovn-icctl status" "$output" "az2 is degraded" "ovn-nbctl set NB_Global . options:ic-route-adv=true"
 run in_az2 ovn-nbctl set NB_Global . options:ic-route-adv=true
 settle
 
