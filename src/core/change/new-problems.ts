@@ -13,6 +13,7 @@ import type { ChangeProblem } from "./problem.ts";
  */
 const SKIPPED_CHECKS = new Set([
   "controller-not-responding",
+  "controller-not-running",
   "zone-out-of-date",
   "port-binding-outdated",
   "northd-behind",

@@ -11,9 +11,10 @@ export {
   listIncusAllocations,
   listReservations,
 } from "./address-reservations.ts";
+export { configLag } from "./config-lag.ts";
 export type { RowSource } from "./counted-tables.ts";
 export type { DatabaseName, RowOf, Schemas, TableKey, TableOf } from "./databases.ts";
-export { DATA_PLANE_COLUMNS, DATABASE_NAMES, SCHEMAS, SERVER_CONFIG_TABLES } from "./databases.ts";
+export { DATA_PLANE_COLUMNS, DATABASE_NAMES, SCHEMAS, SERVER_CONFIG_TABLES, ZONE_LOCK } from "./databases.ts";
 export {
   findOldAndNewRouterIds,
   findRouterIdByDatapath,
@@ -128,6 +129,14 @@ export {
   listTransitPorts,
   resolveTransitPort,
 } from "./transit-ports.ts";
+export type { ZoneController } from "./zone-controller.ts";
+export {
+  describeController,
+  detectController,
+  getOptionRelease,
+  OPTION_RELEASES,
+  supportsOption,
+} from "./zone-controller.ts";
 export { isSameIdentity } from "./zone-identity.ts";
 export type { OptionRef, PrefixFilter } from "./zone-options.ts";
 export {

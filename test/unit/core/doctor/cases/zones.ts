@@ -153,6 +153,24 @@ export const ZONE_CASES: readonly CheckCase[] = [
     (fixture) => fixture.set("ic.sb", "Availability_Zone", "az1", { nb_ic_cfg: 0 }),
   ],
   [
+    "IC0215",
+    (fixture) => fixture.controllers.set("az1", false),
+    ["az1: /usr/share/ovn/scripts/ovn-ctl restart_ic"],
+    (fixture) => fixture.controllers.delete("az1"),
+  ],
+  [
+    "IC0216",
+    (fixture) =>
+      fixture.set("az1.nb", "NB_Global", "az1", {
+        options: { "ovn-ic-drained": "true", "ic-route-adv": "true" },
+      }),
+    ["ic: ovn-icctl az drain az1 ?"],
+    (fixture) =>
+      fixture.set("az1.nb", "NB_Global", "az1", {
+        options: { "ovn-ic-drained": "true", "ic-route-adv": "false" },
+      }),
+  ],
+  [
     "IC0206",
     (fixture) => fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.7.1/24"] }),
     ["az1: ovn-icctl sync --once"],
