@@ -11,7 +11,7 @@ test("status of a new sandbox shows no registered zones and the next step", asyn
   expect([stderr, status]).toEqual(["", 2]);
   expect(stdout).toContain("All 2 zones have failed.\n");
   expect(stdout).toContain(
-    "az1   FAILED  zone az1 is not registered in IC-SB: it is new or was decommissioned\n",
+    "az1   FAILED  zone az1 is not registered in IC-SB: its controller (ovn-ic) has not run\n",
   );
   expect(stdout).toContain("Next, for az1 (IC0204):\n");
 });
