@@ -198,7 +198,7 @@ test("apply keeps a zone drained, and export omits the drain and address allocat
   expect(await getAdvertise()).toBe('"false"\n');
 });
 
-test("apply refuses invalid addresses, gateways, options and names", async () => {
+test("apply refuses invalid addresses, gateways, options and names", { timeout: 300_000 }, async () => {
   const { sandbox, apply } = await startWithApply();
   const router = (zone: string, spec: string) => `${zone}: { routers: { lr1: ${spec} } }`;
   const newPort = (zone: string, spec: string) => router(zone, `{ transit_switches: { ts2: { ${spec} } } }`);

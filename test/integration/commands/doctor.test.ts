@@ -293,7 +293,10 @@ test("--fix skips a mislabelled zone, fixes the other zone, and prints one JSON 
   });
   expect(await listStale()).toEqual(["old", ""]);
 
-  expect(await fix("--dry-run", "--out", plan)).toMatchObject({ status: 2, stderr: "" });
+  expect(await fix("--dry-run", "--out", plan)).toMatchObject({
+    status: 2,
+    stderr: expect.stringMatching(/^Saved the plan to .*\n$/),
+  });
   const rest = await fix("--plan", plan);
   expect(rest).toMatchObject({ status: 0, stderr: "" });
   expect(rest.stdout).toMatch(/IC0301 switch-name-conflict.*--fix left 1 finding for manual action\.\n$/s);

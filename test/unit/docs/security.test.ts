@@ -5,9 +5,9 @@ import { expect, it } from "vitest";
 const ROOT = join(import.meta.dirname, "../../..");
 
 it("each guarantee in SECURITY.md cites existing tests", () => {
-  const [, ...rows] = readFileSync(join(ROOT, "SECURITY.md"), "utf8").match(/^\|.*\|$/gm) ?? [];
+  const rows = readFileSync(join(ROOT, "SECURITY.md"), "utf8").match(/^\|.*\|$/gm) ?? [];
   expect(rows.length).toBeGreaterThan(20);
-  for (const row of rows.filter((one) => !/^[|-]+$/.test(one))) {
+  for (const row of rows.filter((one) => !/^[|-]+$|\| Tests \|$/.test(one))) {
     const cells = row.split(" | ");
     const [cannot = "", tests = ""] = cells.slice(-2);
     if (cannot === "") continue;
