@@ -50,7 +50,7 @@ export default {
     ...layered("src/core", [
       ["util", "net", "schema"],
       ["model"],
-      ["reconcile"],
+      ["reconcile", "routing"],
       ["reconcilers", "scheduler", "simulation", "state"],
       ["controller", "admin"],
       ["diagnostics"],

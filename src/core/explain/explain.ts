@@ -4,12 +4,12 @@
  */
 import { groupByKeys, joinKey, networkKey } from "../model/index.ts";
 import { parseAddress } from "../net/prefix.ts";
+import type { BestRouteSelection } from "../routing/best-route.ts";
+import { selectBestRoute } from "../routing/best-route.ts";
 import type { FleetState, UnavailableDatabase } from "../state/fleet-state.ts";
 import { listUnavailableDatabases, withMemoization } from "../state/fleet-state.ts";
 import type { AdvertisedCandidate, AdvertiseResult } from "./advertise-results.ts";
 import { evaluateAdvertising } from "./advertise-results.ts";
-import type { BestRouteSelection } from "./best-route.ts";
-import { selectBestRoute } from "./best-route.ts";
 import type { LearnResult, LearnState, RouterSelector } from "./learn-results.ts";
 import { evaluateLearning, matchesSelector } from "./learn-results.ts";
 import type { NearbyPrefix } from "./prefix-lookup.ts";

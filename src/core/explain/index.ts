@@ -1,8 +1,10 @@
 /** Explains where a route is advertised and learned, and which rule rejects it. */
 
+export { isInAllRouteTables, selectBestRoute } from "../routing/best-route.ts";
+export { detectNorthdRelease } from "../routing/northd-release.ts";
+export { findOutputPort } from "../routing/output-port.ts";
 export type { AdvertiseResult } from "./advertise-results.ts";
 export { evaluateAdvertising } from "./advertise-results.ts";
-export { isInAllRouteTables, selectBestRoute } from "./best-route.ts";
 export { findBlockingOption, isPropagationPending, PARTICIPATION_RULES } from "./blocking-rules.ts";
 export type { RouteExplanation, RoutePath, RouterOutcome, RouteSummary } from "./explain.ts";
 export { explainRoute, summarizeRoutes } from "./explain.ts";
@@ -10,8 +12,6 @@ export type { LearnResult, RouterSelector } from "./learn-results.ts";
 export { evaluateLearning } from "./learn-results.ts";
 export type { ListedRoute, RouteState } from "./list-routes.ts";
 export { getRouteState, listRoutes, ROUTE_STATES } from "./list-routes.ts";
-export { detectNorthdRelease } from "./northd-release.ts";
-export { findOutputPort } from "./output-port.ts";
 export { listRoutePropagations } from "./propagation.ts";
 export { suggestRouteFix } from "./route-fixes.ts";
 export type { ParsedPolicy } from "./router-policies.ts";

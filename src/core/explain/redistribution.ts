@@ -1,8 +1,8 @@
 /** Determines whether a router redistributes a learned route into a routing protocol such as BGP. */
 import type { ZoneView } from "../model/index.ts";
 import { isLearnedRoute, isTrue, STATIC_ROUTES_BY_NETWORK } from "../model/index.ts";
+import { detectNorthdRelease } from "../routing/northd-release.ts";
 import type { LogicalRouter } from "../schema/nb.ts";
-import { detectNorthdRelease } from "./northd-release.ts";
 
 /** How a router redistributes a learned route into a dynamic routing protocol. */
 export interface Redistribution {

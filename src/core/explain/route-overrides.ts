@@ -2,9 +2,9 @@
 import type { RowRef, ZoneView } from "../model/index.ts";
 import { networkKey } from "../model/index.ts";
 import { parsePrefix, prefixContains } from "../net/prefix.ts";
+import type { CompetingRoute } from "../routing/best-route.ts";
+import { selectBestRoute } from "../routing/best-route.ts";
 import type { LogicalRouter } from "../schema/nb.ts";
-import type { CompetingRoute } from "./best-route.ts";
-import { selectBestRoute } from "./best-route.ts";
 import { describePolicyAction, findOverridingPolicy, parseRouterPolicies } from "./router-policies.ts";
 
 /** A route or a router policy that diverts packets from a learned route. */

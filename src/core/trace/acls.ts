@@ -1,14 +1,14 @@
 /** Evaluates the ACLs of a logical switch. */
 
-import { detectNorthdRelease } from "../explain/northd-release.ts";
 import type { ZoneView } from "../model/index.ts";
 import { isTrue, listLoadBalancers, memoizePerPass, zoneOptionRef } from "../model/index.ts";
+import { evaluateMatch } from "../routing/match-expression.ts";
+import type { MatchRule, MatchRuleOutcome } from "../routing/match-rules.ts";
+import { evaluateMatchRules } from "../routing/match-rules.ts";
+import { detectNorthdRelease } from "../routing/northd-release.ts";
+import type { TracePacket } from "../routing/packet.ts";
+import { buildMatchContext, reversePacket } from "../routing/packet.ts";
 import type { ACL, LogicalSwitch, LogicalSwitchPort } from "../schema/nb.ts";
-import { evaluateMatch } from "./match-expression.ts";
-import type { MatchRule, MatchRuleOutcome } from "./match-rules.ts";
-import { evaluateMatchRules } from "./match-rules.ts";
-import type { TracePacket } from "./packet.ts";
-import { buildMatchContext, reversePacket } from "./packet.ts";
 
 /** An ACL pipeline stage. `after-lb` is the ingress stage that follows load balancing. */
 export type AclStage = "from-lport" | "after-lb" | "to-lport";

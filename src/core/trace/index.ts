@@ -1,8 +1,9 @@
 /** Traces a packet and its reply across zones. */
+
+export type { TracePacket, TraceService } from "../routing/packet.ts";
+export { lookupRoutes } from "../routing/route-lookup.ts";
 export type { TraceEndpoint } from "./endpoints.ts";
 export { findTraceEndpoints } from "./endpoints.ts";
-export type { TracePacket, TraceService } from "./packet.ts";
-export { lookupRoutes } from "./route-lookup.ts";
 export type { TraceObstacle, TraceStep } from "./steps.ts";
 export type { PacketPath, TraceDirection, TraceResult } from "./trace.ts";
 export { TRACE_TABLES, tracePacket } from "./trace.ts";

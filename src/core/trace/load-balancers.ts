@@ -3,8 +3,8 @@
 import type { Address } from "../net/prefix.ts";
 import { isSameAddress } from "../net/prefix.ts";
 import { parseVip, parseVipPort } from "../net/vips.ts";
+import type { TracePacket } from "../routing/packet.ts";
 import type { LoadBalancer } from "../schema/nb.ts";
-import type { TracePacket } from "./packet.ts";
 
 interface Backend {
   readonly address: Address;

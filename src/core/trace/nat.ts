@@ -1,13 +1,13 @@
 /** Matches packets against a router's NAT rules. */
 
-import { isOnPortNetwork } from "../explain/output-port.ts";
 import type { ZoneView } from "../model/index.ts";
 import type { Address } from "../net/prefix.ts";
 import { isSameAddress, parseAddress, parsePrefix, prefixContains } from "../net/prefix.ts";
+import { evaluateMatch } from "../routing/match-expression.ts";
+import { isOnPortNetwork } from "../routing/output-port.ts";
+import type { TracePacket } from "../routing/packet.ts";
+import { buildMatchContext } from "../routing/packet.ts";
 import type { LogicalRouter, LogicalRouterPort, NAT } from "../schema/nb.ts";
-import { evaluateMatch } from "./match-expression.ts";
-import type { TracePacket } from "./packet.ts";
-import { buildMatchContext } from "./packet.ts";
 
 export interface NatMatch {
   readonly rule: NAT;

@@ -8,14 +8,14 @@ import { listLoadBalancers, memoizeByRow, routerPortRef, routerRef } from "../mo
 import { hostKeys } from "../net/port-addresses.ts";
 import type { Address } from "../net/prefix.ts";
 import { formatAddress, parsePrefix, prefixContains } from "../net/prefix.ts";
+import type { ForwardingChoice } from "../routing/route-lookup.ts";
+import { lookupRoutes } from "../routing/route-lookup.ts";
 import type { LogicalRouter, LogicalRouterPort, LogicalRouterStaticRoute, NAT } from "../schema/nb.ts";
 import type { FleetState } from "../state/fleet-state.ts";
 import { applyLoadBalancers, reverseRewrites, rewriteAddress } from "./address-rewrite.ts";
 import type { NatMatch } from "./nat.ts";
 import { findDnat, findSnat, isCentralized } from "./nat.ts";
 import { findPortSwitch } from "./port-lookup.ts";
-import type { ForwardingChoice } from "./route-lookup.ts";
-import { lookupRoutes } from "./route-lookup.ts";
 import { applyPolicies } from "./router-policies.ts";
 import type { NextStage, TraceState } from "./trace-state.ts";
 import {

@@ -1,12 +1,12 @@
 /** Applies router policies to a packet after the route lookup. */
 
-import { isOnPortNetwork } from "../explain/output-port.ts";
 import type { RowRef, ZoneView } from "../model/index.ts";
 import { parseNexthop } from "../net/prefix.ts";
+import { evaluateMatchRules } from "../routing/match-rules.ts";
+import { isOnPortNetwork } from "../routing/output-port.ts";
+import { buildMatchContext } from "../routing/packet.ts";
+import type { ForwardingChoice } from "../routing/route-lookup.ts";
 import type { LogicalRouter, LogicalRouterPolicy, LogicalRouterPort } from "../schema/nb.ts";
-import { evaluateMatchRules } from "./match-rules.ts";
-import { buildMatchContext } from "./packet.ts";
-import type { ForwardingChoice } from "./route-lookup.ts";
 import type { TraceState } from "./trace-state.ts";
 import { addObstacle, addSteps } from "./trace-state.ts";
 

@@ -3,7 +3,7 @@
 import type { Fix } from "../diagnostics/fixes.ts";
 import type { RouteExplanation } from "../explain/index.ts";
 import type { DecidingRow, RowRef } from "../model/index.ts";
-import type { ForwardingChoice } from "./route-lookup.ts";
+import type { ForwardingChoice } from "../routing/route-lookup.ts";
 
 /** One end of a tunnel. */
 export interface TunnelEnd {

@@ -1,13 +1,13 @@
 /** Follows a packet through switches and routers along every possible path. */
 
-import { findPortAddressFor, isOnPortNetwork } from "../explain/output-port.ts";
 import type { RowRef } from "../model/index.ts";
 import { switchPortRef } from "../model/index.ts";
 import type { Address } from "../net/prefix.ts";
+import { findPortAddressFor, isOnPortNetwork } from "../routing/output-port.ts";
+import { reversePacket } from "../routing/packet.ts";
 import type { LogicalSwitch, LogicalSwitchPort } from "../schema/nb.ts";
 import type { FleetState } from "../state/fleet-state.ts";
 import { reverseRewrites } from "./address-rewrite.ts";
-import { reversePacket } from "./packet.ts";
 import { findPeerRouterPort, findPortByAddress, findPortSwitch, listSwitchPorts } from "./port-lookup.ts";
 import { routePacket, traverseRouter } from "./router-pipeline.ts";
 import { applyPortFilters, reportUnboundPort, traverseSwitch } from "./switch-pipeline.ts";

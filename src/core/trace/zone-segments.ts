@@ -2,9 +2,9 @@
 import type { ZoneView } from "../model/index.ts";
 import { hostKeys, isMacKey } from "../net/port-addresses.ts";
 import { formatAddress } from "../net/prefix.ts";
+import type { TracePacket } from "../routing/packet.ts";
+import { ICMP_ECHO_TYPES } from "../routing/packet.ts";
 import type { LogicalSwitchPort } from "../schema/nb.ts";
-import type { TracePacket } from "./packet.ts";
-import { ICMP_ECHO_TYPES } from "./packet.ts";
 import { findPeerRouterPort } from "./port-lookup.ts";
 import type { ObstacleCause, TraceObstacle } from "./steps.ts";
 

@@ -1,13 +1,13 @@
 /** Looks up routes with the same precedence rules as ovn-northd. */
 
-import type { CompetingRoute } from "../explain/best-route.ts";
-import { selectBestRoute } from "../explain/best-route.ts";
-import { findOutputPort } from "../explain/output-port.ts";
 import type { ZoneView } from "../model/index.ts";
 import { networkKey, STATIC_ROUTES_BY_NETWORK } from "../model/index.ts";
 import type { Address } from "../net/prefix.ts";
 import { clearHostBits, formatPrefix, parseNexthop } from "../net/prefix.ts";
 import type { LogicalRouter, LogicalRouterPort } from "../schema/nb.ts";
+import type { CompetingRoute } from "./best-route.ts";
+import { selectBestRoute } from "./best-route.ts";
+import { findOutputPort } from "./output-port.ts";
 import type { TracePacket } from "./packet.ts";
 
 /** One way in which a router can forward a packet. */

@@ -1,8 +1,8 @@
 /** Three-valued evaluation of match expressions: true, false, or null for unknown. */
 import { expect, test } from "vitest";
 import { parseAddress } from "#core/net/prefix";
-import type { FieldValue } from "#core/trace/match-expression";
-import { evaluateMatch } from "#core/trace/match-expression";
+import type { FieldValue } from "#core/routing/match-expression";
+import { evaluateMatch } from "#core/routing/match-expression";
 
 const address = (text: string) => {
   const found = parseAddress(text);
