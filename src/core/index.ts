@@ -16,7 +16,6 @@ export type {
   ControllerStatus,
 } from "./controller/index.ts";
 export type { AdvertiseResult } from "./explain/advertise-results.ts";
-export type { BestRouteSelection, CompetingRoute } from "./explain/best-route.ts";
 export type {
   RouteExplanation,
   RoutePath,
@@ -28,12 +27,12 @@ export { explainRoute } from "./explain/explain.ts";
 export type { LearnResult, LearnState, RouterSelector } from "./explain/learn-results.ts";
 export type { ListedRoute, RouteState } from "./explain/list-routes.ts";
 export { listRoutes } from "./explain/list-routes.ts";
-export type { NorthdRelease } from "./explain/northd-release.ts";
 export type { NearbyPrefix } from "./explain/prefix-lookup.ts";
 export type { Redistribution } from "./explain/redistribution.ts";
 export type { RouteFix } from "./explain/route-fixes.ts";
 export type { RouteOverride } from "./explain/route-overrides.ts";
 export type { RuleResult } from "./explain/rule-results.ts";
+export type { StaticPath } from "./explain/static-paths.ts";
 export { createController, simulateZone } from "./library.ts";
 export type { DatabaseName, IcNb, IcSb, Nb, RowOf, Sb, Schemas, TableOf } from "./model/databases.ts";
 export { DATABASE_NAMES, SCHEMAS } from "./model/databases.ts";
@@ -48,6 +47,8 @@ export type {
   WorkItemProblem,
 } from "./reconcile/index.ts";
 export { describeProblem, describeRows } from "./reconcile/index.ts";
+export type { BestRouteSelection, CompetingRoute } from "./routing/best-route.ts";
+export type { NorthdRelease } from "./routing/northd-release.ts";
 export type { Simulation } from "./simulation/index.ts";
 export type { DatabaseDump, DumpOptions, DumpResult, UnreachableDatabase } from "./state/database-dump.ts";
 export { dumpDatabase, isDatabaseDump } from "./state/database-dump.ts";

@@ -30,15 +30,18 @@ export function formatRouteExplanation(
 ): string {
   const style = {
     learned: palette.healthy,
+    static: palette.healthy,
     advertised: palette.healthy,
     rejected: palette.failed,
     "not-found": palette.failed,
     unknown: palette.warning,
   }[found.verdict];
   const parts = [`${palette.wrap(style(formatRouteVerdict(found)))}\n`];
-  const shown = verbose ? found.paths : selectRelevantPaths(found.paths);
+  // The rejections are not problems if static routes replace the route exchange.
+  const paths = found.verdict === "static" && !verbose ? [] : found.paths;
+  const shown = verbose ? paths : selectRelevantPaths(paths);
   const rows = shown.flatMap((path) => formatPathRows(path, verbose));
-  const more = found.paths.length - shown.length;
+  const more = paths.length - shown.length;
   const styles = new Map([
     [RULE_STATE_LABELS.rejected, palette.failed],
     ["advertised", palette.healthy],
@@ -46,7 +49,10 @@ export function formatRouteExplanation(
   ]);
   if (rows.length > 0) parts.push(formatTextTable(["PATH", "STATE", "DETAILS"], rows, palette, styles));
   if (more > 0) parts.push(`${formatCountedNoun(more, "more path")} (use -v).\n`);
-  const choices = found.routers.flatMap(formatRouterRows);
+  const choices = [
+    ...found.routers.flatMap(formatRouterRows),
+    ...found.staticPaths.flatMap(formatStaticRows),
+  ];
   if (choices.length > 0) parts.push(formatTextTable(["ROUTER", "STATE", "ROUTE"], choices, palette));
   const near = found.nearby.map(({ prefix, relation }) => [prefix, relation.replace("-", " ")]);
   if (near.length > 0) parts.push(formatTextTable(["RELATED PREFIX", "RELATION"], near, palette));
@@ -91,6 +97,13 @@ function formatLearnRows(path: RoutePath, learnResult: LearnResult, verbose: boo
   const [stop] = listFailedRules(learnResult.state === "not-reached" ? checks : learnResult.checks);
   const [top = ["", "", ""], ...rest] = [...formatRuleRows(learnResult.checks, stop, verbose), ...end];
   return [[where, ...top.slice(1)], ...rest];
+}
+
+function formatStaticRows(path: RouteExplanation["staticPaths"][number]): string[][] {
+  return [
+    [formatRouterName(path), "selected", `static ${path.row.name} via ${path.nexthop}`],
+    ...path.overrides.slice(0, MAX_LISTED_NAMES).map(({ text }) => ["", "override", text]),
+  ];
 }
 
 /** Formats a router's competing routes, overrides and redistribution. */

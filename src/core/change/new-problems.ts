@@ -9,6 +9,7 @@ import type { ChangeProblem } from "./problem.ts";
  * which are not simulated. `nexthop-unreachable` would prevent attaching the first of two zones whose static
  * routes point at each other; `findDependencyErrors` reports the static routes that a change breaks.
  * `az rename` reports `zone-label-mismatch` itself, with the line of the config file.
+ * `kube-ovn-policy-missing` is expected for a few seconds after every change that adds a learned route.
  */
 const SKIPPED_CHECKS = new Set([
   "controller-not-responding",
@@ -18,6 +19,7 @@ const SKIPPED_CHECKS = new Set([
   "port-key-mismatch",
   "nexthop-unreachable",
   "zone-label-mismatch",
+  "kube-ovn-policy-missing",
 ]);
 
 /** Warnings about invalid values. An existing value may be harmless, but a command must not write a new one. */

@@ -48,6 +48,7 @@ export { duplicatePrefix } from "./checks/routes/duplicate-prefix.ts";
 export { dynamicRouteConflict } from "./checks/routes/dynamic-route-conflict.ts";
 export { ecmpNotUsed } from "./checks/routes/ecmp-not-used.ts";
 export { familyWithoutAddress } from "./checks/routes/family-without-address.ts";
+export { kubeOvnPolicyMissing } from "./checks/routes/kube-ovn-policy-missing.ts";
 export { learnedOverConnected } from "./checks/routes/learned-over-connected.ts";
 export { learningOff } from "./checks/routes/learning-off.ts";
 export { loadBalancerNotAdvertised } from "./checks/routes/load-balancer-not-advertised.ts";
@@ -61,7 +62,9 @@ export { policyOverridesRoute } from "./checks/routes/policy-overrides-route.ts"
 export { prefixOverlaps } from "./checks/routes/prefix-overlaps.ts";
 export { routeInvalid } from "./checks/routes/route-invalid.ts";
 export { routeLoop } from "./checks/routes/route-loop.ts";
+export { routeRestricted } from "./checks/routes/route-restricted.ts";
 export { routeTableWithoutLearned } from "./checks/routes/route-table-without-learned.ts";
+export { sourceRouteOverridesRoute } from "./checks/routes/source-route-overrides-route.ts";
 export { staticRouteShadowed } from "./checks/routes/static-route-shadowed.ts";
 export { vipShadowsLearnedRoute } from "./checks/routes/vip-shadows-learned-route.ts";
 export { certificateExpires } from "./checks/servers/certificate-expires.ts";

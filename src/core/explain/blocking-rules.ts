@@ -11,7 +11,7 @@ import { listFailedRules } from "./rule-results.ts";
  * returns null. A blocked route cannot be learned until the configuration changes.
  */
 export function findBlockingOption({ verdict, paths }: RouteExplanation): FailedRule | null {
-  if (verdict !== "rejected") return null;
+  if (verdict !== "rejected" && verdict !== "static") return null;
   const checkLists = paths.flatMap(({ advertised, checks, learnResults }) =>
     advertised === null ? [checks] : learnResults.map((learnResult) => learnResult.checks),
   );

@@ -2,10 +2,13 @@
  * Explains how a route propagates. The explanation starts at the route's source row and covers the
  * advertising rules, followed by the learning rules of each router that could learn the route.
  */
-import { groupByKeys, joinKey, networkKey } from "../model/index.ts";
+
+import { findRoutersByStaticRoute, groupByKeys, joinKey, networkKey } from "../model/index.ts";
 import { parseAddress } from "../net/prefix.ts";
 import type { BestRouteSelection } from "../routing/best-route.ts";
 import { selectBestRoute } from "../routing/best-route.ts";
+import { findOutputPort } from "../routing/output-port.ts";
+import { isOnTransitSwitch } from "../routing/transit-routes.ts";
 import type { FleetState, UnavailableDatabase } from "../state/fleet-state.ts";
 import { listUnavailableDatabases, withMemoization } from "../state/fleet-state.ts";
 import type { AdvertisedCandidate, AdvertiseResult } from "./advertise-results.ts";
@@ -23,16 +26,19 @@ import type { Redistribution } from "./redistribution.ts";
 import { findRedistribution } from "./redistribution.ts";
 import type { RouteOverride } from "./route-overrides.ts";
 import { findRouteOverrides, findSubnets } from "./route-overrides.ts";
+import type { StaticPath } from "./static-paths.ts";
+import { listStaticPaths } from "./static-paths.ts";
 
 /**
  * The overall result of explaining a route.
  *
  * - `learned`: every eligible router in the available zones learned the route.
+ * - `static`: the route is not exchanged, but every router that lacks it has a static route instead.
  * - `advertised`: the route is advertised, but no other router is eligible to learn it.
  * - `not-found`: no zone has the route.
  * - `unknown`: a required database is unavailable.
  */
-export type RouteVerdict = "learned" | "advertised" | "rejected" | "not-found" | "unknown";
+export type RouteVerdict = "learned" | "static" | "advertised" | "rejected" | "not-found" | "unknown";
 
 /**
  * The prefix to explain. The query can also specify the advertising routers (`from`) and the learning routers
@@ -64,6 +70,8 @@ export interface RouteExplanation {
    * result is used.
    */
   readonly routers: readonly RouterOutcome[];
+  /** The routers that reach the network through a static route over a transit switch. */
+  readonly staticPaths: readonly StaticPath[];
   /**
    * Known prefixes that overlap the queried prefix. They are listed only if no zone has the queried prefix
    * itself.
@@ -115,19 +123,46 @@ export function explainRoute(
         : findSubnets(written ?? listRoutePrefixes(fleet), network);
     const routers = network === null ? [] : buildRouterOutcomes(fleet, network, paths, parts);
     const unavailable = listUnavailableDatabases(fleet);
+    const verdict = computeVerdict(
+      paths,
+      unavailable.some(({ zone }) => zone === null || matchesSelector(from, zone, null)),
+    );
+    const owners = paths.filter((path) => !isTransitRoute(fleet, path));
+    const staticPaths =
+      network === null
+        ? []
+        : listStaticPaths(fleet, network, new Set(owners.map(({ zone }) => zone)), query.to, parts);
+    // If `from` selects only the static route, the query asks why that route is not advertised.
+    const isStatic =
+      verdict === "rejected" &&
+      staticPaths.length > 0 &&
+      (from === null || owners.length > 0) &&
+      routers.every(
+        ({ zone, router, state }) =>
+          state === "learned" ||
+          [...owners, ...staticPaths].some((one) => one.zone === zone && one.router === router),
+      );
     return {
       query: text,
       prefix: network,
-      verdict: computeVerdict(
-        paths,
-        unavailable.some(({ zone }) => zone === null || matchesSelector(from, zone, null)),
-      ),
+      verdict: isStatic ? "static" : verdict,
       paths,
       routers,
+      staticPaths,
       nearby: paths.length > 0 || network === null ? [] : findNearbyPrefixes(networks, network),
       unavailable,
     };
   });
+}
+
+/** Checks whether a path starts at a static route that leads to another zone. */
+function isTransitRoute({ zones }: FleetState, { zone, source }: RoutePath): boolean {
+  const view = zones.get(zone)?.view ?? null;
+  const route = view?.nb.Logical_Router_Static_Route.get(source.uuid);
+  if (view === null || route === undefined) return false;
+  return findRoutersByStaticRoute(view, route).some((router) =>
+    isOnTransitSwitch(view, findOutputPort(view, router, route)),
+  );
 }
 
 /** An explanation without the per-router outcomes. */

@@ -1,6 +1,6 @@
 /** Explains where a route is advertised and learned, and which rule rejects it. */
 
-export { isInAllRouteTables, selectBestRoute } from "../routing/best-route.ts";
+export { selectBestRoute } from "../routing/best-route.ts";
 export { detectNorthdRelease } from "../routing/northd-release.ts";
 export { findOutputPort } from "../routing/output-port.ts";
 export type { AdvertiseResult } from "./advertise-results.ts";
@@ -14,8 +14,6 @@ export type { ListedRoute, RouteState } from "./list-routes.ts";
 export { getRouteState, listRoutes, ROUTE_STATES } from "./list-routes.ts";
 export { listRoutePropagations } from "./propagation.ts";
 export { suggestRouteFix } from "./route-fixes.ts";
-export type { ParsedPolicy } from "./router-policies.ts";
-export { describePolicyAction, findOverridingPolicy, parseRouterPolicies } from "./router-policies.ts";
 export type { FailedRule, RuleResult } from "./rule-results.ts";
 export { findNextFailedRule, listFailedRules } from "./rule-results.ts";
 export {

@@ -1,8 +1,11 @@
 /** Resolves a query to a prefix and finds overlapping prefixes. */
-import { networkKey } from "../model/index.ts";
+import type { ZoneView } from "../model/index.ts";
+import { networkKey, STATIC_ROUTES_BY_NETWORK } from "../model/index.ts";
 import type { Address, Prefix } from "../net/prefix.ts";
 import { clearHostBits, formatPrefix, parseAddress, parsePrefix, prefixContains } from "../net/prefix.ts";
 import { listAdvertisablePrefixes } from "../reconcilers/index.ts";
+import { selectBestRoute } from "../routing/best-route.ts";
+import type { LogicalRouter } from "../schema/nb.ts";
 import type { FleetState } from "../state/fleet-state.ts";
 
 /** A known prefix that is a supernet or subnet of the queried prefix. */
@@ -74,24 +77,36 @@ export function createLazyNetworks(fleet: FleetState, written?: ReadonlySet<stri
 }
 
 /**
- * Yields the prefixes of all routes. Reads the rows in `fleet` rather than the database dumps, because the
+ * Yields the destinations of all routes. Reads the rows in `fleet` rather than the database dumps, because the
  * two can differ.
  */
 export function* listRoutePrefixes(fleet: FleetState): Generator<string, void, void> {
   const { ic, zones } = fleet;
   for (const route of ic.icSb.Route) yield route.ip_prefix;
   for (const { view } of zones.values())
-    for (const route of view?.nb.Logical_Router_Static_Route ?? []) yield route.ip_prefix;
+    for (const route of view?.nb.Logical_Router_Static_Route ?? [])
+      if (route.policy !== "src-ip") yield route.ip_prefix;
 }
 
 function collectNetworks({ zones }: FleetState, written: ReadonlySet<string>): Prefix[] {
   const texts = new Set(written);
   for (const { view } of zones.values())
     for (const router of view?.nb.Logical_Router ?? [])
-      if (view !== null) for (const text of listAdvertisablePrefixes(view, router)) texts.add(text);
+      if (view !== null)
+        for (const text of listAdvertisablePrefixes(view, router))
+          if (!isSourcePrefix(view, router, text)) texts.add(text);
   const networks = new Set([...texts].map(networkKey));
   return [...networks].flatMap((text) => {
     const prefix = parsePrefix(text);
     return prefix === null ? [] : [clearHostBits(prefix)];
   });
+}
+
+/** Checks whether a router uses a prefix only in src-ip routes, so that the prefix is not a destination. */
+function isSourcePrefix(view: ZoneView, router: LogicalRouter, text: string): boolean {
+  const network = networkKey(text);
+  return (
+    STATIC_ROUTES_BY_NETWORK.find(view, router, network).some(({ policy }) => policy === "src-ip") &&
+    selectBestRoute(view, router, network).candidates.length === 0
+  );
 }

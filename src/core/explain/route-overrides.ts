@@ -4,12 +4,12 @@ import { networkKey } from "../model/index.ts";
 import { parsePrefix, prefixContains } from "../net/prefix.ts";
 import type { CompetingRoute } from "../routing/best-route.ts";
 import { selectBestRoute } from "../routing/best-route.ts";
+import { describeDiversion, findDiversions } from "../routing/diversions.ts";
 import type { LogicalRouter } from "../schema/nb.ts";
-import { describePolicyAction, findOverridingPolicy, parseRouterPolicies } from "./router-policies.ts";
 
-/** A route or a router policy that diverts packets from a learned route. */
+/** A route or a router policy that diverts packets from a route to another zone. */
 export interface RouteOverride {
-  readonly kind: CompetingRoute["kind"] | "policy";
+  readonly kind: CompetingRoute["kind"] | "policy" | "source-route";
   readonly row: RowRef;
   /** Describes the affected traffic and where it goes. */
   readonly text: string;
@@ -39,14 +39,16 @@ export function findSubnets(texts: Iterable<string>, network: string): ReadonlyS
  * Finds the more specific routes and the policies that divert traffic from a router's route to `network`.
  * @param parts the subnets of `network` that may have their own routes; the router's connected subnets are
  * added automatically
+ * @param routePrefix the prefix of the route, if it is larger than `network`
  */
 export function findRouteOverrides(
   view: ZoneView,
   router: LogicalRouter,
   network: string,
   parts: ReadonlySet<string>,
+  routePrefix = network,
 ): RouteOverride[] {
-  const taken = listBestRoutes(view, router, network);
+  const taken = listBestRoutes(view, router, routePrefix);
   const nexthops = new Set(taken.map(({ nexthop }) => nexthop));
   const own = router.ports.flatMap((uuid) => [...(view.nb.Logical_Router_Port.get(uuid)?.networks ?? [])]);
   const routes = [...new Set([...parts, ...findSubnets(own, network)])]
@@ -58,34 +60,28 @@ export function findRouteOverrides(
       const { kind, row, nexthop } = first;
       return [{ kind, row, text: `${part}: ${kind}${nexthop === null ? "" : ` via ${nexthop}`}` }];
     });
-  return [...routes, ...findPolicyOverrides(view, router, network, taken)];
+  return [...routes, ...findDiversionOverrides(view, router, network, taken)];
 }
 
 function listBestRoutes(view: ZoneView, router: LogicalRouter, network: string): CompetingRoute[] {
   return selectBestRoute(view, router, network).candidates.filter(({ best }) => best);
 }
 
-function findPolicyOverrides(
+/** Finds the policies and src-ip routes that divert traffic from the selected routes. */
+function findDiversionOverrides(
   view: ZoneView,
   router: LogicalRouter,
   network: string,
   taken: readonly CompetingRoute[],
 ): RouteOverride[] {
   const prefix = parsePrefix(network);
-  const learnedNexthop = taken.find(({ kind }) => kind === "learned")?.nexthop ?? null;
-  const rule =
-    prefix &&
-    learnedNexthop &&
-    findOverridingPolicy(parseRouterPolicies(view, router), prefix, learnedNexthop);
-  if (!rule) return [];
-  const { _uuid: uuid, priority, match } = rule.policy;
-  const row: RowRef = { database: "nb", table: "Logical_Router_Policy", uuid, name: `${priority} ${match}` };
-  const which = rule.isNarrow ? "matching traffic" : "all traffic";
-  return [
-    {
-      kind: "policy",
-      row,
-      text: `${which}: policy ${priority} (${match}) ${describePolicyAction(rule.policy)}`,
-    },
-  ];
+  const routes = taken.flatMap(({ row }) => {
+    const route = view.nb.Logical_Router_Static_Route.get(row.uuid);
+    return route === undefined || prefix === null ? [] : [{ route, prefix }];
+  });
+  return findDiversions(view, router, routes).map((diversion) => ({
+    kind: diversion.policy === null ? "source-route" : "policy",
+    row: diversion.row,
+    text: describeDiversion(diversion, network),
+  }));
 }

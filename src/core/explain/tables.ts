@@ -3,10 +3,10 @@
  * collects the prefixes exactly as they are stored in the databases, and the second pass reads only the
  * matching rows.
  */
+import { isJsonObject } from "ovsdb-client-ts";
 import { networkKey } from "../model/index.ts";
 import { parseAddress, parsePrefix, prefixContains } from "../net/prefix.ts";
 import { ROUTE_QUOTA } from "../reconcilers/index.ts";
-import { listColumnStrings } from "../state/database-dump.ts";
 import type { FleetDumps, FleetState } from "../state/fleet-state.ts";
 import { iterateDumps } from "../state/fleet-state.ts";
 import type { RowSelection, TableSelection } from "../state/table-selection.ts";
@@ -26,7 +26,7 @@ export const ROUTE_TABLES: TableSelection = {
     Load_Balancer: true,
     Load_Balancer_Group: true,
     Logical_Switch: true,
-    Logical_Switch_Port: ["name", "type", "options"],
+    Logical_Switch_Port: ["name", "type", "options", "addresses", "dynamic_addresses"],
   },
   sb: {
     Chassis: true,
@@ -34,6 +34,7 @@ export const ROUTE_TABLES: TableSelection = {
     Datapath_Binding: true,
     Port_Binding: ["logical_port"],
     Learned_Route: true,
+    Address_Set: ["name", "addresses"],
   },
 };
 
@@ -46,17 +47,27 @@ const DISTINCT_PREFIXES: RowSelection = { columns: ["ip_prefix"], distinct: true
 export const PREFIX_TABLES: TableSelection = {
   icNb: {},
   icSb: { [LARGE_TABLES.icSb]: DISTINCT_PREFIXES },
-  nb: { [LARGE_TABLES.nb]: DISTINCT_PREFIXES },
+  nb: { [LARGE_TABLES.nb]: { ...DISTINCT_PREFIXES, columns: ["ip_prefix", "policy"] } },
   sb: {},
 };
 
-/** Collects the prefixes of all routes as stored, including any host bits. */
-export function collectStoredPrefixes(dumps: FleetDumps): ReadonlySet<string> {
-  const texts = new Set<string>();
-  for (const [, dump] of iterateDumps(dumps))
-    for (const table of Object.values(LARGE_TABLES))
-      for (const text of listColumnStrings(dump, table, "ip_prefix")) texts.add(text);
-  return texts;
+/** The prefixes of all routes as stored, including any host bits. */
+interface StoredPrefixes {
+  readonly destinations: ReadonlySet<string>;
+  /** The prefixes of src-ip routes. Such a route can apply to any destination. */
+  readonly sources: ReadonlySet<string>;
+}
+
+/** Collects the prefixes of all routes. */
+export function collectStoredPrefixes(dumps: FleetDumps): StoredPrefixes {
+  const [destinations, sources] = [new Set<string>(), new Set<string>()];
+  for (const [, { tables }] of iterateDumps(dumps))
+    for (const row of Object.values(LARGE_TABLES).flatMap((table) => tables[table] ?? [])) {
+      const { ip_prefix: text, policy } = isJsonObject(row) ? row : {};
+      // OVSDB encodes an optional value either as an atom or as a set with one element.
+      if (typeof text === "string") ([policy].flat(2).includes("src-ip") ? sources : destinations).add(text);
+    }
+  return { destinations, sources };
 }
 
 /**
@@ -65,21 +76,23 @@ export function collectStoredPrefixes(dumps: FleetDumps): ReadonlySet<string> {
  */
 const MAX_PREFIX_SELECTS = 50;
 
-/**
- * Selects the rows needed to explain one network or address.
- *
- * @param written the result of `collectStoredPrefixes`
- */
-export function selectTablesForNetwork(written: ReadonlySet<string>, asked: string): TableSelection {
+/** Selects the rows needed to explain one network or address. */
+export function selectTablesForNetwork(
+  { destinations, sources }: StoredPrefixes,
+  asked: string,
+): TableSelection {
   const address = parseAddress(asked);
   const network = networkKey(asked);
+  const target = address ?? parsePrefix(network);
   const isMeant = (text: string): boolean => {
-    if (address === null) return networkKey(text) === network;
     const prefix = parsePrefix(text);
-    return prefix !== null && prefixContains(prefix, address);
+    return (
+      networkKey(text) === network || (prefix !== null && target !== null && prefixContains(prefix, target))
+    );
   };
-  const parts = address === null ? findSubnets(written, network) : new Set<string>();
-  const texts = [...written].filter((text) => isMeant(text) || parts.has(networkKey(text)));
+  const parts = address === null ? findSubnets(destinations, network) : new Set<string>();
+  const related = [...destinations].filter((text) => isMeant(text) || parts.has(networkKey(text)));
+  const texts = [...new Set([...related, ...sources])];
   if (texts.length > MAX_PREFIX_SELECTS) return ROUTE_TABLES;
   const selection: RowSelection = { columns: true, where: { column: "ip_prefix", values: texts } };
   return {

@@ -118,7 +118,8 @@ function rankStaticRoutes(
       },
       nexthop: route.nexthop,
       port: findOutputPort(view, router, route)?.name ?? null,
-      routeTable: rank === RANK_CONNECTED ? null : route.route_table,
+      // A route with origin `connected` applies to all route tables, unless the route names a table.
+      routeTable: rank === RANK_CONNECTED && route.route_table === "" ? null : route.route_table,
       rank,
     };
   });
@@ -130,20 +131,6 @@ function findStaticRoutes(
   network: string,
 ): LogicalRouterStaticRoute[] {
   return STATIC_ROUTES_BY_NETWORK.find(view, router, network).filter((route) => route.policy !== "src-ip");
-}
-
-/**
- * Whether ovn-northd treats a static route as a connected route. A connected route applies to all route
- * tables.
- */
-export function isInAllRouteTables(
-  view: ZoneView,
-  router: LogicalRouter,
-  route: LogicalRouterStaticRoute,
-  release: string,
-): boolean {
-  const routes = findStaticRoutes(view, router, networkKey(route.ip_prefix));
-  return getEffectiveRank(routes, route, release) === RANK_CONNECTED;
 }
 
 /**

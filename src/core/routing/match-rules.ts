@@ -39,6 +39,9 @@ export function evaluateMatchRules<R extends MatchRule>(
     if (truth === true && matched === null) matched = rule;
     else if (truth !== false) uncertain.push(rule);
   }
+  // A reroute is uncertain if an allow rule may take precedence over it.
+  if (matched?.action === "reroute" && uncertain.some(isAllowRule))
+    return { matched, blocker: { rule: matched, certain: false } };
   if (matched === null || !isDropRule(matched)) return { matched, blocker: findPossibleBlocker(uncertain) };
   return { matched, blocker: { rule: matched, certain: uncertain.every(isDropRule) } };
 }

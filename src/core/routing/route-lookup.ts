@@ -6,7 +6,8 @@ import type { Address } from "../net/prefix.ts";
 import { clearHostBits, formatPrefix, parseNexthop } from "../net/prefix.ts";
 import type { LogicalRouter, LogicalRouterPort } from "../schema/nb.ts";
 import type { CompetingRoute } from "./best-route.ts";
-import { selectBestRoute } from "./best-route.ts";
+import { DISCARD_NEXTHOP, selectBestRoute } from "./best-route.ts";
+import { detectNorthdRelease } from "./northd-release.ts";
 import { findOutputPort } from "./output-port.ts";
 import type { TracePacket } from "./packet.ts";
 
@@ -41,6 +42,7 @@ export function lookupRoutes(
       view,
       router,
       formatPrefix(clearHostBits({ ...source, length })),
+      destination,
       table,
     );
     if (bySource.length > 0) return bySource;
@@ -52,12 +54,19 @@ function lookupSourceRoutes(
   view: ZoneView,
   router: LogicalRouter,
   network: string,
+  destination: Address,
   table: string,
 ): ForwardingChoice[] {
+  // Before 25.03, a src-ip route that names no route table applies to all tables.
+  const isInTable = (name: string) =>
+    name === table || (name === "" && detectNorthdRelease(view).release < "25.03");
   return STATIC_ROUTES_BY_NETWORK.find(view, router, network)
-    .filter((route) => route.policy === "src-ip" && route.route_table === table)
+    .filter((route) => route.policy === "src-ip" && isInTable(route.route_table))
     .flatMap((route) => {
-      const [port, nexthop] = [findOutputPort(view, router, route), parseNexthop(route.nexthop)];
+      const [port, nexthop] =
+        route.nexthop === DISCARD_NEXTHOP
+          ? [null, destination]
+          : [findOutputPort(view, router, route), parseNexthop(route.nexthop)];
       if (port === undefined || nexthop === null) return [];
       const { _uuid: uuid, ip_prefix: name } = route;
       const row = { database: "nb", table: "Logical_Router_Static_Route", uuid, name } as const;

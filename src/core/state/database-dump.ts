@@ -213,14 +213,6 @@ export function filterDump(dump: DumpResult, selection: DatabaseSelection): Dump
   return { ...dump, tables: Object.fromEntries(kept) };
 }
 
-/** Lists the values of a string column. */
-export function listColumnStrings({ tables }: DatabaseDump, table: string, column: string): string[] {
-  return (tables[table] ?? []).flatMap((row) => {
-    const text = isJsonObject(row) ? row[column] : undefined;
-    return typeof text === "string" ? [text] : [];
-  });
-}
-
 /**
  * Loads a dump into an in-memory database.
  *

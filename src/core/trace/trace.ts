@@ -226,5 +226,5 @@ export const TRACE_TABLES: Readonly<Record<DatabaseName, DatabaseSelection>> = {
     ACL: true,
     Port_Group: true,
   },
-  sb: { ...ROUTE_TABLES.sb, Port_Binding: true, Address_Set: ["name", "addresses"] },
+  sb: { ...ROUTE_TABLES.sb, Port_Binding: true },
 };

@@ -34,11 +34,14 @@ export interface PrefixFleetState {
 export async function readFleetForPrefix(text: string, options: FleetOptions): Promise<PrefixFleetState> {
   const isStored = options.from !== undefined;
   const first = await readDatabases(options, process.env, isStored ? undefined : PREFIX_TABLES);
-  const knownPrefixes = collectStoredPrefixes(first);
+  const stored = collectStoredPrefixes(first);
   const read = async (tables: TableSelection) =>
     buildFleetState(
       isStored ? filterFleetDumps(first, tables) : await readDatabases(options, process.env, tables, first),
     );
-  const fleet = await read(selectTablesForNetwork(knownPrefixes, text));
-  return { fleet: hasRouteLimit(fleet) ? await read(ROUTE_TABLES) : fleet, knownPrefixes };
+  const fleet = await read(selectTablesForNetwork(stored, text));
+  return {
+    fleet: hasRouteLimit(fleet) ? await read(ROUTE_TABLES) : fleet,
+    knownPrefixes: stored.destinations,
+  };
 }

@@ -15,6 +15,12 @@ export function formatRouteVerdict(found: RouteExplanation): string {
   switch (verdict) {
     case "learned":
       return `${what} is learned by ${formatTruncatedNames(learners)}${formatUnusedRouteSuffix(routers)}.`;
+    case "static": {
+      const names = [...new Set(found.staticPaths.map(formatRouterName))];
+      const some = learners.length === 0 ? "" : ` It is learned by ${formatTruncatedNames(learners)}.`;
+      const isDiverted = found.staticPaths.some(({ overrides }) => overrides.length > 0);
+      return `${what} has a static route on ${formatTruncatedNames(names)}${isDiverted ? ", but some traffic does not follow it" : ""}.${some}`;
+    }
     case "advertised":
       return `${what} is advertised by ${formatTruncatedNames([...new Set(found.paths.map(formatRouterName))])}, but there is no other router to learn it.`;
     case "not-found":
@@ -125,15 +131,12 @@ const DOCTOR_REASONS: ReadonlySet<string> = new Set([
 ]);
 
 /** Returns the "Next:" lines for a route explanation. */
-export function suggestRouteCommands({ paths, routers, verdict, prefix }: RouteExplanation): string[] {
+export function suggestRouteCommands(found: RouteExplanation): string[] {
+  const { paths, routers, staticPaths, verdict, prefix } = found;
   if (verdict === "not-found" || prefix === null) return ["Next: ovn-icctl route list"];
-  // If a routing policy overrides the learned route, point the user to the IC0616 check. That check suggests
-  // a policy that exempts the affected traffic.
-  if (
-    verdict === "learned" &&
-    routers.some(({ overrides }) => overrides.some(({ kind }) => kind === "policy"))
-  )
-    return ["Next: ovn-icctl doctor --check IC0616"];
+  const overrides = [...routers, ...staticPaths].flatMap((one) => one.overrides);
+  if (verdict !== "rejected" && overrides.some(({ kind }) => kind === "policy" || kind === "source-route"))
+    return ["Next: ovn-icctl doctor"];
   if (verdict !== "rejected") return [];
   const steps = paths.flatMap((path) =>
     [path, ...path.learnResults].flatMap(({ zone, checks }) => {

@@ -122,13 +122,13 @@ describe("overrides of a learned route", () => {
     [{ ...elsewhere, ip_prefix: "10.0.0.0/8" }, none, []],
     [
       { ...elsewhere, ip_prefix: "10.0.0.0/8" },
-      { match: "ip4.src == 10.1.0.0/24", action: "reroute", nexthops: ["169.254.1.109"] },
-      ["matching traffic: policy 100 (ip4.src == 10.1.0.0/24) reroutes to 169.254.1.109"],
+      { match: "ip4.src == 10.1.0.0/24", action: "reroute", nexthops: ["10.1.0.9"] },
+      ["policy 100 (ip4.src == 10.1.0.0/24) diverts traffic from 10.1.0.2 to 10.2.0.0/24 via 10.1.0.9"],
     ],
     [
       { ...elsewhere, ip_prefix: "10.0.0.0/8" },
       { match: "ip4.dst == 10.2.0.0/16", action: "drop" },
-      ["all traffic: policy 100 (ip4.dst == 10.2.0.0/16) drops"],
+      ["policy 100 (ip4.dst == 10.2.0.0/16) drops traffic from 10.1.0.2 to 10.2.0.0/24"],
     ],
   ])("route %j and policy %j yield %j", (route, policy, overrides) => {
     const given = buildRouterRows([learnedRoute("connected"), route], "24.09.1", { policies: ["p1"] });

@@ -53,7 +53,7 @@ test.each(Array.from({ length: SEED_COUNT }, (_, i) => SEED * 1000 + i))(
       const some = new FleetState(read(selectTablesForNetwork(written, text)));
       const world = hasRouteLimit(some) ? new FleetState(read(ROUTE_TABLES)) : some;
       const question = { text, from: null, to: null };
-      expect(explainRoute(world, question, written)).toEqual(explainRoute(whole, question));
+      expect(explainRoute(world, question, written.destinations)).toEqual(explainRoute(whole, question));
     }
   },
 );

@@ -1,5 +1,6 @@
 import { defineRejectedRouteCheck } from "#core/doctor/framework/rejected-route-check";
 import { enableOptionSpec } from "#core/doctor/shared/route-options";
+import { hasStaticTransitRoute } from "#core/doctor/shared/static-routing";
 
 export const learningOff = defineRejectedRouteCheck({
   code: "IC0602",
@@ -7,5 +8,6 @@ export const learningOff = defineRejectedRouteCheck({
   severity: "info",
   title: "route learning is disabled in a zone",
   reasons: ["learning-off"],
+  appliesTo: ({ view }) => !hasStaticTransitRoute(view),
   ...enableOptionSpec("ic-route-learn"),
 });

@@ -1,94 +1,109 @@
 import { denyRouteFixes } from "#core/diagnostics/fixes";
-import type { FleetCheck } from "#core/doctor/framework/check";
+import type { ZoneCheck } from "#core/doctor/framework/check";
 import type { ZoneView } from "#core/model/index";
+import { getLearnedRouteSource, isLearnedRoute } from "#core/model/index";
+import type { Address } from "#core/net/prefix";
+import type { ForwardingChoice } from "#core/routing/route-lookup";
+import { lookupRoutes } from "#core/routing/route-lookup";
+import { decideForwarding, PROTOCOL_AND_SOURCE_FIELDS } from "#core/routing/router-decision";
 import {
-  findRoutersByStaticRoute,
-  findTransitSwitchOfRouterPort,
-  getLearnedRouteSource,
-  icRouteRef,
-} from "#core/model/index";
-import { hostKey } from "#core/net/port-addresses";
-import { clearHostBits, parseRoutePrefix } from "#core/net/prefix";
-import type { TracePacket } from "#core/trace/index";
-import { lookupRoutes } from "#core/trace/index";
+  buildProbePacket,
+  findNexthopBinding,
+  listProbeAddresses,
+  listTransitRoutes,
+} from "#core/routing/transit-routes";
+import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
+import type { FleetState } from "#core/state/fleet-state";
+
+/** The route that a router selects for a packet from a transit switch. */
+interface Hop {
+  readonly zone: string;
+  readonly view: ZoneView;
+  readonly choice: ForwardingChoice;
+  readonly route: LogicalRouterStaticRoute;
+}
 
 /**
- * Finds static routes that point to another zone and are also advertised to that zone. Traffic loops if both
- * routers select these routes. A connected or more specific route can take precedence in either router.
+ * Finds static routes to another zone whose router sends the traffic back, through a learned or static route
+ * to the same network. A connected route, a more specific route or a policy can break the loop.
  */
-export const routeLoop: FleetCheck = {
+export const routeLoop: ZoneCheck = {
   code: "IC0619",
   leadsTo: "IC0610",
   name: "route-loop",
   severity: "error",
   title: "two zones form a routing loop",
-  requires: ["icSb"],
-  *find({ ic, zones }) {
-    const nameOf = (uuid: string) => ic.icSb.Availability_Zone.get(uuid)?.name ?? "";
-    for (const route of ic.icSb.Route) {
-      if (route.origin !== "static") continue;
-      const advertiser = zones.get(nameOf(route.availability_zone));
-      const view = advertiser?.view ?? null;
-      const source = view?.nb.Logical_Router_Static_Route.get(route.external_ids.get("nb-id") ?? "");
-      const routers = view === null || source === undefined ? [] : findRoutersByStaticRoute(view, source);
-      const router = routers.find(({ _uuid }) => _uuid === route.external_ids.get("lr-id")) ?? routers[0];
-      if (advertiser === undefined || view === null || source === undefined || router === undefined) continue;
-      const candidates = ic.icSbIndexes.portByAddress.find(hostKey(source.nexthop) ?? "");
-      if (candidates.length === 0) continue;
-      const [other] = listProbePackets(route.ip_prefix).flatMap((packet) => {
-        const choice = lookupRoutes(view, router, packet, source.route_table).find(
-          (one) => one.route?.row.uuid === source._uuid,
+  *findIn({ name: zone, view }, _planned, fleet) {
+    for (const router of view.nb.Logical_Router)
+      for (const { route, prefix } of listTransitRoutes(view, router, "static")) {
+        const [back] = listProbeAddresses(prefix).flatMap((to) =>
+          listReturnHops(fleet, view, router, route, to),
         );
-        const transitSwitch =
-          choice?.port == null ? undefined : findTransitSwitchOfRouterPort(view, choice.port);
-        const next = candidates.find((port) => port.transit_switch === transitSwitch);
-        const zone = zones.get(nameOf(next?.availability_zone ?? ""));
-        if (next === undefined || zone?.view == null || zone === advertiser) return [];
-        return selectsLearnedRoute(zone.view, next.logical_port, packet, route._uuid) ? [zone] : [];
-      });
-      if (other === undefined) continue;
-      yield {
-        zone: advertiser.name,
-        text:
-          `routing loop for ${route.ip_prefix}: zone ${advertiser.name} routes it to zone ${other.name} (via ${source.nexthop}) ` +
-          `and also advertises it, so zone ${other.name} routes it back`,
-        rows: [icRouteRef(route)],
-        fix: denyRouteFixes("adv", advertiser.name, view, router, route._uuid, route.ip_prefix),
-      };
-    }
+        if (back === undefined) continue;
+        const isLearned = isLearnedRoute(back.route);
+        const cause = isLearned
+          ? `and also advertises it, so zone ${back.zone} routes it back`
+          : `and zone ${back.zone} has a static route back`;
+        yield {
+          zone,
+          text: `routing loop for ${route.ip_prefix}: zone ${zone} routes it to zone ${back.zone} (via ${route.nexthop}) ${cause}`,
+          rows: [
+            {
+              database: "nb",
+              table: "Logical_Router_Static_Route",
+              uuid: route._uuid,
+              name: route.ip_prefix,
+            },
+          ],
+          key: (isLearned ? [route._uuid] : [route._uuid, back.route._uuid].sort()).join(" "),
+          fix: isLearned
+            ? denyRouteFixes("adv", zone, view, router, getLearnedRouteSource(back.route), route.ip_prefix)
+            : [],
+        };
+      }
   },
 };
 
-/** Returns packets to the first address of a prefix and to the first address of its upper half. */
-function listProbePackets(text: string): TracePacket[] {
-  const prefix = parseRoutePrefix(text);
-  if (prefix === null) return [];
-  const { family, words, length } = clearHostBits(prefix);
-  const upperHalf = words.map((word, i) =>
-    i === length >> 5 ? (word | (0x80000000 >>> (length & 31))) >>> 0 : word,
+/** Lists the next router's routes that return a packet to `route`. */
+function listReturnHops(
+  fleet: FleetState,
+  view: ZoneView,
+  router: LogicalRouter,
+  { _uuid: uuid, route_table: table }: LogicalRouterStaticRoute,
+  destination: Address,
+): Hop[] {
+  const choice = lookupRoutes(view, router, buildProbePacket(destination), table).find(
+    ({ route }) => route?.row.uuid === uuid,
   );
-  const source = { family, words: words.map(() => 0) };
-  return [words, upperHalf].map((one) => ({
-    source,
-    destination: { family, words: one },
-    service: null,
-    isReply: false,
-  }));
+  if (choice === undefined) return [];
+  return listNextHops(fleet, view, choice, destination).filter(
+    (back) =>
+      back.choice.route?.network === choice.route?.network &&
+      listNextHops(fleet, back.view, back.choice, destination).some(({ route }) => route._uuid === uuid),
+  );
 }
 
-/** Checks whether the router behind a transit switch port forwards a packet by a copy of an IC-SB route. */
-function selectsLearnedRoute(
-  view: ZoneView,
-  switchPort: string,
-  packet: TracePacket,
-  icRoute: string,
-): boolean {
+/** Lists the routes that the router behind a transit next hop selects, unless a policy certainly intervenes. */
+function listNextHops(
+  { ic, zones }: FleetState,
+  from: ZoneView,
+  choice: ForwardingChoice,
+  to: Address,
+): Hop[] {
+  const binding = findNexthopBinding(from, choice);
+  const zone = ic.icSb.Availability_Zone.get(binding?.availability_zone ?? "")?.name ?? "";
+  const view = zones.get(zone)?.view ?? null;
+  if (binding === undefined || view === null || view === from) return [];
   const { switchPortByName, routerPortByName, routerByPort } = view.nbIndexes;
-  const port = routerPortByName.get(switchPortByName.get(switchPort)?.options.get("router-port") ?? "");
-  const router = port && routerByPort.get(port._uuid);
-  if (port === undefined || router === undefined) return false;
-  return lookupRoutes(view, router, packet, port.options.get("route_table") ?? "").some((choice) => {
-    const selected = view.nb.Logical_Router_Static_Route.get(choice.route?.row.uuid ?? "");
-    return selected !== undefined && getLearnedRouteSource(selected) === icRoute;
+  const inport = routerPortByName.get(
+    switchPortByName.get(binding.logical_port)?.options.get("router-port") ?? "",
+  );
+  const router = inport && routerByPort.get(inport._uuid);
+  if (inport === undefined || router === undefined) return [];
+  const input = { inport, packet: buildProbePacket(to), unknownFields: PROTOCOL_AND_SOURCE_FIELDS };
+  const { blocker, choices } = decideForwarding(view, router, input);
+  return (blocker?.certain === true ? [] : choices).flatMap((next) => {
+    const route = view.nb.Logical_Router_Static_Route.get(next.route?.row.uuid ?? "");
+    return route === undefined ? [] : [{ zone, view, choice: next, route }];
   });
 }

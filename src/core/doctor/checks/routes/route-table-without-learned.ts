@@ -1,41 +1,41 @@
 import { removeOptionFix } from "#core/diagnostics/fixes";
 import type { ZoneCheck } from "#core/doctor/framework/check";
-import { detectNorthdRelease, isInAllRouteTables } from "#core/explain/index";
 import type { ZoneView } from "#core/model/index";
+import { routerPortRef, routerRef } from "#core/model/index";
+import { formatPrefix } from "#core/net/prefix";
+import { detectNorthdRelease } from "#core/routing/northd-release";
+import { lookupRoutes } from "#core/routing/route-lookup";
+import { getRouteTable } from "#core/routing/router-decision";
+import type { TransitRoute } from "#core/routing/transit-routes";
 import {
-  isLearnedRoute,
-  isTransitPort,
-  networkKey,
-  routerPortRef,
-  routerRef,
-  STATIC_ROUTES_BY_NETWORK,
-} from "#core/model/index";
-import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
+  buildProbePacket,
+  isOnTransitSwitch,
+  listProbeAddresses,
+  listTransitRoutes,
+} from "#core/routing/transit-routes";
+import type { LogicalRouter } from "#core/schema/nb";
 
 export const routeTableWithoutLearned: ZoneCheck = {
   code: "IC0617",
   name: "route-table-without-learned",
   severity: "warning",
-  title: "a router port uses a route table that lacks learned routes",
+  title: "a router port uses a route table that lacks routes to other zones",
   *findIn({ name: zone, view }) {
-    const { release, certain } = detectNorthdRelease(view);
-    if (!certain) return;
+    if (!detectNorthdRelease(view).certain) return;
     for (const router of view.nb.Logical_Router) {
+      const missingByTable = new Map<string, TransitRoute | undefined>();
       for (const uuid of router.ports) {
         const port = view.nb.Logical_Router_Port.get(uuid);
-        const table = port?.options.get("route_table") ?? "";
-        if (port === undefined || table === "" || isTransitPort(view, router, port)) continue;
-        const isOut = (route: LogicalRouterStaticRoute) =>
-          route.route_table !== table &&
-          !isInAllRouteTables(view, router, route, release) &&
-          !hasOwnRoute(view, router, table, route.ip_prefix);
-        const example = findLearnedRoute(view, router, isOut);
+        const table = getRouteTable(port ?? null);
+        if (port === undefined || table === "" || isOnTransitSwitch(view, port)) continue;
+        if (!missingByTable.has(table)) missingByTable.set(table, findMissingRoute(view, router, table));
+        const example = missingByTable.get(table)?.route;
         if (example === undefined) continue;
         const subject = routerPortRef(port);
         yield {
           zone,
           text:
-            `port ${port.name} uses route table ${table}, which lacks routes that router ${router.name} learned, ` +
+            `port ${port.name} uses route table ${table}, which lacks routes of router ${router.name} to other zones, ` +
             `e.g. ${example.ip_prefix}`,
           rows: [subject, routerRef(router)],
           fix: [
@@ -50,21 +50,21 @@ export const routeTableWithoutLearned: ZoneCheck = {
   },
 };
 
-/** Returns the router's first learned route that satisfies `predicate`. */
-function findLearnedRoute(
-  { nb }: ZoneView,
-  router: LogicalRouter,
-  predicate: (route: LogicalRouterStaticRoute) => boolean,
-): LogicalRouterStaticRoute | undefined {
-  for (const uuid of router.static_routes) {
-    const route = nb.Logical_Router_Static_Route.get(uuid);
-    if (route !== undefined && isLearnedRoute(route) && predicate(route)) return route;
+/**
+ * Finds a route to another zone that a route table lacks. The table does not lack the route if the table has
+ * its own route to the same network, or any route that leads the traffic to a transit switch.
+ */
+function findMissingRoute(view: ZoneView, router: LogicalRouter, table: string): TransitRoute | undefined {
+  for (const candidate of listTransitRoutes(view, router)) {
+    const { route, prefix } = candidate;
+    const isRouted =
+      route.route_table === table ||
+      listProbeAddresses(prefix).some((address) =>
+        lookupRoutes(view, router, buildProbePacket(address), table).some(
+          (choice) => isOnTransitSwitch(view, choice.port) || choice.route?.network === formatPrefix(prefix),
+        ),
+      );
+    if (!isRouted) return candidate;
   }
   return undefined;
-}
-
-function hasOwnRoute(view: ZoneView, router: LogicalRouter, table: string, prefix: string): boolean {
-  return STATIC_ROUTES_BY_NETWORK.find(view, router, networkKey(prefix)).some(
-    (route) => route.route_table === table,
-  );
 }

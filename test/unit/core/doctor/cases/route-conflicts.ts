@@ -18,10 +18,12 @@ const setPeerOptions = (more: object) => (fixture: FleetFixture) =>
   fixture.set("az2.nb", "NB_Global", "az2", { options: more });
 
 /** Adds a static route to az1's router, in addition to the router's learned route. */
-const addStaticRoute = (prefix: string, nexthop: string) => (fixture: FleetFixture) =>
-  fixture
-    .add("az1.nb", "Logical_Router_Static_Route", { _uuid: "own", ip_prefix: prefix, nexthop })
-    .set("az1.nb", "Logical_Router", "lr1", { static_routes: ["10.0.2.1/24", "own"] });
+const addStaticRoute =
+  (prefix: string, nexthop: string, policy = "dst-ip") =>
+  (fixture: FleetFixture) =>
+    fixture
+      .add("az1.nb", "Logical_Router_Static_Route", { _uuid: "own", ip_prefix: prefix, nexthop, policy })
+      .set("az1.nb", "Logical_Router", "lr1", { static_routes: ["10.0.2.1/24", "own"] });
 
 const addLoadBalancer = (fixture: FleetFixture) =>
   fixture
@@ -61,6 +63,32 @@ const addPolicies =
         })),
       )
       .set("az1.nb", "Logical_Router", "lr1", { policies: rows.map(([priority]) => String(priority)) });
+
+const addPeerStaticRoute = (prefix: string, nexthop: string) => (fixture: FleetFixture) =>
+  fixture
+    .add("az2.nb", "Logical_Router_Static_Route", { _uuid: "peer", ip_prefix: prefix, nexthop })
+    .set("az2.nb", "Logical_Router", "lr2", { static_routes: ["10.0.1.1/24", "peer"] });
+
+const addAddressSet = (name: string, address: string) => (fixture: FleetFixture) =>
+  fixture.add("az1.sb", "Address_Set", { name, addresses: [address] });
+
+/** Adds the policies with which Incus drops every packet whose source is outside `allowed`. */
+const addSpoofingProtection = (allowed: string) =>
+  combine(
+    addAddressSet("routes", allowed),
+    addPolicies(
+      [600, '(inport == "lr1-ls1" && ip4 && ip4.src == $routes)', "allow"],
+      [500, '(inport == "lr1-ls1")', "drop"],
+    ),
+  );
+
+/** Adds kube-ovn's gateway policy for one pod, and an exemption for the destination `allowed`. */
+const addKubeOvnPolicies = (allowed: string) =>
+  combine(
+    addAddressSet("node1_ip4", "10.0.1.13"),
+    addPolicies([29500, `ip4.dst == ${allowed}`, "allow"], [29000, "ip4.src == $node1_ip4", "reroute"]),
+    (fixture) => fixture.set("az1.nb", "Logical_Router", "lr1", { external_ids: { vendor: "kube-ovn" } }),
+  );
 
 /** Adds a static route that az1 advertises and az2 has learned. */
 const addReturnRoute = (nexthop: string) =>
@@ -143,9 +171,83 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
     addPolicies(
       [100, "ip4.src == 10.0.1.0/24", "reroute"],
       [110, "ip4.dst == {10.0.0.0/8, 11.0.0.0/8}", "allow"],
-      [120, 'inport == "lr1-ls1" || ip4', "drop"],
+      [120, 'inport == "lr1-ts1" || ip6', "drop"],
       [130, "ip4 && ip4.dst == 10.0.2.128/25", "drop"],
     ),
+  ],
+  [
+    "IC0616",
+    // The protection against spoofing omits the local network. An allow policy would disable the protection.
+    addSpoofingProtection("10.0.7.0/24"),
+    [],
+    addSpoofingProtection("10.0.1.0/24"),
+  ],
+  [
+    "IC0616",
+    // An allow policy above the reroute would also bypass the drop policy.
+    addPolicies([100, "ip4.src == 10.0.1.0/25", "reroute"], [50, "ip4.src == 10.0.7.0/24", "drop"]),
+    [],
+    addPolicies([100, "ip4.src == 10.0.7.0/25", "reroute"], [50, "tcp.dst == 22", "drop"]),
+  ],
+  [
+    "IC0616",
+    // kube-ovn adds no allow policy for a static route.
+    combine(addStaticRoute("10.9.0.0/16", "169.254.100.2"), addKubeOvnPolicies("10.0.2.0/24")),
+    ["az1: ovn-nbctl lr-policy-add lr1 29001 ip4.dst == 10.9.0.0/16 allow ?"],
+    combine(addStaticRoute("10.9.0.0/16", "169.254.100.2"), addKubeOvnPolicies("{10.0.2.0/24, 10.9.0.0/16}")),
+  ],
+  [
+    "IC0630",
+    addStaticRoute("10.0.1.13", "10.0.1.9", "src-ip"),
+    ["az1: ovn-nbctl lr-policy-add lr1 1 ip4.dst == 10.0.2.0/24 reroute 169.254.100.2 ?"],
+    // At the same prefix length, the destination route wins.
+    addStaticRoute("10.0.1.0/24", "10.0.1.9", "src-ip"),
+  ],
+  [
+    "IC0630",
+    addStaticRoute("10.0.1.13", "discard", "src-ip"),
+    [],
+    addStaticRoute("10.0.1.13", "169.254.100.2", "src-ip"),
+  ],
+  [
+    "IC0631",
+    addPolicies([100, "ip4.dst == 10.0.2.0/24", "drop"]),
+    [],
+    addPolicies([100, "ip4.dst == 10.0.2.128/25", "drop"], [90, "tcp.dst == 22", "drop"]),
+  ],
+  [
+    "IC0631",
+    addPolicies([100, "tcp.dst == 443", "allow"], [90, "ip4", "reroute"]),
+    [],
+    addPolicies([100, "ip4", "allow"], [90, "ip4", "reroute"]),
+  ],
+  [
+    "IC0632",
+    addKubeOvnPolicies("10.0.7.0/24"),
+    ["az1: ovn-nbctl lr-policy-add lr1 29001 ip4.dst == 10.0.2.0/24 allow ?"],
+    addKubeOvnPolicies("10.0.2.0/24"),
+  ],
+  [
+    "IC0601",
+    combine(setZoneOptions({ "ic-route-adv": "false" }), addPeerStaticRoute("10.9.0.0/16", "10.0.2.9")),
+    ["az1: ovn-nbctl set NB_Global . options:ic-route-adv=true ?"],
+    combine(setZoneOptions({ "ic-route-adv": "false" }), addPeerStaticRoute("10.0.1.0/24", "169.254.100.1")),
+  ],
+  [
+    "IC0602",
+    combine(setZoneOptions({ "ic-route-learn": "false" }), addStaticRoute("10.9.0.0/16", "10.0.1.9")),
+    ["az1: ovn-nbctl set NB_Global . options:ic-route-learn=true ?"],
+    combine(setZoneOptions({ "ic-route-learn": "false" }), addStaticRoute("10.0.2.0/24", "169.254.100.2")),
+  ],
+  [
+    "IC0619",
+    combine(
+      addStaticRoute("10.9.0.0/16", "169.254.100.2"),
+      addPeerStaticRoute("10.9.0.0/16", "169.254.100.1"),
+    ),
+    [],
+    // A policy drops the traffic before it can loop.
+    combine(addReturnRoute("169.254.100.2"), addPolicies([100, "ip4.dst == 10.9.0.0/16", "drop"])),
   ],
   [
     "IC0617",

@@ -1,0 +1,109 @@
+/** Selects the source addresses for which a router's decision must be evaluated. */
+import type { ZoneView } from "../model/index.ts";
+import { hostKeys } from "../net/port-addresses.ts";
+import type { Address, Prefix } from "../net/prefix.ts";
+import {
+  clearHostBits,
+  formatPrefix,
+  isLinkLocal,
+  isSameAddress,
+  parseAddress,
+  parsePrefix,
+  prefixContains,
+} from "../net/prefix.ts";
+import type { LogicalRouter, LogicalRouterPort } from "../schema/nb.ts";
+import { isOnTransitSwitch, listProbeAddresses } from "./transit-routes.ts";
+
+/** A host behind a router. */
+export interface TrafficSource {
+  readonly inport: LogicalRouterPort;
+  readonly address: Address;
+}
+
+/** The networks that one comparison in a policy tests, or the networks of similar src-ip routes. */
+export type PrefixGroup = readonly Prefix[];
+
+const ADDRESS_COMPARISON = /\bip[46]\.(src|dst)\s*([=!]=)\s*(\{[^}]*\}|[^\s)&|]+)/g;
+
+/** Lists the comparisons of the source or destination address in a match. Address sets are expanded. */
+export function listAddressComparisons(
+  { sbIndexes }: ZoneView,
+  match: string,
+  field: "src" | "dst",
+): { readonly isEquality: boolean; readonly prefixes: PrefixGroup }[] {
+  return [...match.matchAll(ADDRESS_COMPARISON)]
+    .filter(([, name]) => name === field)
+    .map(([, , relation, operand = ""]) => ({
+      isEquality: relation === "==",
+      prefixes: operand
+        .split(/[\s{},]+/)
+        .flatMap((text) =>
+          text.startsWith("$") ? (sbIndexes.addressSetByName.get(text.slice(1))?.addresses ?? []) : [text],
+        )
+        .flatMap((text) => parsePrefix(text) ?? []),
+    }));
+}
+
+/** Returns a function that maps two addresses to the same key if the same groups contain both addresses. */
+export function createAddressClassifier(groups: readonly PrefixGroup[]): (address: Address) => string {
+  const groupsByNetwork = new Map<string, number[]>();
+  const lengths = { 4: new Set<number>(), 6: new Set<number>() };
+  for (const [i, group] of groups.entries())
+    for (const prefix of group) {
+      const network = formatPrefix(clearHostBits(prefix));
+      groupsByNetwork.set(network, [...(groupsByNetwork.get(network) ?? []), i]);
+      lengths[prefix.family].add(prefix.length);
+    }
+  return (address) =>
+    [...lengths[address.family]]
+      .flatMap((length) => groupsByNetwork.get(formatPrefix(clearHostBits({ ...address, length }))) ?? [])
+      .join();
+}
+
+/**
+ * Lists one host for each set of hosts that `groups` cannot distinguish, on each of the router's networks.
+ * Transit ports and uplinks are omitted. If a network has no known hosts, example addresses represent it.
+ */
+export function listTrafficSources(
+  view: ZoneView,
+  router: LogicalRouter,
+  groups: readonly PrefixGroup[],
+): TrafficSource[] {
+  const classify = createAddressClassifier(groups);
+  const ports = router.ports.flatMap((uuid) => view.nb.Logical_Router_Port.get(uuid) ?? []);
+  return ports
+    .filter((port) => port.enabled !== false && !isOnTransitSwitch(view, port) && !isUplink(view, port))
+    .flatMap((inport) => {
+      const hosts = listHostAddresses(view, inport);
+      const networks = inport.networks.flatMap((text) => parsePrefix(text) ?? []);
+      return networks.flatMap((network) => {
+        if (isLinkLocal(network)) return [];
+        const known = hosts.filter((host) => prefixContains(network, host));
+        const addresses = known.length > 0 ? known : listExampleAddresses(network, groups);
+        // Reverse the list, so that the map keeps the first address of each class.
+        const byClass = new Map(addresses.toReversed().map((address) => [classify(address), address]));
+        return [...byClass.values()].reverse().map((address) => ({ inport, address }));
+      });
+    });
+}
+
+function isUplink({ sbIndexes }: ZoneView, { name }: LogicalRouterPort): boolean {
+  return sbIndexes.portByName.has(`cr-${name}`);
+}
+
+/** Lists the addresses of the ports on a router port's switch, in a stable order. */
+function listHostAddresses({ nb, nbIndexes }: ZoneView, { name }: LogicalRouterPort): Address[] {
+  const texts = nbIndexes.switchPortByRouterPort
+    .find(name)
+    .flatMap(({ _uuid }) => nb.Logical_Switch.index("ports").get(_uuid)?.ports ?? [])
+    .flatMap((uuid) => nb.Logical_Switch_Port.get(uuid) ?? [])
+    .filter(({ type }) => type === "")
+    .flatMap(({ addresses, dynamic_addresses: dynamic }) => hostKeys([...addresses, dynamic ?? ""]));
+  return texts.sort().flatMap((text) => parseAddress(text) ?? []);
+}
+
+/** Returns addresses in the network of a router port, and in each of its subnets that a group contains. */
+function listExampleAddresses(network: Prefix, groups: readonly PrefixGroup[]): Address[] {
+  const subnets = groups.flat().filter((prefix) => prefixContains(network, prefix));
+  return [network, ...subnets].flatMap(listProbeAddresses).filter((one) => !isSameAddress(one, network));
+}
