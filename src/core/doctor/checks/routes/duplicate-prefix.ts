@@ -1,6 +1,9 @@
 import type { FleetCheck } from "#core/doctor/framework/check";
 import { getAdvertisedNetworks, getZoneName, MAX_FINDINGS } from "#core/doctor/shared/advertised-networks";
 import { icRouteRef } from "#core/model/index";
+import { hostKey } from "#core/net/port-addresses";
+import type { Route } from "#core/schema/ic-sb";
+import type { FleetState } from "#core/state/fleet-state";
 
 export const duplicatePrefix: FleetCheck = {
   code: "IC0608",
@@ -11,9 +14,9 @@ export const duplicatePrefix: FleetCheck = {
   *find(fleet) {
     let found = 0;
     for (const [network, { routes }] of getAdvertisedNetworks(fleet)) {
-      const [first, ...others] = [...routes.values()].sort((a, b) =>
-        getZoneName(fleet, a) < getZoneName(fleet, b) ? -1 : 1,
-      );
+      const [first, ...others] = [...routes.values()]
+        .filter((route) => !leadsToAdvertiser(fleet, route, routes))
+        .sort((a, b) => (getZoneName(fleet, a) < getZoneName(fleet, b) ? -1 : 1));
       if (first === undefined || others.length === 0 || ++found > MAX_FINDINGS) continue;
       // If the routes have different origins, include the origins in the message. A static route to another
       // zone's connected network is usually obsolete.
@@ -31,3 +34,19 @@ export const duplicatePrefix: FleetCheck = {
     }
   },
 };
+
+/**
+ * Checks whether a route comes from a static route whose next hop is in another zone that advertises the same
+ * network. Traffic then reaches that zone on either path.
+ */
+function leadsToAdvertiser(fleet: FleetState, route: Route, byZone: ReadonlyMap<string, Route>): boolean {
+  if (route.origin !== "static" || byZone.size < 2) return false;
+  const view = fleet.zones.get(getZoneName(fleet, route))?.view;
+  const source = view?.nb.Logical_Router_Static_Route.get(route.external_ids.get("nb-id") ?? "");
+  return (
+    source !== undefined &&
+    fleet.ic.icSbIndexes.portByAddress
+      .find(hostKey(source.nexthop) ?? "")
+      .some(({ availability_zone: zone }) => zone !== route.availability_zone && byZone.has(zone))
+  );
+}

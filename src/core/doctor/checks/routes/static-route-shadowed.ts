@@ -3,6 +3,7 @@ import type { ZoneCheck } from "#core/doctor/framework/check";
 import { selectBestRoute } from "#core/explain/index";
 import type { RowRef } from "#core/model/index";
 import { getLearnedRouteSource, isLearnedRoute, networkKey, routerRef } from "#core/model/index";
+import { hostKey } from "#core/net/port-addresses";
 
 /** Since 25.03, ovn-northd ranks another zone's connected routes above static routes. */
 export const staticRouteShadowed: ZoneCheck = {
@@ -14,7 +15,7 @@ export const staticRouteShadowed: ZoneCheck = {
     for (const router of view.nb.Logical_Router) {
       for (const uuid of router.static_routes) {
         const own = view.nb.Logical_Router_Static_Route.get(uuid);
-        if (own === undefined || isLearnedRoute(own)) continue;
+        if (own === undefined || isLearnedRoute(own) || own.policy === "src-ip") continue;
         const network = networkKey(own.ip_prefix);
         // Fast path: most networks have only one route.
         if (view.nbIndexes.routeByNetwork.count(network) < 2) continue;
@@ -23,6 +24,8 @@ export const staticRouteShadowed: ZoneCheck = {
         const loses = candidates.some(({ row, best }) => row.uuid === uuid && !best);
         const learned = view.nb.Logical_Router_Static_Route.get(winner?.row.uuid ?? "");
         if (!northd.certain || !loses || learned === undefined) continue;
+        // The choice has no effect if both routes lead to the same router.
+        if (hostKey(own.nexthop) === hostKey(learned.nexthop)) continue;
         const row: RowRef = {
           database: "nb",
           table: "Logical_Router_Static_Route",

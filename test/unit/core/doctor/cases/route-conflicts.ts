@@ -91,14 +91,14 @@ const addKubeOvnPolicies = (allowed: string) =>
   );
 
 /** Adds a static route that az1 advertises and az2 has learned. */
-const addReturnRoute = (nexthop: string) =>
-  combine(addStaticRoute("10.9.0.0/16", nexthop), (fixture) =>
+const addReturnRoute = (nexthop: string, prefix = "10.9.0.0/16") =>
+  combine(addStaticRoute(prefix, nexthop), (fixture) =>
     fixture
       .add("ic.sb", "Route", {
         _uuid: "more",
         transit_switch: "ts1",
         availability_zone: "az1",
-        ip_prefix: "10.9.0.0/16",
+        ip_prefix: prefix,
         nexthop: "169.254.100.1",
         origin: "static",
         external_ids: {
@@ -108,7 +108,7 @@ const addReturnRoute = (nexthop: string) =>
       })
       .add("az2.nb", "Logical_Router_Static_Route", {
         _uuid: "back",
-        ip_prefix: "10.9.0.0/16",
+        ip_prefix: prefix,
         nexthop: "169.254.100.1",
         external_ids: { "ic-learned-route": labelToUuid("icSb", "Route", "more") },
         options: { origin: "static" },
@@ -255,6 +255,20 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
     ["az1: ovn-nbctl remove Logical_Router_Port lr1-ls1 options route_table ?"],
     // Learned connected routes apply to all route tables.
     combine(setNorthdRelease("23.03.1"), setRouteTable),
+  ],
+  ["IC0608", addReturnRoute("10.0.1.9", "10.0.2.0/24"), [], addReturnRoute("169.254.100.2", "10.0.2.0/24")],
+  [
+    "IC0619",
+    addReturnRoute("169.254.100.2"),
+    ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-adv=10.9.0.0/16"],
+    // Zone az2 learns its own network back, but prefers the connected route.
+    addReturnRoute("169.254.100.2", "10.0.2.0/24"),
+  ],
+  [
+    "IC0618",
+    combine(setNorthdRelease("25.03.1"), addStaticRoute("10.0.2.0/24", "169.254.100.9")),
+    ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.2.0/24"],
+    combine(setNorthdRelease("25.03.1"), addStaticRoute("10.0.2.0/24", "169.254.100.2")),
   ],
   [
     "IC0618",
