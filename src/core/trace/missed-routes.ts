@@ -7,11 +7,11 @@ import { explainRoute } from "../explain/index.ts";
 import type { ZoneView } from "../model/index.ts";
 import { memoizeByRow } from "../model/index.ts";
 import { formatAddress, isSameAddress, parsePrefix } from "../net/prefix.ts";
+import { lookupRoutes } from "../routing/route-lookup.ts";
 import type { LogicalRouter } from "../schema/nb.ts";
 import type { FleetState } from "../state/fleet-state.ts";
 import type { TraceEndpoint } from "./endpoints.ts";
 import { findPortSwitch, isOnTransitSwitch, listSwitchPorts } from "./port-lookup.ts";
-import { lookupRoutes } from "./route-lookup.ts";
 import type { TraceObstacle, TraceStep } from "./steps.ts";
 import type { TraceState } from "./trace-state.ts";
 

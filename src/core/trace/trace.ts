@@ -4,13 +4,13 @@ import { ROUTE_TABLES } from "../explain/index.ts";
 import type { DatabaseName, RowRef } from "../model/index.ts";
 import type { Address } from "../net/prefix.ts";
 import { formatAddress } from "../net/prefix.ts";
+import type { TracePacket, TraceService } from "../routing/packet.ts";
+import { reversePacket } from "../routing/packet.ts";
 import type { FleetState, UnavailableDatabase } from "../state/fleet-state.ts";
 import { listUnavailableDatabases } from "../state/fleet-state.ts";
 import type { DatabaseSelection } from "../state/table-selection.ts";
 import type { TraceEndpoint } from "./endpoints.ts";
 import { addMissedRoute } from "./missed-routes.ts";
-import type { TracePacket, TraceService } from "./packet.ts";
-import { reversePacket } from "./packet.ts";
 import type { TraceObstacle, TraceStep } from "./steps.ts";
 import type { AddressRewrite, TraceState } from "./trace-state.ts";
 import { walkPaths } from "./walk.ts";
@@ -238,5 +238,5 @@ export const TRACE_TABLES: Readonly<Record<DatabaseName, DatabaseSelection>> = {
     ACL: true,
     Port_Group: true,
   },
-  sb: { ...ROUTE_TABLES.sb, Port_Binding: true, Address_Set: ["name", "addresses"] },
+  sb: { ...ROUTE_TABLES.sb, Port_Binding: true },
 };

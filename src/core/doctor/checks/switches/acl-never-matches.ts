@@ -1,8 +1,8 @@
 import type { ZoneCheck } from "#core/doctor/framework/check";
 import type { ZoneView } from "#core/model/index";
 import { switchRef } from "#core/model/index";
+import { evaluateMatch } from "#core/routing/match-expression";
 import type { ACL, LogicalSwitchPort } from "#core/schema/nb";
-import { evaluateMatch } from "#core/trace/match-expression";
 
 /**
  * On a transit switch, the sending zone applies its from-lport ACLs and the receiving zone applies its to-lport
