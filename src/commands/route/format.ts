@@ -7,6 +7,7 @@ import type {
   RuleResult,
 } from "#core/explain/index";
 import { findNextFailedRule, listFailedRules } from "#core/explain/index";
+import { networkKey, normalizeRouteName } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import type { TerminalPalette } from "../shared/colours.ts";
 import {
@@ -70,8 +71,8 @@ function formatPathRows(path: RoutePath, verbose: boolean): string[][] {
   const { prefix, source, transitSwitch, advertised, checks } = path;
   const where =
     transitSwitch === null ? formatRouterName(path) : `${formatRouterName(path)} to ${transitSwitch}`;
-  const from = `${prefix}, ${path.origin ?? ""} ${source.table} ${source.name || source.uuid}`;
-  const end = advertised === null ? [] : [["", "advertised", advertised.name]];
+  const from = `${networkKey(prefix)}, ${path.origin ?? ""} ${source.table} ${source.name || source.uuid}`;
+  const end = advertised === null ? [] : [["", "advertised", normalizeRouteName(advertised.name)]];
   const [first] = listFailedRules(checks);
   const rows = [[where, "from", from], ...formatRuleRows(checks, first, verbose), ...end];
   return [
@@ -87,7 +88,7 @@ function formatLearnRows(path: RoutePath, learnResult: LearnResult, verbose: boo
   const end =
     learnResult.learned === null
       ? []
-      : [["", "learned", `${learnResult.learned.table} ${learnResult.learned.name}`]];
+      : [["", "learned", `${learnResult.learned.table} ${normalizeRouteName(learnResult.learned.name)}`]];
   const [stop] = listFailedRules(learnResult.state === "not-reached" ? checks : learnResult.checks);
   const [top = ["", "", ""], ...rest] = [...formatRuleRows(learnResult.checks, stop, verbose), ...end];
   return [[where, ...top.slice(1)], ...rest];
@@ -101,7 +102,7 @@ function formatRouterRows(router: RouterOutcome): string[][] {
   const northd = release === "" ? "" : ` (northd ${release}${certain ? "" : ", inferred from the schema"})`;
   const rows = candidates.map(({ kind, row, nexthop, best }) => [
     best ? "selected" : "not selected",
-    `${kind} ${row.name}${nexthop === null ? "" : ` via ${nexthop}`}`,
+    `${kind} ${normalizeRouteName(row.name)}${nexthop === null ? "" : ` via ${nexthop}`}`,
   ]);
   const allRows = [
     ...(candidates.length > 1 ? rows : []),
@@ -142,7 +143,8 @@ function formatRuleRows(
         ? ""
         : `: only ${formatTruncatedNames(result.moreSpecific)} is allowed`;
     const reason = `${formatCause(result)}${near}`;
-    return reason.startsWith(result.rule) ? reason : `${result.rule}: ${reason}`;
+    const isComplete = result.reason === "zone-drained" || reason.startsWith(result.rule);
+    return isComplete ? reason : `${result.rule}: ${reason}`;
   };
   if (verbose) return results.map((result) => ["", RULE_STATE_LABELS[result.state], formatRule(result)]);
   const passed = results.filter(({ state }) => state === "passed").length;

@@ -2,7 +2,16 @@
 
 import { isUuid } from "ovsdb-client-ts";
 import type { RowRef, ZoneView } from "../model/index.ts";
-import { findRoutersByStaticRoute, listTransitPorts, networkKey, routerPortRef } from "../model/index.ts";
+import {
+  detectController,
+  findRoutersByStaticRoute,
+  hasOvnBehavior,
+  listTransitPorts,
+  nbGlobalRef,
+  networkKey,
+  routerPortRef,
+  supportsOption,
+} from "../model/index.ts";
 import type { LogicalRouter } from "../schema/nb.ts";
 import type { Chassis, ServiceMonitor } from "../schema/sb.ts";
 import type { LoadedZone } from "../state/fleet-state.ts";
@@ -161,7 +170,7 @@ export function removeRouteFixes(
 
 /**
  * Builds the commands that block an IC-SB route. The commands add the route's prefix to the deny list of each
- * router port on the route's transit switch.
+ * router port on the route's transit switch, or to the zone's deny list if the controller has no per-port lists.
  */
 export function denyRouteFixes(
   direction: "adv" | "learn",
@@ -174,11 +183,25 @@ export function denyRouteFixes(
   const transitSwitch = view.icSb.Route.get(icRoute ?? "")?.transit_switch;
   if (transitSwitch === undefined) return [];
   const option = `ic-route-deny-${direction}`;
+  if (supportsOption(detectController(view), option, "Logical_Router_Port") === false)
+    return denyInZoneFixes({ name: zone, view }, networkKey(prefix));
   return listTransitPorts(view, router, transitSwitch).map(({ routerPort }) => {
     const denied = routerPort.options.get(option);
     const all = denied ? `${denied},${networkKey(prefix)}` : networkKey(prefix);
     return setOptionFix({ name: zone, view }, routerPortRef(routerPort), option, all);
   });
+}
+
+/** Builds the command that stops a zone from both advertising and learning a network and its subnets. */
+function denyInZoneFixes(zone: FixZone, network: string): Fix[] {
+  const { view } = zone;
+  // These entries would block unrelated routes. OVN before 24.03 compares only the length of an IPv6 entry.
+  if (network.endsWith("/0") || (network.includes(":") && !hasOvnBehavior(detectController(view), "24.03")))
+    return [];
+  const option = view.options.get("ic-route-denylist") ? "ic-route-denylist" : "ic-route-blacklist";
+  const denied = view.options.get(option);
+  const fix = setOptionFix(zone, nbGlobalRef(view), option, denied ? `${denied},${network}` : network);
+  return [{ ...fix, condition: `the zone needs neither to advertise nor to learn routes within ${network}` }];
 }
 
 /**

@@ -11,6 +11,7 @@ export { filterWithoutEffect } from "./checks/filters/filter-without-effect.ts";
 export { optionInvalid } from "./checks/filters/option-invalid.ts";
 export { optionNotBoolean } from "./checks/filters/option-not-boolean.ts";
 export { optionUnknown } from "./checks/filters/option-unknown.ts";
+export { optionUnsupported } from "./checks/filters/option-unsupported.ts";
 export { duplicateEncapIp } from "./checks/gateways/duplicate-encap-ip.ts";
 export { duplicateGatewayName } from "./checks/gateways/duplicate-gateway-name.ts";
 export { encapTypeMismatch } from "./checks/gateways/encap-type-mismatch.ts";

@@ -1,12 +1,14 @@
 import type { Finding } from "../diagnostics/finding.ts";
 import type { Severity } from "../diagnostics/severity.ts";
 import { SEVERITIES } from "../diagnostics/severity.ts";
+import { omitIgnoredOptions } from "../explain/index.ts";
 import type { UnreachableDatabase } from "../state/database-dump.ts";
 import { describeUnreachable, isDatabaseDump } from "../state/database-dump.ts";
 import type { LoadedZone, ZoneState } from "../state/fleet-state.ts";
 import { FleetState } from "../state/fleet-state.ts";
 import type { CheckCode, CheckGroup, DoctorCheck } from "./framework/check.ts";
 import { getCheckGroup, isFleetCheck } from "./framework/check.ts";
+import { selectSupportedFixes } from "./framework/supported-fixes.ts";
 import type { ZoneDryRun } from "./framework/zone-dry-run.ts";
 import { dryRunZone } from "./framework/zone-dry-run.ts";
 import { findInconsistentZones } from "./inconsistent-zones.ts";
@@ -66,7 +68,9 @@ export function runChecks(
 ): DoctorReport {
   const inconsistent = findInconsistentZones(rawFleet);
   const names = new Set(inconsistent.keys());
-  const fleet = names.size === 0 ? rawFleet : new FleetState(rawFleet.dumps, rawFleet.rows, names);
+  const fleet = omitIgnoredOptions(
+    names.size === 0 ? rawFleet : new FleetState(rawFleet.dumps, rawFleet.rows, names),
+  );
   const problems = new Map<string, DoctorProblem>();
   const skipped = new Map<string, SkippedChecks & { readonly checks: CheckCode[] }>();
   const skip = ({ code }: DoctorCheck, zone: string | null, reason: string, failed: boolean) => {
@@ -103,7 +107,9 @@ export function runChecks(
       }
   }
   return {
-    problems: [...problems.values()].sort(createProblemComparator(checks)),
+    problems: [...problems.values()]
+      .map((problem) => ({ ...problem, fix: selectSupportedFixes(fleet, problem.fix) }))
+      .sort(createProblemComparator(checks)),
     checks: checks.map(({ code }) => code),
     skipped: [...skipped.values()],
   };

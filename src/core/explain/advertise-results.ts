@@ -1,6 +1,7 @@
 /** Evaluates whether a zone advertises a prefix to IC-SB on each transit switch. */
 import type { RowRef, ZoneView } from "../model/index.ts";
 import {
+  findIcRoutesOnSwitch,
   icRouteRef,
   isTransitPort,
   nbGlobalRef,
@@ -72,7 +73,23 @@ export function evaluateAdvertising(
       ? evaluateTransitNetwork(zone, view, router, network)
       : evaluateRouterAdvertising(zone, view, router, texts);
   });
-  return [...found, ...listSourcelessRoutes(zone, view, rows, found)];
+  const matched = found.map((candidate) => attachExistingRoute(view, candidate));
+  return [...matched, ...listSourcelessRoutes(zone, view, rows, matched)];
+}
+
+/**
+ * Adds the existing IC-SB row to a candidate that has no valid next hop. OVN's controller advertises an IPv6
+ * prefix even if the transit port has no IPv6 address.
+ */
+function attachExistingRoute(view: ZoneView, candidate: AdvertisedCandidate): AdvertisedCandidate {
+  const { advertisement } = candidate;
+  const { transitSwitch, prefix, source } = advertisement;
+  if (candidate.route !== null || transitSwitch === null) return candidate;
+  const route = findIcRoutesOnSwitch(view, transitSwitch, networkKey(prefix)).find(
+    (one) => view.isOwnRow(one) && one.external_ids.get("nb-id") === source.uuid,
+  );
+  if (route === undefined) return candidate;
+  return { advertisement: { ...advertisement, advertised: icRouteRef(route) }, route };
 }
 
 /** Lists the IC-SB routes that have no source row in the zone or belong to another Availability_Zone row. */

@@ -2,7 +2,14 @@
  * Explains how a route propagates. The explanation starts at the route's source row and covers the
  * advertising rules, followed by the learning rules of each router that could learn the route.
  */
-import { groupByKeys, joinKey, networkKey } from "../model/index.ts";
+
+import {
+  groupByKeys,
+  isLearnedRoute,
+  joinKey,
+  networkKey,
+  STATIC_ROUTES_BY_NETWORK,
+} from "../model/index.ts";
 import { parseAddress } from "../net/prefix.ts";
 import type { FleetState, UnavailableDatabase } from "../state/fleet-state.ts";
 import { listUnavailableDatabases, withMemoization } from "../state/fleet-state.ts";
@@ -10,6 +17,7 @@ import type { AdvertisedCandidate, AdvertiseResult } from "./advertise-results.t
 import { evaluateAdvertising } from "./advertise-results.ts";
 import type { BestRouteSelection } from "./best-route.ts";
 import { selectBestRoute } from "./best-route.ts";
+import { omitIgnoredOptions } from "./ignored-options.ts";
 import type { LearnResult, LearnState, RouterSelector } from "./learn-results.ts";
 import { evaluateLearning, matchesSelector } from "./learn-results.ts";
 import type { NearbyPrefix } from "./prefix-lookup.ts";
@@ -90,15 +98,16 @@ export interface RouterOutcome {
  * Explains how a prefix is advertised and learned, and which rules reject the prefix. This is the equivalent
  * of `ovn-icctl route explain`.
  *
- * @param written the prefixes of all routes, if `fleet` contains only the rows for this query
+ * @param written the prefixes of all routes, if `rawFleet` contains only the rows for this query
  * @example explainRoute(fleet, { text: "10.0.1.0/24", from: null, to: null }).verdict; // "learned"
  */
 export function explainRoute(
-  fleet: FleetState,
+  rawFleet: FleetState,
   query: RouteQuery,
   written?: ReadonlySet<string>,
 ): RouteExplanation {
   const { text, from } = query;
+  const fleet = omitIgnoredOptions(rawFleet);
   return withMemoization(fleet, () => {
     const networks = createLazyNetworks(fleet, written);
     const network = resolveQueryNetwork(networks, text);
@@ -113,7 +122,11 @@ export function explainRoute(
       network === null || parseAddress(text) !== null
         ? new Set<string>()
         : findSubnets(written ?? listRoutePrefixes(fleet), network);
-    const routers = network === null ? [] : buildRouterOutcomes(fleet, network, paths, parts);
+    const results =
+      offers.length === 0 && network !== null
+        ? listLeftoverLearners(fleet, network, query.to)
+        : selectBestLearnResults(paths);
+    const routers = network === null ? [] : buildRouterOutcomes(fleet, network, results, parts);
     const unavailable = listUnavailableDatabases(fleet);
     return {
       query: text,
@@ -137,7 +150,8 @@ export type RouteSummary = Pick<RouteExplanation, "query" | "verdict" | "paths">
  * Summarizes the propagation of all networks that a router could advertise on one transit switch. Calling
  * `explainRoute` for each network would take quadratic time, so use this function instead.
  */
-export function summarizeRoutes(fleet: FleetState, from: RouterSelector, over: string): RouteSummary[] {
+export function summarizeRoutes(rawFleet: FleetState, from: RouterSelector, over: string): RouteSummary[] {
+  const fleet = omitIgnoredOptions(rawFleet);
   const zone = fleet.zones.get(from.zone);
   if (zone === undefined) return [];
   return withMemoization(fleet, () => {
@@ -189,13 +203,31 @@ function selectBestLearnResults(paths: readonly RoutePath[]): LearnResult[] {
   return [...best.values()];
 }
 
+type RouterState = Pick<LearnResult, "zone" | "router" | "state">;
+
+/** Lists the routers that still have a learned route to a network that no zone advertises. */
+function listLeftoverLearners(
+  { zones }: FleetState,
+  network: string,
+  to: RouterSelector | null,
+): RouterState[] {
+  return [...zones.values()].flatMap(({ name: zone, view }) =>
+    view === null
+      ? []
+      : [...view.nb.Logical_Router]
+          .filter((router) => matchesSelector(to, zone, router.name))
+          .filter((router) => STATIC_ROUTES_BY_NETWORK.find(view, router, network).some(isLearnedRoute))
+          .map(({ name }): RouterState => ({ zone, router: name, state: "not-reached" })),
+  );
+}
+
 function buildRouterOutcomes(
   { zones }: FleetState,
   network: string,
-  paths: readonly RoutePath[],
+  results: readonly RouterState[],
   parts: ReadonlySet<string>,
 ): RouterOutcome[] {
-  return selectBestLearnResults(paths).map(({ zone, router: name, state }): RouterOutcome => {
+  return results.map(({ zone, router: name, state }): RouterOutcome => {
     const view = zones.get(zone)?.view ?? null;
     const router = [...(view?.nb.Logical_Router ?? [])].find((one) => one.name === name);
     const isKnown = view !== null && router !== undefined;

@@ -1,6 +1,8 @@
 /** Evaluates whether the routers of other zones learn an IC-SB route. */
+
 import type { RowRef, ZoneView } from "../model/index.ts";
 import {
+  findRoutersByStaticRoute,
   getLearnedRouteSource,
   listAttachedRouters,
   networkKey,
@@ -12,13 +14,15 @@ import type { Route } from "../schema/ic-sb.ts";
 import type { LogicalRouter } from "../schema/nb.ts";
 import type { FleetState, ZoneState } from "../state/fleet-state.ts";
 import { evaluateRegistration } from "./advertise-results.ts";
+import { omitIneffectiveRejections, UNUSABLE_ROUTE_REASONS } from "./controller-rules.ts";
 import type { RejectedRoute } from "./route-fixes.ts";
 import type { RuleResult } from "./rule-results.ts";
 import { buildRuleResults, evaluateControllerRule, listFailedRules } from "./rule-results.ts";
 import { listTransitLinks } from "./transit-links.ts";
 
 /**
- * Whether a router learns a route. `not-reached` means that the route is not advertised, and `unknown` means
+ * Whether a router learns a route. `learned` means that the router has a usable copy of the route, even if a
+ * rule rejects the route. `not-reached` means that the route is not advertised, and `unknown` means
  * that the zone's databases are unavailable.
  */
 export type LearnState = "learned" | "rejected" | "not-reached" | "unknown";
@@ -78,7 +82,7 @@ export function evaluateLearning(
   // Omit the advertising router unless it was selected by name.
   const isSelected = (router: LogicalRouter) =>
     matchesSelector(to, name, router.name) &&
-    ((to?.router ?? null) !== null || route.external_ids.get("lr-id") !== router._uuid);
+    ((to?.router ?? null) !== null || !isAdvertisedBy(view, router, route));
   const found = listAttachedRouters(view, route.transit_switch)
     .flatMap((uuid) => view.nb.Logical_Router.get(uuid) ?? [])
     .filter(isSelected)
@@ -87,6 +91,18 @@ export function evaluateLearning(
   return [...view.nb.Logical_Router]
     .filter(isSelected)
     .map((router) => createUnattachedResult(view, name, router, route, written));
+}
+
+/** Checks whether a router advertises a route. OVN before 23.09 records only the route's source row. */
+function isAdvertisedBy(view: ZoneView, router: LogicalRouter, route: Route): boolean {
+  const { external_ids: ids } = route;
+  if (ids.has("lr-id")) return ids.get("lr-id") === router._uuid;
+  const source = ids.get("nb-id") ?? "";
+  return (
+    route.availability_zone === view.zone &&
+    (view.nbIndexes.routerByPort.get(source) === router ||
+      findRoutersByStaticRoute(view, { _uuid: source }).includes(router))
+  );
 }
 
 function evaluateLearningAtRouter(
@@ -104,10 +120,13 @@ function evaluateLearningAtRouter(
       ? null
       : { database: "nb", table: "Logical_Router_Static_Route", uuid: row._uuid, name: row.ip_prefix };
   return evaluateOffers(view, router, route).map(({ port, evaluations }) => {
-    const all = [evaluateRegistration(view), { rule: "transit-port", rejection: null }, ...evaluations];
+    const effective = learned === null ? evaluations : omitIneffectiveRejections(view, evaluations);
+    const all = [evaluateRegistration(view), { rule: "transit-port", rejection: null }, ...effective];
     const last = evaluateControllerRule(all, !written || learned !== null, "not-learned-yet", view);
     const checks = buildRuleResults(view, [...all, last], toRejectedRoute(view, route), written);
-    const state = !written ? "not-reached" : listFailedRules(checks).length === 0 ? "learned" : "rejected";
+    const isUsable =
+      learned !== null && !listFailedRules(checks).some(({ reason }) => UNUSABLE_ROUTE_REASONS.has(reason));
+    const state = !written ? "not-reached" : isUsable ? "learned" : "rejected";
     return { zone, router: router.name, port: port.routerPort.name, state, checks, learned };
   });
 }

@@ -2,6 +2,7 @@ import type { DecidingRow } from "../model/index.ts";
 import type { FleetState } from "../state/fleet-state.ts";
 import { withMemoization } from "../state/fleet-state.ts";
 import type { AdvertiseResult } from "./advertise-results.ts";
+import { omitIgnoredOptions } from "./ignored-options.ts";
 import type { LearnResult } from "./learn-results.ts";
 import type { RoutePropagation } from "./propagation.ts";
 import { listRoutePropagations } from "./propagation.ts";
@@ -37,7 +38,8 @@ export interface ListedRoute {
  * Lists the advertised, learned, filtered and pending routes of all zones, like `ovn-icctl route list`.
  * @example const filtered = listRoutes(fleet).filter(({ state }) => state === "filtered");
  */
-export function listRoutes(fleet: FleetState): ListedRoute[] {
+export function listRoutes(rawFleet: FleetState): ListedRoute[] {
+  const fleet = omitIgnoredOptions(rawFleet);
   return withMemoization(fleet, () => {
     const routes: ListedRoute[] = [];
     for (const propagation of listRoutePropagations(fleet))

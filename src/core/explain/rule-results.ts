@@ -1,8 +1,8 @@
 import type { DecidingRow, ReasonCode, ZoneView } from "../model/index.ts";
-import { nbGlobalRef } from "../model/index.ts";
+import { isDrained, nbGlobalRef, detectController, supportsOption } from "../model/index.ts";
 import { formatPrefix, parsePrefix, prefixContains } from "../net/prefix.ts";
 import { parsePrefixList } from "../net/prefix-list.ts";
-import type { RuleEvaluation } from "../reconcilers/index.ts";
+import type { Rejection, RuleEvaluation } from "../reconcilers/index.ts";
 import type { RejectedRoute, RouteFix } from "./route-fixes.ts";
 import { suggestRouteFix } from "./route-fixes.ts";
 
@@ -59,8 +59,9 @@ export function buildRuleResults(
     if (rejection === null) return internRuleResult(rule, isReached ? "passed" : "not-reached");
     const state = isReached ? "rejected" : "not-reached";
     isReached = false;
-    const { reason, decidedBy } = rejection;
-    const fix = suggestRouteFix(view, rejection, route);
+    const { decidedBy } = rejection;
+    const reason = refineReason(view, rejection);
+    const fix = reason === "option-unsupported" ? null : suggestRouteFix(view, rejection, route);
     const moreSpecific =
       reason === "allow-list" ? findMoreSpecificEntries(route.prefix, decidedBy?.value) : [];
     return {
@@ -72,6 +73,14 @@ export function buildRuleResults(
       ...(fix === null ? {} : { fix }),
     };
   });
+}
+
+/** Replaces the reason for a disabled option if setting that option is not the right fix. */
+function refineReason(view: ZoneView, { reason, decidedBy }: Rejection): ReasonCode {
+  if (reason === "advertising-off" && isDrained(view.options)) return "zone-drained";
+  if (decidedBy?.option === undefined) return reason;
+  const isSupported = supportsOption(detectController(view), decidedBy.option, decidedBy.table);
+  return isSupported === false ? "option-unsupported" : reason;
 }
 
 /**

@@ -54,6 +54,7 @@ export {
   isLearnedRoute,
   joinKey,
   networkKey,
+  normalizeRouteName,
   prefixKey,
   splitKey,
 } from "./keys.ts";
@@ -132,7 +133,9 @@ export type { ZoneController } from "./zone-controller.ts";
 export {
   describeController,
   detectController,
+  getNorthdVersion,
   getOptionRelease,
+  hasOvnBehavior,
   OPTION_RELEASES,
   supportsOption,
 } from "./zone-controller.ts";

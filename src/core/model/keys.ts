@@ -50,6 +50,11 @@ export function networkKey(text: string): string {
   return key === text ? text : key;
 }
 
+/** Removes the host bits from the prefix at the start of a text, such as `10.0.1.1/24 via 169.254.100.1`. */
+export function normalizeRouteName(text: string): string {
+  return text.replace(/^[\da-f.:]+\/\d+(?= |$)/i, networkKey);
+}
+
 /**
  * Returns the canonical form of an address, or `text` if it is invalid. IPv4-mapped addresses become IPv4.
  */

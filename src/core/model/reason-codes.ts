@@ -65,6 +65,8 @@ export const REASON_CODES = {
   // Route advertising
   "not-advertised-yet": "No rule rejects the route; the zone's controller is behind or not running.",
   "advertising-off": "Route advertising is disabled in the zone.",
+  "option-unsupported": "The zone's controller does not support the option that the route requires.",
+  "zone-drained": "The zone is drained.",
   "no-source": "The source of the route no longer exists in the zone.",
   "transit-network": "The prefix is the subnet of a transit switch, which is never advertised.",
   "source-policy": "The route has the policy src-ip.",

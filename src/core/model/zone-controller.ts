@@ -30,10 +30,24 @@ export const detectController = memoizePerPass((view: ZoneView): ZoneController 
   if (getRecordedIcNbUuid(view) !== null && !isOld && !routes.some(hasLinkLocalNexthop))
     return { kind: "ovn-ic-tools", release: null };
   if (view.zone === null) return { kind: "unknown", release: null };
-  const release = /^\d+\.\d+\.\d+/.exec(view.options.get("northd_internal_version") ?? "")?.[0] ?? null;
+  const release = getNorthdVersion(view);
   const isOlderThanNorthd = isOld && release !== null && compareNatural(release, ROUTER_ID_RELEASE) >= 0;
   return { kind: "ovn", release: isOlderThanNorthd ? null : release };
 });
+
+/** Returns the version of the zone's ovn-northd, such as `23.03.1`, or null if it has not reported one. */
+export function getNorthdVersion({ options }: ZoneView): string | null {
+  return /^\d+\.\d+\.\d+/.exec(options.get("northd_internal_version") ?? "")?.[0] ?? null;
+}
+
+/**
+ * Checks whether a controller is known to have a behavior of this project's controller.
+ *
+ * @param since the first OVN release with that behavior; null if no release has it
+ */
+export function hasOvnBehavior({ kind, release }: ZoneController, since: string | null): boolean {
+  return kind !== "ovn" || (since !== null && release !== null && compareNatural(release, since) >= 0);
+}
 
 /** The first OVN release that writes `external_ids:lr-id` in advertised routes. */
 const ROUTER_ID_RELEASE = "23.09";

@@ -69,7 +69,7 @@ const MISCONFIGURATIONS: readonly {
   {
     reason: "nexthop-not-on-network",
     make: (sandbox) => nbctl(sandbox, "set", "Logical_Router_Port", "lr1-ts1", "networks=192.168.9.1/24"),
-    text: /^zone az1: router lr1 does not learn 10\.0\.2\.1\/24 of zone az2 on ts1: next hop 169\.254\.100\.2 is not in any network of port lr1-ts1 \(192\.168\.9\.1\/24\)$/,
+    text: /^zone az1: router lr1 does not learn 10\.0\.2\.0\/24 of zone az2 on ts1: next hop 169\.254\.100\.2 is not in any network of port lr1-ts1 \(192\.168\.9\.1\/24\)$/,
     mend: (sandbox) => nbctl(sandbox, "set", "Logical_Router_Port", "lr1-ts1", "networks=169.254.100.1/24"),
   },
 ];

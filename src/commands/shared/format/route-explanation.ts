@@ -14,11 +14,13 @@ export function formatRouteVerdict(found: RouteExplanation): string {
   const learners = routers.filter(({ state }) => state === "learned").map(formatRouterName);
   switch (verdict) {
     case "learned":
-      return `${what} is learned by ${formatTruncatedNames(learners)}${formatUnusedRouteSuffix(routers)}.`;
+      return `${what} is learned by ${formatTruncatedNames(learners)}${formatUnusedRouteSuffix(routers)}.${describeStaleRoute(found)}`;
     case "advertised":
       return `${what} is advertised by ${formatTruncatedNames([...new Set(found.paths.map(formatRouterName))])}, but there is no other router to learn it.`;
     case "not-found":
-      return `${what} was not found on any router or in IC-SB.`;
+      return routers.length === 0
+        ? `${what} was not found on any router or in IC-SB.`
+        : `${what} is not advertised by any zone.${describeLeftoverRoutes(routers)}`;
     case "unknown": {
       const [first] = unavailable;
       const reason = first === undefined ? "" : ` (${first.zone ?? "IC"}: ${first.reason})`;
@@ -26,9 +28,36 @@ export function formatRouteVerdict(found: RouteExplanation): string {
     }
     case "rejected": {
       const some = learners.length === 0 ? "" : ` It is learned by ${formatTruncatedNames(learners)}.`;
-      return `${what} ${toPrintable(describeRejection(found))}.${some}`;
+      return `${what} ${toPrintable(describeRejection(found))}.${some}${describeLeftoverRoutes(routers)}`;
     }
   }
+}
+
+/** Reports a route that is still advertised or learned although a rule rejects it. */
+function describeStaleRoute({ paths }: RouteExplanation): string {
+  const steps = paths.flatMap((path) => [
+    ...(path.advertised === null ? [] : [path]),
+    ...path.learnResults.filter(({ state }) => state === "learned"),
+  ]);
+  // A router with several ports learns a route if one port accepts it.
+  const accepting = new Set(
+    steps.filter(({ checks }) => listFailedRules(checks).length === 0).map(formatRouterName),
+  );
+  const stale = steps.find((step) => !accepting.has(formatRouterName(step)));
+  if (stale === undefined) return "";
+  const cause = formatCause(listFailedRules(stale.checks)[0] ?? {});
+  return toPrintable(` The controller of ${stale.zone} has not removed the route yet: ${cause}.`);
+}
+
+/** Reports the routers that have a learned route although the route is not advertised. */
+function describeLeftoverRoutes(routers: readonly RouterOutcome[]): string {
+  const names = routers
+    .filter(
+      ({ state, bestRoute }) =>
+        state === "not-reached" && bestRoute?.candidates.some(({ kind }) => kind === "learned"),
+    )
+    .map(formatRouterName);
+  return names.length === 0 ? "" : ` A learned route to it remains on ${formatTruncatedNames(names)}.`;
 }
 
 /** Lists the routers that have learned the route but do not use it to forward traffic. */
@@ -54,7 +83,7 @@ function describeRejection({ paths, routers }: RouteExplanation): string {
   for (const path of paths)
     for (const learnResult of path.learnResults)
       if (learnResult.state === "rejected" && missing.has(formatRouterName(learnResult)))
-        return `from ${formatRouterName(path)} is not learned by ${formatRouterName(learnResult)}: ${formatCause(listFailedRules(learnResult.checks)[0] ?? {})}`;
+        return `from ${formatRouterName(path)} is not ${learnResult.learned === null ? "learned" : "usable"} by ${formatRouterName(learnResult)}: ${formatCause(listFailedRules(learnResult.checks)[0] ?? {})}`;
   // Report the path on which the route passed the most rules, because the user is most likely asking about
   // that path.
   const stopped = paths.filter(({ advertised }) => advertised === null);
@@ -92,6 +121,8 @@ export function formatTruncatedNames(names: readonly string[], total = names.len
 export function formatCause({ reason = "?", decidedBy }: ChangeCause): string {
   if (decidedBy === undefined) return reason;
   const { table, name, uuid, option, value } = decidedBy;
+  if (reason === "option-unsupported") return `${reason} (the zone's controller does not support ${option})`;
+  if (reason === "zone-drained") return `zone ${name} is drained`;
   const set =
     option === undefined
       ? ""
@@ -126,6 +157,7 @@ const DOCTOR_REASONS: ReadonlySet<string> = new Set([
 
 /** Returns the "Next:" lines for a route explanation. */
 export function suggestRouteCommands({ paths, routers, verdict, prefix }: RouteExplanation): string[] {
+  if (verdict === "not-found" && routers.length > 0) return ["Next: ovn-icctl doctor"];
   if (verdict === "not-found" || prefix === null) return ["Next: ovn-icctl route list"];
   // If a routing policy overrides the learned route, point the user to the IC0616 check. That check suggests
   // a policy that exempts the affected traffic.

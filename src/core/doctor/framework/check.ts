@@ -54,7 +54,7 @@ export interface FleetCheck extends CheckMetadata {
   readonly skipReason?: (fleet: FleetState) => string | null;
   /**
    * Returns the findings of the check. `fleet` omits the databases of inconsistent zones (see
-   * `findInconsistentZones`), and `rawFleet` includes them.
+   * `findInconsistentZones`) and the options that a zone's controller ignores. `rawFleet` includes both.
    */
   readonly find: (fleet: FleetState, rawFleet: FleetState) => Iterable<Finding>;
 }

@@ -29,7 +29,7 @@ interface RejectedRouteCheckSpec extends CheckMetadata {
   /**
    * Returns text that explains why the routes were rejected. The text is appended to the finding's message.
    */
-  readonly because: (dropped: RejectionGroup) => string;
+  readonly because: (dropped: RejectionGroup, zone: LoadedZone) => string;
   readonly fix: (dropped: RejectionGroup, zone: LoadedZone) => readonly Fix[];
 }
 
@@ -54,7 +54,7 @@ export function defineRejectedRouteCheck({
         const row = toRowRef(decidedBy ?? example.subject);
         yield {
           zone: zone.name,
-          text: `${example.text}${more}: ${because(one)}`,
+          text: `${example.text}${more}: ${because(one, zone)}`,
           rows: [row],
           fix: fix(one, zone),
         };

@@ -1,8 +1,10 @@
+import { isRejectionEnforced, UNUSABLE_ROUTE_REASONS } from "#core/explain/index";
 import type { DatabaseName, Diagnostic, ReasonCode, ZoneView } from "#core/model/index";
-import { joinKey } from "#core/model/index";
+import { joinKey, normalizeRouteName } from "#core/model/index";
 import type { RowDescription } from "#core/reconcile/index";
 import { describeRows, planFullPass } from "#core/reconcile/index";
 import { RECONCILERS } from "#core/reconcilers/index";
+import { omitOvnDifferences } from "./ovn-differences.ts";
 
 /**
  * A group of routes that were rejected for the same reason and by the same row or option. Rejected routes are
@@ -30,7 +32,7 @@ export interface ZoneDryRun {
 
 /**
  * Runs all reconcilers on a zone without writing to the databases. The result is shared by all checks that
- * run on that zone.
+ * run on that zone. If the zone runs OVN's controller, changes that it would not make are omitted.
  */
 export function dryRunZone(view: ZoneView): ZoneDryRun {
   const diagnostics = new Map<string, Diagnostic>();
@@ -38,16 +40,38 @@ export function dryRunZone(view: ZoneView): ZoneDryRun {
   const rejections = new Map<string, RejectionGroup>();
   const explain = (diagnostic: Diagnostic) => {
     const { reason, decidedBy } = diagnostic;
+    if (isMisleadingRejection(view, diagnostic)) return;
     const key = joinKey(reason, decidedBy?.uuid ?? "", decidedBy?.option ?? "");
     const known = rejections.get(key);
-    if (known === undefined) rejections.set(key, { reason, decidedBy, example: diagnostic, count: 1 });
-    else known.count++;
+    if (known === undefined) {
+      const example = { ...diagnostic, text: normalizeRouteName(diagnostic.text) };
+      rejections.set(key, { reason, decidedBy, example, count: 1 });
+    } else known.count++;
   };
   // Plan as if this zone's controller held the IC-SB lock. The result then also includes changes that are
   // made only by the leader.
   const transactions = planFullPass(view, RECONCILERS, { warn: keep, finding: keep, explain, leader: true });
   const changes = transactions.flatMap((transaction) =>
-    describeRows([transaction]).map((row) => ({ ...row, database: transaction.database })),
+    describeRows([transaction]).map((row) => ({
+      ...row,
+      name: normalizeRouteName(row.name),
+      database: transaction.database,
+    })),
   );
-  return { diagnostics: [...diagnostics.values()], rejections: [...rejections.values()], changes };
+  return {
+    diagnostics: [...diagnostics.values()],
+    rejections: [...rejections.values()],
+    changes: view.passCache.run(() => omitOvnDifferences(view, changes)),
+  };
+}
+
+/**
+ * Checks whether a rejection would wrongly suggest that the zone lacks a route. A zone does not need to learn
+ * its own routes, and an old OVN release learns some routes that newer releases reject.
+ */
+function isMisleadingRejection(view: ZoneView, { reason, subject }: Diagnostic): boolean {
+  const route = subject.table === "Route" ? view.icSb.Route.get(subject.uuid) : undefined;
+  if (route === undefined) return false;
+  if (reason === "learning-off") return view.isOwnRow(route);
+  return !UNUSABLE_ROUTE_REASONS.has(reason) && !isRejectionEnforced(view, reason);
 }

@@ -1,35 +1,19 @@
 import type { Fix } from "#core/diagnostics/fixes";
 import { setOptionFix, undrainFix } from "#core/diagnostics/fixes";
-import { isDrained, isTrue, nbGlobalRef } from "#core/model/index";
+import { isDrained, isTrue, nbGlobalRef, OPTION_RELEASES, detectController, supportsOption } from "#core/model/index";
 import type { FleetState, LoadedZone } from "#core/state/fleet-state";
 
 /** All route options, in any table, that are supported by this controller or by OVN's ovn-ic. */
-export const ROUTE_OPTIONS = [
-  "ic-route-adv",
-  "ic-route-adv-default",
-  "ic-route-adv-lb",
-  "ic-route-blacklist",
-  "ic-route-deny-adv",
-  "ic-route-deny-learn",
-  "ic-route-denylist",
-  "ic-route-filter-adv",
-  "ic-route-filter-learn",
-  "ic-route-filter-tag",
-  "ic-route-ipv4-next-hop-ipv6",
-  "ic-route-learn",
-  "ic-route-learn-check-nexthop",
-  "ic-route-learn-default",
-  "ic-route-learn-ignore-override",
-  "ic-route-learn-lb",
-  "ic-route-learn-min-plen",
-  "ic-route-learn-min-plen-ipv6",
-  "ic-route-learn-protect-connected",
-  "ic-route-tag",
-];
+export const ROUTE_OPTIONS = [...OPTION_RELEASES.keys()].filter((option) => option.startsWith("ic-route-"));
 
 /** Returns the explanation and fix for routes that are rejected because an opt-in option is not set. */
 export const enableOptionSpec = (option: string) => ({
-  because: () => `${option} is not enabled`,
+  because: (_dropped: unknown, { view }: LoadedZone) => {
+    if (option === "ic-route-adv" && isDrained(view.options)) return "the zone is drained";
+    return supportsOption(detectController(view), option, "NB_Global") === false
+      ? `the zone's controller does not support ${option}`
+      : `${option} is not enabled`;
+  },
   fix: (_dropped: unknown, zone: LoadedZone): Fix[] => {
     const fix =
       option === "ic-route-adv" && isDrained(zone.view.options)

@@ -273,7 +273,7 @@ function reportMisconfiguration(
   outcome: "learns" | "does not learn" = "does not learn",
 ): void {
   const zone = view.icSb.Availability_Zone.get(route.availability_zone)?.name ?? "?";
-  const where = `router ${port.router.name} ${outcome} ${route.ip_prefix} of zone ${zone} on ${port.transitSwitch}`;
+  const where = `router ${port.router.name} ${outcome} ${networkKey(route.ip_prefix)} of zone ${zone} on ${port.transitSwitch}`;
   plan.finding?.(
     prefixWithZone(view, {
       reason,

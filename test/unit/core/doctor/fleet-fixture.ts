@@ -23,6 +23,7 @@ function buildZoneTables(n: number, other: number): { readonly nb: Tables; reado
     NB_Global: [
       {
         name: az,
+        external_ids: { "interconn-nb": labelToUuid("icNb", "IC_NB_Global", "IC_NB_Global") },
         options: { "ic-route-adv": "true", "ic-route-learn": "true", max_tunid: "16711680" },
       },
     ],
@@ -198,6 +199,15 @@ export class FleetFixture {
     const rows = tables[table] ?? [];
     tables[table] = rows;
     return rows;
+  }
+
+  /** Makes a zone look as if OVN's controller of a release, such as `23.03.1`, had always run it. */
+  runOvnController(zone: "az1" | "az2", release: string): this {
+    if (release < "23.09") this.set("ic.sb", "Route", zone, { external_ids: { "lr-id": undefined } });
+    return this.set(`${zone}.nb`, "NB_Global", zone, {
+      external_ids: { "interconn-nb": undefined },
+      options: { northd_internal_version: `${release}-20.27.0-70.6` },
+    });
   }
 
   /** The rows as database dumps. */

@@ -7,7 +7,7 @@ import {
   getPortFilter,
   getRouterFilter,
 } from "#core/doctor/shared/prefix-filters";
-import { isTransitPort } from "#core/model/index";
+import { isTransitPort, networkKey } from "#core/model/index";
 
 const DEFAULT_PREFIXES = { 4: "0.0.0.0/0", 6: "::/0" } as const;
 
@@ -38,7 +38,7 @@ export const filterBlocksFamily: ZoneCheck = {
           const other = families.has(4) ? 6 : 4;
           const blocked = (option.endsWith("adv") ? own : offered)[other];
           if (blocked === undefined) continue;
-          const text = `${describeFilter(filter)} has no IPv${other} prefix and blocks all IPv${other} routes, e.g. ${blocked}`;
+          const text = `${describeFilter(filter)} has no IPv${other} prefix and blocks all IPv${other} routes, e.g. ${networkKey(blocked)}`;
           const all = `${filter.value},${DEFAULT_PREFIXES[other]}`;
           yield createFilterFinding(name, filter, text, [
             setOptionFix({ name, view }, filter.subject, option, all),

@@ -49,7 +49,7 @@ function* findLearnedDuplicates(zone: LoadedZone): Generator<Finding> {
       if (learned === undefined) continue;
       yield {
         zone: name,
-        text: `router ${router.name} has learned ${learned.ip_prefix} from another zone and ${prefix} from a routing protocol`,
+        text: `router ${router.name} has learned ${networkKey(learned.ip_prefix)} from another zone and ${prefix} from a routing protocol`,
         rows: [{ database: "sb", table: "Learned_Route", uuid: dynamic._uuid, name: prefix }],
         fix: preferDynamicRouteFixes(zone, getLearnedRouteSource(learned), dynamic._uuid),
       };

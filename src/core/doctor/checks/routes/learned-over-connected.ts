@@ -40,7 +40,7 @@ export const learnedOverConnected: ZoneCheck = {
         };
         yield {
           zone: name,
-          text: `router ${router.name} learned ${route.ip_prefix} via ${route.nexthop}, which overrides connected network ${hit.port.networks.join(" ")} on port ${hit.port.name}`,
+          text: `router ${router.name} learned ${networkKey(route.ip_prefix)} via ${route.nexthop}, which overrides connected network ${hit.port.networks.join(" ")} on port ${hit.port.name}`,
           rows: [subject, routerPortRef(hit.port)],
           fix: denyRouteFixes("learn", name, view, router, getLearnedRouteSource(route), route.ip_prefix),
         };

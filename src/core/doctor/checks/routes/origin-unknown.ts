@@ -1,6 +1,6 @@
 import type { ZoneCheck } from "#core/doctor/framework/check";
 import { detectNorthdRelease } from "#core/explain/index";
-import { isLearnedRoute, routerRef } from "#core/model/index";
+import { isLearnedRoute, networkKey, routerRef } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 
 /** Origin `connected-dynamic` was added in 26.09. Older ovn-northd releases rank unknown origins lowest. */
@@ -24,7 +24,7 @@ export const originUnknown: ZoneCheck = {
       yield {
         zone: name,
         text:
-          `router ${router.name} learned ${formatCountedNoun(found.length, "route")} with origin connected-dynamic (e.g. ${first.ip_prefix}), ` +
+          `router ${router.name} learned ${formatCountedNoun(found.length, "route")} with origin connected-dynamic (e.g. ${networkKey(first.ip_prefix)}), ` +
           `which ovn-northd ${release} treats as static`,
         rows: [routerRef(router)],
         fix: [],

@@ -36,7 +36,7 @@ export const routeTableWithoutLearned: ZoneCheck = {
           zone,
           text:
             `port ${port.name} uses route table ${table}, which lacks routes that router ${router.name} learned, ` +
-            `e.g. ${example.ip_prefix}`,
+            `e.g. ${networkKey(example.ip_prefix)}`,
           rows: [subject, routerRef(router)],
           fix: [
             {

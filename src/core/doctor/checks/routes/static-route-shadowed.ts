@@ -33,7 +33,7 @@ export const staticRouteShadowed: ZoneCheck = {
           zone,
           text:
             `static route ${own.ip_prefix} via ${own.nexthop} on router ${router.name} ` +
-            `is overridden by learned route ${learned.ip_prefix} via ${learned.nexthop}`,
+            `is overridden by learned route ${networkKey(learned.ip_prefix)} via ${learned.nexthop}`,
           rows: [row, routerRef(router)],
           fix: denyRouteFixes("learn", zone, view, router, getLearnedRouteSource(learned), learned.ip_prefix),
         };

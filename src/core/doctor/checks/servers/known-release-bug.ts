@@ -1,6 +1,6 @@
 import type { ZoneCheck } from "#core/doctor/framework/check";
 import type { RowRef } from "#core/model/index";
-import { getZoneFilter, isTrue, nbGlobalRef, routerRef } from "#core/model/index";
+import { detectController, getZoneFilter, isTrue, nbGlobalRef, routerRef } from "#core/model/index";
 import type { LoadedZone } from "#core/state/fleet-state";
 import { compareNatural } from "#core/util/natural-order";
 
@@ -39,14 +39,6 @@ const KNOWN_BUGS: readonly KnownBug[] = [
         ? [nbGlobalRef(view)]
         : [],
   },
-  {
-    fixedIn: ["24.09.0"],
-    text: "ignores ic-route-denylist and supports only ic-route-blacklist",
-    rows: ({ view }) => {
-      const isSet = (option: string) => getZoneFilter(view, option).list.exists;
-      return isSet("ic-route-denylist") && !isSet("ic-route-blacklist") ? [nbGlobalRef(view)] : [];
-    },
-  },
 ];
 
 /**
@@ -59,8 +51,8 @@ export const knownReleaseBug: ZoneCheck = {
   severity: "warning",
   title: "a known bug in the zone's OVN release affects this configuration",
   *findIn(zone) {
-    const release = /^\d+\.\d+\.\d+/.exec(zone.view.options.get("northd_internal_version") ?? "")?.[0];
-    if (release === undefined) return;
+    const { release } = detectController(zone.view);
+    if (release === null) return;
     for (const [i, { fixedIn, text, rows }] of KNOWN_BUGS.entries()) {
       const found = isFixedIn(release, fixedIn) ? [] : rows(zone);
       if (found.length === 0) continue;

@@ -65,6 +65,17 @@ export const ROUTE_CASES: readonly CheckCase[] = [
     setZoneOptions({ "ic-route-denylist": "10.0.0.0/8" }),
   ],
   [
+    "IC0511",
+    (fixture) =>
+      setZoneOptions({ "ic-route-denylist": "10.9.0.0/16" })(fixture.runOvnController("az1", "23.03.1")),
+    [
+      "az1: ovn-nbctl set NB_Global . options:ic-route-blacklist=10.9.0.0/16",
+      "az1: ovn-nbctl remove NB_Global . options ic-route-denylist",
+    ],
+    (fixture) =>
+      setZoneOptions({ "ic-route-denylist": "10.9.0.0/16" })(fixture.runOvnController("az1", "24.09.0")),
+  ],
+  [
     "IC0505",
     setZoneOptions({ "ic-route-denylist": "10.0.0.0/8", "ic-route-blacklist": "10.0.0.0/8, 10.9.0.0/16" }),
     [

@@ -26,6 +26,8 @@ const vxlanSwitches = (others: number) => (fixture: FleetFixture) =>
       ...Array.from({ length: others }, (_, i) => ({ transit_switch: `ts${i + 2}`, tunnel_key: 1024 + i })),
     );
 
+const denyIpv6 = setZoneOptions({ "ic-route-blacklist": "fd00:9::/64" });
+
 export const STALE_ROW_CASES: readonly CheckCase[] = [
   [
     "IC0701",
@@ -180,14 +182,8 @@ export const STALE_ROW_CASES: readonly CheckCase[] = [
   ["IC0807", vxlanSwitches(2765), [], vxlanSwitches(2764)],
   [
     "IC0912",
-    setZoneOptions({
-      northd_internal_version: "23.03.1-20.27.0-70.6",
-      "ic-route-denylist": "192.168.0.0/16",
-    }),
+    (fixture) => denyIpv6(fixture.runOvnController("az1", "23.03.1")),
     [],
-    setZoneOptions({
-      northd_internal_version: "24.09.0-20.27.0-70.6",
-      "ic-route-denylist": "192.168.0.0/16",
-    }),
+    (fixture) => denyIpv6(fixture.runOvnController("az1", "24.09.0")),
   ],
 ];

@@ -1,0 +1,45 @@
+import type { Fix } from "#core/diagnostics/fixes";
+import { removeOptionFix, setOptionFix } from "#core/diagnostics/fixes";
+import type { FleetCheck } from "#core/doctor/framework/check";
+import { toRowRef } from "#core/doctor/framework/diagnostic-check";
+import { listIgnoredOptions } from "#core/explain/index";
+import type { OptionRef } from "#core/model/index";
+import { describeController, detectController, getOptionRelease } from "#core/model/index";
+import type { LoadedZone } from "#core/state/fleet-state";
+
+export const optionUnsupported: FleetCheck = {
+  code: "IC0511",
+  name: "option-unsupported",
+  severity: "warning",
+  title: "a zone's controller ignores an option that is set",
+  requires: ["icNb", "icSb"],
+  *find(fleet, rawFleet) {
+    for (const { name, view } of rawFleet.zones.values()) {
+      if (view === null || fleet.zones.get(name)?.view === null) continue;
+      for (const ignored of listIgnoredOptions(view)) {
+        const { table, uuid, option, value } = ignored;
+        // An empty or false value requests nothing.
+        if (/^(false|)$/i.test(value)) continue;
+        const since = getOptionRelease(option, table);
+        yield {
+          zone: name,
+          text:
+            `${option}=${value} on ${table} ${ignored.name} has no effect: zone ${name} runs ` +
+            `${describeController(detectController(view))}, and the option requires ovn-ic-tools${since ? ` or OVN ${since}` : ""}`,
+          rows: [toRowRef(ignored)],
+          key: `${uuid} ${option}`,
+          fix: suggestFixes({ name, view }, ignored),
+        };
+      }
+    }
+  },
+};
+
+function suggestFixes(zone: Pick<LoadedZone, "name" | "view">, ignored: OptionRef): Fix[] {
+  const remove = removeOptionFix(zone, ignored, ignored.option);
+  if (ignored.option !== "ic-route-denylist" || ignored.table !== "NB_Global")
+    return [{ ...remove, condition: "the option is not needed" }];
+  const entries = `${zone.view.options.get("ic-route-blacklist") ?? ""},${ignored.value}`.split(",");
+  const merged = new Set(entries.map((entry) => entry.trim()).filter((entry) => entry !== ""));
+  return [setOptionFix(zone, ignored, "ic-route-blacklist", [...merged].join()), remove];
+}

@@ -1,0 +1,139 @@
+/** Removes the planned changes that only this project's controller, or a newer OVN release, would make. */
+import { isRejectionEnforced } from "#core/explain/index";
+import type { ZoneView } from "#core/model/index";
+import {
+  detectController,
+  findIcRoutesOnSwitch,
+  findRoutersByStaticRoute,
+  getLearnedRouteSource,
+  getZoneFilter,
+  hasOvnBehavior,
+  listTransitPorts,
+  networkKey,
+} from "#core/model/index";
+import { isLinkLocalNexthop, parseAddress, parsePrefix } from "#core/net/prefix";
+import type { RowDescription } from "#core/reconcile/index";
+import { evaluateOffers } from "#core/reconcilers/index";
+
+type Change = Omit<RowDescription, "database">;
+
+/** A kind of change, and the first OVN release that makes it. `since` is null if no release does. */
+interface Difference {
+  readonly since: string | null;
+  readonly matches: (change: Change, view: ZoneView) => boolean;
+}
+
+const isPlannedBy =
+  (reconciler: string) =>
+  ({ why }: Change) =>
+    why.startsWith(`${reconciler}:`);
+
+const DIFFERENCES: readonly Difference[] = [
+  { since: "25.09", matches: isPlannedBy("service-monitors") },
+  { since: "26.03", matches: isPlannedBy("transit-routers") },
+  { since: "26.03", matches: isPlannedBy("transit-router-ports") },
+  { since: "26.09", matches: isPlannedBy("transit-switch-ports") },
+  { since: "24.03", matches: isPlannedBy("sequence-numbers") },
+  { since: "24.03", matches: isBlockedByIpv6DenyList },
+  { since: "26.03", matches: isSecondAdvertisement },
+  { since: "26.03", matches: isDiscardAdvertisement },
+  {
+    since: "26.09",
+    matches: ({ table, action, columns }) =>
+      table === "Route" &&
+      action === "insert" &&
+      columns.origin?.new === "connected" &&
+      Boolean(columns.route_table?.new),
+  },
+  { since: null, matches: isMaintainedLearnedRoute },
+  { since: null, matches: isUnusableAdvertisement },
+  { since: null, matches: ({ action, name }) => action === "insert" && name.startsWith("::ffff:") },
+  { since: null, matches: isUnmaintainedUpdate },
+  { since: null, matches: isPortWithoutRouterPort },
+];
+
+/** Returns the changes that the zone's own controller would also make. */
+export function omitOvnDifferences<C extends Change>(view: ZoneView, changes: readonly C[]): readonly C[] {
+  const controller = detectController(view);
+  const differences = DIFFERENCES.filter(({ since }) => !hasOvnBehavior(controller, since));
+  return changes.filter((change) => !differences.some(({ matches }) => matches(change, view)));
+}
+
+/**
+ * Matches the deletion of a learned route that is still advertised and that the zone's controller accepts. This
+ * includes a second copy of a route.
+ */
+function isMaintainedLearnedRoute({ table, action, uuid }: Change, view: ZoneView): boolean {
+  if (table !== "Logical_Router_Static_Route" || action !== "delete") return false;
+  const row = view.nb.Logical_Router_Static_Route.get(uuid ?? "");
+  const source = row && view.icSb.Route.get(getLearnedRouteSource(row) ?? "");
+  if (row === undefined || source?.ip_prefix !== row.ip_prefix || source.nexthop !== row.nexthop)
+    return false;
+  return findRoutersByStaticRoute(view, row)
+    .flatMap((router) => evaluateOffers(view, router, source))
+    .some(({ evaluations }) =>
+      evaluations.every(
+        ({ rejection }) => rejection === null || !isRejectionEnforced(view, rejection.reason),
+      ),
+    );
+}
+
+/**
+ * Matches the deletion of a route that OVN advertises with a link-local next hop or an invalid prefix. The
+ * check `route-invalid` reports these routes.
+ */
+function isUnusableAdvertisement({ table, action, uuid }: Change, view: ZoneView): boolean {
+  const route = table === "Route" && action === "delete" ? view.icSb.Route.get(uuid ?? "") : undefined;
+  if (route === undefined) return false;
+  const nexthop = parseAddress(route.nexthop);
+  return parsePrefix(route.ip_prefix) === null || (nexthop !== null && isLinkLocalNexthop(nexthop));
+}
+
+/** The columns that OVN's controller does not update in an existing row. */
+const UNMAINTAINED_COLUMNS =
+  /^(options:(override-connected|requested-encap-ip|ic-encap-ip)|other_config:ic-vxlan_mode|source_availability_zone)$/;
+
+function isUnmaintainedUpdate(change: Change): boolean {
+  const isRouterPort = isPlannedBy("transit-router-ports")(change);
+  return (
+    change.action === "update" &&
+    Object.keys(change.columns).every(
+      (column) => UNMAINTAINED_COLUMNS.test(column) || (isRouterPort && column === "address"),
+    )
+  );
+}
+
+/** Matches the registration of a router-type port without `options:router-port`. */
+function isPortWithoutRouterPort({ table, action, name }: Change, view: ZoneView): boolean {
+  if (table !== "Port_Binding" || action !== "insert") return false;
+  const port = view.nbIndexes.switchPortByName.get(name);
+  return port?.type === "router" && !port.options.has("router-port");
+}
+
+/** Matches a new IPv6 route if an IPv6 deny list entry is not longer. Old releases compare only the lengths. */
+function isBlockedByIpv6DenyList({ action, columns }: Change, view: ZoneView): boolean {
+  const prefix = action === "insert" ? parsePrefix(String(columns.ip_prefix?.new)) : null;
+  if (prefix?.family !== 6) return false;
+  const { prefixes } = getZoneFilter(view, "ic-route-blacklist").list;
+  return prefixes.some(({ family, length }) => family === 6 && length <= prefix.length);
+}
+
+/** Matches a route that a router with several ports on one transit switch already advertises on that switch. */
+function isSecondAdvertisement({ table, action, columns }: Change, view: ZoneView): boolean {
+  if (table !== "Route" || action !== "insert") return false;
+  const [prefix, transitSwitch] = [String(columns.ip_prefix?.new), String(columns.transit_switch?.new)];
+  const router = view.nb.Logical_Router.get(getExternalId(columns, "lr-id"));
+  if (router === undefined || listTransitPorts(view, router, transitSwitch).length < 2) return false;
+  return findIcRoutesOnSwitch(view, transitSwitch, networkKey(prefix)).some((route) => view.isOwnRow(route));
+}
+
+function isDiscardAdvertisement({ table, action, columns }: Change, view: ZoneView): boolean {
+  if (table !== "Route" || action !== "insert") return false;
+  return view.nb.Logical_Router_Static_Route.get(getExternalId(columns, "nb-id"))?.nexthop === "discard";
+}
+
+function getExternalId(columns: Change["columns"], key: string): string {
+  const ids = columns.external_ids?.new;
+  const pairs = typeof ids === "object" && ids !== null ? Object.entries(ids) : [];
+  return String(pairs.find(([name]) => name === key)?.[1] ?? "");
+}

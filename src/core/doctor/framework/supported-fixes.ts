@@ -1,0 +1,27 @@
+import type { Fix } from "#core/diagnostics/fixes";
+import { detectController, getNorthdVersion, getOptionRelease, supportsOption } from "#core/model/index";
+import type { FleetState } from "#core/state/fleet-state";
+
+/**
+ * Omits the fixes that set an option that the zone's controller ignores. If support for the option is not
+ * certain, adds a condition to the fix.
+ */
+export function selectSupportedFixes({ zones }: FleetState, fixes: readonly Fix[]): Fix[] {
+  return fixes.flatMap((fix) => {
+    const view = zones.get(fix.zone ?? "")?.view ?? null;
+    const [, verb, table = "", , setting = ""] = fix.argv;
+    const option = /^options:([^=]+)=/.exec(setting)?.[1];
+    if (view === null || verb !== "set" || option === undefined) return fix;
+    const controller = detectController(view);
+    const isSupported = supportsOption(controller, option, table);
+    if (isSupported === false) return [];
+    const since = getOptionRelease(option, table);
+    // OVN's controller may have taken over a zone without changing any row.
+    const mayBeIgnored =
+      typeof since === "string" &&
+      supportsOption({ kind: "ovn", release: getNorthdVersion(view) }, option, table) === false;
+    if (isSupported && !mayBeIgnored) return fix;
+    const required = `the zone's controller is ovn-ic-tools${since ? ` or OVN ${since} or later` : ""}`;
+    return { ...fix, condition: fix.condition === undefined ? required : `${fix.condition} and ${required}` };
+  });
+}

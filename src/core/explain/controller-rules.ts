@@ -1,0 +1,39 @@
+/** Adapts the learning rules to the controller of a zone. */
+import type { ReasonCode, ZoneView } from "../model/index.ts";
+import { detectController, hasOvnBehavior } from "../model/index.ts";
+import type { RuleEvaluation } from "../reconcilers/index.ts";
+
+/** The first OVN release that refuses to learn a route for each reason. null if no release does. */
+const REJECTION_RELEASES: ReadonlyMap<ReasonCode, string | null> = new Map([
+  ["load-balancer-not-allowed", "25.09"],
+  ["own-load-balancer-wins", "25.09"],
+  ["nexthop-not-on-network", "25.09"],
+  ["dynamic-route-wins", "26.03"],
+  ["router-disabled", null],
+]);
+
+/** The reasons for which a router cannot forward by a route, even if the router has learned the route. */
+export const UNUSABLE_ROUTE_REASONS: ReadonlySet<string> = new Set<ReasonCode>([
+  "nexthop-not-on-network",
+  "router-disabled",
+  "no-address-on-port",
+]);
+
+/** Checks whether the zone's controller is known to refuse routes for a reason. */
+export function isRejectionEnforced(view: ZoneView, reason: ReasonCode): boolean {
+  const since = REJECTION_RELEASES.get(reason);
+  return since === undefined || hasOvnBehavior(detectController(view), since);
+}
+
+/** Clears the rejections that have no effect on a route that a router has already learned. */
+export function omitIneffectiveRejections(
+  view: ZoneView,
+  evaluations: readonly RuleEvaluation[],
+): RuleEvaluation[] {
+  return evaluations.map((evaluation) => {
+    const reason = evaluation.rejection?.reason;
+    const isKept =
+      reason === undefined || UNUSABLE_ROUTE_REASONS.has(reason) || isRejectionEnforced(view, reason);
+    return isKept ? evaluation : { ...evaluation, rejection: null };
+  });
+}
