@@ -1,5 +1,5 @@
 import type { DecidingRow, ReasonCode, ZoneView } from "../model/index.ts";
-import { isDrained, nbGlobalRef, detectController, supportsOption } from "../model/index.ts";
+import { detectController, isDrained, nbGlobalRef, supportsOption } from "../model/index.ts";
 import { formatPrefix, parsePrefix, prefixContains } from "../net/prefix.ts";
 import { parsePrefixList } from "../net/prefix-list.ts";
 import type { Rejection, RuleEvaluation } from "../reconcilers/index.ts";

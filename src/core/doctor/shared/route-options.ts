@@ -1,6 +1,13 @@
 import type { Fix } from "#core/diagnostics/fixes";
 import { setOptionFix, undrainFix } from "#core/diagnostics/fixes";
-import { isDrained, isTrue, nbGlobalRef, OPTION_RELEASES, detectController, supportsOption } from "#core/model/index";
+import {
+  detectController,
+  isDrained,
+  isTrue,
+  nbGlobalRef,
+  OPTION_RELEASES,
+  supportsOption,
+} from "#core/model/index";
 import type { FleetState, LoadedZone } from "#core/state/fleet-state";
 
 /** All route options, in any table, that are supported by this controller or by OVN's ovn-ic. */

@@ -62,7 +62,12 @@ describe("missing or inconsistent data", () => {
   });
 
   test("suggests no deletions when the IC databases do not match the zone", () => {
-    const fleet = new FleetState(new FleetFixture().drop("ic.nb", "Transit_Switch").dumps);
+    const fleet = new FleetState(
+      new FleetFixture()
+        .runOvnController("az1", "26.03.1")
+        .runOvnController("az2", "26.03.1")
+        .drop("ic.nb", "Transit_Switch").dumps,
+    );
     const { problems } = runChecks(fleet, DOCTOR_CHECKS);
     expect(problems.map(({ code, zone }) => [code, zone])).toEqual([
       ["IC0211", "az1"],

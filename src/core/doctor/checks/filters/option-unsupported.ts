@@ -4,7 +4,7 @@ import type { FleetCheck } from "#core/doctor/framework/check";
 import { toRowRef } from "#core/doctor/framework/diagnostic-check";
 import { listIgnoredOptions } from "#core/explain/index";
 import type { OptionRef } from "#core/model/index";
-import { describeController, detectController, getOptionRelease } from "#core/model/index";
+import { describeController, detectController, getOptionRelease, hasOvnBehavior } from "#core/model/index";
 import type { LoadedZone } from "#core/state/fleet-state";
 
 export const optionUnsupported: FleetCheck = {
@@ -37,7 +37,9 @@ export const optionUnsupported: FleetCheck = {
 
 function suggestFixes(zone: Pick<LoadedZone, "name" | "view">, ignored: OptionRef): Fix[] {
   const remove = removeOptionFix(zone, ignored, ignored.option);
-  if (ignored.option !== "ic-route-denylist" || ignored.table !== "NB_Global")
+  // OVN before 24.03 compares only the length of an IPv6 entry, which would block unrelated routes.
+  const isMisread = ignored.value.includes(":") && !hasOvnBehavior(detectController(zone.view), "24.03");
+  if (ignored.option !== "ic-route-denylist" || ignored.table !== "NB_Global" || isMisread)
     return [{ ...remove, condition: "the option is not needed" }];
   const entries = `${zone.view.options.get("ic-route-blacklist") ?? ""},${ignored.value}`.split(",");
   const merged = new Set(entries.map((entry) => entry.trim()).filter((entry) => entry !== ""));

@@ -203,7 +203,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
   ],
   [
     "IC0211",
-    (fixture) => fixture.drop("ic.nb", "Transit_Switch"),
+    (fixture) => fixture.runOvnController("az1", "26.03.1").drop("ic.nb", "Transit_Switch"),
     ["ic: ovn-ic-nbctl ts-add ts1 ?"],
     // Only one of several transit switches was deleted.
     (fixture) =>
