@@ -26,7 +26,7 @@ interface Difference {
 const isPlannedBy =
   (reconciler: string) =>
   ({ why }: Change) =>
-    why.startsWith(`${reconciler}:`);
+    why?.startsWith(`${reconciler}:`) === true;
 
 const DIFFERENCES: readonly Difference[] = [
   { since: "25.09", matches: isPlannedBy("service-monitors") },

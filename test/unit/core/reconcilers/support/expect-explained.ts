@@ -1,8 +1,10 @@
 /** Asserts that `ovn-icctl route explain` and the reconcilers report the same rejections. */
+
 import { expect } from "vitest";
 import type { RuleResult } from "#core/explain/index";
 import { explainRoute, listRoutes } from "#core/explain/index";
 import type { RowRef } from "#core/model/index";
+import { IC_NB_UUID_KEY } from "#core/model/index";
 import { toFleetState } from "#test/harness/memory/dumps";
 import type { MemoryZone } from "#test/harness/memory/memory-zone";
 import { formatDiagnostic } from "./plan-summary.ts";
@@ -11,6 +13,10 @@ import { formatDiagnostic } from "./plan-summary.ts";
 export function expectExplained(memoryZone: MemoryZone, messages: readonly string[]): void {
   const given = messages.filter((line) => line.startsWith("explain: "));
   if (given.length === 0) return;
+  // Without this controller's marker, the zone would be explained as if it ran OVN's controller.
+  const uuid = memoryZone.view.nb.NB_Global.first()?._uuid ?? "";
+  const row = { external_ids: { [IC_NB_UUID_KEY]: memoryZone.view.icNb.IC_NB_Global.first()?._uuid ?? "" } };
+  memoryZone.edit("nb", [{ update: "NB_Global", uuid, row }]);
   const fleet = toFleetState(memoryZone);
   const prefixes = new Set(listRoutes(fleet).map(({ prefix }) => prefix));
   const explained = [...prefixes].flatMap((text) =>
