@@ -4,7 +4,8 @@ import { HEALTH_STATES } from "#core/status/status";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import type { TerminalPalette, TextStyle } from "../shared/colours.ts";
-import { formatFix } from "../shared/format/shell-command.ts";
+import { PLAIN_PALETTE } from "../shared/colours.ts";
+import { formatFixLines } from "../shared/format/shell-command.ts";
 import { formatTextTable } from "../shared/format/table.ts";
 
 interface FormatOptions {
@@ -151,8 +152,10 @@ function suggestCommands(status: FleetStatus, live: boolean, palette: TerminalPa
 
 /** Formats a fix as a comment and a command on separate lines, so that the comment can be wrapped. */
 function formatCommand(fix: Fix, palette: TerminalPalette): string[] {
+  const lines = formatFixLines(fix, PLAIN_PALETTE);
   const command = shellQuote(fix.argv);
-  const comment = formatFix(fix).slice(command.length).replace(/^ *# /, "");
-  const lines = comment === "" ? [] : palette.wrap(comment, "  # ".length).split("\n");
-  return [...lines.map((line) => palette.dim(`  # ${line.trim()}`)), `  ${command}`];
+  const location = (lines.pop() ?? "").slice(command.length).trim();
+  const comments = [location, ...lines].filter((line) => line !== "").map((line) => line.slice("# ".length));
+  const wrapped = comments.length === 0 ? [] : palette.wrap(comments.join(", "), "  # ".length).split("\n");
+  return [...wrapped.map((line) => palette.dim(`  # ${line.trim().replace(/:$/, "")}`)), `  ${command}`];
 }

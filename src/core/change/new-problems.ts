@@ -30,6 +30,7 @@ const INVALID_INPUT_CHECKS = new Set([
   "filter-entry-invalid",
   "option-invalid",
   "option-unknown",
+  "option-unsupported",
   "option-not-boolean",
   "gateway-chassis-unusable",
 ]);

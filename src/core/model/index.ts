@@ -55,6 +55,7 @@ export {
   isLearnedRoute,
   joinKey,
   networkKey,
+  normalizeRouteName,
   prefixKey,
   splitKey,
 } from "./keys.ts";
@@ -133,7 +134,9 @@ export type { ZoneController } from "./zone-controller.ts";
 export {
   describeController,
   detectController,
+  getNorthdVersion,
   getOptionRelease,
+  hasOvnBehavior,
   OPTION_RELEASES,
   supportsOption,
 } from "./zone-controller.ts";

@@ -14,9 +14,9 @@ import {
 } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
+import { lookupRoutes } from "#core/routing/route-lookup";
 import type { LogicalRouterPort, NAT } from "#core/schema/nb";
 import type { FleetState } from "#core/state/fleet-state";
-import { lookupRoutes } from "#core/trace/index";
 
 /** A router port of another zone on the same transit switch. */
 interface Peer extends TransitPort {
