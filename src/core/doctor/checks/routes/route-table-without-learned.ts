@@ -1,7 +1,7 @@
 import { removeOptionFix } from "#core/diagnostics/fixes";
 import type { ZoneCheck } from "#core/doctor/framework/check";
 import type { ZoneView } from "#core/model/index";
-import { routerPortRef, routerRef } from "#core/model/index";
+import { networkKey, routerPortRef, routerRef } from "#core/model/index";
 import { formatPrefix } from "#core/net/prefix";
 import { detectNorthdRelease } from "#core/routing/northd-release";
 import { lookupRoutes } from "#core/routing/route-lookup";
