@@ -78,4 +78,5 @@ export const DATA_PLANE_COLUMNS: Readonly<Record<TableKey, readonly string[] | "
   "nb.Logical_Switch": ["acls", "external_ids", "forwarding_groups", "load_balancer", "load_balancer_group"],
   "nb.Logical_Switch_Port": ["dynamic_addresses", "enabled", "port_security"],
   "nb.Port_Group": ["acls", "ports"],
+  "sb.Chassis": ["transport_zones"],
 };

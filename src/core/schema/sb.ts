@@ -18,6 +18,7 @@ export const sb = {
         hostname: { type: "string" },
         encaps: { type: { key: { type: "uuid", refTable: "Encap" }, min: 1, max: "unlimited" } },
         other_config: { type: { key: "string", value: "string", min: 0, max: "unlimited" } },
+        transport_zones: { type: { key: "string", min: 0, max: "unlimited" } },
       },
       isRoot: true,
       indexes: [["name"]],

@@ -1,100 +1,217 @@
-/** Matches packets against a router's NAT rules. */
+/**
+ * Simulates the NAT and load balancer stages of a router. The functions follow the logical flows of
+ * ovn-northd 23.03 and 26.03, and their comments name the stages as `ovn-sbctl lflow-list` prints them.
+ */
 
-import type { ZoneView } from "../model/index.ts";
-import type { Address } from "../net/prefix.ts";
-import { isSameAddress, parseAddress, parsePrefix, prefixContains } from "../net/prefix.ts";
-import { evaluateMatch } from "../routing/match-expression.ts";
-import { isOnPortNetwork } from "../routing/output-port.ts";
-import type { TracePacket } from "../routing/packet.ts";
-import { buildMatchContext } from "../routing/packet.ts";
-import type { LogicalRouter, LogicalRouterPort, NAT } from "../schema/nb.ts";
+import { detectNorthdRelease } from "../routing/northd-release.ts";
+import type { RowRef, ZoneView } from "../model/index.ts";
+import { hasGatewayChassis, listLoadBalancers, listRouterPorts } from "../model/index.ts";
+import { isSameAddress, prefixContains } from "../net/prefix.ts";
+import type { LogicalRouter, LogicalRouterPort } from "../schema/nb.ts";
+import {
+  applyConnection,
+  commitConnection,
+  findConnection,
+  getConnectionTable,
+  isTrackedReply,
+  translatePacket,
+} from "./connections.ts";
+import type { VipMatch } from "./load-balancers.ts";
+import { checkTemplates, findMatchingVip, isFromBackend, selectBackends } from "./load-balancers.ts";
+import type { NatRule } from "./nat-rules.ts";
+import { listNatRules, selectNatRule } from "./nat-rules.ts";
+import type { TraceState } from "./trace-state.ts";
+import { findGatewayChassis } from "./trace-state.ts";
+import { reportUnsupported } from "./unsupported-settings.ts";
 
-export interface NatMatch {
-  readonly rule: NAT;
-  readonly address: Address;
-}
+/** The releases whose logical flows are modelled. A result that differs between them is unknown in between. */
+const OLD_RELEASE = "23.03";
+const NEW_RELEASE = "26.03";
 
-/** Finds the SNAT rule for a packet that leaves through `port`. */
-export function findSnat(
-  view: ZoneView,
+/**
+ * Translates a packet that enters a router (lr_in_unsnat, lr_in_dnat). Returns one state per backend if a
+ * load balancer applies.
+ * @param isHairpin whether the router sent the packet back to itself
+ */
+export function translateOnIngress(
+  before: TraceState,
   router: LogicalRouter,
   port: LogicalRouterPort,
-  packet: TracePacket,
-): NatMatch | null {
-  const found = listNatRulesAtPort(view, router, port, "snat", packet).flatMap((rule) => {
-    const [from, address] = [parsePrefix(rule.logical_ip), parseAddress(rule.external_ip)];
-    const isMeant = from !== null && address !== null && prefixContains(from, packet.source);
-    return isMeant ? [{ rule, address, length: from.length }] : [];
-  });
-  // The longest prefix wins.
-  const [best] = found.sort((a, b) => b.length - a.length);
-  return best === undefined ? null : { rule: best.rule, address: best.address };
+  isHairpin: boolean,
+): TraceState[] {
+  const { view } = before.zone;
+  const rules = listNatRules(view, router, port);
+  const isSnatAddress = rules.some(
+    (rule) => hasStatefulSnat(rule) && isSameAddress(rule.external, before.packet.destination),
+  );
+  const snatKind = sharesConnectionTable(view, router) && !isHairpin ? "dnat" : "snat";
+  const loadBalancers = listLoadBalancers(view, router);
+  const restored = checkTemplates(
+    isSnatAddress ? applyConnection(before, getConnectionTable(before, router._uuid, snatKind)) : before,
+    loadBalancers,
+  );
+  const table = getConnectionTable(restored, router._uuid, "dnat");
+  const vip = findMatchingVip(loadBalancers, restored.packet);
+  if (vip !== null && hostsLoadBalancers(restored, router))
+    return selectBackends(checkGatewayPortCount(restored, router, vip), table, vip);
+  const candidates = rules.filter(
+    ({ nat, external }) => nat.type !== "snat" && isSameAddress(external, restored.packet.destination),
+  );
+  // ovn-trace(8) ignores the chassis, so it would apply a load balancer that the real packet does not meet.
+  const unbalanced = vip === null ? restored : { ...restored, openSegment: null };
+  const { trail, rule } = selectNatRule(unbalanced, candidates, "destination", { inport: port.name });
+  if (rule === undefined) return [trail];
+  const translation = { row: rule.row, packet: { ...trail.packet, destination: rule.logical } };
+  return [
+    rule.isStateless ? translatePacket(trail, translation) : commitConnection(trail, table, translation),
+  ];
 }
 
-/** Finds the DNAT rule for a packet that enters through `port`. */
-export function findDnat(
-  view: ZoneView,
+/**
+ * Translates a packet that leaves a router, after routing and policies (lr_out_undnat, lr_out_snat).
+ * @param from the ingress port; null if the router is the source
+ */
+export function translateOnEgress(
+  before: TraceState,
   router: LogicalRouter,
+  from: LogicalRouterPort | null,
   port: LogicalRouterPort,
-  packet: TracePacket,
-): NatMatch | null {
-  for (const rule of listNatRulesAtPort(view, router, port, "dnat", packet)) {
-    const [from, address] = [parseAddress(rule.external_ip), parseAddress(rule.logical_ip)];
-    if (from !== null && address !== null && isSameAddress(from, packet.destination))
-      return { rule, address };
+): TraceState {
+  const { view } = before.zone;
+  const rules = listNatRules(view, router, port);
+  const dnatTable = getConnectionTable(before, router._uuid, "dnat");
+  const snatTable = getConnectionTable(before, router._uuid, "snat");
+  const restored = reverseDnat(before, router, from, port, rules);
+  const candidates = rules.filter(
+    ({ nat, logical }) => nat.type !== "dnat" && prefixContains(logical, restored.packet.source),
+  );
+  const ports = { outport: port.name, ...(from === null ? {} : { inport: from.name }) };
+  const { trail, rule } = selectNatRule(restored, candidates, "source", ports);
+  if (rule === undefined) return trackInboundConnection(trail, router, from);
+  const translation = { row: rule.row, packet: { ...trail.packet, source: rule.external } };
+  if (rule.isStateless) return translatePacket(trail, translation);
+  if (sharesConnectionTable(view, router)) {
+    // A packet that also undergoes DNAT in this router uses the separate table (lr_out_chk_dnat_local).
+    const isBalanced =
+      !trail.packet.isReply && findConnection(trail, dnatTable)?.row?.table === "Load_Balancer";
+    const isSeparate = isBalanced || hasNatAddress(trail, router, port);
+    return commitConnection(trail, isSeparate ? snatTable : dnatTable, translation);
   }
-  return null;
+  const replyTable = [dnatTable, snatTable].find((table) => isTrackedReply(trail, table));
+  if (replyTable === undefined) return commitConnection(trail, snatTable, translation);
+  // Only newer releases track an untranslated connection on a distributed router. An ICMP echo reply is not
+  // translated in any release.
+  const dependsOnRelease =
+    !isGatewayRouter(router) &&
+    trail.packet.service !== null &&
+    findConnection(trail, replyTable)?.row === null;
+  return dependsOnRelease
+    ? requireNewRelease(trail, rule.row, `NAT rule ${rule.row.name} may translate the reply`)
+    : trail;
 }
 
-/** Lists the external addresses of a router's NAT rules. */
-export function listNatAddresses({ nb }: ZoneView, router: LogicalRouter): string[] {
-  return router.nat.flatMap((uuid) => nb.NAT.get(uuid)?.external_ip ?? []);
-}
-
-function listNatRulesAtPort(
-  view: ZoneView,
+/** Whether the packet is addressed to a NAT rule of a distributed gateway port. */
+export function hasNatAddress(
+  { zone, packet }: TraceState,
   router: LogicalRouter,
+  port: LogicalRouterPort | null,
+): boolean {
+  return (
+    !isGatewayRouter(router) &&
+    listNatRules(zone.view, router, port).some(({ external }) => isSameAddress(external, packet.destination))
+  );
+}
+
+/** Restores the source address of a reply whose request underwent DNAT or load balancing (lr_out_undnat). */
+function reverseDnat(
+  trail: TraceState,
+  router: LogicalRouter,
+  from: LogicalRouterPort | null,
   port: LogicalRouterPort,
-  type: "snat" | "dnat",
-  packet: TracePacket,
-): NAT[] {
-  const context = buildMatchContext(view, packet, { [type === "snat" ? "outport" : "inport"]: port.name });
-  return router.nat
-    .flatMap((uuid) => view.nb.NAT.get(uuid) ?? [])
-    .filter(
-      (rule) =>
-        rule.type.split("_and_").includes(type) &&
-        appliesAtPort(view, router, port, rule) &&
-        (rule.match === "" || evaluateMatch(rule.match, context) !== false),
-    );
+  rules: readonly NatRule[],
+): TraceState {
+  const { packet, zone } = trail;
+  const table = getConnectionTable(trail, router._uuid, "dnat");
+  // A gateway router tracks every connection, so that it can exclude replies from SNAT.
+  if (isGatewayRouter(router)) return commitConnection(trail, table);
+  const isBackend = isFromBackend(listLoadBalancers(zone.view, router), packet);
+  const isDnatTarget = rules.some(
+    ({ nat, logical, isStateless }) =>
+      nat.type !== "snat" && !isStateless && isSameAddress(logical, packet.source),
+  );
+  if (isDnatTarget || (isBackend && hasGatewayChassis(port))) return applyConnection(trail, table);
+  const row = findConnection(trail, table)?.row;
+  if (!row || !isBackend || from === null || !hasGatewayChassis(from) || isOldRelease(zone.view))
+    return trail;
+  const text = `load balancer ${row.name} may not translate a reply that enters through ${from.name}`;
+  return applyConnection(requireNewRelease(trail, row, text), table);
 }
 
 /**
- * Whether a NAT rule applies at a port. On a gateway router, a rule applies at all ports. On other routers, a
- * rule applies only at the distributed gateway port. If the router has several distributed gateway ports, the
- * rule applies at the port that is specified in the rule, or at the port whose subnet contains the external
- * address (ovn-nb(5), NAT.gateway_port).
+ * Tracks a connection that enters through a distributed gateway port and is addressed to the logical address
+ * of an SNAT rule. The entry excludes the replies from SNAT (lr_out_post_snat).
  */
-function appliesAtPort(view: ZoneView, router: LogicalRouter, port: LogicalRouterPort, rule: NAT): boolean {
-  if (!isCentralized(view, router, port)) return false;
-  if (router.options.has("chassis")) return true;
-  if (rule.gateway_port !== null) return rule.gateway_port === port._uuid;
-  const gateways = router.ports
-    .flatMap((uuid) => view.nb.Logical_Router_Port.get(uuid) ?? [])
-    .filter((one) => hasChassisRedirect(view, one));
-  const address = parseAddress(rule.external_ip);
-  return gateways.length === 1 || (address !== null && isOnPortNetwork(port, address));
+function trackInboundConnection(
+  trail: TraceState,
+  router: LogicalRouter,
+  from: LogicalRouterPort | null,
+): TraceState {
+  const { zone, packet } = trail;
+  if (isGatewayRouter(router) || isOldRelease(zone.view)) return trail;
+  const rules = listNatRules(zone.view, router, from).filter(
+    (rule) => hasStatefulSnat(rule) && prefixContains(rule.logical, packet.destination),
+  );
+  if (rules.length === 0) return trail;
+  const kind = rules.some(({ nat }) => nat.type === "dnat_and_snat") ? "dnat" : "snat";
+  return commitConnection(trail, getConnectionTable(trail, router._uuid, kind));
 }
 
-/**
- * Whether all of a router port's traffic passes through one chassis. This is a requirement for connection
- * tracking.
- */
-export function isCentralized(view: ZoneView, { options }: LogicalRouter, port: LogicalRouterPort): boolean {
-  return options.has("chassis") || hasChassisRedirect(view, port);
+/** Whether the packet is on a chassis where the router's load balancers apply, whatever the ingress port. */
+function hostsLoadBalancers({ zone: { view }, chassis }: TraceState, router: LogicalRouter): boolean {
+  return (
+    isGatewayRouter(router) ||
+    listGatewayPorts(view, router).some(
+      (port) => chassis === null || findGatewayChassis(view, port)?.name === chassis.name,
+    )
+  );
 }
 
-/** Whether a router port is a distributed gateway port. */
-function hasChassisRedirect({ sbIndexes }: ZoneView, { name }: LogicalRouterPort): boolean {
-  return sbIndexes.portByName.has(`cr-${name}`);
+/** Reports that an older ovn-northd serves a load balancer at one arbitrary gateway port. */
+function checkGatewayPortCount(trail: TraceState, router: LogicalRouter, { row }: VipMatch): TraceState {
+  const names = listGatewayPorts(trail.zone.view, router).map(({ name }) => name);
+  if (isGatewayRouter(router) || names.length < 2) return trail;
+  const text = `load balancer ${row.name} may work at only one of the gateway ports ${names.sort().join(", ")}`;
+  return requireNewRelease(trail, row, text);
+}
+
+/** Makes the result unknown unless the zone runs a release that is known to have the newer logical flows. */
+function requireNewRelease(trail: TraceState, row: RowRef, text: string): TraceState {
+  const { release, certain } = detectNorthdRelease(trail.zone.view);
+  if (release >= NEW_RELEASE) return trail;
+  return reportUnsupported(
+    trail,
+    row,
+    `${text} with ${certain ? `ovn-northd ${release}` : "this ovn-northd"}`,
+  );
+}
+
+function listGatewayPorts(view: ZoneView, router: LogicalRouter): LogicalRouterPort[] {
+  return listRouterPorts(view, router).filter(hasGatewayChassis);
+}
+
+/** Whether SNAT normally stores its connections in the router's DNAT table. */
+function sharesConnectionTable(view: ZoneView, router: LogicalRouter): boolean {
+  return !isGatewayRouter(router) && isOldRelease(view);
+}
+
+function isOldRelease(view: ZoneView): boolean {
+  return detectNorthdRelease(view).release <= OLD_RELEASE;
+}
+
+function isGatewayRouter({ options }: LogicalRouter): boolean {
+  return options.has("chassis");
+}
+
+function hasStatefulSnat({ nat, isStateless }: NatRule): boolean {
+  return nat.type !== "dnat" && !isStateless;
 }

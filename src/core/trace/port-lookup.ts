@@ -8,7 +8,7 @@ import { formatAddress } from "../net/prefix.ts";
 import { listVipPrefixes } from "../net/vips.ts";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "../schema/nb.ts";
 import type { FleetState, ZoneState } from "../state/fleet-state.ts";
-import { listNatAddresses } from "./nat.ts";
+import { listNatAddresses } from "./nat-rules.ts";
 
 export function findPortSwitch({ nb }: ZoneView, { _uuid }: LogicalSwitchPort): LogicalSwitch | undefined {
   return nb.Logical_Switch.index("ports").get(_uuid);

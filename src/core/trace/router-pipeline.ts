@@ -3,19 +3,24 @@
 import { nbctlFix, uniqueNameOrUuid } from "../diagnostics/fixes.ts";
 import type { RouteExplanation } from "../explain/index.ts";
 import { explainRoute } from "../explain/index.ts";
-import type { RowRef, ZoneView } from "../model/index.ts";
-import { listLoadBalancers, memoizeByRow, routerPortRef, routerRef } from "../model/index.ts";
+import type { ZoneView } from "../model/index.ts";
+import {
+  listLoadBalancers,
+  listRouterPorts,
+  memoizeByRow,
+  routerPortRef,
+  routerRef,
+} from "../model/index.ts";
 import { hostKeys } from "../net/port-addresses.ts";
 import type { Address } from "../net/prefix.ts";
-import { formatAddress, parsePrefix, prefixContains } from "../net/prefix.ts";
+import { formatAddress, isSameAddress, parsePrefix, prefixContains } from "../net/prefix.ts";
 import type { ForwardingChoice } from "../routing/route-lookup.ts";
 import { lookupRoutes } from "../routing/route-lookup.ts";
-import type { LogicalRouter, LogicalRouterPort, LogicalRouterStaticRoute, NAT } from "../schema/nb.ts";
+import type { LogicalRouter, LogicalRouterPort, LogicalRouterStaticRoute } from "../schema/nb.ts";
 import type { FleetState } from "../state/fleet-state.ts";
-import { applyLoadBalancers, reverseRewrites, rewriteAddress } from "./address-rewrite.ts";
-import type { NatMatch } from "./nat.ts";
-import { findDnat, findSnat, isCentralized } from "./nat.ts";
-import { findPortSwitch } from "./port-lookup.ts";
+import { findMatchingVip } from "./load-balancers.ts";
+import { hasNatAddress, translateOnEgress, translateOnIngress } from "./nat.ts";
+import { findPortSwitch, findPortsByAddressKey } from "./port-lookup.ts";
 import { applyPolicies } from "./router-policies.ts";
 import type { NextStage, TraceState } from "./trace-state.ts";
 import {
@@ -26,6 +31,7 @@ import {
   findGatewayChassis,
   moveToChassis,
 } from "./trace-state.ts";
+import { checkSettings } from "./unsupported-settings.ts";
 import { crossTransitRouter } from "./zone-crossing.ts";
 
 /** The number of routers that a packet can traverse with the usual TTL of 64. */
@@ -33,7 +39,7 @@ const MAX_ROUTER_HOPS = 63;
 
 export function traverseRouter(
   fleet: FleetState,
-  { trail, port }: Pick<Extract<NextStage, { to: "router" }>, "trail" | "port">,
+  { trail, port, isHairpin = false }: Extract<NextStage, { to: "router" }>,
 ): NextStage[] {
   const { view } = trail.zone;
   const router = view.nbIndexes.routerByPort.get(port._uuid);
@@ -42,15 +48,14 @@ export function traverseRouter(
       addObstacle(trail, { cause: "no-router", text: `port ${port.name} does not belong to a router` }),
     );
   const home = view.sbIndexes.chassisByName.get(router.options.get("chassis") ?? "");
-  const entered = checkRouterPortEnabled(checkRouterEnabled(trail, router), port);
-  const here = reverseRewrites(
-    home === undefined ? entered : moveToChassis(entered, home, undefined),
-    router._uuid,
-  );
-  const nat = here.packet.isReply ? null : findDnat(view, router, port, here.packet);
-  const translated = nat === null ? here : applyNat(here, router, "destination", nat);
-  const loadBalancers = isCentralized(view, router, port) ? listLoadBalancers(view, router) : [];
-  return applyLoadBalancers(translated, router._uuid, loadBalancers).flatMap((one) =>
+  const entered = checkRouterPort(checkRouter(trail, router), port);
+  const chassis = home ?? findGatewayChassis(view, port);
+  const here = chassis === undefined ? entered : moveToChassis(entered, chassis, undefined);
+  if (!isHairpin && isRouterAddress(view, router, here.packet.source) && !hasVisited(here, router))
+    return endTrace(reportOwnSource(here, router));
+  // A router replies to an ICMP echo request for its own address before NAT.
+  const isPing = isEchoRequest(here) && isRouterAddress(view, router, here.packet.destination);
+  return (isPing ? [here] : translateOnIngress(here, router, port, isHairpin)).flatMap((one) =>
     routePacket(fleet, one, router, port),
   );
 }
@@ -69,7 +74,7 @@ export function routePacket(
   const { view, name } = zone;
   const row = routerRef(router);
   const destination = formatAddress(packet.destination);
-  if (hostKeys(listRouterPorts(view, router).flatMap(({ networks }) => networks)).includes(destination)) {
+  if (isForRouter(trail, router, port)) {
     const step = { kind: "delivery", zone: name, row, chassis: trail.chassis?.name ?? null } as const;
     return endTrace({ ...addSteps(trail, step), deliveredTo: row });
   }
@@ -90,6 +95,8 @@ export function routePacket(
   const table = port?.options.get("route_table") ?? "";
   const choices = lookupRoutes(view, router, packet, table);
   if (choices.length === 0) {
+    const skipped = reportSkippedLoadBalancer(now, router);
+    if (skipped !== null) return endTrace(skipped);
     const bfdDown = findBfdDownRoute(view, router, packet.destination);
     if (bfdDown !== undefined)
       return endTrace(addObstacle(now, createBfdDownObstacle(name, router, bfdDown)));
@@ -170,7 +177,7 @@ function forwardToNexthop(
     return endTrace(addObstacle(trail, { cause: "discard-route", text, row: taken?.row ?? row }));
   }
   const mtu = Number(port.options.get("gateway_mtu")) || null;
-  const sent = addSteps(trail, {
+  const sent = addSteps(checkRouteSettings(trail, taken), {
     kind: "router",
     zone,
     row,
@@ -180,10 +187,34 @@ function forwardToNexthop(
     port: port.name,
     mtu,
   });
-  const there = redirectToGateway(checkRouterPortEnabled(sent, port), port);
-  const nat = there.packet.isReply ? null : findSnat(view, router, port, there.packet);
-  const translated = nat === null ? there : applyNat(there, router, "source", nat);
+  const there = redirectToGateway(checkRouterPort(sent, port), port);
+  const skipped = isSameAddress(nexthop, there.packet.destination)
+    ? reportSkippedLoadBalancer(there, router)
+    : null;
+  if (skipped !== null && findPortsByAddressKey(view, formatAddress(nexthop)).length === 0)
+    return endTrace(skipped);
+  const isHairpin = hasNatAddress(there, router, port);
+  if (isHairpin && from?._uuid === port._uuid) {
+    const text = `router ${router.name} has no NAT rule or connection that translates this packet to ${formatAddress(there.packet.destination)}`;
+    return endTrace(addObstacle({ ...there, openSegment: null }, { cause: "not-translated", text, row }));
+  }
+  const translated = translateOnEgress(there, router, from, port);
+  // A packet for a NAT address of the egress port enters the router again through that port.
+  if (isHairpin) return [{ to: "router", trail: translated, port, isHairpin }];
   return leaveRouterPort(fleet, translated, router, port, nexthop);
+}
+
+/** Checks the settings of the route and the policy that selected the next hop. */
+function checkRouteSettings(trail: TraceState, route: ForwardingChoice["route"]): TraceState {
+  const { nb } = trail.zone.view;
+  const last = trail.steps.at(-1);
+  const checked =
+    last?.kind === "policy"
+      ? checkSettings(trail, last.row, nb.Logical_Router_Policy.get(last.row.uuid))
+      : trail;
+  return route === null
+    ? checked
+    : checkSettings(checked, route.row, nb.Logical_Router_Static_Route.get(route.row.uuid));
 }
 
 function leaveRouterPort(
@@ -217,26 +248,48 @@ function redirectToGateway(trail: TraceState, port: LogicalRouterPort): TraceSta
     : moveToChassis(trail, chassis, binding);
 }
 
-function applyNat(
-  trail: TraceState,
-  router: LogicalRouter,
-  side: "source" | "destination",
-  { rule, address }: NatMatch,
-): TraceState {
-  return rewriteAddress(trail, { place: router._uuid, row: natRef(rule), side, to: address });
+function isRouterAddress(view: ZoneView, router: LogicalRouter, address: Address): boolean {
+  const networks = listRouterPorts(view, router).flatMap(({ networks }) => networks);
+  return hostKeys(networks).includes(formatAddress(address));
 }
 
-function natRef({ _uuid: uuid, type, logical_ip, external_ip }: NAT): RowRef {
-  return { database: "nb", table: "NAT", uuid, name: `${type} ${logical_ip} ${external_ip}` };
+function isEchoRequest({ packet }: TraceState): boolean {
+  return packet.service === null && !packet.isReply;
 }
 
-function listRouterPorts({ nb }: ZoneView, router: LogicalRouter): LogicalRouterPort[] {
-  return router.ports.flatMap((uuid) => nb.Logical_Router_Port.get(uuid) ?? []);
+function hasVisited({ visited }: TraceState, router: LogicalRouter): boolean {
+  return visited.some((key) => key.startsWith(router._uuid));
 }
 
-function checkRouterEnabled(trail: TraceState, router: LogicalRouter): TraceState {
-  if (router.enabled !== false) return trail;
+/**
+ * Whether a router accepts a packet for itself. If the address is also a NAT address of another port, the
+ * router forwards the packet to that port for translation.
+ */
+function isForRouter(trail: TraceState, router: LogicalRouter, port: LogicalRouterPort | null): boolean {
+  const { view } = trail.zone;
+  if (!isRouterAddress(view, router, trail.packet.destination)) return false;
+  if (port === null || isEchoRequest(trail) || hasNatAddress(trail, router, port)) return true;
+  return !listRouterPorts(view, router).some((other) => hasNatAddress(trail, router, other));
+}
+
+function reportOwnSource(trail: TraceState, router: LogicalRouter): TraceState {
+  const text = `router ${router.name} drops packets from its own address ${formatAddress(trail.packet.source)}`;
+  return addObstacle(trail, { cause: "duplicate-address", text, row: routerRef(router) });
+}
+
+/** Explains why a request for a VIP of the router is still untranslated. Returns null for other packets. */
+function reportSkippedLoadBalancer(trail: TraceState, router: LogicalRouter): TraceState | null {
+  const vip = findMatchingVip(listLoadBalancers(trail.zone.view, router), trail.packet);
+  if (vip === null || trail.connections.some(({ row }) => row?.uuid === vip.row.uuid)) return null;
+  const text =
+    `load balancer ${vip.row.name} applies only on a gateway chassis of router ${router.name}, ` +
+    `but the packet enters the router on ${trail.chassis?.name ?? "another chassis"}`;
+  return addObstacle(trail, { cause: "not-translated", text, row: vip.row });
+}
+
+function checkRouter(trail: TraceState, router: LogicalRouter): TraceState {
   const { view, name } = trail.zone;
+  if (router.enabled !== false) return checkSettings(trail, routerRef(router), router);
   const record = uniqueNameOrUuid(router, view.nb.Logical_Router);
   return addObstacle(trail, {
     cause: "router-disabled",
@@ -246,8 +299,8 @@ function checkRouterEnabled(trail: TraceState, router: LogicalRouter): TraceStat
   });
 }
 
-function checkRouterPortEnabled(trail: TraceState, port: LogicalRouterPort): TraceState {
-  if (port.enabled !== false) return trail;
+function checkRouterPort(trail: TraceState, port: LogicalRouterPort): TraceState {
+  if (port.enabled !== false) return checkSettings(trail, routerPortRef(port), port);
   return addObstacle(trail, {
     cause: "router-port-disabled",
     text: `router port ${port.name} is disabled`,

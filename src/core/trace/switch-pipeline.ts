@@ -2,7 +2,7 @@
 
 import type { Fix } from "../diagnostics/fixes.ts";
 import { changeNexthopFix, nbctlFix, restartNorthdFix } from "../diagnostics/fixes.ts";
-import { listLoadBalancers, switchPortRef, switchRef } from "../model/index.ts";
+import { listLoadBalancers, nbGlobalRef, switchPortRef, switchRef } from "../model/index.ts";
 import { hostKey, parsePortAddresses } from "../net/port-addresses.ts";
 import type { Address, Prefix } from "../net/prefix.ts";
 import { clearHostBits, formatAddress, formatPrefix, isSameAddress, prefixContains } from "../net/prefix.ts";
@@ -10,7 +10,8 @@ import type { LogicalSwitch, LogicalSwitchPort } from "../schema/nb.ts";
 import type { FleetState } from "../state/fleet-state.ts";
 import type { AclStage } from "./acls.ts";
 import { evaluateAcls, isStateless } from "./acls.ts";
-import { applyLoadBalancers, reverseRewrites } from "./address-rewrite.ts";
+import { applyConnection, getConnectionTable } from "./connections.ts";
+import { checkTemplates, findMatchingVip, selectBackends } from "./load-balancers.ts";
 import {
   findPeerRouterPort,
   findPortByAddress,
@@ -21,6 +22,7 @@ import {
 import type { NextStage, TraceState } from "./trace-state.ts";
 import { addObstacle, addSteps, endTrace, moveToChassis } from "./trace-state.ts";
 import { findBoundChassis } from "./tunnels.ts";
+import { checkSettings } from "./unsupported-settings.ts";
 import { crossTransitSwitch } from "./zone-crossing.ts";
 
 /** Processes a packet that enters a switch through `port` and is addressed to `nexthop`. */
@@ -29,10 +31,15 @@ export function traverseSwitch(
   { trail, ls, port, nexthop }: Extract<NextStage, { to: "switch" }>,
 ): NextStage[] {
   const { view } = trail.zone;
-  const entered = applyPortFilters(checkSwitchPortEnabled(trail, port), ls, "from-lport", port);
+  const entered = applyPortFilters(checkSwitchPort(trail, ls, port), ls, "from-lport", port);
   const isTracked = port.type === "" && !isStateless(view, ls, "from-lport", port, trail.packet);
   const loadBalancers = isTracked ? listLoadBalancers(view, ls) : [];
-  return applyLoadBalancers(entered, ls._uuid, loadBalancers).flatMap((one) =>
+  const vip = findMatchingVip(loadBalancers, entered.packet);
+  const balanced =
+    vip === null
+      ? [checkTemplates(entered, loadBalancers)]
+      : selectBackends(entered, getConnectionTable(entered, port._uuid, "dnat"), vip);
+  return balanced.flatMap((one) =>
     forwardOnSwitch(fleet, applyPortFilters(one, ls, "after-lb", port), ls, port, nexthop),
   );
 }
@@ -48,6 +55,8 @@ function forwardOnSwitch(
   const { view } = entered.zone;
   const out = findPortByAddress(fleet, view, ls, nexthop);
   if (out === undefined) return endTrace(reportUnknownNeighbor(fleet, entered, ls, nexthop));
+  if (out.type === "router" && out._uuid === port._uuid)
+    return endTrace(reportOwnNexthop(entered, ls, nexthop));
   if (out.type !== "remote") return leaveSwitchPort(entered, ls, out, nexthop, port);
   // If this zone's copy of the remote port does not list the next hop address, the address must be resolved
   // with ARP. ovn-trace(8) does not simulate ARP. Therefore, do not record this zone's part of the path for
@@ -70,7 +79,7 @@ function leaveSwitchPort(
   from?: LogicalSwitchPort,
 ): NextStage[] {
   const { view, name: zone } = trail.zone;
-  const left = checkSwitchPortEnabled(applyPortFilters(trail, ls, "to-lport", port, from), port);
+  const left = applyPortFilters(checkSwitchPort(trail, ls, port), ls, "to-lport", port, from);
   const routerPort = findPeerRouterPort(view, port);
   if (routerPort !== undefined) return [{ to: "router", trail: left, port: routerPort }];
   const row = switchPortRef(port);
@@ -90,7 +99,9 @@ function leaveSwitchPort(
   const binding = view.sbIndexes.portByName.get(port.name);
   const chassis = findBoundChassis(view, binding);
   const moved = chassis === undefined ? reportUnboundPort(left, port) : moveToChassis(left, chassis, binding);
-  const there = reverseRewrites(moved, ls._uuid);
+  const there = isStateless(view, ls, "to-lport", port, moved.packet)
+    ? moved
+    : applyConnection(moved, getConnectionTable(moved, port._uuid, "dnat"));
   const arrived = addSteps(there, { kind: "delivery", zone, row, chassis: chassis?.name ?? null });
   return endTrace({ ...arrived, deliveredTo: row });
 }
@@ -109,8 +120,12 @@ export function reportUnboundPort(trail: TraceState, port: LogicalSwitchPort): T
   return addObstacle(trail, { cause: "port-not-bound", text, row: switchPortRef(port) });
 }
 
-function checkSwitchPortEnabled(trail: TraceState, port: LogicalSwitchPort): TraceState {
-  if (port.enabled !== false) return trail;
+function checkSwitchPort(trail: TraceState, ls: LogicalSwitch, port: LogicalSwitchPort): TraceState {
+  if (port.enabled !== false) {
+    const { view } = trail.zone;
+    const inZone = checkSettings(trail, nbGlobalRef(view), { options: view.options });
+    return checkSettings(checkSettings(inZone, switchRef(ls), ls), switchPortRef(port), port);
+  }
   return addObstacle(trail, {
     cause: "port-disabled",
     text: `port ${port.name} is disabled`,
@@ -144,7 +159,8 @@ export function applyPortFilters(
     return addObstacle(secured, { cause, text, row: rule.row, certain });
   }
   if (matched === null || packet.isArp === true) return secured;
-  return addSteps(secured, { kind: "acl", zone: zone.name, row: matched.row, action: matched.action });
+  const checked = checkSettings(secured, matched.row, zone.view.nb.ACL.get(matched.row.uuid));
+  return addSteps(checked, { kind: "acl", zone: zone.name, row: matched.row, action: matched.action });
 }
 
 function reportPortSecurityDrop(trail: TraceState, port: LogicalSwitchPort, address: Address): TraceState {
@@ -170,6 +186,13 @@ function reportUnknownNeighbor(
   }
   const text = `${fact}, but it may be reachable through port ${open.name}`;
   return addObstacle(trail, { cause: "neighbour-unknown", text, row, certain: false });
+}
+
+/** Records that a router sent a packet to one of its own addresses. A switch never returns such a packet. */
+function reportOwnNexthop(trail: TraceState, ls: LogicalSwitch, nexthop: Address): TraceState {
+  const text = `next hop ${formatAddress(nexthop)} on switch ${ls.name} is an address of the sending router`;
+  const fix = suggestNexthopFix(trail, nexthop);
+  return addObstacle(trail, { cause: "no-neighbour", text, row: switchRef(ls), ...(fix && { fix }) });
 }
 
 /** Suggests changing the next hop, if it came from a static route. */

@@ -14,21 +14,24 @@ import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "../sch
 import type { Chassis, PortBinding } from "../schema/sb.ts";
 import type { LoadedZone } from "../state/fleet-state.ts";
 import type { TraceObstacle, TraceStep } from "./steps.ts";
-import { findBoundChassis, findTunnel, getTunnelKeys } from "./tunnels.ts";
+import {
+  findBoundChassis,
+  findTunnel,
+  getTunnelKeys,
+  MAX_VXLAN_DATAPATH_KEY,
+  sharesTransportZone,
+} from "./tunnels.ts";
 import type { OpenZoneSegment, ZoneSegment } from "./zone-segments.ts";
 import { buildMicroflow, closeSegment } from "./zone-segments.ts";
 
-/**
- * An address translation. The router or switch that translates a request also reverses the translation for
- * the reply.
- */
-export interface AddressRewrite {
-  /** The UUID of the router or switch that translates the address. */
-  readonly place: string;
-  readonly row: RowRef;
-  readonly side: "source" | "destination";
-  readonly from: Address;
-  readonly to: Address;
+/** An entry in a connection tracking table. */
+export interface TrackedConnection {
+  readonly table: string;
+  /** The packet that created the entry, before and after translation. */
+  readonly original: TracePacket;
+  readonly translated: TracePacket;
+  /** The NAT rule or load balancer; null if the connection is not translated. */
+  readonly row: RowRef | null;
 }
 
 export interface TraceState {
@@ -38,9 +41,15 @@ export interface TraceState {
   readonly chassis: Chassis | null;
   readonly steps: readonly TraceStep[];
   readonly obstacles: readonly TraceObstacle[];
-  readonly rewritten: readonly AddressRewrite[];
-  /** For a reply, the rewrites that were applied to the request. */
-  readonly requestRewrites: readonly AddressRewrite[];
+  /** The connections that this packet created. For a reply, the list includes those of the request. */
+  readonly connections: readonly TrackedConnection[];
+  /**
+   * False for a TCP SYN-ACK and an ICMP echo reply. Connection tracking does not create an entry for these
+   * packets, so stateful NAT leaves them unchanged unless an entry exists.
+   */
+  readonly canCreateConnection: boolean;
+  /** Whether the path so far depends on a setting that the simulation does not cover. */
+  readonly isGuess: boolean;
   /** The completed per-zone segments of the path. */
   readonly segments: readonly ZoneSegment[];
   readonly openSegment: OpenZoneSegment | null;
@@ -60,7 +69,13 @@ export type NextStage =
       readonly port: LogicalSwitchPort;
       readonly nexthop: Address;
     }
-  | { readonly to: "router"; readonly trail: TraceState; readonly port: LogicalRouterPort }
+  | {
+      readonly to: "router";
+      readonly trail: TraceState;
+      readonly port: LogicalRouterPort;
+      /** Whether the router sent the packet back to itself. */
+      readonly isHairpin?: boolean;
+    }
   | { readonly to: "end"; readonly trail: TraceState };
 
 export function endTrace(trail: TraceState): NextStage[] {
@@ -69,6 +84,11 @@ export function endTrace(trail: TraceState): NextStage[] {
 
 export function addSteps(trail: TraceState, ...steps: readonly TraceStep[]): TraceState {
   return { ...trail, steps: [...trail.steps, ...steps] };
+}
+
+/** Lists the steps in which NAT or a load balancer changed an address. */
+export function listTranslationSteps({ steps }: TraceState): TraceStep[] {
+  return steps.filter(({ kind }) => kind === "nat" || kind === "load-balancer");
 }
 
 /**
@@ -84,7 +104,7 @@ export function addObstacle(
   zone: string | null = trail.zone.name,
 ): TraceState {
   const { openSegment, obstacles, steps } = trail;
-  const met = { ...obstacle, zone, after: steps.length, certain };
+  const met = { ...obstacle, zone, after: steps.length, certain: certain && !trail.isGuess };
   const isKnown = obstacles.some(({ cause, row }) => cause === met.cause && row?.uuid === met.row?.uuid);
   return {
     ...trail,
@@ -103,11 +123,11 @@ export function enterZone(
   from: string | undefined,
   to: string | undefined,
 ): TraceState {
-  const { zone, packet, rewritten } = trail;
+  const { zone, packet } = trail;
   const microflow = buildMicroflow(packet, port, from, to);
   if (microflow === null) return trail;
   const begun = { zone: zone.name, microflow, isReply: packet.isReply, obstacles: [] };
-  return { ...trail, openSegment: { ...begun, rewritten: rewritten.length } };
+  return { ...trail, openSegment: { ...begun, rewritten: listTranslationSteps(trail).length } };
 }
 
 /**
@@ -115,9 +135,9 @@ export function enterZone(
  * @param port the egress port; null if the packet does not reach an egress port
  */
 export function leaveZone(trail: TraceState, port: string | null): TraceState {
-  const { openSegment, segments, rewritten } = trail;
+  const { openSegment, segments } = trail;
   if (openSegment === null) return trail;
-  const ended = closeSegment(openSegment, rewritten.length, port);
+  const ended = closeSegment(openSegment, listTranslationSteps(trail).length, port);
   return { ...trail, openSegment: null, segments: [...segments, ended] };
 }
 
@@ -138,7 +158,14 @@ export function moveToChassis(
       text: `chassis ${from.name} and ${chassis.name} have no encapsulation type in common`,
       row,
     });
-  return addSteps(there, {
+  if (!sharesTransportZone(from, chassis))
+    return addObstacle(there, {
+      cause: "no-tunnel",
+      text: `chassis ${from.name} and ${chassis.name} have no transport zone in common`,
+      row,
+    });
+  const keys = getTunnelKeys(zone.view, binding);
+  const sent = addSteps(there, {
     kind: "tunnel",
     zone: zone.name,
     row,
@@ -146,7 +173,14 @@ export function moveToChassis(
     from: { chassis: from.name, address: tunnel.from },
     to: { chassis: chassis.name, address: tunnel.to },
     overhead: tunnel.overhead,
-    ...getTunnelKeys(zone.view, binding),
+    ...keys,
+  });
+  if (tunnel.type !== "vxlan" || (keys.datapathKey ?? 0) <= MAX_VXLAN_DATAPATH_KEY) return sent;
+  return addObstacle(sent, {
+    cause: "vxlan-key-range",
+    text: `chassis ${from.name} and ${chassis.name} use VXLAN, which cannot carry tunnel key ${keys.datapathKey} (maximum ${MAX_VXLAN_DATAPATH_KEY})`,
+    row,
+    fix: { zone: null, argv: ["ovn-icctl", "doctor"] },
   });
 }
 

@@ -10,8 +10,9 @@ import type { FleetState, UnavailableDatabase } from "../state/fleet-state.ts";
 import { listUnavailableDatabases } from "../state/fleet-state.ts";
 import type { DatabaseSelection } from "../state/table-selection.ts";
 import type { TraceEndpoint } from "./endpoints.ts";
+import { checkReplyAddresses } from "./replies.ts";
 import type { TraceObstacle, TraceStep } from "./steps.ts";
-import type { AddressRewrite, TraceState } from "./trace-state.ts";
+import type { TraceState } from "./trace-state.ts";
 import { walkPaths } from "./walk.ts";
 import type { ZoneSegment } from "./zone-segments.ts";
 
@@ -64,15 +65,13 @@ export function tracePacket(
   if (pair === null) return null;
   const [source, destination] = pair;
   const packet: TracePacket = { source, destination, service, isReply: false };
-  const there = traceFrom(fleet, from, packet, []);
+  const there = traceFrom(fleet, from, { packet, canCreateConnection: true });
   const deliveries = listDistinctDeliveries(there);
   const replies = deliveries.map((trail) => reversePacket(trail.packet));
   const back =
     deliveries.length === 0
-      ? traceFrom(fleet, to, reversePacket(packet), [])
-      : deliveries.flatMap(({ zone, deliveredTo: row, rewritten }, i) =>
-          traceFrom(fleet, row && { at: { zone: zone.name, row } }, replies[i] ?? packet, rewritten),
-        );
+      ? traceFrom(fleet, to, { packet: reversePacket(packet), isGuess: there.some(({ isGuess }) => isGuess) })
+      : deliveries.flatMap((request) => traceReplies(fleet, request, reversePacket(packet)));
   const forward = summarizeDirection(packet, buildPacketPaths(there, from, to));
   const backward = summarizeDirection(
     replies[0] ?? reversePacket(packet),
@@ -97,26 +96,54 @@ function pickAddressPair(from: readonly Address[], to: readonly Address[]): [Add
   return null;
 }
 
+/**
+ * Traces the replies to a delivered request. A TCP server sends a SYN-ACK and then data. The data is traced
+ * separately, because stateful NAT can translate the data although it leaves the SYN-ACK unchanged.
+ * @param expected the reply that the client accepts
+ */
+function traceReplies(fleet: FleetState, request: TraceState, expected: TracePacket): TraceState[] {
+  const { zone, deliveredTo: row, chassis, connections, isGuess } = request;
+  const packet = reversePacket(request.packet);
+  const send = (canCreateConnection: boolean) =>
+    traceFrom(fleet, row && { at: { zone: zone.name, row } }, {
+      packet,
+      chassis,
+      connections,
+      isGuess,
+      canCreateConnection,
+    }).map((reply) => checkReplyAddresses(reply, expected, request));
+  const first = send(packet.service?.protocol === "udp");
+  if (packet.service?.protocol !== "tcp") return first;
+  const data = send(true);
+  const countDropped = (trails: readonly TraceState[]) =>
+    trails.filter(({ obstacles }) => obstacles.some(({ certain }) => certain)).length;
+  const countDoubtful = (trails: readonly TraceState[]) =>
+    trails.filter(({ obstacles }) => obstacles.length > 0).length;
+  const isDataWorse =
+    (countDropped(data) - countDropped(first) || countDoubtful(data) - countDoubtful(first)) > 0;
+  return isDataWorse ? data : first;
+}
+
 function traceFrom(
   fleet: FleetState,
   from: Pick<TraceEndpoint, "at"> | null,
-  packet: TracePacket,
-  requestRewrites: readonly AddressRewrite[],
+  start: Pick<TraceState, "packet"> & Partial<TraceState>,
 ): TraceState[] {
   const zone = fleet.zones.get(from?.at?.zone ?? "");
   if (from === null || from.at === null || zone === undefined || zone.view === null) return [];
   const trail: TraceState = {
     zone: { ...zone, view: zone.view },
-    packet,
     chassis: null,
     steps: [],
     obstacles: [],
-    rewritten: [],
-    requestRewrites,
+    connections: [],
+    canCreateConnection: false,
+    isGuess: false,
     segments: [],
     openSegment: null,
     visited: [],
     deliveredTo: null,
+    ...start,
   };
   return walkPaths(fleet, trail, from.at.row);
 }
@@ -128,14 +155,15 @@ function traceFrom(
 function listDistinctDeliveries(trails: readonly TraceState[]): TraceState[] {
   const found = new Map<string, TraceState>();
   for (const trail of trails) {
-    const { deliveredTo, packet, rewritten } = trail;
+    const { deliveredTo, packet, connections, isGuess } = trail;
     if (deliveredTo === null) continue;
-    const changes = rewritten.map(({ place, side }) => `${place} ${side}`);
     const key = [
       deliveredTo.uuid,
       formatAddress(packet.source),
       formatAddress(packet.destination),
-      ...changes,
+      packet.service?.port,
+      isGuess,
+      ...connections.map(({ table }) => table),
     ].join();
     if (!found.has(key)) found.set(key, trail);
   }
@@ -161,11 +189,12 @@ function buildPacketPaths(
   }
   return trails.map((trail) => {
     const { steps, obstacles, deliveredTo } = trail;
-    if (deliveredTo === null || isDeliveredTo(trail, to)) return toPacketPath(trail, obstacles);
+    const isMismatch = obstacles.some(({ cause }) => cause === "reply-mismatch");
+    if (deliveredTo === null || isMismatch || isDeliveredTo(trail, to)) return toPacketPath(trail, obstacles);
     const text = `delivered to ${deliveredTo.name} in zone ${trail.zone.name}, which has the same address as the destination`;
     const other = {
       cause: "duplicate-address",
-      certain: true,
+      certain: !trail.isGuess,
       zone: trail.zone.name,
       after: steps.length,
       text,
@@ -223,6 +252,7 @@ export const TRACE_TABLES: Readonly<Record<DatabaseName, DatabaseSelection>> = {
     Logical_Switch_Port: true,
     Logical_Router_Policy: true,
     NAT: true,
+    Address_Set: ["name"],
     ACL: true,
     Port_Group: true,
   },

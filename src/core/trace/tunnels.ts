@@ -19,6 +19,9 @@ const TUNNEL_HEADER_BYTES: Readonly<Record<string, number>> = {
 /** Size of the outer IP header, by address family. */
 const IP_HEADER_BYTES = { 4: 20, 6: 40 } as const;
 
+/** OVN stores the datapath key in 12 bits of the VXLAN network identifier. */
+export const MAX_VXLAN_DATAPATH_KEY = 4095;
+
 export interface ChassisTunnel {
   readonly type: string;
   readonly from: string;
@@ -37,6 +40,14 @@ export function findTunnel(view: ZoneView, from: Chassis, to: Chassis): ChassisT
     }
   }
   return null;
+}
+
+/** Whether the transport zones of two chassis allow a tunnel between them (ovn-controller(8)). */
+export function sharesTransportZone(
+  { transport_zones: a }: Chassis,
+  { transport_zones: b }: Chassis,
+): boolean {
+  return a.length + b.length === 0 || a.some((name) => b.includes(name));
 }
 
 function listEncaps({ sb }: ZoneView, { encaps }: Chassis): Encap[] {

@@ -7,7 +7,6 @@ import { findPortAddressFor, isOnPortNetwork } from "../routing/output-port.ts";
 import { reversePacket } from "../routing/packet.ts";
 import type { LogicalSwitch, LogicalSwitchPort } from "../schema/nb.ts";
 import type { FleetState } from "../state/fleet-state.ts";
-import { reverseRewrites } from "./address-rewrite.ts";
 import { findPeerRouterPort, findPortByAddress, findPortSwitch, listSwitchPorts } from "./port-lookup.ts";
 import { routePacket, traverseRouter } from "./router-pipeline.ts";
 import { applyPortFilters, reportUnboundPort, traverseSwitch } from "./switch-pipeline.ts";
@@ -56,7 +55,7 @@ function startWalk(fleet: FleetState, trail: TraceState, { table, uuid }: RowRef
   const port = table === "Logical_Switch_Port" ? nb.Logical_Switch_Port.get(uuid) : undefined;
   if (port !== undefined) return startFromVm(fleet, trail, port);
   const router = nb.Logical_Router.get(uuid) ?? nbIndexes.routerByPort.get(uuid);
-  return router === undefined ? [] : routePacket(fleet, reverseRewrites(trail, router._uuid), router, null);
+  return router === undefined ? [] : routePacket(fleet, trail, router, null);
 }
 
 function startFromVm(fleet: FleetState, trail: TraceState, port: LogicalSwitchPort): NextStage[] {

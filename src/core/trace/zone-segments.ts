@@ -76,6 +76,7 @@ const NON_LOGICAL_FLOW_CAUSES: readonly ObstacleCause[] = [
   "gateway-not-bound",
   "gateway-not-interconn",
   "no-tunnel",
+  "vxlan-key-range",
   // A loop between zones is not visible within one zone, because each zone forwards the packet normally.
   "loop",
 ];

@@ -13,6 +13,8 @@ export function createFleetWithVms(): FleetFixture {
   for (const n of [1, 2] as const) {
     const [nb, sb, ls, lr] = [`az${n}.nb`, `az${n}.sb`, `ls${n}`, `lr${n}`] as const;
     fixture
+      .add(nb, "Gateway_Chassis", { name: `${lr}-gw`, chassis_name: `gw${n}` })
+      .set(nb, "Logical_Router_Port", `${lr}-ts1`, { gateway_chassis: [`${lr}-gw`] })
       .add(nb, "Logical_Switch", { name: ls, ports: [`${ls}-${lr}`, `vm${n}`] })
       .add(
         nb,

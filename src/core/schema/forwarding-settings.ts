@@ -1,0 +1,170 @@
+/**
+ * Classifies the columns and options of the tables that `trace` reads by their effect on a unicast packet.
+ * This file is written by hand. A test fails if an OVN schema has a column that is missing here.
+ */
+
+/** Lists of names, separated by white space. A trailing `*` matches any suffix. */
+export interface SettingClasses {
+  /** The simulation takes these settings into account, directly or through the rows derived from them. */
+  readonly modelled?: string;
+  /** These settings do not change where a packet is delivered or how its addresses are translated. */
+  readonly irrelevant?: string;
+  /** These settings make the verdict unknown unless they are empty or false. */
+  readonly unsupported?: string;
+}
+
+/** The classes of the columns, by `DATABASE.TABLE`. */
+export const COLUMN_CLASSES: Readonly<Record<string, SettingClasses>> = {
+  "nb.NB_Global": {
+    modelled: "name options",
+    irrelevant: `nb_cfg nb_cfg_timestamp sb_cfg sb_cfg_timestamp hv_cfg hv_cfg_timestamp external_ids
+      connections ssl ipsec`,
+  },
+  "nb.Logical_Switch": {
+    modelled: "name ports acls load_balancer load_balancer_group other_config",
+    irrelevant: "qos_rules dns_records copp external_ids",
+    unsupported: "forwarding_groups",
+  },
+  "nb.Logical_Switch_Port": {
+    modelled: "name type options addresses dynamic_addresses port_security enabled",
+    irrelevant: `parent_name tag_request tag up dhcpv4_options dhcpv6_options mirror_rules ha_chassis_group
+      external_ids health_checks`,
+    unsupported: "peer",
+  },
+  "nb.Address_Set": { modelled: "name addresses", irrelevant: "external_ids options" },
+  "nb.Port_Group": { modelled: "name ports acls", irrelevant: "external_ids" },
+  "nb.Load_Balancer": {
+    modelled: "name vips protocol options",
+    irrelevant: "ip_port_mappings selection_fields external_ids",
+    unsupported: "health_check",
+  },
+  "nb.Load_Balancer_Group": { modelled: "name load_balancer" },
+  "nb.ACL": {
+    modelled: "name priority direction match action tier options",
+    irrelevant: "log severity meter label external_ids sample_new sample_est",
+    unsupported: "network_function_group",
+  },
+  "nb.Logical_Router": {
+    modelled: "name ports static_routes policies enabled nat load_balancer load_balancer_group options",
+    irrelevant: "copp external_ids",
+  },
+  "nb.Logical_Router_Port": {
+    modelled: "name gateway_chassis ha_chassis_group options networks mac peer enabled",
+    irrelevant: "ipv6_ra_configs ipv6_prefix external_ids status dhcp_relay",
+  },
+  "nb.Logical_Router_Static_Route": {
+    modelled: "route_table ip_prefix policy nexthop output_port bfd options",
+    irrelevant: "external_ids selection_fields",
+  },
+  "nb.Logical_Router_Policy": {
+    modelled: "priority match action nexthop nexthops options chain",
+    // The `jump` action already makes the verdict unknown.
+    irrelevant: "external_ids jump_chain",
+    unsupported: "bfd_sessions output_port",
+  },
+  "nb.NAT": {
+    modelled:
+      "type external_ip logical_ip allowed_ext_ips exempted_ext_ips gateway_port options priority match",
+    // `logical_port` has an effect only together with `external_mac`.
+    irrelevant: "external_port_range logical_port external_ids",
+    unsupported: "external_mac",
+  },
+  "nb.BFD": {
+    modelled: "status",
+    irrelevant: "logical_port dst_ip min_tx min_rx detect_mult external_ids options",
+  },
+  "sb.Chassis": {
+    modelled: "name encaps other_config transport_zones",
+    irrelevant: "hostname vtep_logical_switches nb_cfg external_ids",
+  },
+  "sb.Encap": { modelled: "type ip", irrelevant: "options chassis_name" },
+  "sb.Datapath_Binding": { modelled: "tunnel_key external_ids type nb_uuid", irrelevant: "load_balancers" },
+  "sb.Port_Binding": {
+    modelled: `logical_port type gateway_chassis ha_chassis_group options datapath tunnel_key chassis mac
+      port_security`,
+    irrelevant: `parent_port tag virtual_parent additional_chassis encap additional_encap mirror_rules
+      mirror_port nat_addresses up external_ids requested_chassis requested_additional_chassis`,
+  },
+  "sb.Learned_Route": { modelled: "datapath logical_port ip_prefix nexthop", irrelevant: "external_ids" },
+  "sb.Address_Set": { modelled: "name addresses", irrelevant: "options" },
+};
+
+/**
+ * The classes of the keys in `options` or `other_config`, by NB table. A key that is not listed is
+ * unsupported, except in NB_Global, where platforms and ovn-northd store many keys of their own.
+ */
+const OPTION_CLASSES: Readonly<Record<string, SettingClasses>> = {
+  NB_Global: {
+    modelled: "default_acl_drop northd_internal_version",
+    irrelevant: "*",
+    unsupported: "use_common_zone acl_ct_translation",
+  },
+  Logical_Switch: {
+    modelled: "interconn-ts requested-tnl-key",
+    irrelevant: `subnet exclude_ips ipv6_prefix dhcp_relay_port mac_only fdb_age_threshold ct-zone-limit mcast_*
+      ic-* vlan-passthru broadcast-arps-to-all-routers`,
+    unsupported: "enable-stateless-acl-with-lb",
+  },
+  Logical_Switch_Port: {
+    modelled: "router-port requested-chassis requested-tnl-key",
+    irrelevant: `nat-addresses exclude-lb-vips-from-garp exclude-router-ips-from-garp ct-zone-limit network_name
+      ethtype localnet_learn_fdb l2gateway-chassis vtep-* activation-strategy iface-id-ver qos_* hostname
+      force_fdb_lookup disable_garp_rarp pkt_clone_type disable_arp_nd_rsp lsp_learn_mac receive_multicast
+      vif-plug-* virtual-ip virtual-parents mcast_* interconn-*`,
+    unsupported: "arp_proxy enable_router_port_acl is-nf",
+  },
+  Load_Balancer: {
+    irrelevant: "reject event hairpin_snat_ip add_route address-family affinity_timeout ct_flush ic-*",
+    unsupported: "skip_snat neighbor_responder template use_stateless_nat distributed",
+  },
+  ACL: { modelled: "apply-after-lb", irrelevant: "persist-established log-related" },
+  Logical_Router: {
+    modelled: "chassis interconn-tr requested-tnl-key dynamic-routing*",
+    irrelevant: `mcast_* dynamic_neigh_routers always_learn_from_arp_request snat-ct-zone
+      mac_binding_age_threshold ct-zone-limit ic-* disable_garp_rarp`,
+    unsupported: "dnat_force_snat_ip lb_force_snat_ip ct-commit-all",
+  },
+  Logical_Router_Port: {
+    modelled: "route_table gateway_mtu interconn-tr requested-chassis requested-tnl-key dynamic-routing*",
+    irrelevant: "mcast_* prefix_delegation prefix gateway_mtu_bypass ic-*",
+    unsupported: "reside-on-redirect-chassis redirect-type routing-protocol-redirect routing-protocols",
+  },
+  Logical_Router_Static_Route: {
+    modelled: "origin override-connected",
+    irrelevant: "ic-*",
+    unsupported: "ecmp_symmetric_reply",
+  },
+  // A match on `pkt.mark` already makes the verdict unknown.
+  Logical_Router_Policy: { irrelevant: "pkt_mark" },
+  NAT: { modelled: "stateless", irrelevant: "add_route" },
+};
+
+/** Returns the class of a column or option, or undefined if it is not classified. */
+export function classifySetting(
+  classes: SettingClasses | undefined,
+  name: string,
+): keyof SettingClasses | undefined {
+  return (["unsupported", "modelled", "irrelevant"] as const).find((kind) =>
+    splitNames(classes?.[kind]).some((one) =>
+      one.endsWith("*") ? name.startsWith(one.slice(0, -1)) : name === one,
+    ),
+  );
+}
+
+/** Finds a setting of an NB row that the simulation does not cover. Returns `COLUMN` or `COLUMN:KEY=VALUE`. */
+export function findUnsupportedSetting(table: string, row: object): string | undefined {
+  for (const column of splitNames(COLUMN_CLASSES[`nb.${table}`]?.unsupported))
+    if ([Reflect.get(row, column) ?? []].flat().length > 0) return column;
+  const column = table === "Logical_Switch" ? "other_config" : "options";
+  const options: Iterable<readonly [string, string]> = Reflect.get(row, column) ?? [];
+  for (const [key, value] of options) {
+    const kind = classifySetting(OPTION_CLASSES[table], key);
+    if (kind === undefined || (kind === "unsupported" && value !== "" && value !== "false"))
+      return `${column}:${key}=${value}`;
+  }
+  return undefined;
+}
+
+function splitNames(names: string | undefined): string[] {
+  return names?.split(/\s+/) ?? [];
+}

@@ -1,0 +1,44 @@
+import { readFileSync } from "node:fs";
+import type { OvsSchema } from "ovsdb-client-ts";
+import { expect, test } from "vitest";
+import { SCHEMAS } from "#core/model/databases";
+import { COLUMN_CLASSES, classifySetting, findUnsupportedSetting } from "#core/schema/forwarding-settings";
+import { TRACE_TABLES } from "#core/trace/index";
+
+const STORED_COLUMNS = readFileSync("test/harness/schemas/columns.txt", "utf8").split("\n");
+
+const TABLES = (["nb", "sb"] as const).flatMap((database) => {
+  const installed: OvsSchema = JSON.parse(readFileSync(`/usr/share/ovn/ovn-${database}.ovsschema`, "utf8"));
+  const declared: OvsSchema = SCHEMAS[database];
+  return Object.keys(TRACE_TABLES[database]).map((table) => {
+    const key = `${database}.${table}`;
+    const stored = STORED_COLUMNS.flatMap((line) =>
+      line.startsWith(`${key} `) ? line.slice(key.length + 1) : [],
+    );
+    const columns = [...stored, ...Object.keys(installed.tables[table]?.columns ?? {})];
+    return { key, columns, read: Object.keys(declared.tables[table]?.columns ?? {}) };
+  });
+});
+
+test.each(TABLES)(
+  "every column of $key is classified, and the unsupported ones are read",
+  ({ key, columns, read }) => {
+    const listColumns = (kind: string | undefined) =>
+      columns.filter((column) => classifySetting(COLUMN_CLASSES[key], column) === kind);
+    expect(columns).not.toEqual([]);
+    expect(listColumns(undefined)).toEqual([]);
+    expect(read).toEqual(expect.arrayContaining(listColumns("unsupported")));
+  },
+);
+
+test.each([
+  ["Logical_Router", "mcast_relay", "true", false],
+  ["Logical_Router", "lb_force_snat_ip", "router_ip", true],
+  ["Logical_Router", "future-option", "false", true],
+  ["Logical_Router_Port", "reside-on-redirect-chassis", "false", false],
+  ["NB_Global", "future-option", "true", false],
+  ["NB_Global", "use_common_zone", "true", true],
+])("%s options:%s=%s is unsupported: %s", (table, key, value, isUnsupported) => {
+  const found = findUnsupportedSetting(table, { options: new Map([[key, value]]) });
+  expect(found).toBe(isUnsupported ? `options:${key}=${value}` : undefined);
+});
