@@ -3,10 +3,10 @@
  * ovn-northd 23.03 and 26.03, and their comments name the stages as `ovn-sbctl lflow-list` prints them.
  */
 
-import { detectNorthdRelease } from "../routing/northd-release.ts";
 import type { RowRef, ZoneView } from "../model/index.ts";
 import { hasGatewayChassis, listLoadBalancers, listRouterPorts } from "../model/index.ts";
 import { isSameAddress, prefixContains } from "../net/prefix.ts";
+import { detectNorthdRelease } from "../routing/northd-release.ts";
 import type { LogicalRouter, LogicalRouterPort } from "../schema/nb.ts";
 import {
   applyConnection,

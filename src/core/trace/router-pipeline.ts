@@ -1,16 +1,8 @@
 /** Simulates the logical router pipeline. */
 
 import { nbctlFix, uniqueNameOrUuid } from "../diagnostics/fixes.ts";
-import type { RouteExplanation } from "../explain/index.ts";
-import { explainRoute } from "../explain/index.ts";
 import type { ZoneView } from "../model/index.ts";
-import {
-  listLoadBalancers,
-  listRouterPorts,
-  memoizeByRow,
-  routerPortRef,
-  routerRef,
-} from "../model/index.ts";
+import { listLoadBalancers, listRouterPorts, routerPortRef, routerRef } from "../model/index.ts";
 import { hostKeys } from "../net/port-addresses.ts";
 import type { Address } from "../net/prefix.ts";
 import { formatAddress, isSameAddress, parsePrefix, prefixContains } from "../net/prefix.ts";
@@ -19,6 +11,7 @@ import { lookupRoutes } from "../routing/route-lookup.ts";
 import type { LogicalRouter, LogicalRouterPort, LogicalRouterStaticRoute } from "../schema/nb.ts";
 import type { FleetState } from "../state/fleet-state.ts";
 import { findMatchingVip } from "./load-balancers.ts";
+import { explainMissingRoute } from "./missed-routes.ts";
 import { hasNatAddress, translateOnEgress, translateOnIngress } from "./nat.ts";
 import { findPortSwitch, findPortsByAddressKey } from "./port-lookup.ts";
 import { applyPolicies } from "./router-policies.ts";
@@ -32,7 +25,7 @@ import {
   moveToChassis,
 } from "./trace-state.ts";
 import { checkSettings } from "./unsupported-settings.ts";
-import { crossTransitRouter } from "./zone-crossing.ts";
+import { crossTransitRouter, isPortOwnerUnavailable, reportUnavailableOwner } from "./zone-crossing.ts";
 
 /** The number of routers that a packet can traverse with the usual TTL of 64. */
 const MAX_ROUTER_HOPS = 63;
@@ -76,7 +69,7 @@ export function routePacket(
   const destination = formatAddress(packet.destination);
   if (isForRouter(trail, router, port)) {
     const step = { kind: "delivery", zone: name, row, chassis: trail.chassis?.name ?? null } as const;
-    return endTrace({ ...addSteps(trail, step), deliveredTo: row });
+    return endTrace({ ...addSteps(trail, step), deliveredTo: row, requestPort: port });
   }
   const visitKey = `${router._uuid} ${port?._uuid} ${destination}`;
   if (trail.visited.includes(visitKey))
@@ -145,22 +138,6 @@ function createBfdDownObstacle(
       condition: "the next hop does not run BFD",
     },
   };
-}
-
-/** Caches route explanations, because many packet paths can fail due to the same missing route. */
-const explanationCache = memoizeByRow((_: FleetState) => new Map<string, RouteExplanation>());
-
-function explainMissingRoute(
-  fleet: FleetState,
-  zone: string,
-  router: string,
-  text: string,
-): RouteExplanation {
-  const key = `${zone} ${router} ${text}`;
-  const known =
-    explanationCache(fleet).get(key) ?? explainRoute(fleet, { text, from: null, to: { zone, router } });
-  explanationCache(fleet).set(key, known);
-  return known;
 }
 
 function forwardToNexthop(
@@ -233,6 +210,8 @@ function leaveRouterPort(
   }
   const crossed = crossTransitRouter(fleet, trail, router, port);
   if (crossed !== null) return leaveRouterPort(fleet, crossed.trail, router, crossed.port, nexthop);
+  if (port.options.has("interconn-tr") && isPortOwnerUnavailable(fleet, port.name))
+    return endTrace(reportUnavailableOwner(trail, routerPortRef(port)));
   const text = `port ${port.name} of router ${router.name} is not connected to a switch`;
   return endTrace(addObstacle(trail, { cause: "no-switch-port", text, row: routerPortRef(port) }));
 }

@@ -10,6 +10,7 @@ import type { FleetState, UnavailableDatabase } from "../state/fleet-state.ts";
 import { listUnavailableDatabases } from "../state/fleet-state.ts";
 import type { DatabaseSelection } from "../state/table-selection.ts";
 import type { TraceEndpoint } from "./endpoints.ts";
+import { addMissedRoute } from "./missed-routes.ts";
 import { checkReplyAddresses } from "./replies.ts";
 import type { TraceObstacle, TraceStep } from "./steps.ts";
 import type { TraceState } from "./trace-state.ts";
@@ -72,10 +73,10 @@ export function tracePacket(
     deliveries.length === 0
       ? traceFrom(fleet, to, { packet: reversePacket(packet), isGuess: there.some(({ isGuess }) => isGuess) })
       : deliveries.flatMap((request) => traceReplies(fleet, request, reversePacket(packet)));
-  const forward = summarizeDirection(packet, buildPacketPaths(there, from, to));
+  const forward = summarizeDirection(packet, buildPacketPaths(fleet, there, from, to));
   const backward = summarizeDirection(
     replies[0] ?? reversePacket(packet),
-    buildPacketPaths(back, deliveries.length > 0 ? null : to, from),
+    buildPacketPaths(fleet, back, deliveries.length > 0 ? null : to, from),
   );
   return {
     verdict: worstVerdict(forward.verdict, backward.verdict),
@@ -102,7 +103,7 @@ function pickAddressPair(from: readonly Address[], to: readonly Address[]): [Add
  * @param expected the reply that the client accepts
  */
 function traceReplies(fleet: FleetState, request: TraceState, expected: TracePacket): TraceState[] {
-  const { zone, deliveredTo: row, chassis, connections, isGuess } = request;
+  const { zone, deliveredTo: row, chassis, connections, isGuess, requestPort } = request;
   const packet = reversePacket(request.packet);
   const send = (canCreateConnection: boolean) =>
     traceFrom(fleet, row && { at: { zone: zone.name, row } }, {
@@ -110,6 +111,7 @@ function traceReplies(fleet: FleetState, request: TraceState, expected: TracePac
       chassis,
       connections,
       isGuess,
+      requestPort,
       canCreateConnection,
     }).map((reply) => checkReplyAddresses(reply, expected, request));
   const first = send(packet.service?.protocol === "udp");
@@ -143,6 +145,7 @@ function traceFrom(
     openSegment: null,
     visited: [],
     deliveredTo: null,
+    requestPort: null,
     ...start,
   };
   return walkPaths(fleet, trail, from.at.row);
@@ -159,6 +162,7 @@ function listDistinctDeliveries(trails: readonly TraceState[]): TraceState[] {
     if (deliveredTo === null) continue;
     const key = [
       deliveredTo.uuid,
+      trail.requestPort?.name,
       formatAddress(packet.source),
       formatAddress(packet.destination),
       packet.service?.port,
@@ -175,6 +179,7 @@ function listDistinctDeliveries(trails: readonly TraceState[]): TraceState[] {
  * @param from the source endpoint; null for the paths of a reply, which start where the request was delivered
  */
 function buildPacketPaths(
+  fleet: FleetState,
   trails: readonly TraceState[],
   from: TraceEndpoint | null,
   to: TraceEndpoint,
@@ -190,7 +195,8 @@ function buildPacketPaths(
   return trails.map((trail) => {
     const { steps, obstacles, deliveredTo } = trail;
     const isMismatch = obstacles.some(({ cause }) => cause === "reply-mismatch");
-    if (deliveredTo === null || isMismatch || isDeliveredTo(trail, to)) return toPacketPath(trail, obstacles);
+    if (deliveredTo === null || isMismatch || isDeliveredTo(trail, to))
+      return toPacketPath(trail, addMissedRoute(fleet, trail, to));
     const text = `delivered to ${deliveredTo.name} in zone ${trail.zone.name}, which has the same address as the destination`;
     const other = {
       cause: "duplicate-address",

@@ -1,0 +1,157 @@
+/** Compares `trace` with real packets for NAT, load balancers and tunnel keys. */
+import { beforeAll, describe, expect, it } from "vitest";
+import type { PacketDeployment, PacketFlow } from "#test/harness/packets/packet-oracle";
+import { PacketOracle } from "#test/harness/packets/packet-oracle";
+import { createHost, networkCommands, twoZoneDeployment } from "#test/harness/packets/topology";
+import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
+import { compareFlows, formatComparison } from "./compare-packets.ts";
+
+interface Case {
+  readonly title: string;
+  readonly deployment: PacketDeployment;
+  readonly from: string;
+  readonly to: string;
+  /** The verdicts for ICMP, UDP and TCP. */
+  readonly verdicts: readonly string[];
+  /** The verdicts with OVN 23.03, if they differ. */
+  readonly oldVerdicts?: readonly string[];
+}
+
+const ALL = ["reachable", "reachable", "reachable"];
+const NONE = ["unreachable", "unreachable", "unreachable"];
+const ONLY_ICMP = ["reachable", "unreachable", "unreachable"];
+
+const UPLINK = [...networkCommands(1, 9), "az1 lrp-set-gateway-chassis lr1-ls1-9 az1-gw1"];
+const INBOUND = { from: "vm2-1", to: "10.1.1.10" };
+const OUTBOUND = { from: "vm1-1", to: "10.2.1.10" };
+const REMOTE_BACKEND = ["az1 lb-add web 169.254.1.77 10.2.1.10", "az1 lr-lb-add lr1 web"];
+const LOCAL_BACKEND = [
+  "az1 lb-add web 10.1.8.1 10.1.1.10",
+  "az1 lr-lb-add lr1 web",
+  "az2 lr-route-add lr2 10.1.8.0/24 169.254.1.1",
+];
+
+/** Adds an SNAT rule whose external address az2 cannot route to. `column` refers to a set with `addresses`. */
+function addUnroutedSnat(column: string, addresses: string): string[] {
+  return [
+    `az1 --id=@set create Address_Set name=external addresses="${addresses}"`,
+    `az1 --id=@nat create NAT type=snat external_ip=198.51.100.1 logical_ip=10.1.1.0/24 ${column}=@set`,
+    "az1 add Logical_Router lr1 nat @nat",
+  ];
+}
+
+const CASES: readonly Case[] = [
+  {
+    title: "a floating IP on the uplink replies to another zone from the fixed address",
+    deployment: twoZoneDeployment([...UPLINK, "az1 lr-nat-add lr1 dnat_and_snat 10.1.9.50 10.1.1.10"]),
+    from: "vm2-1",
+    to: "10.1.9.50",
+    verdicts: NONE,
+  },
+  {
+    title: "a VM reaches a floating IP of its own router",
+    deployment: twoZoneDeployment(
+      [
+        ...networkCommands(1, 2),
+        "az1 lr-nat-add lr1 dnat_and_snat 169.254.1.50 10.1.1.10",
+        "az1 lr-nat-add lr1 snat 169.254.1.1 10.1.2.0/24",
+      ],
+      [createHost(1, 2, 2)],
+    ),
+    from: "vm1-2",
+    to: "169.254.1.50",
+    verdicts: ALL,
+  },
+  ...["snat 10.1.1.200 10.1.1.0/24", "dnat_and_snat 10.1.1.200 10.1.1.10"].map((rule) => ({
+    title: `${rule} on the transit port translates replies only in 23.03`,
+    deployment: twoZoneDeployment([`az1 lr-nat-add lr1 ${rule}`]),
+    ...INBOUND,
+    verdicts: ALL,
+    oldVerdicts: ONLY_ICMP,
+  })),
+  {
+    title: "stateless NAT on the transit port translates every reply",
+    deployment: twoZoneDeployment([
+      "az1 --id=@nat create NAT type=dnat_and_snat external_ip=10.1.1.200 logical_ip=10.1.1.10 options:stateless=true",
+      "az1 add Logical_Router lr1 nat @nat",
+    ]),
+    ...INBOUND,
+    verdicts: NONE,
+  },
+  {
+    title: "SNAT skips a destination in exempted_ext_ips",
+    deployment: twoZoneDeployment(addUnroutedSnat("exempted_ext_ips", "10.0.0.0/8")),
+    ...OUTBOUND,
+    verdicts: ALL,
+  },
+  {
+    title: "SNAT skips a destination outside allowed_ext_ips",
+    deployment: twoZoneDeployment(addUnroutedSnat("allowed_ext_ips", "203.0.113.0/24")),
+    ...OUTBOUND,
+    verdicts: ALL,
+  },
+  {
+    title: "SNAT applies to a destination in allowed_ext_ips",
+    deployment: twoZoneDeployment(addUnroutedSnat("allowed_ext_ips", "10.0.0.0/8")),
+    ...OUTBOUND,
+    verdicts: NONE,
+  },
+  {
+    title: "a policy sees the backend's address in a reply, not the VIP",
+    deployment: twoZoneDeployment([...LOCAL_BACKEND, "az1 lr-policy-add lr1 500 'ip4.src == 10.1.8.1' drop"]),
+    from: "vm2-1",
+    to: "10.1.8.1",
+    verdicts: ALL,
+  },
+  {
+    title: "a load balancer on a router with two gateway ports is unknown in 23.03",
+    deployment: twoZoneDeployment([...UPLINK, ...LOCAL_BACKEND]),
+    from: "vm2-1",
+    to: "10.1.8.1",
+    verdicts: ALL,
+    oldVerdicts: ["unknown", "unknown", "unknown"],
+  },
+  {
+    title: "a router's load balancer serves a client on the gateway chassis in 26.03",
+    deployment: twoZoneDeployment([...networkCommands(1, 2), ...REMOTE_BACKEND], [createHost(1, 2, 1)]),
+    from: "vm1-2",
+    to: "169.254.1.77",
+    verdicts: ALL,
+    oldVerdicts: NONE,
+  },
+  {
+    title: "a router's load balancer does not serve a client on another chassis",
+    deployment: twoZoneDeployment(REMOTE_BACKEND),
+    from: "vm1-1",
+    to: "169.254.1.77",
+    verdicts: NONE,
+  },
+  {
+    title: "VXLAN drops packets on a transit switch with a 24-bit key",
+    deployment: { ...twoZoneDeployment(), encapsulations: { az1: "geneve,vxlan", az2: "vxlan" } },
+    ...OUTBOUND,
+    verdicts: NONE,
+  },
+];
+
+describe.each(["23.03.1", "26.03.1"] as const)("OVN %s", (release) => {
+  let oracle: PacketOracle;
+  beforeAll(async () => {
+    oracle = await PacketOracle.start(release);
+    return () => oracle.stop();
+  }, INSTALL_TIMEOUT_MS);
+
+  for (const { title, deployment, from, to, verdicts, oldVerdicts = verdicts } of CASES)
+    it(title, async () => {
+      const flows = (["icmp", "udp", "tcp"] as const).map(
+        (protocol): PacketFlow => ({ from, to, protocol, port: 80 }),
+      );
+      const comparisons = await compareFlows(oracle, deployment, flows);
+      const details = comparisons.map(formatComparison).join("\n");
+      const expected = release === "23.03.1" ? oldVerdicts : verdicts;
+      expect(
+        comparisons.map(({ trace, result }) => [trace.verdict, result]),
+        details,
+      ).toEqual(expected.map((verdict) => [verdict, verdict === "unknown" ? verdict : "agreement"]));
+    });
+});
