@@ -18,6 +18,8 @@ export type PolicyRule = LogicalRouterPolicy & MatchRule & { readonly row: RowRe
 export interface RouterInput {
   /** null if the ingress port is unknown, or if the router itself sends the packet. */
   readonly inport: LogicalRouterPort | null;
+  /** Whether the router itself sends the packet. Such a packet matches no ingress port name. */
+  readonly isFromRouter?: boolean;
   readonly packet: TracePacket;
   /** The match fields to treat as unknown. The decision then covers every value of these fields. */
   readonly unknownFields?: RegExp;
@@ -59,11 +61,12 @@ export function getRouteTable(port: LogicalRouterPort | null): string {
 export function evaluatePolicies(
   view: ZoneView,
   router: LogicalRouter,
-  { inport, packet, unknownFields }: RouterInput,
+  { inport, isFromRouter, packet, unknownFields }: RouterInput,
   routes: readonly ForwardingChoice[],
 ): PolicyDecision {
   const outport = routes.length === 1 ? routes[0]?.port?.name : undefined;
   const context = buildMatchContext(view, packet, {
+    ...(isFromRouter === true ? { inport: "" } : {}),
     ...(inport === null ? {} : { inport: inport.name }),
     ...(outport === undefined ? {} : { outport }),
   });

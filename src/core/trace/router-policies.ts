@@ -13,7 +13,7 @@ export function applyPolicies(
   legs: readonly ForwardingChoice[],
 ): { readonly trail: TraceState; readonly legs: readonly ForwardingChoice[] } {
   const { name: zone, view } = trail.zone;
-  const input = { inport: port, packet: trail.packet };
+  const input = { inport: port, isFromRouter: port === null, packet: trail.packet };
   const { matched, blocker, choices } = evaluatePolicies(view, router, input, legs);
   if (blocker !== null) {
     const { rule, certain } = blocker;
