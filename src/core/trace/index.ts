@@ -1,6 +1,6 @@
 /** Traces a packet and its reply across zones. */
 
-export type { TracePacket, TraceService } from "../routing/packet.ts";
+export type { TraceService } from "../routing/packet.ts";
 export type { TraceEndpoint } from "./endpoints.ts";
 export { findTraceEndpoints } from "./endpoints.ts";
 export type { TraceObstacle, TraceStep } from "./steps.ts";

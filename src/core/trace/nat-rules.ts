@@ -46,11 +46,6 @@ export function listNatRules(
   });
 }
 
-/** Lists the external addresses of a router's NAT rules. */
-export function listNatAddresses({ nb }: ZoneView, router: LogicalRouter): string[] {
-  return router.nat.flatMap((uuid) => nb.NAT.get(uuid)?.external_ip ?? []);
-}
-
 /**
  * Selects the rule that translates one address of the packet. The result has no rule if none applies or if
  * the packet is exempt.

@@ -8,7 +8,6 @@ import { formatAddress } from "../net/prefix.ts";
 import { listVipPrefixes } from "../net/vips.ts";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "../schema/nb.ts";
 import type { FleetState, ZoneState } from "../state/fleet-state.ts";
-import { listNatAddresses } from "./nat-rules.ts";
 
 export function findPortSwitch({ nb }: ZoneView, { _uuid }: LogicalSwitchPort): LogicalSwitch | undefined {
   return nb.Logical_Switch.index("ports").get(_uuid);
@@ -101,7 +100,7 @@ function listNatAndVipAddresses(fleet: FleetState, view: ZoneView, port: Logical
   const router = routerPort && view.nbIndexes.routerByPort.get(routerPort._uuid);
   if (router === undefined) return [];
   return hostKeys([
-    ...listNatAddresses(view, router),
+    ...router.nat.flatMap((uuid) => view.nb.NAT.get(uuid)?.external_ip ?? []),
     ...listLoadBalancers(view, router).flatMap(listVipPrefixes),
   ]);
 }
