@@ -437,3 +437,42 @@ test("reports a loop when two zones route a prefix to each other", () => {
     .set("az2.nb", "Logical_Router", "lr2", { static_routes: [back._uuid] });
   expect(summarizeVerdict(runTrace(fixture.dumps, "vm1", "10.9.0.1").forward)).toBe("unreachable loop");
 });
+
+test("names an unsupported option, and treats later problems as uncertain", () => {
+  const fixture = createFleetWithVms()
+    .set("az1.nb", "Logical_Router", "lr1", { options: { lb_force_snat_ip: "router_ip" } })
+    .set("az2.nb", "Logical_Switch_Port", "vm2", { enabled: false });
+  const { verdict, forward } = runTrace(fixture.dumps);
+  expect([verdict, summarizeVerdict(forward)]).toEqual(["unknown", "unknown unsupported?+port-disabled?"]);
+  expect(forward.paths[0]?.obstacles[0]?.text).toBe(
+    "trace does not simulate options:lb_force_snat_ip=router_ip of Logical_Router lr1",
+  );
+});
+
+test.each([
+  [
+    "23.03.1",
+    "unreachable",
+    "NAT rule snat 10.0.1.0/24 10.0.1.200 translates the reply after the TCP handshake, so the reply arrives from 10.0.1.200 port 80 instead of 10.0.1.10 port 80",
+  ],
+  [
+    "24.03.2",
+    "unknown",
+    "NAT rule snat 10.0.1.0/24 10.0.1.200 may translate the reply with ovn-northd 24.03",
+  ],
+  ["26.03.1", "reachable", undefined],
+])("with ovn-northd %s, a TCP connection to a VM behind SNAT is %s", (northd, verdict, text) => {
+  const fixture = addNat(createFleetWithVms(), {
+    type: "snat",
+    external_ip: "10.0.1.200",
+    logical_ip: "10.0.1.0/24",
+  });
+  fixture.set("az1.nb", "NB_Global", "az1", { options: { northd_internal_version: northd } });
+  const found = runTrace(fixture.dumps, "vm2", "vm1", { protocol: "tcp", port: 80 });
+  expect([found.verdict, found.return.paths[0]?.obstacles[0]?.text]).toEqual([verdict, text]);
+});
+
+test("gateways without a common transport zone block the request", () => {
+  const fixture = createFleetWithVms().set("az1.sb", "Chassis", "gw1", { transport_zones: ["east"] });
+  expect(summarizeVerdict(runTrace(fixture.dumps).forward)).toBe("unreachable no-tunnel");
+});
