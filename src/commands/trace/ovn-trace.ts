@@ -25,6 +25,9 @@ export interface OvnTraceComparison {
  */
 const MAX_COMPARED_PACKETS = 20;
 
+/** Matches the nested blocks that continue with the traced packet: connection tracking and ECMP selection. */
+const SAME_PACKET_BLOCK = /^(ct_|select:)/;
+
 interface OvnTraceOptions {
   /** Returns a zone's SB endpoint, or null if it is not configured. */
   readonly findSbEndpoint: (zone: string) => DatabaseEndpoint | null;
@@ -38,7 +41,7 @@ interface OvnTraceOptions {
 /**
  * Runs ovn-trace on the traced packets.
  *
- * @throws CommandError if ovn-trace is not installed, fails or times out
+ * @throws CommandError if ovn-trace is not installed, fails, times out or cannot parse the logical flows
  */
 export async function compareWithOvnTrace(
   found: TraceResult,
@@ -61,10 +64,16 @@ export async function compareWithOvnTrace(
     const states = Array.from({ length: 8 }, () => (isReply ? "--ct=est,rpl" : "--ct=new"));
     const server = [`--db=${endpoint.remotes}`, "--no-leader-only", ...formatTlsArguments(endpoint)];
     const argv = ["ovn-trace", "--minimal", "--no-friendly-names", ...server, ...states, microflow];
-    const ports = parseOutputPorts(await execOvnTrace(argv, timeout));
+    const { stdout, stderr } = await execOvnTrace(argv, timeout);
+    const ports = parseOutputPorts(stdout);
     const expected = [...new Set(segments.map(({ port }) => port))];
     const agrees =
       ports.length === 0 ? expected.includes(null) : ports.every((candidate) => expected.includes(candidate));
+    // ovn-trace ignores the logical flows that it cannot parse, and then reports drops that do not occur.
+    if (!agrees && stderr.includes("parsing actions failed"))
+      throw new CommandError(
+        `--ovn-trace: ovn-trace cannot parse the logical flows of zone ${zone}\nhint: put an ovn-trace from the same OVN release as the zone's ovn-northd first in PATH`,
+      );
     const comparison = { zone, argv, expected, found: ports, agrees };
     compared.push({ ...comparison, direction: isReply ? "return" : "forward" });
     // One run covers both directions if a router in this zone replies to the request.
@@ -116,10 +125,13 @@ function formatTlsArguments({ tls: { privateKey, certificate, caCert } }: Databa
   return Object.entries(files).flatMap(([name, file]) => (file === undefined ? [] : [`--${name}=${file}`]));
 }
 
-function execOvnTrace([program = "", ...args]: readonly string[], timeout: number): Promise<string> {
+function execOvnTrace(
+  [program = "", ...args]: readonly string[],
+  timeout: number,
+): Promise<{ stdout: string; stderr: string }> {
   return new Promise((resolve, reject) => {
     execFile(program, args, { timeout, encoding: "utf8", maxBuffer: 2 ** 26 }, (error, stdout, stderr) => {
-      if (error === null) resolve(stdout);
+      if (error === null) resolve({ stdout, stderr });
       else if (error.code === "ENOENT")
         reject(new CommandError("--ovn-trace: ovn-trace not found (Debian package: ovn-common)"));
       else reject(new CommandError(`ovn-trace: ${stderr.trim() || "timed out"}`));
@@ -131,12 +143,12 @@ function execOvnTrace([program = "", ...args]: readonly string[], timeout: numbe
  * Parses the packet's output ports from the output of `ovn-trace --minimal`. Ignores packets that OVN
  * generates, such as ARP requests and replies to rejected packets.
  */
-export function parseOutputPorts(text: string): string[] {
+function parseOutputPorts(text: string): string[] {
   const blocks: string[] = [];
   const ports: string[] = [];
   for (const line of text.split("\n").map((candidate) => candidate.trim())) {
     const [, port] = /^output\("(.*)"\);$/.exec(line) ?? [];
-    if (port !== undefined && blocks.every((candidate) => candidate.startsWith("ct_"))) ports.push(port);
+    if (port !== undefined && blocks.every((block) => SAME_PACKET_BLOCK.test(block))) ports.push(port);
     if (line.endsWith("{")) blocks.push(line);
     if (line.startsWith("}")) blocks.pop();
   }
