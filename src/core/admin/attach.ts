@@ -40,7 +40,7 @@ export interface AttachmentSpec {
   readonly suggested: readonly GatewayPriority[];
   /** Router port options, such as route filters. A null value removes the option. */
   readonly options: ReadonlyMap<string, string | null>;
-  /** Whether to enable route advertising and learning, unless the zone already sets these options. */
+  /** Whether a new attachment enables route advertising and learning, unless the zone already sets these options. */
   readonly routes: boolean;
 }
 
@@ -165,7 +165,8 @@ export function ensureAttachment(txn: NbTransaction, spec: AttachmentSpec): Atta
     if (value === null) txn.removeKey("Logical_Router_Port", routerPort, "options", option);
     else txn.setKey("Logical_Router_Port", routerPort, "options", option, value);
   setPortGateways(txn, attachment.router._uuid, routerPort, spec);
-  if (spec.routes)
+  // A router that is already attached may deliberately use only static routes.
+  if (spec.routes && known === undefined)
     for (const { _uuid, options } of txn.rows("NB_Global"))
       for (const option of ["ic-route-adv", "ic-route-learn"])
         if (!options.has(option)) txn.setKey("NB_Global", _uuid, "options", option, "true");
