@@ -12,6 +12,7 @@ import {
   routerPortRef,
   supportsOption,
 } from "../model/index.ts";
+import { isDefaultRoute, parseRoutePrefix, prefixContains } from "../net/prefix.ts";
 import type { LogicalRouter } from "../schema/nb.ts";
 import type { Chassis, ServiceMonitor } from "../schema/sb.ts";
 import type { LoadedZone } from "../state/fleet-state.ts";
@@ -171,6 +172,9 @@ export function removeRouteFixes(
 /**
  * Builds the commands that block an IC-SB route. The commands add the route's prefix to the deny list of each
  * router port on the route's transit switch, or to the zone's deny list if the controller has no per-port lists.
+ *
+ * A deny list entry also blocks all longer prefixes. A default route is therefore blocked with its own option,
+ * and no command is returned for another prefix that contains a route in the same direction.
  */
 export function denyRouteFixes(
   direction: "adv" | "learn",
@@ -182,6 +186,25 @@ export function denyRouteFixes(
 ): Fix[] {
   const transitSwitch = view.icSb.Route.get(icRoute ?? "")?.transit_switch;
   if (transitSwitch === undefined) return [];
+  const network = parseRoutePrefix(prefix);
+  if (network === null) return [];
+  if (isDefaultRoute(network)) {
+    const fix = setOptionFix(
+      { name: zone, view },
+      nbGlobalRef(view),
+      `ic-route-${direction}-default`,
+      "false",
+    );
+    const verb = direction === "adv" ? "advertise" : "learn";
+    return [{ ...fix, condition: `no router in the zone needs to ${verb} a default route` }];
+  }
+  const blocksOtherRoute = [...view.icSb.Route].some((route) => {
+    const isOwn = route.availability_zone === view.zone;
+    if (route.transit_switch !== transitSwitch || isOwn !== (direction === "adv")) return false;
+    const other = parseRoutePrefix(route.ip_prefix);
+    return other !== null && other.length > network.length && prefixContains(network, other);
+  });
+  if (blocksOtherRoute) return [];
   const option = `ic-route-deny-${direction}`;
   if (supportsOption(detectController(view), option, "Logical_Router_Port") === false)
     return denyInZoneFixes({ name: zone, view }, networkKey(prefix));
@@ -195,9 +218,8 @@ export function denyRouteFixes(
 /** Builds the command that stops a zone from both advertising and learning a network and its subnets. */
 function denyInZoneFixes(zone: FixZone, network: string): Fix[] {
   const { view } = zone;
-  // These entries would block unrelated routes. OVN before 24.03 compares only the length of an IPv6 entry.
-  if (network.endsWith("/0") || (network.includes(":") && !hasOvnBehavior(detectController(view), "24.03")))
-    return [];
+  // OVN before 24.03 compares only the length of an IPv6 entry, so the entry would block unrelated routes.
+  if (network.includes(":") && !hasOvnBehavior(detectController(view), "24.03")) return [];
   const option = view.options.get("ic-route-denylist") ? "ic-route-denylist" : "ic-route-blacklist";
   const denied = view.options.get(option);
   const fix = setOptionFix(zone, nbGlobalRef(view), option, denied ? `${denied},${network}` : network);

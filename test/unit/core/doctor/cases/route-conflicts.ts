@@ -17,6 +17,11 @@ const setNorthdRelease = (release: string) =>
 const setPeerOptions = (more: object) => (fixture: FleetFixture) =>
   fixture.set("az2.nb", "NB_Global", "az2", { options: more });
 
+const exchangeDefaultRoutes = combine(
+  setZoneOptions({ "ic-route-adv-default": "true" }),
+  setPeerOptions({ "ic-route-learn-default": "true" }),
+);
+
 /** Adds a static route to az1's router, in addition to the router's learned route. */
 const addStaticRoute =
   (prefix: string, nexthop: string, policy = "dst-ip") =>
@@ -295,6 +300,15 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
     ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-adv=10.9.0.0/16"],
     combine(addReturnRoute("169.254.100.2"), addPeerNetworks("10.9.0.1/17", "10.9.128.1/17")),
   ],
+  [
+    "IC0619",
+    // A deny list entry for 0.0.0.0/0 would block every IPv4 route.
+    combine(addReturnRoute("169.254.100.2", "0.0.0.0/0"), exchangeDefaultRoutes),
+    ["az1: ovn-nbctl set NB_Global . options:ic-route-adv-default=false ?"],
+    combine(addReturnRoute("10.0.1.9", "0.0.0.0/0"), exchangeDefaultRoutes),
+  ],
+  // A deny list entry for 10.0.0.0/8 would also block the connected network 10.0.1.0/24.
+  ["IC0619", addReturnRoute("169.254.100.2", "10.0.0.0/8"), [], addReturnRoute("10.0.1.9", "10.0.0.0/8")],
   [
     "IC0620",
     addStaticRoute("10.9.0.0/16", "169.254.100.9"),
