@@ -3,7 +3,7 @@
  * switch's external_ids, which all zones can read. Incus records its own allocations in the same column.
  */
 
-import { listIncusAllocations, listReservations } from "../model/index.ts";
+import { listDeclaredSubnets, listIncusAllocations, listReservations } from "../model/index.ts";
 import {
   findHighestFreeAddress,
   findLowestFreeAddress,
@@ -11,7 +11,7 @@ import {
 } from "../net/address-allocation.ts";
 import { hostKey, hostKeys } from "../net/port-addresses.ts";
 import type { Prefix } from "../net/prefix.ts";
-import { clearHostBits, formatAddress, formatPrefix, isMulticast, parsePrefix } from "../net/prefix.ts";
+import { formatAddress, formatPrefix, isMulticast, parsePrefix } from "../net/prefix.ts";
 import type { TransitSwitch } from "../schema/ic-nb.ts";
 import type { PortBinding } from "../schema/ic-sb.ts";
 
@@ -32,7 +32,7 @@ export class AddressPool {
 
   /** @param ports the ports of all zones on the switch */
   constructor(ts: TransitSwitch, ports: readonly PortBinding[]) {
-    const { other_config, external_ids } = ts;
+    const { external_ids } = ts;
     const reserved: AddressAllocation[] = [
       ...listReservations(external_ids).map((entry) => ({ ...entry, reserved: true })),
       ...listIncusAllocations(ts).map((entry) => ({ ...entry, reserved: true, managedBy: "incus" as const })),
@@ -46,14 +46,8 @@ export class AddressPool {
       ...hostKeys(ports.map(({ address }) => address)),
       ...reserved.flatMap(({ address }) => hostKey(address) ?? []),
     ]);
-    const incusSubnets = ["incus-subnet-ipv4", "incus-subnet-ipv6"]
-      .map((key) => external_ids.get(key))
-      .join();
-    const subnets = (other_config.get("subnet") ?? external_ids.get("subnet") ?? incusSubnets).split(
-      /[\s,]+/,
-    );
-    const named = subnets.flatMap((text) => parsePrefix(text) ?? []);
-    this.networks = named.length > 0 ? named.map(clearHostBits) : findMostUsedNetworks(this.allocations);
+    const named = listDeclaredSubnets(ts);
+    this.networks = named.length > 0 ? named : findMostUsedNetworks(this.allocations);
   }
 
   /** Lists the addresses that `owner` has reserved, in network order. */

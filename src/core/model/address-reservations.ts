@@ -2,6 +2,8 @@
  * Address reservations on a transit switch. The reservations are stored in the switch's `external_ids` column
  * in IC-NB.
  */
+import type { Prefix } from "../net/prefix.ts";
+import { clearHostBits, parsePrefix } from "../net/prefix.ts";
 import type { TransitSwitch } from "../schema/ic-nb.ts";
 
 /**
@@ -29,6 +31,16 @@ export function listReservations(
       ? [{ address: key.slice(RESERVATION_KEY_PREFIX.length), owner }]
       : [],
   );
+}
+
+/** Returns the subnets that an operator, kube-ovn or Incus has recorded for a transit switch. */
+export function listDeclaredSubnets({ other_config, external_ids }: TransitSwitch): Prefix[] {
+  const incusSubnets = ["incus-subnet-ipv4", "incus-subnet-ipv6"].map((key) => external_ids.get(key)).join();
+  const subnets = other_config.get("subnet") ?? external_ids.get("subnet") ?? incusSubnets;
+  return subnets
+    .split(/[\s,]+/)
+    .flatMap((text) => parsePrefix(text) ?? [])
+    .map(clearHostBits);
 }
 
 /** The prefix of the keys in which Incus records a zone's addresses, as in `incus-allocation-az1="IPV4,IPV6"`. */

@@ -8,6 +8,7 @@ export { summarizeNames } from "../util/summarize-names.ts";
 export {
   formatReservationKey,
   isReservationKey,
+  listDeclaredSubnets,
   listIncusAllocations,
   listReservations,
 } from "./address-reservations.ts";

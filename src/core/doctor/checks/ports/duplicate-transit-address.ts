@@ -9,7 +9,7 @@ import {
   suggestFreeAddress,
 } from "#core/doctor/shared/transit-addresses";
 import type { ZoneView } from "#core/model/index";
-import { icPortRef, listReservations } from "#core/model/index";
+import { icPortRef, listIncusAllocations, listReservations } from "#core/model/index";
 import { hostKey, hostKeys, isMacKey } from "#core/net/port-addresses";
 import { parsePrefix } from "#core/net/prefix";
 import type { PortBinding } from "#core/schema/ic-sb";
@@ -75,7 +75,8 @@ function findExtraSwitchPort(view: ZoneView | null, ...ports: readonly PortBindi
 
 /**
  * Sorts ports that have the same address. The first port in the result should keep the address. If a port's
- * zone reserved the address, that port comes first. The remaining ports are sorted by zone and name.
+ * zone reserved the address, or Incus allocated it to the port, that port comes first. The remaining ports are
+ * sorted by zone and name.
  */
 function sortByReservation(
   { ic }: FleetState,
@@ -85,9 +86,14 @@ function sortByReservation(
   const rank = (port: PortBinding): string => {
     const ts = ic.icNbIndexes.transitSwitchByName.get(port.transit_switch);
     const own = hostKeys([port.address]);
-    const isReserved = listReservations(ts?.external_ids ?? new Map()).some(
-      ({ address, owner }) => owner.startsWith(`${zoneOf(port)}/`) && own.includes(hostKey(address) ?? ""),
-    );
+    const records =
+      ts === undefined
+        ? []
+        : [
+            ...listReservations(ts.external_ids).filter(({ owner }) => owner.startsWith(`${zoneOf(port)}/`)),
+            ...listIncusAllocations(ts).filter(({ owner }) => owner === port.logical_port),
+          ];
+    const isReserved = records.some(({ address }) => own.includes(hostKey(address) ?? ""));
     return `${isReserved ? 0 : 1} ${zoneOf(port)} ${port.logical_port}`;
   };
   return ports.length < 2 ? [...ports] : ports.toSorted((a, b) => (rank(a) < rank(b) ? -1 : 1));

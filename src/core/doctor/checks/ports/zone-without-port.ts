@@ -4,7 +4,8 @@ import type { ZoneCheck } from "#core/doctor/framework/check";
 import { listDisconnectedGatewayPorts } from "#core/doctor/shared/disconnected-ports";
 import { listInterconnectionPorts } from "#core/doctor/shared/interconnection-ports";
 import type { ZoneView } from "#core/model/index";
-import { networkKey, routerPortRef } from "#core/model/index";
+import { listDeclaredSubnets, networkKey, routerPortRef } from "#core/model/index";
+import { formatPrefix } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { LoadedZone } from "#core/state/fleet-state";
 
@@ -57,14 +58,21 @@ function findSwitchWithSubnet({ icSb, icNbIndexes }: ZoneView, port: LogicalRout
   )?.transit_switch;
 }
 
-/** Reattaches a port to `knownSwitch`, or else to an unused transit switch, which may have to be created. */
+/**
+ * Reattaches a port to `knownSwitch`, or else to an unused transit switch, which may have to be created. An
+ * unused switch that is meant for another subnet is not suggested.
+ */
 function reattachFixes(
   { name: zone, view }: LoadedZone,
   router: LogicalRouter,
   port: LogicalRouterPort,
   knownSwitch: string | undefined,
 ): Fix[] {
-  const unused = [...view.icNb.Transit_Switch].filter(({ name }) => !view.icSbIndexes.portBySwitch.has(name));
+  const unused = [...view.icNb.Transit_Switch].filter((transitSwitch) => {
+    if (view.icSbIndexes.portBySwitch.has(transitSwitch.name)) return false;
+    const subnets = listDeclaredSubnets(transitSwitch).map(formatPrefix);
+    return subnets.length === 0 || sharesSubnet(port, subnets);
+  });
   const target = knownSwitch ?? (unused.length === 1 ? unused[0]?.name : undefined);
   const record = uniqueNameOrUuid(router, view.nb.Logical_Router);
   const argv = ["ovn-icctl", "attach", "--yes", "--router-port", port.name, record, target ?? "SWITCH"];
