@@ -1,14 +1,30 @@
 /** Recognizes zones that use static routes instead of the route exchange. */
 import type { ZoneView } from "#core/model/index";
 import { listAttachedTransitSwitches } from "#core/model/index";
-import { listTransitRoutes } from "#core/routing/transit-routes";
+import { parseAddress } from "#core/net/prefix";
+import { isOnPortNetwork } from "#core/routing/output-port";
+import { listPolicyNexthops } from "#core/routing/router-decision";
+import { isOnTransitSwitch, listTransitRoutes } from "#core/routing/transit-routes";
+import type { LogicalRouter } from "#core/schema/nb";
 import type { FleetState, LoadedZone } from "#core/state/fleet-state";
 
-/** Checks whether a zone has a manually added route whose next hop is on a transit switch. */
+/** Checks whether a zone has a manually added route or a reroute policy whose next hop is on a transit switch. */
 export function hasStaticTransitRoute(view: ZoneView): boolean {
   return [...view.nb.Logical_Router].some(
-    (router) => listTransitRoutes(view, router, "static").next().done !== true,
+    (router) =>
+      listTransitRoutes(view, router, "static").next().done !== true || hasTransitReroutePolicy(view, router),
   );
+}
+
+function hasTransitReroutePolicy(view: ZoneView, router: LogicalRouter): boolean {
+  const ports = router.ports
+    .flatMap((uuid) => view.nb.Logical_Router_Port.get(uuid) ?? [])
+    .filter((port) => isOnTransitSwitch(view, port));
+  return router.policies
+    .flatMap((uuid) => view.nb.Logical_Router_Policy.get(uuid) ?? [])
+    .flatMap((policy) => (policy.action === "reroute" ? listPolicyNexthops(policy) : []))
+    .flatMap((nexthop) => parseAddress(nexthop) ?? [])
+    .some((address) => ports.some((port) => isOnPortNetwork(port, address)));
 }
 
 /**
