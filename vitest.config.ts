@@ -35,6 +35,7 @@ const REPLACING = [
   "test/oracle/ctl/differential-*.test.ts",
   "test/oracle/ctl/generated.test.ts",
   "test/oracle/change/*.test.ts",
+  "test/oracle/platforms/*.test.ts",
 ];
 
 /**

@@ -9,7 +9,7 @@ import { DatabaseClients } from "#test/harness/databases/database-clients";
 import type { DatabaseId } from "#test/harness/databases/names";
 import { getSandboxRemotes } from "#test/harness/databases/names";
 import { getSelectedRows, selectAll } from "#test/harness/databases/transact";
-import type { Lab } from "#test/harness/lab/lab";
+import type { ControllerImplementation, Lab } from "#test/harness/lab/lab";
 import { startLab } from "#test/harness/lab/releases";
 import type { OvnRelease } from "#test/harness/programs/ovn-sid";
 import { FakeOvnController } from "./fake-ovn-controller.ts";
@@ -43,6 +43,8 @@ export class Deployment {
   readonly lab: Lab;
   readonly databases: DatabaseClients;
   readonly #ovnControllers: ReadonlyMap<string, FakeOvnController>;
+  /** The controller that `build` and `restartControllers` start in each zone. */
+  controller: ControllerImplementation = "ovn-ic-tools";
   layout: PlatformLayout = PLATFORM_LAYOUTS.incus;
   zones: readonly DeployedZone[] = [];
 
@@ -93,7 +95,7 @@ export class Deployment {
       `set Transit_Switch ${SPARE_SWITCH} other_config:subnet=169.254.200.0/24`,
     ]);
     for (const { id, sbCommands } of zones) await this.run(`${id}.sb`, sbCommands);
-    await lab.startControllers(() => "ovn-ic-tools");
+    await lab.startControllers(() => this.controller);
     await lab.settle();
     for (const zone of zones) {
       const attachment = zone.setup.attached
@@ -127,7 +129,7 @@ export class Deployment {
   /** Restarts the controllers of all zones except `stopped`. */
   async restartControllers(stopped?: DeployedZone): Promise<void> {
     await this.lab.stopControllers();
-    await this.lab.startControllers((id) => (id === stopped?.id ? null : "ovn-ic-tools"));
+    await this.lab.startControllers((id) => (id === stopped?.id ? null : this.controller));
   }
 
   /** Waits until northd, the controllers, ovn-controller and the platform have nothing left to write. */

@@ -1,0 +1,162 @@
+/**
+ * Runs the diagnostic commands on each platform's layout, under OVN's controller and under this project's
+ * controller. A healthy layout must raise no alarm. After a fault, doctor must report the root cause first, and
+ * status must report the same problem.
+ */
+import { writeFileSync } from "node:fs";
+import { beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
+import type { PlatformName } from "#sandbox/layouts/index";
+import { parseJsonOutput } from "#test/harness/json-output";
+import type { ControllerImplementation } from "#test/harness/lab/lab";
+import { OVN_ICCTL_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
+import type { OvnRelease } from "#test/harness/programs/ovn-sid";
+import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
+import type { DeployedZone, ZoneSetup } from "../change/deployment.ts";
+import { Deployment } from "../change/deployment.ts";
+import { runIcctl } from "../change/in-process.ts";
+import { LAYOUT_FAULTS } from "./faults.ts";
+
+const PLATFORMS: readonly PlatformName[] = ["kube-ovn", "incus", "neutron"];
+const CONTROLLERS = ["upstream", "ovn-ic-tools"] as const;
+/** The controller under which each release runs the faults. `OVSDB_TEST_FULL=1` runs them under both. */
+const QUICK_FAULT_CONTROLLERS = { "23.03.1": "upstream", "26.03.1": "ovn-ic-tools" };
+const ZONE_SETUP: ZoneSetup = { attached: true, spareLink: false, routing: "learned" };
+const SYSTEM_PATH = process.env.PATH;
+const EXTERNAL_ADDRESS = "198.18.0.1";
+const ALARM = /\b(warning|error|unknown|degraded|failed|skipped|pending|unreachable|cannot)\b/i;
+
+interface DoctorReport {
+  readonly problems: readonly { code: string; name: string; severity: string; fix: { argv: string[] }[] }[];
+}
+
+/** Runs a command that must succeed without an alarm, and returns its output. */
+async function runWithoutAlarm(...args: string[]): Promise<string> {
+  // `wait` ends its process, so it cannot run in the test process.
+  const { status, stdout, stderr } = await (args[0] === "wait"
+    ? runProgram([...OVN_ICCTL_COMMAND, ...args])
+    : runIcctl(args));
+  const alarm = ALARM.exec(stdout)?.[0];
+  expect
+    .soft({ status, stderr, alarm }, `${args.join(" ")}\n${stdout}`)
+    .toEqual({ status: 0, stderr: "", alarm: undefined });
+  return stdout;
+}
+
+/** Checks the routes and the flows from one zone to the other zone and to the uplink. */
+async function checkPaths(platform: PlatformName, from: DeployedZone, to: DeployedZone): Promise<void> {
+  const trace = (...args: string[]) => runWithoutAlarm("trace", "--fail-on=warning", ...args);
+  const source = `${from.name}/${from.vm.name}`;
+  for (const prefix of to.subnets) await runWithoutAlarm("route", "explain", prefix, "--fail-on=warning");
+  for (const address of to.vm.addresses) {
+    await trace(source, address, "--ovn-trace");
+    // Neutron's security group admits only ICMP from other zones.
+    if (platform !== "neutron") await trace(source, address, "--tcp=80");
+  }
+  // The databases do not show what happens beyond the uplink, so the verdict can only be unknown.
+  const { stdout } = await runIcctl(["trace", source, EXTERNAL_ADDRESS]);
+  expect.soft(stdout).toMatch(new RegExp(`^.* result unknown: .*through port ${from.uplink.name}`));
+}
+
+/** Defines the tests for one release. */
+export function defineLayoutTests(release: OvnRelease): void {
+  let deployment: Deployment;
+
+  beforeAll(async () => {
+    deployment = await Deployment.start(release);
+    // `trace --ovn-trace` must run the ovn-trace of the same release.
+    vi.stubEnv("PATH", deployment.lab.sandbox.env.PATH);
+    return () => deployment.stop();
+  }, INSTALL_TIMEOUT_MS);
+
+  async function buildLayout(
+    platform: PlatformName,
+    controller: ControllerImplementation,
+    setup = ZONE_SETUP,
+  ): Promise<[DeployedZone, DeployedZone]> {
+    deployment.controller = controller;
+    await deployment.build(platform, [setup, setup]);
+    const [zone, peer] = deployment.zones;
+    if (zone === undefined || peer === undefined) throw new Error("the layout lacks a zone");
+    return [zone, peer];
+  }
+
+  test(`trace agrees with ovn-trace ${release} when two transit switches provide equal routes`, async () => {
+    const setup = { ...ZONE_SETUP, spareLink: true };
+    const [zone, peer] = await buildLayout("kube-ovn", "upstream", setup);
+    await checkPaths("kube-ovn", zone, peer);
+  });
+
+  test.each([
+    ["neutron", "static"],
+    ["kube-ovn", "policy"],
+  ] as const)(
+    `%s with OVN ${release} and only %s routing is healthy, and a repeated attach changes nothing`,
+    async (platform, routing) => {
+      const [zone] = await buildLayout(platform, "ovn-ic-tools", { ...ZONE_SETUP, routing });
+      for (const { id } of deployment.zones)
+        await deployment.run(id, ["remove NB_Global . options ic-route-adv"]);
+      await deployment.settle();
+      await runWithoutAlarm("status");
+      await runWithoutAlarm("doctor", "--fail-on=warning");
+      const attach = ["attach", `${zone.name}/${zone.router}`, deployment.layout.transitSwitch, "--dry-run"];
+      expect(await runWithoutAlarm(...attach)).toBe("No changes.\n");
+    },
+  );
+
+  if (release === "26.03.1")
+    test("trace --ovn-trace reports that ovn-trace 23.03 cannot parse the flows of northd 26.03", async () => {
+      const [zone, peer] = await buildLayout("kube-ovn", "ovn-ic-tools");
+      vi.stubEnv("PATH", SYSTEM_PATH);
+      onTestFinished(() => void vi.stubEnv("PATH", deployment.lab.sandbox.env.PATH));
+      const { status, stderr } = await runIcctl(["trace", zone.vm.name, peer.vm.name, "--ovn-trace"]);
+      expect(stderr).toContain("ovn-trace cannot parse the logical flows of zone az1");
+      expect(status).toBe(1);
+    });
+
+  for (const platform of PLATFORMS)
+    describe.each(CONTROLLERS)(`${platform} with OVN ${release} and the %s controller`, (controller) => {
+      test("no command raises an alarm on the healthy layout", async () => {
+        const [zone, peer] = await buildLayout(platform, controller);
+        expect.soft(await runWithoutAlarm("status")).toMatch(/^All 2 zones are healthy\.$/m);
+        await runWithoutAlarm("doctor", "--fail-on=warning");
+        await checkPaths(platform, zone, peer);
+        await checkPaths(platform, peer, zone);
+        await runWithoutAlarm("route", "list", "--fail-on=warning");
+        await runWithoutAlarm("topology");
+        await runWithoutAlarm("az", "list");
+        await runWithoutAlarm("wait", "--all", "--timeout=20");
+        const manifest = deployment.getPath("manifest.yaml");
+        writeFileSync(manifest, await runWithoutAlarm("export"));
+        await runWithoutAlarm("apply", manifest, "--check");
+      });
+
+      if (!process.env.OVSDB_TEST_FULL && controller !== QUICK_FAULT_CONTROLLERS[release]) return;
+      for (const fault of LAYOUT_FAULTS) {
+        const {
+          title,
+          platforms = PLATFORMS,
+          check,
+          severity,
+          reportedZone: zone = "az1",
+          fix,
+          inject,
+        } = fault;
+        if (!platforms.includes(platform)) continue;
+        test(`doctor reports ${check} first after ${title}, and status agrees`, async () => {
+          await inject(deployment, ...(await buildLayout(platform, controller)));
+          await deployment.settle();
+          const doctor = await runIcctl(["doctor", "--json"]);
+          const [first] = (parseJsonOutput(doctor.stdout) as DoctorReport).problems;
+          expect.soft(first, doctor.stdout).toMatchObject({ name: check, severity, zone });
+          if (fix !== undefined) expect.soft(first?.fix[0]?.argv.join(" ")).toMatch(fix);
+          const status = await runIcctl(["status", "--json"]);
+          const state = severity === "error" ? "failed" : "degraded";
+          expect(parseJsonOutput(status.stdout), status.stdout).toMatchObject({
+            zones: expect.arrayContaining([expect.objectContaining({ zone, state, code: first?.code })]),
+          });
+          const exitStatus = severity === "error" ? 2 : 0;
+          expect([doctor.status, status.status]).toEqual([exitStatus, exitStatus]);
+        });
+      }
+    });
+}
