@@ -131,7 +131,7 @@ export {
   listTransitPorts,
   resolveTransitPort,
 } from "./transit-ports.ts";
-export type { ZoneController } from "./zone-controller.ts";
+
 export {
   describeController,
   detectController,
