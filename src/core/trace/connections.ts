@@ -80,7 +80,8 @@ export function translatePacket(trail: TraceState, { row, packet }: Translation)
     .map((side) => {
       const [from, to] = [formatAddress(trail.packet[side]), formatAddress(packet[side])];
       const step = { zone: trail.zone.name, row, from, to };
-      return row.table === "Load_Balancer"
+      const isVipSide = side === (packet.isReply ? "source" : "destination");
+      return row.table === "Load_Balancer" && isVipSide
         ? ({ kind: "load-balancer", ...step } as const)
         : ({ kind: "nat", side, ...step } as const);
     });

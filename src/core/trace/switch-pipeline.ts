@@ -10,7 +10,8 @@ import type { LogicalSwitch, LogicalSwitchPort } from "../schema/nb.ts";
 import type { FleetState } from "../state/fleet-state.ts";
 import type { AclStage } from "./acls.ts";
 import { evaluateAcls, isStateless } from "./acls.ts";
-import { applyConnection, getConnectionTable } from "./connections.ts";
+import { applyConnection, commitConnection, getConnectionTable, isTrackedReply } from "./connections.ts";
+import type { VipMatch } from "./load-balancers.ts";
 import { checkTemplates, findMatchingVip, selectBackends } from "./load-balancers.ts";
 import {
   findPeerRouterPort,
@@ -39,9 +40,32 @@ export function traverseSwitch(
     vip === null
       ? [checkTemplates(entered, loadBalancers)]
       : selectBackends(entered, getConnectionTable(entered, port._uuid, "dnat"), vip);
-  return balanced.flatMap((one) =>
-    forwardOnSwitch(fleet, applyPortFilters(one, ls, "after-lb", port), ls, port, nexthop),
-  );
+  return balanced.flatMap((one) => {
+    const allowed = applyPortFilters(one, ls, "after-lb", port);
+    const returned = translateHairpin(allowed, port, vip, entered.packet.destination);
+    return returned === null
+      ? forwardOnSwitch(fleet, allowed, ls, port, nexthop)
+      : leaveSwitchPort(returned, ls, port, returned.packet.destination, port);
+  });
+}
+
+/**
+ * Translates a packet between a backend and its own VIP (ls_in_nat_hairpin). The switch returns such a packet
+ * to the sender, and the request gets the VIP as its source. Returns null for any other packet.
+ */
+function translateHairpin(
+  before: TraceState,
+  port: LogicalSwitchPort,
+  vip: VipMatch | null,
+  vipAddress: Address,
+): TraceState | null {
+  const { packet } = before;
+  const table = getConnectionTable(before, port._uuid, "snat");
+  // ovn-trace(8) does not detect these packets.
+  const trail = { ...before, openSegment: null };
+  if (isTrackedReply(trail, table)) return applyConnection(trail, table);
+  if (vip === null || !isSameAddress(packet.source, packet.destination)) return null;
+  return commitConnection(trail, table, { row: vip.row, packet: { ...packet, source: vipAddress } });
 }
 
 /** Forwards the packet to the port that has the next hop address. */
