@@ -82,6 +82,8 @@ export class DummyChassis {
         `set Bridge ${name} datapath_type=dummy`,
       ]),
       "set Bridge br-int fail_mode=secure",
+      // MAC learning is disabled on the uplink, so that the outcome of a flow does not depend on earlier flows.
+      "set Bridge br-ex flood_vlans=0",
       `set Bridge br-phys other_config:hwaddr=${this.mac}`,
       ...this.#addPortCommands("br-phys", UNDERLAY_PORT),
       ...this.#addPortCommands("br-ex", UPLINK_PORT),
@@ -141,6 +143,11 @@ export class DummyChassis {
       .split("\n")
       .sort()
       .join("\n");
+  }
+
+  /** Removes the cached datapath flows, so that the next packet follows the current OpenFlow flows. */
+  async purgeDatapathFlows(): Promise<void> {
+    await this.#appctl("revalidator/purge");
   }
 
   /** Discards cached flows, connections and learned MACs, and sets the MACs of the other tunnel endpoints. */

@@ -214,6 +214,10 @@ export class PacketOracle {
         else deliver(frame, (host) => host.name === port && host.chassis === chassis.name);
       }
     }
+    // A switch that returns a packet to its sender learns an OpenFlow flow for the reply. Cached datapath flows
+    // can hide the new flow for a moment.
+    if (deliveries.some(({ host }) => host === sender))
+      await this.#chassis.find(({ name }) => name === sender.chassis)?.purgeDatapathFlows();
     return deliveries;
   }
 
