@@ -105,9 +105,8 @@ function rankStaticRoutes(
   network: string,
   release: string,
 ): RankedRoute[] {
-  const routes = findStaticRoutes(view, router, network);
-  return routes.map((route) => {
-    const rank = getEffectiveRank(routes, route, release);
+  return findStaticRoutes(view, router, network).map((route) => {
+    const rank = getOriginRank(route, release);
     return {
       kind: isLearnedRoute(route) ? "learned" : "static",
       row: {
@@ -133,21 +132,7 @@ function findStaticRoutes(
   return STATIC_ROUTES_BY_NETWORK.find(view, router, network).filter((route) => route.policy !== "src-ip");
 }
 
-/**
- * Returns the rank that ovn-northd gives to a static route. The route with the highest rank is preferred.
- * @param routes all of the router's static routes to the same network
- */
-function getEffectiveRank(
-  routes: readonly LogicalRouterStaticRoute[],
-  route: LogicalRouterStaticRoute,
-  release: string,
-): number {
-  const sameTable = routes.filter(({ route_table }) => route_table === route.route_table);
-  // Before 25.03, routes to the same network form an ECMP group regardless of their origin.
-  const isBalanced = release < "25.03" && sameTable.length > 1;
-  return isBalanced ? RANK_STATIC : getOriginRank(route, release);
-}
-
+/** Returns the rank that ovn-northd gives to a static route. The route with the highest rank is preferred. */
 function getOriginRank({ options }: LogicalRouterStaticRoute, release: string): number {
   const origin = options.get("origin");
   const overrides = release >= "26.09" && isTrue(options.get("override-connected"));

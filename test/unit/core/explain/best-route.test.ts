@@ -80,7 +80,7 @@ describe("route selection", () => {
   it.each<[release: string, routes: readonly StaticRoute[], best: readonly string[]]>([
     ["23.03.1", [learnedRoute("static")], ["connected"]],
     ["23.03.1", [learnedRoute("connected")], ["connected", "learned n0"]],
-    ["23.03.1", [learnedRoute("connected"), {}], ["connected"]],
+    ["23.03.1", [learnedRoute("connected"), {}], ["connected", "learned n0"]],
     ["26.03.1", [learnedRoute("connected"), {}], ["connected", "learned n0"]],
     ["26.03.1", [learnedRoute("static", { "override-connected": "true" })], ["connected"]],
     ["26.03.1", [learnedRoute("connected-dynamic")], ["connected"]],
