@@ -5,7 +5,13 @@
 import type { Address } from "../net/prefix.ts";
 import { parsePrefix, prefixContains } from "../net/prefix.ts";
 
-export type FieldValue = boolean | number | string | Address;
+/** A number of which only the limits are known. Both limits are inclusive. */
+interface NumberRange {
+  readonly min: number;
+  readonly max: number;
+}
+
+export type FieldValue = boolean | number | string | Address | NumberRange;
 
 export interface MatchContext {
   /** The packet's field values, keyed by field name. A missing field has an unknown value. */
@@ -182,6 +188,11 @@ class MatchEvaluator {
       return (
         { "==": [0], "<": [-1], ">": [1], "<=": [-1, 0], ">=": [0, 1] }[relation]?.includes(order) ?? null
       );
+    }
+    if (typeof value === "object" && "min" in value) {
+      const number = Number(constant);
+      const isOutside = number < value.min || number > value.max;
+      return isOutside ? this.#compareConstant(value.min, relation, constant) : null;
     }
     if (relation !== "==") return null;
     if (typeof value === "string")

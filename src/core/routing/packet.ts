@@ -29,6 +29,9 @@ export const ICMP_ECHO_TYPES = { 4: [8, 0], 6: [128, 129] } as const;
 
 const IP_PROTOCOL_NUMBERS = { tcp: 6, udp: 17 } as const;
 
+/** The ports that a client can get from its operating system (RFC 6056). */
+const CLIENT_PORTS = { min: 1024, max: 65_535 };
+
 /** Converts a request to its reply, or a reply to its request. */
 export function reversePacket(packet: TracePacket): TracePacket {
   const { source, destination, isReply } = packet;
@@ -76,7 +79,12 @@ function buildIpFields(packet: TracePacket): readonly (readonly [string, FieldVa
     ["ip4.mcast", false],
     ["eth.mcast", false],
     ["eth.bcast", false],
-    ...(service === null ? [] : [[`${service.protocol}.${isReply ? "src" : "dst"}`, service.port] as const]),
+    ...(service === null
+      ? []
+      : ([
+          [`${service.protocol}.${isReply ? "src" : "dst"}`, service.port],
+          [`${service.protocol}.${isReply ? "dst" : "src"}`, CLIENT_PORTS],
+        ] as const)),
   ];
 }
 
