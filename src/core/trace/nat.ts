@@ -139,7 +139,8 @@ function reverseDnat(
     ({ nat, logical, isStateless }) =>
       nat.type !== "snat" && !isStateless && isSameAddress(logical, packet.source),
   );
-  if (isDnatTarget || (isBackend && hasGatewayChassis(port))) return applyConnection(trail, table);
+  if (isDnatTarget || (isBackend && servesLoadBalancers(zone.view, router, port)))
+    return applyConnection(trail, table);
   const row = findConnection(trail, table)?.row;
   if (!row || !isBackend || from === null || !hasGatewayChassis(from) || isOldRelease(zone.view))
     return trail;
@@ -170,15 +171,15 @@ function trackInboundConnection(
 function hostsLoadBalancers({ zone: { view }, chassis }: TraceState, router: LogicalRouter): boolean {
   return (
     isGatewayRouter(router) ||
-    listGatewayPorts(view, router).some(
+    listLoadBalancerPorts(view, router).some(
       (port) => chassis === null || findGatewayChassis(view, port)?.name === chassis.name,
     )
   );
 }
 
-/** Reports that an older ovn-northd serves a load balancer at one arbitrary gateway port. */
+/** Reports that a release between the modelled ones may serve a load balancer at only one gateway port. */
 function checkGatewayPortCount(trail: TraceState, router: LogicalRouter, { row }: VipMatch): TraceState {
-  const names = listGatewayPorts(trail.zone.view, router).map(({ name }) => name);
+  const names = listLoadBalancerPorts(trail.zone.view, router).map(({ name }) => name);
   if (isGatewayRouter(router) || names.length < 2) return trail;
   const text = `load balancer ${row.name} may work at only one of the gateway ports ${names.sort().join(", ")}`;
   return requireNewRelease(trail, row, text);
@@ -195,8 +196,17 @@ function requireNewRelease(trail: TraceState, row: RowRef, text: string): TraceS
   );
 }
 
-function listGatewayPorts(view: ZoneView, router: LogicalRouter): LogicalRouterPort[] {
-  return listRouterPorts(view, router).filter(hasGatewayChassis);
+/**
+ * Lists the gateway ports at which a router serves its load balancers. ovn-northd 23.03 uses only the port
+ * with the lowest UUID.
+ */
+export function listLoadBalancerPorts(view: ZoneView, router: LogicalRouter): LogicalRouterPort[] {
+  const ports = listRouterPorts(view, router).filter(hasGatewayChassis);
+  return isOldRelease(view) ? ports.sort((a, b) => (a._uuid < b._uuid ? -1 : 1)).slice(0, 1) : ports;
+}
+
+function servesLoadBalancers(view: ZoneView, router: LogicalRouter, port: LogicalRouterPort): boolean {
+  return listLoadBalancerPorts(view, router).some(({ _uuid }) => _uuid === port._uuid);
 }
 
 /** Whether SNAT normally stores its connections in the router's DNAT table. */
