@@ -72,15 +72,19 @@ function isEstablishedReply(
     return (
       stage === "to-lport" && from?.type === "" && isEstablishedReply(view, ls, "from-lport", from, packet)
     );
-  if (
-    !listSwitchAcls(view, ls).some(({ action }) => action === "allow-related") &&
-    listLoadBalancers(view, ls).length === 0
-  )
-    return false;
+  if (!tracksConnections(view, ls)) return false;
   const [own, other] =
     stage === "to-lport" ? (["to-lport", "from-lport"] as const) : (["from-lport", "to-lport"] as const);
   return (
     !isStateless(view, ls, other, port, reversePacket(packet)) && !isStateless(view, ls, own, port, packet)
+  );
+}
+
+/** Whether a switch tracks connections at its VM ports. */
+export function tracksConnections(view: ZoneView, ls: LogicalSwitch): boolean {
+  return (
+    listSwitchAcls(view, ls).some(({ action }) => action === "allow-related") ||
+    listLoadBalancers(view, ls).length > 0
   );
 }
 

@@ -12,7 +12,7 @@ import type { LogicalRouter, LogicalRouterPort, LogicalRouterStaticRoute } from 
 import type { FleetState } from "../state/fleet-state.ts";
 import { findMatchingVip } from "./load-balancers.ts";
 import { explainMissingRoute } from "./missed-routes.ts";
-import { hasNatAddress, translateOnEgress, translateOnIngress } from "./nat.ts";
+import { hasNatAddress, listLoadBalancerPorts, translateOnEgress, translateOnIngress } from "./nat.ts";
 import { findPortSwitch, findPortsByAddressKey } from "./port-lookup.ts";
 import { applyPolicies } from "./router-policies.ts";
 import type { NextStage, TraceState } from "./trace-state.ts";
@@ -68,6 +68,10 @@ export function routePacket(
   const row = routerRef(router);
   const destination = formatAddress(packet.destination);
   if (isForRouter(trail, router, port)) {
+    if (packet.service !== null && !packet.isReply) {
+      const text = `${destination} is an address of router ${router.name}, which does not accept ${packet.service.protocol.toUpperCase()}`;
+      return endTrace(addObstacle(trail, { cause: "no-service", text, row }));
+    }
     const step = { kind: "delivery", zone: name, row, chassis: trail.chassis?.name ?? null } as const;
     return endTrace({ ...addSteps(trail, step), deliveredTo: row, requestPort: port });
   }
@@ -260,8 +264,10 @@ function reportOwnSource(trail: TraceState, router: LogicalRouter): TraceState {
 function reportSkippedLoadBalancer(trail: TraceState, router: LogicalRouter): TraceState | null {
   const vip = findMatchingVip(listLoadBalancers(trail.zone.view, router), trail.packet);
   if (vip === null || trail.connections.some(({ row }) => row?.uuid === vip.row.uuid)) return null;
+  const ports = listLoadBalancerPorts(trail.zone.view, router).map(({ name }) => name);
+  const place = ports.length === 1 ? `the gateway chassis of port ${ports[0]}` : "a gateway chassis";
   const text =
-    `load balancer ${vip.row.name} applies only on a gateway chassis of router ${router.name}, ` +
+    `load balancer ${vip.row.name} applies only on ${place} of router ${router.name}, ` +
     `but the packet enters the router on ${trail.chassis?.name ?? "another chassis"}`;
   return addObstacle(trail, { cause: "not-translated", text, row: vip.row });
 }

@@ -73,6 +73,8 @@ export const OBSTACLE_CAUSES = [
   "no-neighbour",
   "neighbour-unknown",
   "no-switch-port",
+  "no-localnet-port",
+  "no-service",
   "no-backend",
   "not-translated",
   "reply-mismatch",

@@ -6,10 +6,11 @@ import { listLoadBalancers, nbGlobalRef, switchPortRef, switchRef } from "../mod
 import { hostKey, parsePortAddresses } from "../net/port-addresses.ts";
 import type { Address, Prefix } from "../net/prefix.ts";
 import { clearHostBits, formatAddress, formatPrefix, isSameAddress, prefixContains } from "../net/prefix.ts";
-import type { LogicalSwitch, LogicalSwitchPort } from "../schema/nb.ts";
+import { detectNorthdRelease } from "../routing/northd-release.ts";
+import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "../schema/nb.ts";
 import type { FleetState } from "../state/fleet-state.ts";
 import type { AclStage } from "./acls.ts";
-import { evaluateAcls, isStateless } from "./acls.ts";
+import { evaluateAcls, isStateless, tracksConnections } from "./acls.ts";
 import { applyConnection, commitConnection, getConnectionTable, isTrackedReply } from "./connections.ts";
 import type { VipMatch } from "./load-balancers.ts";
 import { checkTemplates, findMatchingVip, selectBackends } from "./load-balancers.ts";
@@ -19,9 +20,10 @@ import {
   findPortSwitch,
   findPortWithUnknownAddresses,
   listPortAddresses,
+  listSwitchPorts,
 } from "./port-lookup.ts";
 import type { NextStage, TraceState } from "./trace-state.ts";
-import { addObstacle, addSteps, endTrace, moveToChassis } from "./trace-state.ts";
+import { addObstacle, addSteps, endTrace, findGatewayChassis, moveToChassis } from "./trace-state.ts";
 import { findBoundChassis } from "./tunnels.ts";
 import { checkSettings } from "./unsupported-settings.ts";
 import { crossTransitSwitch } from "./zone-crossing.ts";
@@ -105,7 +107,10 @@ function leaveSwitchPort(
   const { view, name: zone } = trail.zone;
   const left = applyPortFilters(checkSwitchPort(trail, ls, port), ls, "to-lport", port, from);
   const routerPort = findPeerRouterPort(view, port);
-  if (routerPort !== undefined) return [{ to: "router", trail: left, port: routerPort }];
+  if (routerPort !== undefined) {
+    const checked = from?.type === "" ? checkGatewayAccess(left, ls, port, routerPort) : left;
+    return [{ to: "router", trail: checked, port: routerPort }];
+  }
   const row = switchPortRef(port);
   if (port.type === "router")
     return endTrace(
@@ -126,8 +131,57 @@ function leaveSwitchPort(
   const there = isStateless(view, ls, "to-lport", port, moved.packet)
     ? moved
     : applyConnection(moved, getConnectionTable(moved, port._uuid, "dnat"));
-  const arrived = addSteps(there, { kind: "delivery", zone, row, chassis: chassis?.name ?? null });
+  const arrived = addSteps(checkRecirculation(there, ls), {
+    kind: "delivery",
+    zone,
+    row,
+    chassis: chassis?.name ?? null,
+  });
   return endTrace({ ...arrived, deliveredTo: row });
+}
+
+/**
+ * Checks that a VM can reach a distributed gateway port, which accepts packets only on its gateway chassis.
+ * From another chassis, the packet needs a localnet port, or a chassis redirect port on the switch.
+ */
+function checkGatewayAccess(
+  trail: TraceState,
+  ls: LogicalSwitch,
+  port: LogicalSwitchPort,
+  routerPort: LogicalRouterPort,
+): TraceState {
+  const { chassis, zone } = trail;
+  const gateway = findGatewayChassis(zone.view, routerPort);
+  if (chassis === null || gateway === undefined || gateway._uuid === chassis._uuid) return trail;
+  const hasLocalnet = listSwitchPorts(zone.view, ls).some(({ type }) => type === "localnet");
+  if (hasLocalnet || zone.view.sbIndexes.portByName.has(`cr-${port.name}`)) return trail;
+  const text =
+    `router port ${routerPort.name} accepts packets only on chassis ${gateway.name}, ` +
+    `and switch ${ls.name} has no localnet port that leads there from ${chassis.name}`;
+  // ovn-trace(8) ignores the chassis, so it would deliver the packet.
+  return addObstacle(
+    { ...trail, openSegment: null },
+    { cause: "no-localnet-port", text, row: switchRef(ls) },
+  );
+}
+
+/**
+ * Reports that a userspace datapath may drop the packet. Each connection tracking lookup recirculates a packet,
+ * and that datapath limits the recirculations. In releases after 23.03, a packet can exceed the limit if a single
+ * chassis applies SNAT, DNAT and stateful ACLs to it.
+ */
+function checkRecirculation(trail: TraceState, ls: LogicalSwitch): TraceState {
+  const { chassis, steps, zone } = trail;
+  const isAtRisk =
+    chassis !== null &&
+    ["netdev", "dummy"].includes(chassis.other_config.get("datapath-type") ?? "") &&
+    steps.filter(({ kind }) => kind === "nat").length > 1 &&
+    !steps.some(({ kind }) => kind === "tunnel") &&
+    tracksConnections(zone.view, ls) &&
+    detectNorthdRelease(zone.view).release > "23.03";
+  if (!isAtRisk) return trail;
+  const text = `NAT and connection tracking on ${ls.name} may exceed the recirculation limit of the userspace datapath on chassis ${chassis.name}`;
+  return addObstacle(trail, { cause: "unsupported", text, row: switchRef(ls), certain: false });
 }
 
 /** Records in the trace that a VM port is not bound to a chassis. */

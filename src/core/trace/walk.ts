@@ -51,11 +51,13 @@ function getDeliveryPort({ deliveredTo }: TraceState): string | null {
 }
 
 function startWalk(fleet: FleetState, trail: TraceState, { table, uuid }: RowRef): NextStage[] {
-  const { nb, nbIndexes } = trail.zone.view;
+  const { nb, nbIndexes, sbIndexes } = trail.zone.view;
   const port = table === "Logical_Switch_Port" ? nb.Logical_Switch_Port.get(uuid) : undefined;
   if (port !== undefined) return startFromVm(fleet, trail, port);
   const router = nb.Logical_Router.get(uuid) ?? nbIndexes.routerByPort.get(uuid);
-  return router === undefined ? [] : routePacket(fleet, trail, router, trail.requestPort);
+  if (router === undefined) return [];
+  const home = sbIndexes.chassisByName.get(router.options.get("chassis") ?? "");
+  return routePacket(fleet, { ...trail, chassis: home ?? trail.chassis }, router, trail.requestPort);
 }
 
 function startFromVm(fleet: FleetState, trail: TraceState, port: LogicalSwitchPort): NextStage[] {

@@ -1,8 +1,13 @@
-/** Compares `trace` with real packets for NAT, load balancers and tunnel keys. */
+/** Compares `trace` with real packets for NAT, load balancers, routes and tunnel keys. */
 import { beforeAll, describe, expect, it } from "vitest";
 import type { PacketDeployment, PacketFlow } from "#test/harness/packets/packet-oracle";
 import { PacketOracle } from "#test/harness/packets/packet-oracle";
-import { createHost, networkCommands, twoZoneDeployment } from "#test/harness/packets/topology";
+import {
+  createHost,
+  networkCommands,
+  transitCommands,
+  twoZoneDeployment,
+} from "#test/harness/packets/topology";
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
 import { compareFlows, formatComparison } from "./compare-packets.ts";
 
@@ -13,8 +18,8 @@ interface Case {
   readonly to: string;
   /** The verdicts for ICMP, UDP and TCP. */
   readonly verdicts: readonly string[];
-  /** The verdicts with OVN 23.03, if they differ. */
-  readonly oldVerdicts?: readonly string[];
+  /** The verdicts with OVN 23.03, if they differ. null means that the real packets alone decide. */
+  readonly oldVerdicts?: readonly string[] | null;
 }
 
 const ALL = ["reachable", "reachable", "reachable"];
@@ -38,6 +43,16 @@ function addUnroutedSnat(column: string, addresses: string): string[] {
     `az1 --id=@nat create NAT type=snat external_ip=198.51.100.1 logical_ip=10.1.1.0/24 ${column}=@set`,
     "az1 add Logical_Router lr1 nat @nat",
   ];
+}
+
+/** Returns two zones that are attached to ts1 and ts2. `commands` run last. */
+function withSecondTransitSwitch(commands: readonly string[]): PacketDeployment {
+  const deployment = twoZoneDeployment(["ic ts-add ts2"]);
+  const attach = (n: number) => [
+    ...transitCommands(n, 2),
+    `az${n} lrp-set-gateway-chassis lr${n}-ts2 az${n}-gw1`,
+  ];
+  return { ...deployment, steps: [...deployment.steps, [...[1, 2].flatMap(attach), ...commands]] };
 }
 
 const CASES: readonly Case[] = [
@@ -104,12 +119,13 @@ const CASES: readonly Case[] = [
     verdicts: ALL,
   },
   {
-    title: "a load balancer on a router with two gateway ports is unknown in 23.03",
+    title:
+      "a load balancer on a router with two gateway ports works at the port with the lowest UUID in 23.03",
     deployment: twoZoneDeployment([...UPLINK, ...LOCAL_BACKEND]),
     from: "vm2-1",
     to: "10.1.8.1",
     verdicts: ALL,
-    oldVerdicts: ["unknown", "unknown", "unknown"],
+    oldVerdicts: null,
   },
   {
     title: "a router's load balancer serves a client on the gateway chassis in 26.03",
@@ -124,6 +140,66 @@ const CASES: readonly Case[] = [
     deployment: twoZoneDeployment(REMOTE_BACKEND),
     from: "vm1-1",
     to: "169.254.1.77",
+    verdicts: NONE,
+  },
+  {
+    title: "a backend reaches its own VIP on a switch",
+    deployment: twoZoneDeployment(["az1 lb-add web 10.1.8.1 10.1.1.10", "az1 ls-lb-add ls1-1 web"]),
+    from: "vm1-1",
+    to: "10.1.8.1",
+    verdicts: ALL,
+  },
+  {
+    title: "a VM on a userspace gateway with stateful ACLs may not reach its own floating IP in 26.03",
+    deployment: twoZoneDeployment(
+      [
+        ...networkCommands(1, 2),
+        "az1 lr-nat-add lr1 dnat_and_snat 169.254.1.50 10.1.2.10",
+        "az1 acl-add ls1-2 from-lport 10 ip4 allow-related",
+      ],
+      [createHost(1, 2, 1)],
+    ),
+    from: "vm1-2",
+    to: "169.254.1.50",
+    verdicts: ["unknown", "unknown", "unknown"],
+    oldVerdicts: ALL,
+  },
+  {
+    title: "learned ECMP routes to a connected network apply in a named route table",
+    deployment: withSecondTransitSwitch([
+      "az1 set Logical_Router_Port lr1-ls1-1 options:route_table=blue",
+      "az1 --route-table=blue lr-route-add lr1 192.0.2.0/24 169.254.1.2",
+    ]),
+    ...OUTBOUND,
+    verdicts: ALL,
+  },
+  {
+    title: "a learned route to a connected network wins over a static route",
+    deployment: twoZoneDeployment([
+      "az1 --id=@route create Logical_Router_Static_Route ip_prefix=10.2.1.0/24 nexthop=169.254.1.99",
+      "az1 add Logical_Router lr1 static_routes @route",
+    ]),
+    ...OUTBOUND,
+    verdicts: ALL,
+  },
+  {
+    title: "a policy for a well-known destination port does not match a reply",
+    deployment: twoZoneDeployment(["az1 lr-policy-add lr1 10 'tcp.dst == 443 || udp.dst < 80' drop"]),
+    ...OUTBOUND,
+    verdicts: ALL,
+  },
+  {
+    title: "a router answers only ICMP for its own address",
+    deployment: twoZoneDeployment(),
+    from: "vm1-1",
+    to: "10.2.1.1",
+    verdicts: ONLY_ICMP,
+  },
+  {
+    title: "a VM does not reach a gateway port on another chassis without a localnet port",
+    deployment: twoZoneDeployment(UPLINK, [createHost(1, 9, 2)]),
+    from: "vm1-9",
+    to: "10.1.1.10",
     verdicts: NONE,
   },
   {
@@ -148,7 +224,8 @@ describe.each(["23.03.1", "26.03.1"] as const)("OVN %s", (release) => {
       );
       const comparisons = await compareFlows(oracle, deployment, flows);
       const details = comparisons.map(formatComparison).join("\n");
-      const expected = release === "23.03.1" ? oldVerdicts : verdicts;
+      const observed = comparisons.map(({ packets }) => (packets.works ? "reachable" : "unreachable"));
+      const expected = release === "23.03.1" ? (oldVerdicts ?? observed) : verdicts;
       expect(
         comparisons.map(({ trace, result }) => [trace.verdict, result]),
         details,
