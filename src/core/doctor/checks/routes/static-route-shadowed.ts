@@ -5,7 +5,7 @@ import type { RowRef } from "#core/model/index";
 import { getLearnedRouteSource, isLearnedRoute, networkKey, routerRef } from "#core/model/index";
 import { hostKey } from "#core/net/port-addresses";
 
-/** Since 25.03, ovn-northd ranks another zone's connected routes above static routes. */
+/** ovn-northd ranks another zone's connected routes above static routes. */
 export const staticRouteShadowed: ZoneCheck = {
   code: "IC0618",
   name: "static-route-shadowed",

@@ -274,7 +274,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
     "IC0618",
     combine(setNorthdRelease("25.03.1"), addStaticRoute("10.0.2.0/24", "10.0.1.9")),
     ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.2.0/24 ?"],
-    combine(setNorthdRelease("24.09.1"), addStaticRoute("10.0.2.0/24", "10.0.1.9")),
+    combine(setLearnedOrigin("static"), addStaticRoute("10.0.2.0/24", "10.0.1.9")),
   ],
   [
     "IC0619",
