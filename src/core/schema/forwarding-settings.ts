@@ -114,8 +114,8 @@ const OPTION_CLASSES: Readonly<Record<string, SettingClasses>> = {
     unsupported: "arp_proxy enable_router_port_acl is-nf",
   },
   Load_Balancer: {
-    irrelevant: "reject event hairpin_snat_ip add_route address-family affinity_timeout ct_flush ic-*",
-    unsupported: "skip_snat neighbor_responder template use_stateless_nat distributed",
+    irrelevant: "reject event add_route address-family affinity_timeout ct_flush ic-*",
+    unsupported: "skip_snat hairpin_snat_ip neighbor_responder template use_stateless_nat distributed",
   },
   ACL: { modelled: "apply-after-lb", irrelevant: "persist-established log-related" },
   Logical_Router: {

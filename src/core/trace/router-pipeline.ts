@@ -170,7 +170,7 @@ function forwardToNexthop(
   });
   const there = redirectToGateway(checkRouterPort(sent, port), port);
   const skipped = isSameAddress(nexthop, there.packet.destination)
-    ? reportSkippedLoadBalancer(there, router)
+    ? reportSkippedLoadBalancer(sent, router)
     : null;
   if (skipped !== null && findPortsByAddressKey(view, formatAddress(nexthop)).length === 0)
     return endTrace(skipped);

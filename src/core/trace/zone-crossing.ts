@@ -202,8 +202,8 @@ function checkRemoteBinding(
   if (routerPort === undefined) return agreed;
   const actual = findGatewayChassis(owner.view, routerPort);
   if (actual === undefined || actual.name === gateway) return agreed;
-  const text = `zone ${name} sends to gateway ${gateway}, but port ${port.name} of zone ${owner.name} is bound to ${actual.name}`;
-  return addObstacle(agreed, { cause: "gateway-mismatch", text, row });
+  const text = `port ${port.name} of zone ${owner.name} has moved to ${actual.name}, but zone ${name} still sends to gateway ${gateway}`;
+  return addObstacle(agreed, { cause: "gateway-mismatch", text, row, fix: showStatusFix(owner.name) });
 }
 
 /**

@@ -65,10 +65,7 @@ function traceFlow(fleet: FleetState, { from, to, protocol, port = 0 }: PacketFl
   return result;
 }
 
-function classify(
-  { works, request, reply }: FlowOutcome,
-  trace: TraceResult,
-): FlowComparison["result"] {
+function classify({ works, request, reply }: FlowOutcome, trace: TraceResult): FlowComparison["result"] {
   if (trace.verdict === "unknown") return "unknown";
   if (trace.verdict === (works ? "unreachable" : "reachable")) return "wrong verdict";
   if (!isPredicted(request, trace, "forward") || !isPredicted(reply, trace, "return")) return "wrong address";

@@ -29,7 +29,7 @@ export const loadBalancerOnOnePort: ZoneCheck = {
         zone,
         text:
           `router ${router.name} has load balancer ${first.name}${others.length > 0 ? ` (and ${others.length} more)` : ""} ` +
-          `and several gateway ports (${names.join(", ")}), but ${northd} serves load balancers on only one arbitrary port`,
+          `and several gateway ports (${names.join(", ")}), but ${northd} serves load balancers on only one port`,
         rows: [routerRef(router), loadBalancerRef(first)],
         fix: [],
       };
