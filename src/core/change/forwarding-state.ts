@@ -104,7 +104,8 @@ function summarizeViews(
     portsByAddress.get(joinKey(transitSwitch, addressKey(address)));
 
   for (const { name } of icSb.Availability_Zone) add({ kind: "zone", zone: name, name });
-  for (const binding of icSb.Port_Binding) {
+  // The order decides between duplicate addresses, so it must be the same in a simulation and in a replica.
+  for (const binding of [...icSb.Port_Binding].sort((a, b) => (a.logical_port < b.logical_port ? -1 : 1))) {
     const { logical_port: name, transit_switch: transitSwitch, address, gateway } = binding;
     const port = { zone: getZoneName(binding.availability_zone), name, transitSwitch };
     const addresses = hostKeys([address]).sort();
@@ -140,7 +141,7 @@ function addTransitSwitches(zone: string, { nb }: ZoneView, add: AddEntry): void
 function addRouter(zone: string, view: ZoneView, router: LogicalRouter, findPort: FindPort, add: AddEntry) {
   if (router.enabled === false) return;
   const location = { zone, router: router.name };
-  const ports = listRouterPorts(view, router);
+  const ports = listRouterPorts(view, router).sort((a, b) => (a.name < b.name ? -1 : 1));
   for (const rule of router.nat.flatMap((uuid) => view.nb.NAT.get(uuid) ?? [])) {
     const name = `${rule.type} ${rule.external_ip} for ${rule.logical_ip}`;
     for (const port of listNatPorts(router, ports, rule)) {

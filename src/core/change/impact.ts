@@ -10,9 +10,10 @@ export interface Impact {
   readonly kind: ForwardingKind;
   /**
    * `changed` means that a route leads to the same port as before, but the port has a new address. `reduced`
-   * means that a router loses a path to a prefix, but keeps another path to the same zone.
+   * means that a router loses a path to a prefix, but keeps another path to the same zone. `at-risk` means that a
+   * route stays in place, but an error in the plan can stop its traffic.
    */
-  readonly effect: "added" | "removed" | "changed" | "reduced";
+  readonly effect: "added" | "removed" | "changed" | "reduced" | "at-risk";
   readonly zone: string;
   readonly transitSwitch: string | null;
   /** The routers that are affected; empty for rows of IC-SB. */
@@ -41,16 +42,19 @@ const IMPACT_TEXTS: Partial<Record<ForwardingKind, Partial<Record<Impact["effect
     added: counted("learns", "route", "via"),
     removed: counted("loses", "route", "via"),
     changed: counted("changes the next hop of", "route", "via"),
+    "at-risk": counted("may lose the traffic of", "route", "via"),
     reduced: counted("loses a redundant path of", "route", "via"),
   },
   "connected-route": { added: counted("gains", "network", "on"), removed: counted("loses", "network", "on") },
   "static-route": {
     added: counted("can reach the next hop of", "static route", "via"),
     removed: counted("loses the next hop of", "static route", "via"),
+    "at-risk": counted("may lose the traffic of", "static route", "via"),
   },
   policy: {
     added: counted("can reach the next hop of", "policy", "via", "policies"),
     removed: counted("loses the next hop of", "policy", "via", "policies"),
+    "at-risk": counted("may lose the traffic of", "policy", "via", "policies"),
   },
   nat: {
     added: counted("starts applying", "NAT rule", "at port"),
@@ -68,9 +72,13 @@ export function affectsTraffic({ kind }: ForwardingEntry): boolean {
 }
 
 /** Groups the entries that affect traffic. The result is sorted by zone, with losses first. */
-export function summarizeImpact(diff: ForwardingDiff, after: ForwardingState): Impact[] {
-  const entriesByEffect = classifyEffects(diff, after);
-  const impact = (["removed", "reduced", "changed", "added"] as const).flatMap((effect) =>
+export function summarizeImpact(
+  diff: ForwardingDiff,
+  after: ForwardingState,
+  atRisk: readonly ForwardingEntry[] = [],
+): Impact[] {
+  const entriesByEffect = { ...classifyEffects(diff, after), "at-risk": atRisk };
+  const impact = (["removed", "at-risk", "reduced", "changed", "added"] as const).flatMap((effect) =>
     Object.entries(IMPACT_TEXTS).flatMap(([kind, { [effect]: describe }]) => {
       const groups = groupByKeys(entriesByEffect[effect], (entry) =>
         entry.kind === kind ? [joinKey(entry.zone, entry.location ?? "", entry.transitSwitch ?? "")] : [],
@@ -95,7 +103,7 @@ export function summarizeImpact(diff: ForwardingDiff, after: ForwardingState): I
 function classifyEffects(
   { added, removed }: ForwardingDiff,
   after: ForwardingState,
-): Record<Impact["effect"], ForwardingEntry[]> {
+): Record<Exclude<Impact["effect"], "at-risk">, ForwardingEntry[]> {
   const omitNexthop = ([key, { zone, nexthop = "" }]: [string, ForwardingEntry]) =>
     joinKey(zone, key.slice(0, key.length - nexthop.length));
   const select = (entries: ForwardingState, others: ForwardingState, isPaired: boolean) => {
@@ -135,4 +143,22 @@ function classifyEffects(
 export function computeZoneImpact(before: ZoneView, after: ZoneView): Impact[] {
   const state = summarizeZoneForwarding(after);
   return summarizeImpact(diffForwarding(summarizeZoneForwarding(before), state), state);
+}
+
+/**
+ * Returns the remaining entries on every transit switch of the given zones. An error such as a duplicate address
+ * can stop any traffic on the switch, even though all routes stay in place.
+ */
+export function listEntriesAtRisk(
+  before: ForwardingState,
+  after: ForwardingState,
+  zones: ReadonlySet<string | null>,
+): ForwardingEntry[] {
+  const ports = [...after.values()].filter(
+    ({ kind, zone }) => kind === "port" && (zones.has(zone) || zones.has(null)),
+  );
+  const switches = new Set(ports.map(({ transitSwitch }) => transitSwitch));
+  return [...after].flatMap(([key, entry]) =>
+    before.has(key) && switches.has(entry.transitSwitch) ? entry : [],
+  );
 }

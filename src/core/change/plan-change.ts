@@ -5,7 +5,7 @@ import { findAttachmentProblems } from "./attachment-problems.ts";
 import type { ChangePlan, ChangeRequest, PlanStep } from "./change.ts";
 import { describeEdit } from "./describe-edit.ts";
 import { diffForwarding, summarizeForwarding } from "./forwarding-state.ts";
-import { summarizeImpact } from "./impact.ts";
+import { listEntriesAtRisk, summarizeImpact } from "./impact.ts";
 import { findProblems, isBlocking, subtractProblems, toChangeProblem } from "./new-problems.ts";
 import type { ChangeProblem } from "./problem.ts";
 import { SimulatedFleet } from "./simulated-fleet.ts";
@@ -75,12 +75,14 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
   const isError = (problem: DoctorProblem) => isBlocking(problem) && !recovering.includes(problem.zone ?? "");
   const blocking = newProblems.filter(isError);
   const isWarning = ({ severity }: DoctorProblem) => severity === "warning";
+  const faults = [...attachments.errors, ...blocking.filter((problem) => !isWarning(problem))];
+  const faultyZones = new Set(faults.map(({ zone }) => zone));
   const unknown = listAffectedZones(fleet, steps, diff).filter(
     ({ name, view }) => view === null && !retiredZones.includes(name),
   );
   return {
     steps,
-    impact: summarizeImpact(diff, forwarding),
+    impact: summarizeImpact(diff, forwarding, listEntriesAtRisk(current.forwarding, forwarding, faultyZones)),
     unknownZones: unknown.map(({ name }) => name),
     errors: [
       ...errors,

@@ -72,6 +72,13 @@ test("a saved plan is applied only while its rows and impact are unchanged", asy
   expect(await run(`az drain az1 --plan ${file}`)).toMatchObject(mismatch);
 });
 
+test("a duplicate MAC address names the routes that are at risk if the change is forced", async () => {
+  const { run } = await startDeployment();
+  const { stdout, status } = await run("attach az1/lr1 ts1 --mac=aa:aa:aa:aa:aa:02 --dry-run");
+  expect(stdout).toContain("  az2 may lose the traffic of 1 route via ts1: 10.0.1.0/24\n");
+  expect(status).toBe(1);
+});
+
 test("a new transit address changes the next hop of the routes that lead to it", async () => {
   const { sandbox, run } = await startDeployment();
   const { stdout, status } = await run("attach az1/lr1 ts1 --address=169.254.100.9/24 --yes");

@@ -33,14 +33,15 @@ export function findNamingImpact(
     );
 
   return impact.find(({ kind, effect, zone, transitSwitch, items }) => {
-    const legs = (effect === "removed" ? oldLegs : newLegs).filter((leg) => leg.zone === zone);
+    const isLoss = effect === "removed" || effect === "at-risk";
+    const legs = (isLoss ? oldLegs : newLegs).filter((leg) => leg.zone === zone);
     const leavesOverSwitch = ({ exit }: Leg) => exit?.transitSwitch === transitSwitch;
     const covers = (address: string) => items.some((item) => mentionsPrefixOf(item, address));
     switch (kind) {
       case "learned-route":
       case "static-route":
       case "policy":
-        if (effect === "removed")
+        if (isLoss)
           return legs.length > 0 && oldLegs.some(leavesOverSwitch) && (covers(destination) || covers(source));
         return (
           covers(destination) &&

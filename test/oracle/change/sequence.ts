@@ -125,7 +125,9 @@ export class Sequence {
     }
     if (kind === "decommission" && impact.some((entry) => entry.kind === "nat"))
       this.#failOn(["the impact names a NAT rule, but the command changes no router"]);
-    if (verification?.result === "pending" || verification?.result === "failed")
+    // Other zones can never bind a port to a chassis that is not an IC gateway, so `pending` is then correct.
+    const staysPending = stderr.includes("(IC0405)");
+    if ((verification?.result === "pending" && !staysPending) || verification?.result === "failed")
       this.#failOn([`the outcome differs from the plan: verification ${verification.result}`]);
     if (step.isControllerStopped) {
       log(`start the controller of ${zone.name}`);

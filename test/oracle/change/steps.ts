@@ -33,7 +33,9 @@ type StepGenerator = (context: StepContext) => Step | Promise<Step>;
 /** Returns the current configuration as a manifest in JSON. */
 export async function exportManifest(): Promise<string> {
   const { status, stdout, stderr } = await runIcctl(["export", "--json"]);
-  if (status !== 0) throw new Error(`export failed: ${stderr}`);
+  // An injected stale zone has no databases. The export of the other zones is still complete.
+  const lacksOnlyStaleZones = /^[^\n]*cannot read the databases of stale-\d+(, stale-\d+)*\n?$/.test(stderr);
+  if (status !== 0 && !lacksOnlyStaleZones) throw new Error(`export failed: ${stderr}`);
   return stdout;
 }
 

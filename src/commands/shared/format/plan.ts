@@ -77,6 +77,7 @@ export function formatImpact(impact: readonly Impact[], palette: TerminalPalette
     const shown = items.length > MAX_IMPACT_ITEMS ? [...items.slice(0, MAX_IMPACT_ITEMS), "..."] : items;
     const style = {
       removed: palette.delete,
+      "at-risk": palette.delete,
       changed: palette.update,
       reduced: palette.update,
       added: palette.insert,
