@@ -7,9 +7,9 @@ let hasStdoutFailed = false;
 
 /**
  * Writes to stdout or stderr synchronously, so that no output is lost on exit. As in OVN's utilities, a
- * closed pipe (`| head`) is not an error. Any other error on stdout is reported on stderr, discards all later
- * output and makes the program exit with status 1. The program is not stopped, because stopping could leave a
- * change half applied.
+ * closed pipe (`| head`) is not an error. Any other error on stdout is reported on stderr. After such an
+ * error, further output is discarded and the exit status is set to 1. The program keeps running, because
+ * stopping could leave a change half applied.
  *
  * @returns false if the text could not be written.
  */

@@ -93,7 +93,7 @@ function buildRequest(
     const request = { zone, owner: getManifestName(manifest), spec, prune, defaultGateways };
     (addsAttachment(spec, view) ? portAdditions : filterChanges).push(request);
   }
-  // Write filters first, so that they are in effect before new ports bring in routes.
+  // Write the filters first, so that they are in effect before routes are learned through the new ports.
   const zones = [...filterChanges, ...portAdditions];
   const deletions = prune ? [...zones.map(planChassisGroupPrune), planIcPrune(manifest)] : [];
   const obsolete = prune ? [] : findObsoleteObjects(session, manifest, zones);

@@ -26,7 +26,7 @@ export function readManifest(file: string): Manifest {
   };
   const [error] = document.errors;
   if (error !== undefined) throw new CommandError(`${at(error.pos[0])}: ${error.message}`);
-  // YAML reads 010 as 10 and 1.10 as 1.1. Keep the spelling of such values, which may be names or tags.
+  // YAML parses 010 as 10 and 1.10 as 1.1. Keep the original text, because such values may be names or tags.
   visit(document, {
     Scalar(_key, node) {
       if (typeof node.value === "number" && String(node.value) !== node.source) node.value = node.source;

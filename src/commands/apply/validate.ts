@@ -1,4 +1,4 @@
-// Finds the mistakes in a manifest that doctor's checks cannot find in the simulated result.
+// Finds the manifest errors that the `doctor` checks cannot detect in the simulated result.
 
 import type { KeyValues, Manifest, ZoneManifest, ZoneRequest } from "#core/admin/manifest/index";
 import {
@@ -22,10 +22,12 @@ import { requireKnownNames } from "../shared/names.ts";
 /** The options of IC_NB_Global, from ovn-ic-nb(5). */
 const IC_GLOBAL_OPTIONS = ["vxlan_mode", "ic_probe_interval"];
 
-/** The options of a transit port that doctor does not check, because they are not route options. */
+/** The transit port options that are not route options. `doctor` does not check them. */
 const PORT_OPTIONS = ["route_table", "gateway_mtu"];
 
-/** @throws CommandError if a zone's part of the manifest names a router or transit switch that does not exist */
+/**
+ * @throws CommandError if a zone's section of the manifest refers to a nonexistent router or transit switch
+ */
 export function requireKnownReferences(
   manifest: Manifest,
   spec: ZoneManifest,
@@ -101,7 +103,10 @@ function listNewKeys(declared: KeyValues = {}, current?: ReadonlyMap<string, str
   return Object.keys(declared).filter((key) => declared[key] !== null && current?.has(key) !== true);
 }
 
-/** Reports the route options of a zone, its routers and its transit ports that no manifest lists or owns. */
+/**
+ * Reports route options that are not listed or owned by any manifest. Checks the options of the zone, its
+ * routers and its transit ports.
+ */
 export function findUnmanagedOptions(spec: ZoneManifest, zone: string, view: ZoneView): ChangeProblem[] {
   const routers = new Map(Object.entries(spec.routers ?? {}));
   const rows = [
@@ -135,7 +140,10 @@ export function findDrainWarnings(spec: ZoneManifest, zone: string, view: ZoneVi
   return [{ zone, text }];
 }
 
-/** Reports the objects that the manifest created and no longer lists, which only `--prune` deletes. */
+/**
+ * Reports objects that were created by the manifest but are no longer listed in it. These objects are deleted
+ * only with `--prune`.
+ */
 export function findObsoleteObjects(
   session: ChangeSession,
   manifest: Manifest,

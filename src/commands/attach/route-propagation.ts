@@ -15,7 +15,10 @@ import { EXIT_STATUS, print } from "../shared/output.ts";
 import { toTimeoutMs } from "../shared/seconds.ts";
 import { TerminationSignals } from "../shared/termination-signals.ts";
 
-/** Waits until none of the router's routes is pending, and prints their verdicts. Returns the exit status. */
+/**
+ * Waits until the router has no pending routes, and then prints the verdict for each route. Returns the exit
+ * status.
+ */
 export async function waitForRoutePropagation(
   { session, zone, router }: AttachmentContext,
   transitSwitch: string,

@@ -66,9 +66,9 @@ export function planSwitchAttach(
 }
 
 /**
- * Selects the existing ports that the options refer to. Returns undefined if the router is not attached.
+ * Selects the existing ports that match the options. Returns undefined if the router is not attached.
  *
- * @throws PreconditionError if the router is attached with other ports, or if several ports match
+ * @throws PreconditionError if the router is attached through other ports, or if several ports match
  */
 function selectPorts(
   { zone, router }: AttachmentContext,

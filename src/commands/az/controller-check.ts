@@ -6,7 +6,10 @@ import type { ChangeSession } from "../shared/change/session.ts";
 import { withClients } from "../shared/databases/client-pool.ts";
 import { toTimeoutMs } from "../shared/seconds.ts";
 
-/** The longest wait for a controller to acknowledge nb_ic_cfg. A stopped controller takes the full time. */
+/**
+ * The maximum time to wait for a controller to acknowledge nb_ic_cfg. If the controller is stopped, the wait
+ * always lasts this long.
+ */
 const MAX_PING_WAIT_MS = 10_000;
 
 interface ControllerProblems {
@@ -18,10 +21,10 @@ const NO_PROBLEMS: ControllerProblems = { errors: [], warnings: [] };
 
 /**
  * Creates a function that reports an error if a registered zone's controller may be running. A running
- * controller would recreate the rows that a command deletes or renames.
- *
- * The function probes the zone lock in the zone's SB. If that SB cannot be read, it increments nb_ic_cfg in
- * IC-NB, once per command, and waits for the controller's acknowledgement.
+ * controller would recreate any rows that a command deletes or renames.
+ * The function probes the zone lock in the zone's SB. If the SB cannot be read, the function increments
+ * nb_ic_cfg in IC-NB and waits for the controller's acknowledgement. The value is incremented only once per
+ * command.
  */
 export function createControllerCheck(
   session: ChangeSession,

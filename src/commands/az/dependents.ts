@@ -15,7 +15,9 @@ export interface ZoneDependents {
    * are omitted.
    */
   readonly learned: ReadonlyMap<string, number>;
-  /** Whether any zone still has a withdrawn route whose next hop belongs to no registered zone. */
+  /**
+   * Whether any zone still has a stale route: a withdrawn route with a next hop outside all registered zones.
+   */
   readonly hasStaleRoutes: boolean;
   /** The load balancer backends located in this zone, grouped by the zone that monitors their health. */
   readonly backends: ReadonlyMap<string, readonly string[]>;
@@ -97,7 +99,9 @@ export function describeDependents(
   ];
 }
 
-/** Describes the static routes and policies of other zones whose next hop is a port of the zone. */
+/**
+ * Describes the static routes and policies in other zones that use one of this zone's ports as a next hop.
+ */
 export function describeNexthopDependents(fleet: FleetState, name: string): string[] {
   const { portByName, zoneByName } = fleet.ic.icSbIndexes;
   const row = zoneByName.get(name);

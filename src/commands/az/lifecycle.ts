@@ -1,5 +1,6 @@
-// The `az` subcommands that write. They change the zone's NB if its controller is expected to act, and IC-SB
-// if the controller is gone. Address reservations in IC-NB follow the zone's name.
+// The `az` subcommands that modify databases. They write to the zone's NB if the zone's controller is
+// expected to act on the change. They write to IC-SB if the controller is gone. When a zone is renamed, its
+// address reservations in IC-NB are updated.
 
 import type { DatabaseEdit } from "#core/admin/index";
 import {
@@ -87,7 +88,7 @@ export function undrainZone(zone: string, options: WriteOptions): Promise<number
   });
 }
 
-/** Returns `NB_Global.options`, which is empty if the zone's NB was not read. */
+/** Returns `NB_Global.options`. The result is empty if the zone's NB was not read. */
 function getZoneOptions({ zones }: FleetState, zone: string): ReadonlyMap<string, string> {
   const [global] = zones.get(zone)?.rows?.nb.table("NB_Global") ?? [];
   return global?.options ?? new Map();
@@ -225,7 +226,7 @@ export function adoptZone(former: string, name: string, options: WriteOptions): 
   });
 }
 
-/** Reports the signs that `former` and `name` are two different zones. */
+/** Reports any evidence that `former` and `name` are two different zones. */
 function findAdoptionConflicts({ ic, zones }: FleetState, former: string, name: string): ChangeProblem[] {
   const conflicts: ChangeProblem[] = [];
   const [global] = zones.get(former)?.rows?.nb.table("NB_Global") ?? [];
@@ -235,8 +236,9 @@ function findAdoptionConflicts({ ic, zones }: FleetState, former: string, name: 
       text: "a configured zone still has this name in its NB",
       hint: `to rename that zone, run ${shellQuote(["ovn-icctl", "az", "rename", former, name])}`,
     });
-  // A controller that restarts under a new name registers that name, but the gateways and ports stay with the
-  // former name. A zone that owns gateways or ports is therefore a different zone.
+  // A controller that restarts under a new name registers the new name, but its gateways and ports remain
+  // under the former name. If the new name already has gateways or ports, it therefore belongs to a different
+  // zone.
   const uuid = zones.get(name)?.row?._uuid;
   const gateways = [...ic.icSb.Gateway].flatMap((row) => (row.availability_zone === uuid ? row.name : []));
   const ports = [...ic.icSb.Port_Binding].flatMap((row) =>

@@ -95,7 +95,7 @@ function listRemovablePorts(context: AttachmentContext, tr: string, isRouter: bo
         ({ options }) => options.get("router-port") === port.name,
       );
       if (peers.length > 0) return peers.some(({ _uuid }) => ownPorts.includes(_uuid));
-      // An interrupted command leaves a port of this zone that is connected to nothing.
+      // An interrupted command can leave an unconnected port in this zone.
       const peer = view?.nbIndexes.routerPortByName.get(port.name)?.peer ?? null;
       return view !== null && isLocalChassis(view, port.chassis) && peer === null;
     })

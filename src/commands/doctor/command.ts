@@ -101,7 +101,8 @@ function diagnose(fleet: FleetState, { check = DOCTOR_CHECKS, skip = [], config,
 async function fix(options: Options): Promise<FixResult> {
   if (options.from !== undefined) throw new CommandError("--fix cannot be used with --from");
   const { applyFixes } = await import("./fix.ts");
-  // The server checks need schemas and probes that a change session does not read. Their fixes are all manual.
+  // The server checks need schemas and probe results, which a change session does not read. None of these
+  // checks has an automatic fix.
   const check = (options.check ?? DOCTOR_CHECKS).filter(({ code }) => getCheckGroup(code) !== "servers");
   return applyFixes(options, (fleet) => diagnose(fleet, { ...options, check }).diagnosis.problems);
 }

@@ -23,9 +23,10 @@ export interface FixResult {
 }
 
 /**
- * Applies the automatic fixes. A fix that fails validation is reported and skipped, and the others are applied.
+ * Applies the automatic fixes. A fix that fails validation is reported and skipped, and the others are
+ * applied.
  *
- * @param findProblems runs the selected checks; it is called again whenever the change is planned again
+ * @param findProblems a function that runs the selected checks; it is called each time the change is planned
  * @throws CommandError if the change cannot be planned
  */
 export function applyFixes(
@@ -54,7 +55,7 @@ export function applyFixes(
       omit: "unchanged",
       onResult,
     }).catch((error: unknown) => {
-      // The findings are still reported after a failed change, because part of it may have been written.
+      // Report the findings even if the change failed, because part of the change may have been written.
       if (!(error instanceof CommandError) || change === undefined) throw error;
       writeEscaped(2, `ovn-icctl doctor: ${error.message}\n`);
       return EXIT_STATUS.unknown;
@@ -68,7 +69,7 @@ function listEdits(problems: readonly DoctorProblem[]): DatabaseEdit[] {
   return problems.flatMap(({ fix }) => listFixEdits(fix));
 }
 
-/** Returns the problems whose fixes the pipeline would refuse, with the reasons. */
+/** Returns each problem whose fix would be refused by the change pipeline, together with the reason. */
 async function findRefusals(session: ChangeSession, problems: readonly DoctorProblem[], force: boolean) {
   const validate = async (edits: DatabaseEdit[]): Promise<readonly ChangeProblem[]> => {
     try {

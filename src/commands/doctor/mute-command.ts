@@ -59,7 +59,7 @@ async function muteProblem({ check, row }: MuteTarget, options: MuteOptions): Pr
 }
 
 function unmuteProblem({ check, row }: MuteTarget, { config }: Pick<FleetOptions, "config">): number {
-  // A misspelled config path must not select the mutes of another directory.
+  // Fail if the config path is misspelled. Otherwise the mute file in another directory could be used.
   loadConfig(config, process.env);
   const file = getMuteFilePath(config, process.env);
   const mutes = readMutes(file);

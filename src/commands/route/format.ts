@@ -40,7 +40,7 @@ export function formatRouteExplanation(
     unknown: palette.warning,
   }[found.verdict];
   const parts = [`${palette.wrap(style(annotate(formatRouteVerdict(found))))}\n`];
-  // The rejections are not problems if static routes replace the route exchange.
+  // Rejected routes are not a problem if static routes are used instead of route exchange.
   const paths = found.verdict === "static" && !verbose ? [] : found.paths;
   const shown = verbose ? paths : selectRelevantPaths(paths);
   const rows = shown.flatMap((path) => formatPathRows(path, verbose));

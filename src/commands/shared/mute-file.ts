@@ -36,8 +36,8 @@ export function readMutes(path: string): Mute[] {
 }
 
 /**
- * Runs all checks, and hides the findings that are muted for a config file.
- * @throws CommandError if the list of mutes is unreadable or invalid
+ * Runs all checks, and hides the findings that are in the config file's mute list.
+ * @throws CommandError if the mute list is unreadable or invalid
  */
 export function diagnoseWithMutes(
   fleet: FleetState,

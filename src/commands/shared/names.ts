@@ -52,7 +52,10 @@ export function createUnknownNameError(
   return new CommandError(`unknown ${kind} "${toPrintable(name)}"${location}\nhint: ${toPrintable(hint)}`);
 }
 
-/** Formats the hint for a missing object: the closest known name, if any, and then the command that creates it. */
+/**
+ * Formats the hint for a missing object. The hint gives the closest known name, if any, and then the command
+ * to create the object.
+ */
 export function formatCreationHint(name: string, known: Iterable<string>, create: readonly string[]): string {
   const closest = findClosestMatch(name, known);
   const command = shellQuote(create);

@@ -7,7 +7,8 @@ import { toPrintable } from "#core/util/printable";
 import { CommandError } from "./index.ts";
 
 /**
- * Translates a Neutron router name to its NB name. Any other name is returned unchanged.
+ * Translates a Neutron router name to its NB name. If the argument is not a Neutron router name, it is
+ * returned unchanged.
  *
  * @throws CommandError if the name is ambiguous
  */
@@ -24,7 +25,7 @@ export type NameAnnotator = (text: string) => string;
 /** Creates a `NameAnnotator` for all readable zones. Quoted names, as in match expressions, stay unchanged. */
 export function createNameAnnotator({ zones }: FleetState): NameAnnotator {
   const names = new Map<string, string | undefined>();
-  // A name is not annotated if rows with that name have different Neutron names.
+  // An NB name is not annotated if it is shared by rows that have different Neutron names.
   const add = (name: string, alias: string | undefined) =>
     names.set(name, names.has(name) && names.get(name) !== alias ? undefined : alias);
   for (const { view } of zones.values()) {

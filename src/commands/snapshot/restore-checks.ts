@@ -1,4 +1,4 @@
-// Compares a snapshot with the live deployment before it is restored.
+// Compares a snapshot with the live deployment before the snapshot is restored.
 
 import type { ChangeProblem } from "#core/change/index";
 import { IC_NB_UUID_KEY } from "#core/model/index";
@@ -17,8 +17,9 @@ export function checkSameDeployment(snapshot: FleetState, live: FleetState): Cha
 }
 
 /**
- * Compares row UUIDs, because two deployments can use the same names. Recreated IC databases have new UUIDs, so
- * the zones' NBs identify the deployment in that case. Zone names are the last resort.
+ * Compares row UUIDs, because two deployments can use the same names. If the IC databases were recreated,
+ * they have new UUIDs, so the deployment is identified by each zone's NB instead. Zone names are compared
+ * only as a last resort.
  */
 function describeDeploymentMismatch(snapshot: FleetState, live: FleetState): string | null {
   const overlaps = (list: (fleet: FleetState) => string[]) => {
@@ -53,7 +54,10 @@ function listReadableZones({ zones }: FleetState): string[] {
   return [...zones.values()].flatMap(({ name, view }) => (view === null ? [] : name));
 }
 
-/** Returns the UUIDs of the zones' NB_Global rows, and of the IC_NB_Global rows that the zones have used. */
+/**
+ * Returns the UUIDs of the zones' NB_Global rows and the UUIDs of the IC_NB_Global rows that the zones have
+ * used.
+ */
 function listZoneUuids({ ic, zones }: FleetState): string[] {
   const globals = [...zones.values()].flatMap(({ rows }) => [...(rows?.nb.table("NB_Global") ?? [])]);
   return [
@@ -63,8 +67,9 @@ function listZoneUuids({ ic, zones }: FleetState): string[] {
 }
 
 /**
- * Warns about the snapshot's transit switch ports that no longer exist in their zones. A controller deletes
- * these ports together with their transit switch, and a restore does not write to the zones.
+ * Warns about transit switch ports that are in the snapshot but no longer exist in their zones. A controller
+ * deletes these ports when their transit switch is deleted, and restoring a snapshot does not modify the zone
+ * databases.
  */
 export function listUnrestorablePorts(snapshot: FleetState, live: FleetState): ChangeProblem[] {
   const { icSb, icNbIndexes } = snapshot.ic;
@@ -103,7 +108,7 @@ function describePortRecovery(
   if (routerPort === undefined || router === undefined)
     return `after the restore, recreate the port with ovn-icctl attach, or restore a backup of the zone's NB`;
   const { name, mac, networks } = routerPort;
-  // The router port survives the deletion of a transit switch, with its addresses, gateways and filters.
+  // When a transit switch is deleted, the router port remains and keeps its addresses, gateways and filters.
   if (live?.view?.nbIndexes.routerPortByName.has(name) !== false) {
     const columns = ["type=router", "addresses=router", `options:router-port=${name}`];
     const argv = ["ovn-nbctl", "lsp-add", transitSwitch, port, "--", "set", "Logical_Switch_Port", port];

@@ -98,7 +98,7 @@ async function runRestore(file: string, options: RestoreCommandOptions): Promise
   });
 }
 
-/** Warns that a zone is recreated, because it may have been decommissioned on purpose. */
+/** Warns that a deleted zone will be recreated. The zone may have been decommissioned on purpose. */
 function describeRestoredZone(name: string, rows: MemoryDatabase<OvsSchema>): ChangeProblem {
   const zone = rows.table("Availability_Zone").index(["name"]).get(name);
   const routes = [...rows.table("Route")].filter(
@@ -120,7 +120,7 @@ function loadSnapshotRows(dumps: FleetDumps, database: "icNb" | "icSb") {
   );
 }
 
-/** Tests with a dry run whether the server accepts client-chosen UUIDs (Open vSwitch 3.1 and later). */
+/** Uses a dry run to check whether the server accepts client-chosen UUIDs (Open vSwitch 3.1 and later). */
 async function supportsClientUuids(
   transaction: Transaction<OvsSchema>,
   database: "icNb" | "icSb",

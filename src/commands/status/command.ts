@@ -116,7 +116,7 @@ async function watchStatus(names: readonly string[], options: StatusCommandOptio
   }
 }
 
-/** Returns an exit status that is never better than that of `doctor` for the zones that are shown. */
+/** Returns the exit status. It is at least as severe as the `doctor` exit status for the displayed zones. */
 function computeExitStatus(
   { zones, ic }: FleetStatus,
   { problems, skipped }: DoctorReport,

@@ -16,7 +16,10 @@ interface FormatOptions {
   readonly muted: number;
 }
 
-/** The maximum number of zones that the verdict names, and of problems for which a fix is printed. */
+/**
+ * The maximum number of zones to list in the verdict. The same limit applies to the number of problems that
+ * are printed with a fix.
+ */
 const MAX_LISTED = 3;
 
 /** Formats the verdict, a table of zones and the suggested next commands. */
@@ -39,7 +42,7 @@ export function formatStatus(
   return parts.join("\n");
 }
 
-/** The phrases of the verdict for one zone and for several zones, in the order in which they are printed. */
+/** The singular and plural phrases that describe zones in the verdict, in output order. */
 const VERDICTS = {
   failed: ["has failed", "have failed"],
   unknown: ["could not be fully checked", "could not be fully checked"],

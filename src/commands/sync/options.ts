@@ -77,7 +77,8 @@ export function buildConnectOptions(
     ...(usesConfig(options) ? resolveConfiguredZone(options) : resolveLocalZone(options)),
     readFrom: { icNb: options.icNbRead, icSb: options.icSbRead },
     maxMessageSize: options.maxMessageSize,
-    // These warnings report rejected relays. Connection errors are part of the run's result instead.
+    // These warnings are about rejected relays. Connection errors are reported in the result of the run
+    // instead.
     log: (level, module, text) => {
       if (level === "warn" && module === "ovsdb_cs") printSyncWarning(text);
     },
@@ -98,7 +99,7 @@ function resolveLocalZone(options: SyncCommandOptions): SyncEndpoints {
 }
 
 /**
- * Checks that the NB of a zone that was selected by its configured name belongs to that zone.
+ * Checks that the configured NB belongs to the zone that was selected by name.
  *
  * @throws CommandError if the NB belongs to another zone or cannot be read
  */

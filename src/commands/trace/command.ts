@@ -88,7 +88,7 @@ async function runTrace(source: string, target: string, options: TraceCommandOpt
   return reportUnreadableZones("trace", fleet.dumps, isUnknown ? EXIT_STATUS.unknown : status);
 }
 
-/** Prints each unreadable IC database on standard error. Returns true if there is such a database. */
+/** Reports each unreadable IC database on standard error. Returns true if any IC database is unreadable. */
 function reportUnreadableIcDatabases({ dumps }: FleetState): boolean {
   const problems = Object.entries({ "IC-NB": dumps.icNb, "IC-SB": dumps.icSb }).flatMap(([name, dump]) =>
     isDatabaseDump(dump) ? [] : `cannot read ${name}: ${dump.reason}`,

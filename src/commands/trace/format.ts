@@ -47,8 +47,8 @@ export function formatTrace(
 }
 
 /**
- * Formats a comparison of the `ovn-trace` result and the predicted result for each direction and zone. A zone
- * that the packet crosses is listed even if it could not be compared.
+ * Formats a comparison of the `ovn-trace` result and the predicted result for each direction and zone. Every
+ * zone on the packet's path is listed, even if no comparison was possible for the zone.
  */
 export function formatOvnTraceComparison(
   { forward, return: back }: TraceResult,

@@ -25,7 +25,10 @@ export interface OvnTraceComparison {
  */
 const MAX_COMPARED_PACKETS = 20;
 
-/** Matches the nested blocks that continue with the traced packet: connection tracking and ECMP selection. */
+/**
+ * Matches the nested blocks in which processing of the traced packet continues: connection tracking and ECMP
+ * selection.
+ */
 const SAME_PACKET_BLOCK = /^(ct_|select:)/;
 
 interface OvnTraceOptions {
@@ -102,8 +105,9 @@ function getPacketKey({ zone, isReply, microflow }: ZoneSegment): string {
 
 /**
  * Predicts the result of ovn-trace for a ping to a router. ovn-trace follows the router's reply in the same
- * run, so the expected output port is the port through which the reply leaves the zone or is delivered.
- * Returns no segments unless the request has a single path and both directions are free of obstacles and NAT.
+ * run. The expected output port is therefore the port where the reply leaves the zone or is delivered.
+ * Returns segments only if the request has a single path and the packet is neither blocked nor translated by
+ * NAT in either direction.
  */
 function listRouterReplySegments({ verdict, forward, return: back }: TraceResult): ZoneSegment[] {
   const [request, ...others] = forward.paths;

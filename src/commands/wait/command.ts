@@ -162,7 +162,8 @@ async function listRegisteredZones(
 }
 
 /**
- * Returns the NB of a zone. The wait condition checks the zone's name in that NB, so a wrong label is reported.
+ * Returns a zone's NB. If the zone's label is wrong, the wait condition reports the mismatch when it checks
+ * the zone name in the NB.
  *
  * @throws CommandError if the zone is not configured
  */
@@ -181,7 +182,7 @@ async function requireNbEndpoint(
   throw createUnconfiguredZoneError(zone, zones);
 }
 
-/** The time limit for each request of a controller probe. A probe that fails is repeated. */
+/** The timeout for each request that is sent while probing a controller. A failed probe is retried. */
 const PROBE_TIMEOUT_MS = 10_000;
 
 /** Checks whether a zone's controller is running. The zone is found by its label, or else by its name in NB. */

@@ -38,7 +38,7 @@ export interface RecordingWriterOptions {
 export class RecordingWriter {
   readonly #options: RecordingWriterOptions;
   readonly #monitor: FleetMonitor;
-  /** The inode of the file that this writer started. */
+  /** The inode of the file in which this writer started recording. */
   #inode = 0;
 
   constructor(options: RecordingWriterOptions, monitor: FleetMonitor) {
@@ -83,7 +83,10 @@ export class RecordingWriter {
     if (status.size + bytes.length > maxSize) await this.startFile();
   }
 
-  /** Renames FILE to FILE.1, FILE.1 to FILE.2 and so on. Renames nothing if any of them is not a recording. */
+  /**
+   * Renames FILE to FILE.1, FILE.1 to FILE.2 and so on. Does nothing if any of these files is not a
+   * recording.
+   */
   #rotate(): void {
     const { file, keep } = this.#options;
     const name = (n: number) => (n === 0 ? file : `${file}.${n}`);
@@ -93,7 +96,7 @@ export class RecordingWriter {
           `${name(n)} exists and is not a recording\nhint: move it, or record to another file`,
         );
     }
-    // An empty file must not displace the oldest recording.
+    // Do not rotate an empty file, because rotation could discard the oldest recording.
     if (!existsSync(file) || statSync(file).size === 0) return;
     for (let n = keep - 1; n >= 0; n--) if (existsSync(name(n))) renameSync(name(n), name(n + 1));
   }
@@ -108,7 +111,10 @@ export class RecordingWriter {
   }
 }
 
-/** Checks whether a path is unused, an empty regular file or a recording. Symbolic links are not followed. */
+/**
+ * Checks whether a path is unused or refers to an empty regular file or a recording. Symbolic links are not
+ * followed.
+ */
 function isReplaceable(path: string): boolean {
   const status = lstatSync(path, { throwIfNoEntry: false });
   if (status === undefined) return true;

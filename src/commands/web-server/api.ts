@@ -113,7 +113,10 @@ export class WebApi {
   }
 }
 
-/** Returns no mutes if the list is invalid, so that the server keeps running and shows every finding. */
+/**
+ * Returns an empty mute list if the stored list is invalid, so that the server keeps running and shows every
+ * finding.
+ */
 function readValidMutes(): Mute[] {
   try {
     return readMutes(getMuteFilePath(undefined, process.env));

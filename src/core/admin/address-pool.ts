@@ -1,6 +1,7 @@
 /**
- * Allocates addresses on a transit switch. An address is in use if a port has it or if it is reserved in the
- * switch's external_ids, which all zones can read. Incus records its own allocations in the same column.
+ * Allocates addresses on a transit switch. An address is in use if it is assigned to a port or reserved in
+ * the switch's external_ids column. All zones can read this column. Incus records its own allocations in the
+ * same column.
  */
 
 import { listDeclaredSubnets, listIncusAllocations, listReservations } from "../model/index.ts";
@@ -20,7 +21,7 @@ export interface AddressAllocation {
   /** The port that has the address, or the owner of the reservation. */
   readonly owner: string;
   readonly reserved: boolean;
-  /** Set if Incus made the reservation. Only Incus may release it. */
+  /** Present if the reservation was made by Incus. Only Incus may release such a reservation. */
   readonly managedBy?: "incus";
 }
 
@@ -57,7 +58,7 @@ export class AddressPool {
       .map(({ address }) => address);
   }
 
-  /** Finds an owner of an address other than `except`, ignoring the prefix length. */
+  /** Finds an owner of an address, skipping the owners listed in `except`. The prefix length is ignored. */
   findOtherOwner(address: string, except: readonly string[]): string | undefined {
     const host = hostKey(address);
     return this.allocations.find((entry) => hostKey(entry.address) === host && !except.includes(entry.owner))
@@ -65,9 +66,9 @@ export class AddressPool {
   }
 
   /**
-   * Returns the lowest free address of each network, or null for a network that has no free address. On a switch
-   * that Incus manages, returns the highest, because Incus takes the lowest address that it has not allocated
-   * itself, even if a port has that address.
+   * Returns the lowest free address of each network, or null for a network that has no free address. If Incus
+   * manages the switch, returns the highest free address instead. This avoids conflicts: Incus picks the
+   * lowest address that is not in its own records, even if a port already uses the address.
    */
   nextFreeAddresses(): (string | null)[] {
     const findFreeAddress = this.#isIncusManaged ? findHighestFreeAddress : findLowestFreeAddress;

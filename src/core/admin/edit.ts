@@ -31,7 +31,10 @@ export interface DatabaseEdit<D extends DatabaseName = DatabaseName> {
    * @throws PreconditionError if the edit cannot be applied.
    */
   fill(transaction: Transaction<Schemas[D]>): void;
-  /** Reverts the edit if a later edit of the same change fails. Only provisional writes define it. */
+  /**
+   * Reverts this edit if a later edit in the same change fails. Only edits that write provisional data define
+   * this method.
+   */
   rollback?(transaction: Transaction<Schemas[D]>): void;
 }
 

@@ -32,7 +32,10 @@ export function diffGateways<T extends string>(
   };
 }
 
-/** Returns the zone's IC gateways in order of preference. The chassis with the fewest active ports is first. */
+/**
+ * Returns the zone's IC gateways in order of preference. The chassis with the fewest active ports comes
+ * first.
+ */
 export function suggestGateways({
   nb,
   sb,

@@ -5,9 +5,9 @@ import type { Schemas } from "../model/index.ts";
 import { hasGatewayChassis, listNatPorts } from "../model/index.ts";
 
 /**
- * Sets `gateway_port` on the NAT rules that ovn-northd would ignore or move once `port` is a gateway port, so
- * that each rule stays on its current port. Call this function before giving `port` gateway chassis or an HA
- * chassis group. It does nothing if `port` is already a gateway port.
+ * Keeps each NAT rule on its current port when `port` becomes a gateway port. Sets `gateway_port` on the
+ * rules that ovn-northd would otherwise ignore or move. Call this function before assigning gateway chassis
+ * or an HA chassis group to `port`. The function does nothing if `port` is already a gateway port.
  */
 export function pinNatRules(
   txn: Transaction<Schemas["nb"]>,

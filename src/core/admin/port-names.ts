@@ -9,10 +9,9 @@ export interface DefaultPortNames {
 
 /**
  * Returns the default names of a router's ports on a transit switch or transit router.
- *
- * The switch port name contains the zone, because the name must be unique in IC-SB and several zones can have
- * a router with the same name. The port of a Neutron router avoids the prefix `lrp-`, because the db-sync of
- * Neutron 21 deletes unknown ports with that prefix.
+ * The switch port name contains the zone name, because the port name must be unique in IC-SB and several
+ * zones can have a router with the same name. Port names for a Neutron router do not start with `lrp-`,
+ * because Neutron 21's db-sync tool deletes unknown ports with that prefix.
  */
 export function getDefaultPortNames(
   zone: string,

@@ -74,7 +74,10 @@ export function adoptZoneRow(txn: IcSbTransaction, former: string, name: string)
   txn.update("Availability_Zone", row._uuid, { name });
 }
 
-/** Moves the address reservations of a zone's routers to the zone name `next`, or releases them if it is null. */
+/**
+ * Moves the address reservations of a zone's routers to the new zone name, `next`. If `next` is null,
+ * releases the reservations.
+ */
 export function moveZoneReservations(
   txn: Transaction<Schemas["icNb"]>,
   zone: string,

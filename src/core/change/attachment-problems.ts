@@ -18,7 +18,10 @@ import { groupByKeys } from "../util/group-by.ts";
 import { shellQuote } from "../util/printable.ts";
 import type { ChangeProblem } from "./problem.ts";
 
-/** A router port on a transit switch that a change attaches or gives a new MAC or IP address. */
+/**
+ * A router port that is newly attached to a transit switch, or that is already attached and gets a new MAC or
+ * IP address.
+ */
 interface ChangedPort {
   readonly zone: string;
   readonly view: ZoneView;
@@ -31,10 +34,11 @@ interface ChangedPort {
 }
 
 /**
- * Reports new addresses that are reserved for another owner or that overlap another network of the router, and
- * warns about new ports of Neutron routers. These are not doctor checks, because they can be intended: a port
- * that was created manually may use the address that `ipam next` reserved under any name. Also reports
- * multicast MAC addresses.
+ * Reports new addresses that are reserved for another owner or that overlap another network on the same
+ * router. Also warns about new ports on Neutron routers. Doctor does not check for these conditions, because
+ * they can be intentional. For example, an operator may reserve an address under any name with `ipam next`,
+ * and then assign the address to a manually created port.
+ * This function also reports multicast MAC addresses.
  *
  * @param edited the state after the edits, before the controllers react
  */

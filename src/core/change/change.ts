@@ -1,4 +1,4 @@
-/** The input and the output of the planner that all write commands share. */
+/** The input and output types of the planner. All write commands use the same planner. */
 import type { DatabaseEdit, SimulatedEdit } from "../admin/index.ts";
 import type { RowDescription } from "../reconcile/index.ts";
 import type { FleetState } from "../state/fleet-state.ts";
@@ -15,11 +15,15 @@ export interface ChangeRequest {
   readonly warnings?: readonly ChangeProblem[];
   /** Problems that remain after the change and that the operator must correct. They cause exit status 2. */
   readonly manualSteps?: readonly ChangeProblem[];
-  /** Zones whose controllers stay stopped. They are not simulated, and they need not be readable. */
+  /**
+   * The zones whose controllers remain stopped. These controllers are not simulated, and the zones' databases
+   * do not have to be readable.
+   */
   readonly retiredZones?: readonly string[];
   /**
-   * Returns why the command's goal has not been reached yet, or null once it has. It is evaluated even if
-   * nothing is written, because an earlier run may have been interrupted while it was waiting.
+   * Returns the reason why the command's goal has not been reached yet, or null if the goal has been reached.
+   * This function is called even if nothing is written, because an earlier run may have been interrupted
+   * while waiting.
    */
   readonly findPendingReason?: (fleet: FleetState) => string | null;
   /**
@@ -42,7 +46,9 @@ export interface ChangePlan {
   /** Edits that change nothing are omitted. */
   readonly steps: readonly PlanStep[];
   readonly impact: readonly Impact[];
-  /** The zones that the change can affect but that could not be read, so that their impact is unknown. */
+  /**
+   * The zones that the change can affect but that could not be read. The impact on these zones is unknown.
+   */
   readonly unknownZones: readonly string[];
   /** Reasons to refuse the change unless it is forced. */
   readonly errors: readonly ChangeProblem[];

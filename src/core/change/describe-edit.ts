@@ -8,8 +8,8 @@ import type { ColumnChange, JsonColumn, RowDescription } from "../reconcile/inde
 import { getRowName } from "../reconcile/index.ts";
 
 /**
- * Describes an edit in canonical order: the same edit of the same rows always gives the same result.
- * References are shown as row names. Call it before the simulated database changes again.
+ * Describes an edit in canonical order, so the same edit of the same rows always has the same description.
+ * References are shown as row names. Call this function before the simulated database changes again.
  */
 export function describeEdit(database: DatabaseName, { changes, rows }: SimulatedEdit): RowDescription[] {
   const schema = parseConstantSchema(SCHEMAS[database]);
@@ -33,7 +33,8 @@ export function describeEdit(database: DatabaseName, { changes, rows }: Simulate
         .map((key) => [`${column.name}:${key}`, { old: old.get(key) ?? null, new: now.get(key) ?? null }]);
     if (!(Array.isArray(old) && Array.isArray(now) && column.key.type === "uuid"))
       return [[column.name, { old: toJson(old, column), new: toJson(now, column) }]];
-    // A set of references can have thousands of elements, and other clients may change the other elements.
+    // A set of references can have thousands of elements, and other clients may change elements that this
+    // edit does not touch.
     const subtract = (a: readonly string[], b: ReadonlySet<string>) =>
       toJson(
         a.filter((uuid) => !b.has(uuid)),

@@ -1,6 +1,7 @@
 /**
- * Reduces the databases to the entries that decide where traffic goes. The difference between two such
- * summaries is the impact of a change, and also the condition that verification waits for.
+ * Summarizes the databases as a set of entries that determine where traffic goes. The impact of a change is
+ * the difference between the summaries before and after the change. Verification waits until this difference
+ * appears in the live databases.
  */
 import type { ZoneView } from "../model/index.ts";
 import {
@@ -53,17 +54,17 @@ export interface ForwardingEntry {
   readonly location?: string;
   /** The UUID of the static route, policy or NAT rule. */
   readonly uuid?: string;
-  /** The IC-SB port that has the next hop of a route or policy. */
+  /** The IC-SB port whose address is the next hop of the route or policy. */
   readonly nexthopPort?: string;
   /** The next hop of a route. It is the last part of the entry's key. */
   readonly nexthop?: string;
   readonly routeTable?: string;
 }
 
-/** Entries by a key that does not depend on zone names or on the UUIDs that controllers generate. */
+/** A map of forwarding entries. The keys do not depend on zone names or on controller-generated UUIDs. */
 export type ForwardingState = ReadonlyMap<string, ForwardingEntry>;
 
-/** The entries that only one of two states has, by key. */
+/** The entries that exist in only one of two states, indexed by entry key. */
 export interface ForwardingDiff {
   readonly added: ForwardingState;
   readonly removed: ForwardingState;
@@ -71,7 +72,7 @@ export interface ForwardingDiff {
 
 type AddEntry = (entry: ForwardingEntry, ...identity: readonly string[]) => void;
 
-/** Returns the name of the transit port that has an address. */
+/** Returns the name of the transit port that has the given address. */
 type FindPort = (transitSwitch: string, address: string) => string | undefined;
 
 /** Lists the entries of the IC databases and of all zones that were read. */
@@ -104,7 +105,8 @@ function summarizeViews(
     portsByAddress.get(joinKey(transitSwitch, addressKey(address)));
 
   for (const { name } of icSb.Availability_Zone) add({ kind: "zone", zone: name, name });
-  // The order decides between duplicate addresses, so it must be the same in a simulation and in a replica.
+  // If two ports have the same address, the order determines which port is used. The order must therefore be
+  // the same in a simulation and in a replica.
   for (const binding of [...icSb.Port_Binding].sort((a, b) => (a.logical_port < b.logical_port ? -1 : 1))) {
     const { logical_port: name, transit_switch: transitSwitch, address, gateway } = binding;
     const port = { zone: getZoneName(binding.availability_zone), name, transitSwitch };
@@ -208,7 +210,7 @@ function addRouter(zone: string, view: ZoneView, router: LogicalRouter, findPort
   }
 }
 
-/** Returns the transit router that has a port or the port's peer. */
+/** Returns the name of the transit router that owns the given port or the port's peer. */
 function findTransitRouterOfLink({ nbIndexes }: ZoneView, port: LogicalRouterPort): string | undefined {
   return [port, nbIndexes.routerPortByName.get(port.peer ?? "")]
     .map((end) => end && nbIndexes.routerByPort.get(end._uuid)?.options.get("interconn-tr"))

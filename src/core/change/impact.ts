@@ -31,7 +31,7 @@ const counted =
   ({ transitSwitch, location }, count) =>
     `${verb} ${formatCountedNoun(count, noun, plural)} ${preposition} ${location ?? transitSwitch}`;
 
-/** The descriptions of the kinds that affect traffic directly, in display order. */
+/** The descriptions of the entry kinds that directly affect traffic, listed in display order. */
 const IMPACT_TEXTS: Partial<Record<ForwardingKind, Partial<Record<Impact["effect"], Describe>>>> = {
   advertisement: {
     added: counted("advertises", "route", "on"),
@@ -99,7 +99,10 @@ export function summarizeImpact(
   return impact.sort((a, b) => (a.zone === b.zone ? 0 : a.zone < b.zone ? -1 : 1));
 }
 
-/** Assigns an effect to each entry. A removed and an added route that differ only in the next hop are paired. */
+/**
+ * Assigns an effect to each entry. A removed route is paired with an added route if the two differ only in
+ * their next hop.
+ */
 function classifyEffects(
   { added, removed }: ForwardingDiff,
   after: ForwardingState,

@@ -1,4 +1,4 @@
-/** Plans, validates and verifies the changes of all commands that write. */
+/** Plans, validates and verifies changes for all write commands. */
 
 export type { ChangePlan, ChangeRequest, PlanStep } from "./change.ts";
 export { describeEdit, getRowSignature, isDefaultValue } from "./describe-edit.ts";

@@ -6,11 +6,13 @@ import type { FleetState } from "../state/fleet-state.ts";
 import type { ChangeProblem } from "./problem.ts";
 
 /**
- * Checks that cannot judge a change. Most of them report the progress of a daemon or compare tunnel keys,
- * which are not simulated. `nexthop-unreachable` would prevent attaching the first of two zones whose static
- * routes point at each other; `findDependencyErrors` reports the static routes that a change breaks.
- * `az rename` reports `zone-label-mismatch` itself, with the line of the config file.
- * `kube-ovn-policy-missing` is expected for a few seconds after every change that adds a learned route.
+ * The checks that are not used to validate a change. Most of them report a daemon's progress or compare
+ * tunnel keys, and neither is simulated. The others are excluded for these reasons:
+ * - `nexthop-unreachable`: if two zones have static routes to each other, this check would prevent attaching
+ * the first zone. Instead, `findDependencyErrors` reports the static routes that a change breaks.
+ * - `zone-label-mismatch`: `az rename` reports this problem itself and includes the config file line.
+ * - `kube-ovn-policy-missing`: this finding is expected for a few seconds after any change that adds a
+ * learned route.
  */
 const SKIPPED_CHECKS = new Set([
   "controller-not-responding",
@@ -46,11 +48,11 @@ export interface KeyedProblem extends DoctorProblem {
 }
 
 /**
- * Returns the warnings and errors of a state.
- *
- * A problem has one key for its text and one for its rows, because either can differ between two states: a text
- * can contain a count or a zone name, and a simulation inserts rows with random UUIDs. An invalid value is
- * identified only by its text, so that replacing it with another invalid value is a new problem.
+ * Returns the warnings and errors in a state.
+ * Each problem has two keys, one based on its message and one based on its rows, because either the message
+ * or the rows can differ between two states. A message can contain a count or a zone name, and a simulation
+ * inserts rows with random UUIDs. A problem about an invalid value is identified only by its message, so
+ * replacing one invalid value with another counts as a new problem.
  */
 export function findProblems(fleet: FleetState): KeyedProblem[] {
   const { problems } = runChecks(fleet, CHECKS);
@@ -66,7 +68,10 @@ export function findProblems(fleet: FleetState): KeyedProblem[] {
     });
 }
 
-/** Returns the problems that share no key with a known problem of the same or a higher severity. */
+/**
+ * Returns the problems that are new. A problem is not new if it shares a key with a known problem of equal or
+ * higher severity.
+ */
 export function subtractProblems(
   problems: readonly KeyedProblem[],
   known: readonly KeyedProblem[],

@@ -65,7 +65,8 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
   const baseline = (await simulateBaseline(fleet, retiredZones)) ?? current;
 
   const { added, removed } = diffForwarding(baseline.forwarding, forwarding);
-  // The baseline lacks stale entries, but they may carry traffic until the change deletes them.
+  // The baseline does not include stale entries, but those entries may carry traffic until the change deletes
+  // them.
   const deletedDirectly = [...directDiff.removed].filter(([key]) => !forwarding.has(key));
   const diff = { added, removed: new Map([...removed, ...deletedDirectly]) };
   const newProblems = subtractProblems(problems, [...baseline.problems, ...current.problems]);
@@ -90,7 +91,8 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
       ...attachments.errors,
       ...(converged ? [] : [NOT_CONVERGING]),
       ...findDependencyErrors(after, forwarding, diff),
-      // Doctor sorts invalid values last, because they are warnings, but they usually cause the errors.
+      // Invalid values usually cause the errors, but doctor lists invalid values last because they are only
+      // warnings.
       ...[...blocking.filter(isWarning), ...blocking.filter((problem) => !isWarning(problem))].map(
         toChangeProblem,
       ),
@@ -121,7 +123,10 @@ function listDisconnectedZones(fleet: FleetState): string[] {
   );
 }
 
-/** Returns the state that the controllers reach without the change, or null if it is the current state. */
+/**
+ * Returns the state that the controllers would reach without the change, or null if that state equals the
+ * current state.
+ */
 async function simulateBaseline(fleet: FleetState, retiredZones: readonly string[]) {
   const simulation = new SimulatedFleet(fleet, retiredZones);
   if (!(await simulation.converge()).changed && retiredZones.length === 0) return null;

@@ -13,12 +13,15 @@ import {
 import type { FleetRows } from "../state/fleet-state.ts";
 import { FleetState } from "../state/fleet-state.ts";
 
-/** Limits how often every zone is reconciled. A route crosses one transit switch per round. */
+/**
+ * The maximum number of rounds in which all zones are reconciled. A route propagates across one transit
+ * switch per round.
+ */
 const MAX_ROUNDS = 20;
 
 /**
- * In-memory copies of all databases, on which edits and the controllers of all zones are simulated. The copies
- * share unchanged rows with the original, which must not change while they are in use.
+ * In-memory copies of all databases, used to simulate edits and every zone's controller. The copies share
+ * unchanged rows with the original databases, so the originals must not change while the copies are in use.
  */
 export class SimulatedFleet {
   readonly #original: FleetState;
@@ -63,10 +66,11 @@ export class SimulatedFleet {
   }
 
   /**
-   * Runs the controllers until none of them has anything left to write. The controller of a zone whose
-   * databases do not belong together is skipped, because its real behavior cannot be predicted.
+   * Runs the controllers until none of them has anything left to write. If a zone's databases are
+   * inconsistent with each other, the zone's controller is skipped, because its real behavior cannot be
+   * predicted.
    *
-   * @returns whether any controller wrote, and whether the controllers converged
+   * @returns whether any controller wrote to a database, and whether the controllers converged
    */
   async converge(): Promise<{ readonly changed: boolean; readonly converged: boolean }> {
     const state = this.getState();

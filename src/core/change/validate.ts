@@ -1,4 +1,7 @@
-/** Finds the reasons to refuse a change that no doctor check can see, because they depend on both states. */
+/**
+ * Finds reasons to refuse a change by comparing the states before and after the change. Doctor checks cannot
+ * find these reasons, because a check examines only one state.
+ */
 import { findInconsistentZones } from "../doctor/index.ts";
 import { IC_NB_UUID_KEY, isIcNbReplaced } from "../model/index.ts";
 import type { RowDescription } from "../reconcile/index.ts";
@@ -18,8 +21,8 @@ function listDeletedTransitNames(steps: readonly PlanStep[]): string[] {
 }
 
 /**
- * Reports transit switches and routers that are deleted while a zone still has a port on them. A zone's NB is
- * consulted if it is readable, because IC-SB may have lost its rows.
+ * Reports transit switches and transit routers that are deleted while a zone still has a port on them. Also
+ * consults each readable NB, because rows may have been lost from IC-SB.
  *
  * @param edited the state after the edits, before the controllers react
  */
@@ -104,9 +107,10 @@ export function findDependencyErrors(
 }
 
 /**
- * Returns the zones that a change can affect: the zones that it writes to, and the zones with a port on a
- * transit switch whose ports or routes change. Every zone is affected if the plan deletes a transit switch or
- * changes the global options, and an unregistered zone may be attached to any switch.
+ * Returns the zones that a change can affect. A zone is affected if the change writes to the zone, or if the
+ * zone has a port on a transit switch whose ports or routes change. Every zone is affected if the plan
+ * deletes a transit switch or changes the global options. An unregistered zone is assumed to be attached to
+ * any of the switches.
  */
 export function listAffectedZones(
   fleet: FleetState,
@@ -150,8 +154,8 @@ export function findMismatchErrors(edited: FleetState): ChangeProblem[] {
 }
 
 /**
- * Reports zones whose controllers use another IC-NB. `findMismatchErrors` misses that case if both databases
- * have transit switches with the same names.
+ * Reports zones whose controllers use a different IC-NB. `findMismatchErrors` does not detect this problem if
+ * the two IC-NB databases have transit switches with the same names.
  */
 export function findOtherIcNbErrors(fleet: FleetState, retiredZones: readonly string[]): ChangeProblem[] {
   // A change may repair an inconsistent zone, so `findMismatchErrors` judges these zones after the edits.

@@ -32,7 +32,10 @@ export interface Observation {
   readonly isTrafficPending: boolean;
   /** Errors and losses that were neither present before the change nor predicted. */
   readonly errors: readonly ChangeProblem[];
-  /** Ports that their predicted gateway has not claimed, without any loss of existing traffic. */
+  /**
+   * The ports that have not been claimed by the predicted gateway. Only includes ports for which no existing
+   * traffic is lost.
+   */
   readonly unclaimed: readonly ChangeProblem[];
 }
 
@@ -43,7 +46,8 @@ export function observeOutcome(live: FleetState, outcome: PredictedOutcome): Obs
   const state = summarizeForwarding(fleet);
   const missing = [...diff.added].flatMap(([key, entry]) => (state.has(key) ? [] : entry));
   const remaining = [...diff.removed].flatMap(([key, entry]) => (state.has(key) ? entry : []));
-  // Gateways are bound by ovn-controller, which selects a standby if the preferred chassis is down.
+  // ovn-controller binds each port to a gateway, and selects a standby gateway if the preferred chassis is
+  // down.
   const isGateway = ({ kind }: ForwardingEntry) => kind === "gateway";
   const [notAdded, notRemoved] = [
     missing.filter((e) => !isGateway(e)),
@@ -96,8 +100,8 @@ function findUnplannedLosses(state: ForwardingState, { before, after }: Predicte
 }
 
 /**
- * Reports the zones whose controllers have not passed on the move of a port to another gateway. The port's own
- * zone copies the gateway from its SB to IC-SB, and every other zone copies it from IC-SB to its own SB.
+ * Reports the zones whose controllers have not yet propagated a port's new gateway. The zone that owns the
+ * port copies the gateway from its SB to IC-SB. Every other zone copies the gateway from IC-SB to its own SB.
  */
 function findOutdatedGateways(fleet: FleetState, { removed }: ForwardingDiff): ChangeProblem[] {
   const moved = new Set([...removed.values()].flatMap(({ kind, name }) => (kind === "gateway" ? name : [])));
@@ -119,8 +123,8 @@ function findOutdatedGateways(fleet: FleetState, { removed }: ForwardingDiff): C
 }
 
 /**
- * Checks whether a port whose MAC or IP addresses have changed is still published with the old ones. Other
- * zones then send their traffic to an address that no longer exists.
+ * Checks whether a port is still published with its old MAC or IP addresses after they have changed. In that
+ * case, other zones send traffic to an address that no longer exists.
  */
 function hasOutdatedPort(notAdded: readonly ForwardingEntry[], { removed }: ForwardingDiff): boolean {
   const isPort = ({ kind }: ForwardingEntry) => kind === "port" || kind === "remote-port";
@@ -129,9 +133,10 @@ function hasOutdatedPort(notAdded: readonly ForwardingEntry[], { removed }: Forw
 }
 
 /**
- * Checks whether traffic that worked before the change depends on a port. That is the case if the port was
- * bound before, or if a new route on its transit switch has the same prefix as an existing route between
- * zones, or a more specific one.
+ * Checks whether traffic that worked before the change depends on a port. This is true in two cases:
+ * - The port was bound before the change.
+ * - The port's transit switch has a new route whose prefix equals, or is more specific than, the prefix of an
+ * existing route between zones.
  */
 function carriesExistingTraffic(port: ForwardingEntry, { before, diff }: PredictedOutcome): boolean {
   const entries = [...before.values()];

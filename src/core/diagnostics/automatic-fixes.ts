@@ -1,10 +1,10 @@
 /**
  * Builders for the fixes that `doctor --fix` applies. Each builder returns a command together with the
  * equivalent edit.
- *
- * An automatic fix must be unable to lose traffic or configuration. It never renames a row, deletes a row that
- * other rows depend on, replaces a set, chooses between two zones, changes a filter or a policy, or changes
- * where NAT applies. A check that cannot rule these out must return a plain command.
+ * An automatic fix must never cause a loss of traffic or configuration. It must not rename a row, delete a
+ * row that other rows depend on, replace a set, choose between two zones, change a filter or a policy, or
+ * change where NAT applies. If a check cannot rule out these effects, the check must return a command without
+ * an edit.
  */
 import type { Transaction } from "ovsdb-client-ts";
 import type { DatabaseEdit } from "../admin/index.ts";
@@ -22,14 +22,19 @@ import type { Chassis } from "../schema/sb.ts";
 import type { Fix } from "./fixes.ts";
 import { icSbctlFix, nbctlFix, sbctlFix } from "./fixes.ts";
 
-/** The key of a fix's edit. It is a symbol so that JSON output omits the edit. */
+/**
+ * The property key under which a fix stores its edit. The key is a symbol, so that the edit is omitted from
+ * JSON output.
+ */
 const EDIT = Symbol("edit");
 
 interface AutomaticFix extends Fix {
   readonly [EDIT]?: DatabaseEdit;
 }
 
-/** Returns the edits of a finding's fix, or an empty list if any of its commands must be run manually. */
+/**
+ * Returns the edits that fix a finding. Returns an empty list if any command in the fix must be run manually.
+ */
 export function listFixEdits(fix: readonly AutomaticFix[]): DatabaseEdit[] {
   const edits = fix.flatMap((command) => (command.condition === undefined && command[EDIT]) || []);
   return edits.length === fix.length ? edits : [];
@@ -70,7 +75,10 @@ export function removeKeyFix(zone: string, { table, uuid }: RowRef, key: string,
   });
 }
 
-/** Gives a switch port that has no addresses the addresses of its router port. */
+/**
+ * Configures a switch port to use its router port's addresses. The switch port must not have any addresses
+ * yet.
+ */
 export function useRouterAddressesFix(zone: string, { _uuid, name }: LogicalSwitchPort): Fix {
   return buildNbFix(zone, ["lsp-set-addresses", name, "router"], (txn) => {
     requireUnchanged(txn.get("Logical_Switch_Port", _uuid)?.addresses.length === 0);

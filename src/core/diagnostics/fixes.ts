@@ -171,10 +171,11 @@ export function removeRouteFixes(
 
 /**
  * Builds the commands that block an IC-SB route. The commands add the route's prefix to the deny list of each
- * router port on the route's transit switch, or to the zone's deny list if the controller has no per-port lists.
- *
- * A deny list entry also blocks all longer prefixes. A default route is therefore blocked with its own option,
- * and no command is returned for another prefix that contains a route in the same direction.
+ * router port on the route's transit switch. If the controller does not support per-port lists, the commands
+ * use the zone's deny list.
+ * A deny list entry also blocks all longer prefixes within it. A default route is therefore blocked with a
+ * dedicated option. For any other route, no command is returned if the entry would also block a more specific
+ * route in the same direction (advertised or learned).
  */
 export function denyRouteFixes(
   direction: "adv" | "learn",
@@ -218,7 +219,8 @@ export function denyRouteFixes(
 /** Builds the command that stops a zone from both advertising and learning a network and its subnets. */
 function denyInZoneFixes(zone: FixZone, network: string): Fix[] {
   const { view } = zone;
-  // OVN before 24.03 compares only the length of an IPv6 entry, so the entry would block unrelated routes.
+  // Before 24.03, OVN compares only the prefix length of an IPv6 deny list entry, so the entry would block
+  // unrelated routes.
   if (network.includes(":") && !hasOvnBehavior(detectController(view), "24.03")) return [];
   const option = view.options.get("ic-route-denylist") ? "ic-route-denylist" : "ic-route-blacklist";
   const denied = view.options.get(option);

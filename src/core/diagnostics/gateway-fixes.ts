@@ -18,9 +18,9 @@ export function findUnassignedGateway(zone: LoadedZone, port: LogicalRouterPort)
 }
 
 /**
- * Adds a gateway to a port, with a lower priority than the port's other gateways. The gateway joins the port's
- * HA chassis group if there is one, because ovn-northd then ignores Gateway_Chassis rows. If the zone has no
- * unassigned gateway, the command contains a placeholder.
+ * Adds a gateway to a port, with a lower priority than the port's other gateways. If the port has an HA
+ * chassis group, the gateway is added to the group, because ovn-northd ignores Gateway_Chassis rows for such
+ * a port. If the zone has no unassigned gateway, the command contains a placeholder.
  */
 export function addGatewayFix(zone: LoadedZone, port: LogicalRouterPort): Fix {
   const { view } = zone;

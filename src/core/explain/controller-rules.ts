@@ -3,7 +3,10 @@ import type { ReasonCode, ZoneView } from "../model/index.ts";
 import { detectController, hasOvnBehavior } from "../model/index.ts";
 import type { RuleEvaluation } from "../reconcilers/index.ts";
 
-/** The first OVN release that refuses to learn a route for each reason. null if no release does. */
+/**
+ * Maps each rejection reason to the first OVN release that refuses to learn a route for that reason. The
+ * value is null if no release does so.
+ */
 const REJECTION_RELEASES: ReadonlyMap<ReasonCode, string | null> = new Map([
   ["load-balancer-not-allowed", "25.09"],
   ["own-load-balancer-wins", "25.09"],
@@ -12,20 +15,22 @@ const REJECTION_RELEASES: ReadonlyMap<ReasonCode, string | null> = new Map([
   ["router-disabled", null],
 ]);
 
-/** The reasons for which a router cannot forward by a route, even if the router has learned the route. */
+/**
+ * The rejection reasons that make a route unusable for forwarding, even if the router has learned the route.
+ */
 export const UNUSABLE_ROUTE_REASONS: ReadonlySet<string> = new Set<ReasonCode>([
   "nexthop-not-on-network",
   "router-disabled",
   "no-address-on-port",
 ]);
 
-/** Checks whether the zone's controller is known to refuse routes for a reason. */
+/** Checks whether the zone's controller is known to reject routes for the given reason. */
 export function isRejectionEnforced(view: ZoneView, reason: ReasonCode): boolean {
   const since = REJECTION_RELEASES.get(reason);
   return since === undefined || hasOvnBehavior(detectController(view), since);
 }
 
-/** Clears the rejections that have no effect on a route that a router has already learned. */
+/** Clears the ineffective rejections for a route that a router has already learned. */
 export function omitIneffectiveRejections(
   view: ZoneView,
   evaluations: readonly RuleEvaluation[],

@@ -7,7 +7,7 @@ import { selectBestRoute } from "../routing/best-route.ts";
 import { describeDiversion, findDiversions } from "../routing/diversions.ts";
 import type { LogicalRouter } from "../schema/nb.ts";
 
-/** A route or a router policy that diverts packets from a route to another zone. */
+/** A route or router policy that diverts packets which would otherwise follow an inter-zone route. */
 export interface RouteOverride {
   readonly kind: CompetingRoute["kind"] | "policy" | "source-route";
   readonly row: RowRef;

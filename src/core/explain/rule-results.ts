@@ -75,7 +75,7 @@ export function buildRuleResults(
   });
 }
 
-/** Replaces the reason for a disabled option if setting that option is not the right fix. */
+/** Returns a more specific rejection reason if enabling the disabled option is not the right fix. */
 function refineReason(view: ZoneView, { reason, decidedBy }: Rejection): ReasonCode {
   if (reason === "advertising-off" && isDrained(view.options)) return "zone-drained";
   if (decidedBy?.option === undefined) return reason;

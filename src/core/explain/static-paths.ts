@@ -27,7 +27,7 @@ export interface StaticPath {
 
 /**
  * Lists the selected static routes that lead to a network over a transit switch. A route to a larger prefix
- * counts only if its next hop is in one of `owners`.
+ * is included only if its next hop is in one of the zones in `owners`.
  *
  * @param owners the names of the zones that contain the network
  * @param parts the subnets of `network` that may have their own routes

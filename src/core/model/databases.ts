@@ -56,9 +56,9 @@ export type TableKey = `${DatabaseName}.${string}`;
 export const SERVER_CONFIG_TABLES: ReadonlySet<string> = new Set(["Connection", "SSL"]);
 
 /**
- * The tables and columns that only commands read, mostly about packet forwarding. Controllers do not monitor
- * them, because no reconciler needs them. In addition, port groups and ACLs change whenever a VM is added or
- * removed.
+ * The tables and columns that are read only by commands. Most of them describe packet forwarding. Controllers
+ * do not monitor them, because no reconciler needs them. In addition, port groups and ACLs change whenever a
+ * VM is added or removed.
  */
 export const DATA_PLANE_COLUMNS: Readonly<Record<TableKey, readonly string[] | "all">> = {
   "nb.ACL": "all",

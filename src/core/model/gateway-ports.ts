@@ -1,4 +1,4 @@
-/** Derives from NB alone how ovn-northd treats a router's gateway ports and NAT rules. */
+/** Determines how ovn-northd treats a router's gateway ports and NAT rules, using only NB. */
 import { parseAddress, parsePrefix, prefixContains } from "../net/prefix.ts";
 import type { LogicalRouter, LogicalRouterPort, NAT } from "../schema/nb.ts";
 import type { ZoneView } from "./zone-view.ts";
@@ -35,11 +35,11 @@ export function listPortGateways({ nb }: ZoneView, port: LogicalRouterPort): Gat
 }
 
 /**
- * Returns the ports at which ovn-northd applies a NAT rule; an empty list means that it ignores the rule.
- *
- * On a gateway router (`options:chassis`), a rule applies at every port. Otherwise it applies at one
- * distributed gateway port: the port in `gateway_port`, else the router's only such port, else the port whose
- * network contains the external address (ovn-nb(5), NAT table).
+ * Returns the ports at which ovn-northd applies a NAT rule. The list is empty if ovn-northd ignores the rule.
+ * On a gateway router (`options:chassis`), a rule applies at every port. On other routers, a rule applies at
+ * one distributed gateway port. The port in `gateway_port` is used if that column is set. Otherwise, if the
+ * router has only one distributed gateway port, that port is used. If the router has several, the port whose
+ * network contains the external address is used (ovn-nb(5), NAT table).
  *
  * @param ports all ports of the router
  */
@@ -60,7 +60,7 @@ export function listNatPorts(
   return gatewayPorts.filter(({ networks }) => networks.some(containsAddress)).slice(0, 1);
 }
 
-/** Returns the transit switch that NB connects a router port to, or undefined for any other port. */
+/** Returns the transit switch that is connected to a router port in NB, or undefined if there is none. */
 export function findTransitSwitchOfRouterPort(view: ZoneView, port: LogicalRouterPort): string | undefined {
   return view.nbIndexes.switchPortByRouterPort
     .find(port.name)

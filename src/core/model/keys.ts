@@ -50,7 +50,7 @@ export function networkKey(text: string): string {
   return key === text ? text : key;
 }
 
-/** Removes the host bits from the prefix at the start of a text, such as `10.0.1.1/24 via 169.254.100.1`. */
+/** Clears the host bits of the prefix at the start of a string such as `10.0.1.1/24 via 169.254.100.1`. */
 export function normalizeRouteName(text: string): string {
   return text.replace(/^[\da-f.:]+\/\d+(?= |$)/i, networkKey);
 }

@@ -17,8 +17,8 @@ export function getNeutronPortName(port: Pick<LogicalSwitchPort, "external_ids">
 }
 
 /**
- * Finds the routers that a name refers to. A name in NB takes precedence over a Neutron name. Neutron names are
- * not unique, so the caller must handle several results.
+ * Finds routers by name. An NB name takes precedence over a Neutron name. Neutron names are not unique, so
+ * the caller must handle multiple results.
  */
 export function findRoutersByName<R extends Pick<LogicalRouter, "name" | "external_ids">>(
   routers: Iterable<R>,

@@ -15,14 +15,12 @@ export interface ZoneController {
 }
 
 /**
- * Infers the controller of a zone from the rows that the controller wrote. The result does not indicate
+ * Infers which controller a zone uses from the rows that the controller wrote. The result does not indicate
  * whether the controller is running.
- *
- * This project's controller records the UUID of IC-NB in NB_Global. That marker remains if OVN's controller
- * takes over, so a route that only OVN's controller writes takes precedence over the marker. Without such a
- * route, the takeover is not detected until the marker is removed.
- *
- * OVN's controller does not report its release, so the release of the zone's ovn-northd is used.
+ * This project's controller stores the IC-NB UUID in NB_Global as a marker. The marker remains if OVN's
+ * controller takes over. A takeover is therefore detected from routes that only OVN's controller writes. If
+ * there are no such routes, the takeover is not detected until the marker is removed.
+ *  OVN's controller does not report its release, so the release of the zone's ovn-northd is used.
  */
 export const detectController = memoizePerPass((view: ZoneView): ZoneController => {
   const routes = view.zone === null ? [] : view.icSbIndexes.routeByZone.find(view.zone);
@@ -41,9 +39,9 @@ export function getNorthdVersion({ options }: ZoneView): string | null {
 }
 
 /**
- * Checks whether a controller is known to have a behavior of this project's controller.
+ * Checks whether a controller is known to behave like this project's controller in a particular respect.
  *
- * @param since the first OVN release with that behavior; null if no release has it
+ * @param since the first OVN release with the behavior; null if no release has the behavior
  */
 export function hasOvnBehavior({ kind, release }: ZoneController, since: string | null): boolean {
   return kind !== "ovn" || (since !== null && release !== null && compareNatural(release, since) >= 0);
@@ -69,11 +67,10 @@ export function describeController({ kind, release }: ZoneController): string {
 }
 
 /**
- * The first OVN release that supports each option of NB_Global, a router or a router port. null marks an
- * extension that only this project's controller supports.
- *
- * The programs of OVN 23.03.1 and 26.03.1 were checked for each option. All other releases in this table are
- * taken from OVN's documentation. `23.03` includes earlier releases.
+ * The first OVN release that supports each NB_Global, router or router port option. A null value means that
+ * the option is an extension that only this project's controller supports.
+ * Each option was checked against the OVN 23.03.1 and 26.03.1 programs. All other release numbers in this
+ * table come from OVN's documentation. `23.03` means 23.03 or earlier.
  */
 export const OPTION_RELEASES: ReadonlyMap<string, string | null> = new Map([
   ["ic-route-adv", "23.03"],
@@ -110,8 +107,8 @@ export const OPTION_RELEASES: ReadonlyMap<string, string | null> = new Map([
 ]);
 
 /**
- * Returns the first OVN release that supports an option in a table. Returns null for an extension of this
- * project, and undefined if the option is not an interconnection option.
+ * Returns the first OVN release that supports an option of the given table. Returns null if the option is one
+ * of this project's extensions, and undefined if it is not an interconnection option.
  */
 export function getOptionRelease(option: string, table: string): string | null | undefined {
   return option === "ic-route-deny-learn" && table === "NB_Global" ? null : OPTION_RELEASES.get(option);

@@ -37,7 +37,7 @@ export function createPrefixFilter(
  */
 export const DRAINED_OPTION = "ovn-ic-drained";
 
-/** Checks whether `ovn-icctl az drain` has disabled advertising, and advertising is still disabled. */
+/** Checks whether advertising was disabled by `ovn-icctl az drain` and is still disabled. */
 export function isDrained(options: ReadonlyMap<string, string>): boolean {
   return options.has(DRAINED_OPTION) && !isTrue(options.get("ic-route-adv"));
 }

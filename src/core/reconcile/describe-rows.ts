@@ -21,9 +21,12 @@ export interface ColumnChange {
   readonly new?: JsonColumn;
   /** How the new value was allocated. Set only if the committed value may differ from the planned value. */
   readonly choice?: "lowest free";
-  /** The names of the rows that a set of references gains. Such a column has no `old` and `new` values. */
+  /**
+   * The names of the rows that are added to a reference set column. Such a column has no `old` and `new`
+   * values.
+   */
   readonly added?: JsonColumn;
-  /** The names of the rows that a set of references loses. */
+  /** The names of the rows that are removed from a reference set column. */
   readonly removed?: JsonColumn;
 }
 

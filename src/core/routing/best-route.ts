@@ -117,7 +117,7 @@ function rankStaticRoutes(
       },
       nexthop: route.nexthop,
       port: findOutputPort(view, router, route)?.name ?? null,
-      // A route with origin `connected` applies to all route tables, unless the route names a table.
+      // A route with origin `connected` applies to all route tables, unless the route specifies a table.
       routeTable: rank === RANK_CONNECTED && route.route_table === "" ? null : route.route_table,
       rank,
     };

@@ -22,15 +22,16 @@ import { createAddressClassifier, listAddressComparisons, listTrafficSources } f
 import type { TransitRoute } from "./transit-routes.ts";
 import { buildProbePacket, isOnTransitSwitch, listProbeAddresses } from "./transit-routes.ts";
 
-/** A policy or src-ip route that takes traffic away from routes to other zones. */
+/** A policy or src-ip route that overrides routes to other zones. */
 export interface Diversion {
   readonly row: RowRef;
   /** null if the cause is a src-ip route. */
   readonly policy: PolicyRule | null;
   /**
    * - `lost`: the traffic is dropped, or is sent to a host in this zone.
-   * - `deliberate`: the policy names the destination.
-   * - `uncertain`: the effect depends on more than the addresses, such as the protocol or another router.
+   * - `deliberate`: the policy explicitly matches the destination.
+   * - `uncertain`: the effect also depends on something other than the addresses, such as the protocol or
+   * another router.
    */
   readonly effect: "lost" | "deliberate" | "uncertain";
   /** The next hops that receive the traffic instead; empty if there are none. */
@@ -41,8 +42,9 @@ export interface Diversion {
 }
 
 /**
- * Evaluates a router's decision for traffic from the hosts behind the router to each of `routes`. Default
- * routes are skipped, because policies and src-ip routes are the usual way to make exceptions to them.
+ * Evaluates how a router forwards traffic from its local hosts to the destination of each route in `routes`.
+ * Default routes are skipped, because it is normal to override a default route with policies and src-ip
+ * routes.
  */
 export function findDiversions(
   view: ZoneView,
@@ -86,7 +88,7 @@ export function describeDiversion(
   return `${cause} ${action} traffic from ${formatAddress(source)} to ${destination}${via}`;
 }
 
-/** Groups the prefixes of the src-ip routes that differ only in their address. */
+/** Groups src-ip routes that differ only in their address, and returns the prefixes of each group. */
 function groupSourceRoutes(view: ZoneView, router: LogicalRouter): PrefixGroup[] {
   const groups = new Map<string, Prefix[]>();
   for (const uuid of router.static_routes) {
@@ -109,7 +111,7 @@ function describeRouteShape(route: LogicalRouterStaticRoute, { length }: Prefix)
   ].join();
 }
 
-/** Routes that the router treats alike, and one address that these routes lead to. */
+/** A group of routes that the router handles in the same way, with one sample destination address. */
 interface DestinationClass {
   readonly destination: Address;
   readonly members: [TransitRoute, ...TransitRoute[]];
@@ -174,7 +176,7 @@ function evaluateFlow(
   const named = listAddressComparisons(view, policy.match, "dst")
     .flatMap(({ isEquality, prefixes }) => (isEquality ? prefixes : []))
     .filter((prefix) => prefix.length > 0 && prefixContains(prefix, destination));
-  // A policy that names only a part of the network leaves the route in use.
+  // If a policy matches only part of the network, the route is still in use.
   if (named.length > 0 && !named.some((prefix) => prefixContains(prefix, network))) return null;
   const effect = named.length > 0 && outcome === "lost" ? "deliberate" : outcome;
   const nexthops = policy.action === "reroute" ? listPolicyNexthops(policy) : [];
@@ -182,8 +184,9 @@ function evaluateFlow(
 }
 
 /**
- * Returns the decision's blocker. A drop policy for only some protocols is an ordinary packet filter, and a
- * reroute over a transit switch still leads to another zone, so both are ignored.
+ * Returns the decision's `blocker`, with two exceptions. A policy that drops only some protocols is ignored,
+ * because it is an ordinary packet filter. A policy that reroutes over a transit switch is ignored, because
+ * the traffic still goes to another zone.
  */
 function findRelevantBlocker(
   view: ZoneView,
@@ -197,7 +200,10 @@ function findRelevantBlocker(
   return choices?.every(({ port }) => isOnTransitSwitch(view, port)) === true ? null : blocker;
 }
 
-/** Determines whether packets that a router forwards to `choices` enter a transit switch. */
+/**
+ * Determines whether packets enter a transit switch when a router forwards them to the next hops in
+ * `choices`.
+ */
 function followChoices(
   view: ZoneView,
   router: LogicalRouter,

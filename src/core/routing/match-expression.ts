@@ -5,7 +5,7 @@
 import type { Address } from "../net/prefix.ts";
 import { parsePrefix, prefixContains } from "../net/prefix.ts";
 
-/** A number of which only the limits are known. Both limits are inclusive. */
+/** A number that is known only to lie within a range. Both bounds are inclusive. */
 interface NumberRange {
   readonly min: number;
   readonly max: number;
@@ -34,7 +34,10 @@ export function evaluateMatch(match: string, context: MatchContext): Tristate {
   return evaluator.isInvalid ? false : truth;
 }
 
-/** Matches strings too, because comment markers have no effect in a string. A comment cannot span lines. */
+/**
+ * The pattern also matches strings, because comment markers have no effect inside a string. A comment cannot
+ * span lines.
+ */
 const STRING_OR_COMMENT_PATTERN = /"(?:[^"\\]|\\.)*"|\/\/.*|\/\*.*?\*\//g;
 const TOKEN_PATTERN = /"(?:[^"\\]|\\.)*"|&&|\|\||[=!<>]=|[!<>(){},]|[$@]?[\w.:/[\]-]+/g;
 const RELATION_PATTERN = /^(?:[=!<>]=|[<>])$/;

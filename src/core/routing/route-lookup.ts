@@ -57,7 +57,7 @@ function lookupSourceRoutes(
   destination: Address,
   table: string,
 ): ForwardingChoice[] {
-  // Before 25.03, a src-ip route that names no route table applies to all tables.
+  // Before OVN 25.03, a src-ip route that does not specify a route table applies to all tables.
   const isInTable = (name: string) =>
     name === table || (name === "" && detectNorthdRelease(view).release < "25.03");
   return STATIC_ROUTES_BY_NETWORK.find(view, router, network)

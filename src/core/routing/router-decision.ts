@@ -31,7 +31,7 @@ export const PROTOCOL_AND_SOURCE_FIELDS = new RegExp(`${PROTOCOL_FIELDS.source}|
 
 /** The effect of a router's policies on a packet. */
 interface PolicyDecision extends MatchRuleOutcome<PolicyRule> {
-  /** Where the router forwards the packet unless `blocker` applies. */
+  /** The router forwards the packet to these next hops unless `blocker` applies. */
   readonly choices: readonly ForwardingChoice[];
 }
 
@@ -44,7 +44,8 @@ export interface RouterDecision extends PolicyDecision {
 /** Looks up a packet's routes in the route table of the ingress port, and then applies the policies. */
 export function decideForwarding(view: ZoneView, router: LogicalRouter, input: RouterInput): RouterDecision {
   const routes = lookupRoutes(view, router, input.packet, getRouteTable(input.inport));
-  // The route lookup drops a packet that has no route or a discard route, so no policy applies.
+  // If a packet has no route or matches a discard route, the route lookup drops the packet, so no policy
+  // applies.
   return routes.some(({ port }) => port !== null)
     ? { routes, ...evaluatePolicies(view, router, input, routes) }
     : { routes, choices: routes, matched: null, blocker: null };
@@ -64,7 +65,7 @@ export function evaluatePolicies(
 ): PolicyDecision {
   const outport = routes.length === 1 ? routes[0]?.port?.name : undefined;
   const context = buildMatchContext(view, packet, {
-    // A packet that the router originates matches no port name.
+    // A packet sent by the router itself does not match any port name.
     inport: inport?.name ?? "",
     ...(outport === undefined ? {} : { outport }),
   });
@@ -95,7 +96,10 @@ export function listPolicyNexthops({ nexthop, nexthops }: LogicalRouterPolicy): 
   return nexthops.length > 0 || nexthop === null ? nexthops : [nexthop];
 }
 
-/** Lists the next hops that are on one of the router's networks. ovn-northd ignores a policy without one. */
+/**
+ * Lists a policy's next hops that are on one of the router's networks. ovn-northd ignores the policy if it
+ * has no such next hop.
+ */
 export function resolveRerouteNexthops(
   { nb }: ZoneView,
   router: LogicalRouter,

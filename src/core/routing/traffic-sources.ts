@@ -20,12 +20,15 @@ export interface TrafficSource {
   readonly address: Address;
 }
 
-/** The networks that one comparison in a policy tests, or the networks of similar src-ip routes. */
+/**
+ * A group of networks. The networks come either from one comparison in a policy or from similar src-ip
+ * routes.
+ */
 export type PrefixGroup = readonly Prefix[];
 
 const ADDRESS_COMPARISON = /\bip[46]\.(src|dst)\s*([=!]=)\s*(\{[^}]*\}|[^\s)&|]+)/g;
 
-/** Lists the comparisons of the source or destination address in a match. Address sets are expanded. */
+/** Lists the source or destination address comparisons in a match expression. Address sets are expanded. */
 export function listAddressComparisons(
   { sbIndexes }: ZoneView,
   match: string,
@@ -44,7 +47,10 @@ export function listAddressComparisons(
     }));
 }
 
-/** Returns a function that maps two addresses to the same key if the same groups contain both addresses. */
+/**
+ * Returns a function that maps an address to a key. Addresses that belong to the same groups get the same
+ * key.
+ */
 export function createAddressClassifier(groups: readonly PrefixGroup[]): (address: Address) => string {
   const groupsByNetwork = new Map<string, number[]>();
   const lengths = { 4: new Set<number>(), 6: new Set<number>() };
@@ -61,8 +67,9 @@ export function createAddressClassifier(groups: readonly PrefixGroup[]): (addres
 }
 
 /**
- * Lists one host for each set of hosts that `groups` cannot distinguish, on each of the router's networks.
- * Transit ports and uplinks are omitted. If a network has no known hosts, example addresses represent it.
+ * Lists representative hosts on each of the router's networks. Hosts that belong to the same `groups` are
+ * represented by a single host. Transit ports and uplinks are omitted. If a network has no known hosts,
+ * example addresses are used instead.
  */
 export function listTrafficSources(
   view: ZoneView,
@@ -91,7 +98,7 @@ function isUplink({ sbIndexes }: ZoneView, { name }: LogicalRouterPort): boolean
   return sbIndexes.portByName.has(`cr-${name}`);
 }
 
-/** Lists the addresses of the ports on a router port's switch, in a stable order. */
+/** Lists the port addresses on the switch that is connected to a router port. The order is stable. */
 function listHostAddresses({ nb, nbIndexes }: ZoneView, { name }: LogicalRouterPort): Address[] {
   const texts = nbIndexes.switchPortByRouterPort
     .find(name)
@@ -102,7 +109,10 @@ function listHostAddresses({ nb, nbIndexes }: ZoneView, { name }: LogicalRouterP
   return texts.sort().flatMap((text) => parseAddress(text) ?? []);
 }
 
-/** Returns addresses in the network of a router port, and in each of its subnets that a group contains. */
+/**
+ * Returns example addresses for a router port's network, and for each prefix in `groups` that lies within
+ * this network.
+ */
 function listExampleAddresses(network: Prefix, groups: readonly PrefixGroup[]): Address[] {
   const subnets = groups.flat().filter((prefix) => prefixContains(network, prefix));
   return [network, ...subnets].flatMap(listProbeAddresses).filter((one) => !isSameAddress(one, network));

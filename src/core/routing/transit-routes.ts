@@ -1,4 +1,7 @@
-/** Routes whose next hop is on a transit switch. Learned and manually added routes are treated alike. */
+/**
+ * Finds routes whose next hop is on a transit switch. Learned routes and manually added routes are treated
+ * alike.
+ */
 import type { ZoneView } from "../model/index.ts";
 import { findTransitSwitchOfRouterPort, isLearnedRoute } from "../model/index.ts";
 import { hostKey } from "../net/port-addresses.ts";
@@ -9,7 +12,7 @@ import { findOutputPort } from "./output-port.ts";
 import type { TracePacket } from "./packet.ts";
 import type { ForwardingChoice } from "./route-lookup.ts";
 
-/** A destination route to another zone. */
+/** A destination-based route to another zone. */
 export interface TransitRoute {
   readonly route: LogicalRouterStaticRoute;
   /** The destination network, without host bits. */

@@ -1,9 +1,9 @@
 /**
- * Classifies the columns and options of the tables that `trace` reads by their effect on a unicast packet.
+ * Classifies columns and options by their effect on a unicast packet. All tables read by `trace` are covered.
  * This file is written by hand. A test fails if an OVN schema has a column that is missing here.
  */
 
-/** Lists of names, separated by white space. A trailing `*` matches any suffix. */
+/** Each value is a whitespace-separated list of names. A trailing `*` matches any suffix. */
 export interface SettingClasses {
   /** The simulation takes these settings into account, directly or through the rows derived from them. */
   readonly modelled?: string;
@@ -90,8 +90,9 @@ export const COLUMN_CLASSES: Readonly<Record<string, SettingClasses>> = {
 };
 
 /**
- * The classes of the keys in `options` or `other_config`, by NB table. A key that is not listed is
- * unsupported, except in NB_Global, where platforms and ovn-northd store many keys of their own.
+ * The classes of the keys in `options` or `other_config`, by NB table. An unlisted key is treated as
+ * unsupported. NB_Global is an exception, because platforms and ovn-northd store many of their own keys
+ * there.
  */
 const OPTION_CLASSES: Readonly<Record<string, SettingClasses>> = {
   NB_Global: {
@@ -151,7 +152,10 @@ export function classifySetting(
   );
 }
 
-/** Finds a setting of an NB row that the simulation does not cover. Returns `COLUMN` or `COLUMN:KEY=VALUE`. */
+/**
+ * Searches an NB row for a setting that the simulation does not support. Returns `COLUMN` or
+ * `COLUMN:KEY=VALUE`.
+ */
 export function findUnsupportedSetting(table: string, row: object): string | undefined {
   for (const column of splitNames(COLUMN_CLASSES[`nb.${table}`]?.unsupported))
     if ([Reflect.get(row, column) ?? []].flat().length > 0) return column;

@@ -1,6 +1,6 @@
 /**
- * Simulates the SB port bindings that the reconcilers wait for. In a real zone, ovn-northd creates them and
- * ovn-controller claims them. The simulated tunnel keys are arbitrary.
+ * Simulates the SB port bindings that the reconcilers need. In a real zone, ovn-northd creates the bindings
+ * and ovn-controller claims them. The simulated tunnel keys are arbitrary.
  */
 import type { Transaction, Uuid } from "ovsdb-client-ts";
 import type { RowOf, Schemas, ZoneView } from "../model/index.ts";
@@ -9,8 +9,8 @@ import type { LogicalRouterPort, LogicalSwitchPort } from "../schema/nb.ts";
 import type { SimulatedZone } from "./simulated-zone.ts";
 
 /**
- * Creates the missing SB bindings of remote ports, and records their creation as a precondition of the planned
- * changes that depend on them. Returns whether it created any.
+ * Creates the missing SB bindings for remote ports. If a planned change depends on a new binding, the
+ * binding's creation is recorded as a precondition of the change. Returns whether any binding was created.
  */
 export async function bindRemotePorts(zone: SimulatedZone): Promise<boolean> {
   const { view } = zone;
@@ -73,8 +73,9 @@ function serializeLink(view: ZoneView, switchPort: string): string {
 }
 
 /**
- * Predicts which chassis claims a gateway port. If the order of the gateways is unchanged, the current chassis
- * keeps the port, because a chassis with a higher priority may be down.
+ * Predicts which chassis claims a gateway port. If the order of the gateways is unchanged, the current
+ * chassis keeps the port even if another chassis has a higher priority, because the other chassis may be
+ * down.
  */
 function selectActiveChassis(view: ZoneView, original: ZoneView, port: LogicalRouterPort) {
   const gateways = listPortGateways(view, port);
@@ -100,7 +101,7 @@ interface BindingColumns {
 class BindingWriter {
   readonly #view: ZoneView;
   readonly #transaction: Transaction<Schemas["sb"]>;
-  /** Datapaths by the NB UUID of their switch or router. */
+  /** The datapaths, keyed by the NB UUID of their switch or router. */
   readonly #datapaths: Map<string, Uuid<"Datapath_Binding">>;
   readonly #datapathKeys: SequentialKeyAllocator;
   readonly #portKeys = new Map<Uuid, SequentialKeyAllocator>();

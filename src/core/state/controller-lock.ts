@@ -14,7 +14,10 @@ export interface ControllerProbeOptions {
 const CONNECT_TIMEOUT_MS = 5000;
 /** The SB lock that serializes probes. Controllers never request this lock. */
 const PROBE_LOCK = "ovn_ic_probe";
-/** How long to wait for another probe. A probe that takes longer is assumed to be suspended. */
+/**
+ * How long to wait for another probe to finish. If the other probe takes longer, it is assumed to be
+ * suspended.
+ */
 const PROBE_LOCK_TIMEOUT_MS = 2000;
 
 /**

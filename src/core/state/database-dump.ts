@@ -73,8 +73,8 @@ export interface DumpOptions {
   /** Timeout of each request, in milliseconds. Default 30,000. */
   readonly timeout?: number;
   /**
-   * The tables and columns to read. By default, all tables that this package uses are read, and the status of
-   * each server and of the zone's controller is probed.
+   * The tables and columns to read. By default, all tables used by this package are read. The default also
+   * includes probing the status of each server and of the zone's controller.
    */
   readonly selection?: DatabaseSelection;
   /** Maximum size of a reply, in bytes. Default 128 MiB. */

@@ -152,8 +152,8 @@ export class MonitoredDatabase implements DatabaseId {
   }
 
   /**
-   * Waits for the initial contents, and then makes the client reconnect after failures. Returns without an
-   * error if the database is unreachable; see `unavailableReason`.
+   * Waits for the initial contents, and then enables automatic reconnection. Returns without an error if the
+   * database is unreachable; see `unavailableReason`.
    */
   async load(timeoutMs: number): Promise<void> {
     try {
@@ -164,7 +164,10 @@ export class MonitoredDatabase implements DatabaseId {
     }
   }
 
-  /** Returns the replica, for transactions. Returns null if the database has never been loaded. */
+  /**
+   * Returns the replica so that the caller can run transactions. Returns null if the database has never been
+   * loaded.
+   */
   getReplica<D extends DatabaseName>(_database: D): Replica<Schemas[D]> | null {
     // The cast is safe because the replica was created from this database's schema.
     return this.#wasLoaded ? (this.#replica as unknown as Replica<Schemas[D]>) : null;
@@ -204,7 +207,10 @@ export class MonitoredDatabase implements DatabaseId {
     };
   }
 
-  /** Probes all of the database's servers and, for an SB, the zone's controller. `doctor` uses the results. */
+  /**
+   * Probes all of the database's servers. For an SB database, also probes the zone's controller. `doctor`
+   * uses the results.
+   */
   async refreshProbe(remotes: string, options: ProbeOptions): Promise<void> {
     this.#probe = await probeServers(SCHEMAS[this.database].name, remotes, options);
     if (this.database !== "sb") return;

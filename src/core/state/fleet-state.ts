@@ -30,7 +30,10 @@ export interface ZoneState {
   readonly dumps: ZoneDumps | null;
   /** @internal The rows of the zone's databases. */
   readonly rows: FleetRows["zones"][number] | null;
-  /** @internal The databases as the zone's controller sees them; null unless all four were read, but see `withOptionalIc`. */
+  /**
+   * @internal The four databases that the zone's controller uses. The value is null if any of them was not
+   * read. See `withOptionalIc` for an exception.
+   */
   readonly view: ZoneView | null;
 }
 

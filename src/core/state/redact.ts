@@ -8,10 +8,13 @@ import type { FleetDumps } from "./fleet-state.ts";
 /** The text that replaces a secret. */
 const REDACTED = "<redacted>";
 
-/** The substrings that mark a secret anywhere in a key. */
+/** A value is a secret if its key contains any of these substrings. */
 const SECRET_SUBSTRINGS = /passw|passphrase|secret|token|credential|psk|(?:api|access|auth|priv|private)key/;
 
-/** The words that mark a secret only as whole words. OVN's tunnel keys are identifiers, not secrets. */
+/**
+ * These words indicate a secret only when they appear as whole words. OVN's tunnel keys are identifiers, not
+ * secrets.
+ */
 const SECRET_WORDS = /\b(?:pass|pwd|auth|authorization|community|(?<!\b(?:tnl|tunnel) )keys?)\b/;
 
 function isSecretKey(key: string): boolean {
@@ -19,7 +22,10 @@ function isSecretKey(key: string): boolean {
   return SECRET_SUBSTRINGS.test(key.toLowerCase()) || SECRET_WORDS.test(words.toLowerCase());
 }
 
-/** Returns a copy of the dumps in which each map value whose key suggests a secret is replaced. */
+/**
+ * Returns a redacted copy of the dumps. A map value is replaced if its key suggests that the value is a
+ * secret.
+ */
 export function redactDumps({ icNb, icSb, zones }: FleetDumps): FleetDumps {
   return {
     icNb: redactDump(icNb),

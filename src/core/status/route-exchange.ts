@@ -5,7 +5,7 @@ import { isDrained, isLearnedRoute } from "../model/index.ts";
 import { hostKey, hostKeys } from "../net/port-addresses.ts";
 import type { FleetState, ZoneState } from "../state/fleet-state.ts";
 
-/** Counts the manually configured routes of a zone whose next hop is a transit port of another zone. */
+/** Counts a zone's manually configured routes that use another zone's transit port as the next hop. */
 export function countStaticTransitRoutes({ view }: ZoneState): number {
   if (view === null) return 0;
   const routes = [...view.nb.Logical_Router_Static_Route].filter((route) => !isLearnedRoute(route));
@@ -16,8 +16,9 @@ export function countStaticTransitRoutes({ view }: ZoneState): number {
 }
 
 /**
- * Checks whether a finding shows that advertising or learning is disabled, although other zones are attached
- * and no static route replaces the missing routes. `doctor` reports only a note, but the zone is not healthy.
+ * Checks whether a finding shows that necessary routes are not being exchanged. This is the case if
+ * advertising or learning is disabled, other zones are attached, and no static route replaces the missing
+ * routes. `doctor` reports such a finding only as a note, but the zone is not healthy.
  */
 export function isMissingRouteExchange(fleet: FleetState, { name, zone: owner }: DoctorProblem): boolean {
   if (name !== "advertising-off" && name !== "learning-off") return false;

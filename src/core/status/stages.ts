@@ -1,4 +1,4 @@
-/** Assigns the checks of `doctor` to the stages of `status`, and describes the stages that have no problem. */
+/** Assigns each `doctor` check to a `status` stage, and describes the stages that have no problems. */
 
 import { DOCTOR_CHECKS, getCheckGroup } from "../doctor/index.ts";
 import { isDrained, isLearnedRoute } from "../model/index.ts";
@@ -9,7 +9,7 @@ import { countStaticTransitRoutes } from "./route-exchange.ts";
 
 export const STATUS_STAGES = ["databases", "controller", "gateways", "ports", "routes"] as const;
 
-/** A part of a zone that has its own health. */
+/** A part of a zone for which health is reported separately. */
 export type StatusStage = "databases" | "controller" | "gateways" | "ports" | "routes";
 
 /** Whether a zone is meant to carry traffic between zones. A drained or unattached zone can be healthy. */
@@ -27,7 +27,7 @@ const STAGE_BY_GROUP: Readonly<Record<ReturnType<typeof getCheckGroup>, StatusSt
   routes: "routes",
 };
 
-/** The checks that belong to another stage than their group. */
+/** The checks whose stage differs from the stage of their group. */
 const STAGE_BY_CHECK: Readonly<Record<string, StatusStage>> = {
   "northd-behind": "databases",
   "nb-sb-mismatch": "databases",
@@ -41,12 +41,12 @@ const STAGE_BY_CODE = new Map<string, StatusStage>(
   DOCTOR_CHECKS.map(({ code, name }) => [code, STAGE_BY_CHECK[name] ?? STAGE_BY_GROUP[getCheckGroup(code)]]),
 );
 
-/** Returns the stage that shows the findings of a check. */
+/** Returns the stage under which a check's findings are shown. */
 export function getStageOfCheck(code: string): StatusStage | undefined {
   return STAGE_BY_CODE.get(code);
 }
 
-/** Returns `active` if the zone's databases were not read. */
+/** Returns a zone's mode. The mode is `active` if the zone's databases were not read. */
 export function getZoneMode({ ic }: FleetState, { row, view }: ZoneState): ZoneMode {
   if (view === null || row === undefined) return "active";
   if (isDrained(view.options)) return "drained";
@@ -77,8 +77,8 @@ export function describeStage(fleet: FleetState, zone: ZoneState, stage: StatusS
 }
 
 /**
- * Describes a port that has no gateway in IC-SB, or returns null. Only zones whose databases were not read are
- * examined, because `doctor` checks the ports of all other zones.
+ * Describes a port that has no gateway in IC-SB, or returns null. A zone is examined only if its databases
+ * were not read, because `doctor` checks the ports of all other zones.
  */
 export function findUnboundPort({ ic }: FleetState, { row, view }: ZoneState): string | null {
   if (view !== null || row === undefined) return null;

@@ -1,4 +1,7 @@
-/** Summarizes the findings of `doctor` for each zone, so that a zone is never healthier than its findings. */
+/**
+ * Summarizes the `doctor` findings for each zone, so that a zone's status is never better than the findings
+ * indicate.
+ */
 
 import type { Fix } from "../diagnostics/fixes.ts";
 import type { DoctorProblem, DoctorReport } from "../doctor/index.ts";
@@ -20,7 +23,7 @@ import { detectVersions } from "./versions.ts";
  */
 export type HealthState = "healthy" | "degraded" | "failed" | "unknown";
 
-/** A state and its main reason. */
+/** A health state and the main reason for it. */
 export interface Health {
   readonly state: HealthState;
   /** Describes the first problem, or summarizes the configuration if there is no problem. */
@@ -36,7 +39,7 @@ export interface StageResult extends Health {
   readonly stage: StatusStage;
 }
 
-/** The health of one zone, which is the worst health of its stages. */
+/** The health of one zone. It equals the health of the zone's worst stage. */
 export interface ZoneStatus extends Health {
   readonly zone: string;
   readonly mode: ZoneMode;
@@ -110,7 +113,10 @@ export function deriveStatus(fleet: FleetState, { problems, skipped }: DoctorRep
   };
 }
 
-/** All states, from worst to best. An unknown zone may have failed, so `unknown` is worse than `degraded`. */
+/**
+ * All states, from worst to best. A zone whose state is unknown may have failed, so `unknown` is worse than
+ * `degraded`.
+ */
 export const HEALTH_STATES: readonly HealthState[] = ["failed", "unknown", "degraded", "healthy"];
 
 const MODE_TEXTS: Readonly<Record<ZoneMode, string | null>> = {
@@ -152,7 +158,10 @@ function deriveZoneStatus(
   return { zone: zone.name, ...health, mode, steps, versions: detectVersions(zone) };
 }
 
-/** Returns the first result that has the worst state, and appends the number of other findings to its text. */
+/**
+ * Returns the first of the results with the worst state. The number of other findings is appended to that
+ * result's text.
+ */
 function findWorst(results: readonly Health[]): Health | undefined {
   const [worst] = HEALTH_STATES.flatMap((state) => results.find((one) => one.state === state) ?? []);
   const others = results.filter((one) => one !== worst && one.code !== undefined).length;

@@ -3,7 +3,7 @@ import type { DumpResult } from "../state/database-dump.ts";
 import { isDatabaseDump } from "../state/database-dump.ts";
 import type { ZoneState } from "../state/fleet-state.ts";
 
-/** The software of a zone. A value is null if it is unknown. */
+/** A zone's software versions. A value is null if it is unknown. */
 export interface ZoneVersions {
   /** The controller that last wrote the zone's rows, such as `OVN's ovn-ic 23.03.1`. */
   readonly controller: string | null;

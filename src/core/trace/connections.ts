@@ -17,7 +17,7 @@ export interface Translation {
 }
 
 /**
- * Names a connection tracking table (a conntrack zone) on the packet's current chassis.
+ * Returns the name of a connection tracking table (a conntrack zone) on the packet's current chassis.
  * @param owner the UUID of the router or VM port that owns the table
  */
 export function getConnectionTable(
@@ -28,7 +28,7 @@ export function getConnectionTable(
   return `${zone.name} ${chassis?.name} ${owner} ${kind}`;
 }
 
-/** Finds the connection that the packet belongs to, whether or not the packet is already translated. */
+/** Finds the packet's connection, whether or not the packet is already translated. */
 export function findConnection(
   { connections, packet }: TraceState,
   table: string,
@@ -42,7 +42,7 @@ export function findConnection(
   );
 }
 
-/** Whether the packet travels in the opposite direction to the packet that created its connection. */
+/** Whether the packet travels in the opposite direction to the first packet of its connection. */
 export function isTrackedReply(trail: TraceState, table: string): boolean {
   return findConnection(trail, table)?.original.isReply === !trail.packet.isReply;
 }

@@ -73,7 +73,7 @@ function findEndpointsInZone({ name: zone, view }: ZoneState, text: string): Tra
   ];
 }
 
-/** Finds the switch ports that a name refers to. A name in NB takes precedence over a Neutron name. */
+/** Finds switch ports by name. An NB name takes precedence over a Neutron name. */
 function findSwitchPortsByName({ nb, nbIndexes }: ZoneView, name: string): LogicalSwitchPort[] {
   const exact = nbIndexes.switchPortByName.get(name);
   if (exact !== undefined) return [exact];

@@ -10,7 +10,7 @@ import type { TraceState } from "./trace-state.ts";
 import { addObstacle } from "./trace-state.ts";
 import { checkSettings } from "./unsupported-settings.ts";
 
-/** A load balancer that has a VIP for a packet. */
+/** A load balancer with a VIP that matches a packet. */
 export interface VipMatch {
   readonly loadBalancer: LoadBalancer;
   readonly row: RowRef;
@@ -18,7 +18,10 @@ export interface VipMatch {
   readonly backends: readonly string[];
 }
 
-/** Finds the VIP that a request is addressed to. A VIP with a port takes precedence over a VIP without one. */
+/**
+ * Finds the VIP that matches a request's destination. A VIP with a port takes precedence over a VIP without a
+ * port.
+ */
 export function findMatchingVip(
   loadBalancers: readonly LoadBalancer[],
   { destination, service, isReply }: TracePacket,
@@ -86,7 +89,10 @@ function splitBackends(text: string): string[] {
   return text.split(",").map((backend) => backend.trim());
 }
 
-/** Whether a VIP or backend, given as `ADDRESS` or `ADDRESS:PORT`, covers an address and a service. */
+/**
+ * Whether a VIP or backend matches an address and a service. The VIP or backend is given as `ADDRESS` or
+ * `ADDRESS:PORT`.
+ */
 function matchesEndpoint(
   { protocol }: LoadBalancer,
   text: string,

@@ -18,8 +18,8 @@ import type { TraceState } from "./trace-state.ts";
 type RouterStep = Extract<TraceStep, { kind: "router" }>;
 
 /**
- * Returns the obstacles of a finished path. If the packet is for another zone, but a less specific route or a
- * policy sent it elsewhere, the result includes an obstacle with that cause.
+ * Returns the problems found on a completed path. If a less specific route or a policy diverted a packet that
+ * was addressed to another zone, the result also includes this diversion as a problem.
  */
 export function addMissedRoute(fleet: FleetState, trail: TraceState, to: TraceEndpoint): TraceObstacle[] {
   const missed = trail.deliveredTo === null ? findMissedRoute(fleet, trail, to) : null;
@@ -60,9 +60,10 @@ function findMissedRoute(fleet: FleetState, trail: TraceState, to: TraceEndpoint
 }
 
 /**
- * Finds the router that should have sent the packet to a transit switch. This is the last router in the last
- * zone of the path, and a router with a transit port is preferred. Returns undefined if the packet was sent to
- * a transit switch, or if a router dropped the packet for lack of a route.
+ * Finds the router that should have sent the packet to a transit switch. Only routers in the path's last zone
+ * are considered. The result is the last router that has a transit port, or the last router if none has a
+ * transit port. Returns undefined if the packet was sent to a transit switch, or if a router dropped the
+ * packet for lack of a route.
  */
 function findDivertingStep({ steps, obstacles, zone: { view } }: TraceState): RouterStep | undefined {
   const routed = steps

@@ -22,10 +22,13 @@ export interface NatRule {
 
 /** The priority of a rule with a `match` is this value plus the rule's `priority` column. */
 const MATCH_RULE_PRIORITY = 300;
-/** An exemption outranks its own rule by this amount, so it also suppresses the rules of lower priority. */
+/**
+ * An exemption's priority exceeds the priority of its NAT rule by this amount, so the exemption also
+ * suppresses lower-priority rules.
+ */
 const EXEMPTION_PRIORITY_OFFSET = 2;
 
-/** Lists the NAT rules that ovn-northd applies at a port. A null port has no rules. */
+/** Lists the NAT rules that ovn-northd applies at a port. The list is empty if the port is null. */
 export function listNatRules(
   view: ZoneView,
   router: LogicalRouter,
@@ -47,9 +50,9 @@ export function listNatRules(
 }
 
 /**
- * Selects the rule that translates one address of the packet. The result has no rule if none applies or if
- * the packet is exempt.
- * @param rules the rules that cover the address
+ * Selects the rule that translates one of the packet's addresses. The result contains no rule if no rule
+ * applies or if the packet is exempt.
+ * @param rules the rules that match the address
  */
 export function selectNatRule(
   trail: TraceState,

@@ -1,6 +1,6 @@
 /**
- * Simulates the NAT and load balancer stages of a router. The functions follow the logical flows of
- * ovn-northd 23.03 and 26.03, and their comments name the stages as `ovn-sbctl lflow-list` prints them.
+ * Simulates a router's NAT and load balancer stages. The functions follow the logical flows of ovn-northd
+ * 23.03 and 26.03. The comments use the stage names that `ovn-sbctl lflow-list` prints.
  */
 
 import type { RowRef, ZoneView } from "../model/index.ts";
@@ -24,7 +24,10 @@ import type { TraceState } from "./trace-state.ts";
 import { findGatewayChassis } from "./trace-state.ts";
 import { reportUnsupported } from "./unsupported-settings.ts";
 
-/** The releases whose logical flows are modelled. A result that differs between them is unknown in between. */
+/**
+ * The two releases whose logical flows are simulated. If they give different results, the result for any
+ * intermediate release is unknown.
+ */
 const OLD_RELEASE = "23.03";
 const NEW_RELEASE = "26.03";
 
@@ -57,7 +60,8 @@ export function translateOnIngress(
   const candidates = rules.filter(
     ({ nat, external }) => nat.type !== "snat" && isSameAddress(external, restored.packet.destination),
   );
-  // ovn-trace(8) ignores the chassis, so it would apply a load balancer that the real packet does not meet.
+  // ovn-trace(8) ignores the chassis, so it would apply a load balancer that does not apply to the real
+  // packet.
   const unbalanced = vip === null ? restored : { ...restored, openSegment: null };
   const { trail, rule } = selectNatRule(unbalanced, candidates, "destination", { inport: port.name });
   if (rule === undefined) return [trail];
@@ -91,7 +95,8 @@ export function translateOnEgress(
   const translation = { row: rule.row, packet: { ...trail.packet, source: rule.external } };
   if (rule.isStateless) return translatePacket(trail, translation);
   if (sharesConnectionTable(view, router)) {
-    // A packet that also undergoes DNAT in this router uses the separate table (lr_out_chk_dnat_local).
+    // If a packet also undergoes DNAT in this router, it uses the separate SNAT table
+    // (lr_out_chk_dnat_local).
     const isBalanced =
       !trail.packet.isReply && findConnection(trail, dnatTable)?.row?.table === "Load_Balancer";
     const isSeparate = isBalanced || hasNatAddress(trail, router, port);
@@ -110,7 +115,7 @@ export function translateOnEgress(
     : trail;
 }
 
-/** Whether the packet is addressed to a NAT rule of a distributed gateway port. */
+/** Whether the packet's destination matches a NAT rule on a distributed gateway port. */
 export function hasNatAddress(
   { zone, packet }: TraceState,
   router: LogicalRouter,
@@ -132,7 +137,7 @@ function reverseDnat(
 ): TraceState {
   const { packet, zone } = trail;
   const table = getConnectionTable(trail, router._uuid, "dnat");
-  // A gateway router tracks every connection, so that it can exclude replies from SNAT.
+  // A gateway router tracks every connection, so that it can exempt replies from SNAT.
   if (isGatewayRouter(router)) return commitConnection(trail, table);
   const isBackend = isFromBackend(listLoadBalancers(zone.view, router), packet);
   const isDnatTarget = rules.some(
@@ -149,8 +154,8 @@ function reverseDnat(
 }
 
 /**
- * Tracks a connection that enters through a distributed gateway port and is addressed to the logical address
- * of an SNAT rule. The entry excludes the replies from SNAT (lr_out_post_snat).
+ * Tracks a connection that enters through a distributed gateway port, if its destination is an SNAT rule's
+ * logical address. The connection tracking entry exempts the replies from SNAT (lr_out_post_snat).
  */
 function trackInboundConnection(
   trail: TraceState,
@@ -167,7 +172,9 @@ function trackInboundConnection(
   return commitConnection(trail, getConnectionTable(trail, router._uuid, kind));
 }
 
-/** Whether the packet is on a chassis where the router's load balancers apply, whatever the ingress port. */
+/**
+ * Whether the router's load balancers apply on the packet's current chassis, regardless of the ingress port.
+ */
 function hostsLoadBalancers({ zone: { view }, chassis }: TraceState, router: LogicalRouter): boolean {
   return (
     isGatewayRouter(router) ||
@@ -177,7 +184,7 @@ function hostsLoadBalancers({ zone: { view }, chassis }: TraceState, router: Log
   );
 }
 
-/** Reports that a release between the modelled ones may serve a load balancer at only one gateway port. */
+/** Reports that a load balancer may work at only one gateway port in releases between 23.03 and 26.03. */
 function checkGatewayPortCount(trail: TraceState, router: LogicalRouter, { row }: VipMatch): TraceState {
   const names = listLoadBalancerPorts(trail.zone.view, router).map(({ name }) => name);
   if (isGatewayRouter(router) || names.length < 2) return trail;
@@ -197,8 +204,8 @@ function requireNewRelease(trail: TraceState, row: RowRef, text: string): TraceS
 }
 
 /**
- * Lists the gateway ports at which a router serves its load balancers. ovn-northd 23.03 uses only the port
- * with the lowest UUID.
+ * Lists the gateway ports at which a router's load balancers apply. ovn-northd 23.03 uses only the port with
+ * the lowest UUID.
  */
 export function listLoadBalancerPorts(view: ZoneView, router: LogicalRouter): LogicalRouterPort[] {
   const ports = listRouterPorts(view, router).filter(hasGatewayChassis);

@@ -6,7 +6,7 @@ import type { TraceState } from "./trace-state.ts";
 import { addObstacle, listTranslationSteps } from "./trace-state.ts";
 
 /**
- * Records a problem if a delivered reply has other addresses or another port than the client expects.
+ * Records a problem if the addresses or the port of a delivered reply differ from what the client expects.
  * @param expected the client's original request, reversed
  * @param request the final state of the request
  */
@@ -34,7 +34,10 @@ export function checkReplyAddresses(
   return addObstacle(reply, { cause: "reply-mismatch", text, row: step.row }, step.zone);
 }
 
-/** Finds a translation on one path whose row does not translate the packet on the other path. */
+/**
+ * Finds a step in which a NAT rule or load balancer translates the packet on one path but not on the other
+ * path.
+ */
 function findUnpairedStep(trail: TraceState, other: TraceState): TraceStep | undefined {
   const paired = listTranslationSteps(other).map(({ row }) => row.uuid);
   return listTranslationSteps(trail).find(({ row }) => !paired.includes(row.uuid));

@@ -46,7 +46,7 @@ export function traverseRouter(
   const here = chassis === undefined ? entered : moveToChassis(entered, chassis, undefined);
   if (!isHairpin && isRouterAddress(view, router, here.packet.source) && !hasVisited(here, router))
     return endTrace(reportOwnSource(here, router));
-  // A router replies to an ICMP echo request for its own address before NAT.
+  // A router answers an ICMP echo request for its own address before it applies NAT.
   const isPing = isEchoRequest(here) && isRouterAddress(view, router, here.packet.destination);
   return (isPing ? [here] : translateOnIngress(here, router, port, isHairpin)).flatMap((one) =>
     routePacket(fleet, one, router, port),
@@ -180,7 +180,8 @@ function forwardToNexthop(
     return endTrace(addObstacle({ ...there, openSegment: null }, { cause: "not-translated", text, row }));
   }
   const translated = translateOnEgress(there, router, from, port);
-  // A packet for a NAT address of the egress port enters the router again through that port.
+  // If a packet is addressed to one of the egress port's NAT addresses, the packet re-enters the router
+  // through that port.
   if (isHairpin) return [{ to: "router", trail: translated, port, isHairpin }];
   return leaveRouterPort(fleet, translated, router, port, nexthop);
 }
@@ -245,8 +246,8 @@ function hasVisited({ visited }: TraceState, router: LogicalRouter): boolean {
 }
 
 /**
- * Whether a router accepts a packet for itself. If the address is also a NAT address of another port, the
- * router forwards the packet to that port for translation.
+ * Whether a router accepts a packet as the final recipient. If the destination is also a NAT address of
+ * another port, the router forwards the packet to that port for translation.
  */
 function isForRouter(trail: TraceState, router: LogicalRouter, port: LogicalRouterPort | null): boolean {
   const { view } = trail.zone;
@@ -260,7 +261,10 @@ function reportOwnSource(trail: TraceState, router: LogicalRouter): TraceState {
   return addObstacle(trail, { cause: "duplicate-address", text, row: routerRef(router) });
 }
 
-/** Explains why a request for a VIP of the router is still untranslated. Returns null for other packets. */
+/**
+ * Explains why a request to one of the router's VIPs has not been translated. Returns null for a packet that
+ * is not such a request.
+ */
 function reportSkippedLoadBalancer(trail: TraceState, router: LogicalRouter): TraceState | null {
   const vip = findMatchingVip(listLoadBalancers(trail.zone.view, router), trail.packet);
   if (vip === null || trail.connections.some(({ row }) => row?.uuid === vip.row.uuid)) return null;

@@ -52,8 +52,9 @@ export function traverseSwitch(
 }
 
 /**
- * Translates a packet between a backend and its own VIP (ls_in_nat_hairpin). The switch returns such a packet
- * to the sender, and the request gets the VIP as its source. Returns null for any other packet.
+ * Translates a hairpin packet, which travels between a backend and the backend's own VIP (ls_in_nat_hairpin).
+ * The switch sends such a packet back to the sender, and changes a request's source address to the VIP.
+ * Returns null if the packet is not a hairpin packet.
  */
 function translateHairpin(
   before: TraceState,
@@ -141,8 +142,9 @@ function leaveSwitchPort(
 }
 
 /**
- * Checks that a VM can reach a distributed gateway port, which accepts packets only on its gateway chassis.
- * From another chassis, the packet needs a localnet port, or a chassis redirect port on the switch.
+ * Checks that a VM can reach a distributed gateway port. Such a port accepts packets only on its gateway
+ * chassis. A packet from another chassis needs either a localnet port or a chassis redirect port on the
+ * switch.
  */
 function checkGatewayAccess(
   trail: TraceState,
@@ -166,9 +168,9 @@ function checkGatewayAccess(
 }
 
 /**
- * Reports that a userspace datapath may drop the packet. Each connection tracking lookup recirculates a packet,
- * and that datapath limits the recirculations. In releases after 23.03, a packet can exceed the limit if a single
- * chassis applies SNAT, DNAT and stateful ACLs to it.
+ * Reports that a userspace datapath may drop the packet. Each connection tracking lookup recirculates the
+ * packet, and the userspace datapath limits the number of recirculations. In releases after 23.03, a packet
+ * can exceed the limit if a single chassis applies SNAT, DNAT and stateful ACLs to the packet.
  */
 function checkRecirculation(trail: TraceState, ls: LogicalSwitch): TraceState {
   const { chassis, steps, zone } = trail;
@@ -266,7 +268,10 @@ function reportUnknownNeighbor(
   return addObstacle(trail, { cause: "neighbour-unknown", text, row, certain: false });
 }
 
-/** Records that a router sent a packet to one of its own addresses. A switch never returns such a packet. */
+/**
+ * Records that a router sent a packet to one of its own addresses. A switch never sends such a packet back to
+ * the router.
+ */
 function reportOwnNexthop(trail: TraceState, ls: LogicalSwitch, nexthop: Address): TraceState {
   const text = `next hop ${formatAddress(nexthop)} on switch ${ls.name} is an address of the sending router`;
   const fix = suggestNexthopFix(trail, nexthop);

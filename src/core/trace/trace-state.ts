@@ -41,7 +41,10 @@ export interface TraceState {
   readonly chassis: Chassis | null;
   readonly steps: readonly TraceStep[];
   readonly obstacles: readonly TraceObstacle[];
-  /** The connections that this packet created. For a reply, the list includes those of the request. */
+  /**
+   * The connections that this packet created. For a reply, the list also includes the connections that the
+   * request created.
+   */
   readonly connections: readonly TrackedConnection[];
   /**
    * False for a TCP SYN-ACK and an ICMP echo reply. Connection tracking does not create an entry for these

@@ -99,7 +99,7 @@ function pickAddressPair(from: readonly Address[], to: readonly Address[]): [Add
 
 /**
  * Traces the replies to a delivered request. A TCP server sends a SYN-ACK and then data. The data is traced
- * separately, because stateful NAT can translate the data although it leaves the SYN-ACK unchanged.
+ * separately, because stateful NAT can translate the data packets even when the SYN-ACK is not translated.
  * @param expected the reply that the client accepts
  */
 function traceReplies(fleet: FleetState, request: TraceState, expected: TracePacket): TraceState[] {

@@ -4,7 +4,10 @@ import { findUnsupportedSetting } from "../schema/forwarding-settings.ts";
 import type { TraceState } from "./trace-state.ts";
 import { addObstacle } from "./trace-state.ts";
 
-/** Records that the rest of the path is a guess. No later problem counts as certain. */
+/**
+ * Records that the rest of the path is uncertain. Any problem found later on the path is also treated as
+ * uncertain.
+ */
 export function reportUnsupported(trail: TraceState, row: DecidingRow, text: string): TraceState {
   return { ...addObstacle(trail, { cause: "unsupported", text, row, certain: false }), isGuess: true };
 }

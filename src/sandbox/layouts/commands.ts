@@ -1,7 +1,10 @@
 /** The ctl commands that the layouts share. */
 import type { ZoneVariation } from "./layout.ts";
 
-/** The features that ovn-controller announces. northd generates different flows if a chassis lacks them. */
+/**
+ * The features that ovn-controller announces. If a chassis lacks these features, ovn-northd generates
+ * different flows.
+ */
 const CHASSIS_FEATURES = [
   "ct-no-masked-label",
   "ovn-ct-lb-related",
@@ -50,7 +53,7 @@ export function addProviderSwitch(name: string, port: string, network: string): 
   ];
 }
 
-/** Gives a router port an HA chassis group. The first chassis has the highest priority. */
+/** Assigns an HA chassis group to a router port. The first chassis has the highest priority. */
 export function addChassisGroup(name: string, routerPort: string, chassis: readonly string[]): string[] {
   const getId = (member: string) => `@${name}-${member}`;
   return [

@@ -1,6 +1,7 @@
 /**
- * A dual-stack OVN network of Incus. The router has the same name in every zone, a gateway port to the uplink
- * and policies against address spoofing. Incus records transit addresses in the transit switch's external IDs.
+ * A dual-stack Incus OVN network. The router has the same name in every zone. It has a gateway port to the
+ * uplink, and policies that prevent address spoofing. Incus records transit addresses in the transit switch's
+ * external IDs.
  */
 import {
   addChassis,

@@ -1,6 +1,7 @@
 /**
  * A kube-ovn cluster with three nodes, two of which are gateways. A policy reroutes each pod's traffic to the
- * pod's node, which is the uplink. Traffic follows a learned route only after kube-ovn adds an allow policy.
+ * pod's node. That node acts as the uplink. Traffic follows a learned route only after kube-ovn adds an allow
+ * policy.
  */
 import { addChassis, addVmPort, connectRouter } from "./commands.ts";
 import type { PlatformLayout, ZoneLayout } from "./layout.ts";

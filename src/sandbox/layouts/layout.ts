@@ -1,14 +1,15 @@
 /**
- * A layout describes the rows that a cloud platform writes for an interconnected deployment. Commands are ctl
- * command lines in the syntax of `splitCommandLine`. The commands of one list can run in one transaction.
+ * A layout describes the rows that a cloud platform writes for an interconnected deployment. Each command is
+ * a ctl command line in the syntax that `splitCommandLine` accepts. All commands in a list can run in a
+ * single transaction.
  */
 
-/** The maximum zone number. The number is used as one digit of addresses and chassis names. */
+/** The maximum zone number. The zone number appears as a single digit in addresses and chassis names. */
 export const MAX_LAYOUT_ZONES = 9;
 
-/** Variations of a zone. A platform ignores the variations that it does not offer. */
+/** Optional variations in a zone's layout. A platform ignores any variation that it does not support. */
 export interface ZoneVariation {
-  /** Whether the uplink is in the subnet that all zones with this variation share. */
+  /** Whether the uplink is in a shared subnet. All zones that set this option use the same subnet. */
   readonly sharedUplink?: boolean;
   /** Whether the SNAT address lies outside the uplink's subnet. */
   readonly offLinkSnat?: boolean;
@@ -36,7 +37,7 @@ export interface LayoutUplink extends LayoutPort {
   readonly neighbor: { readonly routerPort: string; readonly address: string } | null;
 }
 
-/** The platform's own attachment of a router to the transit switch. */
+/** The connection between a router and the transit switch, as the platform itself creates it. */
 export interface LayoutAttachment {
   readonly routerPort: string;
   readonly switchPort: string;
@@ -45,11 +46,14 @@ export interface LayoutAttachment {
   /** The gateway with the highest priority. */
   readonly gateway: string;
   readonly icNbCommands: readonly string[];
-  /** Requires the transit switch to exist in the zone's NB. */
+  /** The NB commands. The transit switch must already exist in the zone's NB. */
   readonly nbCommands: readonly string[];
 }
 
-/** One zone. Once attached, its VM reaches the uplink and the VMs of all other attached zones. */
+/**
+ * One zone of a layout. After the zone is attached, its VM can reach the uplink and the VMs in all other
+ * attached zones.
+ */
 export interface ZoneLayout {
   readonly router: string;
   /** The prefixes that the other zones learn, IPv4 first. */
@@ -57,7 +61,7 @@ export interface ZoneLayout {
   /** A VM or pod, with one address in each of the subnets. */
   readonly vm: LayoutPort & { readonly addresses: readonly string[]; readonly chassis: string };
   readonly uplink: LayoutUplink;
-  /** The chassis that are interconnection gateways. The first one hosts the uplink's router port. */
+  /** The chassis that are interconnection gateways. The first chassis hosts the uplink's router port. */
   readonly gateways: readonly string[];
   readonly sbCommands: readonly string[];
   readonly nbCommands: readonly string[];

@@ -1,6 +1,6 @@
 /**
- * An OpenStack project with a router, an external gateway and a VM in a security group. Neutron does not manage
- * interconnection, so the attachment is one that an operator creates by hand.
+ * An OpenStack project with a router, an external gateway and a VM in a security group. Neutron does not
+ * manage interconnection, so this layout attaches the router as an operator would by hand.
  */
 import {
   addChassis,

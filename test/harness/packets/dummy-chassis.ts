@@ -18,7 +18,10 @@ import { WAIT_TIMEOUT_MS, waitUntil } from "../wait.ts";
 
 /** The port that carries tunnel traffic. */
 export const UNDERLAY_PORT = "underlay";
-/** The port to the physical network `uplink`, which a localnet port can name in `options:network_name`. */
+/**
+ * The port that connects to the physical network `uplink`. A localnet port can refer to this network in
+ * `options:network_name`.
+ */
 export const UPLINK_PORT = "uplink";
 
 /** The maximum number of requests that an OVS daemon reads from one control connection per main loop iteration. */
@@ -150,7 +153,10 @@ export class DummyChassis {
     await this.#appctl("revalidator/purge");
   }
 
-  /** Discards cached flows, connections and learned MACs, and sets the MACs of the other tunnel endpoints. */
+  /**
+   * Discards cached flows, tracked connections and learned MACs. Also sets the MACs of the other tunnel
+   * endpoints.
+   */
   async resetDatapath(peers: readonly DummyChassis[]): Promise<void> {
     await Promise.all([
       ...peers.map(({ address, mac }) => this.#appctl("tnl/neigh/set", "br-phys", address, mac)),
@@ -164,7 +170,7 @@ export class DummyChassis {
 
   /**
    * Injects a frame into a port, and returns the frames that the chassis transmits. ovs-vswitchd forwards the
-   * frame in the next iteration of its main loop, so the result is complete however slow the machine is.
+   * frame in the next iteration of its main loop, so the result is complete even on a slow machine.
    */
   async receive(port: string, frame: Buffer): Promise<TransmittedFrame[]> {
     await Promise.all([
@@ -174,7 +180,10 @@ export class DummyChassis {
     return this.#readCaptures();
   }
 
-  /** Sends so many requests that the last one is answered in a later iteration than any earlier request. */
+  /**
+   * Waits for the next iteration of the daemon's main loop. The method sends enough requests that the daemon
+   * cannot answer the last request in the current iteration.
+   */
   async #runMainLoop(): Promise<void> {
     await Promise.all(Array.from({ length: REQUESTS_PER_ITERATION }, () => this.#appctl("version")));
   }

@@ -119,7 +119,10 @@ function decodeAddress(bytes: Buffer): string {
   return new SocketAddress({ address, family: "ipv6" }).address;
 }
 
-/** Computes the Internet checksum (RFC 1071). The result is never zero, which means "no checksum" in UDP. */
+/**
+ * Computes the Internet checksum (RFC 1071). The result is never zero, because zero means "no checksum" in
+ * UDP.
+ */
 function computeChecksum(...parts: Buffer[]): number {
   const sum = Buffer.concat(parts).reduce((total, byte, i) => total + (i % 2 === 0 ? byte << 8 : byte), 0);
   return 0xffff - (sum % 0xffff);

@@ -1,12 +1,12 @@
 /**
  * Sends real packets through real ovn-controller and ovs-vswitchd processes, and reports what each end saw.
  *
- * The oracle plays the hosts and the physical networks: it carries each frame from one chassis to the next.
- * A packet is therefore lost exactly when no frame is left to carry, and no timeout is involved.
+ * The oracle simulates the hosts and the physical networks by forwarding each frame from one chassis to the
+ * next. A packet therefore counts as lost once no frames remain to be forwarded. No timeout is involved.
  *
  * Hosts have static neighbour tables and do not answer ARP or ND. The oracle does not wait for packets that
- * ovn-controller generates, and does not carry BFD between flows. Give each gateway port one chassis, and give
- * each next hop a switch port or a Static_MAC_Binding.
+ * ovn-controller generates, and does not forward BFD packets in the time between flows. Give each gateway
+ * port one chassis, and give each next hop a switch port or a Static_MAC_Binding.
  */
 import { isIPv4 } from "node:net";
 import { isDeepStrictEqual } from "node:util";
@@ -32,7 +32,10 @@ export interface PacketHost {
   readonly mac: string;
   /** The addresses, in canonical form and without prefix lengths. */
   readonly addresses: readonly string[];
-  /** The MAC of the default gateway. Hosts of a zone that have the same gateway reach each other directly. */
+  /**
+   * The MAC of the default gateway. Hosts reach each other directly if they are in the same zone and have the
+   * same gateway.
+   */
   readonly gatewayMac: string;
 }
 
@@ -76,7 +79,10 @@ interface Delivery {
 const CHASSIS_PER_ZONE = 2;
 const FIRST_CLIENT_PORT = 20_000;
 const CLIENT_PORT_COUNT = 40_000;
-/** The limit on frames per packet. The TTL ends a routing loop long before this limit. */
+/**
+ * The maximum number of frames that one packet can produce. In a routing loop, the TTL expires long before
+ * this limit is reached.
+ */
 const MAX_FRAMES = 2000;
 const [SYN, PSH, ACK] = [0x02, 0x08, 0x10];
 
@@ -116,7 +122,10 @@ export class PacketOracle {
     await this.lab.stop();
   }
 
-  /** Replaces the current deployment, and waits until the chassis forward according to the new one. */
+  /**
+   * Replaces the current deployment, and waits until the chassis forward packets according to the new
+   * deployment.
+   */
   async deploy({ zones, encapsulations, steps, hosts }: PacketDeployment): Promise<void> {
     this.#chassis = this.#allChassis.filter(({ zone }) => zones.includes(zone.name));
     this.#hosts = hosts;
@@ -138,15 +147,17 @@ export class PacketOracle {
     await this.#settle();
   }
 
-  /** Changes the current deployment with commands for `Lab.run`, and waits until the change is in effect. */
+  /**
+   * Changes the current deployment by passing commands to `Lab.run`, and waits until the change takes effect.
+   */
   async change(commands: readonly string[]): Promise<void> {
     await this.lab.run(commands);
     await this.#settle();
   }
 
   /**
-   * Sends a flow from a new client port: a TCP handshake and one data segment each way, a UDP request and its
-   * reply, or an ICMP echo. Await each flow before sending the next.
+   * Sends a flow from a new client port. A TCP flow is a handshake and one data segment in each direction. A
+   * UDP or ICMP echo flow is a request and its reply. Await each flow before sending the next.
    */
   async send({ from, to, protocol, port = 0 }: PacketFlow): Promise<FlowOutcome> {
     const client = this.#hosts.find(({ name }) => name === from);
@@ -169,7 +180,8 @@ export class PacketOracle {
     };
     for (const [name, segment] of listSegments(protocol, sourcePort)) {
       if (segment.isReply) {
-        // Without a server, the reply can only come from a router, and has then already been delivered.
+        // If no server received the request, only a router can reply. In that case, the reply has already
+        // been delivered.
         if (server !== undefined)
           deliveries = await this.#transmit(server.host, reverseHeader(server.header), segment);
         const header = findReceiver(deliveries, segment, client)?.header ?? null;
@@ -186,7 +198,10 @@ export class PacketOracle {
     return finish(null);
   }
 
-  /** Sends a packet from a host, carries the resulting frames, and returns the frames that reach hosts. */
+  /**
+   * Sends a packet from a host and forwards the resulting frames between chassis. Returns the frames that are
+   * delivered to hosts.
+   */
   async #transmit(sender: PacketHost, header: PacketHeader, segment: Segment): Promise<Delivery[]> {
     const neighbour = this.#hosts.find(
       ({ zone, gatewayMac, addresses }) =>
@@ -214,14 +229,17 @@ export class PacketOracle {
         else deliver(frame, (host) => host.name === port && host.chassis === chassis.name);
       }
     }
-    // A switch that returns a packet to its sender learns an OpenFlow flow for the reply. Cached datapath flows
-    // can hide the new flow for a moment.
+    // When a switch sends a packet back to the sender, the switch learns an OpenFlow flow for the reply.
+    // Cached datapath flows can briefly hide the new flow.
     if (deliveries.some(({ host }) => host === sender))
       await this.#chassis.find(({ name }) => name === sender.chassis)?.purgeDatapathFlows();
     return deliveries;
   }
 
-  /** Waits until a full round through northd, the controllers and the chassis changes no OpenFlow flow. */
+  /**
+   * Waits for northd, the controllers and the chassis in turn, and repeats until the OpenFlow flows stop
+   * changing.
+   */
   async #settle(): Promise<void> {
     let before: string[] = [];
     await waitUntil(async () => {
@@ -261,13 +279,16 @@ function findReceiver(deliveries: readonly Delivery[], segment: Segment, only?: 
   return undefined;
 }
 
-/** Lists the packets of a flow by name. `id` distinguishes them from the packets of other flows. */
+/**
+ * Lists the packets in a flow, each with a name. `id` distinguishes these packets from those in other flows.
+ */
 function listSegments(protocol: FlowProtocol, id: number): [string, Segment][] {
   const payload = `flow ${id}`;
   if (protocol !== "tcp") {
     return [
       ["request", { protocol, isReply: false, payload }],
-      // An echo reply repeats the payload. A UDP reply differs, so that a looped request is not mistaken for it.
+      // An echo reply repeats the request's payload. A UDP reply has a different payload, so that a looped
+      // request is not mistaken for the reply.
       ["reply", { protocol, isReply: true, payload: protocol === "udp" ? `re: ${payload}` : payload }],
     ];
   }

@@ -1,6 +1,7 @@
 /**
- * Building blocks for deployments of the packet oracle. Zone `azN` has the router `lrN`. Every network is dual
- * stack: network K of zone N is 10.N.K.0/24 and fd00:N:K::/64, and the router has host number 1.
+ * Building blocks for the deployments that the packet oracle runs. Zone `azN` has the router `lrN`. Every
+ * network is dual stack: network K of zone N is 10.N.K.0/24 and fd00:N:K::/64, and the router has host number
+ * 1.
  */
 import type { PacketDeployment, PacketHost } from "./packet-oracle.ts";
 
@@ -58,7 +59,10 @@ export function localnetCommands(n: number): string[] {
   ];
 }
 
-/** Attaches router `lrN` to transit switch `tsK` through the port `lrN-tsK`, which has no gateway chassis yet. */
+/**
+ * Attaches router `lrN` to transit switch `tsK` through the port `lrN-tsK`. The port has no gateway chassis
+ * yet.
+ */
 export function transitCommands(n: number, k: number): string[] {
   const networks = `${transitAddress(4, n, k)}/24 ${transitAddress(6, n, k)}/64`;
   return routerPortCommands(n, `ts${k}`, `02:00:01:0${n}:0${k}:01 ${networks}`);
@@ -76,8 +80,8 @@ function routerPortCommands(n: number, logicalSwitch: string, macAndNetworks: st
 }
 
 /**
- * Returns two zones that are attached to ts1 through `azN-gw1`, each with the VM `vmN-1` on `azN-gw2`.
- * `commands` run last.
+ * Returns a deployment with two zones. Each zone is attached to ts1 through `azN-gw1` and has the VM `vmN-1`
+ * on `azN-gw2`. The commands in `commands` run last.
  */
 export function twoZoneDeployment(
   commands: readonly string[] = [],

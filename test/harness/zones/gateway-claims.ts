@@ -4,7 +4,8 @@ import { sb } from "#core/schema/sb";
 import type { Sandbox } from "#sandbox/index";
 
 /**
- * Binds every unbound gateway port of a zone to a chassis until the test ends, as ovn-controller would.
+ * Binds each unbound gateway port in a zone to a chassis, as ovn-controller would. Keeps doing so until the
+ * test ends.
  *
  * @example await claimGatewayPorts(sandbox, "az1", "gw1");
  */

@@ -32,7 +32,10 @@ const APPLIED_UNCLAIMED = {
   ),
 };
 
-/** Starts two zones and returns a function that applies a manifest, given without its version line. */
+/**
+ * Starts two zones and returns a function that applies a manifest. The caller omits the manifest's version
+ * line.
+ */
 async function startWithApply() {
   const zones = await startTwoZones();
   const directory = createTempDirectory();

@@ -1,4 +1,5 @@
-// Attaches routers that already carry traffic, laid out as Incus, Neutron and kube-ovn lay them out.
+// Tests `attach` on routers that already carry traffic. The routers use the Incus, Neutron and kube-ovn
+// layouts.
 import { beforeAll, expect, test } from "vitest";
 import type { Sandbox } from "#sandbox/index";
 import { joinCtlCommands } from "#test/harness/command-line";
@@ -33,7 +34,10 @@ async function startZone(release = "23.03") {
   return { sandbox, nbctl };
 }
 
-/** An external port without a gateway chassis. The SNAT address is routed to the port, not in its network. */
+/**
+ * An external port without a gateway chassis. The SNAT address is routed to the port but lies outside the
+ * port's network.
+ */
 const UPLINK = [
   "lrp-add lr1 lr1-ext aa:aa:aa:aa:0e:01 198.51.100.2/24",
   "ls-add ext",
@@ -90,7 +94,7 @@ test.each(["23.03", "26.03"])("attach keeps SNAT to a routed address working on 
     ["203.0.113.5", true],
   ]);
 
-  // Without gateway_port, ovn-northd ignores the rule, and doctor reports it.
+  // If the rule has no gateway_port, ovn-northd ignores the rule and doctor reports the problem.
   await nbctl(`clear NAT ${rules[1]?.[1]} gateway_port`);
   expect(await traceToUplink(sandbox)).not.toContain("203.0.113.5");
   expect((await runOvnIc(sandbox, "doctor", "--check=IC0623")).stdout).toContain("ignores snat 203.0.113.5");

@@ -63,12 +63,12 @@ test("a saved plan is applied only while its rows and impact are unchanged", asy
 
   await nbctl("az1", "lr-route-del", "lr1", "172.16.0.0/16");
   await settled();
-  // Rows in the file are never executed.
+  // The command never applies the rows that are stored in the plan file.
   writeFileSync(file, readFileSync(file, "utf8").replaceAll("ic-route-adv", "ic-route-learn"));
   expect(await run(`az drain az1 --plan ${file}`)).toMatchObject({ status: 0 });
   expect(await listLearnedRoutes(sandbox, "az2")).toEqual([]);
   expect(await listLearnedRoutes(sandbox, "az1")).toHaveLength(1);
-  // A plan that has nothing left to do must not pass for the reviewed one.
+  // The new plan is empty, so it must not be accepted as a match for the reviewed plan.
   expect(await run(`az drain az1 --plan ${file}`)).toMatchObject(mismatch);
 });
 
@@ -93,7 +93,7 @@ test("a new transit address changes the next hop of the routes that lead to it",
 test("a change is refused if it affects an unreadable zone, and --force reports the zone as unverified", async () => {
   const { sandbox, run, nbctl } = await startDeployment();
   await sandbox.processes.get("az2/nb")?.stop();
-  // A learning filter changes nothing that az2 can see.
+  // A filter on learned routes has no effect that is visible to az2.
   expect(await run("attach az1/lr1 ts1 --learn=10.0.0.0/8 --yes")).toMatchObject({ stderr: "", status: 0 });
 
   const refused = await run("az drain az1 --yes");

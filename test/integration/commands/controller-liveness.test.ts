@@ -1,4 +1,4 @@
-// Detection of a stopped controller through the zone lock in SB.
+// Tests that the zone lock in SB is used to detect a stopped controller.
 import { once } from "node:events";
 import { connect, createServer } from "node:net";
 import { join } from "node:path";

@@ -49,7 +49,7 @@ async function syncAndClaimPorts(sandbox: Sandbox): Promise<void> {
   }
 }
 
-/** Mutes the finding that no controller is running, like a deployment that runs `sync` from cron. */
+/** Mutes the "no controller is running" finding, as an operator who runs `sync` from cron would. */
 async function muteStoppedControllers(sandbox: Sandbox): Promise<void> {
   expect(await doctor(sandbox, "mute", "controller-not-running")).toMatchObject({ status: 0 });
 }
@@ -279,7 +279,8 @@ test("--fix skips a mislabelled zone, fixes the other zone, and prints one JSON 
   const config = join(createTempDirectory(), "config.toml");
   const original = readFileSync(sandbox.env["OVN_IC_CONFIG"] ?? "", "utf8");
   writeFileSync(config, original.replace('zones."az1"', 'zones."east"'));
-  // The environment names az2's databases, which must not receive az1's fix.
+  // The environment variables point to az2's databases. The fix for az1 must not be applied to those
+  // databases.
   const fix = (...args: string[]) =>
     runProgram([...OVN_IC_COMMAND, "doctor", "--fix", "--check=IC0702,IC0301", ...args], {
       ...process.env,

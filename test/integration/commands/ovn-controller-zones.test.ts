@@ -1,4 +1,4 @@
-// Tests doctor and route explain on zones that run the controller of the system's OVN 23.03.
+// Tests `doctor` and `route explain` on zones that run the controller from the OVN 23.03 system installation.
 import { expect, test } from "vitest";
 import { runOvnIc } from "#test/harness/programs/ic-daemon";
 import { expectEventually } from "#test/harness/wait";

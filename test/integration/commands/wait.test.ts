@@ -11,7 +11,7 @@ import { startTestSandbox, startTwoSyncedZones } from "#test/harness/zones/zones
 test("wait returns immediately for a met condition and exits 4 naming an unmet one", async () => {
   const sandbox = await startTwoSyncedZones();
   await sandbox.run("ovn-ic-sbctl", ["set", "Port_Binding", "ts1-az1", "gateway=gw1"]);
-  // Hold each zone's lock in place of a controller, which would reset the gateway of the port.
+  // The test holds each zone's lock itself, because a real controller would reset the port's gateway.
   for (const { sb } of sandbox.azs.values()) {
     const session = new Session({ remotes: sb, database: SCHEMAS.sb.name });
     onTestFinished(() => session.close());

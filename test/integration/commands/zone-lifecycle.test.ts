@@ -14,7 +14,10 @@ import {
   writeDatabase,
 } from "#test/harness/zones/zones";
 
-/** Writes a config file that maps each label to the databases of a sandbox zone, and returns its option. */
+/**
+ * Writes a config file that maps each label to a sandbox zone's databases. Returns the `--config` option for
+ * the file.
+ */
 function writeConfig(sandbox: Sandbox, zonesByLabel: Readonly<Record<string, string>>): string {
   const file = join(createTempDirectory(), "config.toml");
   const sections = Object.entries(zonesByLabel).map(([label, zone]) => {
@@ -25,7 +28,7 @@ function writeConfig(sandbox: Sandbox, zonesByLabel: Readonly<Record<string, str
   return `--config=${file}`;
 }
 
-/** Reserves 169.254.100.11, .12 and so on for the owners. */
+/** Reserves one address for each owner, counting up from 169.254.100.11. */
 function reserveAddresses(sandbox: Sandbox, ...owners: string[]): Promise<string> {
   const keys = owners.map((owner, i) => `external_ids:"ovn-ic-address:169.254.100.${11 + i}/24"=${owner}`);
   return sandbox.run("ovn-ic-nbctl", ["set", "Transit_Switch", "ts1", ...keys]);

@@ -1,4 +1,4 @@
-/** A lab that holds a platform's layout, and that also does the work of ovn-controller and of the platform. */
+/** A lab that contains a platform's layout. It also simulates ovn-controller and the platform. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { vi } from "vitest";
@@ -36,7 +36,7 @@ export interface DeployedZone extends ZoneLayout {
   followedPrefixes: ReadonlySet<string>;
 }
 
-/** Columns that change without any command, when the test waits for northd. */
+/** The columns that change whenever the test waits for northd, even if no command has run. */
 const VOLATILE_COLUMN = /^_version$|_cfg(_timestamp)?$/;
 
 export class Deployment {
@@ -56,7 +56,10 @@ export class Deployment {
     );
   }
 
-  /** Starts the servers of three zones, and points the environment of this process at them. */
+  /**
+   * Starts the servers for three zones, and sets this process's environment variables to point to those
+   * servers.
+   */
   static async start(release: OvnRelease): Promise<Deployment> {
     const deployment = new Deployment(await startLab(release, ["az1", "az2", "az3"]));
     await Promise.all([...deployment.#ovnControllers.values()].map((controller) => controller.start()));
@@ -113,7 +116,10 @@ export class Deployment {
     await this.settle();
   }
 
-  /** Runs ctl commands in one transaction. `database` is a prefix of `Lab.run`. */
+  /**
+   * Runs ctl commands in one transaction. `database` is the command prefix that selects a database in
+   * `Lab.run`.
+   */
   run(database: string, commands: readonly string[]): Promise<void> {
     return this.lab.run(commands.map((command) => `${database} ${command}`));
   }
@@ -141,7 +147,9 @@ export class Deployment {
     if (changed.includes(true)) await this.lab.settle();
   }
 
-  /** Returns one line for each row of the IC databases and the zones' NBs, and for each chassis. */
+  /**
+   * Returns one line for each chassis, and one line for each row in the IC databases and in each zone's NB.
+   */
   async listRows(): Promise<string[]> {
     const ids = ["ic", ...this.zones.map(({ id }) => id)];
     const databases = ids.flatMap((id): DatabaseId[] => [`${id}.nb`, `${id}.sb`]);
@@ -193,7 +201,10 @@ export class Deployment {
     return ["remove NB_Global . options ic-route-learn", ...commands];
   }
 
-  /** Keeps off-link NAT rules working on a router with two gateway ports, as its operator must have done. */
+  /**
+   * Sets `gateway_port` on off-link NAT rules, so that they keep working on a router with two gateway ports.
+   * In a real deployment, the operator would have had to do the same.
+   */
   async #setNatGatewayPort({ id, setup, uplink }: DeployedZone): Promise<void> {
     if (!setup.offLinkSnat || setup.pinnedRouter || uplink.neighbor === null) return;
     const port = `{${id} Logical_Router_Port name=${uplink.neighbor.routerPort}}`;
@@ -217,7 +228,7 @@ export class Deployment {
     await this.run(`${id}.sb`, commands);
   }
 
-  /** Makes the changes that the platform makes for learned routes. Returns whether there were any. */
+  /** Simulates the platform's reaction to learned routes. Returns whether anything changed. */
   async #followLearnedRoutes(zone: DeployedZone): Promise<boolean> {
     const follow = this.layout.followLearnedRoute;
     if (follow === undefined) return false;

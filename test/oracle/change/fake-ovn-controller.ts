@@ -36,7 +36,7 @@ export class FakeOvnController {
     await this.#monitor.request("monitor", ["OVN_Southbound", null, Object.fromEntries(tables)]);
   }
 
-  /** Resolves after a pass that has seen all earlier commits. */
+  /** Resolves after the ports have been processed with all earlier commits taken into account. */
   claimPorts(): Promise<void> {
     if (this.#isPassQueued) return this.#lastPass;
     this.#isPassQueued = true;

@@ -5,7 +5,7 @@ import { ZoneTracer } from "./zone-tracer.ts";
 
 /** A host behind the uplink. */
 const EXTERNAL_HOST = "198.18.0.1";
-/** A packet that crosses more zones is in a routing loop. */
+/** A packet that crosses more than this number of zones is in a routing loop. */
 const MAX_LEGS = 4;
 
 /** Traffic in one direction between two VMs, or between a VM and the uplink. */
@@ -62,7 +62,8 @@ export function listFlows(zones: readonly DeployedZone[]): Flow[] {
     });
     return [
       createFlow(vm, vmAddress, EXTERNAL_HOST, from, { port: uplink.name, address: EXTERNAL_HOST }),
-      // ovn-trace stops at the un-SNAT action of a pinned router, so it cannot follow inbound packets there.
+      // ovn-trace stops at a pinned router's un-SNAT action, so it cannot follow inbound packets through such
+      // a router.
       ...(uplink.floatingIp === null || from.setup.pinnedRouter
         ? []
         : [
@@ -79,7 +80,10 @@ export function listFlows(zones: readonly DeployedZone[]): Flow[] {
   });
 }
 
-/** Returns the source address with which a flow arrives on all of its paths, or null if it does not work. */
+/**
+ * Returns the source address that the receiver sees on all paths of a flow. Returns null if the flow does not
+ * work.
+ */
 export function getArrivalSource(paths: readonly FlowPath[]): string | null {
   const [source = null, ...others] = new Set(paths.map(({ arrivesFrom }) => arrivesFrom));
   return others.length === 0 ? source : null;
@@ -143,8 +147,9 @@ export class FlowTracer {
   }
 
   /**
-   * Returns the zone at the other end of the tunnel to a remote port. ovn-trace ignores chassis, so this method
-   * checks that both ports have a gateway, and that the sender uses the receiver's actual gateway.
+   * Returns the zone at the far end of the tunnel that leads to a remote port. ovn-trace ignores chassis, so
+   * this method makes two checks itself: both ports must have a gateway, and the sender must use the
+   * receiver's actual gateway.
    */
   #findReceiver(sender: ZoneTracer, localPort: string, remotePort: string): string | undefined {
     const gateway = sender.findRemotePort(remotePort)?.gateway ?? null;

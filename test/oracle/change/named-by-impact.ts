@@ -1,9 +1,9 @@
-/** Decides whether the impact of a plan announced the loss of a flow. */
+/** Decides whether a plan's impact report predicted that a flow would break. */
 import { BlockList, isIP } from "node:net";
 import type { Impact } from "#core/change/index";
 import type { Flow, FlowPath, Leg } from "./flows.ts";
 
-/** A flow that worked before a command, and that is lost or has another source address afterwards. */
+/** A flow that worked before a command, but fails or has a different source address afterwards. */
 export interface BrokenFlow {
   readonly flow: Flow;
   readonly before: readonly FlowPath[];
@@ -11,13 +11,13 @@ export interface BrokenFlow {
 }
 
 /**
- * Returns the entry that names a broken flow, if there is one. Only the following entries of a zone on the
- * flow's path count:
+ * Returns the impact entry that predicts a broken flow, if there is one. The entry must belong to a zone on
+ * the flow's path, and must be one of the following:
  *
- * - a removed route or policy on a transit switch that the flow crossed, if it covers the destination or source
+ * - a removed route or policy that covers the destination or source, if the flow crossed its transit switch
  * - an added route or policy that covers the destination, if the flow is now diverted to its transit switch
- * - a removed NAT rule that translated the flow, or an added NAT rule that translates it now
- * - the gateway of a transit port that the flow crossed, if no other gateway takes the port over
+ * - a removed NAT rule that translated the flow, or an added NAT rule that now translates the flow
+ * - the gateway of a transit port that the flow crossed, if no other gateway takes over the port
  *
  * @param impact the entries, with zone IDs instead of zone names
  */
@@ -71,7 +71,7 @@ export function findNamingImpact(
   });
 }
 
-/** Checks whether a prefix, or a match expression, contains a prefix that covers an address. */
+/** Checks whether any prefix in `text` covers an address. `text` is a single prefix or a match expression. */
 function mentionsPrefixOf(text: string, address: string): boolean {
   const family = isIP(address) === 6 ? "ipv6" : "ipv4";
   return text.split(/[\s(){},]+/).some((word) => {

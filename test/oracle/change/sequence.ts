@@ -11,22 +11,22 @@ import { findNamingImpact } from "./named-by-impact.ts";
 import type { Step, StepContext, StepKind } from "./steps.ts";
 import { exportManifest, STEP_GENERATORS, WEIGHTED_STEP_KINDS } from "./steps.ts";
 
-/** What the sequences have exercised. */
+/** Counters for the cases that the sequences have exercised. */
 export class Coverage {
   sequences = 0;
-  /** The commands that changed a row, by kind. */
+  /** The number of commands that changed a row, by kind of command. */
   readonly applied: Partial<Record<StepKind, number>> = {};
-  /** The commands that were applied with `--force` although their plan had errors. */
+  /** The number of commands that were applied with `--force` although their plans had errors. */
   forced = 0;
   refused = 0;
   unchanged = 0;
-  /** The flows that worked before a command that changed a row. */
+  /** The number of flows that worked before a command. Only commands that changed a row are included. */
   judgedFlows = 0;
-  /** The broken flows that the impact named, by the kind of the entry. */
+  /** The number of broken flows that an impact report predicted, by kind of impact entry. */
   readonly excusedFlows: Partial<Record<Impact["kind"], number>> = {};
 }
 
-/** The part of a write command's `--json` output that the test reads. */
+/** The fields that the test reads from a write command's `--json` output. */
 interface ChangeOutput {
   readonly status?: string;
   readonly impact?: readonly Impact[];
@@ -51,7 +51,9 @@ export class Sequence {
     this.#choices = new Choices(seed);
   }
 
-  /** @throws Error with the transcript of the sequence if a command violates the property */
+  /**
+   * @throws Error if a command violates the safety property. The error includes a transcript of the sequence.
+   */
   async run(platform: PlatformName): Promise<void> {
     const [deployment, choices] = [this.#deployment, this.#choices];
     const log = (line: string) => void this.#transcript.push(line);
@@ -75,7 +77,8 @@ export class Sequence {
       await this.#runStep(kind, await STEP_GENERATORS[kind](context), context);
     };
     for (const kind of kinds) await runRandomStep(kind);
-    // Most random commands break nothing. A final removal tests the impact on the state that they leave.
+    // Most random commands break nothing. The sequence therefore ends with a removal, which tests the impact
+    // report on the resulting state.
     if (choices.chance(0.6)) await runRandomStep(choices.pick(["detach", "drain"] as const));
     this.#coverage.sequences++;
   }
@@ -116,7 +119,7 @@ export class Sequence {
         this.#failOn(["the command was not applied, but rows changed", ...changedRows]);
       coverage.applied[kind] = (coverage.applied[kind] ?? 0) + 1;
       if (errors.length > 0) coverage.forced++;
-      // `doctor --fix` must not break any flow, even if its impact names the flow.
+      // `doctor --fix` must not break any flow, even a flow that is listed in its impact report.
       const entries = (kind === "fix" ? [] : impact).map((entry) => ({
         ...entry,
         zone: zoneIds.get(entry.zone) ?? entry.zone,
@@ -125,7 +128,8 @@ export class Sequence {
     }
     if (kind === "decommission" && impact.some((entry) => entry.kind === "nat"))
       this.#failOn(["the impact names a NAT rule, but the command changes no router"]);
-    // Other zones can never bind a port to a chassis that is not an IC gateway, so `pending` is then correct.
+    // If the chassis is not an IC gateway, other zones can never bind a port to it. In that case, `pending`
+    // is correct.
     const staysPending = stderr.includes("(IC0405)");
     if ((verification?.result === "pending" && !staysPending) || verification?.result === "failed")
       this.#failOn([`the outcome differs from the plan: verification ${verification.result}`]);
@@ -136,7 +140,7 @@ export class Sequence {
     }
   }
 
-  /** Describes the flows that a command broke although its impact did not name them. */
+  /** Describes the flows that a command broke but did not list in its impact report. */
   #judgeFlows(allBefore: FlowPaths, allAfter: FlowPaths, impact: readonly Impact[]): string[] {
     const coverage = this.#coverage;
     return [...allBefore].flatMap(([flow, before]) => {
@@ -178,7 +182,7 @@ function hasTransitGateway({ attached, pinnedRouter }: ZoneSetup): boolean {
   return attached && !pinnedRouter;
 }
 
-/** Compares the flows of a new deployment with the flows that its layout promises. */
+/** Compares the flows in a new deployment with the flows that are expected for its layout. */
 function findLayoutViolations(flows: FlowPaths): string[] {
   return [...flows].flatMap(([{ name, from, to, packet, target }, paths]) => {
     const isConnected = from === to || (from.setup.attached && hasTransitGateway(to.setup));

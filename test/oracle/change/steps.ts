@@ -1,4 +1,7 @@
-/** Generators of random write commands, and of the faults that some of the commands are meant to repair. */
+/**
+ * Generators for random write commands. They also inject the faults that some of these commands should
+ * repair.
+ */
 import { writeFileSync } from "node:fs";
 import type { Choices } from "./choices.ts";
 import type { DeployedZone, Deployment } from "./deployment.ts";
@@ -10,7 +13,7 @@ import { editManifest } from "./manifest-edits.ts";
 export interface StepContext {
   readonly deployment: Deployment;
   readonly choices: Choices;
-  /** The zone that the command is about. */
+  /** The command's target zone. */
   readonly zone: DeployedZone;
   /** The manifest and the snapshot file from the start of the sequence. */
   readonly initial: { readonly manifest: string; readonly snapshot: string };
@@ -21,13 +24,16 @@ export interface StepContext {
 export interface Step {
   /** The arguments of ovn-icctl, without the options that all write commands share. */
   readonly args: readonly string[];
-  /** The zone's name if the command is applied. */
+  /** The name that the zone will have after the command is applied. */
   readonly newName?: string;
   /** Whether the zone's controller was stopped for the command. */
   readonly isControllerStopped?: boolean;
 }
 
-/** Returns the next command. A generator may first change the deployment; those changes are not judged. */
+/**
+ * Returns the next command. A generator may first change the deployment. The test does not check the effects
+ * of those changes.
+ */
 type StepGenerator = (context: StepContext) => Step | Promise<Step>;
 
 /** Returns the current configuration as a manifest in JSON. */
@@ -200,7 +206,7 @@ async function injectFault(
   await deployment.settle();
 }
 
-/** The generators by command name. */
+/** The generators, keyed by command name. */
 export const STEP_GENERATORS = {
   attach,
   detach,

@@ -1,9 +1,11 @@
 /**
- * The safety property of all write commands: a flow that worked before a command still works afterwards, with
- * the same source address, unless the impact of the plan named it. In addition, a refused command changes no
- * row, and `doctor --fix` breaks no flow at all. ovn-trace decides whether a flow works.
+ * Tests the safety property of all write commands. A flow that worked before a command must still work
+ * afterwards with the same source address, unless the plan's impact report listed the flow. In addition, a
+ * refused command must not change any row, and `doctor --fix` must not break any flow. ovn-trace decides
+ * whether a flow works.
  *
- * `OVSDB_TEST_SEED` selects the sequences. Each sequence is a test, so `-t "sequence 12 "` repeats one of them.
+ * `OVSDB_TEST_SEED` selects the sequences. Each sequence is a separate test, so `-t "sequence 12 "` reruns a
+ * single sequence.
  */
 import { beforeAll, expect, test } from "vitest";
 import type { PlatformName } from "#sandbox/layouts/index";

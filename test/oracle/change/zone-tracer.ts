@@ -29,7 +29,10 @@ const FORWARDING_TABLES = [
   "MAC_Binding",
 ];
 
-/** Limits the traces that are needed until ovn-trace has randomly selected each ECMP route. */
+/**
+ * The maximum number of traces to run while waiting for ovn-trace to select every ECMP route. ovn-trace
+ * selects a route at random.
+ */
 const MAX_ECMP_TRACES = 200;
 
 export class ZoneTracer {
@@ -102,7 +105,9 @@ export class ZoneTracer {
     return this.#getChassisName(this.#findPort(`cr-${peer}`) ?? this.#findPort(peer));
   }
 
-  /** Returns the switch port through which a router with this MAC address sends packets to `outport`. */
+  /**
+   * Returns the switch port through which the router with the given MAC address sends packets to `outport`.
+   */
   findSendingPort(outport: string, mac: string): string | null {
     const [datapath] = readSet(this.#findPort(outport)?.datapath);
     const sender = this.#ports.find((port) => {

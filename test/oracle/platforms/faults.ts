@@ -52,7 +52,7 @@ export const LAYOUT_FAULTS: readonly LayoutFault[] = [
     platforms: ["kube-ovn", "neutron"],
     check: "duplicate-transit-address",
     severity: "error",
-    // No record shows which zone had the address first, so the zone names decide.
+    // Nothing records which zone had the address first, so the zone names are used to break the tie.
     reportedZone: "az2",
     inject: copyTransitAddresses,
   },

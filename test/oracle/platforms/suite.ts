@@ -1,7 +1,7 @@
 /**
- * Runs the diagnostic commands on each platform's layout, under OVN's controller and under this project's
- * controller. A healthy layout must raise no alarm. After a fault, doctor must report the root cause first, and
- * status must report the same problem.
+ * Runs the diagnostic commands on each platform's layout, with OVN's controller and with this project's
+ * controller. The commands must report no problems for a healthy layout. After a fault is injected, `doctor`
+ * must report the root cause first, and `status` must report the same problem.
  */
 import { writeFileSync } from "node:fs";
 import { beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
@@ -18,7 +18,10 @@ import { LAYOUT_FAULTS } from "./faults.ts";
 
 const PLATFORMS: readonly PlatformName[] = ["kube-ovn", "incus", "neutron"];
 const CONTROLLERS = ["upstream", "ovn-ic-tools"] as const;
-/** The controller under which each release runs the faults. `OVSDB_TEST_FULL=1` runs them under both. */
+/**
+ * The controller that the fault tests use for each release. With `OVSDB_TEST_FULL=1`, the tests run with both
+ * controllers.
+ */
 const QUICK_FAULT_CONTROLLERS = { "23.03.1": "upstream", "26.03.1": "ovn-ic-tools" };
 const ZONE_SETUP: ZoneSetup = { attached: true, spareLink: false, routing: "learned" };
 const SYSTEM_PATH = process.env.PATH;
@@ -29,9 +32,9 @@ interface DoctorReport {
   readonly problems: readonly { code: string; name: string; severity: string; fix: { argv: string[] }[] }[];
 }
 
-/** Runs a command that must succeed without an alarm, and returns its output. */
+/** Runs a command that must succeed without reporting a problem, and returns the command's output. */
 async function runWithoutAlarm(...args: string[]): Promise<string> {
-  // `wait` ends its process, so it cannot run in the test process.
+  // `wait` exits the process that runs it, so it cannot run in the test process.
   const { status, stdout, stderr } = await (args[0] === "wait"
     ? runProgram([...OVN_ICCTL_COMMAND, ...args])
     : runIcctl(args));
@@ -63,7 +66,7 @@ export function defineLayoutTests(release: OvnRelease): void {
 
   beforeAll(async () => {
     deployment = await Deployment.start(release);
-    // `trace --ovn-trace` must run the ovn-trace of the same release.
+    // `trace --ovn-trace` must run the ovn-trace binary from the same release.
     vi.stubEnv("PATH", deployment.lab.sandbox.env.PATH);
     return () => deployment.stop();
   }, INSTALL_TIMEOUT_MS);

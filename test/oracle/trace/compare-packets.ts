@@ -21,7 +21,7 @@ export interface FlowComparison {
   readonly result: "agreement" | "ambiguous" | "unknown" | "wrong verdict" | "wrong address";
 }
 
-/** Deploys, then sends and traces each flow. */
+/** Sets up a deployment, and then sends and traces each flow. */
 export async function compareFlows(
   oracle: PacketOracle,
   deployment: PacketDeployment,
@@ -38,7 +38,7 @@ export async function compareFlows(
 }
 
 /**
- * Asserts that a flow works or fails as given, and that `trace` reports the same verdict and addresses.
+ * Asserts that a flow has the expected outcome, and that `trace` reports the same verdict and addresses.
  *
  * @example await expectAgreement(oracle, twoZoneDeployment(commands), flow, "unreachable");
  */
@@ -73,13 +73,13 @@ function classify({ works, request, reply }: FlowOutcome, trace: TraceResult): F
 }
 
 /**
- * Whether some path ends with the addresses that a host saw. If the trace continued past an obstacle, it makes
- * no claim about the addresses, so a direction without a reachable path always passes.
+ * Checks whether any traced path ends with the addresses that a host saw. The trace predicts addresses only
+ * for reachable paths, so the check always passes for a direction that has no reachable path.
  */
 function isPredicted(seen: PacketHeader | null, trace: TraceResult, name: DirectionName): boolean {
   const direction = trace[name];
   if (seen === null || direction.paths.every(({ verdict }) => verdict !== "reachable")) return true;
-  // The paths of a reply can start at different backends, but the trace reports only the first start.
+  // The reply paths can start at different backends, but the trace reports only the first starting point.
   const backends = new Set(direction.paths.map(({ steps }) => steps[0]?.row.uuid));
   return (
     backends.size > 1 ||
@@ -100,13 +100,16 @@ function formatFinalAddresses(trace: TraceResult, name: DirectionName, { steps }
   return `${addresses.source} > ${addresses.destination}`;
 }
 
-/** Lists the causes of the obstacles in a trace that are certain, or of those that are not. */
+/**
+ * Lists the causes that block a packet in a trace. Returns the definite causes if `certain` is true, and the
+ * possible causes otherwise.
+ */
 export function listCauses(trace: TraceResult, certain: boolean): string[] {
   const obstacles = [...trace.forward.paths, ...trace.return.paths].flatMap((path) => path.obstacles);
   return [...new Set(obstacles.filter((one) => one.certain === certain).map(({ cause }) => cause))].sort();
 }
 
-/** Formats a flow and both answers. */
+/** Formats a flow with its results from the real packets and from `trace`. */
 export function formatComparison({ flow, packets, trace, result }: FlowComparison): string {
   const formatHeader = (header: PacketHeader | null) =>
     header === null
@@ -127,7 +130,10 @@ export function formatComparison({ flow, packets, trace, result }: FlowCompariso
   ].join("\n");
 }
 
-/** Formats a deployment. The commands that only connect ports are omitted, because the names imply them. */
+/**
+ * Formats a deployment. Commands that only connect ports are omitted, because the connections can be inferred
+ * from the names.
+ */
 export function formatDeployment({ encapsulations, hosts, steps }: PacketDeployment): string {
   return [
     `encapsulations: ${JSON.stringify(encapsulations ?? {})}`,

@@ -18,7 +18,10 @@ export interface GeneratedCase {
   readonly flows: readonly PacketFlow[];
 }
 
-/** An address to send flows to. The protocol and port are set if the address serves only those. */
+/**
+ * A destination address for flows. The protocol and port are set if the address accepts only that protocol
+ * and port.
+ */
 type Target = Pick<PacketFlow, "to"> & Partial<Pick<PacketFlow, "protocol" | "port">>;
 
 interface ZonePlan {
@@ -31,13 +34,16 @@ interface ZonePlan {
 }
 
 const VM_NETWORKS = [1, 2];
-/** The number of a network that exists only as NAT addresses and VIPs. Other zones need a static route to it. */
+/**
+ * The number of a network that contains only NAT addresses and VIPs. Other zones need a static route to this
+ * network.
+ */
 const VIRTUAL_NETWORK = 8;
 const PORTS = [80, 443];
 const PROTOCOLS = ["tcp", "tcp", "udp", "icmp"] as const;
 const DEFAULT_PREFIXES = { 4: "0.0.0.0/0", 6: "::/0" } as const;
 
-/** Returns the deployment for a seed. A larger `flowCount` only appends flows. */
+/** Returns the deployment for a seed. Increasing `flowCount` appends flows and changes nothing else. */
 export function generateCase(seed: number, flowCount: number): GeneratedCase {
   const generator = new DeploymentGenerator(seed);
   const deployment = generator.createDeployment();
@@ -48,7 +54,10 @@ class DeploymentGenerator {
   readonly #random: () => number;
   readonly #switches: readonly number[];
   readonly #zones: readonly ZonePlan[];
-  /** The address family of most rules and flows. Concentrating on one family makes rules interact. */
+  /**
+   * The address family that most rules and flows use. Rules are more likely to interact if they use the same
+   * family.
+   */
   readonly #mainFamily: IpFamily;
   readonly #hosts: PacketHost[] = [];
   /** The NAT addresses and VIPs. */

@@ -29,9 +29,9 @@ const SEEDS =
     : [Number(ONLY_SEED)];
 
 const MAX_UNKNOWN_SHARE = 0.05;
-/** An ambiguous verdict cannot be wrong, so it needs a limit too. */
+/** An ambiguous verdict can never be proved wrong, so the share of ambiguous verdicts is also limited. */
 const MAX_AMBIGUOUS_SHARE = 0.1;
-/** The minimum share of flows that work, and of flows that fail. */
+/** The minimum share of working flows. The same minimum applies to failing flows. */
 const MIN_OUTCOME_SHARE = 0.2;
 
 const isWrong = ({ result }: FlowComparison) => result.startsWith("wrong");

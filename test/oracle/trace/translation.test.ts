@@ -18,7 +18,10 @@ interface Case {
   readonly to: string;
   /** The verdicts for ICMP, UDP and TCP. */
   readonly verdicts: readonly string[];
-  /** The verdicts with OVN 23.03, if they differ. null means that the real packets alone decide. */
+  /**
+   * The verdicts for OVN 23.03, if they differ. If the value is null, the expected verdicts come only from
+   * the real packets.
+   */
   readonly oldVerdicts?: readonly string[] | null;
 }
 
@@ -36,7 +39,10 @@ const LOCAL_BACKEND = [
   "az2 lr-route-add lr2 10.1.8.0/24 169.254.1.1",
 ];
 
-/** Adds an SNAT rule whose external address az2 cannot route to. `column` refers to a set with `addresses`. */
+/**
+ * Adds an SNAT rule. Zone az2 has no route to the rule's external address. The NAT column given by `column`
+ * refers to an address set that contains `addresses`.
+ */
 function addUnroutedSnat(column: string, addresses: string): string[] {
   return [
     `az1 --id=@set create Address_Set name=external addresses="${addresses}"`,
@@ -45,7 +51,9 @@ function addUnroutedSnat(column: string, addresses: string): string[] {
   ];
 }
 
-/** Returns two zones that are attached to ts1 and ts2. `commands` run last. */
+/**
+ * Returns a deployment with two zones that are attached to ts1 and ts2. The commands in `commands` run last.
+ */
 function withSecondTransitSwitch(commands: readonly string[]): PacketDeployment {
   const deployment = twoZoneDeployment(["ic ts-add ts2"]);
   const attach = (n: number) => [

@@ -39,7 +39,7 @@ function getMaxLagMs(probeInterval = 0): number {
  */
 const MIN_PROGRESS_BYTES = 256 * 1024;
 
-/** The maximum number of rows of a committed transaction that are compared between the relay and the source. */
+/** The maximum number of rows to compare between the relay and the source for one committed transaction. */
 const MAX_COMPARED_ROWS = 10;
 
 const MISSING_WRITES_REASON = "does not show writes that the source has confirmed";
@@ -195,7 +195,10 @@ export class RelayManager {
     return { source, relay, schema, options, queryRelay, catchUp: () => this.waitForCatchUp(options) };
   }
 
-  /** Waits for a server to catch up. Returns the reason why it cannot be used as a relay, or null if it can. */
+  /**
+   * Waits for a server to catch up. Returns null if the server can be used as a relay. Otherwise, returns the
+   * reason for rejecting the server.
+   */
   async #findRejectionReason(comparison: RelayComparison): Promise<string | null> {
     const { model } = comparison.relay;
     if (model !== "relay") return `not a relay (service model: ${model ?? "unknown"})`;

@@ -1,4 +1,6 @@
-/** Detects a relay that serves another database than the source, such as an old copy of the database. */
+/**
+ * Detects a relay whose database is not the source's database. For example, the relay may serve an old copy.
+ */
 import type { JsonObject, JsonValue } from "../jsonrpc/json.ts";
 import { isJsonArray, isJsonObject, stringifyJson } from "../jsonrpc/json.ts";
 import type { DatabaseSchema } from "../schema/schema.ts";
@@ -47,7 +49,7 @@ export function hasSameDatabase(comparison: RelayComparison): Promise<boolean> {
 }
 
 /**
- * Checks whether the relay has the source's current contents of rows that the client wrote.
+ * Checks whether the rows that the client wrote have the same contents on the relay and on the source.
  *
  * @throws ConnectionError if either connection is lost; `signal.reason`.
  */
@@ -73,8 +75,9 @@ export async function showsCommittedRows(
 }
 
 /**
- * Runs a query on both servers and compares the given columns. A difference counts only if the source's reply
- * is the same before and after the relay's reply, because another client may change the rows in the meantime.
+ * Runs a query on both servers and compares the given columns. Another client may change the rows in the
+ * meantime, so the source is queried both before and after the relay. A difference counts only if both
+ * replies from the source are equal.
  */
 async function hasSameRows(
   { source, schema, catchUp, queryRelay, options }: RelayComparison,
@@ -88,7 +91,7 @@ async function hasSameRows(
   return stringifyJson(await source.request("transact", params, options)) !== stringifyJson(before);
 }
 
-/** Formats the selected rows of a `transact` reply, independently of the order of their columns. */
+/** Formats the selected rows of a `transact` reply. The column order does not affect the result. */
 function formatRows(reply: JsonValue, columns: readonly string[]): string {
   const results = (isJsonArray(reply) ? reply : []).map((result) => {
     const rows = isJsonObject(result) && isJsonArray(result["rows"]) ? result["rows"] : [];

@@ -64,8 +64,8 @@ function hasRouterOrSwitch(nb: OpenDatabase<"nb">, name: string): boolean {
 }
 
 /**
- * Selects the zone for a router given without one: the zone of `$OVN_NB_DB`, else the only configured zone,
- * else the only zone with a router or switch of that name.
+ * Selects the zone for a router that was specified without a zone. The order of preference is: the zone of
+ * `$OVN_NB_DB`, the only configured zone, and the only zone that has a router or switch with the given name.
  *
  * @throws CommandError if no zone or several zones match, or if a zone that could match is unreadable
  */
@@ -91,19 +91,19 @@ function inferZone(session: ChangeSession, router: string, environment: Environm
 /** Returns the name under which a router reserves addresses. */
 export const getReservationOwner = ({ zone, router }: AttachmentContext) => `${zone}/${router}`;
 
-/** The addresses that a router's port gets and gives up. */
+/** A change to the addresses that are reserved for a router's port. */
 export interface ReservationChange {
   readonly wanted: readonly string[];
-  /** The addresses of the router's other ports on the switch, which stay reserved. */
+  /** The addresses of the router's other ports on the switch. These addresses stay reserved. */
   readonly kept: readonly string[];
-  /** The existing switch port, which may already have some of the wanted addresses. */
+  /** The existing switch port. It may already have some of the requested addresses. */
   readonly port?: string | undefined;
 }
 
 /**
- * Builds the edit that reserves the wanted addresses for the router, and releases the router's other
- * reservations on the transit switch. An address that already has another owner is not reserved; validation
- * reports it.
+ * Builds an edit that reserves the requested addresses for the router and releases the router's other
+ * reservations on the transit switch. The edit skips any address that already has another owner. Validation
+ * reports such addresses.
  */
 export function buildReservationEdit(
   context: AttachmentContext,

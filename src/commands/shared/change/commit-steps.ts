@@ -8,14 +8,17 @@ import { describeEdit, getRowSignature } from "#core/change/index";
 import type { DatabaseName } from "#core/model/index";
 import type { ChangeSession, OpenDatabase } from "./session.ts";
 
-/** How long to wait for the controller to create prerequisite rows before the command creates them. */
+/**
+ * How long to wait for the controller to create prerequisite rows. After this time, the command creates the
+ * rows itself.
+ */
 const PREREQUISITE_WAIT_MS = 2000;
 
-/** Commits steps, and records which of them reached their databases. */
+/** Commits steps, and records which steps were written to their databases. */
 export class StepCommitter {
   /** The steps that have been committed and not rolled back, including those of earlier plans. */
   readonly written: PlanStep[] = [];
-  /** The step whose transaction may or may not have been committed, because the connection failed. */
+  /** The step whose outcome is unknown because the connection failed during its transaction. */
   uncertain: PlanStep | null = null;
   readonly #session: ChangeSession;
   readonly #timeoutMs: number;
@@ -39,7 +42,8 @@ export class StepCommitter {
       const rows = describeEdit(edit.database, await simulateEdit(edit, target));
       if (rows.length > 0 && rows.map(getRowSignature).join() !== planned)
         throw new ConflictError("the database changed after planning");
-      // The transaction is sent next. Its result is unknown if the connection then fails.
+      // The transaction is about to be sent. If the connection fails after this point, the outcome is
+      // unknown.
       this.uncertain = rows.length > 0 ? step : null;
       return rows.length > 0;
     };
@@ -55,8 +59,9 @@ export class StepCommitter {
   }
 
   /**
-   * Reverts the written steps that define a rollback, such as address reservations. Nothing is reverted after
-   * an uncertain step, which may depend on them. A step that cannot be reverted remains in `written`.
+   * Reverts the written steps that define a rollback, such as address reservations. If the outcome of a step
+   * is unknown, nothing is reverted, because that step may depend on the earlier steps. A step that cannot be
+   * reverted remains in `written`.
    */
   async rollBack(): Promise<void> {
     if (this.uncertain !== null) return;

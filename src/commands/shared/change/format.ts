@@ -1,4 +1,4 @@
-// Text and JSON output of the commands that write.
+// Text and JSON output for commands that modify databases.
 
 import { isOwnershipKey } from "#core/admin/manifest/index";
 import type { ChangePlan, ChangeProblem, PlanStep } from "#core/change/index";
@@ -13,7 +13,10 @@ import { buildCtlCommandLine } from "./ctl-command-line.ts";
 import type { ChangeSession } from "./session.ts";
 import type { Verification } from "./wait-for-outcome.ts";
 
-/** Keeps the impact on the screen when a plan deletes or restores thousands of routes. */
+/**
+ * The maximum number of rows to show per table. The limit keeps the impact summary visible when a plan
+ * deletes or restores thousands of routes.
+ */
 const MAX_ROWS_PER_TABLE = 50;
 
 /** A step of a plan, as it is shown and saved. */
@@ -63,7 +66,10 @@ export function formatPlan(
   return `${lines.join("\n")}\n`;
 }
 
-/** Replaces the keys in which `apply` records ownership with a note. `--json` and `--commands` show the keys. */
+/**
+ * Hides the ownership keys that `apply` writes, and shows a note instead. The keys are still shown with
+ * `--json` and `--commands`.
+ */
 function hideOwnershipRecords(row: RowDescription): RowDescription {
   const all = Object.entries(row.columns);
   const visible = all.filter(([column]) => !isOwnershipKey(column.slice(column.indexOf(":") + 1)));
@@ -104,7 +110,7 @@ const VERDICTS = {
   reverted: "Applied, but another client reverted it",
 } as const;
 
-/** Formats the result of verification. If the change is in effect, only the unplanned impact is listed. */
+/** Formats the verification result. If the change has taken effect, only its unplanned effects are listed. */
 export function formatVerification(
   { result, impact, problems }: Verification,
   plan: ChangePlan,

@@ -31,7 +31,7 @@ export function addWriteOptions(command: Command): Command {
   );
 }
 
-/** Adds the options that review, save and force a plan. */
+/** Adds the options for reviewing, saving and force-applying a plan. */
 export function addPlanOptions(command: Command): Command {
   return command
     .option("--force", "Apply the changes even if validation fails")

@@ -1,4 +1,5 @@
-// Saved plans. A file is never executed: the command plans again and requires the same result.
+// Saved plans. A plan file is never executed directly. Instead, the command computes the plan again and
+// requires it to match the saved plan.
 
 import { createHash } from "node:crypto";
 import { isJsonObject, parseJson } from "ovsdb-client-ts";
@@ -9,8 +10,8 @@ import { readInputFile } from "../files.ts";
 import { CommandError } from "../index.ts";
 
 /**
- * Returns a digest of everything that a reviewer approves: the rows, the impact and the errors. It identifies
- * the deployment by the UUID of its IC_NB_Global row, because the endpoint varies in a cluster.
+ * Returns a digest of everything that a reviewer approves: the rows, the impact and the errors. The digest
+ * identifies the deployment by the UUID of the IC_NB_Global row, because the endpoint can vary in a cluster.
  */
 export function computePlanDigest({ steps, impact, errors }: ChangePlan, { ic }: FleetState): string {
   const content = JSON.stringify([
@@ -23,9 +24,9 @@ export function computePlanDigest({ steps, impact, errors }: ChangePlan, { ic }:
 }
 
 /**
- * Reads the digest of a plan that `--out` has saved.
+ * Reads the digest of a plan that was saved with `--out`.
  *
- * @throws CommandError if the file is not a plan of this command
+ * @throws CommandError if the file does not contain a plan for this command
  */
 export function readPlanDigest(file: string, command: string): string {
   const text = readInputFile(file).toString("utf8");

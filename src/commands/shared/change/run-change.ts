@@ -1,7 +1,6 @@
-// The pipeline of all commands that write: plan, validate, show, confirm, apply and verify.
-//
-// Each step of a plan is one transaction, and a step that is already applied is omitted. An interrupted
-// command can therefore be run again.
+// The pipeline for all commands that modify databases: plan, validate, show, confirm, apply and verify.
+// Each step of a plan is one transaction, and steps that have already been applied are omitted. An
+// interrupted command can therefore be run again.
 
 import { OvsdbError } from "ovsdb-client-ts";
 import { ConflictError, PreconditionError } from "#core/admin/index";
@@ -25,16 +24,19 @@ import type { ChangeSession } from "./session.ts";
 import type { Verification } from "./wait-for-outcome.ts";
 import { waitForOutcome } from "./wait-for-outcome.ts";
 
-/** Limits replanning after concurrent changes. */
+/** The maximum number of planning attempts. Planning is repeated after a concurrent change. */
 const MAX_PLAN_ATTEMPTS = 100;
 
 export interface RunChangeOptions extends WriteOptions {
   /**
-   * Omits output, for commands that print their own: `unchanged` omits "No changes.", and `all` omits the plan
-   * and the result. Warnings and errors are always printed.
+   * The output to omit, for commands that print their own output. `unchanged` omits "No changes.", and `all`
+   * omits the plan and the result. Warnings and errors are always printed.
    */
   readonly omit?: "unchanged" | "all";
-  /** Receives the JSON output instead of standard output, for commands that embed it in their own document. */
+  /**
+   * A callback that receives the JSON output, which is then not printed. Commands use this callback to embed
+   * the output in their own JSON document.
+   */
   readonly onResult?: (result: object) => void;
 }
 
@@ -77,7 +79,7 @@ class ChangeRun {
   readonly #committer: StepCommitter;
   /** The most recent plan; null until planning has succeeded. */
   #prepared: PreparedPlan | null = null;
-  /** Reports of the steps of all plans so far. */
+  /** The step reports from all planning attempts so far. */
   readonly #reports = new Map<PlanStep, StepReport>();
 
   constructor(
@@ -170,7 +172,8 @@ class ChangeRun {
   }
 
   async #show({ request, plan, steps }: PreparedPlan): Promise<void> {
-    // Without a prompt, the result lists the manual steps a moment later.
+    // If there is no prompt, omit the manual steps here, because they are printed with the result shortly
+    // afterwards.
     const isReviewed = this.#options.dryRun === true || this.#options.yes !== true;
     const manualSteps = isReviewed ? (request.manualSteps ?? []) : [];
     const { json = false, omit, commands = false } = this.#options;
@@ -195,7 +198,7 @@ class ChangeRun {
   }
 
   async #decline(): Promise<number> {
-    // An earlier attempt may have written steps before it met a conflict.
+    // An earlier attempt may have committed some steps before a conflict occurred.
     await this.#committer.rollBack();
     printError(`${this.#describeProgress()}\n`);
     return this.#finish("planned", EXIT_STATUS.findings);

@@ -1,4 +1,5 @@
-// The connections of a write command. A zone is written through the connection that it was read from.
+// The connections used by a command that modifies databases. Reads and writes for a zone use the same
+// connection.
 
 import type { Replica } from "ovsdb-client-ts";
 import { OvsdbError } from "ovsdb-client-ts";
@@ -63,19 +64,19 @@ export class ChangeSession {
     const fleet = this.fleet();
     const index = fleet.getConfigIndex(zone);
     if (this.endpoints.zones[index]?.[database] != null) return this.#open(database, index);
-    // The name may be only the label of a zone that has been renamed.
+    // The name may be a label in the configuration for a zone that has since been renamed.
     for (const name of fleet.zones.keys())
       if (this.getZoneEndpoints(name)?.name === zone) this.#requireMatchingLabel(name);
-    // A zone from the environment has no name until its NB has been read.
+    // A zone that is configured through environment variables has no name until its NB has been read.
     const local = this.endpoints.zones.findIndex(({ name }) => name === null);
     if (local >= 0) this.#open("nb", local);
     throw createUnconfiguredZoneError(zone, this.endpoints.zones);
   }
 
   /**
-   * Returns the database that an edit writes.
+   * Returns the target database of an edit.
    *
-   * @throws CommandError if it cannot be read, or if its zone is configured under another name
+   * @throws CommandError if the database cannot be read, or if its zone is configured under another name
    */
   openTarget<D extends DatabaseName>({ database, zone }: DatabaseEdit<D>): OpenDatabase<D> {
     if (zone === null) return this.#open(database, null);
@@ -95,7 +96,10 @@ export class ChangeSession {
     return sb && isControllerRunning({ ...sb, timeout: toTimeoutMs(this.#timeout) });
   }
 
-  /** Refuses a zone whose label differs from its name, because the remotes may have been mixed up. */
+  /**
+   * Rejects a zone if its configured label differs from its name in NB, because the remotes may have been
+   * mixed up.
+   */
   #requireMatchingLabel(zone: string): void {
     const { name: label = null, nb = null } = this.getZoneEndpoints(zone) ?? {};
     if (label === null) return;
@@ -121,8 +125,10 @@ export class ChangeSession {
 /**
  * Connects to all databases, runs `work` and disconnects. Unreachable zones are marked as such.
  *
- * @param icTables if given, only these tables of the IC databases are read, and no zone is
- * @throws CommandError if the options are invalid, or instead of a `PreconditionError` or `OvsdbError`
+ * @param icTables if given, only these tables of the IC databases are read, and the zone databases are
+ * skipped
+ * @throws CommandError if the options are invalid. A `PreconditionError` or `OvsdbError` is also converted to
+ * a `CommandError`.
  */
 export function withChangeSession<T>(
   options: QueryOptions,

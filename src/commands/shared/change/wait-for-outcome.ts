@@ -8,11 +8,11 @@ import type { ChangeSession } from "./session.ts";
 
 /** How long to wait for a gateway to claim a port. A running ovn-controller needs less than a second. */
 const GATEWAY_CLAIM_WAIT_MS = 2000;
-/** How long a zone may be without an active controller, for example during a failover, before the wait ends. */
+/** How long to keep waiting while a zone has no active controller, for example during a failover. */
 const CONTROLLER_START_WAIT_MS = 2000;
 /** How long to watch for a client that reverts a change. kube-ovn rewrites its options every second. */
 const REVERT_WAIT_MS = 2000;
-/** How often the wait checks its time limits while no database changes. */
+/** The interval between timeout checks while the databases are unchanged. */
 const POLL_INTERVAL_MS = 250;
 /** How long to collect database updates before the state is evaluated again. */
 const BATCH_WINDOW_MS = 20;
@@ -43,7 +43,9 @@ const NOTHING_OBSERVED: Observation = {
   unclaimed: [],
 };
 
-/** Waits for the controllers, and then checks for new errors until they clear or the time is up. */
+/**
+ * Waits for the controllers, and then checks for new errors until the errors clear or the timeout expires.
+ */
 export async function waitForOutcome(
   session: ChangeSession,
   { outcome, unknownZones }: ChangePlan,
@@ -106,7 +108,7 @@ export async function waitForOutcome(
   }
 }
 
-/** Reports the zones with pending changes that have no active controller. */
+/** Reports the zones that have pending changes but no active controller. */
 async function findStoppedControllers(
   session: ChangeSession,
   pending: readonly ChangeProblem[],

@@ -44,8 +44,8 @@ export function getDefaultConfigPath(environment: Environment, systemPath = SYST
 }
 
 /**
- * Reads the config file given by `--config`, `$OVN_IC_CONFIG` or the default locations. Only a file in a
- * default location may be missing.
+ * Reads the config file from the path in `--config` or `$OVN_IC_CONFIG`, or from a default location. A
+ * missing file is an error unless a default location is used.
  *
  * @throws CommandError
  */
@@ -83,7 +83,7 @@ export function readConfig(path: string, required: boolean): FleetConfig {
   }
 }
 
-/** Returns the number of the line with the header `[zones.LABEL]`, or null if the file has no such line. */
+/** Returns the line number of the `[zones.LABEL]` header, or null if the file has no such header. */
 export function findZoneHeaderLine(path: string, label: string): number | null {
   const headers = [label, `"${label}"`, `'${label}'`].map((key) => `[zones.${key}]`);
   const lines = existsSync(path) ? readFileSync(path, "utf8").split("\n") : [];

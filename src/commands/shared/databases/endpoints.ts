@@ -40,7 +40,7 @@ export interface FleetEndpoints {
   readonly icNb: DatabaseEndpoint;
   readonly icSb: DatabaseEndpoint;
   readonly zones: readonly ZoneEndpoints[];
-  /** The config file that the endpoints may come from. The file need not exist. */
+  /** The config file that is searched for endpoints. The file does not have to exist. */
   readonly configPath?: string;
 }
 
@@ -89,7 +89,10 @@ export function createUnconfiguredZoneError(name: string, zones: readonly ZoneEn
   return new CommandError(`unknown zone "${toPrintable(name)}"\nhint: ${toPrintable(hint)}`);
 }
 
-/** Describes the edit that changes a zone's label, with the file and line if the config file has the label. */
+/**
+ * Describes how to change a zone's label. If the label is in the config file, the description includes the
+ * file and line number.
+ */
 export function describeRelabeling({ configPath }: FleetEndpoints, label: string, name: string): string {
   const line = configPath === undefined ? null : findZoneHeaderLine(configPath, label);
   return line === null

@@ -4,8 +4,8 @@ import type { TerminalPalette } from "../colours.ts";
 import { PLAIN_PALETTE } from "../colours.ts";
 
 /**
- * Formats a command so that it can be pasted into a shell. A trailing comment states where to run the command,
- * and a comment line above the command states its condition.
+ * Formats a command so that it can be pasted into a shell. A trailing comment states where to run the
+ * command. A comment line above the command states when to run it.
  */
 export function formatFixLines(fix: Fix, palette: TerminalPalette): string[] {
   const command = shellQuote(fix.argv) + formatComment(fix, palette);

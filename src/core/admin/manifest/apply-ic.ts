@@ -50,7 +50,10 @@ export function planIcApply(manifest: Manifest): DatabaseEdit<"icNb"> {
   });
 }
 
-/** Creates the missing rows, writes all columns except maps, and adds the maps to `declared`. */
+/**
+ * Creates the missing rows and writes all columns except map columns. The map columns are added to
+ * `declared`.
+ */
 function applyTransits(
   txn: AnyTransaction,
   manifest: Manifest,
@@ -94,8 +97,8 @@ function listPorts(txn: AnyTransaction, portTable: string, transit: AnyRow | und
 }
 
 /**
- * Plans the deletion of the rows that the manifest created and no longer lists. Apply this edit after
- * detaching the routers.
+ * Plans the deletion of rows that were created by the manifest but are no longer listed in it. Apply this
+ * edit after detaching the routers.
  */
 export function planIcPrune(manifest: Manifest): DatabaseEdit<"icNb"> {
   const owner = getManifestName(manifest);
@@ -123,7 +126,7 @@ export function planIcPrune(manifest: Manifest): DatabaseEdit<"icNb"> {
   });
 }
 
-/** Returns the names of the rows in IC-NB that the manifest created and no longer lists. */
+/** Returns the names of IC-NB rows that were created by the manifest but are no longer listed in it. */
 export function listObsoleteIcObjects(
   transaction: Transaction<Schemas["icNb"]>,
   manifest: Manifest,
@@ -148,7 +151,10 @@ export function listObsoleteIcObjects(
   return names;
 }
 
-/** Selects the rows that the manifest `owner` created and whose names are not keys of `declared`. */
+/**
+ * Selects the rows that were created by the manifest named `owner`, except for rows whose names are keys of
+ * `declared`.
+ */
 function selectObsolete(
   table: string,
   rows: readonly AnyRow[],

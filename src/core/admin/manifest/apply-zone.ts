@@ -20,7 +20,7 @@ export interface ZoneRequest {
   readonly owner: string;
   /** Empty if the manifest omits the zone. */
   readonly spec: ZoneManifest;
-  /** Whether to delete the attachments that the manifest created and no longer lists. */
+  /** Whether to delete attachments that were created by the manifest but are no longer listed in it. */
   readonly prune: boolean;
   /** The zone's interconnection gateways, in order of preference. */
   readonly defaultGateways: readonly GatewayPriority[];
@@ -74,8 +74,9 @@ function applyZone(
   for (const [name, priorities] of Object.entries(spec.ha_chassis_groups ?? {}))
     applyChassisGroup(txn, owner, name, priorities ?? {});
 
-  // An omitted attachment keeps its filters until it is pruned, and so do its omitted router and zone.
-  // Otherwise the attachment would start to exchange the filtered routes.
+  // An attachment that is omitted from the manifest keeps its filters until it is pruned. Its router and zone
+  // also keep their filters if they are omitted. Otherwise the attachment would start to exchange the
+  // filtered routes.
   const retained = new Set<Uuid>();
   for (const { router, transitSwitch, port } of listObsoleteAttachments(txn, owner, attachments))
     if (prune) removeAttachment(txn, router.name, transitSwitch, port.name);
@@ -94,7 +95,10 @@ function applyZone(
       }
 }
 
-/** Creates or updates an attachment, except for its options. `index` is its position in `attachments`. */
+/**
+ * Creates or updates an attachment, but does not set its options. `index` is the attachment's position in
+ * `attachments`.
+ */
 function applyAttachment(
   txn: NbTransaction,
   { zone, owner, defaultGateways }: ZoneRequest,
@@ -143,7 +147,9 @@ function applyAttachment(
   return result.routerPort;
 }
 
-/** Shifts the chassis by `offset` priorities, so that consecutive ports are active on different chassis. */
+/**
+ * Rotates the chassis order by `offset` positions, so that consecutive ports are active on different chassis.
+ */
 function rotateGateways(gateways: readonly GatewayPriority[], offset: number): GatewayPriority[] {
   return gateways.map(({ chassis, priority }, i) => ({
     chassis: gateways[(i + offset) % gateways.length]?.chassis ?? chassis,
@@ -170,7 +176,7 @@ function isDeclared(
   );
 }
 
-/** Returns the attachments that the manifest `owner` created and no longer lists. */
+/** Returns the attachments that were created by the manifest named `owner` but are no longer listed in it. */
 function listObsoleteAttachments(txn: NbTransaction, owner: string, desired: readonly DesiredAttachment[]) {
   const routerByPort = new Map(
     [...txn.rows("Logical_Router")].flatMap((router) => router.ports.map((uuid) => [uuid, router])),
@@ -191,7 +197,10 @@ function listObsoleteAttachments(txn: NbTransaction, owner: string, desired: rea
   });
 }
 
-/** Deletes the switch ports that the manifest `owner` created and whose router port no longer exists. */
+/**
+ * Deletes each switch port that was created by the manifest named `owner` if the corresponding router port no
+ * longer exists.
+ */
 function pruneOrphanedSwitchPorts(txn: NbTransaction, owner: string): void {
   for (const { _uuid, other_config, ports } of [...txn.rows("Logical_Switch")]) {
     if (!other_config.has("interconn-ts")) continue;
@@ -225,8 +234,9 @@ function applyChassisGroup(
 }
 
 /**
- * Plans the deletion of the unused HA chassis groups that the manifest created and no longer lists. This needs
- * a separate transaction, because the server refuses to delete a group together with its last port.
+ * Plans the deletion of unused HA chassis groups that were created by the manifest but are no longer listed
+ * in it. The deletion needs a separate transaction, because the server refuses to delete a group together
+ * with the last port that uses the group.
  */
 export function planChassisGroupPrune(request: ZoneRequest): DatabaseEdit<"nb"> {
   const fill = (txn: NbTransaction): void => {
@@ -245,7 +255,10 @@ function listObsoleteChassisGroups(txn: NbTransaction, { owner, spec }: ZoneRequ
   );
 }
 
-/** Returns the names of the router ports and unused HA chassis groups that the manifest created and no longer lists. */
+/**
+ * Returns the names of router ports and unused HA chassis groups that were created by the manifest but are no
+ * longer listed in it.
+ */
 export function listObsoleteZoneObjects(
   txn: NbTransaction,
   request: ZoneRequest,

@@ -99,7 +99,7 @@ function exportPriorities(
   return toSortedRecord(gateways.map(({ chassis_name, priority }) => [chassis_name, priority] as const));
 }
 
-/** Checks whether a key records the state of a tool instead of configuration. */
+/** Checks whether a key stores a tool's internal state rather than configuration. */
 function isBookkeepingKey(key: string): boolean {
   return isOwnershipKey(key) || isReservationKey(key) || key.startsWith("incus-allocation-");
 }

@@ -1,6 +1,7 @@
 /**
- * Records in the database which rows a manifest created and which map keys it changed. A key that the manifest
- * no longer lists returns to its earlier value, so that applying the previous manifest is a rollback.
+ * Tracks the rows that a manifest created and the map keys that it changed. These records are stored in the
+ * database. When a key is removed from the manifest, the key's earlier value is restored. Applying the
+ * previous manifest therefore rolls back a change.
  */
 import type { OvsSchema, Transaction, Uuid } from "ovsdb-client-ts";
 import { DRAINED_OPTION, isDrained } from "#core/model/index";
@@ -16,16 +17,16 @@ export const CREATOR_KEY = "ovn-ic-apply";
  */
 const RECORD_PREFIX = `${CREATOR_KEY}:`;
 
-/** The option that a drain overrides. */
+/** The option that is overridden while a zone is drained. */
 export const ADVERTISE_OPTION = "ic-route-adv";
 
 /** A transaction without table types, so that the same code can edit several tables. */
 export type AnyTransaction = Transaction<OvsSchema>;
 
-/** The keys that a manifest lists for one row, by column. */
+/** The keys that a manifest declares for one row, grouped by column. */
 export type DeclaredKeys = Readonly<Record<string, KeyValues | undefined>>;
 
-/** Checks whether a key is a creator mark or an ownership record. */
+/** Checks whether a key records which manifest created a row or which manifest owns another key. */
 export function isOwnershipKey(key: string): boolean {
   return key === CREATOR_KEY || key.startsWith(RECORD_PREFIX);
 }
@@ -45,7 +46,7 @@ export function getCreator(table: string, row: Readonly<Record<string, unknown>>
   return toMap(row[getRecordColumn(table)]).get(CREATOR_KEY);
 }
 
-/** Returns a zone's options as they are after `az undrain`. */
+/** Returns the options that a zone would have after `az undrain`. */
 export function getUndrainedOptions(options: ReadonlyMap<string, string>): Map<string, string> {
   const result = new Map(options);
   result.delete(DRAINED_OPTION);

@@ -57,8 +57,9 @@ export interface FleetCheck extends CheckMetadata {
    */
   readonly skipReason?: (fleet: FleetState) => string | null;
   /**
-   * Returns the findings of the check. `fleet` omits the databases of inconsistent zones (see
-   * `findInconsistentZones`) and the options that a zone's controller ignores. `rawFleet` includes both.
+   * Returns the check's findings. `fleet` omits the databases of inconsistent zones (see
+   * `findInconsistentZones`). It also omits the options that a zone's controller ignores. `rawFleet` includes
+   * those databases and options.
    */
   readonly find: (fleet: FleetState, rawFleet: FleetState) => Iterable<Finding>;
 }

@@ -1,4 +1,7 @@
-/** A framework for checks that report policies and src-ip routes that divert traffic to other zones. */
+/**
+ * A framework for checks that report diversions. A diversion is a policy or src-ip route that overrides a
+ * route to another zone.
+ */
 import type { Fix } from "#core/diagnostics/fixes";
 import { nbctlFix, uniqueNameOrUuid } from "#core/diagnostics/fixes";
 import { groupByKeys, isLearnedRoute, memoizeByRow, routerRef } from "#core/model/index";
@@ -64,7 +67,7 @@ const getDiversionsByRouter = memoizeByRow(({ view }: LoadedZone) =>
   ),
 );
 
-/** The priority of the policies with which kube-ovn reroutes each pod's traffic to a gateway. */
+/** The priority of the kube-ovn policies that reroute each pod's traffic to a gateway. */
 const KUBE_OVN_GATEWAY_PRIORITY = 29000;
 
 function classifyDiversion(router: LogicalRouter, { policy, effect, routes }: Diversion): DiversionClass {
@@ -75,15 +78,15 @@ function classifyDiversion(router: LogicalRouter, { policy, effect, routes }: Di
   return isKubeOvn && routes.every(({ route }) => isLearnedRoute(route)) ? "kube-ovn" : "policy";
 }
 
-/** No fix is suggested for more than this number of routes. */
+/** The maximum number of routes in one fix. If more routes are affected, no fix is suggested. */
 const MAX_ROUTES_PER_FIX = 20;
 
 /** Highest policy priority, per ovn-nb(5). */
 const MAX_POLICY_PRIORITY = 32767;
 
 /**
- * Suggests policies that send the traffic to the other zones again. A new policy takes precedence over all
- * policies of lower priority, so nothing is suggested if one of those policies drops packets.
+ * Suggests policies that restore the flow of traffic to the other zones. A new policy takes precedence over
+ * all lower-priority policies, so nothing is suggested if a lower-priority policy drops packets.
  */
 function suggestExemptions(
   { name: zone, view }: LoadedZone,
@@ -96,7 +99,8 @@ function suggestExemptions(
   const isConflicting = ({ priority: other, action }: PolicyRule) =>
     Number(other) <= priority && action !== "allow" && (action !== "reroute" || Number(other) === priority);
   const policies = listPolicies(view, router);
-  // Any existing policy could take precedence over the reroute that counters a src-ip route.
+  // A src-ip route is overridden with a new reroute policy, but any existing policy could take precedence
+  // over the new policy.
   const conflicts = policy === null ? policies.length > 0 : policies.some(isConflicting);
   if (nexthops.length === 0 || conflicts) return [];
   if (byNetwork.size > MAX_ROUTES_PER_FIX || priority > MAX_POLICY_PRIORITY) return [];

@@ -60,8 +60,8 @@ export function omitOvnDifferences<C extends Change>(view: ZoneView, changes: re
 }
 
 /**
- * Matches the deletion of a learned route that is still advertised and that the zone's controller accepts. This
- * includes a second copy of a route.
+ * Matches the deletion of a learned route if the route is still advertised and the zone's controller accepts
+ * it. Also matches the deletion of a duplicate of such a route.
  */
 function isMaintainedLearnedRoute({ table, action, uuid }: Change, view: ZoneView): boolean {
   if (table !== "Logical_Router_Static_Route" || action !== "delete") return false;
@@ -110,7 +110,10 @@ function isPortWithoutRouterPort({ table, action, name }: Change, view: ZoneView
   return port?.type === "router" && !port.options.has("router-port");
 }
 
-/** Matches a new IPv6 route if an IPv6 deny list entry is not longer. Old releases compare only the lengths. */
+/**
+ * Matches a new IPv6 route if its prefix is at least as long as the prefix of an IPv6 deny list entry. Old
+ * OVN releases compare only the prefix lengths.
+ */
 function isBlockedByIpv6DenyList({ action, columns }: Change, view: ZoneView): boolean {
   const prefix = action === "insert" ? parsePrefix(String(columns.ip_prefix?.new)) : null;
   if (prefix?.family !== 6) return false;
@@ -118,7 +121,10 @@ function isBlockedByIpv6DenyList({ action, columns }: Change, view: ZoneView): b
   return prefixes.some(({ family, length }) => family === 6 && length <= prefix.length);
 }
 
-/** Matches a route that a router with several ports on one transit switch already advertises on that switch. */
+/**
+ * Matches a duplicate advertisement: the router has several ports on one transit switch, and the route is
+ * already advertised on that switch.
+ */
 function isSecondAdvertisement({ table, action, columns }: Change, view: ZoneView): boolean {
   if (table !== "Route" || action !== "insert") return false;
   const [prefix, transitSwitch] = [String(columns.ip_prefix?.new), String(columns.transit_switch?.new)];

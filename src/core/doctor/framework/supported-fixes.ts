@@ -3,8 +3,8 @@ import { detectController, getNorthdVersion, getOptionRelease, supportsOption } 
 import type { FleetState } from "#core/state/fleet-state";
 
 /**
- * Omits the fixes that set an option that the zone's controller ignores. If support for the option is not
- * certain, adds a condition to the fix.
+ * Omits a fix if it sets an option that the zone's controller ignores. Adds a condition to the fix if it is
+ * uncertain whether the controller supports the option.
  */
 export function selectSupportedFixes({ zones }: FleetState, fixes: readonly Fix[]): Fix[] {
   return fixes.flatMap((fix) => {

@@ -32,7 +32,8 @@ export interface ZoneDryRun {
 
 /**
  * Runs all reconcilers on a zone without writing to the databases. The result is shared by all checks that
- * run on that zone. If the zone runs OVN's controller, changes that it would not make are omitted.
+ * run on that zone. If the zone runs OVN's controller, the result includes only the changes that OVN's
+ * controller would also make.
  */
 export function dryRunZone(view: ZoneView): ZoneDryRun {
   const diagnostics = new Map<string, Diagnostic>();

@@ -4,9 +4,9 @@ import type { ZoneView } from "#core/model/index";
 import type { LogicalSwitchPort } from "#core/schema/nb";
 
 /**
- * Returns all but one of the switch ports that are connected to a router port. The port to keep is the one
- * named after the zone, because Incus leaves the old port behind when a zone is renamed. Otherwise it is the
- * port that ovn-northd uses.
+ * Returns the extra switch ports that are connected to a router port, that is, all except the one to keep. If
+ * a port is named after the zone, that port is kept, because Incus leaves the old port behind when a zone is
+ * renamed. Otherwise, the port that ovn-northd uses is kept.
  */
 export function listExtraSwitchPorts(view: ZoneView, routerPort: string): LogicalSwitchPort[] {
   const peer = view.sbIndexes.portByName.get(routerPort)?.options.get("peer");

@@ -1,4 +1,4 @@
-/** Recognizes zones that use static routes instead of the route exchange. */
+/** Detects zones that use static routes instead of advertising and learning routes. */
 import type { ZoneView } from "#core/model/index";
 import { listAttachedTransitSwitches } from "#core/model/index";
 import { parseAddress } from "#core/net/prefix";
@@ -28,8 +28,8 @@ function hasTransitReroutePolicy(view: ZoneView, router: LogicalRouter): boolean
 }
 
 /**
- * Checks whether every readable zone that shares a transit switch with `zone` uses static routes. If no such
- * zone is readable, the zone's own routes decide.
+ * Checks whether all neighbors of `zone` use static routes. A neighbor is a readable zone that shares a
+ * transit switch with `zone`. If there are no neighbors, checks whether `zone` itself uses static routes.
  */
 export function isReachedByStaticRoutes(zone: LoadedZone, { zones }: FleetState): boolean {
   const listSwitches = (view: ZoneView) =>

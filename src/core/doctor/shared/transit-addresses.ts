@@ -28,8 +28,8 @@ function listAddresses(ports: readonly PortBinding[], family: 4 | 6): Prefix[] {
 }
 
 /**
- * Returns the most common network of an IP family among a transit switch's ports. If several networks are
- * equally common, the tie is broken by sorting their prefixes, so that every zone gets the same result.
+ * Returns the most common network among a transit switch's ports, for the given IP family. Ties are broken by
+ * sorting the prefixes, so that every zone gets the same result.
  */
 export function findCommonNetwork(view: ZoneView, transitSwitch: string, family: 4 | 6): Prefix | undefined {
   return rankNetworksByUsage(listAddresses(view.icSbIndexes.portBySwitch.find(transitSwitch), family))[0];
@@ -70,7 +70,7 @@ export function buildNetworkCommands(port: string, added: string, removed?: stri
   return [build("add", added), ...(removed === undefined ? [] : [build("remove", removed)])];
 }
 
-/** Joins `ovn-nbctl` commands into one transaction, and marks the placeholders that it contains. */
+/** Joins `ovn-nbctl` commands into one transaction, and marks the placeholders in the commands. */
 export function buildAddressFix(zone: string, commands: readonly string[][]): Fix {
   const argv = commands.flatMap((command) => ["--", ...command]).slice(1);
   const placeholders = ["PORT", "MAC", "ADDRESS", "OLD_ADDRESS"].filter((word) =>

@@ -167,7 +167,7 @@ test("recognizes every route option in the manual page", () => {
   fixture.set("az1.nb", "Logical_Router", "lr1", {
     options: Object.fromEntries(options.map((option) => [option, ""])),
   });
-  // All options are set in one row, so some of them are reported as belonging in another table.
+  // The test sets all options in one row, so doctor reports that some options belong in another table.
   const problems = findProblems(fixture).filter(({ code }) => code === "IC0509");
   expect(problems.filter(({ text }) => !text.includes("which applies only to"))).toEqual([]);
 });

@@ -206,7 +206,7 @@ export class FleetFixture {
     return rows;
   }
 
-  /** Makes a zone look as if OVN's controller of a release, such as `23.03.1`, had always run it. */
+  /** Makes a zone look as if it had always run OVN's controller from the given release, such as `23.03.1`. */
   runOvnController(zone: "az1" | "az2", release: string): this {
     if (release < "23.09") this.set("ic.sb", "Route", zone, { external_ids: { "lr-id": undefined } });
     return this.set(`${zone}.nb`, "NB_Global", zone, {

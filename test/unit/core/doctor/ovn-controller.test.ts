@@ -1,4 +1,4 @@
-// Tests that doctor and route explain judge a zone by its rows and by the controller that runs the zone.
+// Tests that `doctor` and `route explain` evaluate a zone based on its rows and on which controller it runs.
 import { expect, test } from "vitest";
 import { formatRouteVerdict } from "#commands/shared/format/route-explanation";
 import { DOCTOR_CHECKS, runChecks } from "#core/doctor/index";

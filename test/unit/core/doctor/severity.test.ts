@@ -1,4 +1,4 @@
-// Tests that the severity of a finding follows its effect on traffic.
+// Tests that a finding's severity reflects the effect on traffic.
 import { expect, test } from "vitest";
 import { findProblems, subtractProblems } from "#core/change/new-problems";
 import { DOCTOR_CHECKS, runChecks } from "#core/doctor/index";

@@ -1,4 +1,5 @@
-// Tests that fixes suit the ports and routers as they are, and that risky fixes are not automatic.
+// Tests that suggested fixes match the current configuration of ports and routers, and that risky fixes are
+// not automatic.
 import { expect, test } from "vitest";
 import { listFixEdits } from "#core/diagnostics/automatic-fixes";
 import { DOCTOR_CHECKS, runChecks } from "#core/doctor/index";

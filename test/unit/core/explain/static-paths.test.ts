@@ -1,4 +1,4 @@
-// Tests how `route explain` treats static routes over a transit switch, and src-ip routes.
+// Tests how `route explain` treats src-ip routes and static routes that cross a transit switch.
 import { expect, test } from "vitest";
 import {
   collectStoredPrefixes,
@@ -9,7 +9,7 @@ import {
 import { FleetState, filterFleetDumps } from "#core/state/fleet-state";
 import { FleetFixture } from "../doctor/fleet-fixture.ts";
 
-/** Explains a prefix for az1 from only the rows that the command reads. */
+/** Explains a prefix for az1, using only the rows that the command reads. */
 function explain({ dumps }: FleetFixture, text: string) {
   const stored = collectStoredPrefixes(filterFleetDumps(dumps, PREFIX_TABLES));
   const fleet = new FleetState(filterFleetDumps(dumps, selectTablesForNetwork(stored, text)));

@@ -1,4 +1,5 @@
-// Zone status computed from fixture rows. checks.test.ts compares status with doctor for every check.
+// Tests the zone status that is computed from fixture rows. In addition, checks.test.ts compares `status`
+// with `doctor` for every check.
 import { expect, test } from "vitest";
 import { selectPalette } from "#commands/shared/colours";
 import { formatStatus } from "#commands/status/format";
@@ -124,7 +125,7 @@ test("zones that exchange no routes are degraded, and healthy once they have sta
   expect(getStatus(fixture.dumps).zones).toMatchObject([healthy, healthy]);
 });
 
-/** Returns a fixture in which az2 has the given options, and its route is withdrawn from az1. */
+/** Returns a fixture in which az2 has the given options, and az2's route has been withdrawn from az1. */
 function withdrawAz2(options: Record<string, string>): FleetFixture {
   return new FleetFixture()
     .set("az2.nb", "NB_Global", "az2", { options: { "ic-route-learn": "true", ...options } })

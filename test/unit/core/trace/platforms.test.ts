@@ -1,4 +1,4 @@
-/** Traces through the rows that platforms add: default routes, policies and Neutron names. */
+/** Tests tracing with the configuration that platforms add: default routes, policies and Neutron names. */
 import { expect, test } from "vitest";
 import { FleetState } from "#core/state/fleet-state";
 import { findTraceEndpoints } from "#core/trace/index";
@@ -6,7 +6,7 @@ import type { FleetFixture } from "../doctor/fleet-fixture.ts";
 import { buildUnreachable } from "../state/dump-fixtures.ts";
 import { createFleetWithVms, runTrace, summarizeVerdict } from "./fixtures.ts";
 
-/** Gives lr1 a default route to a node on ls1. Unless `isLearned` is set, az1 filters the route of az2. */
+/** Gives lr1 a default route via a node on ls1. Unless `isLearned` is set, az1 filters out az2's route. */
 function createFleetWithUplink(isLearned = false): FleetFixture {
   const fixture = createFleetWithVms()
     .add("az1.nb", "Logical_Switch_Port", { name: "node", addresses: ["aa:aa:aa:aa:01:fe 10.0.1.254"] })

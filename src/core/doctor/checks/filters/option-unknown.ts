@@ -6,7 +6,10 @@ import { findClosestMatch } from "#core/util/nearest";
 
 const KNOWN_OPTIONS = [...ROUTE_OPTIONS, STRICT_OPTION];
 
-/** The tables in which an option has an effect. An option that is not listed has an effect in all three. */
+/**
+ * The tables in which each option takes effect. An option that is not listed takes effect in NB_Global,
+ * Logical_Router and Logical_Router_Port.
+ */
 const OPTION_TABLES: readonly (readonly [option: RegExp, tables: readonly string[]])[] = [
   [/^ic-(strict|route-(denylist|blacklist|(adv|learn)(-default|-lb)?))$/, ["NB_Global"]],
   [/^ic-route-(filter-(adv|learn)|deny-adv|ipv4-next-hop-ipv6)$/, ["Logical_Router", "Logical_Router_Port"]],

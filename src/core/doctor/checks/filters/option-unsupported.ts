@@ -18,7 +18,7 @@ export const optionUnsupported: FleetCheck = {
       if (view === null || fleet.zones.get(name)?.view === null) continue;
       for (const ignored of listIgnoredOptions(view)) {
         const { table, uuid, option, value } = ignored;
-        // An empty or false value requests nothing.
+        // An empty or false value does not enable the option.
         if (/^(false|)$/i.test(value)) continue;
         const since = getOptionRelease(option, table);
         yield {
@@ -37,7 +37,8 @@ export const optionUnsupported: FleetCheck = {
 
 function suggestFixes(zone: Pick<LoadedZone, "name" | "view">, ignored: OptionRef): Fix[] {
   const remove = removeOptionFix(zone, ignored, ignored.option);
-  // OVN before 24.03 compares only the length of an IPv6 entry, which would block unrelated routes.
+  // Before 24.03, OVN compares only the prefix length of an IPv6 entry, so the entry would block unrelated
+  // routes.
   const isMisread = ignored.value.includes(":") && !hasOvnBehavior(detectController(zone.view), "24.03");
   if (ignored.option !== "ic-route-denylist" || ignored.table !== "NB_Global" || isMisread)
     return [{ ...remove, condition: "the option is not needed" }];

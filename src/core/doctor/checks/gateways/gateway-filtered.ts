@@ -9,7 +9,8 @@ export const gatewayFiltered = defineDiagnosticCheck({
   title: "a zone's gateway filter or limit rejects a remote gateway",
   reasons: ["encap-filter", "too-many-gateways"],
   formatMessage: insertZoneName,
-  // The rejection is configured, so it is not an error even if it cuts off a port.
+  // The configuration explicitly rejects the gateway, so this is not an error even if a port loses
+  // connectivity.
   getSeverity: ({ subject }, { view }) => {
     const isUsed = [...view.icSb.Port_Binding].some(
       ({ gateway, logical_port: port }) =>

@@ -44,7 +44,10 @@ function listEncapTypes({ icSb }: ZoneView, { encaps }: Gateway): string[] {
   return encaps.flatMap((uuid) => icSb.Encap.get(uuid)?.type ?? []);
 }
 
-/** Finds two active gateways of a datapath that are in different zones and have only VXLAN in common. */
+/**
+ * Finds two active gateways on a datapath that are in different zones and whose only common encapsulation is
+ * VXLAN.
+ */
 function findVxlanPair(ic: ZoneView, datapath: string): readonly [Gateway, Gateway] | null {
   const names = new Set(ic.icSbIndexes.portBySwitch.find(datapath).map(({ gateway }) => gateway));
   const gateways = [...names]

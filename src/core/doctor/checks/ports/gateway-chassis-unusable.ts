@@ -35,7 +35,10 @@ export const gatewayChassisUnusable: ZoneCheck = {
   },
 };
 
-/** Returns why a chassis cannot serve a transit port, or null if it can or if IC0405 reports the chassis. */
+/**
+ * Returns the reason why a chassis cannot serve a transit port. Returns null if the chassis is usable or if
+ * check IC0405 already reports the chassis.
+ */
 function describeUnusableChassis(view: ZoneView, port: LogicalRouterPort, name: string): string | null {
   const chassis = view.sbIndexes.chassisByName.get(name);
   if (chassis === undefined) return "does not exist in the zone's SB";

@@ -24,7 +24,7 @@ export const portBindingOutdated: ZoneCheck = {
   title: "a controller has not propagated the new gateway or address of a transit port",
   *findIn(zone, { changes }) {
     const { name, view } = zone;
-    // Check IC0107 reports a zone that has not registered any gateway.
+    // A zone that has not registered any gateway is reported by check IC0107.
     if (view.zone === null || listUnregisteredGateways(zone).length > 0) return;
     const isImportable = (gateway: string) =>
       view.sbIndexes.chassisByName.has(gateway) ||
@@ -56,7 +56,7 @@ function describeOwnPort(view: ZoneView, port: PortBinding): string | null {
   const routerPort = view.nbIndexes.switchPortByName.get(port.logical_port)?.options.get("router-port");
   if (routerPort === undefined) return null;
   const chassis = view.sb.Chassis.get(view.sbIndexes.portByName.get(`cr-${routerPort}`)?.chassis ?? "");
-  // Checks IC0404 and IC0405 report a port that is not bound to an interconnection gateway.
+  // A port that is not bound to an interconnection gateway is reported by checks IC0404 and IC0405.
   if (chassis === undefined || !isTrue(chassis.other_config.get("is-interconn"))) return null;
   const actual = readSbLocation(view, chassis._uuid, view.sbIndexes.portByName.get(routerPort)?.mac[0]);
   return describeDifference(actual, readIcLocation(view, port), "IC-SB");
@@ -88,7 +88,10 @@ function parseMac(address: string): string {
   return hostKey(parsePortAddresses(address)?.mac ?? "") ?? "";
 }
 
-/** Describes how the copy in the database `place` differs from the actual location, or returns null. */
+/**
+ * Describes how the port location recorded in the database `place` differs from the actual location. Returns
+ * null if there is no difference to report.
+ */
 function describeDifference(actual: PortLocation, copy: PortLocation, place: string): string | null {
   if (actual.gateway !== copy.gateway)
     return `is on gateway ${actual.gateway}, but ${place} has ${copy.gateway || "no gateway"}`;

@@ -10,7 +10,7 @@ import {
   routerRef,
 } from "#core/model/index";
 
-/** The gateways of other zones are chassis in the zone's SB, so a CMS can select them by mistake. */
+/** Other zones' gateways appear as chassis in this zone's SB, so a CMS can select them by mistake. */
 export const portOnRemoteChassis: ZoneCheck = {
   code: "IC0417",
   name: "port-on-remote-chassis",
@@ -35,7 +35,7 @@ export const portOnRemoteChassis: ZoneCheck = {
       for (const port of listRouterPorts(view, router)) {
         const gateways = listPortGateways(view, port).map(({ chassis }) => chassis);
         const remote = gateways.filter(isRemote);
-        // Check IC0415 reports transit ports.
+        // Transit ports are reported by check IC0415.
         if (remote.length === 0 || listInterconnectionPorts(view, router).includes(port)) continue;
         const active = view.sb.Chassis.get(view.sbIndexes.portByName.get(`cr-${port.name}`)?.chassis ?? "");
         const isClaimed = active !== undefined && isLocalChassis(view, active.name);

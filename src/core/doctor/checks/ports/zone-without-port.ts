@@ -59,8 +59,8 @@ function findSwitchWithSubnet({ icSb, icNbIndexes }: ZoneView, port: LogicalRout
 }
 
 /**
- * Reattaches a port to `knownSwitch`, or else to an unused transit switch, which may have to be created. An
- * unused switch that is meant for another subnet is not suggested.
+ * Reattaches a port to `knownSwitch`. If no switch is known, uses an unused transit switch, which may have to
+ * be created first. An unused switch that is intended for another subnet is not suggested.
  */
 function reattachFixes(
   { name: zone, view }: LoadedZone,

@@ -36,8 +36,8 @@ export const duplicatePrefix: FleetCheck = {
 };
 
 /**
- * Checks whether a route comes from a static route whose next hop is in another zone that advertises the same
- * network. Traffic then reaches that zone on either path.
+ * Checks whether an IC-SB route originates from a static route whose next hop is in another zone, and whether
+ * that other zone advertises the same network. If so, both paths lead to the other zone.
  */
 function leadsToAdvertiser(fleet: FleetState, route: Route, byZone: ReadonlyMap<string, Route>): boolean {
   if (route.origin !== "static" || byZone.size < 2) return false;

@@ -24,8 +24,9 @@ interface Hop {
 }
 
 /**
- * Finds static routes to another zone whose router sends the traffic back, through a learned or static route
- * to the same network. A connected route, a more specific route or a policy can break the loop.
+ * Finds routing loops between two zones. In such a loop, a static route sends traffic to a router in another
+ * zone, and that router sends the traffic back through a learned or static route to the same network. A
+ * connected route, a more specific route or a policy can break the loop.
  */
 export const routeLoop: ZoneCheck = {
   code: "IC0619",
@@ -64,7 +65,7 @@ export const routeLoop: ZoneCheck = {
   },
 };
 
-/** Lists the next router's routes that return a packet to `route`. */
+/** Lists the routes on the next-hop router that send a packet back to `route`. */
 function listReturnHops(
   fleet: FleetState,
   view: ZoneView,
@@ -83,7 +84,10 @@ function listReturnHops(
   );
 }
 
-/** Lists the routes that the router behind a transit next hop selects, unless a policy certainly intervenes. */
+/**
+ * Lists the routes that the next-hop router on a transit switch selects. Omits a route if a policy is certain
+ * to override it.
+ */
 function listNextHops(
   { ic, zones }: FleetState,
   from: ZoneView,

@@ -51,8 +51,8 @@ export const routeTableWithoutLearned: ZoneCheck = {
 };
 
 /**
- * Finds a route to another zone that a route table lacks. The table does not lack the route if the table has
- * its own route to the same network, or any route that leads the traffic to a transit switch.
+ * Finds a route to another zone that is missing from a route table. The route does not count as missing if
+ * the table has its own route to the same network, or any route that sends the traffic to a transit switch.
  */
 function findMissingRoute(view: ZoneView, router: LogicalRouter, table: string): TransitRoute | undefined {
   for (const candidate of listTransitRoutes(view, router)) {

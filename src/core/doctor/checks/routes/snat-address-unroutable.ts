@@ -18,7 +18,7 @@ import { lookupRoutes } from "#core/routing/route-lookup";
 import type { LogicalRouterPort, NAT } from "#core/schema/nb";
 import type { FleetState } from "#core/state/fleet-state";
 
-/** A router port of another zone on the same transit switch. */
+/** A router port that belongs to another zone and is on the same transit switch. */
 interface Peer extends TransitPort {
   readonly view: ZoneView;
 }
@@ -72,7 +72,10 @@ function isUnconditionalSnat(rule: NAT): boolean {
   );
 }
 
-/** Returns the other zones' ports on a transit switch, or null if the routes of any of them are unknown. */
+/**
+ * Returns the other zones' ports on a transit switch. Returns null if the routes are unknown for any of these
+ * ports.
+ */
 function listPeers({ ic, zones }: FleetState, { binding, transitSwitch }: TransitPort): Peer[] | null {
   const peers: Peer[] = [];
   for (const port of ic.icSbIndexes.portBySwitch.find(transitSwitch)) {
@@ -89,7 +92,10 @@ function listPortAddresses({ networks }: LogicalRouterPort) {
   return networks.flatMap((network) => parsePrefix(network) ?? []);
 }
 
-/** Returns sample addresses that a rule translates: its first address, and router addresses in its network. */
+/**
+ * Returns sample addresses that a NAT rule translates: the address in the rule's `logical_ip`, and the
+ * router's own addresses within that network.
+ */
 function listSourceAddresses(
   rule: NAT,
   ports: readonly LogicalRouterPort[],

@@ -24,7 +24,7 @@ export const staticRouteShadowed: ZoneCheck = {
         const loses = candidates.some(({ row, best }) => row.uuid === uuid && !best);
         const learned = view.nb.Logical_Router_Static_Route.get(winner?.row.uuid ?? "");
         if (!northd.certain || !loses || learned === undefined) continue;
-        // The choice has no effect if both routes lead to the same router.
+        // If both routes lead to the same router, it does not matter which route is selected.
         if (hostKey(own.nexthop) === hostKey(learned.nexthop)) continue;
         const row: RowRef = {
           database: "nb",

@@ -35,7 +35,10 @@ export const learnedRouteStale = defineStaleRowCheck({
   },
 });
 
-/** Returns whether a port in IC-SB or in the zone's NB has an address. A route via such a port may still work. */
+/**
+ * Returns whether the given address belongs to a port in IC-SB or in the zone's NB. A route via such a port
+ * may still work.
+ */
 function isAddressInUse({ nb, icSbIndexes }: ZoneView, address: string): boolean {
   const key = hostKey(address) ?? "";
   return (

@@ -21,7 +21,7 @@ export const aclNeverMatches: ZoneCheck = {
         const matching = ports.filter((port) => mayMatchAt(view, acl, port));
         const [first] = matching;
         if (first === undefined || matching.some(({ type }) => type !== "remote")) continue;
-        // An ACL that matches at every port does not name a port. The zone is just not attached yet.
+        // If an ACL can match at any port, the ACL is not the problem. The zone is simply not attached yet.
         if (mayMatchAt(view, acl, { name: "" })) continue;
         const side = acl.direction === "to-lport" ? "receiving" : "sending";
         yield {

@@ -13,7 +13,7 @@ export const switchUnused: FleetCheck = {
     // If a zone appears to use a different IC-SB (check IC0211), its ports are probably registered there, and
     // the transit switches only seem to be unused.
     if (detectForeignIcDatabases(rawFleet).length > 0) return;
-    // Check IC0414 may suggest reattaching a disconnected port to an unused switch.
+    // The fix for check IC0414 may reattach a disconnected port to an unused switch.
     const mayBeNeeded = [...rawFleet.zones.values()].some(
       ({ view }) => view !== null && listDisconnectedGatewayPorts(view).length > 0,
     );

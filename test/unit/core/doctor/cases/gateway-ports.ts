@@ -1,4 +1,4 @@
-/** Cases for the gateway chassis of transit ports, and for routers with several gateway ports. */
+/** Test cases for the gateway chassis of transit ports, and for routers with several gateway ports. */
 
 import type { FleetFixture } from "../fleet-fixture.ts";
 import type { CheckCase } from "./mutations.ts";

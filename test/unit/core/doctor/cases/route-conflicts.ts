@@ -182,14 +182,15 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
   ],
   [
     "IC0616",
-    // The protection against spoofing omits the local network. An allow policy would disable the protection.
+    // The anti-spoofing policies omit the local network. An allow policy would disable the spoofing
+    // protection.
     addSpoofingProtection("10.0.7.0/24"),
     [],
     addSpoofingProtection("10.0.1.0/24"),
   ],
   [
     "IC0616",
-    // An allow policy above the reroute would also bypass the drop policy.
+    // An allow policy with a higher priority than the reroute policy would also bypass the drop policy.
     addPolicies([100, "ip4.src == 10.0.1.0/25", "reroute"], [50, "ip4.src == 10.0.7.0/24", "drop"]),
     [],
     addPolicies([100, "ip4.src == 10.0.7.0/25", "reroute"], [50, "tcp.dst == 22", "drop"]),

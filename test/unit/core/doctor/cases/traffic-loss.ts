@@ -1,4 +1,4 @@
-/** Cases for configurations that look complete, but lose traffic or fail to filter it. */
+/** Test cases for configurations that look complete but lose traffic or fail to filter it. */
 
 import type { FleetFixture } from "../fleet-fixture.ts";
 import type { CheckCase } from "./mutations.ts";

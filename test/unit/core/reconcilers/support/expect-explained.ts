@@ -13,7 +13,7 @@ import { formatDiagnostic } from "./plan-summary.ts";
 export function expectExplained(memoryZone: MemoryZone, messages: readonly string[]): void {
   const given = messages.filter((line) => line.startsWith("explain: "));
   if (given.length === 0) return;
-  // Without this controller's marker, the zone would be explained as if it ran OVN's controller.
+  // Without this controller's marker, the explanation would assume that the zone runs OVN's controller.
   const uuid = memoryZone.view.nb.NB_Global.first()?._uuid ?? "";
   const row = { external_ids: { [IC_NB_UUID_KEY]: memoryZone.view.icNb.IC_NB_Global.first()?._uuid ?? "" } };
   memoryZone.edit("nb", [{ update: "NB_Global", uuid, row }]);
