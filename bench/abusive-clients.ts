@@ -191,7 +191,10 @@ async function connectRouter(): Promise<void> {
   sandbox.processes.get("az1/northd")?.kill("SIGSTOP");
 }
 
-/** Adds and removes routes one at a time, and records how long each added route takes to be advertised. */
+/**
+ * Adds and removes routes one at a time, and records how long the controller takes to advertise each added
+ * route.
+ */
 async function addRoutes(end: number, times: number[]): Promise<void> {
   const client = await OvsdbClient.connect({ remotes: zone?.nb ?? "", schema: nb });
   const replica = await client.replica({ Logical_Router: {}, Logical_Router_Static_Route: {} }).synced();

@@ -113,8 +113,8 @@ function formatOutages(outages: readonly number[], timeoutMs: number): string {
 }
 
 /**
- * Formats the ratio of two outage durations. If either outage reached the timeout, the ratio is shown as an
- * upper or lower bound.
+ * Formats the ratio of two outage durations. If either outage lasted until the timeout, the ratio is shown as
+ * an upper or lower bound.
  */
 function formatRatio(outage: number | undefined, baseline: number | undefined, timeoutMs: number): string {
   if (outage === undefined || baseline === undefined || Math.min(outage, baseline) === Infinity) return "";
@@ -133,8 +133,8 @@ const dataPlane = ["ovsdb-server", "ovn-northd", "ovn-controller", "ovs-vswitchd
   readVersion([name]),
 );
 
-// When this process exits, the kernel kills all child processes and removes their namespaces. If a signal
-// terminates the benchmark, only its files are left behind, so keep all files in one directory.
+// When this process exits, the kernel kills all child processes and removes their namespaces. Files are left
+// behind if a signal terminates the benchmark, so keep all files in one directory.
 const directory = mkdtempSync(join(tmpdir(), "failover-"));
 process.env.TMPDIR = directory;
 process.once("exit", () => rmSync(directory, { recursive: true, force: true, maxRetries: 5 }));

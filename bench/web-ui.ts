@@ -126,8 +126,8 @@ async function measurePage(browser: Browser): Promise<PageTimings> {
 }
 
 /**
- * Measures the time from the start of the first task to the end of the last long task. A long task takes 50
- * ms or more.
+ * Measures the time from the start of the first task to the end of the last long task. A task counts as long
+ * if it takes 50 ms or more.
  */
 function totalTiming(tasks: readonly Task[]): Timing {
   const felt = tasks.filter(({ elapsed }) => elapsed >= 50);

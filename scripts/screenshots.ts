@@ -1,5 +1,5 @@
-// `npm run screenshots`: captures the web UI of `ovn-icctl topology` for docs/, using real database servers.
-// Install Debian's fonts-inter to reproduce the committed images.
+// `npm run screenshots`: takes screenshots of the `ovn-icctl topology` web UI for docs/. The script uses real
+// database servers. To reproduce the committed images, install Debian's fonts-inter package.
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,4 +1,7 @@
-/** The scenarios of the ctl benchmark. Each scenario runs both this project's ctl program and OVN's. */
+/**
+ * The scenarios of the ctl benchmark. Each scenario runs this project's ctl program and the corresponding OVN
+ * program.
+ */
 
 import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
@@ -51,7 +54,7 @@ const nativeCommand = (program: Program, rest: Omit<CommandUnderTest, "name">) =
     : null;
 const against = process.argv.find((word) => word.startsWith("--against="))?.replace("--against=", "");
 
-/** Locates one of OVN's programs and the schemas of its release. */
+/** Locates an OVN program and the schemas from the same OVN release. */
 export function findUpstreamProgram(program: Program): UpstreamProgram {
   const found = (against === undefined ? ["/usr/bin", "/usr/local/bin"] : [against])
     .map((dir) => join(dir, program))

@@ -29,9 +29,9 @@ interface FailoverRun {
   /** The active controller of az1. */
   readonly controller: ChildDaemon;
   /**
-   * A number between 0 and 1 that increases in equal steps from run to run. If the outage depends on a
-   * periodic timer, this number determines when the fault is injected within the timer's period. With a fixed
-   * delay, the fault would occur at the same point in the period in every run.
+   * A number between 0 and 1 that increases in equal steps from run to run. Some outages depend on a periodic
+   * timer. For those outages, this number selects the point in the timer's period at which the fault is
+   * injected. With a fixed delay, every run would inject the fault at the same point.
    */
   readonly phase: number;
   readonly timeoutMs: number;

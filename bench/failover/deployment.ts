@@ -1,6 +1,6 @@
 /**
- * A deployment of two zones that forward real packets. It is reused for all runs of one controller. Gateway
- * gw1a fails over to gw1b.
+ * A deployment of two zones that forward real packets. The deployment is reused for all benchmark runs with
+ * the same controller. Gateway gw1a fails over to gw1b.
  *
  *     vm1 -- hv1 == gw1a, gw1b ==(ts1)== gw2 -- vm2
  */
@@ -244,8 +244,8 @@ export class Deployment {
   }
 
   /**
-   * Returns whether both BFD sessions of each chassis in az1 are up and use a 100 ms interval. The interval
-   * is checked because a new session initially uses a longer interval.
+   * Returns whether every chassis in az1 has both of its BFD sessions up, with a 100 ms interval. The
+   * interval is checked because a new session initially uses a longer interval.
    */
   async #isBfdUp(): Promise<boolean> {
     const expected = [/Local Session State: up/g, /TX Interval: Approx 100ms/g, /RX Interval: Approx 100ms/g];

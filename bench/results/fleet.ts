@@ -30,7 +30,9 @@ export function formatFleetReport(results: readonly FleetResult[], machine: stri
     .concat("\n");
 }
 
-/** Returns an SVG plot that shows how the number of zones affects the time for all zones to learn a route. */
+/**
+ * Returns an SVG plot of the time until all zones have learned a route, as a function of the number of zones.
+ */
 export function renderFleetPlot(results: readonly FleetResult[]): string {
   const curves = (results[0]?.names ?? []).map((name) => ({
     name,

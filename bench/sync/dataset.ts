@@ -7,8 +7,8 @@ import type { DatabaseName } from "#core/util/default-remotes";
 export interface Dataset {
   readonly switches: number;
   /**
-   * The number of transit switches that have a local router. Routers are attached to the first switches in
-   * order.
+   * The number of transit switches that have a local router. The routers are attached in order, starting with
+   * the first switch.
    */
   readonly attached: number;
   /** The number of remote routes, spread evenly over the switches. */

@@ -53,7 +53,7 @@ function ratio({ cells }: MetricRow, one: number, other: number): number | null 
   return mine == null || theirs == null ? null : mine.median / theirs.median;
 }
 
-/** The table headings for this checkout's two builds. */
+/** The table headings for the two builds of this checkout. */
 export const [NODE_VARIANT_NAME, NATIVE_VARIANT_NAME] = ["Node.js", "executable"];
 
 export function isOwnVariant(name: string): boolean {

@@ -50,8 +50,8 @@ export interface RowCounters {
   readonly remotePorts: RowCounter;
   readonly advertised: RowCounter;
   /**
-   * Counts the port bindings that have a chassis. There is one such binding for each remote port and each
-   * local router.
+   * Counts the port bindings that have a chassis. Each remote port and each local router has one such
+   * binding.
    */
   readonly bound: RowCounter;
   readonly remoteChassis: RowCounter;

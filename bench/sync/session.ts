@@ -31,7 +31,7 @@ export interface BenchSession {
   /** The timeout of a step in milliseconds. */
   readonly limit: number;
   sample(metric: string, value: number, unit?: Sample["unit"]): void;
-  /** Starts a new controller. The previous one must be stopped. */
+  /** Starts a new controller. The previous controller must already have been stopped. */
   start(): void;
 }
 
@@ -45,7 +45,7 @@ export interface SessionResult {
   readonly failure: string | null;
 }
 
-/** Runs a cold start, followed by the given steps. */
+/** Measures a cold start of the controller, and then runs the given steps. */
 export async function runSession(
   variant: ControllerVariant,
   template: DatabaseTemplate,

@@ -1,5 +1,6 @@
 // An esbuild plugin that defers loading each slow built-in module until one of the module's exports is used.
-// The list includes node:fs, because an ES module import of node:fs also loads the streams and promises APIs.
+// The slow modules include node:fs, because importing node:fs from an ES module also loads the streams and
+// promises APIs.
 const lazyBuiltins = [
   "node:child_process",
   "node:crypto",

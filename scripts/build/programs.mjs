@@ -29,7 +29,8 @@ export function builtIn() {
     .map((text) => [text.split(" ")[1], text]);
   return {
     __OVN_IC_TOOLS_VERSION__: JSON.stringify(version),
-    // Embed the help pages as a JSON string, because an object constant would be loaded by every program.
+    // Embed the help pages as a JSON string. If the pages were embedded as an object, every program would
+    // load them.
     __OVN_IC_DOCTOR_PAGES__: JSON.stringify(JSON.stringify(Object.fromEntries(texts))),
   };
 }

@@ -27,8 +27,8 @@ export function formatArguments(usage: string): string {
       .replace(/\?:KEY/, "[:KEY]")
       .replace(/^\?KEY=/, "[KEY=]");
     if (kind === "?") {
-      // The later arguments are allowed only if this optional argument is given, so they are nested inside
-      // this argument's brackets.
+      // The remaining arguments are allowed only if this optional argument is given. They are therefore
+      // nested inside the optional argument's brackets.
       text += ` [${name}`;
       open += 1;
     } else {

@@ -1,7 +1,7 @@
 /**
- * Generates the modules in src/core/schema from the newest schemas imported by
- * test/harness/schemas/reduce.ts. Each regenerated module includes only the tables and columns that its
- * previous version declared.
+ * Generates the modules in src/core/schema. The input is the newest set of schemas that
+ * test/harness/schemas/reduce.ts has imported. Each regenerated module includes only the tables and columns
+ * that were declared in the previous version of the module.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

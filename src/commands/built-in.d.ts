@@ -1,7 +1,10 @@
 /** The package version, defined by the build and by the test configuration. */
 declare const __OVN_IC_TOOLS_VERSION__: string;
 
-/** A JSON object that maps the code of each `doctor` check to its help page. Defined by the build. */
+/**
+ * A JSON object that contains the help page for each `doctor` check, keyed by check code. Defined by the
+ * build.
+ */
 declare const __OVN_IC_DOCTOR_PAGES__: string;
 
 /** The script and style sheet of the web UI (src/web), as JSON. Defined by the build. */

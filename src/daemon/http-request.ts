@@ -12,7 +12,7 @@ export interface HttpRequest {
    * absent, which HTTP/1.0 allows.
    */
   readonly host: string | null;
-  /** Header fields by lower-case name. For a repeated field, the last value wins. */
+  /** The header fields, keyed by lower-case name. If a field is repeated, the last value is used. */
   readonly fields: ReadonlyMap<string, string>;
 }
 

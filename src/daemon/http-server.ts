@@ -25,7 +25,7 @@ export interface HttpResponse {
   readonly headers?: readonly string[];
 }
 
-/** Request handlers by path. */
+/** The request handlers, keyed by path. */
 export type HttpRoutes = Readonly<Record<string, () => HttpResponse | Promise<HttpResponse>>>;
 
 export interface HttpServerOptions {

@@ -9,8 +9,8 @@ export type RateLimitDecision =
   | { readonly shown: true; readonly droppedSummary: string | null };
 
 /**
- * Maximum number of messages that are remembered in order to detect duplicates. A message that is not
- * remembered is limited only by the token bucket.
+ * The maximum number of messages to store for duplicate detection. Messages that are not stored are limited
+ * only by the token bucket.
  */
 const MAX_TRACKED_MESSAGES = 1000;
 

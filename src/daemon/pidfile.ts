@@ -71,7 +71,7 @@ export class Pidfile {
       if (overwrite) return new Pidfile(path, descriptor, tempPath);
       for (let attempt = 1; !tryInstall(tempPath, path, syscalls); attempt++)
         if (attempt === MAX_INSTALL_ATTEMPTS)
-          throw new PidfileHeldError(`${path}: repeatedly replaced by another process`);
+          throw new PidfileHeldError(`${path}: another process keeps replacing the pidfile`);
       rmSync(tempPath, { force: true });
       return new Pidfile(path, descriptor, null);
     } catch (error) {
@@ -107,8 +107,8 @@ function tryInstall(tempPath: string, path: string, syscalls: Syscalls | null): 
   if (!tryIgnoringErrno("ENOENT", () => (old = openExisting(path)))) return false;
   try {
     if (!fstatSync(old).isFile()) throw notAPidfileError(path);
-    // A process must lock a stale pidfile before replacing it. Otherwise, two daemons that start at the same
-    // time could both succeed.
+    // A process must lock a stale pidfile before replacing the file. Otherwise, if two daemons started at the
+    // same time, both could replace the file.
     const free = syscalls?.lockFile(old) ?? true;
     const holder = free ? findOwnerPid(old, syscalls !== null) : readPid(old);
     if (!isSameFile(old, path)) return false;
@@ -123,8 +123,8 @@ function tryInstall(tempPath: string, path: string, syscalls: Syscalls | null): 
 }
 
 /**
- * Opens an existing pidfile. Another user may control the directory, so this function does not follow
- * symbolic links or block on a FIFO.
+ * Opens an existing pidfile. Another user may control the directory, so this function neither follows
+ * symbolic links nor blocks on a FIFO.
  */
 function openExisting(path: string): number {
   try {

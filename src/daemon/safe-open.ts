@@ -58,8 +58,8 @@ export function isSingleLinkRegularFile(descriptor: number): boolean {
 }
 
 /**
- * Opens a directory one path component at a time, so that a component cannot be replaced with a link after it
- * has been checked.
+ * Opens a directory one path component at a time. This prevents a component that has already been checked
+ * from being replaced with a link.
  */
 function openDirectory(path: readonly string[]): number {
   const names = [...path];

@@ -36,7 +36,7 @@ function reportStdoutFailure(error: unknown): void {
   hasStdoutFailed = true;
   const program = basename(IS_STANDALONE_EXECUTABLE ? process.argv0 : (process.argv[1] ?? ""));
   writeStdio(2, `${program}: cannot write to standard output: ${describeErrno(error)}\n`);
-  // An exit listener overrides any status that the command sets later.
+  // Use an exit listener, so that this status overrides any status that the command sets later.
   process.once("exit", () => {
     process.exitCode = 1;
   });

@@ -23,8 +23,8 @@ const SOCK_DGRAM = 2;
 const MSG_DONTWAIT = 0x40;
 /**
  * These socket option constants are correct on all platforms for which koffi provides binaries. On other
- * platforms, setting the send timeout may fail. In that case, datagrams are sent without waiting for the
- * receiver.
+ * platforms, an attempt to set the send timeout may fail. In that case, datagrams are sent without waiting
+ * for the receiver.
  */
 const [SOL_SOCKET, SO_SNDTIMEO] = [1, 20];
 

@@ -74,7 +74,10 @@ function formatConfig({ icNb, icSb, azs }: SandboxLayout): string {
 
 /** Size of sun_path (unix(7)), minus the terminating NUL. */
 const MAX_SOCKET_PATH_BYTES = 107;
-/** Longest socket name in a zone's run directory, assuming the largest pid. */
+/**
+ * The longest socket name that can occur in a zone's run directory. The name contains the largest possible
+ * pid.
+ */
 const LONGEST_SOCKET_NAME = "ovn-northd.4194304.ctl";
 
 /**

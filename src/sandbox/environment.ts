@@ -44,9 +44,9 @@ export function getZoneEnv(zone: SandboxZone): Record<string, string> {
 const DAEMON_ENV_VARS = ["OVN_IC_NB_DAEMON", "OVN_IC_SB_DAEMON", "OVN_NB_DAEMON", "OVN_SB_DAEMON"];
 
 /**
- * Environment variables to unset in a sandbox that has several zones, and therefore no default zone.
- * Inherited values could point to a real zone. A controller would then connect that zone to the sandbox's IC
- * databases and remove the zone's learned routes.
+ * The environment variables to unset if a sandbox has several zones. Such a sandbox has no default zone, and
+ * inherited values could point to a real zone. A controller would then connect the real zone to the sandbox's
+ * IC databases and remove that zone's learned routes.
  */
 const UNSET_ZONE_ENV = { OVN_NB_DB: undefined, OVN_SB_DB: undefined, OVN_RUNDIR: undefined };
 

@@ -53,8 +53,8 @@ export type OvnSchemaFile = keyof typeof SCHEMA_PACKAGES;
 const PROGRAM_NAMES = Object.keys(PROGRAM_PACKAGES) as OvnProgram[];
 
 /**
- * The OVN programs for which this package provides replacements. The replacements must take precedence in the
- * user's PATH.
+ * The OVN programs that this package replaces. This package's versions must take precedence in the user's
+ * PATH.
  */
 const IC_PROGRAMS: ReadonlySet<string> = new Set(["ovn-ic", "ovn-ic-nbctl", "ovn-ic-sbctl"]);
 
@@ -148,8 +148,8 @@ function findFiles<Name extends string>(
 
 /**
  * Returns whether an executable belongs to this package rather than to OVN. The check is needed because this
- * package's programs may come first in PATH. They are recognized by a Node.js shebang line, or by the section
- * name `.bun` near the end of the file.
+ * package's programs may come first in PATH. This package's programs are recognized by a Node.js shebang
+ * line, or by the section name `.bun` near the end of the file.
  */
 function isOwnProgram(path: string): boolean {
   const head = Buffer.alloc(64);

@@ -35,8 +35,8 @@ export interface SandboxOptions {
    */
   keep?: boolean;
   /**
-   * A signal that cancels startup. Aborting it stops all processes that have been started and rejects the
-   * startup promise.
+   * An abort signal that cancels startup. When the signal is aborted, all processes started so far are
+   * stopped, and the startup promise is rejected.
    */
   signal?: AbortSignal;
   /** Called when a process exits without having been stopped by the sandbox. */

@@ -1,5 +1,6 @@
 // The files in a sandbox determine which processes are killed, which directories are removed and which code a
-// shell evaluates. The files must therefore belong to the current user, especially if that user is root.
+// shell evaluates. The files must therefore belong to the current user. This is especially important when
+// running as root.
 
 import { closeSync, constants, fstatSync, openSync, readFileSync, statSync } from "node:fs";
 import { describeErrno } from "#core/util/system-error";

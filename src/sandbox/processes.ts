@@ -241,7 +241,7 @@ export function runToCompletion(
       const failure = new SandboxError(`${file} ${args.join(" ")}: ${describeExit(error, stderr)}`, {
         cause: error,
       });
-      // A cancelled program has been signalled, but may not have exited yet.
+      // A cancelled program has been sent a signal, but may not have exited yet.
       const running = child.pid !== undefined && child.exitCode === null && child.signalCode === null;
       if (running) child.once("exit", () => reject(failure));
       else reject(failure);

@@ -30,8 +30,8 @@ export async function stopSandbox(dir: string): Promise<RecordedProcess[]> {
 }
 
 async function terminateProcess(target: RecordedProcess): Promise<void> {
-  // Allow more time for a foreground `ovn-icctl sandbox` process. It first stops the database clients and
-  // then the servers, and each of these steps may take the full timeout.
+  // Allow more time for a foreground `ovn-icctl sandbox` process. That process first stops the database
+  // clients and then stops the servers. Each of these two steps may take the full timeout.
   const timeoutMs = target.role === "owner" ? 3 * STOP_TIMEOUT_MS : STOP_TIMEOUT_MS;
   for (const signal of ["SIGTERM", "SIGKILL"] as const) {
     if (!isProcessAlive(target)) return;

@@ -55,8 +55,8 @@ export class Chassis {
   }
 
   /**
-   * Removes the chassis from its zone gracefully, as for maintenance. If the zone has another gateway,
-   * traffic moves to that gateway.
+   * Removes the chassis from its zone gracefully, as an operator would for maintenance. If the zone has
+   * another gateway, traffic moves to that gateway.
    */
   async leave(): Promise<void> {
     await runOrThrow(["ovn-appctl", "-t", "ovn-controller", "exit"], {

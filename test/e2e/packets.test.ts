@@ -43,8 +43,8 @@ async function hasLearnedRoute(sandbox: Sandbox, zone: string): Promise<boolean>
 it(
   "ping succeeds once the controllers run, and again after a gateway fails",
   async ({ annotate }) => {
-    // Retry, because packets can be lost or delayed while flows are installed or on a busy machine. The final
-    // output is added to the report.
+    // Retry, because packets can be lost or delayed while flows are being installed or while the machine is
+    // busy. The final output is added to the report.
     const unanswered = " 0 received, 100% packet loss";
     const answered = " 5 received, 0% packet loss";
     const pings = async (machine: Namespace, address: string, expected: string) => {

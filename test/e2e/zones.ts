@@ -29,9 +29,10 @@ export interface DataplaneZones {
 }
 
 /**
- * Starts zones az1 and az2 with their chassis on one network, without logical topology or IC controllers.
+ * Starts zones az1 and az2, and connects all their chassis to one network. The zones have no logical topology
+ * and no IC controllers.
  *
- * @param options additional options of the sandbox
+ * @param options additional sandbox options
  */
 export async function startDataplaneZones(
   places: readonly ChassisPlacement[],
@@ -64,7 +65,7 @@ export async function startDataplaneZones(
   return { sandbox, chassis: new Map(chassis.map((one) => [one.name, one])) };
 }
 
-/** Creates a zone's network, router and port on ts1, as a CMS would. */
+/** Creates a zone's network and router, and attaches the router to ts1, as a CMS would. */
 export async function addTopology(sandbox: Sandbox, n: number, gateways: readonly string[]): Promise<void> {
   const zone = `az${n}`;
   const router = `lr${n}`;

@@ -21,8 +21,8 @@ import { addProbedRemote, DEFAULT_PROBE_MS, setProbeInterval } from "./inactivit
 /** The databases in which controllers hold locks. The servers of these databases must detect dead clients. */
 const LOCK_DATABASES = ["az1.sb", "ic.sb"] as const;
 /**
- * The inactivity probe intervals to test. They apply to the servers that manage locks. The default interval
- * is tested only in a full run, because it takes longer.
+ * The inactivity probe intervals to test. The intervals apply to the servers that manage locks. Testing the
+ * default interval takes longer, so it is tested only in a full run.
  */
 const PROBE_INTERVALS_MS = IS_FULL_RUN ? [1000, DEFAULT_PROBE_MS] : [1000];
 
@@ -209,7 +209,8 @@ it.each(PROBE_INTERVALS_MS)(
       const { proxies } = active.zoneProxies;
       const taken = standby.process.waitForState("active");
       const began = performance.now();
-      // An instance that loses only its SB connection keeps the IC-SB lock until it detects the failure.
+      // If an instance loses only its SB connection, it keeps the IC-SB lock until it detects the connection
+      // failure.
       const everything = round % 2 === 1;
       for (const name of everything ? DATABASE_NAMES : (["sb"] as const)) proxies[name].stall();
       await taken;

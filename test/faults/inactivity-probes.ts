@@ -7,8 +7,8 @@ import { GLOBAL_TABLES, getSchemaName, toDatabaseName } from "../harness/databas
 import type { FaultDatabaseId, FaultDeployment } from "../harness/faults/fault-deployment.ts";
 
 /**
- * The default inactivity probe interval of ovsdb-server. The server waits the same length of time for the
- * reply to a probe.
+ * The default inactivity probe interval in ovsdb-server. After sending a probe, the server waits for the same
+ * interval to receive a reply.
  */
 export const DEFAULT_PROBE_MS = 5000;
 
@@ -35,7 +35,7 @@ export async function addProbedRemote(
   }
 }
 
-/** Changes the probe interval of the remotes that `addProbedRemote` added. */
+/** Changes the probe interval for the remotes that were created by `addProbedRemote`. */
 export async function setProbeInterval(
   deployment: FaultDeployment,
   databases: readonly FaultDatabaseId[],

@@ -134,7 +134,7 @@ function forwardTo(remote: string, change: (text: string) => string = (text) => 
   };
 }
 
-/** Functions that corrupt a transaction reply. Transaction replies are recognized by their content. */
+/** The functions that corrupt a transaction reply. Transaction replies are recognized by their content. */
 const CORRUPTED_REPLIES: Readonly<Record<string, (text: string) => string>> = {
   "an empty result": (text) => text.replace(/"result":\[.*\]/, '"result":[]'),
   "a result that is not an array": (text) => text.replace(/"result":\[.*\]/, '"result":{"rows":7}'),

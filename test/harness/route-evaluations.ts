@@ -1,6 +1,6 @@
 /**
- * Collects the rule evaluations of the `route` subcommand for all routes of a fleet. Tests use them to check
- * that every route is either rejected by a rule or installed.
+ * Collects the rule evaluations that the `route` subcommand reports for all routes in a fleet. Tests use
+ * these evaluations to check that every route is either installed or rejected by a rule.
  */
 import type { FailedRule, RouteExplanation, RuleResult } from "#core/explain/index";
 import { explainRoute, findNextFailedRule, listFailedRules, listRoutes } from "#core/explain/index";
@@ -14,13 +14,13 @@ export interface RouteEvaluation {
   readonly results: readonly RuleResult[];
   /** Whether the route exists at the destination. */
   readonly isInstalled: boolean;
-  /** Whether the route reached this stage of propagation, so that the stage's first rule was evaluated. */
+  /** Whether the route reached this stage of propagation. If it did, the stage's first rule was evaluated. */
   readonly isReached: boolean;
 }
 
 /**
- * Returns the rule evaluations for every route. Each route has an evaluation for its advertisement to IC-SB,
- * and an evaluation for each port that could learn the route.
+ * Returns the rule evaluations for every route. Each route has one evaluation for being advertised to IC-SB,
+ * and one evaluation for each port that could learn the route.
  */
 export function collectRouteEvaluations(fleet: FleetState): RouteEvaluation[] {
   const prefixes = new Set(listRoutes(fleet).map(({ prefix }) => prefix));
@@ -66,7 +66,7 @@ export function findInconsistentEvaluations(evaluations: readonly RouteEvaluatio
   });
 }
 
-/** Returns the evaluations whose first failed rule can be fixed with a single command. */
+/** Returns the evaluations in which a single command can fix the first rule that failed. */
 export function findFixableEvaluations(
   evaluations: readonly RouteEvaluation[],
 ): { readonly evaluation: RouteEvaluation; readonly stop: FailedRule }[] {

@@ -1,4 +1,4 @@
-/** A missing file must cause a one-line error in which the file name appears once. */
+/** A missing file must cause a one-line error message that contains the file name exactly once. */
 import { expect, test } from "vitest";
 import type { BuiltProgram } from "../harness/programs/built-programs.ts";
 import { programCommand } from "../harness/programs/built-programs.ts";

@@ -1,4 +1,4 @@
-// Every accepted `--timeout` value must be valid for Node.js timers.
+// Every value that the `--timeout` option accepts must be a valid delay for a Node.js timer.
 import { expect, test } from "vitest";
 import { OVN_IC_COMMAND, runProgram } from "../harness/programs/ic-daemon.ts";
 import { startTwoSyncedZones } from "../harness/zones/zones.ts";

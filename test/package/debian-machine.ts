@@ -51,8 +51,8 @@ export class DebianMachine {
     let machine = new DebianMachine(container, 0);
     const isUp = async () => {
       if (!container.running) throw new Error(`the container failed to start: ${readFileSync(log, "utf8")}`);
-      // Look up the PID on every attempt. The first child of systemd-nspawn only sets up the container and is
-      // not the container's init process.
+      // Look up the PID on every attempt. The first child process of systemd-nspawn only sets up the
+      // container; it is not the container's init process.
       const children = readFileSync(`/proc/${container.pid}/task/${container.pid}/children`, "utf8");
       machine = new DebianMachine(container, Number.parseInt(children, 10));
       return machine.run("sh", "-c", READY).then(

@@ -14,7 +14,7 @@ interface MessageOrigin {
   readonly remote: string | null;
 }
 
-/** Message published on `ovsdb:transact` when a sent transaction completes. */
+/** The message published on `ovsdb:transact` when a transaction that was sent to the server completes. */
 export type TransactMessage = MessageOrigin & SentTransaction;
 
 /** Message published on `ovsdb:update` when a replica applies a batch of row changes. */

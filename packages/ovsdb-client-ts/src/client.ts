@@ -82,13 +82,13 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
     remote: this.session.remote,
   }));
   /**
-   * A second client that connects to the relays and owns the replicas, and the `RelayManager` for that
-   * client. Null unless the `readFrom` option is set.
+   * A second client and its `RelayManager`. The second client connects to the relays and owns the replicas.
+   * This field is null unless the `readFrom` option is set.
    */
   #relayReader: { readonly client: OvsdbClient<S>; readonly relays: RelayManager } | null = null;
   /**
-   * Whether replication is enabled. It is disabled while the server is a relay whose data may lag behind the
-   * source.
+   * Whether replication is enabled. Replication is disabled while the server is a relay that may be lagging
+   * behind its source server.
    */
   #replicationEnabled = true;
   #connection: Connection | null = null;
@@ -112,7 +112,7 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
   /**
    * Creates a client and waits until it is connected and has the server's schema.
    *
-   * @throws ConnectionError for an invalid remote; any error of `ready`.
+   * @throws ConnectionError for an invalid remote; any error thrown by `ready`.
    * @example await OvsdbClient.connect({ remotes: "ssl:10.0.0.1:6645", database: "OVN_IC_Northbound", tls, timeout: 5000 });
    */
   static async connect<S extends OvsSchema = OvsSchema>(

@@ -37,7 +37,7 @@ interface ApplyOptions extends WriteOptions {
 export function applyCommand(): Command {
   const command = new Command("apply")
     .argument("<MANIFEST>", "Manifest in YAML or JSON, or - for standard input")
-    .option("--prune", "Delete objects that this manifest created and no longer lists")
+    .option("--prune", "Delete previously applied objects that are no longer in the manifest")
     .option("--check", "Like --dry-run, but print nothing if the databases match the manifest");
   return addWriteOptions(command).action((file: string, options: ApplyOptions) =>
     runSubcommand("apply", async () => {
@@ -81,7 +81,7 @@ function buildRequest(
     if (view === null) {
       warnings.push({
         zone,
-        text: "cannot read the zone; any settings that this manifest made there remain",
+        text: "cannot read the zone; settings previously applied from this manifest are left unchanged",
       });
       continue;
     }

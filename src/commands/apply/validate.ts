@@ -1,4 +1,5 @@
-// Finds the manifest errors that the `doctor` checks cannot detect in the simulated result.
+// Finds errors in a manifest. This module covers only the errors that `doctor` cannot detect in the simulated
+// result.
 
 import type { KeyValues, Manifest, ZoneManifest, ZoneRequest } from "#core/admin/manifest/index";
 import {
@@ -104,8 +105,8 @@ function listNewKeys(declared: KeyValues = {}, current?: ReadonlyMap<string, str
 }
 
 /**
- * Reports route options that are not listed or owned by any manifest. Checks the options of the zone, its
- * routers and its transit ports.
+ * Reports route options that are set in the database but are neither listed in this manifest nor owned by any
+ * manifest. The function checks the options of the zone, its routers and its transit ports.
  */
 export function findUnmanagedOptions(spec: ZoneManifest, zone: string, view: ZoneView): ChangeProblem[] {
   const routers = new Map(Object.entries(spec.routers ?? {}));

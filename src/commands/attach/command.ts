@@ -16,7 +16,7 @@ export function attachCommand(): Command {
     .argument("<TS>", "Transit switch, or transit router (OVN 26.03)")
     .option(
       "--address <CIDRS>",
-      "Port addresses (default: the current or the next free ones)",
+      "Port addresses (default: keep the existing addresses, or use the next free ones)",
       parseAddresses,
     )
     .option("--mac <MAC>", "Port MAC address (default: derived from the IP address)", parseMac)

@@ -28,9 +28,9 @@ export interface AttachOptions extends AttachmentOptions {
   readonly wait?: boolean;
 }
 
-// Parses comma-separated addresses in CIDR notation. The keyword `auto` yields an empty list instead of null,
-// because Commander treats null as a missing value. The keyword `all` of other options yields an empty value
-// for the same reason.
+// Parses comma-separated addresses in CIDR notation. For the keyword `auto`, returns an empty list instead of
+// null, because Commander treats null as a missing value. For the same reason, other options parse the
+// keyword `all` as an empty value.
 
 export function parseAddresses(text: string): string[] {
   if (text === "auto") return [];

@@ -49,8 +49,8 @@ export async function waitForRoutePropagation(
 }
 
 /**
- * Checks whether the router's routes have propagated, for `attach --wait`. Returns the reason to keep waiting
- * while any route is still propagating, and the final result after that.
+ * Checks whether the router's routes have propagated, for `attach --wait`. If any route is still propagating,
+ * returns the reason to keep waiting. Otherwise, returns the final result.
  */
 function checkRoutePropagation(
   fleet: FleetState,
@@ -67,7 +67,7 @@ function checkRoutePropagation(
   const explain = ({ query: text }: RouteSummary) => explainRoute(fleet, { text, from, to: null, over });
   const pending = found.find(isPropagationPending);
   if (pending !== undefined) return formatRouteVerdict(explain(pending)).replace(/\.$/, "");
-  // Report only the routes that the zone advertises, which excludes default routes, for example. If the zone
+  // Report only the routes that the zone advertises. For example, default routes are left out. If the zone
   // advertises none of the routes, report all of them.
   const offered = found.filter(({ paths }) => paths.some(({ advertised }) => advertised !== null));
   const reported = offered.length > 0 ? offered : found;

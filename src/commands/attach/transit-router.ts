@@ -139,7 +139,8 @@ function planRouterLink(context: AttachmentContext, tr: string, options: AttachO
 const DEFAULT_GATEWAY_PRIORITY = 20;
 
 /**
- * Chooses the peer port's address: the lowest address in the network of `text` that differs from `text`.
+ * Chooses the peer port's address. The result is the lowest address in the same network as `text`, excluding
+ * `text` itself.
  *
  * @throws PreconditionError if the network is too small
  */

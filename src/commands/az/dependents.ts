@@ -11,12 +11,13 @@ export interface ZoneDependents {
   /** The number of routes that the zone advertises. */
   readonly advertised: number;
   /**
-   * The number of routes that each other zone has learned from this zone. Zones whose databases were not read
-   * are omitted.
+   * For each of the other zones, the number of routes learned from this zone. A zone is omitted if its
+   * databases were not read.
    */
   readonly learned: ReadonlyMap<string, number>;
   /**
-   * Whether any zone still has a stale route: a withdrawn route with a next hop outside all registered zones.
+   * Whether any zone still has a stale route. A route is stale if it was withdrawn and its next hop is
+   * outside all registered zones.
    */
   readonly hasStaleRoutes: boolean;
   /** The load balancer backends located in this zone, grouped by the zone that monitors their health. */
@@ -42,7 +43,8 @@ export function findZoneDependents({ ic, zones }: FleetState, name: string): Zon
       if (from === undefined) continue;
       if (own.has(from)) many++;
       else if (!advertised.has(from)) {
-        // The route has been withdrawn, so only its next hop identifies the zone that advertised it.
+        // The route has been withdrawn, so the advertising zone can be identified only by the route's next
+        // hop.
         const ports = ic.icSbIndexes.portByAddress.find(hostKey(route.nexthop) ?? "");
         if (ports.some((port) => port.availability_zone === row?._uuid)) many++;
         hasStaleRoutes ||= ports.length === 0;
@@ -66,8 +68,8 @@ export function findZoneDependents({ ic, zones }: FleetState, name: string): Zon
 }
 
 /**
- * Returns the commands that update load balancer backends after a zone is renamed, and the zone in which to
- * run each command. Only backends with a health check are found.
+ * Returns the commands that update load balancer backends after a zone is renamed. Each command is paired
+ * with the zone where it must be run. Only backends with a health check are included.
  */
 export function listBackendRenameCommands(
   { zones }: FleetState,
@@ -99,9 +101,7 @@ export function describeDependents(
   ];
 }
 
-/**
- * Describes the static routes and policies in other zones that use one of this zone's ports as a next hop.
- */
+/** Describes the static routes and policies in other zones whose next hop is a port in this zone. */
 export function describeNexthopDependents(fleet: FleetState, name: string): string[] {
   const { portByName, zoneByName } = fleet.ic.icSbIndexes;
   const row = zoneByName.get(name);

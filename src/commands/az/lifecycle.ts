@@ -35,7 +35,7 @@ const KUBE_OVN_ROUTER = "ovn-cluster";
 const KUBE_OVN_HINT =
   "set auto-route to false in kube-ovn's ovn-ic-config ConfigMap; this also stops route learning";
 
-/** Withdraws a zone's routes and waits until no other zone has them. */
+/** Withdraws a zone's routes and waits until those routes have been removed from all other zones. */
 export function drainZone(zone: string, options: WriteOptions): Promise<number> {
   const edit: DatabaseEdit<"nb"> = { database: "nb", zone, fill: (txn) => setZoneDrained(txn) };
   return withChangeSession(options, (session) => {
@@ -80,7 +80,7 @@ export function undrainZone(zone: string, options: WriteOptions): Promise<number
     const buildRequest = (): ChangeRequest => {
       const zoneOptions = getZoneOptions(session.fleet(), zone);
       const willAdvertise = ["ic-route-adv", DRAINED_OPTION].some((key) => isTrue(zoneOptions.get(key)));
-      const text = "the zone will not advertise routes, because ic-route-adv was not disabled by a drain";
+      const text = "the zone will not advertise routes: undrain enables ic-route-adv only if a drain disabled it";
       const hint = "ovn-nbctl set NB_Global . options:ic-route-adv=true";
       return { edits: [edit], warnings: willAdvertise ? [] : [{ zone, text, hint }] };
     };
@@ -105,7 +105,10 @@ function buildReservationMove(zone: string, next: string | null): DatabaseEdit<"
   return { database: "icNb", zone: null, fill: (txn) => moveZoneReservations(txn, zone, next) };
 }
 
-/** Deletes a zone's rows from IC-SB, releases its addresses, and waits until no other zone has its routes. */
+/**
+ * Deletes a zone's rows from IC-SB and releases the zone's addresses. Then waits until the zone's routes have
+ * been removed from all other zones.
+ */
 export function decommissionZone(zone: string, options: WriteOptions): Promise<number> {
   const edit: DatabaseEdit<"icSb"> = {
     database: "icSb",
@@ -201,7 +204,7 @@ export function renameZone(name: string, next: string, options: WriteOptions): P
   });
 }
 
-/** Moves the IC-SB rows that are registered under a zone's former name to its current name. */
+/** Moves a zone's IC-SB rows from the zone's former name to its current name. */
 export function adoptZone(former: string, name: string, options: WriteOptions): Promise<number> {
   const edit: DatabaseEdit<"icSb"> = {
     database: "icSb",
@@ -236,9 +239,9 @@ function findAdoptionConflicts({ ic, zones }: FleetState, former: string, name: 
       text: "a configured zone still has this name in its NB",
       hint: `to rename that zone, run ${shellQuote(["ovn-icctl", "az", "rename", former, name])}`,
     });
-  // A controller that restarts under a new name registers the new name, but its gateways and ports remain
-  // under the former name. If the new name already has gateways or ports, it therefore belongs to a different
-  // zone.
+  // When a controller restarts under a new name, it registers the new name, but the zone's gateways and ports
+  // remain under the former name. Therefore, if the new name already has gateways or ports, that name belongs
+  // to a different zone.
   const uuid = zones.get(name)?.row?._uuid;
   const gateways = [...ic.icSb.Gateway].flatMap((row) => (row.availability_zone === uuid ? row.name : []));
   const ports = [...ic.icSb.Port_Binding].flatMap((row) =>

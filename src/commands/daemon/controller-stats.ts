@@ -1,10 +1,10 @@
 /**
  * Controller statistics for the control socket and metrics.
  *
- * In these statistics, a reconciler is called a stage. Each run of a stage is counted as either a recompute
- * or an incremental run. After a full reconciliation pass is requested, the first iteration in which the
- * stage plans work items is a recompute. All other runs are incremental. If a stage is still waiting for rows
- * from the server, its recompute is counted in a later iteration.
+ * In these statistics, a reconciler is called a stage. Each run of a stage is counted as either a "recompute"
+ * or an incremental run. A recompute is the first run in which the stage plans work items after a request for
+ * a full reconciliation pass. All other runs are incremental. If a stage is still waiting for rows from the
+ * server, its recompute is counted in a later iteration.
  */
 
 import type { Controller, ControllerOptions } from "#core/controller/index";

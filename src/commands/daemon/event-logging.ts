@@ -106,7 +106,7 @@ function logCommit(log: Logger, controller: Controller, { database, parts }: Pla
     const moves = toPrintable(operations.map(({ why }) => why).join("; "));
     log.warn(
       "ovn_ic",
-      `the standby controller recorded a gateway failover because the active controller did not: ${moves}`,
+      `the active controller did not record a gateway failover, so the standby controller recorded it: ${moves}`,
     );
   }
   log.debug(

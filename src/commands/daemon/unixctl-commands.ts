@@ -106,7 +106,10 @@ function showMemory({ status }: Controller): string {
   return `rss-kB:${Math.round(rss / 1024)} heap-kB:${Math.round(heapUsed / 1024)} items:${status.queueLength}`;
 }
 
-/** By default, a message is logged when a reconciler takes at least this long in one iteration. */
+/**
+ * The default threshold for logging a slow reconciler. A message is logged when a reconciler takes at least
+ * this long in one iteration.
+ */
 const DEFAULT_COMPUTE_LOG_THRESHOLD_MS = 500;
 
 function createIncEngineCommands({ controller, stats, log }: UnixctlContext): UnixctlCommand[] {

@@ -43,7 +43,7 @@ export function doctorCommand(): Command {
     .option("--skip <CHECK,...>", "Skip these checks", parseChecks)
     .option("--explain <CHECK>", "Show the documentation of a check", parseCheck)
     .option("--join <ZONE>", "Show the checklist for joining a zone to the interconnection")
-    .option("--fix", "Apply the fixes that cannot lose traffic or configuration, after confirmation")
+    .option("--fix", "Ask for confirmation, then apply only the safe fixes")
     .option("--dry-run", "With --fix, print the planned changes without writing; exit 2 if there are any")
     .option("-y, --yes", "Do not ask for confirmation");
   addPlanOptions(command)
@@ -101,8 +101,8 @@ function diagnose(fleet: FleetState, { check = DOCTOR_CHECKS, skip = [], config,
 async function fix(options: Options): Promise<FixResult> {
   if (options.from !== undefined) throw new CommandError("--fix cannot be used with --from");
   const { applyFixes } = await import("./fix.ts");
-  // The server checks need schemas and probe results, which a change session does not read. None of these
-  // checks has an automatic fix.
+  // The server checks need database schemas and probe results, but the session that applies the fixes does
+  // not read this data. None of the server checks has an automatic fix.
   const check = (options.check ?? DOCTOR_CHECKS).filter(({ code }) => getCheckGroup(code) !== "servers");
   return applyFixes(options, (fleet) => diagnose(fleet, { ...options, check }).diagnosis.problems);
 }

@@ -69,7 +69,10 @@ function listEdits(problems: readonly DoctorProblem[]): DatabaseEdit[] {
   return problems.flatMap(({ fix }) => listFixEdits(fix));
 }
 
-/** Returns each problem whose fix would be refused by the change pipeline, together with the reason. */
+/**
+ * Returns the problems whose fixes would be refused by the change pipeline. Each entry includes the reason
+ * for the refusal.
+ */
 async function findRefusals(session: ChangeSession, problems: readonly DoctorProblem[], force: boolean) {
   const validate = async (edits: DatabaseEdit[]): Promise<readonly ChangeProblem[]> => {
     try {
@@ -83,7 +86,8 @@ async function findRefusals(session: ChangeSession, problems: readonly DoctorPro
     }
   };
   const refusals = new Map<DoctorProblem, readonly ChangeProblem[]>();
-  // Each validation simulates all zones, so validate the fixes separately only if they fail together.
+  // Each validation simulates all zones. Therefore, validate the fixes one by one only if the combined fixes
+  // fail validation.
   if ((await validate(listEdits(problems))).length === 0) return refusals;
   for (const problem of problems) {
     const reasons = await validate(listEdits([problem]));

@@ -94,8 +94,8 @@ function formatCheckSummary(
   palette: TerminalPalette,
   verbose: boolean,
 ): string {
-  // Checks that the OVN release does not support are skipped on every run, so list them only with --verbose.
-  // The summary line still counts these checks.
+  // If the OVN release does not support a check, the check is skipped on every run. List such checks only
+  // with --verbose. The summary line still counts them.
   const shown = skipped.filter(
     (group) => verbose || group.failed || group.zone !== null || group.checks.length === checks.length,
   );

@@ -22,12 +22,12 @@ interface MuteOptions extends FleetOptions {
 
 export function muteCommands(): readonly Command[] {
   const mute = new Command("mute")
-    .description("Hide a check's findings until it reports more problems")
-    .argument("<CHECK[=ROW]>", "Check code or name, optionally with a row's name or UUID", parseMuteTarget)
+    .description("Hide a check's findings until the number of problems increases")
+    .argument("<CHECK[=ROW]>", "Code or name of a check; ROW is a row's name or UUID", parseMuteTarget)
     .option("--for <DURATION>", "Expire the mute after this time, e.g. 30m, 2h or 7d", parseDurationMs);
   const unmute = new Command("unmute")
     .description("Show muted findings again")
-    .argument("<CHECK[=ROW]>", "Check to unmute, exactly as it was passed to `doctor mute`", parseMuteTarget)
+    .argument("<CHECK[=ROW]>", "The same argument that was passed to `doctor mute`", parseMuteTarget)
     .option("--config <FILE>", "Config file; mutes are stored in the same directory");
   // Use `optsWithGlobals`. If this subcommand and its parent `doctor` both define an option, such as
   // --config, Commander stores the value on the parent.

@@ -38,7 +38,7 @@ export async function runJoinChecklist(
       : left === 0
         ? palette.healthy(`Zone ${shown} is fully configured.`)
         : palette.warning(
-            `Zone ${shown} needs ${formatCountedNoun(left, "more step")}. Follow the order below.`,
+            `Zone ${shown} needs ${formatCountedNoun(left, "more step")}. Complete the steps in order.`,
           );
     const styles = { done: palette.healthy, todo: palette.warning, unknown: palette.dim };
     const lines = steps.flatMap(({ state, text, fix }) => [

@@ -49,7 +49,7 @@ export function ipamCommand(): Command {
     );
 }
 
-/** Reservations do not affect forwarding, so no zone is read. */
+/** Reservations do not affect forwarding, so there is no need to read the zone databases. */
 function withIcDatabases(
   options: IpamOptions,
   work: (ic: ChangeSession) => Promise<number>,

@@ -107,7 +107,7 @@ export const SUBCOMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, 
   },
 };
 
-/** The public subcommands by name. */
+/** The public subcommands, keyed by name. */
 export const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = Object.fromEntries(
   Object.values(SUBCOMMAND_GROUPS).flatMap((group) => Object.entries(group)),
 );

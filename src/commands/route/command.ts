@@ -65,8 +65,8 @@ async function runRouteExplain(text: string, options: ExplainOptions): Promise<n
   const source = options.source ? resolveLocation(fleet, options.source) : null;
   const to = options.to ? resolveLocation(fleet, options.to) : null;
   const found: RouteExplanation = explainRoute(fleet, { text, from: source, to }, knownPrefixes);
-  // A database row can contain an invalid prefix, and the user may ask about it. Therefore reject an invalid
-  // prefix only if no row contains it.
+  // A database row can contain an invalid prefix, and the user may ask about that prefix. Therefore, reject
+  // an invalid prefix only if it does not appear in any row.
   if (found.paths.length === 0 && parsePrefix(text) === null)
     throw new CommandError(`${toPrintable(text)} is not a valid prefix or IP address`);
   if (options.json === true) printJson("route explain", found);

@@ -34,8 +34,8 @@ export function sortRoutes(routes: readonly ListedRoute[], within?: readonly Pre
 
 /**
  * Formats a summary and a table of routes. In the summary, routes with the same network and the same
- * originating zone count as one route. In the table, a route has one row for each router and transit switch
- * where it is advertised, learned or filtered.
+ * originating zone count as one route. The table has one row for each combination of router and transit
+ * switch where a route is advertised, learned or filtered.
  */
 export function formatRouteList(instances: readonly ListedRoute[], palette: TerminalPalette): string {
   if (instances.length === 0) return "No routes found.\n";

@@ -27,7 +27,10 @@ import { getSignalNumber, TerminationSignals } from "../shared/termination-signa
 import { createExampleTopology, createPlatformExample, MAX_EXAMPLE_ZONES } from "./example-topology.ts";
 
 interface ControllerChoice {
-  /** The zone for which the controller is chosen. If undefined, the choice is the default for all zones. */
+  /**
+   * The zone to which this choice of controller applies. If undefined, the choice is the default for all
+   * zones.
+   */
   readonly az: string | undefined;
   readonly kind: ControllerKind | "none";
 }
@@ -64,14 +67,14 @@ export function sandboxCommand(): Command {
     .option("--zone <ZONES>", "Zones to create; repeatable, comma-separated (default: az1,az2)", collectNames)
     .option(
       "--controller <[AZ=]none|c|builtin>",
-      "Controller to run in every zone, or only in AZ: c is OVN's ovn-ic, builtin is this package's controller; repeatable (default: none)",
+      "Controller for all zones, or for zone AZ: `c` (OVN's ovn-ic) or `builtin` (this package's controller); repeatable (default: none)",
       parseController,
     )
     .option("--routes", "Enable route advertisement and learning in every zone")
     .addOption(
       new Option(
         "--example [PLATFORM]",
-        "Connect one router per zone to a transit switch, optionally as PLATFORM does; implies --controller builtin and --routes",
+        "Connect one router per zone to a transit switch, optionally using PLATFORM's layout; implies --controller builtin and --routes",
       ).choices(Object.keys(PLATFORM_LAYOUTS)),
     )
     .addOption(new Option("--no-northd", "Do not run ovn-northd").conflicts("example"))

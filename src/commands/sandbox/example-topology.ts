@@ -34,7 +34,10 @@ export async function createExampleTopology(sandbox: Sandbox, signal: AbortSigna
   if (learned.length > 0) await ovnIc("wait", ...learned);
 }
 
-/** Creates a platform's layout instead of the default topology, and waits until all routes are learned. */
+/**
+ * Creates the network topology of a specific platform instead of the default topology, and waits until all
+ * routes are learned.
+ */
 export async function createPlatformExample(
   sandbox: Sandbox,
   layout: PlatformLayout,

@@ -27,8 +27,8 @@ export class FindingTracker implements PlanObserver {
   /** Findings that have not been reported yet. */
   readonly #pending = new Set<TrackedFinding>();
   /**
-   * A map from the text of each finding to the time at which the finding was reported, oldest first. The map
-   * covers only the current rate limit window.
+   * The time at which each finding was reported, keyed by the finding's text. The oldest entry comes first.
+   * The map covers only the current rate limit window.
    */
   readonly #reportedAt = new Map<string, number>();
   #previous: FindingsByText | undefined;

@@ -17,8 +17,8 @@ export interface OptionSpec {
   readonly short?: string;
   readonly value: "none" | "required" | "optional";
   /**
-   * True if OVN's programs do not have this option. Such an option cannot be abbreviated. Otherwise, an
-   * abbreviation that works in OVN's programs could become ambiguous.
+   * True if OVN's programs do not have this option. Such an option cannot be abbreviated, because an
+   * abbreviation that works in OVN's programs could otherwise become ambiguous.
    */
   readonly isExtension?: boolean;
 }

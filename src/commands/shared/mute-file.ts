@@ -36,7 +36,8 @@ export function readMutes(path: string): Mute[] {
 }
 
 /**
- * Runs all checks, and hides the findings that are in the config file's mute list.
+ * Runs all checks, and hides the muted findings. The config file's location determines which mute list is
+ * used.
  * @throws CommandError if the mute list is unreadable or invalid
  */
 export function diagnoseWithMutes(

@@ -25,7 +25,7 @@ export type NameAnnotator = (text: string) => string;
 /** Creates a `NameAnnotator` for all readable zones. Quoted names, as in match expressions, stay unchanged. */
 export function createNameAnnotator({ zones }: FleetState): NameAnnotator {
   const names = new Map<string, string | undefined>();
-  // An NB name is not annotated if it is shared by rows that have different Neutron names.
+  // Do not annotate an NB name if several rows have that name and their Neutron names differ.
   const add = (name: string, alias: string | undefined) =>
     names.set(name, names.has(name) && names.get(name) !== alias ? undefined : alias);
   for (const { view } of zones.values()) {

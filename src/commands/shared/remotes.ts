@@ -12,7 +12,7 @@ export function resolveRemotePaths(remotes: string, directory: string): string {
 
 /**
  * Validates the remotes. If any remote uses TLS, also validates the key and certificate files. Call this
- * function at startup, because after startup, an unreadable file is not treated as a fatal error.
+ * function at startup, because an unreadable file is not treated as a fatal error later.
  *
  * @throws ConnectionError if a remote or a file is invalid
  */

@@ -25,7 +25,7 @@ function isTerminal(descriptor: 1 | 2): boolean {
     const status = fstatSync(descriptor);
     return status.isCharacterDevice() && status.rdev >> 8 !== MEMORY_DEVICE_MAJOR && isatty(descriptor);
   } catch {
-    // The descriptor is closed.
+    // The descriptor is not open.
     return false;
   }
 }

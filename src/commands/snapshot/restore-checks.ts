@@ -17,9 +17,9 @@ export function checkSameDeployment(snapshot: FleetState, live: FleetState): Cha
 }
 
 /**
- * Compares row UUIDs, because two deployments can use the same names. If the IC databases were recreated,
- * they have new UUIDs, so the deployment is identified by each zone's NB instead. Zone names are compared
- * only as a last resort.
+ * Compares row UUIDs, because two deployments can use the same names. Recreated IC databases have new UUIDs,
+ * so in that case the zones' NB databases are used to identify the deployment. Zone names are compared only
+ * as a last resort.
  */
 function describeDeploymentMismatch(snapshot: FleetState, live: FleetState): string | null {
   const overlaps = (list: (fleet: FleetState) => string[]) => {
@@ -37,7 +37,7 @@ function describeDeploymentMismatch(snapshot: FleetState, live: FleetState): str
   if (listReadableZones(live).length > 0 && !overlaps(({ zones }) => [...zones.keys()]))
     return "it has none of the configured zones";
   const { Transit_Switch, Transit_Router } = live.ic.icNb;
-  return Transit_Switch.size + Transit_Router.size > 0 ? "IC-NB is not empty and has none of its rows" : null;
+  return Transit_Switch.size + Transit_Router.size > 0 ? "IC-NB is not empty and has no rows in common with the snapshot" : null;
 }
 
 function listIcUuids({ ic: { icNb, icSb } }: FleetState): string[] {

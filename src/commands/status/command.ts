@@ -38,7 +38,7 @@ export function statusCommand(): Command {
   const command = new Command("status")
     .argument("[ZONE...]", "Show only these zones, with all stages")
     .option("-v, --verbose", "Show the stages and software versions of every zone")
-    .option("--watch", "Refresh the output on changes until interrupted")
+    .option("--watch", "Refresh the output after each change, until interrupted")
     .option("--json", "Print JSON")
     .addOption(failOnOption());
   return addFleetOptions(command).action((zones: readonly string[], options: StatusCommandOptions) =>
@@ -116,7 +116,10 @@ async function watchStatus(names: readonly string[], options: StatusCommandOptio
   }
 }
 
-/** Returns the exit status. It is at least as severe as the `doctor` exit status for the displayed zones. */
+/**
+ * Returns the exit status. The status is at least as severe as the status that `doctor` would return for the
+ * displayed zones.
+ */
 function computeExitStatus(
   { zones, ic }: FleetStatus,
   { problems, skipped }: DoctorReport,

@@ -42,7 +42,10 @@ export function formatStatus(
   return parts.join("\n");
 }
 
-/** The singular and plural phrases that describe zones in the verdict, in output order. */
+/**
+ * The phrases that describe zones in the verdict, listed in output order. Each phrase has a singular form and
+ * a plural form.
+ */
 const VERDICTS = {
   failed: ["has failed", "have failed"],
   unknown: ["could not be fully checked", "could not be fully checked"],

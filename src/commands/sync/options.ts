@@ -34,7 +34,7 @@ export interface SyncCommandOptions extends EndpointOptions {
 /** Defines the options of `sync`, but not its action handler. */
 export function defineSyncCommand(): Command {
   const command = new Command("sync")
-    .option("--zone <ZONES>", "The configured zone to reconcile; one per run", collectNames)
+    .option("--zone <ZONES>", "Configured zone to reconcile (only one per run)", collectNames)
     .addOption(new Option("--once", "Exit when no changes remain (default)").conflicts(["watch", "dryRun"]))
     .addOption(new Option("--watch", "Keep reconciling until interrupted").conflicts("dryRun"))
     .option("--dry-run", "Print the planned changes without writing; exit 2 if there are any")

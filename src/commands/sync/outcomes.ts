@@ -69,8 +69,8 @@ export function buildNotConvergedOutcome(
 type AnyConnection = Controller["connections"][(typeof DATABASE_NAMES)[number]];
 
 /**
- * Lists the unavailable databases that match the `which` argument. Each entry includes the last connection
- * error.
+ * Lists the unavailable databases that are selected by the `which` parameter. Each entry includes the last
+ * connection error.
  */
 export function listUnavailableDatabases(
   { connections }: Controller,

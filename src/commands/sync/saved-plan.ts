@@ -56,7 +56,7 @@ export async function applySavedPlan(file: string, { simulate, write }: PlanRunn
   });
   if (unplannedRows.size === 0) return report;
   const message = formatRowList(
-    "the databases changed during the run; skipped changes that are not in the plan",
+    "the databases were modified during the run, so these unplanned changes were skipped",
     [...unplannedRows.values()],
   );
   return { ...report, status: "conflict", message: message.join() };

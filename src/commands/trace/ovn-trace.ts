@@ -105,9 +105,9 @@ function getPacketKey({ zone, isReply, microflow }: ZoneSegment): string {
 
 /**
  * Predicts the result of ovn-trace for a ping to a router. ovn-trace follows the router's reply in the same
- * run. The expected output port is therefore the port where the reply leaves the zone or is delivered.
- * Returns segments only if the request has a single path and the packet is neither blocked nor translated by
- * NAT in either direction.
+ * run. The expected output port is therefore the port where the reply leaves the zone or is delivered. The
+ * function returns segments only if two conditions are met. The request must have a single path, and the
+ * packet must not be blocked or translated by NAT in either direction.
  */
 function listRouterReplySegments({ verdict, forward, return: back }: TraceResult): ZoneSegment[] {
   const [request, ...others] = forward.paths;

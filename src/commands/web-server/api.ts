@@ -18,8 +18,8 @@ import { formatJsonOutput } from "../shared/json-output.ts";
 import { getMuteFilePath, readMutes } from "../shared/mute-file.ts";
 
 /**
- * A result is cached for its computation time multiplied by CACHE_TTL_FACTOR, but for at least
- * MIN_CACHE_TTL_MS.
+ * The cache lifetime of a result is the time taken to compute the result multiplied by CACHE_TTL_FACTOR. The
+ * minimum lifetime is MIN_CACHE_TTL_MS.
  */
 const MIN_CACHE_TTL_MS = 1000;
 const CACHE_TTL_FACTOR = 4;

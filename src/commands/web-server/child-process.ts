@@ -46,7 +46,7 @@ export class WebServerProcess {
   #activity: ActivityEntry[] = [];
   #child: ChildProcess | null = null;
   /**
-   * Two connection counts: how many were passed to the current child process, and how many of those the child
+   * The number of connections that were passed to the current child process, and the number that the child
    * has not received yet.
    */
   #forwardedCount = 0;

@@ -16,7 +16,7 @@ const MAX_HISTORY_ENTRIES = 100;
 export class EventHistory {
   readonly #epoch = Date.now().toString(36);
   #topology: Topology | null = null;
-  /** The most recent patches. Applying the last patch results in revision `#revision`. */
+  /** The most recent patches. The last patch updates the topology to the revision in `#revision`. */
   #patches: (readonly PatchOperation[])[] = [];
   #revision = 0;
   #activity: ActivityEntry[] = [];
@@ -32,8 +32,8 @@ export class EventHistory {
   }
 
   /**
-   * Stores a new topology, and returns an event that contains the patch from the previous topology. Returns
-   * null if only the timestamp changed.
+   * Stores a new topology, and returns an event that describes the differences from the previous topology as
+   * a patch. Returns null if only the timestamp changed.
    */
   updateTopology(now: Topology): SseEvent | null {
     const before = this.#topology;

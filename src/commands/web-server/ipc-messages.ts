@@ -25,8 +25,8 @@ export type WebServerMessage =
   | { readonly kind: "activity"; readonly entries: readonly ActivityEntry[] };
 
 /**
- * A message that reports that the web server is idle. It includes the number of requests that the server has
- * received.
+ * A message indicating that the web server is idle. The message includes the number of requests that the
+ * server has received.
  */
 export interface IdleMessage {
   readonly kind: "idle";

@@ -58,7 +58,10 @@ export class AddressPool {
       .map(({ address }) => address);
   }
 
-  /** Finds an owner of an address, skipping the owners listed in `except`. The prefix length is ignored. */
+  /**
+   * Finds an owner of an address. Owners that are listed in `except` are skipped, and the prefix length is
+   * ignored.
+   */
   findOtherOwner(address: string, except: readonly string[]): string | undefined {
     const host = hostKey(address);
     return this.allocations.find((entry) => hostKey(entry.address) === host && !except.includes(entry.owner))

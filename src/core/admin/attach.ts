@@ -21,8 +21,8 @@ export interface AttachmentSpec {
   readonly routerPort: string;
   readonly switchPort: string;
   /**
-   * If true, only the router port named `routerPort` counts as an existing attachment. Otherwise, any port of
-   * the router on the transit switch counts.
+   * If true, only the router port named `routerPort` counts as an existing attachment. Otherwise, any port
+   * that connects the router to the transit switch counts.
    */
   readonly isNamed?: boolean;
   /** Addresses in CIDR notation; null to keep the current ones. */
@@ -93,9 +93,9 @@ function findLocalSwitch(txn: NbTransaction, transitSwitch: string): LogicalSwit
 }
 
 /**
- * Returns the switch ports that may be connected to the router. The caller must check whether each port
- * actually is. For speed, the search iterates over the ports of either the switch or the router, whichever
- * has fewer.
+ * Returns the switch ports that may be connected to the router. The caller must check whether each port is
+ * actually connected. For speed, the search iterates over the ports of either the switch or the router,
+ * whichever has fewer.
  */
 function findCandidatePorts(
   txn: NbTransaction,
@@ -249,8 +249,8 @@ export function setPortGateways(
 }
 
 /**
- * Removes a router's ports on a transit switch, and the rows that they own.
- *
+ * Removes the ports that connect a router to a transit switch. Also removes the rows that belong to these
+ * ports.
  * @param port removes only this router port
  * @throws PreconditionError if the router or the switch does not exist.
  */

@@ -17,17 +17,16 @@ export interface DatabaseEdit<D extends DatabaseName = DatabaseName> {
   /** The zone whose database is edited, or null for an IC database. */
   readonly zone: string | null;
   /**
-   * Adds to a transaction the changes that a controller normally makes before this edit. The caller waits
-   * briefly for the controller to make them. If the controller does not, the caller makes the changes itself,
-   * or fails if `prerequisiteError` is set.
+   * Adds the edit's prerequisite changes to a transaction. A controller normally makes these changes, so the
+   * caller first waits briefly for the controller. If the changes do not appear, the caller makes them
+   * itself, or fails if `prerequisiteError` is set.
    */
   prerequisite?(transaction: Transaction<Schemas[D]>): void;
   /** The error to report if the prerequisite is not met and cannot be applied by the caller. */
   readonly prerequisiteError?: string;
   /**
-   * Adds the edit's changes to a transaction. Adds nothing if the edit is already applied. The function must
-   * call `verify` or `waitFor` on the rows that it depends on but does not write.
-   *
+   * Adds the edit's changes to a transaction. Adds nothing if the edit is already applied. If the function
+   * depends on a row but does not write to the row, it must call `verify` or `waitFor` on that row.
    * @throws PreconditionError if the edit cannot be applied.
    */
   fill(transaction: Transaction<Schemas[D]>): void;

@@ -51,7 +51,10 @@ export function planSharedRestore(source: RestoreSource): DatabaseEdit {
   return createRestoreEdit(source, (one) => one.restore(shared));
 }
 
-/** Plans one edit per zone in the snapshot, which restores the zone if it is missing. */
+/**
+ * Plans one edit for each zone in the snapshot. The edit restores the zone if the zone is missing from the
+ * database.
+ */
 export function planZoneRestores(source: RestoreSource): Map<string, DatabaseEdit> {
   const { database, rows, isWanted } = source;
   const zones = database === "icSb" && isWanted(ZONE_TABLE) ? [...rows.table(ZONE_TABLE)] : [];

@@ -1,6 +1,6 @@
 /**
- * Attaches a switch or router to a transit router. This creates a Transit_Router_Port in IC-NB, which each
- * controller syncs to its zone, and a peer port in the NB of the attached zone.
+ * Attaches a switch or router to a transit router. This creates a Transit_Router_Port in IC-NB and a peer
+ * port in the NB of the attached zone. Each controller then copies the Transit_Router_Port to its own zone.
  */
 import type { Transaction } from "ovsdb-client-ts";
 import type { GatewayPriority, Schemas } from "../model/index.ts";

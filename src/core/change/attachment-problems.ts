@@ -76,7 +76,7 @@ function* listChangedPorts(before: FleetState, edited: FleetState): Generator<Ch
   }
 }
 
-/** Returns the reservations and the Incus allocations of a transit switch, by `hostKey`. */
+/** Returns the address reservations and Incus allocations of a transit switch, keyed by `hostKey`. */
 const getReservationsByHost = memoizeByRow((ts: TransitSwitch) =>
   groupByKeys([...listReservations(ts.external_ids), ...listIncusAllocations(ts)], ({ address }) =>
     [hostKey(address) ?? []].flat(),
@@ -133,6 +133,6 @@ function createNeutronWarning({ zone, router, port }: ChangedPort): ChangeProble
   return {
     zone,
     text: `router ${router.name} is managed by Neutron; in repair mode, an old neutron-ovn-db-sync-util ${effect}`,
-    hint: "do not run the repair mode with Neutron 21; Neutron 29 is not affected",
+    hint: "do not use repair mode with Neutron 21; Neutron 29 is not affected",
   };
 }

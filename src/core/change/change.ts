@@ -28,7 +28,7 @@ export interface ChangeRequest {
   readonly findPendingReason?: (fleet: FleetState) => string | null;
   /**
    * Returns a problem if another client has overwritten the change. If this function is set, verification
-   * lasts long enough to observe a client that rewrites its settings every second.
+   * runs for longer, so that it can detect a client that rewrites the settings once per second.
    */
   readonly findRevert?: (fleet: FleetState) => ChangeProblem | null;
 }

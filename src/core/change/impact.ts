@@ -5,7 +5,10 @@ import { formatCountedNoun } from "../util/counted-noun.ts";
 import type { ForwardingDiff, ForwardingEntry, ForwardingKind, ForwardingState } from "./forwarding-state.ts";
 import { diffForwarding, summarizeZoneForwarding } from "./forwarding-state.ts";
 
-/** Entries of one kind that a zone gains or loses on one transit switch or port. */
+/**
+ * A group of forwarding entries that a zone gains or loses. The entries are of the same kind and belong to
+ * the same transit switch or port.
+ */
 export interface Impact {
   readonly kind: ForwardingKind;
   /**
@@ -42,19 +45,19 @@ const IMPACT_TEXTS: Partial<Record<ForwardingKind, Partial<Record<Impact["effect
     added: counted("learns", "route", "via"),
     removed: counted("loses", "route", "via"),
     changed: counted("changes the next hop of", "route", "via"),
-    "at-risk": counted("may lose the traffic of", "route", "via"),
-    reduced: counted("loses a redundant path of", "route", "via"),
+    "at-risk": counted("may lose traffic for", "route", "via"),
+    reduced: counted("loses a redundant path for", "route", "via"),
   },
   "connected-route": { added: counted("gains", "network", "on"), removed: counted("loses", "network", "on") },
   "static-route": {
     added: counted("can reach the next hop of", "static route", "via"),
     removed: counted("loses the next hop of", "static route", "via"),
-    "at-risk": counted("may lose the traffic of", "static route", "via"),
+    "at-risk": counted("may lose traffic for", "static route", "via"),
   },
   policy: {
     added: counted("can reach the next hop of", "policy", "via", "policies"),
     removed: counted("loses the next hop of", "policy", "via", "policies"),
-    "at-risk": counted("may lose the traffic of", "policy", "via", "policies"),
+    "at-risk": counted("may lose traffic for", "policy", "via", "policies"),
   },
   nat: {
     added: counted("starts applying", "NAT rule", "at port"),
@@ -149,8 +152,9 @@ export function computeZoneImpact(before: ZoneView, after: ZoneView): Impact[] {
 }
 
 /**
- * Returns the remaining entries on every transit switch of the given zones. An error such as a duplicate address
- * can stop any traffic on the switch, even though all routes stay in place.
+ * Returns the forwarding entries that remain on the given zones' transit switches after a change. These
+ * entries are at risk, because an error such as a duplicate address can stop any traffic on a switch even
+ * though all routes stay in place.
  */
 export function listEntriesAtRisk(
   before: ForwardingState,

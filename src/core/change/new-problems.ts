@@ -27,7 +27,10 @@ const SKIPPED_CHECKS = new Set([
   "kube-ovn-policy-missing",
 ]);
 
-/** Warnings about invalid values. An existing value may be harmless, but a command must not write a new one. */
+/**
+ * The warnings that report invalid values. An invalid value that is already in the database may be harmless,
+ * but a command must not write a new invalid value.
+ */
 const INVALID_INPUT_CHECKS = new Set([
   "filter-entry-invalid",
   "option-invalid",
@@ -42,7 +45,10 @@ const CHECKS = DOCTOR_CHECKS.filter(
     severity !== "info" && getCheckGroup(code) !== "servers" && !SKIPPED_CHECKS.has(name),
 );
 
-/** A problem and the keys that identify it in other states of the same deployment. */
+/**
+ * A problem together with its keys. The keys are used to recognize the same problem before and after a
+ * change.
+ */
 export interface KeyedProblem extends DoctorProblem {
   readonly keys: readonly string[];
 }

@@ -51,7 +51,8 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
     ...findMismatchErrors(edited),
     ...findDeletedInUseErrors(edited, steps),
   ];
-  // The simulated states omit the databases of retired zones. Their rows must not count as removed.
+  // The simulated states omit the databases of retired zones. The rows in those databases must not be counted
+  // as removed.
   const remaining =
     retiredZones.length === 0 ? fleet : new FleetState(fleet.dumps, fleet.rows, new Set(retiredZones));
   const current = { forwarding: summarizeForwarding(remaining), problems: findProblems(fleet) };
@@ -91,8 +92,8 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
       ...attachments.errors,
       ...(converged ? [] : [NOT_CONVERGING]),
       ...findDependencyErrors(after, forwarding, diff),
-      // Invalid values usually cause the errors, but doctor lists invalid values last because they are only
-      // warnings.
+      // Errors are usually caused by invalid values, but doctor lists invalid values last because it reports
+      // them only as warnings.
       ...[...blocking.filter(isWarning), ...blocking.filter((problem) => !isWarning(problem))].map(
         toChangeProblem,
       ),
@@ -124,8 +125,8 @@ function listDisconnectedZones(fleet: FleetState): string[] {
 }
 
 /**
- * Returns the state that the controllers would reach without the change, or null if that state equals the
- * current state.
+ * Predicts the state that the controllers would reach without the change. Returns null if the predicted state
+ * is the same as the current state.
  */
 async function simulateBaseline(fleet: FleetState, retiredZones: readonly string[]) {
   const simulation = new SimulatedFleet(fleet, retiredZones);

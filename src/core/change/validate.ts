@@ -58,9 +58,9 @@ function listZonePorts({ ic }: FleetState, { view, row }: ZoneState, transit: st
 }
 
 /**
- * Reports configuration that the change leaves in place but breaks: static routes and policies that lose their
- * next hop, NAT rules that stop applying, and NAT rules that start to apply between zones.
- *
+ * Reports existing configuration that would stop working correctly after the change. This includes static
+ * routes and policies that lose their next hop, NAT rules that stop applying, and NAT rules that start to
+ * apply between zones.
  * @param forwarding the forwarding state of `after`
  */
 export function findDependencyErrors(
@@ -158,9 +158,10 @@ export function findMismatchErrors(edited: FleetState): ChangeProblem[] {
  * the two IC-NB databases have transit switches with the same names.
  */
 export function findOtherIcNbErrors(fleet: FleetState, retiredZones: readonly string[]): ChangeProblem[] {
-  // A change may repair an inconsistent zone, so `findMismatchErrors` judges these zones after the edits.
+  // A change may repair an inconsistent zone, so `findMismatchErrors` checks such zones after the edits are
+  // applied.
   const skipped = new Set([...findInconsistentZones(fleet).keys(), ...retiredZones]);
-  const text = "the zone last used another IC-NB, so the configured IC-NB may belong to another deployment";
+  const text = "the zone previously used a different IC-NB, so the configured IC-NB may belong to another deployment";
   const hint = `check the IC-NB remotes; if IC-NB was recreated, run in the zone: ovn-nbctl remove NB_Global . external_ids ${IC_NB_UUID_KEY}`;
   return [...fleet.zones.values()].flatMap(({ name: zone, view }) =>
     view !== null && !skipped.has(zone) && isIcNbReplaced(view) ? { zone, text, hint } : [],

@@ -33,8 +33,8 @@ export interface Observation {
   /** Errors and losses that were neither present before the change nor predicted. */
   readonly errors: readonly ChangeProblem[];
   /**
-   * The ports that have not been claimed by the predicted gateway. Only includes ports for which no existing
-   * traffic is lost.
+   * The ports that have not been claimed by the predicted gateway. A port is listed only if no existing
+   * traffic is lost as a result.
    */
   readonly unclaimed: readonly ChangeProblem[];
 }
@@ -88,7 +88,7 @@ export function observeOutcome(live: FleetState, outcome: PredictedOutcome): Obs
   };
 }
 
-/** Reports the routes and NAT rules that were predicted to remain, but that are gone. */
+/** Reports the routes and NAT rules that disappeared unexpectedly. */
 function findUnplannedLosses(state: ForwardingState, { before, after }: PredictedOutcome): ChangeProblem[] {
   const removed = new Map(
     [...before].filter(([key, { router }]) => router !== undefined && after.has(key) && !state.has(key)),
@@ -133,10 +133,10 @@ function hasOutdatedPort(notAdded: readonly ForwardingEntry[], { removed }: Forw
 }
 
 /**
- * Checks whether traffic that worked before the change depends on a port. This is true in two cases:
+ * Checks whether any existing traffic depends on a port. This is true in two cases:
  * - The port was bound before the change.
- * - The port's transit switch has a new route whose prefix equals, or is more specific than, the prefix of an
- * existing route between zones.
+ * - The port's transit switch has a new route, and the route's prefix is equal to or more specific than the
+ * prefix of an existing route between zones.
  */
 function carriesExistingTraffic(port: ForwardingEntry, { before, diff }: PredictedOutcome): boolean {
   const entries = [...before.values()];

@@ -47,7 +47,7 @@ export async function commitPlanned(
   } catch (error) {
     // A connection error here means that the controller is being closed.
     if (error instanceof ConnectionError) return { status: "tryAgain", text: error.message };
-    // The client rejects values that violate the server's schema before sending them.
+    // The client checks values against the server's schema and does not send invalid values.
     return { status: "error", text: error instanceof Error ? error.message : String(error) };
   }
 }

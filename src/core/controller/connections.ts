@@ -23,8 +23,8 @@ import { InitialSyncLock } from "./initial-sync-lock.ts";
 import type { ControllerConnectOptions } from "./options.ts";
 
 /**
- * The maximum size of a message. This limit prevents a faulty server from making this process use too much
- * memory. A parsed message occupies several times its original size.
+ * The maximum size of a message. The limit prevents excessive memory use if a server is faulty. After
+ * parsing, a message takes up several times its original size.
  */
 export const MAX_MESSAGE_BYTES = 128 * 1024 * 1024;
 
@@ -42,8 +42,8 @@ const RECONNECT_BACKOFF = { min: 250, max: 1000, jitter: 0.25 };
 const MIN_ROWS_FOR_SYNC_LOCK = 2000;
 
 /**
- * Checks whether an error means that retrying is pointless. Retrying is pointless if the peer is a relay or
- * is not an OVSDB server. A relay is unusable because it does not share its locks with other servers.
+ * Checks whether a connection error is permanent. The error is permanent if the peer is a relay or is not an
+ * OVSDB server. A relay is unusable because it does not share its locks with other servers.
  */
 function isUnusableServerError(error: OvsdbError | null): boolean {
   if (error?.cause instanceof ProtocolError) return true;
@@ -57,8 +57,8 @@ export class DatabaseConnection<S extends OvsSchema> {
   /** Whether the replica reads from a relay and may lag behind the server that receives transactions. */
   readonly relayed: boolean;
   /**
-   * The lock that makes controllers request large dumps one at a time. Null if this connection does not use
-   * such a lock.
+   * The lock that ensures that only one controller at a time requests a large dump. Null if this connection
+   * does not use such a lock.
    */
   readonly syncLock: InitialSyncLock | null;
   /** The remotes that do not lead to a usable server. */
@@ -68,7 +68,7 @@ export class DatabaseConnection<S extends OvsSchema> {
   /** The tables and columns that the server had when `schemaChanged` was last called. */
   #columns = "";
 
-  /** @param syncLockTables tables whose initial dump is large for every zone */
+  /** @param syncLockTables the tables that have a large initial dump in every zone */
   constructor(
     schema: S,
     remotes: string,

@@ -21,9 +21,9 @@ import { SequenceBarrier } from "./sequence-barrier.ts";
 import type { ZoneLockLease } from "./zone-lock-lease.ts";
 
 /**
- * How long the controller waits for NB and IC-NB at startup. After this time, the controller stops waiting
- * and requests the rows needed for gateway failover. Requesting these rows earlier would make the server scan
- * its Port_Binding table one more time during every normal startup.
+ * How long the controller waits for NB and IC-NB at startup. After this timeout, the controller requests the
+ * rows that are needed for gateway failover. If the controller requested these rows earlier, the server would
+ * perform an extra scan of its Port_Binding table during every normal startup.
  */
 const NORTHBOUND_WAIT_MS = 1000;
 
@@ -353,9 +353,9 @@ export class Controller {
   }
 
   /**
-   * Passes the list of incomplete tables and the list of ports with missing rows to the scheduler. The second
-   * list also includes any port that is being processed by a failover queue, so that the scheduler does not
-   * plan the same port concurrently.
+   * Passes two lists to the scheduler: the incomplete tables, and the ports whose rows are missing. The
+   * second list also includes the ports that a failover queue is processing, so that the scheduler does not
+   * plan changes to those ports at the same time.
    */
   #setIncomplete(tables: ReadonlySet<TableKey>, ports: ReadonlySet<string>): void {
     const busy = this.#failoverQueues.flatMap((queue) => [...queue.busy]);

@@ -28,14 +28,14 @@ import { ALL_KEYS, ChangeBatch, collectAffectedKeys, Plan, TunnelKeyAllocator } 
 import { computeBackoffMs } from "../scheduler/index.ts";
 
 /**
- * How long a standby controller waits for the active controller to write a gateway move before the standby
- * writes the move itself.
+ * How long a standby controller waits after a port moves to another gateway. If the active controller has not
+ * written the change by then, the standby writes it.
  */
 const STANDBY_DELAY_MS = 500;
 
 /**
- * The maximum delay between retries of a failed write. Connections to a backup server stay open when the
- * server is promoted, so retrying is the only way to detect that the server now accepts writes.
+ * The maximum delay between retries of a failed write. When a backup server is promoted, its connections stay
+ * open. Retrying is therefore the only way to detect that the server now accepts writes.
  */
 const MAX_RETRY_DELAY_MS = 1000;
 
@@ -103,7 +103,10 @@ export class FailoverQueue {
     for (const key of keys === ALL_KEYS ? this.#reconciler.keys(this.#host.view) : keys) this.#dirty.add(key);
   }
 
-  /** Checks the queued work keys, and starts each required write whose delay has expired. */
+  /**
+   * Checks the queued work keys and starts the required writes. A write starts only after its delay has
+   * expired.
+   */
   run(): void {
     this.#refreshRole();
     if (this.#role === "off" || this.#dirty.size === 0) return;

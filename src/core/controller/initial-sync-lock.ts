@@ -74,8 +74,8 @@ export class InitialSyncLock {
   }
 
   /**
-   * Requests the lock without using the `Lock` class. `Lock` disconnects when the server rejects a lock
-   * request, and such requests are rejected by backup servers and read-only remotes.
+   * Requests the lock without using the `Lock` class. That class disconnects if the server rejects a lock
+   * request. Backup servers and read-only remotes always reject lock requests.
    */
   #acquire(connection: Connection): Promise<void> {
     return new Promise((resolve) => {

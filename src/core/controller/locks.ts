@@ -23,13 +23,13 @@ const IC_LOCK_GRACE_MS = 3000;
 
 interface LockListeners extends Pick<ControllerOptions, "onLockChange"> {
   /**
-   * Called when this controller loses the zone lock. Also called after it acquires the lock, once any relays
-   * have caught up.
+   * Called when this controller loses or acquires the zone lock. When the lock is acquired, the call is
+   * delayed until any relays have caught up.
    */
   readonly onZoneOwnerChange: () => void;
   /**
-   * Called when this controller loses the IC-SB lock. Also called after it acquires the lock, once any relays
-   * have caught up.
+   * Called when this controller loses or acquires the IC-SB lock. When the lock is acquired, the call is
+   * delayed until any relays have caught up.
    */
   readonly onLeaderChange: (isLeader: boolean) => void;
 }

@@ -64,13 +64,16 @@ export interface ControllerOptions extends ControllerConnectOptions {
   readonly onCommitted?: (transaction: PlannedTransaction) => void;
   /** Called for each transaction whose status is neither `committed` nor `unchanged`. */
   readonly onRejected?: (transaction: PlannedTransaction, outcome: CommitOutcome) => void;
-  /** Called for each transaction, with the time that the commit took. */
+  /** Called for each transaction. The callback receives the duration of the commit. */
   readonly onOutcome?: (
     transaction: PlannedTransaction,
     outcome: CommitOutcome,
     milliseconds: number,
   ) => void;
-  /** Called with the time spent on planning, after each turn of the event loop that planned work items. */
+  /**
+   * Called after each turn of the event loop in which work items were planned. The callback receives the time
+   * spent on planning.
+   */
   readonly onPlanned?: (milliseconds: number) => void;
   /** Called with the new state after each state change. */
   readonly onStateChange?: (state: ControllerState) => void;

@@ -10,8 +10,8 @@ import type { RowSelector } from "../reconcile/index.ts";
 
 export class RowSelectorTracker {
   /**
-   * Maps each clause in the last request to the sequence number of the request that first included the
-   * clause.
+   * Maps each clause in the most recent request to a sequence number. The number identifies the first request
+   * that included the clause.
    */
   #firstRequestByClause = new Map<string, number>();
   #requests = 0;

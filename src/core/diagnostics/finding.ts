@@ -15,8 +15,9 @@ export interface Finding {
   /** Commands to run, in order. */
   readonly fix: readonly Fix[];
   /**
-   * The deduplication key, which merges findings when the same problem is visible from several zones. By
-   * default, the key consists of the zone and the UUIDs of the affected rows.
+   * The deduplication key. Findings with the same key are merged, so that a problem is reported only once
+   * even if it is visible from several zones. By default, the key consists of the zone and the UUIDs of the
+   * affected rows.
    */
   readonly key?: string;
   /**

@@ -225,7 +225,7 @@ function denyInZoneFixes(zone: FixZone, network: string): Fix[] {
   const option = view.options.get("ic-route-denylist") ? "ic-route-denylist" : "ic-route-blacklist";
   const denied = view.options.get(option);
   const fix = setOptionFix(zone, nbGlobalRef(view), option, denied ? `${denied},${network}` : network);
-  return [{ ...fix, condition: `the zone needs neither to advertise nor to learn routes within ${network}` }];
+  return [{ ...fix, condition: `the zone does not need to advertise or learn routes within ${network}` }];
 }
 
 /**

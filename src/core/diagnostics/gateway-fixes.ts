@@ -45,8 +45,9 @@ export function addGatewayFix(zone: LoadedZone, port: LogicalRouterPort): Fix {
 }
 
 /**
- * Determines how a router's NAT rules and load balancers are affected when `port` becomes a gateway port.
- * `natArgs` keeps each rule at the port where it applies now, and `condition` states what cannot be preserved.
+ * Determines how a router's NAT rules and load balancers are affected when `port` becomes a gateway port. In
+ * the result, `natArgs` holds the arguments that keep each NAT rule on its current port, and `condition`
+ * describes the behavior that cannot be preserved.
  */
 function planNatChanges(view: ZoneView, port: LogicalRouterPort): { natArgs?: string[]; condition?: string } {
   const router = view.nbIndexes.routerByPort.get(port._uuid);
@@ -62,10 +63,13 @@ function planNatChanges(view: ZoneView, port: LogicalRouterPort): { natArgs?: st
     .flatMap(({ _uuid }) => ["--", "set", "NAT", _uuid, `gateway_port=${uplink._uuid}`]);
   return router.load_balancer.length + router.load_balancer_group.length === 0
     ? { natArgs }
-    : { natArgs, condition: "ovn-northd supports load balancers with two gateway ports (23.03 does not)" };
+    : { natArgs, condition: "ovn-northd supports load balancers on a router with two gateway ports (23.03 does not)" };
 }
 
-/** Removes a chassis from a port's gateway chassis, or from the port's HA chassis group if it has one. */
+/**
+ * Removes a chassis from a port's list of gateway chassis. If the port has an HA chassis group, the chassis
+ * is removed from that group instead.
+ */
 export function removeGatewayFix(
   { name: zone, view }: LoadedZone,
   port: LogicalRouterPort,

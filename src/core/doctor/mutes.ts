@@ -10,8 +10,8 @@ export interface Mute {
   /** The expiry time in ISO 8601 format, or null if the mute rule never expires. */
   readonly until: string | null;
   /**
-   * The number of problems that matched the mute rule when the rule was created. If the number of matching
-   * problems grows beyond this value, the rule stops hiding them.
+   * The number of problems that matched the mute rule when the rule was created. If more problems match
+   * later, the rule stops hiding problems.
    */
   readonly problems: number;
 }

@@ -59,8 +59,8 @@ export interface ResourceKind {
   /** Extracts the resources of a row. `zone` is null for a row of an IC database. */
   readonly toResources: (row: AnyRow, fleet: FleetState, zone: ZoneState | null) => readonly Resource[];
   /**
-   * A child table whose rows also affect these resources, together with a function that finds a child row's
-   * parent rows.
+   * A child table that also affects these resources, and a function that finds the parent rows of each child
+   * row.
    */
   readonly children?: {
     readonly table: string;
@@ -110,8 +110,8 @@ function getOwnerName({ ic }: FleetState, row: ZoneOwnerColumn): string {
 }
 
 /**
- * The manually defined resource kinds. They cover the zone-owned tables for which the output of
- * `defineDefaultKind` would be hard to read.
+ * The manually defined resource kinds. They are used for some zone-owned tables, because `defineDefaultKind`
+ * would produce hard-to-read output for those tables.
  */
 const CUSTOM_OWNED_KINDS: readonly ResourceKind[] = [
   {

@@ -58,8 +58,8 @@ export function evaluateAdvertising(
 ): AdvertisedCandidate[] {
   const { routeByNetwork, routeByZone } = fleet.ic.icSbIndexes;
   const { view, row } = zone;
-  // Look up the routes of two Availability_Zone rows: the row that owns the zone's routes and the row that
-  // has the zone's name. These rows can differ if the zone was renamed or its name is a duplicate.
+  // Look up routes under two Availability_Zone rows. One row owns the zone's routes, and the other row has
+  // the zone's name. These rows can differ if the zone was renamed or its name is a duplicate.
   const owners = [...new Set([view?.zone, row?._uuid])].flatMap((owner) => owner ?? []);
   const rows =
     network === null
@@ -78,8 +78,8 @@ export function evaluateAdvertising(
 }
 
 /**
- * Adds the existing IC-SB row to a candidate that has no valid next hop. OVN's controller advertises an IPv6
- * prefix even if the transit port has no IPv6 address.
+ * Adds the existing IC-SB row to a candidate route that has no valid next hop. The row can exist because
+ * OVN's controller advertises an IPv6 prefix even if the transit port has no IPv6 address.
  */
 function attachExistingRoute(view: ZoneView, candidate: AdvertisedCandidate): AdvertisedCandidate {
   const { advertisement } = candidate;

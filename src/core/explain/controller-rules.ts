@@ -1,4 +1,4 @@
-/** Adapts the learning rules to the controller of a zone. */
+/** Adapts the route learning rules to the behavior of a zone's controller. */
 import type { ReasonCode, ZoneView } from "../model/index.ts";
 import { detectController, hasOvnBehavior } from "../model/index.ts";
 import type { RuleEvaluation } from "../reconcilers/index.ts";
@@ -30,7 +30,10 @@ export function isRejectionEnforced(view: ZoneView, reason: ReasonCode): boolean
   return since === undefined || hasOvnBehavior(detectController(view), since);
 }
 
-/** Clears the ineffective rejections for a route that a router has already learned. */
+/**
+ * Removes the rejections that have no effect on a route that is already learned. A rejection is kept only if
+ * it makes the route unusable or is enforced by the zone's controller.
+ */
 export function omitIneffectiveRejections(
   view: ZoneView,
   evaluations: readonly RuleEvaluation[],

@@ -145,7 +145,7 @@ export function explainRoute(
       network === null
         ? []
         : listStaticPaths(fleet, network, new Set(owners.map(({ zone }) => zone)), query.to, parts);
-    // If `from` selects only the static route, the query asks why that route is not advertised.
+    // If `from` selects only the static route, the user is asking why the static route is not advertised.
     const isStatic =
       verdict === "rejected" &&
       staticPaths.length > 0 &&
@@ -240,7 +240,9 @@ function selectBestLearnResults(paths: readonly RoutePath[]): LearnResult[] {
 
 type RouterState = Pick<LearnResult, "zone" | "router" | "state">;
 
-/** Lists the routers that still have a learned route to a network that no zone advertises. */
+/**
+ * Lists the routers that still have a learned route to a network even though no zone advertises the network.
+ */
 function listLeftoverLearners(
   { zones }: FleetState,
   network: string,

@@ -1,4 +1,7 @@
-/** Finds the options that a zone's controller ignores, so that they are not used to judge the zone's rows. */
+/**
+ * Finds the options that a zone's controller ignores, so that these options are not considered when the
+ * zone's rows are evaluated.
+ */
 import { MemoryDatabase } from "ovsdb-client-ts";
 import type { OptionRef, ZoneView } from "../model/index.ts";
 import {
@@ -14,7 +17,7 @@ import type { FleetRows } from "../state/fleet-state.ts";
 import { FleetState } from "../state/fleet-state.ts";
 import { groupByKeys } from "../util/group-by.ts";
 
-/** Lists the options that are set in a zone although its controller is known not to support them. */
+/** Lists the options that are set in a zone but are known to be unsupported by the zone's controller. */
 export function listIgnoredOptions(view: ZoneView): OptionRef[] {
   const controller = detectController(view);
   if (controller.kind !== "ovn") return [];

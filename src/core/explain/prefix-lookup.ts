@@ -102,7 +102,9 @@ function collectNetworks({ zones }: FleetState, written: ReadonlySet<string>): P
   });
 }
 
-/** Checks whether a router uses a prefix only in src-ip routes, so that the prefix is not a destination. */
+/**
+ * Checks whether a router uses a prefix only in src-ip routes. In that case, the prefix is not a destination.
+ */
 function isSourcePrefix(view: ZoneView, router: LogicalRouter, text: string): boolean {
   const network = networkKey(text);
   return (

@@ -21,7 +21,7 @@ export interface RouteOverride {
  */
 const MAX_SUBNETS = 20;
 
-/** Finds the subnets of `network` among `texts`. Returns none if there are more than `MAX_SUBNETS`. */
+/** Finds the subnets of `network` among `texts`. Returns no subnets if their number exceeds `MAX_SUBNETS`. */
 export function findSubnets(texts: Iterable<string>, network: string): ReadonlySet<string> {
   const whole = parsePrefix(network);
   const parts = new Set<string>();

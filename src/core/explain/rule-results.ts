@@ -75,7 +75,10 @@ export function buildRuleResults(
   });
 }
 
-/** Returns a more specific rejection reason if enabling the disabled option is not the right fix. */
+/**
+ * Returns a more specific reason when a route is rejected because an option is disabled, but enabling the
+ * option would be the wrong fix.
+ */
 function refineReason(view: ZoneView, { reason, decidedBy }: Rejection): ReasonCode {
   if (reason === "advertising-off" && isDrained(view.options)) return "zone-drained";
   if (decidedBy?.option === undefined) return reason;

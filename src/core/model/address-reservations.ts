@@ -47,8 +47,8 @@ export function listDeclaredSubnets({ other_config, external_ids }: TransitSwitc
 const INCUS_ALLOCATION_KEY_PREFIX = "incus-allocation-";
 
 /**
- * Returns the addresses that Incus has allocated, without a prefix length. The owner of each address is the
- * zone's switch port, which Incus calls `SWITCH-ZONE`.
+ * Returns the addresses that Incus has allocated. The addresses have no prefix length. The owner of each
+ * address is the zone's switch port. Incus names this port `SWITCH-ZONE`.
  */
 export function listIncusAllocations({
   name,

@@ -1,6 +1,6 @@
 /**
- * Wrappers for tables that count how many rows the reconcilers read. Tests use the counts to measure the cost
- * of a change.
+ * Table wrappers that count the rows read by the reconcilers. Tests use the counts to measure the cost of a
+ * change.
  */
 import type {
   ColumnName,

@@ -22,8 +22,8 @@ function getDatapathRouterId({ nb_uuid, external_ids }: DatapathBinding): Uuid |
 }
 
 /**
- * Returns a datapath's dynamic routes if the datapath now represents a different router than before. Each
- * route is returned twice: once with the old router and once with the new router.
+ * Returns a datapath's dynamic routes if the datapath has been reassigned to a different router. Each route
+ * is returned twice: once with the old router and once with the new router.
  */
 export function findRoutesAffectedByDatapath(
   view: ZoneView,

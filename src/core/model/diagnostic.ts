@@ -22,8 +22,8 @@ export interface Diagnostic {
   /** The human-readable message. */
   readonly text: string;
   /**
-   * The message without its zone prefix and suggested fix. Set only if `text` contains a zone prefix or a
-   * suggested fix.
+   * The message without the zone prefix and without the suggested fix. This field is set only if `text`
+   * contains one of those parts.
    */
   readonly summary?: string;
   readonly subject: RowRef;

@@ -4,8 +4,8 @@ import type { ZoneView } from "./zone-view.ts";
 const PORT_GROUP_SET_SUFFIXES = ["_ip4", "_ip6"] as const;
 
 /**
- * Returns the port group name that corresponds to the name of a northd-generated address set. Returns
- * undefined if the given name does not follow northd's naming pattern.
+ * Derives a port group name from the name of an address set that northd generated. Returns undefined if the
+ * address set name does not follow northd's naming pattern.
  */
 export function parsePortGroupSetName(set: string): string | undefined {
   const suffix = PORT_GROUP_SET_SUFFIXES.find((one) => set.endsWith(one));
@@ -18,8 +18,8 @@ export function listPortGroupSetNames(group: string): string[] {
 }
 
 /**
- * Matches the names of the address sets that northd generates for a router's load balancer VIPs and for the
- * source MAC address of service monitors.
+ * Matches the names of two kinds of address set that northd generates. One kind holds a router's load
+ * balancer VIPs. The other holds the source MAC address of service monitors.
  */
 const RESERVED_SET_NAME = /^(?:_rtr_lb_[0-9]+_ip[46]|svc_monitor_mac)$/;
 

@@ -25,9 +25,9 @@ export interface OrphanedResources {
 }
 
 /**
- * Returns the transit switches, routers and ports that exist in this zone but are missing from IC-NB after
- * IC-NB was replaced. Returns null if there are none. The controller suspends all writes as long as such
- * resources exist.
+ * Returns the local transit switches, routers and ports that are missing from IC-NB because that database was
+ * replaced. Returns null if there are none. The controller suspends all writes as long as such resources
+ * exist.
  */
 export const findOrphans = memoizePerPass((view: ZoneView): OrphanedResources | null => {
   if (!isIcNbReplaced(view)) return null;

@@ -64,7 +64,7 @@ export function addressKey(text: string): string {
 }
 
 /**
- * Returns the UUID of the IC-SB route from which a static route was learned. Returns undefined if
+ * Takes a learned static route and returns the UUID of the original IC-SB route. Returns undefined if
  * `ic-learned-route` is missing or is not a UUID.
  */
 export function getLearnedRouteSource(route: {

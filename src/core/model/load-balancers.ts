@@ -75,8 +75,8 @@ export function findCoveredLoadBalancer(
 ): LoadBalancer | undefined {
   const loadBalancers = listLoadBalancersCached(view, router);
   if (loadBalancers.length === 0) return undefined;
-  // Use linear scans at first. Switch to an index of all VIPs once the scans in this reconciliation pass have
-  // cost as much as building that index.
+  // Use linear scans at first. Build an index of all VIPs once the total cost of the scans in this
+  // reconciliation pass reaches the cost of building the index.
   const budget = getScanBudget(view, loadBalancers, length);
   if (budget.cost <= 0) return indexLoadBalancersByNetwork(view, loadBalancers, length).get(text);
   budget.cost -= loadBalancers.length;
@@ -163,7 +163,7 @@ export function findLoadBalancersOfChangedGroups(
 
 /**
  * Returns a copy of a changed load balancer. The copy contains only the VIPs that were added or removed.
- * Changes to backends are ignored, because they are frequent and do not affect routes.
+ * Backend changes are ignored, because they are frequent and do not affect routes.
  */
 export function diffVips(change: RowChange<LoadBalancer>): readonly LoadBalancer[] {
   const { old, new: now } = change;

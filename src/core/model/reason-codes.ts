@@ -20,10 +20,10 @@ export const REASON_CODES = {
   "encap-ip-taken": "Another chassis or gateway uses this tunnel address.",
   "encap-filter": "The tunnel address does not match ic-encap-filter.",
   "too-many-gateways": "The remote zone exceeds this zone's gateway limit.",
-  "schema-violation": "The server's schema does not allow a value.",
+  "schema-violation": "A value violates the server's schema.",
 
   // Switches, routers and ports
-  "duplicate-transit-marker": "Two switches or routers are marked as the same transit switch or router.",
+  "duplicate-transit-marker": "Two logical switches or routers represent the same transit switch or router.",
   "transit-switch-missing": "The transit switch does not exist in IC-NB.",
   "no-free-tunnel-key": "All tunnel keys are in use.",
   "port-name-taken": "The port name is already in use.",
@@ -63,7 +63,7 @@ export const REASON_CODES = {
   "too-many-routes": "The remote zone exceeds this zone's route limit.",
 
   // Route advertising
-  "not-advertised-yet": "No rule rejects the route; the zone's controller is behind or not running.",
+  "not-advertised-yet": "No rule rejects the route; the zone's controller is lagging or not running.",
   "advertising-off": "Route advertising is disabled in the zone.",
   "option-unsupported": "The zone's controller does not support the option that the route requires.",
   "zone-drained": "The zone is drained.",
@@ -77,7 +77,7 @@ export const REASON_CODES = {
   "schema-too-old": "The IC-SB schema does not support this route origin.",
 
   // Route learning
-  "not-learned-yet": "No rule rejects the route; the zone's controller is behind or not running.",
+  "not-learned-yet": "No rule rejects the route; the zone's controller is lagging or not running.",
   "learning-off": "Route learning is disabled in the zone.",
   withdrawn: "The advertising zone has withdrawn the route.",
   "own-route": "The router itself advertises the route.",

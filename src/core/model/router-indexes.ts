@@ -1,5 +1,6 @@
 /**
- * Functions that look up a router's rows by network, and the IC-SB routes on the router's transit switches.
+ * Functions that look up a router's rows by network. Other functions in this file look up the IC-SB routes on
+ * a router's transit switches.
  */
 import { setHas } from "ovsdb-client-ts";
 import { listVipPrefixes } from "../net/vips.ts";
@@ -48,7 +49,7 @@ export const STATIC_ROUTES_BY_NETWORK = new RouterRowIndex<LogicalRouterStaticRo
   getKeys: (route) => [networkKey(route.ip_prefix)],
 });
 
-/** Static routes that were not learned. */
+/** The static routes, excluding learned routes. */
 export const OWN_ROUTES_BY_PREFIX = new RouterRowIndex<LogicalRouterStaticRoute>({
   ...staticRouteAccessors,
   index: (view) => view.nbIndexes.ownRouteByPrefix,
@@ -78,7 +79,7 @@ export const LOAD_BALANCERS_BY_VIP = new RouterRowIndex<LoadBalancer>({
   countKeys: (view, router) => countVips(listLoadBalancers(view, router)),
 });
 
-/** Routes that northd has learned through a routing protocol. */
+/** The routes that northd has learned through a routing protocol. */
 export const DYNAMIC_ROUTES_BY_NETWORK = new RouterRowIndex<LearnedRoute>({
   index: (view) => view.sbIndexes.learnedRouteByNetwork,
   getKeys: (route) => [networkKey(route.ip_prefix)],

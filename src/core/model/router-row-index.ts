@@ -45,11 +45,11 @@ export class RouterRowIndex<R extends { readonly _uuid: Uuid }> {
     const count = index.count(key);
     if (count === 0) return [];
     if (count <= MAX_LINEAR_SCAN_ROWS) return index.find(key).filter((row) => this.#has(view, router, row));
-    // Decide whether to build an index of this router's rows or an index of the rows with this key. Which is
-    // cheaper is not known in advance, because a reconciliation pass may query all keys of one router, or one
-    // key of all routers. Each query therefore adds the same amount to two counters, one for each index. An
-    // index is built as soon as its counter reaches the cost of building it. This strategy reads at most
-    // twice as many rows as the optimal choice.
+    // Decide which index to build: one for this router's rows, or one for the rows with this key. The cheaper
+    // choice is not known in advance, because a reconciliation pass may query all keys of one router, or one
+    // key of all routers. Each index therefore has a counter, and each query adds the same amount to both
+    // counters. An index is built as soon as its counter reaches the cost of building the index. This
+    // strategy reads at most twice as many rows as the optimal choice.
     const [routerBudget, keyBudget] = [this.#scanBudget(view, router), this.#scanBudget(view, key)];
     const cost = Math.min(routerBudget.rows, keyBudget.rows);
     routerBudget.rows -= cost;

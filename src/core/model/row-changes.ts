@@ -12,7 +12,9 @@ export interface RowChange<R> {
 export interface ChangeBatchContext {
   /** The number of changes in the batch. */
   readonly size: number;
-  /** Returns the version of a changed row from before the batch, or undefined if there is none. */
+  /**
+   * Returns a changed row as it was before the batch of changes, or undefined if the row did not exist then.
+   */
   getOldRow<D extends DatabaseName, T extends TableOf<D>>(
     database: D,
     table: T,

@@ -7,8 +7,8 @@ import type { RowChange } from "./row-changes.ts";
 import type { ZoneView } from "./zone-view.ts";
 
 /**
- * The result of choosing one of several NB rows that all claim to represent the same transit switch or
- * router. Such duplicates are caused by a race between controllers or by manual changes.
+ * The result of choosing among duplicate NB rows. Rows are duplicates if they are marked as the same transit
+ * switch or router. Duplicates are caused by a race between controllers or by manual changes.
  */
 export interface ClaimResolution<R> {
   /** The row that represents the transit switch or router. */
@@ -20,9 +20,9 @@ export interface ClaimResolution<R> {
 }
 
 /**
- * Chooses one of several NB rows that all claim to represent the same transit switch or router. The row with
- * the most unmanaged ports is preferred, because the controller could not recreate those ports. Ties are
- * broken by the lowest tunnel key and then by the lowest UUID.
+ * Chooses among NB rows that are marked as the same transit switch or router. The row with the most unmanaged
+ * ports is preferred, because the controller cannot recreate those ports. Ties are broken by the lowest
+ * tunnel key and then by the lowest UUID.
  */
 function resolveClaims<R extends { readonly _uuid: Uuid }>(
   rows: Iterable<R>,
@@ -58,8 +58,8 @@ export function findSwitchForTransitSwitch(view: ZoneView, transitSwitch: string
 }
 
 /**
- * Returns the name of a changed port's transit switch if the change may affect the choice among duplicate
- * logical switches. The choice may be affected when the controller starts or stops managing the port.
+ * Returns the name of a port's transit switch if a change to the port may affect which of several duplicate
+ * logical switches is chosen. This can happen when the controller starts or stops managing the port.
  */
 export function findContendedTransitSwitch(
   view: ZoneView,
@@ -119,7 +119,7 @@ function getRequestedTunnelKey(options: ReadonlyMap<string, string>): number {
 
 /**
  * Returns the name of a port's transit switch. Returns undefined if the transit switch does not exist in
- * IC-NB, or if the transit switch is represented by a different logical switch than the port's.
+ * IC-NB. Also returns undefined if the port is not on the logical switch that represents the transit switch.
  */
 export function findTransitSwitchOfPort(view: ZoneView, port: LogicalSwitchPort): string | undefined {
   const ls = view.nbIndexes.switchByPort.get(port._uuid);
@@ -130,8 +130,8 @@ export function findTransitSwitchOfPort(view: ZoneView, port: LogicalSwitchPort)
 }
 
 /**
- * Describes a duplicate logical switch or router. A duplicate claims to represent the same transit switch or
- * router as the chosen row.
+ * Describes a duplicate logical switch or router. A duplicate is marked as the same transit switch or router
+ * as the chosen row.
  */
 export function describeDuplicateTransitMarker(mark: string, row: RowRef, chosen: RowRef): Diagnostic {
   const summary =

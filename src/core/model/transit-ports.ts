@@ -43,9 +43,10 @@ export function resolveOwnTransitPort(view: ZoneView, binding: IcPortBinding): T
 }
 
 /**
- * Resolves an IC-SB port from any zone to a local router port. In NB, the local port must be on the transit
- * switch that the IC-SB row specifies. This check is needed because any zone can write an IC-SB row with the
- * name of a local port. Such a row could otherwise make the router learn routes through an unrelated port.
+ * Resolves an IC-SB port from any zone to a local router port. The local port must be attached in NB to the
+ * same transit switch as the IC-SB port. This check is needed because any zone can write an IC-SB row that
+ * has the name of a local port. Without the check, such a row could make the router learn routes through an
+ * unrelated port.
  */
 export function resolveTransitPort(view: ZoneView, binding: IcPortBinding): TransitPort | undefined {
   if (binding.type === "transit-router-port") return undefined;
@@ -91,9 +92,9 @@ export const listTransitPorts = memoizePerPass(
 );
 
 /**
- * Checks whether a router port connects its router to a transit switch. The result is also true if the port's
- * IC-SB Port_Binding has not been created yet. Otherwise, the port's networks would be advertised on the
- * router's other transit switches and withdrawn a moment later.
+ * Checks whether a router port is connected to a transit switch. A port counts as connected even before its
+ * IC-SB Port_Binding is created. If it did not, the port's networks would be advertised on the router's other
+ * transit switches and withdrawn a moment later.
  */
 export function isTransitPort(view: ZoneView, router: LogicalRouter, port: LogicalRouterPort): boolean {
   return [...view.nbIndexes.switchPortByRouterPort.find(port.name)].some((switchPort) => {
@@ -104,9 +105,9 @@ export function isTransitPort(view: ZoneView, router: LogicalRouter, port: Logic
 }
 
 /**
- * Checks whether a switch port is about to be registered in IC-SB together with its router. The result must
- * be false if the port will never be registered with its router. In that case, OVN's ovn-ic advertises the
- * networks of the connected router port, and this controller must advertise the same routes.
+ * Checks whether a switch port is about to be registered in IC-SB with a reference to its router. The result
+ * must be false if this will never happen. For such a port, OVN's ovn-ic advertises the networks of the
+ * connected router port, and this controller must do the same.
  */
 function isRegistrationPending(
   view: ZoneView,
@@ -119,7 +120,8 @@ function isRegistrationPending(
   // northd ignores a router port with an invalid MAC address.
   if (parsePortAddresses(routerPort.mac) === null) return false;
   if (binding === undefined) return true;
-  // A switch port that was created before its router port is initially registered without a peer.
+  // If a switch port was created before its peer router port, the switch port is initially registered without
+  // a peer.
   return view.isOwnRow(binding) && binding.address === "" && !binding.external_ids.has("router-id");
 }
 
@@ -214,8 +216,8 @@ export function findRoutersAffectedBySwitch(
 }
 
 /**
- * Finds the switch ports that are connected to a router port, and returns the router UUIDs that IC-SB records
- * for them. Normally the result is the router that owns the router port.
+ * Finds the switch ports that are connected to a router port, and returns the router UUIDs that are stored in
+ * their IC-SB bindings. Normally the result identifies the router that owns the router port.
  */
 export function findRouterIdsByRouterPort(view: ZoneView, port: LogicalRouterPort): string[] {
   const switchPorts = view.nbIndexes.switchPortByRouterPort.find(port.name);

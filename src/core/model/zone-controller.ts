@@ -10,17 +10,22 @@ import type { ZoneView } from "./zone-view.ts";
 export interface ZoneController {
   /** `unknown` if no controller has registered the zone. */
   readonly kind: "ovn-ic-tools" | "ovn" | "unknown";
-  /** The release of OVN's controller, such as `23.03.1`. null for other kinds, or if the release is unknown. */
+  /**
+   * The release of OVN's controller, such as `23.03.1`. Null if the zone runs a different controller or the
+   * release is unknown.
+   */
   readonly release: string | null;
 }
 
 /**
- * Infers which controller a zone uses from the rows that the controller wrote. The result does not indicate
+ * Infers a zone's controller type from the rows that the controller wrote. The result does not indicate
  * whether the controller is running.
+ *
  * This project's controller stores the IC-NB UUID in NB_Global as a marker. The marker remains if OVN's
- * controller takes over. A takeover is therefore detected from routes that only OVN's controller writes. If
- * there are no such routes, the takeover is not detected until the marker is removed.
- *  OVN's controller does not report its release, so the release of the zone's ovn-northd is used.
+ * controller takes over. A takeover is therefore detected by looking for routes that only OVN's controller
+ * writes. If there are no such routes, the takeover is not detected until the marker is removed.
+ *
+ * OVN's controller does not report its release, so the release of the zone's ovn-northd is used.
  */
 export const detectController = memoizePerPass((view: ZoneView): ZoneController => {
   const routes = view.zone === null ? [] : view.icSbIndexes.routeByZone.find(view.zone);
@@ -39,7 +44,7 @@ export function getNorthdVersion({ options }: ZoneView): string | null {
 }
 
 /**
- * Checks whether a controller is known to behave like this project's controller in a particular respect.
+ * Checks whether a zone's controller is known to share a particular behavior with this project's controller.
  *
  * @param since the first OVN release with the behavior; null if no release has the behavior
  */
@@ -107,8 +112,8 @@ export const OPTION_RELEASES: ReadonlyMap<string, string | null> = new Map([
 ]);
 
 /**
- * Returns the first OVN release that supports an option of the given table. Returns null if the option is one
- * of this project's extensions, and undefined if it is not an interconnection option.
+ * Returns the first OVN release that supports an option in the given table. Returns null if the option is one
+ * of this project's extensions. Returns undefined if the option is unrelated to interconnection.
  */
 export function getOptionRelease(option: string, table: string): string | null | undefined {
   return option === "ic-route-deny-learn" && table === "NB_Global" ? null : OPTION_RELEASES.get(option);

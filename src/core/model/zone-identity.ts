@@ -20,7 +20,10 @@ export interface ZoneIdentity {
   readonly zone: Uuid<"Availability_Zone"> | null;
   /** The Availability_Zone row that the zone used before NB_Global.name was cleared. */
   readonly retired: Uuid<"Availability_Zone"> | null;
-  /** Whether the row's name matches the zone's name, or matched it until another client renamed the row. */
+  /**
+   * Whether the row has the zone's name. This is also true if the row had that name until another client
+   * renamed the row.
+   */
   readonly nameConfirmed: boolean;
 }
 
@@ -45,8 +48,8 @@ export function resolveIdentity(previous: ZoneIdentity, name: string, zones: Zon
     const found = wanted === "" ? undefined : zones.findByName(wanted);
     return found === undefined || zones.isForeign(found) ? undefined : found;
   };
-  // If no row is known yet, look for a row with the zone's previous name. The transaction that inserts that
-  // row may have been in flight when the name changed.
+  // If the zone's row is not known yet, look for a row with the zone's previous name. The zone may have been
+  // renamed while that row was being inserted.
   const row = remembered === null ? find(previous.name) : known;
   if (name === "") return { name, zone: null, retired: row?._uuid ?? null, nameConfirmed: false };
   const named = find(name);

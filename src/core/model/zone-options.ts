@@ -42,7 +42,7 @@ export function isDrained(options: ReadonlyMap<string, string>): boolean {
   return options.has(DRAINED_OPTION) && !isTrue(options.get("ic-route-adv"));
 }
 
-/** Checks whether another client has enabled advertising again after `ovn-icctl az drain`. */
+/** Checks whether another client has re-enabled advertising since `ovn-icctl az drain` was run. */
 export function isDrainReverted(options: ReadonlyMap<string, string>): boolean {
   return options.has(DRAINED_OPTION) && !isDrained(options);
 }

@@ -29,15 +29,15 @@ export interface ReconcileContext {
   /** Whether this controller holds the IC-SB lock. */
   readonly leader: boolean;
   /**
-   * The last confirmed value of IC_NB_Global.nb_ic_cfg. A value is confirmed once the local replicas contain
-   * every write that was committed before the value was set.
+   * The last confirmed value of IC_NB_Global.nb_ic_cfg. A value is confirmed when the local replicas contain
+   * every write that was committed before `nb_ic_cfg` was set to that value.
    */
   readonly confirmedNbIcCfg: number | bigint | null;
   /** The tables whose local replicas may not contain all of the rows that reconcilers need. */
   readonly incompleteTables: ReadonlySet<TableKey>;
   /**
-   * The names of the ports whose switch port row or binding may not have been replicated yet. Empty by
-   * default.
+   * The names of the ports that may not be fully replicated yet. Either the switch port row or the binding
+   * may be missing. Empty by default.
    */
   readonly pendingPorts?: ReadonlySet<string>;
 }
@@ -142,7 +142,7 @@ export class ZoneView {
 
   /**
    * The zone's name in IC-SB. If another client has renamed the zone's Availability_Zone row and the
-   * controller can revert that rename, the result is NB_Global.name instead.
+   * controller can restore the name, this property returns NB_Global.name instead.
    */
   get zoneName(): string {
     const { name } = this.#identity;

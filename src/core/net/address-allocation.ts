@@ -3,8 +3,8 @@ import type { Prefix } from "./prefix.ts";
 import { clearHostBits, formatPrefix, isSameAddress, parsePrefix, prefixContains } from "./prefix.ts";
 
 /**
- * Returns the networks of the given addresses. The network that contains the most addresses comes first. Ties
- * are sorted as text, so that every caller gets the same order.
+ * Returns the networks of the given addresses. The network that contains the most addresses comes first.
+ * Networks with equal counts are sorted as strings, so that every caller gets the same order.
  */
 export function rankNetworksByUsage(addresses: readonly Prefix[]): Prefix[] {
   const counts = new Map<string, number>();
@@ -50,7 +50,7 @@ export function findHighestFreeAddress(
   });
   const free = findLowestFreeAddress(network, (address) => {
     const inverted = invertHostBits(address);
-    // The first address of an IPv6 network is the anycast address of its routers.
+    // The first address of an IPv6 network is the subnet-router anycast address.
     const isAnycast = network.family === 6 && network.length < 127 && isSameAddress(inverted, network);
     return isAnycast || isTaken(inverted);
   });

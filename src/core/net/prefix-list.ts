@@ -6,7 +6,7 @@ export interface PrefixList {
   readonly prefixes: readonly Prefix[];
   /** The list entries, sorted for binary search. An entry is omitted if another entry contains it. */
   readonly outermost: readonly Prefix[];
-  /** Invalid entries, which match nothing. */
+  /** The invalid entries. These entries match no prefix. */
   readonly invalid: readonly string[];
   /**
    * Whether the list has at least one entry, valid or not. A non-empty allow list rejects every prefix that

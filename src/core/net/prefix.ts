@@ -7,7 +7,7 @@
 
 export interface Address {
   readonly family: 4 | 6;
-  /** Most significant word first, each an unsigned 32-bit number. */
+  /** The address as unsigned 32-bit words, with the most significant word first. */
   readonly words: readonly number[];
 }
 

@@ -48,8 +48,8 @@ class TransactionBuilder {
   readonly #deletesAdded = new Set<Uuid>();
   readonly #inserted = new Map<string, Uuid>();
   /**
-   * The references to add to and remove from each parent row. The changes are merged per row, because one row
-   * may have thousands of changes.
+   * The references to be added or removed, for each parent row. The changes are merged per row, because one
+   * row may have thousands of changes.
    */
   readonly #referenceChanges = new Map<Uuid, ReferenceChanges[]>();
 

@@ -15,7 +15,7 @@ export type JsonColumn =
   | readonly JsonColumn[]
   | { readonly [key: string]: JsonColumn };
 
-/** The old and new value of a column. An inserted row has no `old` values. */
+/** The old and new values of a column. `old` is absent if the row is being inserted. */
 export interface ColumnChange {
   readonly old?: JsonColumn;
   readonly new?: JsonColumn;
@@ -77,7 +77,10 @@ export function describeRows(transactions: readonly PlannedTransaction[]): RowDe
   return describeSimulatedRows(transactions, NO_NEW_ROWS);
 }
 
-/** Like `describeRows`. `newRows` are rows that exist only because of earlier simulated transactions. */
+/**
+ * Like `describeRows`, but also takes `newRows`, the rows that were created by earlier simulated
+ * transactions.
+ */
 export function describeSimulatedRows(
   transactions: readonly PlannedTransaction[],
   newRows: NewRows,
@@ -176,7 +179,9 @@ class OperationDescriber {
     return Object.fromEntries(pairs.map(([key, one]) => [String(key), this.#toJson(one)]));
   }
 
-  /** Formats a reference to a new row as the row's name, because the row does not have a real UUID yet. */
+  /**
+   * Formats a reference to a new row. The row's name is used, because the row does not have a real UUID yet.
+   */
   #formatReference(text: string): string | undefined {
     const row = this.#inserted.get(text) ?? this.#newRows.get(text);
     return row && `(new ${row.table} ${row.name})`;

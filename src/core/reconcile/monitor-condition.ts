@@ -43,7 +43,7 @@ interface MonitoredTable {
    * `InitialSyncLock`.
    */
   readonly needsSyncLock?: boolean;
-  /** The changes that invalidate the condition. */
+  /** The row changes that require the monitor condition to be recomputed. */
   readonly watches: ConditionWatches;
 }
 

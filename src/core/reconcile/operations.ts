@@ -53,7 +53,10 @@ export interface DeleteOperation extends OperationBase {
   readonly kind: "delete";
   readonly old: UntypedRow;
   readonly parent: ParentRef | null;
-  /** Columns that must be unchanged; otherwise the transaction fails and is replanned. */
+  /**
+   * The columns that must not have changed since planning. If one has changed, the transaction fails and is
+   * planned again.
+   */
   readonly verify: readonly string[];
 }
 

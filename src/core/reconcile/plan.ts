@@ -27,7 +27,7 @@ export interface OperationMetadata {
   readonly why: string;
   readonly leader?: boolean;
   readonly parent?: ParentRef | null;
-  /** Columns that must be unchanged for a deletion to succeed. */
+  /** The columns that must be unchanged for a deletion to succeed. */
   readonly verify?: readonly string[];
 }
 

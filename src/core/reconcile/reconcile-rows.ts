@@ -21,7 +21,7 @@ export interface DesiredRow<D extends DatabaseName, T extends TableOf<D>> {
   readonly columns: Insert<Schemas[D], T>;
   /** The individual map keys that are managed by the work item. */
   readonly mapKeys?: MapKeyChanges;
-  /** Columns that are set only on insertion. */
+  /** The columns that are set only when the row is inserted. */
   readonly initial?: () => Insert<Schemas[D], T>;
   readonly why: string;
 }
@@ -40,7 +40,7 @@ export interface RowReconciliation<D extends DatabaseName, T extends TableOf<D>>
   /** Explains why a row is deleted. */
   readonly deletionReason: (row: RowOf<D, T>) => string;
   readonly leader?: boolean;
-  /** Columns that must be unchanged for a deletion to succeed. */
+  /** The columns that must be unchanged for a deletion to succeed. */
   readonly verify?: readonly string[];
   /**
    * Returns the parent of an existing row. If the argument is null, returns the parent to use for a new row.
@@ -91,7 +91,7 @@ export function updateRow<D extends DatabaseName, T extends TableOf<D>>(
 }
 
 /**
- * Checks whether a row already has the values that an update operation writes. Columns that contain UUID
+ * Checks whether a row already contains the new values from an update operation. Columns that contain UUID
  * placeholders are ignored.
  */
 export function isUpdateApplied(

@@ -55,7 +55,7 @@ export interface Reconciler {
    * these databases has a transaction in flight, unless `independent` is true.
    */
   readonly writes: readonly DatabaseName[];
-  /** Whether the reconciler's plans depend on this controller holding the IC-SB lock. */
+  /** Whether the reconciler plans different operations when this controller holds the IC-SB lock. */
   readonly dependsOnLeader: boolean;
   readonly watches: Watches;
   /**
@@ -74,8 +74,8 @@ export interface Reconciler {
    */
   readonly independent?: boolean;
   /**
-   * Tables that may be incomplete during planning. A work item that could depend on missing rows must check
-   * `ZoneView.incompleteTables` and call `Plan.waitForRows`.
+   * The tables that may be incomplete during planning. If a work item could depend on missing rows, the
+   * reconciler must check `ZoneView.incompleteTables` and call `Plan.waitForRows`.
    */
   readonly partialTables?: readonly TableKey[];
   /**
@@ -115,8 +115,8 @@ export function listAllKeys(reconciler: Reconciler, view: ZoneView): Set<string>
  */
 export interface FailoverReconciler extends Reconciler {
   /**
-   * Returns the source database for a work key's desired state, together with a value that changes whenever
-   * the desired state changes. Returns null if the key has no desired state.
+   * Returns the database that determines a work key's desired state. Also returns a value that changes
+   * whenever the desired state changes. Returns null if the key has no desired state.
    */
   target(key: string, view: ZoneView): { readonly source: DatabaseName; readonly value: string } | null;
 }
@@ -135,8 +135,8 @@ export interface ControllerRules {
    */
   readonly failover?: {
     /**
-     * The reconciler that propagates the change when a port moves to another gateway. This reconciler runs on
-     * both active and standby controllers, unless they are paused.
+     * The reconciler that updates the databases when a port moves to another gateway. This reconciler runs on
+     * both active and standby controllers, but not on paused controllers.
      */
     readonly moves: FailoverReconciler;
     /**

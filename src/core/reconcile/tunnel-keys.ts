@@ -85,7 +85,7 @@ export class TunnelKeyAllocator {
   }
 }
 
-/** Checks whether an operation inserts a port whose tunnel key was taken after planning. */
+/** Checks whether an operation inserts a port with a tunnel key that is no longer free. */
 export function hasTunnelKeyConflict(view: ZoneView, operation: PlannedOperation): boolean {
   if (operation.kind !== "insert" || operation.table !== "Port_Binding") return false;
   const { transit_switch: name, tunnel_key: key } = operation.columns;
@@ -147,8 +147,8 @@ export function getDatapathKeyUsage({ icSb, vxlanMode }: ZoneView): {
 
 /**
  * Sorts the datapaths of one transit switch or router. The first datapath in the result is the one to keep.
- * Any zone can insert a duplicate datapath, so a datapath is preferred if this zone already uses its tunnel
- * key.
+ * Any zone can insert a duplicate datapath, so the sort prefers a datapath whose tunnel key is already used
+ * by this zone.
  *
  * @param options returns the options of the NB row; called only if there are duplicates
  */

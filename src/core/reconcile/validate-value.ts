@@ -7,7 +7,8 @@ import { isUuid } from "ovsdb-client-ts";
 import { isPlaceholder } from "./operations.ts";
 
 /**
- * Returns the reason why a value is invalid for a column, or null. Placeholders count as UUIDs.
+ * Returns the reason why a value is invalid for a column, or null if the value is valid. Placeholders are
+ * treated as UUIDs.
  *
  * @example validateColumnValue(70000, port); // "70000 is greater than 65535"
  */

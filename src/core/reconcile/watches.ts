@@ -34,9 +34,9 @@ export function collectAffectedKeys<S extends OvsSchema>(
       }
     }
   }
-  // Row updates arrive in no particular order. Sorting the work keys puts each router's routes into the same
-  // transaction. The server then rewrites and broadcasts only a few router rows per transaction instead of
-  // hundreds.
+  // Row updates arrive in no particular order. Sorting the work keys keeps the routes of one router together
+  // in the same transaction. Each transaction then makes the server rewrite and broadcast only a few router
+  // rows instead of hundreds.
   return concatIterables([reconciler.independent === true ? [...keys].sort() : keys, ...lists]);
 }
 

@@ -37,7 +37,7 @@ export interface CommitOutcome {
   readonly persistent?: boolean;
 }
 
-/** A work item that cannot be planned, or whose operations the server rejects. */
+/** A work item that has failed, either during planning or because the server rejected its operations. */
 export interface WorkItemProblem {
   /** @internal */
   readonly item: WorkItem;

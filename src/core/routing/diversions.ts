@@ -1,4 +1,4 @@
-/** Finds the policies and src-ip routes that keep the traffic of local hosts from reaching other zones. */
+/** Finds the policies and src-ip routes that prevent local hosts from reaching other zones. */
 import type { RowRef, ZoneView } from "../model/index.ts";
 import { isLearnedRoute } from "../model/index.ts";
 import type { Address, Prefix } from "../net/prefix.ts";
@@ -28,6 +28,7 @@ export interface Diversion {
   /** null if the cause is a src-ip route. */
   readonly policy: PolicyRule | null;
   /**
+   * The effect of the diversion:
    * - `lost`: the traffic is dropped, or is sent to a host in this zone.
    * - `deliberate`: the policy explicitly matches the destination.
    * - `uncertain`: the effect also depends on something other than the addresses, such as the protocol or
@@ -111,7 +112,10 @@ function describeRouteShape(route: LogicalRouterStaticRoute, { length }: Prefix)
   ].join();
 }
 
-/** A group of routes that the router handles in the same way, with one sample destination address. */
+/**
+ * A group of routes that the router handles in the same way. The group includes one sample destination
+ * address.
+ */
 interface DestinationClass {
   readonly destination: Address;
   readonly members: [TransitRoute, ...TransitRoute[]];

@@ -35,8 +35,8 @@ export function evaluateMatch(match: string, context: MatchContext): Tristate {
 }
 
 /**
- * The pattern also matches strings, because comment markers have no effect inside a string. A comment cannot
- * span lines.
+ * The pattern matches quoted strings as well as comments, because comment markers have no effect inside a
+ * string. A comment cannot span lines.
  */
 const STRING_OR_COMMENT_PATTERN = /"(?:[^"\\]|\\.)*"|\/\/.*|\/\*.*?\*\//g;
 const TOKEN_PATTERN = /"(?:[^"\\]|\\.)*"|&&|\|\||[=!<>]=|[!<>(){},]|[$@]?[\w.:/[\]-]+/g;

@@ -29,7 +29,7 @@ export const ICMP_ECHO_TYPES = { 4: [8, 0], 6: [128, 129] } as const;
 
 const IP_PROTOCOL_NUMBERS = { tcp: 6, udp: 17 } as const;
 
-/** The ports that a client can get from its operating system (RFC 6056). */
+/** The range of ephemeral ports that an operating system can assign to a client (RFC 6056). */
 const CLIENT_PORTS = { min: 1024, max: 65_535 };
 
 /** Converts a request to its reply, or a reply to its request. */

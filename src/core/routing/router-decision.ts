@@ -97,8 +97,8 @@ export function listPolicyNexthops({ nexthop, nexthops }: LogicalRouterPolicy): 
 }
 
 /**
- * Lists a policy's next hops that are on one of the router's networks. ovn-northd ignores the policy if it
- * has no such next hop.
+ * Lists the policy next hops that are on one of the router's networks. ovn-northd ignores a policy that has
+ * no such next hop.
  */
 export function resolveRerouteNexthops(
   { nb }: ZoneView,

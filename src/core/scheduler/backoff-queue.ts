@@ -97,7 +97,10 @@ export class BackoffQueue {
     for (const item of items) this.add(item, now + INITIAL_BACKOFF_MS);
   }
 
-  /** Applies exponential backoff to an item that was the only item in a rejected transaction. */
+  /**
+   * Applies exponential backoff to a work item after a transaction that contained only this item was
+   * rejected.
+   */
   backOffAfterSoloFailure(item: WorkItemState, now: number): void {
     recordSoloFailure(item);
     this.add(item, now + computeBackoffMs(item.soloFailures));
@@ -105,9 +108,11 @@ export class BackoffQueue {
 
   /**
    * Returns the quarantined work items that can be planned now, ordered by quarantine group. A group's items
-   * are returned only if the group's databases are free. If a group has items that are ready for planning,
-   * its databases are also reserved. An item whose reconciler is blocked does not reserve a database, because
-   * the item may be waiting for a write to that database. The rest of the group proceeds without that item.
+   * are returned only if the group's databases are not busy. If a group has items that are ready for
+   * planning, the group's databases are reserved.
+   *
+   * An item does not reserve a database if its reconciler is blocked, because the item may be waiting for a
+   * write to that database. The rest of the group proceeds without that item.
    */
   takeGroups(
     isFree: (database: DatabaseName) => boolean,

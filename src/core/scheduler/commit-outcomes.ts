@@ -113,8 +113,8 @@ export class CommitOutcomeHandler {
 
   /**
    * Handles a failed lock assertion. Usually the controller has lost the lock and has not received the
-   * notification yet. If the error persists, the lock was granted by a different server than the one that
-   * receives the transactions. Work items that need the lock then back off, and the other items continue.
+   * notification yet. If the error persists, one server granted the lock and a different server is receiving
+   * the transactions. Work items that need the lock then back off, and the other items continue.
    */
   #handleNotLocked(
     database: DatabaseName,

@@ -1,7 +1,8 @@
 /**
- * Detects another OVN deployment that uses this zone's name. The evidence is an IC-SB gateway that belongs to
- * this zone's Availability_Zone row but matches no local chassis. Deleting a local chassis also leaves such a
- * gateway behind, so the result is used only while another client is reverting this controller's writes.
+ * Detects another OVN deployment that uses this zone's name. The sign of such a deployment is an IC-SB
+ * gateway that belongs to this zone's Availability_Zone row but matches no local chassis. However, deleting a
+ * local chassis leaves the same kind of gateway behind. The result is therefore used only while another
+ * client is reverting this controller's writes.
  */
 import type { ChangeSet, OvsSchema } from "ovsdb-client-ts";
 import type { DatabaseName, ZoneView } from "../model/index.ts";
@@ -14,9 +15,9 @@ import type { Gateway } from "../schema/ic-sb.ts";
  */
 const MAX_TRACKED_GATEWAYS = 8;
 /**
- * How long to cache a gateway of another deployment that uses this zone's name. The other deployment may take
- * up to the maximum dampening delay (one minute) to recreate its gateways, so the cache lifetime must be
- * longer than that delay.
+ * How long to cache a gateway that belongs to another deployment with the same zone name. That deployment may
+ * take up to one minute (the maximum dampening delay) to recreate its gateways, so the cache lifetime must be
+ * longer than one minute.
  */
 const GATEWAY_TTL_MS = 180_000;
 

@@ -2,7 +2,10 @@ import type { ChangeSet, OvsSchema } from "ovsdb-client-ts";
 import type { DatabaseName } from "../model/index.ts";
 import type { Reconciler, WorkItem } from "../reconcile/index.ts";
 
-/** The work items that are waiting for an event that their reconciler's watches cannot detect. */
+/**
+ * The work items that are waiting for an event. Only events that the reconcilers' watches cannot detect are
+ * handled here.
+ */
 export class ParkedItems {
   readonly #keys = new Map<Reconciler, Set<string>>();
 
@@ -30,8 +33,8 @@ export class ParkedItems {
 const TABLES_WITH_KEYS = new Set(["Datapath_Binding", "Port_Binding"]);
 
 /**
- * Checks whether the changes may have freed a tunnel key. This check is needed because a work item that is
- * waiting for a free key has no watch on the rows that hold tunnel keys.
+ * Checks whether the changes may have freed a tunnel key. Work items that are waiting for a free key need
+ * this check, because they do not watch the rows that hold tunnel keys.
  */
 export function freesTunnelKeys<S extends OvsSchema>(database: DatabaseName, changes: ChangeSet<S>): boolean {
   return database === "icSb" && changes.some(({ table, old }) => old !== null && TABLES_WITH_KEYS.has(table));

@@ -34,7 +34,8 @@ export class ProblemReporter {
   }
 
   /**
-   * Records the same problem on all items, and reports it for the first item that did not already have it.
+   * Records the same problem on all given work items. The problem is reported only once, for the first item
+   * on which it is new.
    */
   report(items: readonly WorkItemState[], text: string): void {
     const firstNew = items.find((item) => !isSameProblem(item.problem, text));
@@ -43,9 +44,10 @@ export class ProblemReporter {
   }
 
   /**
-   * Records a write conflict on the work items, and reports the conflict if it is new. `WriteConflictDamper`
-   * determines whether the conflict is new, because a work item leaves the queue between writes and loses its
-   * state. If the cause is a duplicate zone name, the conflict is reported only once, not once per item.
+   * Records a write conflict on the work items, and reports the conflict if it is new. The work items cannot
+   * track whether the conflict is new, because they leave the queue between writes and lose their state.
+   * `WriteConflictDamper` tracks this instead. If the cause is a duplicate zone name, the conflict is
+   * reported only once, not once per item.
    */
   reportWriteConflict(items: readonly WorkItemState[], database: DatabaseName, now: number): void {
     const duplicateZone = database === "icSb" ? this.#duplicateZoneDetector.describe(now) : null;

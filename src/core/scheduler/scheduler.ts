@@ -133,7 +133,7 @@ export class Scheduler {
   readonly #outcomeHandler: CommitOutcomeHandler;
   #enabled = false;
   #interrupted = false;
-  /** Whether the zone was renamed while the insertion of its row was in flight. */
+  /** Whether the zone was renamed while its Availability_Zone row was being inserted. */
   #identityRefreshPending = false;
 
   constructor(options: SchedulerOptions) {
@@ -173,7 +173,7 @@ export class Scheduler {
 
   /**
    * Sets the list of tables that may lack required rows. Reconcilers that read these tables must wait, unless
-   * they accept partial tables. For a port in `pendingPorts`, only that port's work items are delayed.
+   * they accept partial tables. A port in `pendingPorts` delays only its own work items.
    */
   setIncomplete(tables: ReadonlySet<TableKey>, pendingPorts: ReadonlySet<string> = new Set()): void {
     const hasNewRows =
@@ -359,10 +359,10 @@ export class Scheduler {
   }
 
   /**
-   * Determines again which Availability_Zone row belongs to this zone. This is needed if the zone was renamed
-   * while the transaction that inserts the row was in flight. The method is called when that transaction
-   * completes. If the outcome of the transaction is unknown, the lookup is postponed until the next change to
-   * the tables that identify the zone.
+   * Repeats the lookup of this zone's Availability_Zone row. This is needed if the zone was renamed while the
+   * row was being inserted. The method is called when the inserting transaction completes. If the outcome of
+   * that transaction is unknown, the lookup is postponed until one of the tables that identify the zone
+   * changes.
    */
   #resolveIdentity({ status }: CommitOutcome): void {
     this.#identityRefreshPending = false;

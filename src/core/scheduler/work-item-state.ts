@@ -53,7 +53,7 @@ interface CommitHistory {
   readonly commits: number;
   readonly problem: WorkItemProblem | null;
   /**
-   * Whether the problem cannot be fixed by retrying. Such problems are write conflicts, denied locks and
+   * Whether the problem persists despite retries. This is true for write conflicts, denied locks and
    * read-only servers.
    */
   readonly persistent: boolean;
@@ -64,7 +64,10 @@ export type WorkItemState = WorkItem & { readonly phase: WorkItemPhase } & Commi
 const DUE_NOW: WorkItemPhase = { name: "queued", from: 0 };
 const NO_DATABASES: readonly DatabaseName[] = [];
 
-/** A work item backs off if it still plans more changes after this many consecutive commits. */
+/**
+ * The maximum number of consecutive commits for a work item. If the item still needs changes after this many
+ * commits, it backs off.
+ */
 export const MAX_CONSECUTIVE_COMMITS = 10;
 /**
  * A work item is considered stalled after this many rejected transactions. Only transactions that contained

@@ -85,7 +85,7 @@ export class WorkQueue {
   }
 
   /**
-   * Checks whether the queue contains at least one work item and all of its items are stalled.
+   * Checks whether the queue is non-empty and all of its work items are stalled.
    *
    * @param isUnwritable returns true if all of a reconciler's items count as stalled, including items that
    * have not been attempted yet

@@ -70,8 +70,8 @@ export class WriteConflictDamper {
   /** The earliest time for the next conflicting write. */
   #nextWriteAt = 0;
   /**
-   * The time at which each delayed write may be retried. The time does not change once it is assigned.
-   * Otherwise, work items that do not fit in the next transaction would be delayed again.
+   * The time at which each delayed write may be retried. The time is never changed after it is assigned. If
+   * it were changed, work items that do not fit in the next transaction would be delayed again.
    */
   readonly #assignedDeadlines = new WeakMap<WriteRecord, number>();
   #lastPrunedAt = Number.NEGATIVE_INFINITY;
@@ -123,7 +123,7 @@ export class WriteConflictDamper {
     if (repeated && !repeated.every(isApplied)) records.delete(item.key);
   }
 
-  /** Returns the delay for a planned write, or null. */
+  /** Returns the delay for a planned write, or null if the write is not delayed. */
   getDelay(
     item: WorkItem,
     database: DatabaseName,

@@ -137,15 +137,15 @@ export class PlanAllowlist {
       this.#values.set(getRowKey(row), values);
       for (const [column, value, open] of listNewValues(row)) {
         const known = values.get(column);
-        // Allow any value if the column refers to a new row, because the plan shows that row by name but the
-        // actual write uses its UUID.
+        // Allow any value if the column refers to a new row. The plan identifies the new row by name, but the
+        // actual write uses the row's UUID.
         if (open || value.includes('"(new ')) values.set(column, null);
         else if (known !== null) values.set(column, (known ?? new Set()).add(value));
       }
     }
   }
 
-  /** Returns the rows of a transaction that the plan does not allow. */
+  /** Returns the rows that a transaction would write in violation of the saved plan. */
   findUnplannedRows(transaction: PlannedTransaction): RowDescription[] {
     return describeRows([transaction]).filter((row) => {
       const values = this.#values.get(getRowKey(row));

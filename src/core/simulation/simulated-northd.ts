@@ -73,9 +73,9 @@ function serializeLink(view: ZoneView, switchPort: string): string {
 }
 
 /**
- * Predicts which chassis claims a gateway port. If the order of the gateways is unchanged, the current
- * chassis keeps the port even if another chassis has a higher priority, because the other chassis may be
- * down.
+ * Predicts which chassis will claim a gateway port. If the order of the gateways is unchanged, the current
+ * chassis keeps the port. This holds even if another chassis has a higher priority, because that chassis may
+ * be down.
  */
 function selectActiveChassis(view: ZoneView, original: ZoneView, port: LogicalRouterPort) {
   const gateways = listPortGateways(view, port);

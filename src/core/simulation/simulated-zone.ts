@@ -13,7 +13,10 @@ export class SimulatedZone {
   readonly view: ZoneView;
   /** The rows that the simulation has inserted. */
   readonly newRows = new Map<string, NewRow>();
-  /** Maps the UUID of a row that another program would create to a description of that event. */
+  /**
+   * The rows that another program would create. The key is the row's UUID, and the value describes the event
+   * that would create the row.
+   */
   readonly preconditions = new Map<string, string>();
 
   /** @param databases modified in place */
@@ -62,7 +65,7 @@ export function copyDatabases(sources: ZoneSources): MemoryDatabases {
   };
 }
 
-/** Creates a copy-on-write copy. `source` must not change while the copy is in use. */
+/** Copies a database by using copy-on-write. `source` must not change while the copy is in use. */
 export function copyDatabase<D extends DatabaseName>(
   name: D,
   source: ZoneSources[D],

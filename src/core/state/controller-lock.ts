@@ -2,7 +2,7 @@ import type { TlsOptions } from "ovsdb-client-ts";
 import { isJsonObject, OvsdbError, Session, TimeoutError } from "ovsdb-client-ts";
 import { SCHEMAS, ZONE_LOCK } from "../model/index.ts";
 
-/** The SB of a zone. */
+/** A zone's SB database. */
 export interface ControllerProbeOptions {
   readonly remotes: string;
   readonly tls: TlsOptions;

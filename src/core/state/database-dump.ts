@@ -208,7 +208,7 @@ function withSyntheticUuid(row: JsonValue, index: number): JsonValue {
   return { _uuid: ["uuid", `00000000-0000-0000-0000-${String(index).padStart(12, "0")}`], ...row };
 }
 
-/** Reduces a dump to what the server would have returned for `selection`. */
+/** Filters a dump so that it contains only the data that the server would have returned for `selection`. */
 export function filterDump(dump: DumpResult, selection: DatabaseSelection): DumpResult {
   if (!isDatabaseDump(dump)) return dump;
   const kept = Object.entries(dump.tables).flatMap(([table, rows]) => {

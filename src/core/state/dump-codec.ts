@@ -18,7 +18,10 @@ import type {
  */
 export class SnapshotError extends Error {}
 
-/** Encodes a dump for a line of a snapshot or recording. */
+/**
+ * Converts a database dump to a JSON object. The object is stored as one line in a snapshot or recording
+ * file.
+ */
 export function encodeDumpResult(dumpResult: DumpResult): JsonObject {
   if (!isDatabaseDump(dumpResult)) return { ...dumpResult };
   const { server, tables, ...rest } = dumpResult;
@@ -109,7 +112,10 @@ function decodeCertificates(json: JsonValue): CertificateInfo[] {
   });
 }
 
-/** Returns an own property, or undefined if it is missing or `json` is not an object. */
+/**
+ * Returns the value of an object's own property. Returns undefined if the property is missing or `json` is
+ * not an object.
+ */
 export function getJsonMember(json: JsonValue | undefined, name: string): JsonValue | undefined {
   return isJsonObject(json) && Object.hasOwn(json, name) ? json[name] : undefined;
 }

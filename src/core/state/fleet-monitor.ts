@@ -189,7 +189,7 @@ export class MonitoredDatabase implements DatabaseId {
     return this.connectionError ?? "no response yet";
   }
 
-  /** A dump of the database that contains no rows. Use `rows` to get the contents. */
+  /** The database's dump, without any rows. Use `rows` to get the contents. */
   get dumpResult(): DumpResult {
     const { database, unavailableReason: trouble } = this;
     const remote = this.#client?.session.remote ?? (this.#client === null ? null : "");

@@ -31,8 +31,8 @@ export interface ZoneState {
   /** @internal The rows of the zone's databases. */
   readonly rows: FleetRows["zones"][number] | null;
   /**
-   * @internal The four databases that the zone's controller uses. The value is null if any of them was not
-   * read. See `withOptionalIc` for an exception.
+   * @internal The four databases that the zone's controller uses. The value is null if any of the four
+   * databases was not read. See `withOptionalIc` for an exception.
    */
   readonly view: ZoneView | null;
 }

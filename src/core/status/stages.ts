@@ -77,8 +77,9 @@ export function describeStage(fleet: FleetState, zone: ZoneState, stage: StatusS
 }
 
 /**
- * Describes a port that has no gateway in IC-SB, or returns null. A zone is examined only if its databases
- * were not read, because `doctor` checks the ports of all other zones.
+ * Returns a description of a port that has no gateway in IC-SB, or null if there is no such port. This
+ * function examines only zones whose databases were not read, because `doctor` checks the ports of all other
+ * zones.
  */
 export function findUnboundPort({ ic }: FleetState, { row, view }: ZoneState): string | null {
   if (view !== null || row === undefined) return null;

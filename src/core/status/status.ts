@@ -1,6 +1,6 @@
 /**
- * Summarizes the `doctor` findings for each zone, so that a zone's status is never better than the findings
- * indicate.
+ * Derives each zone's status from the `doctor` findings, so that a zone never appears healthier than the
+ * findings indicate.
  */
 
 import type { Fix } from "../diagnostics/fixes.ts";
@@ -159,8 +159,8 @@ function deriveZoneStatus(
 }
 
 /**
- * Returns the first of the results with the worst state. The number of other findings is appended to that
- * result's text.
+ * Returns the result with the worst state. If several results have that state, the first one is returned. The
+ * number of other findings is appended to the result's text.
  */
 function findWorst(results: readonly Health[]): Health | undefined {
   const [worst] = HEALTH_STATES.flatMap((state) => results.find((one) => one.state === state) ?? []);

@@ -96,7 +96,7 @@ export type ControllerLiveness = "running" | "stopped" | "unreachable" | "unconf
 /** The interval between probes. OVSDB does not report when another client acquires a lock. */
 const PROBE_INTERVAL_MS = 500;
 
-/** Waits until a zone is registered, and its controller is running and has acknowledged nb_ic_cfg. */
+/** Waits until a zone is registered and has a running controller that has acknowledged nb_ic_cfg. */
 export function zoneReadyCondition(
   clients: IcClients,
   zone: string,

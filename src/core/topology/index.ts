@@ -1,4 +1,4 @@
-/** The topology model behind `ovn-icctl topology` and the web UI. */
+/** The topology model that is used by `ovn-icctl topology` and the web UI. */
 export { buildTopology } from "./build-topology.ts";
 export { filterTopology } from "./filter.ts";
 export type {

@@ -87,8 +87,8 @@ const routeSignature = ({ state, outcomes }: TransitRoute) => [
 ];
 
 /**
- * Adjusts the `Topology.ruleChains` indexes of a route from the earlier topology. In the merged topology, the
- * earlier rule chains come after the current rule chains, so their indexes change.
+ * Adjusts a route's indexes into `Topology.ruleChains`. The route comes from the earlier topology. In the
+ * merged topology, the earlier rule chains come after the current rule chains, so their indexes change.
  */
 function shiftRuleChainIndexes(route: TransitRoute, shift: number): TransitRoute {
   return {

@@ -61,9 +61,9 @@ function findMissedRoute(fleet: FleetState, trail: TraceState, to: TraceEndpoint
 
 /**
  * Finds the router that should have sent the packet to a transit switch. Only routers in the path's last zone
- * are considered. The result is the last router that has a transit port, or the last router if none has a
- * transit port. Returns undefined if the packet was sent to a transit switch, or if a router dropped the
- * packet for lack of a route.
+ * are considered. The result is the last router that has a transit port. If no router has a transit port, the
+ * result is the last router on the path. Returns undefined if the packet was sent to a transit switch, or if
+ * a router dropped the packet because it had no route.
  */
 function findDivertingStep({ steps, obstacles, zone: { view } }: TraceState): RouterStep | undefined {
   const routed = steps

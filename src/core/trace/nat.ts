@@ -60,8 +60,8 @@ export function translateOnIngress(
   const candidates = rules.filter(
     ({ nat, external }) => nat.type !== "snat" && isSameAddress(external, restored.packet.destination),
   );
-  // ovn-trace(8) ignores the chassis, so it would apply a load balancer that does not apply to the real
-  // packet.
+  // ovn-trace(8) does not take the packet's chassis into account, so it would apply a load balancer that the
+  // real packet bypasses.
   const unbalanced = vip === null ? restored : { ...restored, openSegment: null };
   const { trail, rule } = selectNatRule(unbalanced, candidates, "destination", { inport: port.name });
   if (rule === undefined) return [trail];
@@ -188,11 +188,14 @@ function hostsLoadBalancers({ zone: { view }, chassis }: TraceState, router: Log
 function checkGatewayPortCount(trail: TraceState, router: LogicalRouter, { row }: VipMatch): TraceState {
   const names = listLoadBalancerPorts(trail.zone.view, router).map(({ name }) => name);
   if (isGatewayRouter(router) || names.length < 2) return trail;
-  const text = `load balancer ${row.name} may work at only one of the gateway ports ${names.sort().join(", ")}`;
+  const text = `load balancer ${row.name} may work on only one of the gateway ports ${names.sort().join(", ")}`;
   return requireNewRelease(trail, row, text);
 }
 
-/** Makes the result unknown unless the zone runs a release that is known to have the newer logical flows. */
+/**
+ * Marks the trace result as unknown, unless the zone's OVN release is known to generate the newer logical
+ * flows.
+ */
 function requireNewRelease(trail: TraceState, row: RowRef, text: string): TraceState {
   const { release, certain } = detectNorthdRelease(trail.zone.view);
   if (release >= NEW_RELEASE) return trail;

@@ -35,8 +35,8 @@ export function checkReplyAddresses(
 }
 
 /**
- * Finds a step in which a NAT rule or load balancer translates the packet on one path but not on the other
- * path.
+ * Finds an address translation that occurs on only one of two paths. The translation can come from a NAT rule
+ * or a load balancer.
  */
 function findUnpairedStep(trail: TraceState, other: TraceState): TraceStep | undefined {
   const paired = listTranslationSteps(other).map(({ row }) => row.uuid);

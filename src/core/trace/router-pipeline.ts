@@ -46,7 +46,8 @@ export function traverseRouter(
   const here = chassis === undefined ? entered : moveToChassis(entered, chassis, undefined);
   if (!isHairpin && isRouterAddress(view, router, here.packet.source) && !hasVisited(here, router))
     return endTrace(reportOwnSource(here, router));
-  // A router answers an ICMP echo request for its own address before it applies NAT.
+  // When a router is pinged at its own address, it replies without first applying NAT to the ICMP echo
+  // request.
   const isPing = isEchoRequest(here) && isRouterAddress(view, router, here.packet.destination);
   return (isPing ? [here] : translateOnIngress(here, router, port, isHairpin)).flatMap((one) =>
     routePacket(fleet, one, router, port),
@@ -186,7 +187,7 @@ function forwardToNexthop(
   return leaveRouterPort(fleet, translated, router, port, nexthop);
 }
 
-/** Checks the settings of the route and the policy that selected the next hop. */
+/** Checks the settings of the route and of the policy that determined the next hop. */
 function checkRouteSettings(trail: TraceState, route: ForwardingChoice["route"]): TraceState {
   const { nb } = trail.zone.view;
   const last = trail.steps.at(-1);
@@ -262,8 +263,8 @@ function reportOwnSource(trail: TraceState, router: LogicalRouter): TraceState {
 }
 
 /**
- * Explains why a request to one of the router's VIPs has not been translated. Returns null for a packet that
- * is not such a request.
+ * Explains why a request to one of the router's VIPs has not been translated. Returns null if the packet is
+ * not a request to a VIP.
  */
 function reportSkippedLoadBalancer(trail: TraceState, router: LogicalRouter): TraceState | null {
   const vip = findMatchingVip(listLoadBalancers(trail.zone.view, router), trail.packet);

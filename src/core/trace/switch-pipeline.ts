@@ -159,8 +159,8 @@ function checkGatewayAccess(
   if (hasLocalnet || zone.view.sbIndexes.portByName.has(`cr-${port.name}`)) return trail;
   const text =
     `router port ${routerPort.name} accepts packets only on chassis ${gateway.name}, ` +
-    `and switch ${ls.name} has no localnet port that leads there from ${chassis.name}`;
-  // ovn-trace(8) ignores the chassis, so it would deliver the packet.
+    `and switch ${ls.name} has no localnet port to reach that chassis from ${chassis.name}`;
+  // ovn-trace(8) does not take the packet's chassis into account, so it would report the packet as delivered.
   return addObstacle(
     { ...trail, openSegment: null },
     { cause: "no-localnet-port", text, row: switchRef(ls) },

@@ -61,8 +61,9 @@ export interface TraceState {
   /** The port or router that received the packet. */
   readonly deliveredTo: RowRef | null;
   /**
-   * The port on which a router received a request for its own address. The router turns the request into the
-   * reply, so policies and route tables treat this port as the ingress port of the reply.
+   * The ingress port of a request packet whose destination is the router itself. The router converts the
+   * request into the reply, so policies and route tables also treat this port as the ingress port of the
+   * reply.
    */
   readonly requestPort: LogicalRouterPort | null;
 }

@@ -45,7 +45,7 @@ export interface TraceDirection {
 }
 
 export interface TraceResult {
-  /** The verdict of the request or of the reply, whichever is worse. */
+  /** The worse of two verdicts: the request's verdict and the reply's verdict. */
   readonly verdict: TraceVerdict;
   readonly from: RowRef | null;
   readonly to: RowRef | null;

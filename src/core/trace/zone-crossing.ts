@@ -85,7 +85,7 @@ export function crossTransitSwitch(
     return lost(
       addObstacle(sent, {
         cause: "remote-port-missing",
-        text: `zone ${zone} still sends to port ${name}, which no longer exists in zone ${owner.name}`,
+        text: `zone ${zone} still sends traffic to port ${name}, which no longer exists in zone ${owner.name}`,
         row: switchPortRef(port),
         fix: showStatusFix(zone),
       }),
@@ -202,7 +202,7 @@ function checkRemoteBinding(
   if (routerPort === undefined) return agreed;
   const actual = findGatewayChassis(owner.view, routerPort);
   if (actual === undefined || actual.name === gateway) return agreed;
-  const text = `port ${port.name} of zone ${owner.name} has moved to ${actual.name}, but zone ${name} still sends to gateway ${gateway}`;
+  const text = `port ${port.name} of zone ${owner.name} has moved to ${actual.name}, but zone ${name} still sends traffic to gateway ${gateway}`;
   return addObstacle(agreed, { cause: "gateway-mismatch", text, row, fix: showStatusFix(owner.name) });
 }
 

@@ -28,7 +28,8 @@ export interface ZoneSegment {
 /** A segment that is still being traced. */
 export interface OpenZoneSegment extends Pick<ZoneSegment, "zone" | "microflow" | "isReply"> {
   /**
-   * The problems found in this segment of the path, including any that also occurred in an earlier segment.
+   * The problems found in this segment of the path. A problem is included even if it also occurred in an
+   * earlier segment.
    */
   readonly obstacles: readonly TraceObstacle[];
   readonly rewritten: number;

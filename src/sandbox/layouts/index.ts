@@ -1,4 +1,4 @@
-// The rows that cloud platforms write, for tests and for example sandboxes.
+// The database rows that cloud platforms write. These rows are used in tests and example sandboxes.
 
 import { INCUS_LAYOUT } from "./incus.ts";
 import { KUBE_OVN_LAYOUT } from "./kube-ovn.ts";

@@ -19,7 +19,7 @@ export interface ZoneVariation {
   readonly pinnedRouter?: boolean;
 }
 
-/** A switch port at which packets enter and leave a zone. */
+/** A switch port through which packets enter and leave a zone. */
 export interface LayoutPort {
   readonly name: string;
   readonly mac: string;
@@ -29,7 +29,7 @@ export interface LayoutPort {
 
 /** The path from a zone to external networks. */
 export interface LayoutUplink extends LayoutPort {
-  /** The source address with which the VM's IPv4 packets leave the zone. */
+  /** The source address of the VM's IPv4 packets when they leave the zone. */
   readonly source: string;
   /** The address at which external hosts reach the VM, if there is one. */
   readonly floatingIp: string | null;
@@ -37,7 +37,7 @@ export interface LayoutUplink extends LayoutPort {
   readonly neighbor: { readonly routerPort: string; readonly address: string } | null;
 }
 
-/** The connection between a router and the transit switch, as the platform itself creates it. */
+/** The connection that the platform creates between a router and the transit switch. */
 export interface LayoutAttachment {
   readonly routerPort: string;
   readonly switchPort: string;

@@ -15,7 +15,7 @@ import type { PlatformLayout, ZoneLayout, ZoneVariation } from "./layout.ts";
 
 const TRANSIT_SWITCH = "ts1";
 
-/** The ACLs of the default security group, with an additional rule that admits ICMP from any address. */
+/** The ACLs of the default security group, with an additional rule that allows ICMP from any address. */
 const SECURITY_GROUP_ACLS = [
   "neutron_pg_drop to-lport 1001 'outport == @neutron_pg_drop && ip' drop",
   "neutron_pg_drop from-lport 1001 'inport == @neutron_pg_drop && ip' drop",

@@ -2,7 +2,9 @@
 import type { ActivityEntry } from "#core/topology/model";
 import { h } from "../util/dom.ts";
 
-/** The number of events shown while the log is collapsed. Expanding the log shows up to `MAX_EVENTS`. */
+/**
+ * The number of events shown while the log is collapsed. The expanded log shows up to `MAX_EVENTS` events.
+ */
 const INITIAL_VISIBLE_EVENTS = 6;
 const MAX_EVENTS = 200;
 

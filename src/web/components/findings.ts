@@ -70,8 +70,8 @@ function renderFindingGroup(problems: readonly DoctorProblem[], open: boolean): 
 }
 
 /**
- * Returns the help page of a doctor check. The page's title is removed, because the heading above the check's
- * findings already shows it.
+ * Returns the help page for a doctor check. The page title is removed, because the same title already appears
+ * above the check's findings.
  */
 function getCheckDocumentation(code: string): string {
   const pages: unknown = JSON.parse(__OVN_IC_DOCTOR_PAGES__);

@@ -1,6 +1,6 @@
 /**
- * HTML tables for screen readers. They list the zones and transit switches when the overview matrix is drawn
- * on a canvas.
+ * HTML tables that list the zones and transit switches. Screen readers need these tables when the overview
+ * matrix is drawn on a canvas.
  */
 
 import type { TopologyZone, TransitDatapath } from "#core/topology/model";

@@ -57,7 +57,7 @@ function renderRuleResult({
       row === null ? null : h("span", { class: "row" }, row, set === null ? null : " ", set),
       near === undefined
         ? null
-        : h("span", { class: "row" }, `only more specific prefixes are allowed: ${near.join(", ")}`),
+        : h("span", { class: "row" }, `only more-specific prefixes are allowed: ${near.join(", ")}`),
       fix === undefined || state !== "rejected"
         ? null
         : h("p", { class: "command" }, h("code", {}, new Text(shellQuote(fix.command)))),

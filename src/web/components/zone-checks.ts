@@ -18,7 +18,7 @@ export function renderZoneChecks({ steps: all }: Pick<TopologyZone, "steps">): H
       { class: state },
       h("strong", {}, icon(HEALTH_ICONS[state], state), h("b", {}, check)),
       h("span", {}, text),
-      // A fix with a condition is shown only in the list of findings, which also shows the condition.
+      // A conditional fix is shown only in the list of findings, because that list also shows the condition.
       fix.length === 1 && fix[0] !== undefined && fix[0].condition === undefined
         ? h("code", {}, new Text(shellQuote(fix[0].argv)))
         : null,

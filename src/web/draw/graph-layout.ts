@@ -132,7 +132,7 @@ interface ColumnLayout {
   readonly ports: ReadonlyMap<AttachedPort, SceneBox>;
 }
 
-/** A column of the diagram, in which each router is drawn as a card (a framed group of labels). */
+/** A column in the diagram. Each router in the column is drawn as a card (a framed group of labels). */
 class RouterColumn {
   readonly height: number;
   readonly #topologyIndex: TopologyIndex;

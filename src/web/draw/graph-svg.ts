@@ -35,8 +35,8 @@ function renderBox(box: SceneBox, palette: Palette): SVGElement {
   const { x, y, width, height } = box;
   const { fill, border, foreground, radius, weight, size, align } = getBoxStyle(box.kind, palette);
   const { text, width: wide, shift } = layoutLabel(box, palette);
-  // Anchor left-aligned text at its left edge and right-aligned text at its right edge, so that the text
-  // stays inside its box even if the SVG viewer uses a different font.
+  // Anchor left-aligned text at its left edge and right-aligned text at its right edge. This keeps the text
+  // inside its box even if the SVG viewer uses a different font.
   const anchor = align === "middle" ? 0 : ((align === "start" ? -1 : 1) * wide) / 2;
   const at = { x: x + shift + anchor, y: y + size * 0.35, "text-anchor": align };
   const frame = { x: x - width / 2, y: y - height / 2, width, height, rx: radius, fill, stroke: border };

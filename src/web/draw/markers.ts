@@ -1,6 +1,6 @@
 /**
- * The symbols drawn in the cells of the matrix of zones and transit switches. Each state has its own shape,
- * so that the states can be distinguished without color.
+ * The symbols drawn in the cells of the overview matrix. Each state has its own shape, so that the states can
+ * be distinguished without color.
  */
 
 import type { MatrixCell } from "../model/matrix-cells.ts";

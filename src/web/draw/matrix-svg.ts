@@ -1,4 +1,4 @@
-/** The matrix of zones and transit switches as SVG. */
+/** Renders the matrix of zones and transit switches as SVG. */
 import type { TransitDatapath } from "#core/topology/model";
 import { buildMatrixRow } from "../model/matrix-cells.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";

@@ -74,7 +74,7 @@ export function paintMatrix(
         sprites.draw(context, matrixCell, x(matrixCell.column), y(one));
   }
 
-  // Paint the headers last, so that they cover the cells scrolled beneath them.
+  // Paint the headers last, so that they cover any cells that have scrolled underneath.
   const pen = { context, grid, palette };
   for (const one of visibleRows) {
     context.fillStyle = one === row ? palette.tint : palette.background;

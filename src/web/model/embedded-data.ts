@@ -2,8 +2,8 @@
 import type { Topology } from "#core/topology/model";
 
 /**
- * Returns the ID of a server-sent event. The page requests all updates that follow this event. Returns null
- * for a static page.
+ * Returns the ID of a server-sent event, or null for a static page. A live page uses this ID to request all
+ * later updates.
  */
 export function readLiveEventId(document: Document): string | null {
   return document.getElementById("topology")?.dataset.live ?? null;

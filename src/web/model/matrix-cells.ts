@@ -1,4 +1,4 @@
-/** The cells of the matrix of zones and transit switches. */
+/** The cells of the overview matrix, which shows zones and transit switches. */
 import type { TopologyChangeKind, TopologyPort, TransitDatapath } from "#core/topology/model";
 import type { TopologyIndex } from "./topology-index.ts";
 import { getPortLocation, getTransitLocation, isPresent } from "./topology-index.ts";

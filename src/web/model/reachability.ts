@@ -12,8 +12,8 @@ export interface PeerReachability {
   /** Index into `Topology.ruleChains`. */
   readonly evaluationIndex: number | null;
   /**
-   * The number of routes available for return traffic, or null if unknown. A route is counted if this port's
-   * router advertises it and the selected network's routers have learned it.
+   * The number of routes available for return traffic, or null if unknown. A route is counted if it is
+   * advertised by this port's router and has been learned by the routers of the selected network.
    */
   readonly returnRoutes: number | null;
 }
@@ -99,7 +99,7 @@ export interface LinkStatus {
 
 /**
  * Creates a function that returns the status of the link between a router and a transit switch. The status
- * covers both the traffic from other routers to the selected network and the return traffic.
+ * covers traffic in both directions between other routers and the selected network.
  */
 export function createLinkStatusLookup({
   sources,

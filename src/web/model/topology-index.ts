@@ -25,7 +25,7 @@ export interface ZoneRouter {
   readonly ports: readonly AttachedPort[];
 }
 
-/** A route and its outcome at one receiving port. */
+/** A route, together with the result of evaluating the route at one receiving port. */
 export interface IncomingRoute {
   readonly route: TransitRoute;
   readonly outcome: TransitRoute["outcomes"][number];
@@ -89,7 +89,9 @@ export class TopologyIndex {
     return [...routers].flatMap(([name, ports]) => (name === null ? [] : [{ zone, name, ports }]));
   }
 
-  /** Returns the distinct findings for the resources, most severe first. */
+  /**
+   * Returns the findings for the given resources, without duplicates. The most severe findings come first.
+   */
   getFindings(...resources: readonly Pick<TopologyElement, "problems">[]): DoctorProblem[] {
     const indexes = new Set(resources.flatMap(({ problems }) => problems));
     return [...indexes]
@@ -141,8 +143,8 @@ function groupBy<T, K>(all: Iterable<T>, keyOf: (one: T) => K): Map<K, T[]> {
 }
 
 /**
- * Returns whether an element exists in the current topology. This check is needed because a comparison with
- * an earlier snapshot also includes removed elements.
+ * Returns whether an element exists in the current topology. This check is needed because removed elements
+ * are also present when the topology is compared with an earlier snapshot.
  */
 export function isPresent({ change }: { readonly change?: TopologyChangeKind }): boolean {
   return change !== "removed";

@@ -12,8 +12,8 @@ import type { WebView } from "./view.ts";
 import { buildNotFoundView } from "./view.ts";
 
 /**
- * The maximum number of peer ports to draw. With more peers, the diagram of one zone would show most of the
- * topology.
+ * The maximum number of peer ports to draw. Without this limit, the diagram for a single zone could show most
+ * of the topology.
  */
 const MAX_PEER_PORTS = 60;
 

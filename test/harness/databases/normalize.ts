@@ -1,6 +1,6 @@
 /**
- * Normalizes database contents so that two deployments can be compared. UUIDs are replaced with names, and
- * each tunnel key is replaced with an indication of whether it is correct.
+ * Normalizes database contents so that two deployments can be compared. UUIDs are replaced with names. Each
+ * tunnel key is replaced with a marker that shows whether the key is correct.
  */
 import type { JsonValue } from "ovsdb-client-ts";
 import type { DatabaseName } from "#core/model/databases";
@@ -13,8 +13,8 @@ import { getRowUuid } from "./transact.ts";
 export type DatabaseContents = Map<DatabaseId, Map<string, JsonRow[]>>;
 
 /**
- * The tables that tests compare, each with the columns that the comparison ignores. The ignored columns hold
- * northd's output, counters or UUIDs.
+ * The tables that tests compare. Each entry lists the columns to ignore. The ignored columns hold northd's
+ * output, counters or UUIDs.
  */
 const IGNORED_COLUMNS_BY_TABLE: {
   readonly [D in DatabaseName]: { readonly [table: string]: readonly string[] };
@@ -86,8 +86,8 @@ function getTransitSwitchName(row: JsonRow): JsonValue | undefined {
 }
 
 /**
- * Returns one line per row, containing the database, the table and the column values. Columns that only newer
- * OVN releases write are omitted unless `newer` is set.
+ * Returns one line per row. Each line contains the database, the table and the column values. Some columns
+ * are written only by newer OVN releases; these columns are omitted unless `newer` is set.
  */
 export function normalizeContents(contents: DatabaseContents, newer = true): string[] {
   const labels = buildUuidLabels(contents);
@@ -206,7 +206,7 @@ function findZoneName(contents: DatabaseContents, uuid: string): string[] {
 /** Adds a prefix to a router name, because a router and a switch may have the same name. */
 const toRouterKey = (name: JsonValue): string => `router ${name}`;
 
-/** Returns a map from the names of switches, routers and ports to their IC-SB tunnel keys. */
+/** Returns the IC-SB tunnel keys of switches, routers and ports, keyed by name. */
 function collectTunnelKeys(contents: DatabaseContents): Map<string, string> {
   const keys = new Map<string, string>();
   const icSb = contents.get("ic.sb");

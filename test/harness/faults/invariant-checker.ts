@@ -57,8 +57,8 @@ export class InvariantChecker {
   readonly #rows = new Map<string, ObservedRow>();
   #written: ObservedWrite[] = [];
   /**
-   * The routes that have belonged to one of the CMS's routers at any time. A controller is allowed to delete
-   * any route that is not in this set.
+   * The routes that belong, or once belonged, to a router created by the CMS. A controller is allowed to
+   * delete any route that is not in this set.
    */
   readonly #routes = new Set<string>();
   /** The number of transactions that controllers sent. */

@@ -39,8 +39,9 @@ import { UpstreamDaemon } from "./upstream-daemon.ts";
 export type ControllerImplementation = "ovn-ic-tools" | "upstream";
 
 /**
- * The maximum number of times to check whether OVN's ovn-ic has stopped changing the databases. After this
- * many checks, ovn-ic is assumed to be in an endless loop. One check is normally enough.
+ * The maximum number of times to check whether OVN's ovn-ic has stopped changing the databases. If the
+ * databases are still changing after this many checks, ovn-ic is assumed to be in an endless loop. One check
+ * is normally enough.
  */
 const MAX_UPSTREAM_SETTLE_ROUNDS = 6;
 const CTL_PROGRAMS: Readonly<Record<DatabaseName, string>> = {
@@ -63,8 +64,9 @@ const SB_TABLES = new Set([
  * The number of synchronization steps (barriers) between two samples of database activity. Each barrier waits
  * for a reply from every server, and then makes OVN's ovn-ic run its main loop several times.
  *
- * After a server executes a request, it may send up to two more replies before the resulting updates are out.
- * The number of barriers allows for this delay. If two samples are equal, no work is therefore in progress.
+ * After a server executes a request, it may send up to two more replies before it sends the resulting
+ * updates. The number of barriers allows for this delay. Two equal samples therefore mean that no work is in
+ * progress.
  */
 const SETTLE_BARRIERS = 4;
 const MAIN_LOOP_ITERATIONS = 3;
@@ -100,8 +102,8 @@ export class Lab {
   }
 
   /**
-   * Starts a lab. `others` configures additional sandboxes whose zones run a different OVN release. The IC
-   * databases of those sandboxes are not used.
+   * Starts a lab. The `others` parameter configures additional sandboxes whose zones run a different OVN
+   * release. The IC databases of those sandboxes are not used.
    */
   static async start(options: SandboxOptions, newer = true, others: SandboxOptions[] = []): Promise<Lab> {
     return new Lab(await Promise.all([startSandbox(options), ...others.map(startSandbox)]), newer);
@@ -275,8 +277,8 @@ export class Lab {
   async settle(): Promise<void> {
     const hasUpstream = this.#upstreamDaemons.length > 0;
     const overall = AbortSignal.timeout(WAIT_TIMEOUT_MS);
-    // Let the controllers run before waiting for northd, because most of the controllers' work does not
-    // depend on northd.
+    // Run the controllers first and wait for northd afterwards, because most of the controllers' work does
+    // not depend on northd.
     await this.#drainControllers(1, overall);
     let before = await this.#sampleActivity();
     for (let changes = 0; changes <= MAX_UPSTREAM_SETTLE_ROUNDS || !hasUpstream; changes++) {
@@ -367,8 +369,8 @@ export class Lab {
   }
 
   /**
-   * Reads the databases of each zone in the current scenario. The databases are read in the same way as in
-   * the read-only subcommands.
+   * Reads the databases of each zone in the current scenario, in the same way that the read-only subcommands
+   * read them.
    */
   async readFleetState(tables: TableSelection = ROUTE_TABLES): Promise<FleetState> {
     const read = (name: DatabaseName, database: DatabaseId) =>

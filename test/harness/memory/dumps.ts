@@ -7,7 +7,7 @@ import { FleetState as Insight } from "#core/state/fleet-state";
 import type { FixtureDatabase } from "./fixture-database.ts";
 import type { MemoryZone } from "./memory-zone.ts";
 
-/** Returns the fleet state as read from one zone's databases and the IC databases. */
+/** Builds the fleet state from the IC databases and one zone's databases. */
 export function toFleetState({ databases: { nb, sb, icNb, icSb } }: Pick<MemoryZone, "databases">): Insight {
   const zone = { name: null, nb: toDatabaseDump(nb), sb: toDatabaseDump(sb) };
   return new Insight({ icNb: toDatabaseDump(icNb), icSb: toDatabaseDump(icSb), zones: [zone] });

@@ -207,7 +207,8 @@ export class FixtureDatabase<S extends OvsSchema> implements RowSource<S> {
     );
     if (lost !== undefined) return `${lost.table} row ${uuidToLabel(lost.uuid)} is not referenced by any row`;
     // If a row had two parents, neither northd nor a reconciler could determine which switch or router owns
-    // the row. Check only NB and IC-NB, because other zones may cause such rows to appear in SB and IC-SB.
+    // the row. Check only NB and IC-NB, because other zones may cause rows with two parents to appear in SB
+    // and IC-SB.
     if (this.name !== "nb" && this.name !== "icNb") return null;
     for (const { table, new: row } of changes) {
       for (const referring of this.#references.byTable.get(table) ?? []) {

@@ -30,9 +30,9 @@ export interface MemoryZoneOptions {
   readonly leader?: boolean;
   readonly confirmed?: number | null;
   readonly incomplete?: readonly TableKey[];
-  /** Tables and columns to omit, to simulate an older release. */
+  /** The tables and columns that are omitted to simulate an older release. */
   readonly without?: readonly (AnyTableKey | AnyColumnKey)[];
-  /** Allowed values of enum columns, to simulate an older release. */
+  /** The values that enum columns allow. Restricting these values simulates an older release. */
   readonly enums?: { readonly [C in AnyColumnKey]?: readonly string[] };
 }
 

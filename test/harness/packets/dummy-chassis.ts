@@ -19,7 +19,7 @@ import { WAIT_TIMEOUT_MS, waitUntil } from "../wait.ts";
 /** The port that carries tunnel traffic. */
 export const UNDERLAY_PORT = "underlay";
 /**
- * The port that connects to the physical network `uplink`. A localnet port can refer to this network in
+ * The port that connects to the physical network named `uplink`. A localnet port can refer to this network in
  * `options:network_name`.
  */
 export const UPLINK_PORT = "uplink";
@@ -181,8 +181,8 @@ export class DummyChassis {
   }
 
   /**
-   * Waits for the next iteration of the daemon's main loop. The method sends enough requests that the daemon
-   * cannot answer the last request in the current iteration.
+   * Waits for the next iteration of the daemon's main loop. To do so, the method sends more requests than the
+   * daemon can answer in the current iteration.
    */
   async #runMainLoop(): Promise<void> {
     await Promise.all(Array.from({ length: REQUESTS_PER_ITERATION }, () => this.#appctl("version")));

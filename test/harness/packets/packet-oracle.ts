@@ -59,9 +59,12 @@ export interface PacketFlow {
 }
 
 export interface FlowOutcome {
-  /** Whether every packet arrived, and every reply came from the address and port that the client contacted. */
+  /**
+   * Whether the flow worked. A flow works if every packet arrives and every reply comes from the address and
+   * port that the client contacted.
+   */
   readonly works: boolean;
-  /** The first packet that was lost or that did not match the connection, such as `SYN-ACK`. */
+  /** The name of the first packet that was lost or did not match the connection. An example is `SYN-ACK`. */
   readonly failedAt: string | null;
   /** The first packet as the client sent it. */
   readonly sent: PacketHeader;
@@ -229,8 +232,8 @@ export class PacketOracle {
         else deliver(frame, (host) => host.name === port && host.chassis === chassis.name);
       }
     }
-    // When a switch sends a packet back to the sender, the switch learns an OpenFlow flow for the reply.
-    // Cached datapath flows can briefly hide the new flow.
+    // When a switch sends a packet back to the sender, the switch learns an OpenFlow flow for the reply. For
+    // a short time, cached datapath flows may still be used instead of the new flow.
     if (deliveries.some(({ host }) => host === sender))
       await this.#chassis.find(({ name }) => name === sender.chassis)?.purgeDatapathFlows();
     return deliveries;

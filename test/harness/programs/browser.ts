@@ -1,6 +1,6 @@
 /**
- * Runs Debian's headless Chromium shell. The tests take about a third less time with this shell than with the
- * full browser.
+ * Runs Debian's headless Chromium shell. Compared with the full browser, this shell reduces the test run time
+ * by about a third.
  */
 import type { Browser, Page } from "playwright-core";
 import { chromium } from "playwright-core";

@@ -33,7 +33,8 @@ export function ensureDebianOvn(
   root = join(REPOSITORY, ".cache", `${kind}-${suite}`),
 ): Promise<DebianInstallation> {
   mkdirSync(join(REPOSITORY, ".cache"), { recursive: true });
-  // Test files run in parallel, so only the first caller runs the installation while the other callers wait.
+  // Test files run in parallel. The first caller performs the installation, and the other callers wait for it
+  // to finish.
   const command = [
     join(REPOSITORY, `.cache/${kind}-${suite}.lock`),
     join(REPOSITORY, "scripts/install-ovn.sh"),

@@ -61,8 +61,8 @@ export async function getCompletions(
     shell === "fish" ? await completeWithFish(lines, env) : await completeInteractively(shell, lines, env);
   return lines.map((line, i) => {
     const partialWord = /\S*$/.exec(line)?.[0] ?? "";
-    // Bash keeps the part of the word up to the last `=`, `:` or `@`, and appends each completion to that
-    // part.
+    // Bash keeps the beginning of the word, up to the last `=`, `:` or `@`. Each completion is appended to
+    // this prefix.
     const stem = partialWord.slice(0, partialWord.search(/[^=:@]*$/));
     const words = outputs[i]?.split(" ").filter((word) => word !== "") ?? [];
     return words.map((word) => (word.startsWith(stem) ? word.slice(stem.length) : word)).sort();

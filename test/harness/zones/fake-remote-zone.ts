@@ -71,8 +71,8 @@ export async function createFakeRemoteZone(sandbox: Sandbox) {
 }
 
 /**
- * Returns the reasons why the reconcilers currently reject rows. The `own-route` reason is omitted, because
- * it occurs in every zone.
+ * Returns the reason codes for the rows that the reconcilers currently reject. The `own-route` reason is
+ * omitted, because it occurs in every zone.
  */
 export function listRejectionReasons(zone: TestController): string[] {
   const diagnostics: Diagnostic[] = [];

@@ -1,5 +1,5 @@
 /**
- * A zone that monitors services on its own ports when other zones request it. Tests simulate these requests
+ * A zone that monitors services on its own ports at the request of other zones. Tests simulate these requests
  * by writing Service_Monitor rows directly to IC-SB.
  */
 import { readFileSync, writeFileSync } from "node:fs";

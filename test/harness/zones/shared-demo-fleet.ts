@@ -1,4 +1,4 @@
-/** The fleet from demo-fleet.ts, shared by all tests in a file. */
+/** The fleet from demo-fleet.ts. All tests in a test file share this fleet. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

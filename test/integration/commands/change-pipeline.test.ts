@@ -75,7 +75,7 @@ test("a saved plan is applied only while its rows and impact are unchanged", asy
 test("a duplicate MAC address names the routes that are at risk if the change is forced", async () => {
   const { run } = await startDeployment();
   const { stdout, status } = await run("attach az1/lr1 ts1 --mac=aa:aa:aa:aa:aa:02 --dry-run");
-  expect(stdout).toContain("  az2 may lose the traffic of 1 route via ts1: 10.0.1.0/24\n");
+  expect(stdout).toContain("  az2 may lose traffic for 1 route via ts1: 10.0.1.0/24\n");
   expect(status).toBe(1);
 });
 
@@ -93,7 +93,7 @@ test("a new transit address changes the next hop of the routes that lead to it",
 test("a change is refused if it affects an unreadable zone, and --force reports the zone as unverified", async () => {
   const { sandbox, run, nbctl } = await startDeployment();
   await sandbox.processes.get("az2/nb")?.stop();
-  // A filter on learned routes has no effect that is visible to az2.
+  // A filter on learned routes has no visible effect on az2.
   expect(await run("attach az1/lr1 ts1 --learn=10.0.0.0/8 --yes")).toMatchObject({ stderr: "", status: 0 });
 
   const refused = await run("az drain az1 --yes");
@@ -237,7 +237,7 @@ test("an unclaimed port is an error only if existing traffic is routed to it", a
   expect(second.stderr).toMatch(/Applied, but new errors have appeared:\n {2}az2: .*\(IC0404\)/);
   expect(second.status).toBe(2);
   const detached = await run("detach az2/lr1 ts2 --yes");
-  expect(detached.stdout).toContain("az1 loses a redundant path of 1 route via ts2: 10.0.2.0/24\n");
+  expect(detached.stdout).toContain("az1 loses a redundant path for 1 route via ts2: 10.0.2.0/24\n");
 });
 
 test("a rejected transaction releases the reserved address, and a rerun converges", async () => {

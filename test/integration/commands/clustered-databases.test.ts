@@ -40,7 +40,7 @@ test("snapshot restore finds the leader when followers are listed first and afte
   await north.leader();
   expect(await snapshot("restore", file, "--yes")).toEqual({ status: 0, stderr: "" });
   expect(await count()).toBe(2000);
-  // A second restore makes no changes, even though a row with the sequence number has been created since the
+  // A second restore makes no changes, even though a row that holds the sequence number was created after the
   // first restore.
   expect(await snapshot("restore", file, "--dry-run")).toEqual({ status: 0, stderr: "" });
 });

@@ -8,9 +8,9 @@ const OVN_IC = programShellCommand("ovn-ic");
 const NBCTL = "in_az1 ovn-nbctl --wait=sb";
 
 /**
- * Runs each step in a platform's example, and returns two results per step. The first is whether a packet
- * from the VM to the other zone enters the transit switch. The second is the codes of the routing warnings
- * and errors that doctor reports.
+ * Runs each step of a platform's example, and returns two results per step. The first result indicates
+ * whether a packet from the VM to the other zone enters the transit switch. The second result lists the codes
+ * of doctor's routing warnings and errors.
  */
 async function observeSteps(platform: "kube-ovn" | "incus", steps: readonly string[]) {
   const layout = PLATFORM_LAYOUTS[platform];

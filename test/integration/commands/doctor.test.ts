@@ -14,8 +14,8 @@ const doctor = (sandbox: Sandbox, ...args: string[]): Promise<ProgramResult> =>
   runProgram([...OVN_IC_COMMAND, "doctor", ...args], { ...process.env, ...sandbox.env });
 
 /**
- * Runs each printed command in the zone that is given in the command's trailing comment. Returns the number
- * of commands.
+ * Runs each printed command. The comment at the end of a command specifies the zone in which to run it.
+ * Returns the number of commands.
  */
 async function runSuggestedCommands(sandbox: Sandbox, text: string): Promise<number> {
   const lines = text.split("\n").filter((line) => /^ {4,}ov[ns]/.test(line));
@@ -49,7 +49,7 @@ async function syncAndClaimPorts(sandbox: Sandbox): Promise<void> {
   }
 }
 
-/** Mutes the "no controller is running" finding, as an operator who runs `sync` from cron would. */
+/** Mutes the "no controller is running" finding. An operator who runs `sync` from cron would do the same. */
 async function muteStoppedControllers(sandbox: Sandbox): Promise<void> {
   expect(await doctor(sandbox, "mute", "controller-not-running")).toMatchObject({ status: 0 });
 }

@@ -1,6 +1,8 @@
-// A command that is killed at any point and rerun must reach the same state as an uninterrupted run.
+// If a command is killed at any point and then run again, it must reach the same state as an uninterrupted
+// run.
 //
-// OVSDB_TEST_KILLS sets the number of kills per command. Larger values also print a summary table.
+// OVSDB_TEST_KILLS sets how many times each command is killed. With larger values, the test also prints a
+// summary table.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
@@ -78,7 +80,7 @@ async function killAndRerun({
     const [program = "", ...words] = [...OVN_IC_COMMAND, ...args];
     const child = spawn(program, words, { env, stdio: "ignore" });
     const ended = once(child, "exit");
-    // This delay selects the moment of the kill.
+    // This delay determines when the command is killed.
     await delay(random() * duration);
     child.kill("SIGKILL");
     const [, signal] = await ended;

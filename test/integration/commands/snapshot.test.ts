@@ -78,7 +78,7 @@ test("snapshot never overwrites a file, rejects invalid files and prints stored 
   expect(readFileSync(file, "utf8")).toBe("mine\n");
   const none = await runOvnIc(sandbox, "status", "--from", file);
   expect(none).toMatchObject({ status: 1, stdout: "" });
-  expect(none.stderr).toMatch(/^ovn-icctl status: .*a\.snap: not a snapshot, or truncated: .+\n$/);
+  expect(none.stderr).toMatch(/^ovn-icctl status: .*a\.snap: file is truncated or is not a snapshot: .+\n$/);
   expect(await runOvnIc(sandbox, "snapshot", "save", "--overwrite", file)).toMatchObject({ status: 0 });
   parseJsonOutput((await runOvnIc(sandbox, "snapshot", "show", file, "--json")).stdout);
   const shown = await runOvnIc(sandbox, "snapshot", "show", file);

@@ -15,8 +15,8 @@ import {
 } from "#test/harness/zones/zones";
 
 /**
- * Writes a config file that maps each label to a sandbox zone's databases. Returns the `--config` option for
- * the file.
+ * Writes a config file that maps each zone label to the databases of a sandbox zone. Returns the `--config`
+ * option that selects the file.
  */
 function writeConfig(sandbox: Sandbox, zonesByLabel: Readonly<Record<string, string>>): string {
   const file = join(createTempDirectory(), "config.toml");

@@ -252,7 +252,7 @@ test.each([
 
 test("OVN's option abbreviations stay unambiguous", async () => {
   const { remote } = await startServer();
-  // --ba would be ambiguous if --batch could be abbreviated.
+  // The abbreviation `--ba` would be ambiguous if `--batch` could be abbreviated.
   const words = ["--ba", "--columns=name", "list", "Transit_Switch"];
   expect(await nbctl(remote, ...words)).toMatchObject({ stderr: "", status: 0 });
   const { stderr } = await nbctl(remote, "--p", "ts-list");

@@ -1,4 +1,4 @@
-// Remotes that silently drop connection attempts must not consume the whole -t timeout.
+// A remote that silently drops connection attempts must not use up the entire timeout set by the `-t` option.
 
 import { expect, onTestFinished, test } from "vitest";
 import {

@@ -1,8 +1,8 @@
 // Checks serializability with twenty clients that modify the same few rows.
 //
-// Each command line has a unique comment, so the database log gives the commit order. Replaying that order on
-// a model predicts each result and the final state. Lost updates, duplicate commits, false successes and
-// spurious failures all contradict the model.
+// Each command line has a unique comment, so the commit order can be read from the database log. The test
+// replays the commands in that order on a model, which predicts each result and the final state. Lost
+// updates, duplicate commits, false successes and spurious failures all contradict these predictions.
 //
 // OVSDB_TEST_FULL=1 runs 50 lines per client instead of 10.
 

@@ -18,7 +18,9 @@ async function startServer(schema: string | object = "/usr/share/ovn/ovn-ic-nb.o
   return server;
 }
 
-/** Lists the built-in modules that a command loads, excluding the modules that Node.js always loads. */
+/**
+ * Lists the built-in modules that are loaded by a command. Modules that Node.js always loads are excluded.
+ */
 function listLoadedModules(...words: string[]): string {
   const script = `
     process.argv = ${JSON.stringify([process.execPath, "ovn-ic-nbctl", ...words])};

@@ -159,8 +159,8 @@ test("scrapes share a cached response", async () => {
       async () => (await sendRequest(port, request("/metrics"))).received.split("\r\n\r\n")[1],
     ),
   );
-  // Each newly rendered response reports a different CPU time, so identical bodies show that a response was
-  // reused.
+  // Each newly rendered response reports a different CPU time. Identical response bodies therefore show that
+  // a cached response was reused.
   expect(new Set(bodies).size).toBeLessThan(bodies.length);
   expect(bodies[0]).toContain("process_cpu_seconds_total");
 });
@@ -187,7 +187,7 @@ test("a metric is limited to 1000 series, and omitted series are counted", async
   const text = async () => (await sendRequest(port, request("/metrics"))).received;
   const leftOut = /^ovn_ic_series_left_out\{metric="ovn_ic_az_config_lag"\} 6$/m;
   await waitUntil(async () => leftOut.test(await text()), "six series are omitted");
-  // When some series are omitted, the series for the lagging zones must be kept.
+  // If the daemon omits some metric series, it must keep the series for the lagging zones.
   await waitUntil(
     async () => ((await text()).match(/^ovn_ic_az_config_lag\{.*\} 7$/gm) ?? []).length === 1000,
     "lags",

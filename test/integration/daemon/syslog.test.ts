@@ -1,5 +1,4 @@
-// Every syslog method must deliver each line to a real receiver. The format must match the format that OVN's
-// ovn-ic uses.
+// Every syslog method must deliver each line to a real receiver, in the same format that OVN's ovn-ic uses.
 
 import { createSocket } from "node:dgram";
 import { readFileSync } from "node:fs";

@@ -1,5 +1,5 @@
-// Uses a relay as IC-SB. The daemon can connect to a relay but can never use it. The same is true of a
-// cluster follower's local socket.
+// Uses a relay as IC-SB. The daemon can connect to a relay but can never use it. A cluster follower's local
+// socket has the same limitation.
 
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { startProxy, startRelay } from "#client/test/fixtures/index";

@@ -1,4 +1,5 @@
-// With `--user`, root must not follow links or change ownership through directories that the user controls.
+// When the daemon is started as root with `--user`, it must not follow links or change file ownership through
+// directories that the specified user controls.
 
 import { execFileSync } from "node:child_process";
 import {
@@ -27,7 +28,10 @@ import { waitUntil } from "#test/harness/wait";
 
 const NOBODY_UID = 65_534;
 
-/** Creates a directory owned by another user, next to a file and a directory owned by root. */
+/**
+ * Creates a directory that is owned by another user. Also creates a root-owned file and a root-owned
+ * directory next to it.
+ */
 function makeDirectories() {
   const whole = createTempDirectory();
   chmodSync(whole, 0o755);

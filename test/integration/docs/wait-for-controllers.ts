@@ -49,8 +49,8 @@ export async function waitForControllers(sandbox: string, config: string): Promi
   };
   const databases = new DatabaseClients(new Map(azs.map(({ name, nb }) => [`${name}.nb`, nb])));
   try {
-    // Wait twice, because northd first processes a change in the zone where the change was made, and then in
-    // the other zones.
+    // Wait twice, because a change is processed by northd in two stages: first in the zone where the change
+    // was made, and then in the other zones.
     for (let round = 0; round < 2; round++) {
       await databases.waitForNorthd(azs.map(({ name }) => name));
       await expectEventually(undone, []);

@@ -136,8 +136,8 @@ describe("address sets of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => 
     );
     expect(dropped.counts.get("address-set-name-taken")).toBe(names.length);
 
-    // A new port group takes over the name of a learned address set. The set is learned again after the port
-    // group is deleted.
+    // A new port group takes over the name of a learned address set. The address set is learned again after
+    // the port group is deleted.
     const addresses = async (name: string) =>
       (await selectRows(sandbox, "az2.sb", "Address_Set", "name,addresses")).find(
         ([one]) => one === name,

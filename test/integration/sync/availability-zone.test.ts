@@ -193,7 +193,10 @@ describe("servers of different releases", { timeout: 2 * WAIT_TIMEOUT_MS }, () =
   });
 });
 
-/** Lets an idle controller request the IC-SB lock first, then checks that another zone acquires the lock. */
+/**
+ * Lets an idle controller request the IC-SB lock first, and then checks that the controller of another zone
+ * acquires the lock.
+ */
 async function expectLockReleased(sandbox: Sandbox, first: TestController): Promise<void> {
   first.start();
   const lock = first.connections.icSb.client.lock("ovn_ic_sb");

@@ -1,6 +1,6 @@
 /**
- * Two deployments with the same zone name share one Availability_Zone row, so each deployment treats the
- * other's rows as its own.
+ * Two deployments with the same zone name share one Availability_Zone row. As a result, each deployment
+ * assumes that it owns the rows written by the other deployment.
  */
 import { describe, expect, it } from "vitest";
 import { CONTROLLER_RULES, RECONCILERS } from "#core/reconcilers/registry";
@@ -268,7 +268,8 @@ describe("two deployments with one name", { timeout: 4 * WAIT_TIMEOUT_MS }, () =
     await az1.waitUntil(() => az1.messages.some((text) => CONFLICT.test(text)), timeoutSignal());
     await waitForPause(az1, 3000);
     await c.stop();
-    // The other deployment has stopped, so this controller replaces that deployment's rows with its own.
+    // The other deployment has stopped, so this controller replaces that deployment's rows with the rows of
+    // the local zone.
     await az1.waitUntil(() => az1.settled && az1.view.icSbIndexes.gatewayByName.has("gw1"), timeoutSignal());
     await settle(sandbox, az1);
     expect((await selectRows(sandbox, "ic.sb", "Gateway", "name")).flat()).toEqual(["gw1"]);

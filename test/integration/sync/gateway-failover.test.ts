@@ -348,8 +348,8 @@ describe("a standby", () => {
     );
     proxies.sb.stall();
     await moveGatewayPort(sandbox, "gw1b");
-    // Start two standby controllers, one after the other. While the second controller waits for its delay to
-    // expire, the first controller detects that its own write was reverted.
+    // Start two standby controllers, one after the other. The first controller detects that its write was
+    // reverted while the second controller is still waiting for its delay to expire.
     const standbys = [];
     for (let count = 0; count < 2; count++) {
       const standby = createTestController(sandbox, "az1");

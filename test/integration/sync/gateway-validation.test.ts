@@ -164,7 +164,7 @@ describe("gateways of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(await names()).toHaveLength(2);
     expect(await names()).toContain("gw7");
     // If a remote chassis is deleted manually, the controller either recreates that chassis or creates a
-    // chassis for the next eligible gateway.
+    // chassis for the next eligible gateway instead.
     await zones.sbctl("az1", "chassis-del", "gw7");
     await settle(zones.sandbox, again, zones.az2);
     expect(await names()).toHaveLength(2);

@@ -93,7 +93,7 @@ describe("gateways", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     );
     await sbctl("az1", "set", "Chassis", "bad", "other_config:is-interconn=true");
     await az1.waitUntil(() => az1.scheduler.problems.length === 1, AbortSignal.timeout(WAIT_TIMEOUT_MS));
-    // Retries do not repeat the report.
+    // The problem is not reported again when the controller retries.
     const { refused } = az1.scheduler.counters;
     await az1.waitUntil(
       () => az1.scheduler.counters.refused >= refused + 2,

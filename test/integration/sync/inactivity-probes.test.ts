@@ -29,8 +29,8 @@ describe("a controller's probes", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     } finally {
       process.kill(server.pid, "SIGCONT");
     }
-    // On a slow machine, probes that are this frequent may time out repeatedly. The connection recovers
-    // between the timeouts.
+    // With such a short probe interval, probes may time out repeatedly on a slow machine. The connection
+    // recovers between the timeouts.
     await az1.waitUntil(() => az1.settled, AbortSignal.timeout(WAIT_TIMEOUT_MS));
   });
 });

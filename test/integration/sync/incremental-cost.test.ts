@@ -31,8 +31,8 @@ interface ChangeKind {
   readonly name: string;
   readonly change: (deployment: TwoZones, round: number) => Promise<unknown>;
   /**
-   * How the operation processes all routes, if it does. The value is "planned" if each route is planned, and
-   * "read" if only each prefix is read.
+   * Set if the operation processes all routes. The value is "planned" if the operation plans every route, and
+   * "read" if the operation reads only the prefix of every route.
    */
   readonly all?: "planned" | "read";
 }

@@ -136,8 +136,8 @@ describe("a controller", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
     expect(new Set(routes(az1))).toEqual(new Set(["ts1"]));
     expect(await listLearnedRoutes(sandbox, "az1")).toHaveLength(51);
 
-    // Attaching the zone's first port to ts2 loads all routes of ts2. No route may be deleted in the process,
-    // even temporarily.
+    // When the zone attaches its first port to ts2, the controller loads all routes on ts2. The controller
+    // must not delete any route while loading them, even temporarily.
     const [nbLog, icSbLog] = [sandbox.azs.get("az1")?.nb ?? "", sandbox.icSb].map(followTransactionLog);
     const rowsOf = (log: typeof nbLog, table: string) =>
       (log?.() ?? []).flatMap((one) => Object.values(one[table] ?? {}));
@@ -163,8 +163,8 @@ describe("a controller", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
     const server = sandbox.processes.get("az1/nb");
     await sandbox.processes.get("az1/northd")?.stop();
     server?.kill("SIGSTOP");
-    // A new remote port makes az1's controller query the stalled NB server for a local port with the same
-    // name.
+    // When a new remote port appears, az1's controller queries the stalled NB server for a local port with
+    // the same name.
     await writeDatabase(icSb, sandbox.icSb, (transaction) => {
       const availability_zone = transaction.insert("Availability_Zone", { name: "az3" });
       const port = { logical_port: "second", transit_switch: "ts1", tunnel_key: 1000 };
@@ -201,8 +201,8 @@ describe("a controller", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
 
   it("detects a local port that takes a former remote port's name", async () => {
     const { sandbox, az1, settled, nbctl } = await startTwoZones();
-    // The controller monitored the port by name before the port existed. The name is removed from the monitor
-    // condition the next time the condition changes.
+    // The controller added the port name to its monitor condition before the port existed. The name is
+    // removed the next time the monitor condition changes.
     await nbctl("az1", "lsp-add", "ts1", "extra");
     await settled();
     // The zones may have raced for a tunnel key during setup.

@@ -37,7 +37,7 @@ describe("with the newest schemas", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
 
   it("load balancer VIPs are advertised and learned when enabled", async () => {
     const { sandbox, settled, nbctl, az1 } = await startTwoZones({}, { schemas: writeNewestSchemas() });
-    // The installed ovn-ic-sbctl does not know this origin.
+    // The installed ovn-ic-sbctl does not support this route origin.
     const origins = () =>
       [...az1.connections.icSb.replica.table("Route")].map(
         (route) => `${route.ip_prefix} ${route.nexthop} ${route.origin}`,

@@ -101,7 +101,7 @@ describe("addresses of ports of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, 
     await settled();
     expect(await remote()).toBe(both);
     expect(warnings("port-address-taken").at(-1)).toBe(
-      "remote port ts1-az2 on ts1 has the same address 169.254.100.1 as local port ts1-az1: " +
+      "remote port ts1-az2 on ts1 has the same address (169.254.100.1) as local port ts1-az1: " +
         "change one of them (NB_Global.options:ic-port-address-check=true rejects such ports)",
     );
     await nbctl("set", "NB_Global", ".", "options:ic-port-address-check=true");

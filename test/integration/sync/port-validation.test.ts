@@ -133,7 +133,7 @@ describe("the quota slot of a port that becomes defined in IC-NB", { timeout: 2 
 describe("ports defined in IC-NB", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
   it("cannot use the name of a port of the other kind or of a gateway port", async () => {
     const zones = await startTwoZones({}, { schemas: writeNewestSchemas() });
-    // The installed ovn-ic-nbctl does not know these tables.
+    // The installed ovn-ic-nbctl does not support these tables.
     await writeDatabase(icNb, zones.sandbox.icNb, (transaction, replica) => {
       const transitSwitch = replica.table("Transit_Switch").index(["name"]).get("ts1");
       for (const name of ["lr1-ls1", "cr-lr1-ls1", "tsp-fine"]) {

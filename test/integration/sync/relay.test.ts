@@ -1,6 +1,7 @@
 /**
  * An OVSDB relay grants locks itself but forwards lock assertions to its source server. With a relay, two
- * controllers could therefore be active at once, or every write of the active controller could be rejected.
+ * controllers could therefore be active at once, or the server could reject every write from the active
+ * controller.
  */
 import type { Lock } from "ovsdb-client-ts";
 import { describe, expect, it, onTestFinished } from "vitest";

@@ -198,7 +198,7 @@ describe("route validation", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
       (await selectRows(sandbox, "az1.nb", "Logical_Router_Static_Route", "ip_prefix,options")).find(
         ([prefix]) => prefix === "10.9.0.0/16",
       )?.[1];
-    // The installed ovn-ic-sbctl does not know this column.
+    // The installed ovn-ic-sbctl does not support this column.
     await writeDatabase(icSb, sandbox.icSb, (transaction) =>
       transaction.insert("Route", {
         availability_zone: az9.zone,
@@ -255,9 +255,10 @@ describe("the per-zone route limit", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(listRejectionReasons(az1)).toEqual(Array(3).fill("too-many-routes ic-max-routes"));
     // A single warning covers all rejected routes.
     expect(listWarnings(az1)).toEqual([
-      "zone az9 has more routes than NB_Global.options:ic-max-routes=2 allows: ignoring the newest routes",
+      "zone az9 has too many routes (NB_Global.options:ic-max-routes=2): ignoring the newest routes",
     ]);
-    // A restarted controller keeps the existing routes regardless of arrival order.
+    // A restarted controller keeps the existing routes, regardless of the order in which it receives the
+    // routes.
     await az1.close();
     const again = createTestController(sandbox, "az1");
     again.start();

@@ -12,7 +12,7 @@ import {
 
 type TwoZones = Awaited<ReturnType<typeof startTwoZones>>;
 
-/** For each route that a zone drops, returns the reason and the option responsible. */
+/** For each route that a zone rejects, returns the reason and the option that caused the rejection. */
 function listRejectionReasons(zone: TwoZones["az1"]): string[] {
   const notes: Diagnostic[] = [];
   planFullPass(zone.view, RECONCILERS, { explain: (diagnostic) => notes.push(diagnostic) });
@@ -258,8 +258,8 @@ const LEARN_CASES: [string, string[][], string[], string[]][] = [
     "no routes are learned when learning is disabled",
     [["remove", "NB_Global", ".", "options", "ic-route-learn"]],
     [],
-    // The third rejection is for az2's own route. This route is included because the learning option is
-    // checked before the route's owner is checked.
+    // The third rejected route is az2's own route. It appears in the list because the controller checks the
+    // learning option before it checks which zone owns the route.
     ["learning-off ic-route-learn", "learning-off ic-route-learn", "learning-off ic-route-learn"],
   ],
   [

@@ -110,7 +110,8 @@ describe("a zone's rows", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
           transaction.update("Port_Binding", row._uuid, { availability_zone: theirs });
     });
     await settled();
-    // az1 reclaims its rows. This races with az2, which deletes any gateway that has no chassis.
+    // az1 reclaims its rows. At the same time, az2 deletes any gateway that has no chassis, so the two
+    // controllers race.
     const after = await list();
     const named = ({ gateways, ports }: typeof after) => [
       gateways.map(([name, , zone]) => [name, zone]),

@@ -125,7 +125,8 @@ describe("service monitors requested by other zones", { timeout: 2 * WAIT_TIMEOU
     ]);
     expect(dropped.counts.get("too-many-monitors")).toBe(2);
 
-    // Deleting a service monitor makes room for another one under the limit.
+    // After a service monitor is deleted, another service monitor can be accepted without exceeding the
+    // limit.
     await global((transaction, replica) => {
       for (const row of replica.table("Service_Monitor"))
         if (row.port === 90) transaction.delete("Service_Monitor", row._uuid);

@@ -1,4 +1,4 @@
-/** Tests service monitors across zones. This feature needs newer schemas than the installed schemas. */
+/** Tests service monitors across zones. The installed schemas are too old for this feature. */
 import { describe, expect, it } from "vitest";
 import { icSb } from "#core/schema/ic-sb";
 import { sb } from "#core/schema/sb";

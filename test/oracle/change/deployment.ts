@@ -32,7 +32,7 @@ export interface DeployedZone extends ZoneLayout {
   /** The current `NB_Global.name`. */
   name: string;
   readonly setup: ZoneSetup;
-  /** The learned prefixes to which the platform has reacted. */
+  /** The learned prefixes that the platform has already handled. */
   followedPrefixes: ReadonlySet<string>;
 }
 

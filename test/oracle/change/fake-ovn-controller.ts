@@ -36,7 +36,9 @@ export class FakeOvnController {
     await this.#monitor.request("monitor", ["OVN_Southbound", null, Object.fromEntries(tables)]);
   }
 
-  /** Resolves after the ports have been processed with all earlier commits taken into account. */
+  /**
+   * Resolves after the ports have been processed. The processing includes the effects of all earlier commits.
+   */
   claimPorts(): Promise<void> {
     if (this.#isPassQueued) return this.#lastPass;
     this.#isPassQueued = true;

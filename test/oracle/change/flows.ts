@@ -26,13 +26,13 @@ export interface Leg {
   readonly outport: string | null;
   /** The addresses that NAT replaces in this zone, and their replacements. */
   readonly translated: readonly string[];
-  /** The transit switch over which the packet leaves, and the zone's own port on that switch. */
+  /** The transit switch through which the packet leaves the zone, and the zone's port on that switch. */
   readonly exit: { readonly transitSwitch: string; readonly port: string | null } | null;
 }
 
 export interface FlowPath {
   readonly legs: readonly Leg[];
-  /** The source address with which the packet arrives, or null if the packet is lost. */
+  /** The packet's source address on arrival, or null if the packet is lost. */
   readonly arrivesFrom: string | null;
 }
 

@@ -1,5 +1,5 @@
-// Runs ovn-icctl in the test process, because starting a process costs more than most commands. Only one
-// command can run at a time. Test files must replace `writeStdio` with `captureOutput`.
+// Runs ovn-icctl in the test process, because starting a new process takes longer than running most commands.
+// Only one command can run at a time. Test files must replace `writeStdio` with `captureOutput`.
 
 import type { Command } from "commander";
 import { CommanderError } from "commander";

@@ -20,7 +20,9 @@ export class Coverage {
   forced = 0;
   refused = 0;
   unchanged = 0;
-  /** The number of flows that worked before a command. Only commands that changed a row are included. */
+  /**
+   * The number of flows that worked before a command was run. Only commands that changed a row are counted.
+   */
   judgedFlows = 0;
   /** The number of broken flows that an impact report predicted, by kind of impact entry. */
   readonly excusedFlows: Partial<Record<Impact["kind"], number>> = {};
@@ -77,8 +79,8 @@ export class Sequence {
       await this.#runStep(kind, await STEP_GENERATORS[kind](context), context);
     };
     for (const kind of kinds) await runRandomStep(kind);
-    // Most random commands break nothing. The sequence therefore ends with a removal, which tests the impact
-    // report on the resulting state.
+    // Most random commands do not break any flows. The sequence therefore ends with a command that removes
+    // something, so that the impact report is tested on the state that the sequence has produced.
     if (choices.chance(0.6)) await runRandomStep(choices.pick(["detach", "drain"] as const));
     this.#coverage.sequences++;
   }

@@ -1,6 +1,6 @@
 /**
- * Generators for random write commands. They also inject the faults that some of these commands should
- * repair.
+ * Generators for random write commands. The generators also inject the faults that some of these commands are
+ * meant to repair.
  */
 import { writeFileSync } from "node:fs";
 import type { Choices } from "./choices.ts";
@@ -233,7 +233,7 @@ const WEIGHTS: Readonly<Record<StepKind, number>> = {
   fix: 4,
 };
 
-/** The kinds of steps, each repeated in proportion to how often it is chosen. */
+/** The kinds of steps. A kind that appears more often in this list is chosen more often. */
 export const WEIGHTED_STEP_KINDS = Object.entries(WEIGHTS).flatMap(([kind, weight]) =>
   Array<StepKind>(weight).fill(kind as StepKind),
 );

@@ -19,7 +19,7 @@ import { Coverage, Sequence } from "./sequence.ts";
 const RELEASES: readonly OvnRelease[] = ["23.03.1", "26.03.1"];
 const PLATFORMS: readonly PlatformName[] = ["kube-ovn", "incus", "neutron"];
 
-/** Defines the tests for one release. `total` is the number of sequences of all releases together. */
+/** Defines the tests for one release. `total` is the combined number of sequences for all releases. */
 export function defineSequenceTests(release: OvnRelease, total = "40"): void {
   const numbers = [...Array(Number(total)).keys()].filter((n) => RELEASES[n % RELEASES.length] === release);
   const coverage = new Coverage();

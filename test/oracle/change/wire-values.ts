@@ -15,7 +15,7 @@ export function readKey(value: JsonValue | undefined, key: string): string | und
   return pairs.flatMap((pair) => (Array.isArray(pair) && pair[0] === key ? String(pair[1]) : []))[0];
 }
 
-/** Returns the row that a reference column refers to. */
+/** Returns the row that is referenced by a column. */
 export function findReferencedRow(
   rows: readonly JsonRow[],
   reference: JsonValue | undefined,

@@ -30,8 +30,8 @@ const FORWARDING_TABLES = [
 ];
 
 /**
- * The maximum number of traces to run while waiting for ovn-trace to select every ECMP route. ovn-trace
- * selects a route at random.
+ * The maximum number of times to repeat a trace. ovn-trace selects an ECMP route at random, so the trace is
+ * repeated until every route has been selected.
  */
 const MAX_ECMP_TRACES = 200;
 
@@ -99,14 +99,18 @@ export class ZoneTracer {
     };
   }
 
-  /** Returns the chassis that has claimed the router port behind a local switch port. */
+  /**
+   * Finds the router port that is connected to a local switch port, and returns the chassis that has claimed
+   * the router port.
+   */
   findGateway(switchPort: string): string | null {
     const peer = readKey(this.#findPort(switchPort)?.options, "peer") ?? "";
     return this.#getChassisName(this.#findPort(`cr-${peer}`) ?? this.#findPort(peer));
   }
 
   /**
-   * Returns the switch port through which the router with the given MAC address sends packets to `outport`.
+   * Returns the switch port that a router uses to send packets to `outport`. The router is identified by its
+   * MAC address.
    */
   findSendingPort(outport: string, mac: string): string | null {
     const [datapath] = readSet(this.#findPort(outport)?.datapath);

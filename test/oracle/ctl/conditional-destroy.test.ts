@@ -18,8 +18,8 @@ import { RpcConnection } from "./rpc.ts";
 const ROWS = Number(process.env.OVSDB_TEST_ROWS ?? 20);
 
 /**
- * For each database, the name of a table with an external_ids column, and the name of the column that stores
- * that table's row names.
+ * A table name and a column name for each database. The table has an external_ids column. The specified
+ * column stores the name of each row.
  */
 const tables = {
   nb: { table: "Transit_Switch", name: "name", more: {} },

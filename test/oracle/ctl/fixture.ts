@@ -145,7 +145,7 @@ export const databases = {
   },
 } as const;
 
-/** Rows of tables and columns that 26.03.1 adds. */
+/** The rows that use the tables and columns added in OVN 26.03.1. */
 const newerRows: Readonly<Record<IcDatabaseKind, readonly Operation[]>> = {
   nb: [
     insert("Transit_Router", FIXTURE_UUIDS.tr1, { name: "tr1", ports: refs(uuid(91), uuid(92)) }),

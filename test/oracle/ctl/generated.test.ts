@@ -92,13 +92,14 @@ function isKnownDifference(release: OvnRelease, args: readonly string[], status:
   const has = (...words: readonly string[]) => words.every((word) => args.includes(word));
   // OVN's program crashed or failed an assertion.
   if (status === 139 || status === 134) return true;
-  // `add` differs for existing map keys and in its error message.
+  // The two implementations of `add` handle existing map keys differently, and print different error
+  // messages.
   if (release === "23.03.1" && has("add")) return true;
-  // The implementations differ when a command updates a destroyed row. Such a row still exists if another row
-  // refers to it.
+  // The two implementations behave differently when a command updates a row that has been destroyed. A
+  // destroyed row still exists if another row refers to it.
   if (has("destroy", "set") || has("destroy", "add") || has("destroy", "remove") || has("destroy", "clear"))
     return true;
-  // OVN prints a temporary UUID for references to a row that the same command line inserts.
+  // If a command line inserts a row, OVN prints a temporary UUID for references to that row.
   const refersToNew = args.some((word) => /^[^-].*=@s$/.test(word));
   if (refersToNew && ["show", "list", "find", "get"].some((word) => has(word))) return true;
   // OVN substitutes a random UUID for an undefined `@name`, so a comparison with that UUID has a random

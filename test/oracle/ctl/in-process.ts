@@ -29,8 +29,8 @@ export const inProcessRunner: CtlRunner = async (which, args, environment) => {
 const NEEDS_PROCESS = /^(-t|--timeout|wait-until|--wait|sync)/;
 
 /**
- * Creates a runner that runs commands in this process where possible. One in every `oneIn` commands, chosen
- * deterministically, uses the built programs instead.
+ * Creates a runner that runs commands in this process where possible. One out of every `oneIn` commands is
+ * run with the built programs instead. The choice is deterministic.
  */
 export function createSamplingRunner(oneIn: number): CtlRunner {
   return (which, args, environment) => {

@@ -118,8 +118,8 @@ const NEWER_LINES = `
     trp-del p1`;
 
 /**
- * The additional prerequisites that this project may send. They check that a row exists or that a row's name
- * is unchanged, or they cover a case listed in differences.md.
+ * The additional prerequisites that this project is allowed to send. Each prerequisite either checks that a
+ * row exists, checks that a row's name is unchanged, or covers a case listed in differences.md.
  */
 const EXTRA_PREREQUISITES =
   /^\S+ \S+ (_uuid|name|tr_uuid|transit_switch|logical_port|target)$|^Transit_Router_Port \S+ (mac|networks)$/;

@@ -40,8 +40,8 @@ function textAfterUuid(text: string): string {
 }
 
 /**
- * Matches random UUIDs. The fixed UUIDs of the fixture and the generator are excluded by their well-known
- * digit groups.
+ * Matches random UUIDs. The fixed UUIDs from the fixture and the generator contain well-known groups of
+ * digits, and do not match.
  */
 const UUID_PATTERN =
   /\b(?![0-9a-f]{8}-0000-4000-8000-|abcdef00-1111-4222-8333-)[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}\b/g;

@@ -217,7 +217,7 @@ describe.each([
     const say = async (command: readonly string[], option: string) =>
       (await runProgram([...command, option], buildDaemonEnv("/run/x"))).stdout;
     const c = [program(release, "ovn-ic")];
-    // OVN prints non-letter bytes for options without a short form.
+    // OVN prints non-letter bytes for options that have no short form.
     const names = (text: string) => text.match(/^(--[a-z-]+(=\[?ARG\]?)?|-[a-zA-Z]\b)/gm) ?? [];
     const [expected, received] = [
       names(await say(c, "--options")),

@@ -34,7 +34,7 @@ interface DoctorReport {
 
 /** Runs a command that must succeed without reporting a problem, and returns the command's output. */
 async function runWithoutAlarm(...args: string[]): Promise<string> {
-  // `wait` exits the process that runs it, so it cannot run in the test process.
+  // The `wait` command terminates its own process, so the command cannot run in the test process.
   const { status, stdout, stderr } = await (args[0] === "wait"
     ? runProgram([...OVN_ICCTL_COMMAND, ...args])
     : runIcctl(args));
@@ -52,7 +52,7 @@ async function checkPaths(platform: PlatformName, from: DeployedZone, to: Deploy
   for (const prefix of to.subnets) await runWithoutAlarm("route", "explain", prefix, "--fail-on=warning");
   for (const address of to.vm.addresses) {
     await trace(source, address, "--ovn-trace");
-    // Neutron's security group admits only ICMP from other zones.
+    // Neutron's security group allows only ICMP from other zones.
     if (platform !== "neutron") await trace(source, address, "--tcp=80");
   }
   // The databases do not show what happens beyond the uplink, so the verdict can only be unknown.

@@ -215,8 +215,8 @@ function maskStaleIdentity(contents: DatabaseContents): void {
 }
 
 /**
- * Removes a router's learned routes in two cases: the router's transit port was deleted, or the router has no
- * local port in IC-SB that has an address.
+ * Removes a router's learned routes in two cases: the router's transit port was deleted, or none of the
+ * router's local ports in IC-SB has an address.
  */
 function maskLeftoverRoutes(contents: DatabaseContents): void {
   const bindings = getRows(contents, "ic.sb", "Port_Binding");

@@ -24,8 +24,8 @@ interface Router {
   /** The numbers of the attached transit switches. */
   readonly switches: Set<number>;
   /**
-   * The switches for which the router port has a gateway chassis. For these switches, northd creates a port
-   * that can be bound.
+   * The switches on which the router's port has a gateway chassis. For each of these switches, northd creates
+   * a port that can be bound to a chassis.
    */
   readonly bindable: Set<number>;
   readonly networks: Set<number>;
@@ -70,7 +70,7 @@ class RandomWalkGenerator {
   readonly #routers: Router[] = [];
   readonly #loadBalancers: LoadBalancer[] = [];
   readonly #gateways = new Map<string, string>();
-  /** Chassis requested by transit router ports. */
+  /** The chassis that have been requested by transit router ports. */
   readonly #needed = new Set<string>();
   readonly #transitRouters = new Map<string, Set<string>>();
   /** Routers that have been disabled at least once. */
@@ -431,8 +431,8 @@ class RandomWalkGenerator {
     const { zone, n } = one;
     if (this.#disabled.has(one)) return;
     if (this.#commands.some((line) => line.includes("dynamic") || line.includes("Learned_Route"))) return;
-    // Enable dynamic routing first. northd deletes dynamic routes until it has processed the dynamic routing
-    // option.
+    // Enable dynamic routing first, because northd keeps deleting dynamic routes until it has processed the
+    // dynamic routing option.
     if (!this.#dynamic.has(one)) {
       this.#dynamic.add(one);
       this.#do(`${zone} set Logical_Router lr${n} options:dynamic-routing=true`);
@@ -443,7 +443,7 @@ class RandomWalkGenerator {
     }
   }
 
-  /** Modifies or deletes the remote port that represents another zone's port. */
+  /** Modifies or deletes the remote port that represents a port in another zone. */
   #changeRemotePort(one: Router): void {
     const others = this.#zones.filter((zone) => zone !== one.zone);
     // If the current batch of commands creates a port, that port may not exist in the other zones yet.

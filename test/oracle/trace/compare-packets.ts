@@ -73,8 +73,8 @@ function classify({ works, request, reply }: FlowOutcome, trace: TraceResult): F
 }
 
 /**
- * Checks whether any traced path ends with the addresses that a host saw. The trace predicts addresses only
- * for reachable paths, so the check always passes for a direction that has no reachable path.
+ * Checks whether any traced path ends with the addresses that a host received. The trace predicts addresses
+ * only for reachable paths. If a direction has no reachable path, the check always passes.
  */
 function isPredicted(seen: PacketHeader | null, trace: TraceResult, name: DirectionName): boolean {
   const direction = trace[name];
@@ -101,15 +101,15 @@ function formatFinalAddresses(trace: TraceResult, name: DirectionName, { steps }
 }
 
 /**
- * Lists the causes that block a packet in a trace. Returns the definite causes if `certain` is true, and the
- * possible causes otherwise.
+ * Lists the reasons why a packet is blocked in a trace. Returns the definite reasons if `certain` is true,
+ * and the possible reasons otherwise.
  */
 export function listCauses(trace: TraceResult, certain: boolean): string[] {
   const obstacles = [...trace.forward.paths, ...trace.return.paths].flatMap((path) => path.obstacles);
   return [...new Set(obstacles.filter((one) => one.certain === certain).map(({ cause }) => cause))].sort();
 }
 
-/** Formats a flow with its results from the real packets and from `trace`. */
+/** Formats a flow with two results: the result of sending real packets and the result of `trace`. */
 export function formatComparison({ flow, packets, trace, result }: FlowComparison): string {
   const formatHeader = (header: PacketHeader | null) =>
     header === null

@@ -29,9 +29,12 @@ const SEEDS =
     : [Number(ONLY_SEED)];
 
 const MAX_UNKNOWN_SHARE = 0.05;
-/** An ambiguous verdict can never be proved wrong, so the share of ambiguous verdicts is also limited. */
+/**
+ * An ambiguous verdict can never be proved wrong, so the test also limits the proportion of ambiguous
+ * verdicts.
+ */
 const MAX_AMBIGUOUS_SHARE = 0.1;
-/** The minimum share of working flows. The same minimum applies to failing flows. */
+/** The minimum proportion of flows that must work. At least the same proportion of flows must fail. */
 const MIN_OUTCOME_SHARE = 0.2;
 
 const isWrong = ({ result }: FlowComparison) => result.startsWith("wrong");

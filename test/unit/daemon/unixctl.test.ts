@@ -41,8 +41,8 @@ async function listen(
 }
 
 /**
- * Writes bytes to a socket, and returns the data received until the socket closes or `enough` bytes have
- * arrived.
+ * Writes bytes to a socket and returns the response. Reading stops when the socket closes or when the number
+ * of bytes given by `enough` has arrived.
  */
 function sendRaw(path: string, text: string | Buffer, enough = Number.POSITIVE_INFINITY): Promise<string> {
   return new Promise((resolve, reject) => {

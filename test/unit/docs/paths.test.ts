@@ -33,8 +33,8 @@ function createGlobMatcher(pattern: string): (path: string) => boolean {
 }
 
 /**
- * Returns whether `path` exists. The path may be relative to the repository root or to the page, or it may be
- * the last part of a file's path.
+ * Returns whether `path` exists. The path may be relative to the repository root or to the page. It may also
+ * be a suffix of an existing file's path.
  */
 function pathExists(page: string, path: string): boolean {
   if (GENERATED_PATHS.has(path)) return true;

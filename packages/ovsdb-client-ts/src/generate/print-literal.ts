@@ -12,8 +12,8 @@ export const MAX_LINE_WIDTH = 110;
 const IDENTIFIER = /^[A-Za-z_$][\w$]*$/;
 
 /**
- * Objects with a nesting depth below this limit are always printed with one member per line, so that tables
- * and columns are easy to find.
+ * An object is always printed with one member per line if its nesting depth is less than this limit. This
+ * layout makes tables and columns easy to find.
  */
 const MULTILINE_DEPTH = 4;
 
@@ -38,7 +38,7 @@ function printValue(value: Literal, context: PrintContext): string {
   if (typeof value !== "object") return JSON.stringify(value);
   const flat = printFlat(value);
   const isOpen = !Array.isArray(value) && depth < MULTILINE_DEPTH && flat !== "{}";
-  // The comparison is strict because the line must leave room for a trailing comma.
+  // The comparison uses `<` rather than `<=`, to leave room for a trailing comma on the line.
   if (!isOpen && startColumn + flat.length < MAX_LINE_WIDTH) return flat;
   const indent = "  ".repeat(depth + 1);
   const end = `\n${"  ".repeat(depth)}`;

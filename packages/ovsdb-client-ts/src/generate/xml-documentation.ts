@@ -1,7 +1,7 @@
 /**
  * Extracts table and column descriptions from the XML sources of the Open vSwitch and OVN manual pages
- * (`vswitch.xml`, `ovn-nb.xml`). Keeps the first paragraph of each description and the first sentence for
- * each map key.
+ * (`vswitch.xml`, `ovn-nb.xml`). Only the first paragraph of each description is kept. For a map key, only
+ * the first sentence is kept.
  */
 import { SchemaError } from "../support/errors.ts";
 
@@ -114,8 +114,8 @@ function decodeEntities(text: string): string {
 }
 
 /**
- * Formats a reference such as `<ref table="T" column="c" key="k"/>` as the manual pages do, by printing only
- * its most specific name.
+ * Formats a reference such as `<ref table="T" column="c" key="k"/>`. As in the manual pages, only the most
+ * specific name in the reference is printed.
  */
 function formatReference(attributes: Attributes): string {
   const [table, column, key, db] = ["table", "column", "key", "db"].map((name) => attributes.get(name));

@@ -120,8 +120,8 @@ export class Framer {
     this.#onMessage = onMessage;
     this.#builder = new PartialJsonBuilder(options.onPartialMessage);
     this.#maxMessageSize = options.maxMessageSize ?? 2 ** 30;
-    // `maxNodes` must be at least `MAX_SLICE_BYTES`, because the number of JSON values is checked only after
-    // each slice of input.
+    // `maxNodes` must be at least `MAX_SLICE_BYTES`, because the framer checks the number of JSON values only
+    // after it has scanned a whole slice of input.
     this.#maxNodes = Math.max(
       MAX_SLICE_BYTES,
       options.maxNodes ?? Math.floor(this.#maxMessageSize / BYTES_PER_NODE),

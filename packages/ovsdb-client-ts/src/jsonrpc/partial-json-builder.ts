@@ -1,7 +1,7 @@
 /**
  * Builds a large JSON message incrementally. The builder keeps a stack of the containers (arrays and objects)
- * that are still open, outermost first. Each container holds the members that are complete so far, followed
- * by the next container on the stack.
+ * that are still open, outermost first. Each container holds the members that have been fully decoded so far.
+ * The next container on the stack is stored after those members.
  */
 import type { JsonObject, JsonValue } from "./json-value.ts";
 import { isJsonArray, isJsonObject, setOwnProperty } from "./json-value.ts";

@@ -53,7 +53,7 @@ export function applyRowEdits(rows: MemoryState, edits: Iterable<RowEdit>): AnyC
 
 class EditBatch {
   readonly #state: MemoryState;
-  /** The contents that the edited rows had before the edits. */
+  /** The original contents of the edited rows. */
   readonly #before = new Map<Uuid, { readonly table: string; readonly old: AnyRow | null }>();
 
   constructor(rows: MemoryState) {

@@ -105,7 +105,8 @@ class CopyOnWriteIndex implements Index<AnyRow> {
   readonly hidden: RowIndex<AnyRow>;
   readonly own: RowIndex<AnyRow>;
   /**
-   * If this index has several columns, returns an index on only the first column. Otherwise, returns null.
+   * Returns an index on only the first column of this index. Returns null unless this index has several
+   * columns.
    */
   readonly #byFirst: () => Index<AnyRow> | null;
 

@@ -6,7 +6,7 @@ import type { Atom, Datum } from "../schema/atom.ts";
 import { makeMap, makeSet } from "../schema/atom.ts";
 import type { ColumnSchema, DatabaseSchema } from "../schema/schema.ts";
 
-/** A column that references rows of table `to`. */
+/** A column that contains references to rows of the table named in `to`. */
 export interface ReferenceColumn {
   readonly table: string;
   readonly column: ColumnSchema;

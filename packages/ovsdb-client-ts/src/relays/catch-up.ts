@@ -18,14 +18,14 @@ import { withRemainingTimeout } from "../support/wait.ts";
 /** Initial and maximum interval between polls of the relay. */
 const POLL_INTERVAL_MS = { min: 1, max: 50 };
 
-/** The connections to servers that do not provide transaction IDs. */
+/** The set of connections whose server does not provide transaction IDs. */
 const standaloneConnections = new WeakSet<Connection>();
 
 /**
- * The initial limit on polls of the relay for one transaction ID. When the limit is reached, the client
- * fetches a newer ID from the source server, because a server may drop an ID from its history after 100 more
- * transactions. The limit doubles with each new ID, so that the wait eventually succeeds even if the relay
- * always lags behind the source.
+ * The initial limit on how many times the client polls the relay for one transaction ID. When the limit is
+ * reached, the client fetches a newer ID from the source server, because a server may drop an ID from its
+ * history after 100 more transactions. The limit doubles with each new ID, so that the wait eventually
+ * succeeds even if the relay always lags behind the source.
  */
 const INITIAL_MAX_POLLS = 8;
 

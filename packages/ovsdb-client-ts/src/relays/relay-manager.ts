@@ -42,12 +42,15 @@ const MIN_PROGRESS_BYTES = 256 * 1024;
 /** The maximum number of rows to compare between the relay and the source for one committed transaction. */
 const MAX_COMPARED_ROWS = 10;
 
-const MISSING_WRITES_REASON = "does not show writes that the source has confirmed";
+const MISSING_WRITES_REASON = "relay is missing writes committed on its source";
 
 /** Default for `ClientOptions.relayRetryInterval`. */
 const RETRY_INTERVAL_MS = 64_000;
 
-/** The server that the replicas read from. If that server is a relay, its lag is included. */
+/**
+ * Describes the server that sends updates to the replicas. For a relay, the description includes the
+ * replication lag.
+ */
 export interface ReplicationSource {
   /**
    * The session's current server. If the session is disconnected, this is the server from the last connection
@@ -97,9 +100,15 @@ export class RelayManager {
   #failures = 0;
   #previousState: SessionState = "void";
   #lagMs: number | null = null;
-  /** Rows from the last verified commit. A relay must show these rows before replication starts. */
+  /**
+   * The rows written by the last verified commit. Replication from a relay starts only if the relay has these
+   * rows.
+   */
   #committedRows: readonly CommittedRow[] = [];
-  /** Whether to verify the next commit. To limit the load on the source, one commit per lag check is verified. */
+  /**
+   * Whether to verify the next commit. To limit the load on the source server, the client verifies only one
+   * commit per lag check.
+   */
   #isVerificationDue = true;
   /**
    * The AbortController for the tasks that run during replication. The tasks are aborted when the relay or
@@ -171,7 +180,7 @@ export class RelayManager {
   }
 
   /**
-   * Like `waitForCatchUp`, but also disconnects from a relay that does not show the committed rows.
+   * Like `waitForCatchUp`, but also disconnects from the relay if the relay does not have the committed rows.
    *
    * @throws ConnectionError if either connection is lost; TimeoutError; `signal.reason`.
    */
@@ -202,7 +211,7 @@ export class RelayManager {
   async #findRejectionReason(comparison: RelayComparison): Promise<string | null> {
     const { model } = comparison.relay;
     if (model !== "relay") return `not a relay (service model: ${model ?? "unknown"})`;
-    if (!(await hasSameDatabase(comparison))) return "database differs from the source's";
+    if (!(await hasSameDatabase(comparison))) return "relay and source serve different databases";
     return (await showsCommittedRows(comparison, this.#committedRows)) ? null : MISSING_WRITES_REASON;
   }
 
@@ -262,7 +271,8 @@ export class RelayManager {
       this.#timer = undefined;
       this.#options.setReplicationEnabled(false);
     } else if (schemas.from.version !== schemas.to.version) {
-      // A relay keeps using the schema that it received when it connected to its source server.
+      // A relay receives the schema when it connects to the source server, and keeps using that schema
+      // afterward.
       this.#options.readSession.forceReconnect(
         `schema version ${schemas.from.version} differs from the source's`,
       );

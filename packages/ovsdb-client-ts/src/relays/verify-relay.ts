@@ -1,5 +1,6 @@
 /**
- * Detects a relay whose database is not the source's database. For example, the relay may serve an old copy.
+ * Detects a relay that serves a different database than the source server does. For example, the relay may
+ * serve an old copy of the database.
  */
 import type { JsonObject, JsonValue } from "../jsonrpc/json.ts";
 import { isJsonArray, isJsonObject, stringifyJson } from "../jsonrpc/json.ts";
@@ -28,10 +29,11 @@ export interface RelayComparison {
 /**
  * Checks whether two servers serve the same database, by comparing the rows of single-row tables.
  *
- * A copy of a database has the same row UUIDs. A copy of a cluster lacks the source's transaction IDs and
- * therefore never catches up. A standalone server has no transaction IDs, but it assigns random row versions
- * when it loads a database. The relay forwards a transaction with a `commit` operation to its own source, so
- * the reply contains the row versions of that server.
+ * Row UUIDs are not enough, because a copy of a database has the same UUIDs as the original. A copy of a
+ * clustered database lacks the source's transaction IDs and therefore never catches up. A standalone server
+ * has no transaction IDs, but it assigns random row versions when it loads a database. If a transaction
+ * contains a `commit` operation, a relay forwards the transaction to its upstream server. The reply therefore
+ * contains the upstream server's row versions.
  *
  * @throws ConnectionError if either connection is lost; `signal.reason`.
  */
@@ -75,9 +77,9 @@ export async function showsCommittedRows(
 }
 
 /**
- * Runs a query on both servers and compares the given columns. Another client may change the rows in the
- * meantime, so the source is queried both before and after the relay. A difference counts only if both
- * replies from the source are equal.
+ * Runs a query on the source server and on the relay, and compares the given columns. Another client may
+ * change the rows in the meantime, so this function queries the source, then the relay, and then the source
+ * again. A difference counts only if both replies from the source are equal.
  */
 async function hasSameRows(
   { source, schema, catchUp, queryRelay, options }: RelayComparison,

@@ -12,8 +12,8 @@ export type Change<S extends OvsSchema = OvsSchema> = {
     readonly old: Row<S, T> | null;
     readonly new: Row<S, T> | null;
     /**
-     * The columns that differ between the old and the new row, computed on access. For an insert or a delete,
-     * the set includes all columns.
+     * The columns that differ between the old row and the new row. The set is computed when this property is
+     * read. For an insert or a delete, the set includes all columns.
      */
     readonly changed: ReadonlySet<ColumnName<S, T>>;
   };

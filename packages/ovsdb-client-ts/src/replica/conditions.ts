@@ -36,7 +36,10 @@ interface Waiter extends Deferred<void> {
  */
 export interface SentConditions {
   readonly conditions: readonly (readonly [string, Where])[];
-  /** The sequence number of the latest `ConditionSet.request` call that these conditions reflect. */
+  /**
+   * The sequence number of the latest `ConditionSet.request` call whose changes are included in these
+   * conditions.
+   */
   readonly version: number;
   /** The previously acknowledged conditions. */
   readonly previous: ReadonlyMap<string, Where>;

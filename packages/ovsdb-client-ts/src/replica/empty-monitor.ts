@@ -30,9 +30,9 @@ function buildEmptyMonitorParams(
  * effect.
  */
 export async function watchSchemaChanges(server: Requester, schema: DatabaseSchema): Promise<void> {
-  // This monitor must differ from the monitor that `queryTransactionHistory` creates, because the server
-  // shares state between identical monitors. With shared state, `queryTransactionHistory` would find
-  // transactions that are no longer in the server's history.
+  // This monitor must differ from the monitor in `queryTransactionHistory`, because the server shares state
+  // between identical monitors. With shared state, `queryTransactionHistory` would find transactions that are
+  // no longer in the server's history.
   const params = buildEmptyMonitorParams(schema, "conversions", {
     insert: false,
     delete: false,
@@ -44,9 +44,9 @@ export async function watchSchemaChanges(server: Requester, schema: DatabaseSche
 let queryCount = 0;
 
 /**
- * Returns the server's last transaction ID, and whether the transaction ID passed as `since` is still in the
- * server's history. If an ID is not in the history, a client cannot resume from that ID and needs a full dump
- * instead (ovsdb-server(7) §4.1.15).
+ * Returns the server's last transaction ID. Also reports whether the server's history still contains the
+ * transaction ID passed as `since`. If an ID is not in the history, a client cannot resume from that ID and
+ * needs a full dump instead (ovsdb-server(7) §4.1.15).
  */
 export async function queryTransactionHistory(
   server: Requester,

@@ -47,7 +47,7 @@ export type OutstandingRequest = "contents" | "change" | null;
 
 /** A request to reload a replica after a reconnect. The reload starts when the caller calls `send`. */
 export interface ReloadRequest {
-  /** Sends the monitor request. Does nothing if it was already sent or the connection is gone. */
+  /** Sends the monitor request. Does nothing if the request was already sent or the connection has closed. */
   readonly send: () => void;
   /** Checks whether the server would send a full dump rather than only changes. Never rejects. */
   readonly needsDump: () => Promise<boolean>;
@@ -168,7 +168,7 @@ export class Monitor {
     this.#stopReading?.();
   }
 
-  /** Handles a notification, unless it belongs to another monitor. */
+  /** Handles a notification. Notifications for other monitors are ignored. */
   notification(method: string, params: readonly JsonValue[]): void {
     const instance = this.#instance;
     if (instance === null || params[0] !== instance.id) return;
@@ -443,7 +443,7 @@ export class Monitor {
  */
 const SKIP_INITIAL_ROWS = { select: { initial: false } } as const;
 
-/** Sends `monitor_cancel`. Errors are ignored, since they mean that the monitor is already gone. */
+/** Sends `monitor_cancel`. Errors are ignored, because an error means that the monitor no longer exists. */
 function sendMonitorCancel(instance: MonitorInstance): void {
   const onResult = (result: JsonValue) => checkObjectReply("monitor_cancel", result);
   instance.connection.request("monitor_cancel", [instance.id], { onResult }).catch(() => undefined);

@@ -99,7 +99,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
 
   /**
    * Whether the replica is in sync with the server. The value is false before the first dump and while the
-   * client is disconnected. In that state, the rows may be stale.
+   * client is disconnected. While the value is false, the rows may be stale.
    */
   get complete(): boolean {
     return this.#complete;
@@ -161,8 +161,8 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
   }
 
   /**
-   * Returns the schema of a table's rows. The client schema is used if there is one, and the server's schema
-   * otherwise.
+   * Returns the schema of a table's rows. Uses the client schema if the client has one. Otherwise, uses the
+   * server's schema.
    */
   tableSchema(name: string): TableSchema {
     return this.#host.describedTable(name) ?? this.#schema?.tables.get(name) ?? emptyTableSchema(name);

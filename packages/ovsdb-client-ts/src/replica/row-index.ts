@@ -31,7 +31,7 @@ type IndexLevel<R> = Map<IndexKey, IndexLevel<R> | Bucket<R>>;
 
 /**
  * Extracts a row's index keys. The result is one key, a list of distinct keys, or undefined if the row is not
- * indexed. If `isPath` is set, the list instead has one key for each column of a multi-column index.
+ * indexed. If `isPath` is set, the index has several columns and the list contains one key per column.
  */
 export interface KeyExtractor<R> {
   readonly isPath: boolean;

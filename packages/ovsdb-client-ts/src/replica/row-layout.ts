@@ -211,8 +211,8 @@ export function findMissingFromServer(described: DatabaseSchema, server: Databas
 const KIND_RANK = { scalar: 0, optional: 1, set: 2, map: 3 } as const;
 
 /**
- * Checks whether the client can read the server's column. The atomic types must be the same, and the client's
- * kind of column (scalar, optional, set or map) must be able to hold the server's values.
+ * Checks whether the client can read the server's column. The atomic types must be the same. In addition, the
+ * client's column (a scalar, optional value, set or map) must be able to hold the server's values.
  */
 function isReadableAs(server: ColumnSchema, described: ColumnSchema): boolean {
   if (server.key.type !== described.key.type || server.value?.type !== described.value?.type) return false;

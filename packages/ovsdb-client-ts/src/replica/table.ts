@@ -10,7 +10,10 @@ import type { Index, IndexKey, KeyExtractor } from "./row-index.ts";
 import { createColumnKeyExtractor, createComputedKeyExtractor, RowIndex } from "./row-index.ts";
 import type { AnyRow, RowLayout } from "./row-layout.ts";
 
-/** A read-only replica table. Rows are immutable and keep their identity until they change. */
+/**
+ * A read-only replica table. Rows are immutable. A row is represented by the same object until the row
+ * changes.
+ */
 export interface ReplicaTable<R extends { readonly _uuid: Uuid } = AnyRow, C extends string = string>
   extends Iterable<R> {
   readonly name: string;
@@ -18,7 +21,10 @@ export interface ReplicaTable<R extends { readonly _uuid: Uuid } = AnyRow, C ext
   readonly exists: boolean;
   readonly size: number;
   get(uuid: Uuid): R | undefined;
-  /** Checks whether a column is monitored: the replica requested it and the server has it. */
+  /**
+   * Checks whether a column is monitored. A column is monitored if the replica requested it and it exists on
+   * the server.
+   */
   has(column: C): boolean;
   /**
    * Returns a cached index on the given columns. A single set column is indexed by its elements, and a single

@@ -57,7 +57,7 @@ export interface ReplicaHost {
    * Returns the table's definition in the client schema, or undefined if the server's schema should be used.
    */
   describedTable(table: string): TableSchema | undefined;
-  /** Reconnects after the server sent unusable data. */
+  /** Reconnects because the server has sent unusable data. */
   reconnect(error: OvsdbError): void;
   /** Called when the replica becomes complete. */
   loaded(): void;

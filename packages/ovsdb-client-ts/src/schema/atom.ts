@@ -11,12 +11,12 @@
 declare const table: unique symbol;
 
 /**
- * A lower-case row UUID, with the name of the row's table as a TypeScript brand. The UUID of an inserted row
- * may change when its transaction commits.
+ * A lower-case row UUID. The TypeScript type is branded with the name of the row's table. The UUID of an
+ * inserted row may change when the transaction commits.
  */
 export type Uuid<T extends string = string> = string & { readonly [table]?: T };
 
-/** The table that a `Uuid` type references; `never` for other types. */
+/** The table referenced by a `Uuid` type, or `never` if the type is not a `Uuid`. */
 export type UuidTarget<V> = V extends string
   ? typeof table extends keyof V
     ? V extends Uuid<infer T>
@@ -142,7 +142,10 @@ export function setHas(set: readonly Atom[], atom: Atom): boolean {
   return set[findSetPosition(set, atom)] === atom;
 }
 
-/** Returns an element's index or insertion point in a canonical set, by binary search starting at `from`. */
+/**
+ * Finds an element in a canonical set by binary search, starting at index `from`. Returns the element's
+ * index, or the insertion point if the element is absent.
+ */
 export function findSetPosition(set: readonly Atom[], atom: Atom, from = 0): number {
   let low = from;
   let high = set.length;

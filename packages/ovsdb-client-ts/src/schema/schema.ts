@@ -1,8 +1,8 @@
 /**
  * OVSDB schemas in JSON form (RFC 7047 §3.2) and in parsed form.
  *
- * A parsed schema is valid and has all defaults filled in. Violations of the RFC throw a SchemaError that
- * names the database, table and column.
+ * A parsed schema is valid and has all defaults filled in. If a schema violates the RFC, the parser throws a
+ * SchemaError that identifies the database, table and column.
  */
 
 import type { JsonValue } from "../jsonrpc/json.ts";

@@ -80,7 +80,7 @@ class SessionLock implements Lock {
   #generation = 0;
   /** Number of `unlock` requests in flight. */
   #unlocking = 0;
-  /** Whether this session has an active request for the lock on the server. */
+  /** Whether the server has an active request from this session for the lock. */
   #queued = false;
   /** Whether this session's active request for the lock was a `steal` rather than a `lock`. */
   #stealing = false;

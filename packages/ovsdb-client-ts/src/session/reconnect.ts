@@ -61,8 +61,8 @@ export interface ReconnectOptions {
 const MIN_PROBE_INTERVAL_MS = 1000;
 
 /**
- * Lower limit of the default connection timeout. Open vSwitch uses the same value. The timeout is short
- * enough for a client to try two unreachable hosts and still reach a third host before the caller times out.
+ * The lower limit of the default connection timeout. Open vSwitch uses the same value. The timeout is short,
+ * so that a client can skip two unreachable hosts and connect to a third host before the caller times out.
  */
 const MIN_CONNECT_TIMEOUT_MS = 1000;
 
@@ -118,7 +118,7 @@ export class Reconnect {
    */
   #skipBackoff = false;
   #immediateReconnects = 0;
-  /** Start time of the current counting period for `#immediateReconnects`. */
+  /** The start time of the current period in which `#immediateReconnects` is counted. */
   #immediateReconnectsSince = 0;
 
   constructor(options: ReconnectOptions = {}) {

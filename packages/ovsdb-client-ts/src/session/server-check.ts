@@ -27,7 +27,10 @@ export interface ServerRequirements {
   readonly leaderOnly: boolean;
   readonly allowRelays: boolean;
   readonly clusterId: string | null;
-  /** The highest log index seen so far, keyed by cluster ID. A server with a lower index has stale data. */
+  /**
+   * The highest log index seen so far, keyed by cluster ID. A server has stale data if its own log index is
+   * lower.
+   */
   readonly minIndexes: ReadonlyMap<string, number | bigint>;
 }
 

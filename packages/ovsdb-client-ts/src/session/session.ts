@@ -40,7 +40,7 @@ import type {
   SessionState,
 } from "./types.ts";
 
-/** Timeout for a server that accepts the connection but does not respond. */
+/** The time to wait for a response after a server has accepted the connection. */
 const SERVER_CHECK_TIMEOUT_MS = 30_000;
 
 /**

@@ -129,7 +129,7 @@ async function connectOverTls(
   }
 }
 
-/** Returns the local certificate or CA file that caused a connection failure, if any. */
+/** If a local certificate file or CA file caused the connection failure, returns that file. */
 function findOffendingFile({ reason, cause }: ConnectionError, options: TlsOptions): string | undefined {
   if (isCertificateRejected(reason)) return options.certificate;
   return isUnknownCaError(cause) ? (options.caCert ?? options.bootstrapCaCert) : undefined;

@@ -24,8 +24,8 @@ export interface ListenHandlers {
 
 export interface Listener {
   /**
-   * The remote with the address that was bound. If port 0 was requested, this remote contains the actual
-   * port.
+   * The remote on which the socket is actually listening. If port 0 was requested, this remote contains the
+   * assigned port.
    */
   readonly remote: PassiveRemote;
   /** Stops listening. Resolves when all accepted connections have closed. */
@@ -83,7 +83,7 @@ function checkListenerTlsOptions(name: string, tls: TlsOptions): void {
   if (findCaFileToBootstrap(name, tls) === null) loadCredentials(name, tls);
   else loadCredentialsToBootstrap(name, tls);
   if (tls.checkName === true && tls.serverName === undefined) {
-    const reason = "checking peer certificate names on a passive remote requires a server name";
+    const reason = "to check peer certificate names, a passive remote requires a server name";
     throw new ConnectionError(`${name}: ${reason}`, { remote: name, reason });
   }
 }

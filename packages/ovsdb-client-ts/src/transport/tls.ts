@@ -24,8 +24,9 @@ export interface TlsOptions {
   /** PEM file with the trusted CA certificates (`--ca-cert`). "none" disables peer verification. */
   caCert?: string;
   /**
-   * Like `caCert`, except that a missing file is created from the CA certificate of the first server
-   * contacted (`--bootstrap-ca-cert`). A passive remote rejects peers until the file exists.
+   * Like `caCert`, except that a missing file is created (`--bootstrap-ca-cert`). The CA certificate for the
+   * file comes from the first server that the client contacts. A passive remote rejects peers until the file
+   * exists.
    */
   bootstrapCaCert?: string;
   /** `--ssl-protocols`: "TLSv1.2,TLSv1.3", "TLSv1.2-TLSv1.3" or "TLSv1.2+". Default "TLSv1.2+". */
@@ -188,8 +189,8 @@ function parsePem<T extends KeyObject | X509Certificate>(parse: () => T, refuse:
 }
 
 /**
- * Combines TLS 1.3 suites and older ciphers into the single list that Node.js expects. If only the suites or
- * only the ciphers are configured, the other setting keeps its default.
+ * Combines the TLS 1.3 cipher suites and the ciphers for older TLS versions into one list, as Node.js
+ * expects. If only one of the two settings is configured, the other setting keeps its default.
  */
 function cipherOptions(options: TlsOptions): { ciphers?: string } {
   if (options.ciphers === undefined && options.ciphersuites === undefined) return {};

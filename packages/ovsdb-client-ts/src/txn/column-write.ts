@@ -45,7 +45,8 @@ export class ColumnWrite {
   get result(): Datum | undefined {
     if (this.#replacement !== undefined) return this.#replacement;
     const last = this.#steps.at(-1);
-    // An ElementChanges step already includes the result of the steps before it.
+    // If the last step is an `ElementChanges` object, its result already includes the effect of all earlier
+    // steps.
     if (last instanceof ElementChanges) return last.result;
     let value = this.#old;
     for (const step of this.#steps) {
@@ -119,7 +120,7 @@ export class ColumnWrite {
     else this.#steps = [...this.#steps, { mutator, operand }];
   }
 
-  /** Encodes the mutations (RFC 7047 §5.1). Returns none if the column is overwritten. */
+  /** Encodes the mutations (RFC 7047 §5.1). Returns an empty list if the column is overwritten. */
   mutations(uuid: EncodeUuid): JsonValue[] {
     const operandColumn: ColumnSchema = { ...this.column, kind: "scalar", value: null };
     return this.#steps.flatMap((step): JsonValue[] =>

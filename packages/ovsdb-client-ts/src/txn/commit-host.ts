@@ -7,9 +7,11 @@ import type { PendingRow } from "./pending-row.ts";
 
 export interface CommitHost {
   readonly database: string;
-  /** Returns the connection to commit on, or null if none is usable. */
+  /** Returns the connection to use for the commit, or null if no connection is usable. */
   connection(): Connection | null;
-  /** Returns the error that closed the client or replica, or null if it is open. */
+  /**
+   * Returns the error that closed the client or replica. Returns null if the client or replica is still open.
+   */
   closed(): OvsdbError | null;
   /** Checks whether the client is connected but the replica is still loading. */
   isSyncing?(): boolean;
@@ -37,9 +39,10 @@ export interface TransactionPayload {
   /** Number of trailing operations added with `Transaction.operation`. */
   readonly rawOperationCount: number;
   /**
-   * Builds the operations (RFC 7047 §5.2). Returns none if there is nothing to write.
+   * Builds the operations (RFC 7047 §5.2). Returns an empty list if there is nothing to write.
    *
-   * @param uuids whether inserts specify their UUIDs, which requires Open vSwitch 3.1 or later
+   * @param uuids whether `insert` operations specify row UUIDs. This feature requires Open vSwitch 3.1 or
+   * later.
    */
   operations(uuids: boolean): readonly JsonValue[];
 }

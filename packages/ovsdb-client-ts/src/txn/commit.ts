@@ -55,7 +55,7 @@ export type CommitResult =
       resolve(options?: WaitOptions): Promise<CommitOutcome>;
     };
 
-/** The connections to servers that do not allow the client to choose the UUID of an inserted row. */
+/** The set of connections whose server does not allow the client to choose the UUID of an inserted row. */
 const connectionsWithoutInsertUuid = new WeakSet<Connection>();
 
 /**
@@ -81,7 +81,7 @@ export async function commit(
       throw new ConnectionError(`database ${host.database}: cannot commit: ${cause.message}`, { cause });
     const missing =
       host.isSyncing?.() === true ? "replica is not in sync; await synced() first" : "not connected";
-    // Yield to the event loop. Otherwise, a caller's retry loop would prevent reconnecting.
+    // Yield to the event loop. Otherwise, a caller's retry loop would prevent the client from reconnecting.
     await new Promise<void>((resolve) => setImmediate(resolve));
     return { status: "tryAgain", reason: `database ${host.database}: ${missing}` };
   }
@@ -113,7 +113,7 @@ export async function commit(
 interface CommitRequest {
   readonly payload: TransactionPayload;
   readonly operations: readonly JsonValue[];
-  /** Whether inserts specify their UUIDs. */
+  /** Whether the `insert` operations specify row UUIDs. */
   readonly uuids: boolean;
   readonly dryRun: boolean;
 }
@@ -247,8 +247,8 @@ function parseInsertedUuid(result: JsonValue | undefined): Uuid {
 }
 
 /**
- * Reads the result of `Transaction.increment` from the reply. The increment is the only reason for a
- * transaction to generate a `select` operation.
+ * Reads the result of `Transaction.increment` from the reply. The result comes from a `select` operation,
+ * which a transaction generates only for an increment.
  */
 function parseIncrementResult(
   reply: readonly JsonValue[],

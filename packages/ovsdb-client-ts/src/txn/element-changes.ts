@@ -1,10 +1,10 @@
 /**
- * Tracks a transaction's additions to and removals from a set or map column. The changes are sent as
+ * Tracks the elements that a transaction adds or removes in a set or map column. The changes are sent as
  * mutations, so that concurrent changes to other elements are preserved.
  *
- * For each element that the caller specified, only the final state is kept: present (with its value, in a
- * map) or absent. If the effect of a mutation depends on a value that the client has not read, the mutation
- * is kept as is and sent before all other mutations.
+ * For each element that the caller specified, only the final state is kept: present or absent. For a map, the
+ * state also includes the value. If the effect of a mutation depends on a value that the client has not read,
+ * the mutation is kept as is and sent before all other mutations.
  */
 
 import type { JsonValue } from "../jsonrpc/json.ts";
@@ -39,7 +39,10 @@ export class ElementChanges {
   readonly #overwritten = new Set<Atom>();
   /** Whether the caller requested a change that has no effect on the column's known value. */
   #hasNoOpChange = false;
-  /** The key-value pairs that the commit deletes only if the key still has the given value on the server. */
+  /**
+   * The key-value pairs that the commit deletes conditionally. A pair is deleted only if its key still has
+   * the given value on the server.
+   */
   readonly #exactDeletes = new Map<Atom, Atom>();
   /**
    * A cache of the column's value after the changes. The cache also lists the keys that have changed since

@@ -15,7 +15,7 @@ export class PendingIndex {
   /** A key with only one row maps directly to that row instead of to a Set, as in a replica's index. */
   readonly #byKey = new Map<IndexKey, PendingRow | Set<PendingRow>>();
   readonly #keys = new Map<Uuid, IndexKey>();
-  /** The number of entries indexed so far from the transaction's list of written rows. */
+  /** The number of entries in the transaction's list of written rows that have already been indexed. */
   #indexedCount = 0;
 
   constructor(table: string, column: string) {

@@ -44,7 +44,10 @@ export class PendingRow {
   kind: RowKind;
   /** The row as it was read from the replica; undefined if the row is new or not in the replica. */
   readonly old: AnyRow | undefined;
-  /** One entry per written column. A row has few such columns, so an array uses less memory than a Map. */
+  /**
+   * One entry for each column that the transaction has written. A transaction writes only a few columns per
+   * row, so an array uses less memory than a Map.
+   */
   readonly writes: ColumnWrite[] = [];
   readonly #rowSchema: TableSchema;
   readonly #isMonitored: (column: string) => boolean;

@@ -37,7 +37,7 @@ import { PendingRow } from "./pending-row.ts";
 import { newUuid, rewriteUuids } from "./uuids.ts";
 import { buildWaitOperation } from "./wait-operation.ts";
 
-/** The client, replica or in-memory database that a transaction belongs to. */
+/** The owner of a transaction: a client, a replica or an in-memory database. */
 export interface TransactionHost {
   commit(payload: TransactionPayload, options: CommitOptions): Promise<CommitResult>;
   /**
@@ -47,8 +47,8 @@ export interface TransactionHost {
    */
   table(name: string): TableSchema;
   /**
-   * Returns the schema of a table's rows. The client schema is used if there is one, and the server's schema
-   * otherwise.
+   * Returns the schema of a table's rows. Uses the client schema if the client has one. Otherwise, uses the
+   * server's schema.
    */
   rowSchema(name: string): TableSchema;
   /**
@@ -72,7 +72,7 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
   readonly #touched: PendingRow[] = [];
   readonly #indexes = new Map<string, PendingIndex>();
   readonly #waits: JsonValue[] = [];
-  /** Columns already covered by `verify`, keyed by table and row. */
+  /** The columns that have already been passed to `verify`, keyed by table and row. */
   readonly #verified = new Map<string, Set<string>>();
   readonly #locks = new Set<string>();
   readonly #comments: string[] = [];
@@ -248,9 +248,9 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Calls `verify` for each column in which a write has been skipped so far. A transaction skips a write if
-   * the column already has the requested value. Without verification, another client could change the column
-   * before the commit, and the commit would succeed without restoring the requested value.
+   * Calls `verify` for each column that had a skipped write. A transaction skips a write if the column
+   * already has the requested value. Without verification, another client could change the column before the
+   * commit, and the commit would succeed without restoring the requested value.
    * @example txn.update("Gateway", gw1, { hostname: "host1" }); txn.verifySkippedWrites();
    */
   verifySkippedWrites(): void {
@@ -320,8 +320,9 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Adds a raw operation (RFC 7047 §5.2). Raw operations run after all others, and their replies appear in
-   * order in the commit's `results`. They can reference rows inserted by this transaction by UUID.
+   * Adds a raw operation (RFC 7047 §5.2). Raw operations run after all other operations, and their replies
+   * appear in order in the commit's `results`. A raw operation can use a UUID to refer to a row that this
+   * transaction inserts.
    * @example txn.operation({ op: "select", table: "Transit_Switch", where: [], columns: ["name"] });
    */
   operation(operation: JsonObject): void {

@@ -200,13 +200,13 @@ export function applyDiff(column: ColumnSchema, old: Datum, diff: Datum): Datum 
 }
 
 /**
- * If a set is more than this many times larger than a diff, the diff is applied by binary search instead of
- * by merging the two lists.
+ * The threshold for the ratio of a set's size to a diff's size. Above this ratio, the diff is applied by
+ * binary search instead of being merged with the set.
  */
 const SPARSE_DIFF_RATIO = 16;
 /**
- * The maximum size, in elements, for applying a set diff by binary search. Larger diffs are merged with the
- * set.
+ * The maximum number of elements in a set diff that is applied by binary search. Larger diffs are merged with
+ * the set.
  */
 const MAX_SPARSE_DIFF_ELEMENTS = 1000;
 

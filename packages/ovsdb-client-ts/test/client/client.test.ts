@@ -388,7 +388,7 @@ test("drops a relay that has no source, keeps the rows, and reconnects once it c
     });
   });
   // A running relay takes 30 s to report that its source is unreachable. A newly started relay reports the
-  // problem immediately, so restart the relay.
+  // problem immediately, so the test restarts the relay.
   await source.kill("SIGKILL");
   await relay.restart();
   await lost;

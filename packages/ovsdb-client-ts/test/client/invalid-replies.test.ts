@@ -51,7 +51,7 @@ interface Request {
    */
   readonly unknown?: (method: string, params: readonly JsonValue[]) => boolean;
   readonly monitor?: MonitorMethod;
-  /** Names of the invalid replies after which the client must keep the connection open. */
+  /** The names of the invalid replies that must not cause the client to close the connection. */
   readonly goesOn?: readonly string[];
   /**
    * Checks how the client reports an error reply when the connection stays open. By default, the client is

@@ -17,8 +17,8 @@ beforeAll(async () => {
 afterAll(() => server.stop());
 
 /**
- * Inserts a row exactly once, even if the connection is lost. Returns the number of commits whose outcome had
- * to be determined afterward because their status was "unknown".
+ * Inserts a row exactly once, even if the connection is lost. If a commit returns status "unknown", this
+ * function determines the outcome afterward. Returns the number of such commits.
  */
 async function insertOnce(replica: Replica<Zoo>, label: string): Promise<number> {
   let unknown = 0;
@@ -38,8 +38,8 @@ async function insertOnce(replica: Replica<Zoo>, label: string): Promise<number>
 }
 
 /**
- * Runs the test scenario: loads the initial dump, writes rows, changes a monitor condition, and writes more
- * rows.
+ * Runs the test scenario. The client loads the initial dump, writes rows, changes a monitor condition, and
+ * writes more rows.
  */
 async function runWorkload(
   proxy: CuttingProxy,

@@ -69,7 +69,7 @@ function contents(source: Source) {
 }
 
 /**
- * A random database operation. The numbers in the tuple select rows from those that exist when the operation
+ * A random database operation. Each number in the tuple selects one of the rows that exist when the operation
  * runs.
  */
 type Step = readonly [what: number, a: number, b: number, c: number];

@@ -28,8 +28,8 @@ const WAIT_OPTIONS = { timeout: 20_000 };
 const SOURCE_KINDS = ["a server that stands alone", "a follower of a cluster"] as const;
 
 /**
- * Starts a source server and its relays. If the source is a cluster, the relays connect to a Raft follower so
- * that they lag as much as possible.
+ * Starts a source server and its relays. If the source is a cluster, the relays connect to a Raft follower to
+ * maximize the replication lag.
  */
 async function startSourceWithRelays(
   kind: (typeof SOURCE_KINDS)[number],
@@ -362,7 +362,7 @@ describe("a relay", () => {
     await replica.when((it) => it.table("Keeper").index(["name"]).get("new"), WAIT_OPTIONS);
     expect(client.replicationSource).toMatchObject({ remote: source.remote, isRelay: false });
     for (const { remote } of relays)
-      expect(warnings.join("\n")).toContain(`${remote}: does not show writes that the source has confirmed`);
+      expect(warnings.join("\n")).toContain(`${remote}: relay is missing writes committed on its source`);
   });
 
   test("is used when the client requires a cluster ID", async () => {
@@ -394,7 +394,7 @@ describe("a relay", () => {
     const { relays, remotes } = await startSourceWithRelays(SOURCE_KINDS[0]);
     const proxy = await startProxy({ target: relays[0]?.remote ?? "" });
     onTestFinished(() => proxy.stop());
-    // Long intervals keep the periodic relay lag checks from running during the test.
+    // The intervals are long, so that no periodic check of the relay's lag runs during the test.
     const rarely = { probeInterval: 600_000, relayRetryInterval: 600_000 };
     const client = await connect(remotes, [proxy], rarely);
     await client.replica({ Keeper: {} }).synced(WAIT_OPTIONS);

@@ -233,7 +233,7 @@ describe("an invalid condition", () => {
 });
 
 describe("columns used by conditions are monitored", () => {
-  /** Creates a client and records which columns of the Cage table each monitor request includes. */
+  /** Creates a client. For each monitor request, records the requested columns of the Cage table. */
   async function watched() {
     const proxy = await startProxy({ target: server.remote });
     onTestFinished(() => proxy.stop());

@@ -11,7 +11,7 @@ import { startSession, startTestServer, TIMEOUT_MS } from "./helpers.ts";
 
 const LONG_TEXT = "y\n".repeat(50_000);
 
-/** The sequence of replies that each kind of non-OVSDB peer sends, one reply per request. */
+/** The replies for each kind of non-OVSDB peer. The peer sends the replies in order, one per request. */
 const NON_OVSDB_PEERS: Readonly<Record<string, readonly string[]>> = {
   "a web server": [`HTTP/1.1 400 Bad Request\r\n\r\n<html>${"<p>".repeat(50_000)}`],
   "an SSH server": ["SSH-2.0-OpenSSH_9.2p1 Debian-2\r\n"],
@@ -45,7 +45,7 @@ const NON_OVSDB_PEERS: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** Opens a TCP port that sends the next reply each time it receives data. */
+/** Listens on a TCP port. Each time data arrives, the listener sends the next reply. */
 async function startFakePeer(replies: readonly string[]): Promise<string> {
   const sockets: Socket[] = [];
   const listener = createServer((socket) => {

@@ -71,7 +71,7 @@ describe("up", () => {
     const session = startSession({ remotes: server.remote });
     const it = attachRecorder(session);
     await session.whenUp({ timeout: TIMEOUT_MS });
-    // The session still detects that the database is removed and added again.
+    // The session still detects when the database is removed and then added again.
     await server.appctl("ovsdb-server/remove-db", "Test");
     await waitForState(session, "backoff", "connecting");
     expect(session.lastError?.message).toContain("server has no database Test (available: Other)");

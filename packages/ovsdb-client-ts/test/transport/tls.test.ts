@@ -54,7 +54,10 @@ function parseActiveRemote(text: string | undefined): ActiveRemote {
   return remote;
 }
 
-/** Connects and sends `list_dbs`, because the server may not reject the client certificate until then. */
+/**
+ * Connects and sends `list_dbs`, because a rejected client certificate might not cause an error until the
+ * first request.
+ */
 async function listDatabases(
   tls: TlsOptions,
   remote = parseActiveRemote(server.remotes.ssl),

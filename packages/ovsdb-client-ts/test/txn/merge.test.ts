@@ -1,6 +1,6 @@
-// Property test: merging a transaction's operations on one row must give the same result as sending each
-// operation separately. The result must also match the row as it was read through the transaction before the
-// commit.
+// A property test for merging a transaction's operations on one row. The merged operations must give the same
+// result as the individual operations. The result must also match the row that the transaction returned
+// before the commit.
 
 import fc from "fast-check";
 import type { Replica, Transaction, Uuid } from "ovsdb-client-ts";

@@ -15,7 +15,10 @@ import type { Command } from "../command/index.ts";
 import type { InfoTopic, SettingsDraft } from "./settings.ts";
 
 export interface GlobalOption extends OptionSpec {
-  /** If set, the option is accepted only by the program that manages this database. */
+  /**
+   * The name of a database. If this property is set, only the program that manages the database accepts the
+   * option.
+   */
   readonly only?: DatabaseName;
   /** Stores the option's value in the settings. `value` is "" if the option was given without a value. */
   readonly apply: (draft: SettingsDraft, value: string) => unknown;

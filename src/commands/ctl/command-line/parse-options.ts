@@ -20,7 +20,7 @@ import { createDefaultSettings, finalizeSettings, mergeRequestSettings } from ".
 export interface LineWords {
   /** The first command's options. On the command line, they may be mixed with the global options. */
   readonly first: CommandOptions;
-  /** Remaining words, starting at the first command. */
+  /** The remaining command-line arguments, starting at the first command. */
   readonly rest: readonly string[];
 }
 
@@ -86,7 +86,7 @@ export function parseRunOptions(
 }
 
 /**
- * Parses the first command's options in one line of a batch.
+ * Parses the options of the first command on a batch input line.
  *
  * @throws CommandError if the line contains a global option.
  */

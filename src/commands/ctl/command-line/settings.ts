@@ -59,7 +59,7 @@ interface ProcessSettings {
   logLevels: LogLevels;
   /**
    * The log file paths from the command line. A null entry stands for the default path. The program writes
-   * its log to the last of these files that can be opened.
+   * its log to the last file in the list that it can open.
    */
   logFiles: (string | null)[];
 }

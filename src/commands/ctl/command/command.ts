@@ -33,8 +33,8 @@ export type LineTransaction = Transaction<OvsSchema>;
 export type CommandOptions = ReadonlyMap<string, string | null>;
 
 /**
- * The name columns of each table. A command can identify a record by the value of a name column instead of by
- * UUID (see `lookup/records.ts`).
+ * The columns that hold record names, for each table. A command can identify a record by the value of one of
+ * these columns instead of by UUID (see `lookup/records.ts`).
  */
 export type RecordNames = Readonly<Record<string, readonly string[]>>;
 
@@ -60,12 +60,12 @@ export interface CommandContext {
   readonly schema: DatabaseSchema;
   readonly recordNames: RecordNames;
   readonly globalTable: string;
-  /** The transaction. A command that reads from it sees the changes made by earlier commands. */
+  /** The transaction. Each command sees the changes that earlier commands made in this transaction. */
   readonly txn: LineTransaction;
   readonly symbols: SymbolTable;
   /**
-   * The rows that were passed to `destroy` and belong to non-root tables. Later commands do not see these
-   * rows, but the server deletes such a row only if no other row refers to it.
+   * The rows of non-root tables that were passed to `destroy`. Later commands do not see these rows. However,
+   * the server deletes these rows only if they are no longer referenced.
    */
   readonly destroyed: Set<Uuid>;
   /** Appends to the command's output. */
@@ -122,7 +122,7 @@ export interface CommandHandler {
   after?(context: AfterContext): void;
 }
 
-/** Handlers by command name. */
+/** The command handlers, keyed by command name. */
 export type CommandHandlers = Readonly<Record<string, CommandHandler>>;
 
 /**

@@ -21,9 +21,9 @@ export class SymbolTable {
   readonly #insertForwardReference: (name: string) => Uuid | null;
 
   /**
-   * @param insertForwardReference called when `name` is used before it is defined. If a later `create`
-   * command defines the name, the callback inserts that command's row in advance. Otherwise, the callback
-   * returns null.
+   * @param insertForwardReference a callback that is called when `name` is used before it is defined. If a
+   * later `create` command defines the name, the callback inserts the row for that command in advance.
+   * Otherwise, the callback returns null.
    */
   constructor(insertForwardReference: (name: string) => Uuid | null) {
     this.#insertForwardReference = insertForwardReference;

@@ -63,8 +63,8 @@ function monitorSsl(context: PrerequisiteContext): void {
 }
 
 /**
- * Returns the SSL row. If the global table refers to an SSL row, that row is preferred, because the server
- * will garbage-collect any other SSL row. The reference is verified when the transaction commits.
+ * Returns the SSL row. Prefers the row that is referenced by the global table, because the server will
+ * garbage-collect any other SSL row. The reference is verified when the transaction commits.
  */
 function findSslRow(context: CommandContext): AnyRow | undefined {
   const { txn, destroyed } = context;

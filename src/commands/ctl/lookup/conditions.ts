@@ -71,9 +71,9 @@ function getValueSetType(base: BaseType): DatumParseType {
 }
 
 /**
- * Builds a monitor condition that selects at least the rows that match all `conditions`. The server combines
- * monitor conditions with OR, so this function uses only one of the `conditions`: the first one that the
- * server can evaluate.
+ * Builds a monitor condition from `conditions`. The monitor condition selects every row that matches all of
+ * the conditions, and may also select other rows. The server combines monitor conditions with OR, so this
+ * function uses only the first condition that the server can evaluate.
  */
 export function buildWhereClause(conditions: readonly string[], table: TableSchema): Where {
   try {

@@ -121,7 +121,7 @@ export function requireVerifiedRecord(
   return row;
 }
 
-/** Verifies at commit time that the columns that hold a row's name are unchanged. */
+/** Verifies at commit time that a row's name columns are unchanged. */
 export function verifyNameColumns(context: CommandContext, table: TableSchema, row: AnyRow): void {
   verifyColumns(
     context,
@@ -133,7 +133,7 @@ export function verifyNameColumns(context: CommandContext, table: TableSchema, r
 
 /**
  * Verifies at commit time that `columns` are unchanged. If they have changed, the command line is retried.
- * This keeps the command line's output and conditions consistent with the data that it writes.
+ * This ensures that the command line's output, conditions and writes are consistent with each other.
  */
 export function verifyColumns(
   { txn }: Pick<CommandContext, "txn">,

@@ -17,7 +17,7 @@ import { FatalSignalHandler, setAlarm } from "./fatal-signals.ts";
 /** A program with its arguments and environment. */
 export interface CtlInvocation {
   readonly program: Program;
-  /** The program's commands by name. */
+  /** The program's commands, keyed by name. */
   readonly commands: ReadonlyMap<string, Command>;
   /** Arguments, excluding the program name. */
   readonly words: readonly string[];

@@ -13,8 +13,8 @@ export function createReplicaLease(client: OvsdbClient, requests: Prerequisites)
 interface RefCountedReplica {
   readonly replica: Replica<OvsSchema>;
   /**
-   * The reference count. Each lease on the replica counts as one reference. The cache holds one more
-   * reference to its newest replica.
+   * The reference count. Each lease on the replica counts as one reference. If this is the newest replica,
+   * the cache also holds a reference.
    */
   refCount: number;
 }

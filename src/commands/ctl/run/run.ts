@@ -74,8 +74,8 @@ export async function executeCommandLine(
 /**
  * Runs a command line on one replica.
  *
- * @param last whether to close the replica when the transaction is first committed. If true, the caller must
- * create a new replica in order to retry.
+ * @param last whether to close the replica on the first attempt to commit the transaction. If true, the
+ * caller must create a new replica in order to retry.
  */
 async function executeWithReplica(
   { replica, release }: ReplicaLease,

@@ -17,7 +17,7 @@ export interface AttachmentOptions extends WriteOptions {
   readonly routerPort?: string;
 }
 
-/** A router (or switch) of a zone, and the databases that its attachments are stored in. */
+/** A router or switch in a zone, together with the databases that store its attachments. */
 export interface AttachmentContext {
   readonly session: ChangeSession;
   readonly zone: string;
@@ -64,8 +64,9 @@ function hasRouterOrSwitch(nb: OpenDatabase<"nb">, name: string): boolean {
 }
 
 /**
- * Selects the zone for a router that was specified without a zone. The order of preference is: the zone of
- * `$OVN_NB_DB`, the only configured zone, and the only zone that has a router or switch with the given name.
+ * Selects the zone for a router that was specified without a zone. The zone identified by `$OVN_NB_DB` is
+ * preferred. Otherwise, if only one zone is configured, that zone is selected. Otherwise, the function looks
+ * for a zone that has a router or switch with the given name.
  *
  * @throws CommandError if no zone or several zones match, or if a zone that could match is unreadable
  */
@@ -102,8 +103,8 @@ export interface ReservationChange {
 
 /**
  * Builds an edit that reserves the requested addresses for the router and releases the router's other
- * reservations on the transit switch. The edit skips any address that already has another owner. Validation
- * reports such addresses.
+ * reservations on the transit switch. The edit skips any address that already has another owner. The skipped
+ * addresses are reported during validation.
  */
 export function buildReservationEdit(
   context: AttachmentContext,

@@ -1,4 +1,4 @@
-// Finds the transit router port that a zone's router or switch is attached to.
+// Finds the transit router port that is connected to a zone's router or switch.
 
 import { PreconditionError } from "#core/admin/index";
 import type { TransitRouterPort } from "#core/schema/ic-nb";
@@ -35,7 +35,7 @@ export function listTransitRouterPorts({ icNb }: AttachmentContext, tr: string):
 }
 
 /**
- * Returns the name of the transit router port that a switch is connected to. If there is no such port,
+ * Returns the name of the transit router port that is connected to a switch. If there is no such port,
  * returns a globally unique name for a new port.
  */
 export function choosePortForSwitch(
@@ -52,8 +52,8 @@ export function choosePortForSwitch(
 }
 
 /**
- * Returns the name of the transit router port that a router peers with. If there is no such port, returns the
- * name for a new port.
+ * Returns the name of the transit router port that is connected to a router as its peer. If there is no such
+ * port, returns the name for a new port.
  */
 export function choosePeerPortName(context: AttachmentContext, tr: string): string {
   const { zone, router: name } = context;

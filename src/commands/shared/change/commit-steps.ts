@@ -29,7 +29,7 @@ export class StepCommitter {
   }
 
   /**
-   * Commits a step if it would still change exactly the planned rows.
+   * Commits a step, provided that the step would still change exactly the rows listed in the plan.
    *
    * @throws ConflictError if the rows have changed since planning
    * @throws PreconditionError or OvsdbError if the transaction fails
@@ -59,7 +59,7 @@ export class StepCommitter {
   }
 
   /**
-   * Reverts the written steps that define a rollback, such as address reservations. If the outcome of a step
+   * Reverts the committed steps that support rollback, such as address reservations. If the outcome of a step
    * is unknown, nothing is reverted, because that step may depend on the earlier steps. A step that cannot be
    * reverted remains in `written`.
    */

@@ -41,7 +41,7 @@ class CtlCommandBuilder {
   readonly #changes: readonly Change[];
   /** The `@name` symbols of inserted rows. */
   readonly #symbols = new Map<Uuid, string>();
-  /** The names of deleted rows by UUID, which make the plan easier to read. */
+  /** The names of deleted rows, keyed by UUID. Using names makes the plan easier to read. */
   readonly #deletedRows = new Map<string, { readonly table: string; readonly name: string }>();
   readonly #rows: SimulatedEdit["rows"];
   #lookups = 0;
@@ -146,8 +146,8 @@ class CtlCommandBuilder {
 }
 
 /**
- * Returns whether `name` is safe to pass to the ctl programs as a record name, meaning that they cannot
- * mistake it for anything else.
+ * Returns whether `name` is safe to pass to the ctl programs as a record name. A name is safe if the programs
+ * can interpret it only as a record name.
  */
 function isPlainName(name: Datum | undefined): name is string {
   return typeof name === "string" && /^[A-Za-z_][\w.-]*$/.test(name) && !isUuid(name);

@@ -110,7 +110,10 @@ const VERDICTS = {
   reverted: "Applied, but another client reverted it",
 } as const;
 
-/** Formats the verification result. If the change has taken effect, only its unplanned effects are listed. */
+/**
+ * Formats the verification result. If the change has been verified, the output lists only the effects that
+ * were not in the plan.
+ */
 export function formatVerification(
   { result, impact, problems }: Verification,
   plan: ChangePlan,

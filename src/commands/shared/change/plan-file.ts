@@ -1,5 +1,5 @@
 // Saved plans. A plan file is never executed directly. Instead, the command computes the plan again and
-// requires it to match the saved plan.
+// checks that the new plan matches the saved plan.
 
 import { createHash } from "node:crypto";
 import { isJsonObject, parseJson } from "ovsdb-client-ts";

@@ -29,18 +29,22 @@ const MAX_PLAN_ATTEMPTS = 100;
 
 export interface RunChangeOptions extends WriteOptions {
   /**
-   * The output to omit, for commands that print their own output. `unchanged` omits "No changes.", and `all`
-   * omits the plan and the result. Warnings and errors are always printed.
+   * Selects which output to omit. This setting is for commands that print their own output. The value
+   * `unchanged` omits the "No changes." message, and the value `all` omits the plan and the result. Warnings
+   * and errors are always printed.
    */
   readonly omit?: "unchanged" | "all";
   /**
-   * A callback that receives the JSON output, which is then not printed. Commands use this callback to embed
-   * the output in their own JSON document.
+   * A callback that receives the JSON output. If the callback is set, the output is not printed. Commands use
+   * this callback to embed the output in their own JSON document.
    */
   readonly onResult?: (result: object) => void;
 }
 
-/** Builds the request from the current rows. It is called again whenever the databases have changed. */
+/**
+ * Builds the request from the current rows. This function is called again whenever the databases have
+ * changed.
+ */
 export type BuildRequest = () => ChangeRequest | Promise<ChangeRequest>;
 
 /** A plan with the data needed to show it. */
@@ -144,7 +148,7 @@ class ChangeRun {
     if (plan.steps.length > 0 && !yes && savedDigest === null) {
       if (!(await promptConfirmation("Apply these changes?", "cannot prompt without a terminal; use --yes")))
         return await this.#decline();
-      // The prompt may have been open for a long time.
+      // Compute the plan again, because the user may have taken a long time to answer the prompt.
       if ((await this.#prepare()).digest !== digest)
         throw new ConflictError("the databases changed after planning");
     }
@@ -204,7 +208,10 @@ class ChangeRun {
     return this.#finish("planned", EXIT_STATUS.findings);
   }
 
-  /** Rolls back what can be rolled back, and returns an error that states which databases were written. */
+  /**
+   * Rolls back the committed steps where possible. Returns an error that states which databases were
+   * modified.
+   */
   async #handleFailure(error: unknown): Promise<unknown> {
     const isExpected = [CommandError, PreconditionError, OvsdbError].some((type) => error instanceof type);
     if (!(error instanceof Error) || !isExpected || this.#prepared === null) return error;

@@ -64,7 +64,7 @@ export class ChangeSession {
     const fleet = this.fleet();
     const index = fleet.getConfigIndex(zone);
     if (this.endpoints.zones[index]?.[database] != null) return this.#open(database, index);
-    // The name may be a label in the configuration for a zone that has since been renamed.
+    // The zone may have been renamed, and the configuration may still use the old name as the zone's label.
     for (const name of fleet.zones.keys())
       if (this.getZoneEndpoints(name)?.name === zone) this.#requireMatchingLabel(name);
     // A zone that is configured through environment variables has no name until its NB has been read.
@@ -97,8 +97,8 @@ export class ChangeSession {
   }
 
   /**
-   * Rejects a zone if its configured label differs from its name in NB, because the remotes may have been
-   * mixed up.
+   * Rejects a zone if its configured label differs from the zone name in NB. Such a mismatch may mean that
+   * the remotes were mixed up.
    */
   #requireMatchingLabel(zone: string): void {
     const { name: label = null, nb = null } = this.getZoneEndpoints(zone) ?? {};

@@ -34,8 +34,8 @@ const SYSTEM_CONFIG_PATH = "/etc/ovn/ovn-ic.toml";
 
 /**
  * Returns the path of the config file to use when `--config` is not given. If `$OVN_IC_CONFIG` is set,
- * returns its value. Otherwise, returns the path of the user's config file, unless only the system-wide
- * config file exists.
+ * returns its value. If the system-wide config file exists and the user's config file does not, returns the
+ * system-wide path. Otherwise, returns the path of the user's config file.
  */
 export function getDefaultConfigPath(environment: Environment, systemPath = SYSTEM_CONFIG_PATH): string {
   if (environment.OVN_IC_CONFIG) return environment.OVN_IC_CONFIG;
@@ -55,7 +55,7 @@ export function loadConfig(option: string | undefined, environment: Environment)
     return readConfig(option ?? getDefaultConfigPath(environment), option !== undefined || isFromEnvironment);
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
-    const hint = isFromEnvironment ? "\nhint: $OVN_IC_CONFIG names this config file" : "";
+    const hint = isFromEnvironment ? "\nhint: this path comes from $OVN_IC_CONFIG" : "";
     throw new CommandError(`${error.message}${hint}`);
   }
 }

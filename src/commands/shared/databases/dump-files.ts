@@ -74,8 +74,8 @@ async function readRecordingAt(file: string, last: Recording, text: string): Pro
 const RECORDING_END_GRACE_MS = 60_000;
 
 /**
- * Parses a timestamp or a time of day. A time of day refers to the last occurrence of that time before `end`,
- * the end of the recording.
+ * Parses a timestamp or a time of day. A time of day is interpreted as the most recent occurrence of that
+ * time before the end of the recording (`end`).
  *
  * @throws CommandError if the time is invalid
  */

@@ -38,7 +38,7 @@ export function addFleetOptions(command: Command, live = false): Command {
  * unreadable.
  *
  * @param tables the tables to read; default: all
- * @param before an earlier result. Databases that were unreadable in that result are not retried.
+ * @param before the result of an earlier call. Databases that were unreadable in that call are not retried.
  * @throws CommandError if an option, the config file or the snapshot is invalid
  */
 export async function readDatabases(

@@ -13,7 +13,7 @@ import { buildFleetState, readDatabases } from "./read-fleet.ts";
 
 export interface PrefixFleetState {
   /**
-   * The state of all zones. It includes the routes related to the requested prefix, but may omit other
+   * The state of all zones. The state includes the routes related to the requested prefix, but may omit other
    * routes.
    */
   readonly fleet: FleetState;

@@ -29,8 +29,8 @@ export async function readZoneName(
 }
 
 /**
- * Rejects a zone if its configured label differs from its name in NB, because the remotes may have been mixed
- * up.
+ * Rejects a zone if its configured label differs from the zone name in NB. Such a mismatch may mean that the
+ * remotes were mixed up.
  *
  * @param name `NB_Global.name` of the database at `remotes`. A zone without a name is accepted.
  * @throws CommandError

@@ -79,8 +79,8 @@ function readElement(
   }
   const equals = skipSpaces(text, key.end);
   const found = text.charAt(equals);
-  // This message is truncated on purpose, to match OVN's utilities. In those utilities, the message ends
-  // after the opening quote, because they insert the input's terminating NUL character at that point.
+  // This message is truncated on purpose, to match OVN's utilities. Those utilities insert the input's
+  // terminating NUL character after the opening quote, so their message ends there.
   if (found === "") throw new CommandError(`${text.slice(start)}: syntax error at "`);
   if (found !== "=") throw new CommandError(`${text.slice(start)}: syntax error at "${found}" expecting "="`);
   const valueAt = skipSpaces(text, equals + 1);

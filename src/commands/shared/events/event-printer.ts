@@ -51,8 +51,8 @@ export class EventPrinter {
   }
 
   /**
-   * The earliest time at which a resource will stop flapping, in milliseconds since the epoch. The value is
-   * null if no resource is flapping.
+   * The next time at which a flapping resource will be considered stable, in milliseconds since the epoch.
+   * The value is null if no resource is flapping.
    */
   get nextStableAt(): number | null {
     return this.#options.json === true ? null : this.#flapDamper.nextReuseTime();

@@ -28,8 +28,8 @@ const CHANGE_LABELS: Readonly<Partial<Record<ResourceKindName, ChangeLabels>>> =
 };
 
 /**
- * Describes a change. If one resource changed, the description includes its name. If several resources
- * changed, the description includes their number ("14 routes withdrawn").
+ * Describes a change. If one resource changed, the description includes the resource's name. If several
+ * resources changed, the description includes a count ("14 routes withdrawn").
  */
 export function formatDifference({ kind, zone, change, resources }: ResourceDiff): string {
   const words = CHANGE_LABELS[kind] ?? { one: kind, added: "added", removed: "removed" };

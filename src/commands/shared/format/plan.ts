@@ -71,7 +71,9 @@ export function formatPlanSummary(
 
 const MAX_IMPACT_ITEMS = 3;
 
-/** Formats each effect as an indented line with its first few prefixes or names. */
+/**
+ * Formats each effect of a plan as an indented line. The line lists the first few affected prefixes or names.
+ */
 export function formatImpact(impact: readonly Impact[], palette: TerminalPalette): string[] {
   return impact.map(({ effect, text, items }) => {
     const shown = items.length > MAX_IMPACT_ITEMS ? [...items.slice(0, MAX_IMPACT_ITEMS), "..."] : items;

@@ -39,13 +39,13 @@ export function formatRouteVerdict(found: RouteExplanation): string {
   }
 }
 
-/** Reports a route that is still advertised or learned although a rule rejects it. */
+/** Reports a route that is rejected by a rule but is still advertised or learned. */
 function describeStaleRoute({ paths }: RouteExplanation): string {
   const steps = paths.flatMap((path) => [
     ...(path.advertised === null ? [] : [path]),
     ...path.learnResults.filter(({ state }) => state === "learned"),
   ]);
-  // A router with several ports learns a route if one port accepts it.
+  // A router with several ports learns a route if at least one of the ports accepts the route.
   const accepting = new Set(
     steps.filter(({ checks }) => listFailedRules(checks).length === 0).map(formatRouterName),
   );
@@ -55,7 +55,7 @@ function describeStaleRoute({ paths }: RouteExplanation): string {
   return toPrintable(` The controller of ${stale.zone} has not removed the route yet: ${cause}.`);
 }
 
-/** Reports the routers that have a learned route although the route is not advertised. */
+/** Reports the routers that still have a learned copy of a route that is not being advertised. */
 function describeLeftoverRoutes(routers: readonly RouterOutcome[]): string {
   const names = routers
     .filter(
@@ -123,7 +123,9 @@ export function formatTruncatedNames(names: readonly string[], total = names.len
   return toPrintable(`${names.slice(0, MAX_LISTED_NAMES).join(", ")}${more}`);
 }
 
-/** Formats a reason code, together with the database row and the option that are responsible. */
+/**
+ * Formats a reason code. The text also identifies the database row and the option that caused the decision.
+ */
 export function formatCause({ reason = "?", decidedBy }: ChangeCause): string {
   if (decidedBy === undefined) return reason;
   const { table, name, uuid, option, value } = decidedBy;

@@ -5,7 +5,7 @@ import { PLAIN_PALETTE } from "../colours.ts";
 
 /**
  * Formats a command so that it can be pasted into a shell. A trailing comment states where to run the
- * command. A comment line above the command states when to run it.
+ * command. A comment on the preceding line states when to run the command.
  */
 export function formatFixLines(fix: Fix, palette: TerminalPalette): string[] {
   const command = shellQuote(fix.argv) + formatComment(fix, palette);

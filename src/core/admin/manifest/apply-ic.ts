@@ -43,7 +43,8 @@ export function planIcApply(manifest: Manifest): DatabaseEdit<"icNb"> {
     for (const table of ["IC_NB_Global", ...TRANSIT_KINDS.flatMap((kind) => [kind.table, kind.portTable])])
       for (const row of [...txn.rows(table)]) {
         const keys = declared.get(row._uuid);
-        // A row that the manifest created keeps its keys until it is pruned.
+        // If the manifest created a row but no longer lists it, leave the row's keys unchanged until the row
+        // is pruned.
         if (keys !== undefined || getCreator(table, row) !== owner)
           applyKeys(txn, { table, uuid: row._uuid, location: "IC-NB" }, owner, keys ?? {});
       }

@@ -74,9 +74,9 @@ function applyZone(
   for (const [name, priorities] of Object.entries(spec.ha_chassis_groups ?? {}))
     applyChassisGroup(txn, owner, name, priorities ?? {});
 
-  // An attachment that is omitted from the manifest keeps its filters until it is pruned. Its router and zone
-  // also keep their filters if they are omitted. Otherwise the attachment would start to exchange the
-  // filtered routes.
+  // An attachment that is omitted from the manifest keeps its filters until the attachment is pruned. The
+  // same applies to the attachment's router and zone if the manifest omits them too. Without these filters,
+  // the attachment would start to exchange routes that are currently blocked.
   const retained = new Set<Uuid>();
   for (const { router, transitSwitch, port } of listObsoleteAttachments(txn, owner, attachments))
     if (prune) removeAttachment(txn, router.name, transitSwitch, port.name);
@@ -198,8 +198,8 @@ function listObsoleteAttachments(txn: NbTransaction, owner: string, desired: rea
 }
 
 /**
- * Deletes each switch port that was created by the manifest named `owner` if the corresponding router port no
- * longer exists.
+ * Deletes the switch ports whose router port no longer exists. Only ports that were created by the manifest
+ * named `owner` are deleted.
  */
 function pruneOrphanedSwitchPorts(txn: NbTransaction, owner: string): void {
   for (const { _uuid, other_config, ports } of [...txn.rows("Logical_Switch")]) {

@@ -69,7 +69,7 @@ export interface Manifest {
   readonly zones?: Named<ZoneManifest>;
 }
 
-/** Returns the name under which a manifest owns rows and keys. */
+/** Returns the name that identifies a manifest as the owner of rows and keys. */
 export function getManifestName({ name = "default" }: Manifest): string {
   return name;
 }

@@ -1,7 +1,7 @@
 /**
- * Tracks the rows that a manifest created and the map keys that it changed. These records are stored in the
- * database. When a key is removed from the manifest, the key's earlier value is restored. Applying the
- * previous manifest therefore rolls back a change.
+ * Tracks which rows were created by a manifest and which map keys were changed by it. This information is
+ * stored in the database. When a key is removed from the manifest, the key's earlier value is restored.
+ * Applying the previous manifest therefore rolls back a change.
  */
 import type { OvsSchema, Transaction, Uuid } from "ovsdb-client-ts";
 import { DRAINED_OPTION, isDrained } from "#core/model/index";
@@ -26,7 +26,10 @@ export type AnyTransaction = Transaction<OvsSchema>;
 /** The keys that a manifest declares for one row, grouped by column. */
 export type DeclaredKeys = Readonly<Record<string, KeyValues | undefined>>;
 
-/** Checks whether a key records which manifest created a row or which manifest owns another key. */
+/**
+ * Checks whether a key is an ownership record. Such a record identifies the manifest that created a row or
+ * changed a map key.
+ */
 export function isOwnershipKey(key: string): boolean {
   return key === CREATOR_KEY || key.startsWith(RECORD_PREFIX);
 }

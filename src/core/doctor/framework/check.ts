@@ -40,9 +40,8 @@ export interface CheckMetadata {
   /** One-line description of the problem. */
   readonly title: string;
   /**
-   * The code of a related check. The problem that this check finds can cause the problem that the related
-   * check finds. If there are several related checks, use the lowest code. This field is used to list a cause
-   * before its symptom in the report.
+   * The code of a check that reports a possible symptom of this problem. If there are several such checks,
+   * use the lowest code. The report uses this field to list a cause before its symptom.
    */
   readonly leadsTo?: CheckCode;
 }

@@ -115,6 +115,6 @@ function suggestExemptions(
         `ip${prefix.family}.dst == ${network}`,
         ...(policy === null ? ["reroute", route.nexthop] : ["allow"]),
       ]),
-      condition: `this traffic may bypass ${nexthops.join(", ")}`,
+      condition: `this traffic is allowed to bypass ${nexthops.join(", ")}`,
     }));
 }

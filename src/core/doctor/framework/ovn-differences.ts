@@ -1,4 +1,7 @@
-/** Removes the planned changes that only this project's controller, or a newer OVN release, would make. */
+/**
+ * Filters out the planned changes that a zone's OVN release would not make. Such changes are made only by
+ * this project's controller or by a newer OVN release.
+ */
 import { isRejectionEnforced } from "#core/explain/index";
 import type { ZoneView } from "#core/model/index";
 import {
@@ -17,7 +20,10 @@ import { evaluateOffers } from "#core/reconcilers/index";
 
 type Change = Omit<RowDescription, "database">;
 
-/** A kind of change, and the first OVN release that makes it. `since` is null if no release does. */
+/**
+ * A kind of database change, together with the first OVN release that makes such changes. `since` is null if
+ * no OVN release makes them.
+ */
 interface Difference {
   readonly since: string | null;
   readonly matches: (change: Change, view: ZoneView) => boolean;
@@ -60,8 +66,8 @@ export function omitOvnDifferences<C extends Change>(view: ZoneView, changes: re
 }
 
 /**
- * Matches the deletion of a learned route if the route is still advertised and the zone's controller accepts
- * it. Also matches the deletion of a duplicate of such a route.
+ * Matches the deletion of a learned route if the route is still advertised and is accepted by the zone's
+ * controller. Also matches the deletion of duplicates of such a route.
  */
 function isMaintainedLearnedRoute({ table, action, uuid }: Change, view: ZoneView): boolean {
   if (table !== "Logical_Router_Static_Route" || action !== "delete") return false;

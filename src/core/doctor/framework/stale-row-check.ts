@@ -38,7 +38,7 @@ interface StaleRowCheckSpec extends CheckMetadata {
   readonly remove: (row: RowRef, zone: LoadedZone, fleet: FleetState) => readonly Fix[];
 }
 
-/** Returns whether a change deletes a row that is already reported by one of the checks for stale rows. */
+/** Returns whether a change deletes a row that one of the stale-row checks already reports. */
 export function isStaleRowDeletion({ database, table, action }: PlannedRowChange): boolean {
   const databases: Readonly<Record<string, DatabaseName>> = STALE_ROW_TABLES;
   return action === "delete" && databases[table] === database;

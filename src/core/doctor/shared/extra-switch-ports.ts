@@ -4,9 +4,9 @@ import type { ZoneView } from "#core/model/index";
 import type { LogicalSwitchPort } from "#core/schema/nb";
 
 /**
- * Returns the extra switch ports that are connected to a router port, that is, all except the one to keep. If
- * a port is named after the zone, that port is kept, because Incus leaves the old port behind when a zone is
- * renamed. Otherwise, the port that ovn-northd uses is kept.
+ * Returns the redundant switch ports when several switch ports are connected to one router port. One port is
+ * kept and is not returned. A port that is named after the zone is preferred, because Incus leaves the old
+ * port behind when a zone is renamed. Otherwise, the port that ovn-northd uses is kept.
  */
 export function listExtraSwitchPorts(view: ZoneView, routerPort: string): LogicalSwitchPort[] {
   const peer = view.sbIndexes.portByName.get(routerPort)?.options.get("peer");
@@ -22,6 +22,6 @@ export function listExtraSwitchPorts(view: ZoneView, routerPort: string): Logica
 export function deleteExtraSwitchPortFix(zone: string, name: string): Fix {
   return {
     ...nbctlFix(zone, ["--if-exists", "lsp-del", name]),
-    condition: "this switch port is the leftover",
+    condition: "this switch port is no longer needed",
   };
 }

@@ -12,8 +12,8 @@ import {
 import type { FleetState, LoadedZone } from "#core/state/fleet-state";
 
 /**
- * An IC database that is missing rows, even though a zone previously copied those rows from the IC database.
- * Either the wrong database is configured, or the database was recreated.
+ * An IC database that no longer contains rows that a zone copied earlier. Either the wrong database is
+ * configured, or the database was recreated.
  */
 interface ForeignIcDatabase {
   readonly zone: LoadedZone;

@@ -36,8 +36,8 @@ export function findCommonNetwork(view: ZoneView, transitSwitch: string, family:
 }
 
 /**
- * Suggests an address in `network` that no other port uses, that no other zone has reserved, and that Incus has
- * not allocated. Returns null if there is no such address.
+ * Suggests a free address in `network`. An address is free unless it is used by another port, reserved by
+ * another zone or allocated by Incus. Returns null if there is no free address.
  */
 export function suggestFreeAddress(view: ZoneView, port: PortBinding, network: Prefix): string | null {
   const { transit_switch: transitSwitch, logical_port: name } = port;
@@ -58,7 +58,10 @@ export function suggestFreeAddress(view: ZoneView, port: PortBinding, network: P
   return free ? formatPrefix(free) : null;
 }
 
-/** Returns the `ovn-nbctl` commands that change one element of a router port's `networks`, and keep the others. */
+/**
+ * Returns the `ovn-nbctl` commands that change one element of a router port's `networks` column. The other
+ * elements are left unchanged.
+ */
 export function buildNetworkCommands(port: string, added: string, removed?: string): string[][] {
   const build = (verb: string, network: string) => [
     verb,

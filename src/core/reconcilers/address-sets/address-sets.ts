@@ -1,6 +1,7 @@
 /**
- * Advertises SB address sets to IC-SB if they have the `ic-adv` option, and learns the address sets of other
- * zones. Learned sets with the same name are merged into one NB set. Work keys are set names.
+ * Advertises SB address sets that have the `ic-adv` option to IC-SB, and learns the address sets of other
+ * zones. Learned sets with the same name are merged into one NB set. Each work key is the name of an address
+ * set.
  */
 import type { RowRef, ZoneView } from "#core/model/index";
 import {
@@ -204,7 +205,10 @@ function conflictsWithGeneratedSet(
 
 const MAX_LISTED_ELEMENTS = 3;
 
-/** Returns the elements to learn from another zone's set. Strict mode removes invalid elements. */
+/**
+ * Returns the elements to learn from another zone's address set. In strict mode, invalid elements are
+ * omitted.
+ */
 function filterValidElements(
   view: ZoneView,
   plan: Plan,

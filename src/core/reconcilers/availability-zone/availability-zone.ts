@@ -19,8 +19,8 @@ export const availabilityZoneReconciler: Reconciler = {
     nb: { NB_Global: () => ALL_KEYS },
     icSb: {
       Availability_Zone: () => ALL_KEYS,
-      // Changes to these tables need no action. The empty watches make the reconciler wait until the tables
-      // are fully replicated before it deletes or renames the zone.
+      // Changes to these tables need no action. The watches are empty. They only ensure that the reconciler
+      // does not delete or rename the zone until the tables are fully replicated.
       ...Object.fromEntries(ZONE_OWNED_TABLES.map((table) => [table, () => []])),
     },
   },

@@ -66,8 +66,8 @@ export function findFormerZone(view: ZoneView): FormerZone | null {
 }
 
 /**
- * Returns those transit ports of a local router that are registered under another Availability_Zone row. The
- * router keeps learning routes through these ports.
+ * Returns a local router's transit ports, but only those that are registered under another Availability_Zone
+ * row. The router continues to learn routes through these ports.
  */
 export const listFormerZonePorts = memoizePerPass(
   (view: ZoneView, router: LogicalRouter, transitSwitch: string): readonly TransitPort[] => {
@@ -99,7 +99,7 @@ export function describeFormerZone(view: ZoneView, { row, gateways, ports }: For
   };
 }
 
-/** Returns the suggested fix as advice and a command line. */
+/** Returns the suggested fix, which consists of an explanation and a command line. */
 export function suggestFormerZoneFix(
   view: ZoneView,
   row: AvailabilityZone,

@@ -96,7 +96,7 @@ function findEncapProblem(view: ZoneView, encap: TunnelEndpoint): EncapProblem |
   if (other === undefined) return null;
   return {
     reason: "encap-ip-taken",
-    text: `is already used by gateway ${other.gateway_name} (the same address, written differently)`,
+    text: `is already used by gateway ${other.gateway_name} (in a different notation)`,
     decidedBy: { database: "icSb", table: "Encap", uuid: other._uuid, name: other.ip },
   };
 }

@@ -1,6 +1,6 @@
 /**
- * Registers local chassis with `is-interconn` as IC-SB gateways, and creates SB chassis with `is-remote` for
- * the gateways of other zones. Work keys are chassis or gateway names.
+ * Registers local chassis as IC-SB gateways if they have `is-interconn` set. Also creates an SB chassis with
+ * `is-remote` set for each gateway in another zone. Work keys are chassis or gateway names.
  */
 import type { RowRef, ZoneView } from "#core/model/index";
 import { isOptionChanged, isTrue, oldAndNewRows, STRICT_OPTION } from "#core/model/index";
@@ -108,8 +108,8 @@ function shouldReclaim(view: ZoneView, plan: Plan, gateway: Gateway): boolean {
 }
 
 /**
- * Takes a chassis that represents a remote gateway, and returns the gateways that count toward the same
- * per-zone quota. When the quota is applied, gateways that already have an SB chassis have priority.
+ * Takes the chassis of a remote gateway, and returns all gateways that count toward the same zone's quota.
+ * When the quota is applied, gateways that already have an SB chassis have priority.
  */
 function listQuotaCompetitors(view: ZoneView, { name }: Chassis): readonly Gateway[] {
   const gateway = view.icSbIndexes.gatewayByName.get(name);

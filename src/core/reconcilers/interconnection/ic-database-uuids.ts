@@ -1,6 +1,6 @@
 /**
- * Records the UUIDs of the IC databases in NB, so that the controller can distinguish a recreated database
- * from a database whose rows were deleted. Each reconciler has one work item.
+ * Records the UUIDs of the IC databases in NB. The controller uses the UUIDs to distinguish a recreated
+ * database from a database whose rows were deleted. Each reconciler has one work item.
  */
 import type { ZoneView } from "#core/model/index";
 import { IC_NB_UUID_KEY, IC_SB_UUID_KEY } from "#core/model/index";

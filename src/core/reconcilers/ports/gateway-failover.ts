@@ -95,7 +95,10 @@ export const newGatewayReconciler: FailoverReconciler = {
   },
 };
 
-/** The row to update when a port moves to another gateway, and the row that determines the new gateway. */
+/**
+ * The two rows that are involved when a port moves to another gateway. One row determines the new gateway,
+ * and the other row must be updated.
+ */
 type PortLocation =
   | { readonly kind: "local"; readonly row: IcPortBinding; readonly redirect: PortBinding }
   | { readonly kind: "remote"; readonly row: PortBinding; readonly chassis: Chassis | null };
@@ -148,7 +151,7 @@ export function findRemoteChassis(view: ZoneView, binding: IcPortBinding): Chass
   return chassis === undefined || isRemoteChassis(chassis) ? chassis : null;
 }
 
-/** Returns the IC-SB Port_Binding columns that publish the chassis of an SB binding. */
+/** Returns the IC-SB Port_Binding columns that identify an SB binding's chassis to other zones. */
 export function getGatewayColumns(
   view: ZoneView,
   bound: PortBinding | undefined,
@@ -174,7 +177,10 @@ export function findPeerRouterId(view: ZoneView, southbound: PortBinding): strin
   return peer && findRouterIdByDatapath(view, peer.datapath);
 }
 
-/** Returns the name of the router port for a `cr-` binding, and the binding's own name otherwise. */
+/**
+ * Returns the router port's name if the binding is a `cr-` (chassisredirect) binding. Otherwise returns the
+ * binding's own name.
+ */
 export function stripRedirectPrefix({ logical_port: name }: PortBinding): string {
   return name.startsWith("cr-") ? name.slice(3) : name;
 }

@@ -22,9 +22,7 @@ export interface IcPortSpec {
 }
 
 interface BindingOwnership {
-  /**
-   * Whether the controller that holds the IC-SB lock writes the row, regardless of which zone owns the row.
-   */
+  /** Whether the row is written by the holder of the IC-SB lock, regardless of which zone owns the row. */
   readonly leader: boolean;
 }
 

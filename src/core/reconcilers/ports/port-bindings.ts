@@ -83,9 +83,9 @@ export const portBindingReconciler: Reconciler = {
         ...findContendedTransitSwitch(view, change).flatMap((name) => keysForTransitSwitch(view, name)),
       ],
       Logical_Switch: keysForChangedSwitch,
-      // Adding or deleting a router affects its ports, because the controller uses the router to recognize
-      // ports that are registered under this zone's former name. Disabling a router also affects its ports,
-      // because the controller does not report misconfigured ports on a disabled router.
+      // Adding or deleting a router affects its ports, because the router identifies ports that are still
+      // registered under this zone's former name. Disabling a router also affects its ports, because
+      // configuration mistakes are not reported for the ports of a disabled router.
       Logical_Router: (change, view) =>
         change.old === null || change.new === null || isColumnChanged(change, "enabled")
           ? oldAndNewRows(change).flatMap(({ _uuid }) =>

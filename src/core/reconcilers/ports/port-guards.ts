@@ -1,4 +1,7 @@
-/** The port quota, and name conflict checks for ports that come from other zones or from IC-NB. */
+/**
+ * The port quota and the checks for port name conflicts. The name checks apply to ports from other zones or
+ * from IC-NB.
+ */
 import type { RowRef, ZoneView } from "#core/model/index";
 import { isIcNbManagedPort, routerPortRef, switchPortRef } from "#core/model/index";
 import type { Plan } from "#core/reconcile/index";

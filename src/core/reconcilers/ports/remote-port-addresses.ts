@@ -60,7 +60,7 @@ export function checkPortAddress(
   const diagnostic = {
     reason: "port-address-taken",
     text:
-      `remote port ${binding.logical_port} on ${binding.transit_switch} has the same address ${address} as local port ${port.name}` +
+      `remote port ${binding.logical_port} on ${binding.transit_switch} has the same address (${address}) as local port ${port.name}` +
       (shouldReject
         ? " and is ignored"
         : `: change one of them (NB_Global.options:${ADDRESS_CHECK_OPTION}=true rejects such ports)`),
@@ -109,8 +109,8 @@ export function findRemotePortsByAddress(view: ZoneView, addresses: readonly str
 }
 
 /**
- * Returns the names of the remote ports that share an address with one of the given ports or with the peer
- * router port of such a port.
+ * Returns the names of the remote ports that share an address with any of the given switch ports or their
+ * peer router ports.
  */
 export function findRemotePortsSharingAddress(view: ZoneView, ports: readonly LogicalSwitchPort[]): string[] {
   const addresses = ports.flatMap((port) => {

@@ -119,8 +119,8 @@ function checkRemotePort(
 
 const REQUESTED_ENCAP_OPTION = "requested-encap-ip";
 /**
- * The marker key for a port's `requested-encap-ip` option. The marker shows that this controller, not the
- * CMS, set the option.
+ * The key of a marker that records who set a port's `requested-encap-ip` option. If the marker is present,
+ * the option was set by this controller rather than by the CMS.
  */
 const ENCAP_MARKER_KEY = "ic-encap-ip";
 
@@ -146,7 +146,8 @@ function getEncapMapKeys(
 /** Binds a remote port to its gateway's chassis, unless the CMS has set `requested-chassis`. */
 function planChassis(view: ZoneView, plan: Plan, port: LogicalSwitchPort, binding: IcPortBinding): void {
   const southbound = view.sbIndexes.portByName.get(port.name);
-  // Until northd sets the type to `remote`, an SB binding with this name belongs to a different port.
+  // An SB binding with this name belongs to a different port until northd sets the binding's type to
+  // `remote`.
   if (southbound?.type !== "remote" || port.options.has("requested-chassis")) return;
   const chassis = findRemoteChassis(view, binding);
   if (!chassis && binding.gateway !== "") reportMissingGateway(plan, binding, chassis === null);

@@ -42,8 +42,8 @@ export function listLocalPortAddresses({ type, addresses }: RowOf<"nb", "Logical
 }
 
 /**
- * Most ports on transit switches are remote. Selecting them by type avoids a condition change, and thus a
- * table scan on the server, for each new port.
+ * Most ports on transit switches are remote. Because these ports are selected by type, a new port does not
+ * change the monitor condition. Each change to the condition would cause a table scan on the server.
  */
 const remotePortSelector: RowSelector = { column: "type", value: "remote", port: null };
 
@@ -134,8 +134,8 @@ const sbPortBindingCondition: MonitorCondition = {
     ),
     ...Array.from(listMonitoredPorts(view), (port) => selectBinding(port, port)),
     // Also select SB bindings that have the same name as an IC port, because such a binding prevents the
-    // creation of the local port. Until NB has been read, this zone's own IC ports are included too, because
-    // gateway failover needs their peers.
+    // creation of the local port. Until NB has been read, this also applies to this zone's own IC ports,
+    // because gateway failover needs the peers of those ports.
     ...listPendingIcPortNames(view).flatMap((port) => selectPortBindings(view, port)),
   ],
 };

@@ -158,7 +158,8 @@ function planSwitchPort(view: ZoneView, plan: Plan, name: string, requested: Res
   const logicalSwitch = wanted && findSwitchForTransitSwitch(view, wanted.transitSwitch.name);
   const sameNamePort = view.nbIndexes.switchPortByName.get(name);
   if (wanted !== undefined && sameNamePort !== undefined && !existing.includes(sameNamePort)) {
-    // A controller without support for Transit_Switch_Port created this port as an ordinary remote port.
+    // This port was created as an ordinary remote port by a controller that does not support
+    // Transit_Switch_Port.
     if (sameNamePort.type === "remote" && logicalSwitch?.ports.includes(sameNamePort._uuid))
       existing.push(sameNamePort);
     else {

@@ -1,7 +1,7 @@
 /**
- * Advertises routes in IC-SB for the routers that are attached to transit switches: static routes, connected
- * networks, VIPs and dynamic routes. A work key consists of a transit switch and a canonical prefix, and
- * covers every router that has that prefix.
+ * Advertises the routes of attached routers in IC-SB. A router is attached if it has a port on a transit
+ * switch. Routes come from static routes, connected networks, VIPs and dynamic routes. A work key consists of
+ * a transit switch and a canonical prefix, and covers every router that has that prefix.
  */
 import type { Uuid } from "ovsdb-client-ts";
 import type { ChangeBatchContext, RowChange, ZoneView } from "#core/model/index";
@@ -422,7 +422,7 @@ function keysForRouterPort(
   router: LogicalRouter,
   port: LogicalRouterPort,
 ): (string | Iterable<string>)[] {
-  // `keysForRouter` also covers the port's networks if the port stops being a transit port.
+  // If the port is no longer a transit port, its networks are also covered by `keysForRouter`.
   if (hasRegisteredPeer(view, port)) return [keysForRouter(view, router._uuid)];
   return keysForPrefixes(view, router._uuid, port.networks.map(prefixKey));
 }

@@ -201,8 +201,8 @@ const keysForSwitch = memoizePerPass((view: ZoneView, uuid: Uuid, transitSwitch:
 );
 
 /**
- * If the router is no longer attached to a transit switch, returns the work keys of the routes on that
- * switch. `keysForRouter` omits these keys.
+ * Returns the work keys of the routes on a transit switch if the router is no longer attached to that switch.
+ * `keysForRouter` omits these keys.
  */
 function keysForDetachedSwitch(view: ZoneView, uuid: Uuid, transitSwitch: string): Iterable<string>[] {
   const isOn = view.icSbIndexes.portByRouterAndSwitch.has(joinKey(uuid, transitSwitch));

@@ -38,7 +38,7 @@ export const learnedRouteReconciler: Reconciler = {
   writes: ["nb"],
   dependsOnLeader: false,
   independent: true,
-  // Replicating 100,000 routes takes seconds, so learning starts with the rows that have arrived.
+  // Replicating 100,000 routes takes seconds, so start learning routes before all rows have arrived.
   partialTables: ["icSb.Route"],
   watches: LEARNED_ROUTE_WATCHES,
   formatKey(key, view) {
@@ -56,7 +56,8 @@ export const learnedRouteReconciler: Reconciler = {
     const [uuid = "", network = ""] = splitKey(key);
     const router = view.nb.Logical_Router.get(uuid);
     if (router === undefined) return;
-    // The route quota ranks all routes of a zone, so wait until the Route table is fully replicated.
+    // The route quota is applied by ranking all of a zone's routes, so wait until the Route table is fully
+    // replicated.
     if (ROUTE_QUOTA.isSet(view) && view.incompleteTables.has("icSb.Route")) {
       plan.waitForRows();
       return;
@@ -114,7 +115,8 @@ export function findStaticRoutesTo(view: ZoneView, router: LogicalRouter, networ
   const own: LogicalRouterStaticRoute[] = [];
   for (const route of STATIC_ROUTES_BY_NETWORK.find(view, router, network)) {
     if (isLearnedRoute(route)) learned.push(route);
-    // A route whose `ic-learned-route` is not a UUID is advertised, but does not suppress learning.
+    // If a static route's `ic-learned-route` value is not a UUID, the route is advertised but does not
+    // prevent other routes from being learned.
     else if (!route.external_ids.has("ic-learned-route")) own.push(route);
   }
   return { learned, own };
@@ -185,8 +187,8 @@ export function listLearningPorts(
 }
 
 /**
- * Checks for the common case in which there is at most one learned route and that route is already correct.
- * This check takes half as long as calling `reconcileRows`.
+ * Checks for the common case: there is at most one learned route, and it is already correct. This check takes
+ * half as long as calling `reconcileRows`.
  */
 function isUpToDate(
   view: ZoneView,
@@ -285,8 +287,8 @@ function reportMisconfiguration(
 }
 
 /**
- * Reports a learned route whose next hop is the learning router itself. As in OVN, the router still learns
- * such a route.
+ * Reports a learned route whose next hop is the router's own address. As in OVN, the router learns the route
+ * anyway.
  */
 function warnOfOwnNexthop(view: ZoneView, plan: Plan, port: TransitPort, route: Route): void {
   const nexthop = plan.finding === null ? null : parseNexthop(route.nexthop);

@@ -1,4 +1,4 @@
-/** Finds the routes that routers could advertise, and their source rows. */
+/** Finds the routes that routers could advertise, together with the source row of each route. */
 import { compareAtoms } from "ovsdb-client-ts";
 import type { RowRef, TransitPort, ZoneView } from "#core/model/index";
 import {
@@ -57,9 +57,9 @@ export function listRouteCandidates(view: ZoneView, transitSwitch: string, text:
     if (prefixKey(row.ip_prefix) !== text) continue;
     for (const port of getPorts(router)) found.push(createDynamicCandidates(view, row, port));
   }
-  // Load balancers with the same VIP yield the same route, and OVN's ovn-ic may have recorded any of those
-  // load balancers in the IC-SB row. Prefer the recorded load balancer, so that replacing ovn-ic with this
-  // controller does not cause a write.
+  // Load balancers with the same VIP produce the same route. OVN's ovn-ic may have recorded any one of them
+  // in the IC-SB row. Prefer the recorded load balancer, so that the row is not rewritten when this
+  // controller replaces ovn-ic.
   const isCurrent = ({ kind, source }: RouteCandidate) =>
     kind === "loadbalancer" &&
     findIcRoutesOnSwitch(view, transitSwitch, networkKey(text)).some(
@@ -76,8 +76,8 @@ export function listRouteCandidates(view: ZoneView, transitSwitch: string, text:
 }
 
 /**
- * Returns a key that identifies the IC-SB row for a route that could be advertised. If several such routes
- * have the same key, the first is advertised.
+ * Returns a key that identifies the IC-SB row for a candidate route. If several candidates have the same key,
+ * only the first is advertised.
  */
 export function getIcRouteKey({ routeTable }: RouteCandidate, nexthop: string): string {
   return joinKey(routeTable, nexthop);
@@ -139,7 +139,8 @@ function staticRouteRef(route: LogicalRouterStaticRoute): RowRef {
 }
 
 /**
- * Creates candidates for a connected network in the main route table and in the transit port's route table.
+ * Creates the candidate routes for a connected network. The candidates go in the main route table and in the
+ * transit port's route table.
  */
 function createConnectedCandidates(
   view: ZoneView,

@@ -19,8 +19,8 @@ import {
 /** Returns the indexes that are used only by the code in this directory. */
 export const getRouteIndexes = defineIndexes(({ nb, icSb }) => ({
   /**
-   * Indexes each router port by the route safety checks that are enabled on the port. Few ports have a check
-   * enabled, but each check affects all routes of the port's router.
+   * Indexes router ports by their enabled route safety checks. Few ports have a check enabled, but each check
+   * affects all routes of the port's router.
    */
   nbRouterPortByGuard: nb.Logical_Router_Port.indexBy("guard", (row) =>
     [...row.options.keys()].filter((key) => key.startsWith("ic-route-learn-")),
@@ -31,8 +31,8 @@ export const getRouteIndexes = defineIndexes(({ nb, icSb }) => ({
 
 /**
  * Selects all static routes, but only after the initial NB dump has arrived. The monitor condition for IC-SB
- * routes depends on that dump. Without the static routes, the dump is small. The NB and IC-SB servers can
- * then send their routes (up to 100,000 each) in parallel.
+ * routes cannot be computed without that dump, and omitting the static routes keeps the dump small.
+ * Afterwards, the NB and IC-SB servers can send their routes (up to 100,000 each) in parallel.
  */
 const nbStaticRouteCondition: MonitorCondition = {
   database: "nb",

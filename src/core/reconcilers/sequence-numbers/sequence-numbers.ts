@@ -32,9 +32,8 @@ export const sequenceNumberReconciler: Reconciler = {
     const wanted = icNbGlobal.nb_ic_cfg;
     if (view.confirmedNbIcCfg !== wanted) return;
     const why = `sequence-numbers: IC_NB_Global.nb_ic_cfg is ${wanted}`;
-    // If all other zones have already acknowledged the requested value, a zone that joined later does not
-    // need to acknowledge it. If a zone's `nb_ic_cfg` is higher than the requested value, the zone must reset
-    // `nb_ic_cfg`.
+    // A zone that joined after all other zones had acknowledged the requested value does not need to
+    // acknowledge that value. A zone must reset its `nb_ic_cfg` if it is higher than the requested value.
     if (zone.nb_ic_cfg !== wanted && (icSbGlobal.nb_ic_cfg !== wanted || zone.nb_ic_cfg > wanted)) {
       updateRow(view, plan, "icSb", "Availability_Zone", zone, { columns: { nb_ic_cfg: wanted }, why });
       return;

@@ -34,8 +34,8 @@ const KNOWN_OPTIONS = ["interval", "timeout", "success_count", "failure_count"];
 const ZONE_OPTION = "az-name";
 
 /**
- * Checks the service monitors that other zones have requested. Returns the monitors that pass all checks and
- * reports the rest.
+ * Checks the service monitors that other zones have requested. Returns the monitors that pass all checks. The
+ * rejected monitors are reported.
  */
 export function filterAcceptedMonitors(
   view: ZoneView,

@@ -87,7 +87,7 @@ export const serviceMonitorReconciler: Reconciler = {
     },
     icSb: {
       // Service monitors refer to zones by name. If another client renames this zone's Availability_Zone row,
-      // the zone keeps using its configured name until a different row takes the configured name.
+      // the zone continues to use its configured name, unless a different row now has that name.
       Availability_Zone: (change, view) => {
         const isOwnZone = ({ _uuid, name }: AvailabilityZone) =>
           _uuid === view.zone || name === view.identity.name;
@@ -121,9 +121,9 @@ export const serviceMonitorReconciler: Reconciler = {
 };
 
 /**
- * Checks whether a port's service monitors must wait for replication. The port's own rows must always be
- * replicated first. If the requesting zone exceeds the monitor limit, the rows of all other ports must be
- * replicated too.
+ * Checks whether a port's service monitors must wait for rows to be replicated. The monitors always wait for
+ * the port's own rows. If the requesting zone exceeds the monitor limit, they also wait for the rows of all
+ * other ports.
  */
 function isWaitingForPorts(view: ZoneView, port: string): boolean {
   if (view.pendingPorts.size === 0) return false;
@@ -198,7 +198,10 @@ function isSameMonitor({ old, new: now }: RowChange<IcServiceMonitor>): boolean 
   );
 }
 
-/** Publishes northd's monitor of a remote backend in IC-SB, and copies the status back to SB. */
+/**
+ * Copies a service monitor that northd created for a remote backend to IC-SB, and copies the monitor's status
+ * back to SB.
+ */
 function planPush(view: ZoneView, plan: Plan, target: string, key: string, mac: string): void {
   const name = view.zoneName;
   const requests = [...getMonitorIndexes(view).sbMonitorByKey.find(key)].filter(

@@ -5,21 +5,21 @@ import { isColumnChanged, isPortLinkChanged, memoizePerPass, oldAndNewRows } fro
 import type { ConditionWatches } from "#core/reconcile/index";
 import type { LogicalSwitchPort } from "#core/schema/nb";
 
-/** Builds conditions that select the rows in which the given column has one of the given values. */
+/** Builds conditions that match a column against a list of values. */
 export function matchAnyOf(column: string, values: Iterable<string>): Condition[] {
   return [...new Set(values)].sort().map((value) => [column, "==", value]);
 }
 
-/** The watches that are used by monitor conditions that depend on the zone's identity. */
+/** The watches for any monitor condition that depends on the zone's identity. */
 export const identityWatches: Pick<ConditionWatches, "nb" | "icSb"> = {
   nb: { NB_Global: (change) => isColumnChanged(change, "name") },
   icSb: { Availability_Zone: () => true },
 };
 
 /**
- * Returns a list that contains the UUID of this zone's Availability_Zone row. If the zone has no current row
- * but has a former row that is about to be deleted, the former row is used. If the zone has neither row, the
- * list is empty.
+ * Returns a list that contains the UUID of this zone's Availability_Zone row. If the zone has no current row,
+ * the list contains the UUID of its former row, which is about to be deleted. If there is no former row
+ * either, the list is empty.
  */
 export function listOwnZoneUuids(view: ZoneView): string[] {
   const uuid = view.zone ?? view.identity.retired;

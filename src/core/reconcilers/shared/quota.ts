@@ -35,9 +35,9 @@ export interface QuotaSpec<R extends ZoneRow> {
 }
 
 /**
- * Creates a function that converts a quota's row lists to lists of work keys. Many changes in one batch can
- * yield the same row list. The function then returns the same key list each time, so that the key list is
- * iterated only once.
+ * Creates a function that converts a list of rows from a quota to a list of work keys. Many changes in one
+ * batch can produce the same list of rows. In that case, the function returns the same list of keys each
+ * time, so that the keys are iterated only once.
  */
 export function createKeyListMapper<R>(getKeys: (view: ZoneView, row: R) => readonly string[]) {
   const getKeyList = memoizePerPass((view: ZoneView, rows: readonly R[]) =>
@@ -96,8 +96,8 @@ export class Quota<R extends ZoneRow> {
   }
 
   /**
-   * Returns the rows that may now fit within the limit. Used when `row` is no longer imported but still
-   * exists in IC-SB.
+   * Returns the rows that may now fit within the limit. This is called when `row` is no longer imported but
+   * still exists in IC-SB.
    */
   findReplacements(view: ZoneView, row: R | undefined, { size }: ChangeBatchContext): readonly R[] {
     if (row === undefined || !this.#mayExceed(view, row.availability_zone)) return [];
@@ -137,9 +137,9 @@ export class Quota<R extends ZoneRow> {
   }
 
   /**
-   * Lists the rows that must be rechecked against the limit after a batch of changes. The list includes the
-   * rows that fit within the limit but are not yet imported. It also includes the imported rows that are near
-   * the limit in priority order. Each change moves a row by at most one position in that order.
+   * Lists the rows that must be rechecked against the limit after a batch of changes. Rows are ranked by
+   * priority, and each change moves a row by at most one rank. The list includes the imported rows whose rank
+   * is near the limit. It also includes the rows that fit within the limit but are not yet imported.
    *
    * Imported rows are included because one router may have learned a route while another router has not.
    */
@@ -186,7 +186,7 @@ export class Quota<R extends ZoneRow> {
       reason: `too-many-${resource}`,
       // The message omits the actual count, because the log suppresses repeated messages only if their text
       // is identical.
-      text: `zone ${name} has more ${resource} than NB_Global.options:${this.option}=${view.options.get(this.option)} allows: ignoring the newest ${resource}`,
+      text: `zone ${name} has too many ${resource} (NB_Global.options:${this.option}=${view.options.get(this.option)}): ignoring the newest ${resource}`,
       subject,
       decidedBy: zoneOptionRef(view, this.option),
     };

@@ -3,15 +3,15 @@ import type { DecidingRow, PrefixFilter, ReasonCode, ZoneView } from "#core/mode
 import { nbGlobalRef, parseOptionNumber } from "#core/model/index";
 import type { Plan } from "#core/reconcile/index";
 
-/** The reason for rejecting an object, and the row and option that caused it. */
+/** The reason why an object was rejected, together with the row and option that caused the rejection. */
 export interface Rejection {
   readonly reason: ReasonCode;
   readonly decidedBy?: DecidingRow;
 }
 
 /**
- * The maximum length of an option value when the value is quoted to explain a deletion. The limit is needed
- * because a prefix list may have thousands of entries.
+ * The maximum length of an option value in a message that explains a deletion. The limit is needed because a
+ * prefix list may have thousands of entries.
  */
 const MAX_VALUE_LENGTH = 80;
 
@@ -32,7 +32,7 @@ export function describeRejection({ reason, decidedBy }: Rejection): string {
 /** A receiver of warnings, usually a plan. */
 export type WarningSink = Pick<Plan, "warn">;
 
-/** Discards warnings, for callers that need only the result of a rule. */
+/** Discards warnings. Use this if only the result of a rule is needed. */
 export const DISCARD_WARNINGS: WarningSink = { warn: () => {} };
 
 /**

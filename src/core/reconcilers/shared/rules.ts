@@ -7,7 +7,7 @@ export interface RejectionRule<C> {
   readonly name: string;
   /** Returns a rejection, or null if the rule passes. */
   readonly check: (context: C) => Rejection | null;
-  /** Returns all rejections in order, for a rule that can fail for several independent reasons. */
+  /** Returns all rejections in order. This is used by rules that can fail for several independent reasons. */
   readonly checkAll?: (context: C) => readonly Rejection[];
 }
 

@@ -1,8 +1,8 @@
 /**
- * Fuzzes database rows. Every query must handle any valid row, and rows that violate the schema must be
- * rejected or harmless.
+ * Fuzzes database rows. Every query must handle any valid row. Rows that violate the schema must either be
+ * rejected or cause no harm.
  *
- * `OVSDB_TEST_SEED` selects the generated fleets and `OVSDB_TEST_WORLDS` sets their number.
+ * `OVSDB_TEST_SEED` selects the generated fleets, and `OVSDB_TEST_WORLDS` sets the number of fleets.
  */
 import type { JsonObject, JsonValue } from "ovsdb-client-ts";
 import { isJsonObject, ProtocolError } from "ovsdb-client-ts";

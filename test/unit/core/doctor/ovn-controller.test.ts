@@ -1,4 +1,5 @@
-// Tests that `doctor` and `route explain` evaluate a zone based on its rows and on which controller it runs.
+// Tests that `doctor` and `route explain` take into account both a zone's rows and the controller that the
+// zone runs.
 import { expect, test } from "vitest";
 import { formatRouteVerdict } from "#commands/shared/format/route-explanation";
 import { DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
@@ -117,7 +118,7 @@ test("attributes a route with a link-local next hop to its router, and does not 
 });
 
 test.each([
-  ["23.03.1", "NB_Global . options:ic-route-blacklist=10.0.2.0/24", /neither to advertise nor to learn/],
+  ["23.03.1", "NB_Global . options:ic-route-blacklist=10.0.2.0/24", /does not need to advertise or learn/],
   ["26.03.1", "Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.2.0/24", /^$/],
   ["unknown", "Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.2.0/24", /OVN 26.03 or later/],
 ])("for overlapping networks under OVN release %s, suggests setting %s", (release, setting, condition) => {

@@ -8,7 +8,10 @@ import { mergeRows, twoZones } from "../reconcilers/support/table-tests.ts";
 
 type StaticRoute = FixtureRow<"nb", "Logical_Router_Static_Route">;
 
-/** The common prefix of next hop addresses. The route's index is appended. */
+/**
+ * The prefix that all next hop addresses share. Each address consists of this prefix followed by the route's
+ * index.
+ */
 const NETWORK = "169.254.1.10";
 
 /**

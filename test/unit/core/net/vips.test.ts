@@ -3,8 +3,8 @@ import { formatPrefix } from "#core/net/prefix";
 import { listVipPrefixes, parseVip } from "#core/net/vips";
 
 /**
- * Sample Load_Balancer.vips keys, each with the result of parsing the key in northd. OVN 23.03.1 and 26.03.1
- * parse these keys identically.
+ * Examples of Load_Balancer.vips keys. Each example includes the result that northd produces when it parses
+ * the key. OVN 23.03.1 and 26.03.1 parse these keys identically.
  */
 const KEYS: readonly (readonly [string, string | null])[] = [
   ["10.0.0.1", "10.0.0.1/32"],

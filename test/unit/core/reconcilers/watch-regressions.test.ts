@@ -487,8 +487,8 @@ describe("rows that are already imported are enqueued when they cross a limit", 
   const limited = twoZones({ "ic-max-ports": "1", "ic-max-routes": "1" });
   const learnedFrom = (route: string) => ({ "ic-learned-route": fixtureUuid("icSb", "Route", route) });
   /**
-   * az2 advertises r2 and then r3. Router lr2 has learned r3. It also has static route s2, which has the same
-   * prefix as r2.
+   * az2 advertises routes r2 and r3, in that order. Router lr2 has learned r3. Router lr2 also has static
+   * route s2, which has the same prefix as r2.
    */
   const routes = (s2: Record<string, string>): FixtureRows =>
     mergeRows(limited, attachedRouter, icRows, {

@@ -5,7 +5,7 @@ import type { CommitOutcome, PlannedTransaction } from "#core/reconcile/work-ite
 import { Scheduler } from "#core/scheduler/scheduler";
 import { MemoryZone } from "#test/harness/memory/memory-zone";
 
-/** A test reconciler. Each of its work items keeps planning one write until that write is committed. */
+/** A test reconciler. Each work item plans the same write repeatedly until that write is committed. */
 export class ScriptedReconciler {
   /** Keys of the items with a pending IC-SB write. */
   readonly wanted = new Set<string>();
@@ -90,7 +90,7 @@ export function start(...wanted: string[]): void {
 
 /**
  * Completes transactions until the scheduler is idle, and returns the keys of the committed work items. A
- * transaction is rejected if it contains any key listed in `bad`.
+ * transaction is rejected if it contains a work item whose key is listed in `bad`.
  */
 export function runUntilIdle(bad: ReadonlySet<string>, now = 0): string[] {
   const committed: string[] = [];

@@ -45,8 +45,8 @@ describe("invalid files", () => {
       .toString("utf8")
       .split("\n");
   test.each<[what: string, message: RegExp, bytes: () => Promise<Buffer>]>([
-    ["an empty file", /not a snapshot, or truncated/, async () => Buffer.alloc(0)],
-    ["plain text", /not a snapshot, or truncated/, async () => Buffer.from("OVSDB JSON 12 abc\n{}")],
+    ["an empty file", /file is truncated or is not a snapshot/, async () => Buffer.alloc(0)],
+    ["plain text", /file is truncated or is not a snapshot/, async () => Buffer.from("OVSDB JSON 12 abc\n{}")],
     ["gzipped text", /invalid snapshot/, () => compress("hello\n")],
     [
       "a truncated file",

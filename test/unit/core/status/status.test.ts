@@ -125,7 +125,10 @@ test("zones that exchange no routes are degraded, and healthy once they have sta
   expect(getStatus(fixture.dumps).zones).toMatchObject([healthy, healthy]);
 });
 
-/** Returns a fixture in which az2 has the given options, and az2's route has been withdrawn from az1. */
+/**
+ * Returns a fixture in which az2 has the given options and az1 no longer has the route that it learned from
+ * az2.
+ */
 function withdrawAz2(options: Record<string, string>): FleetFixture {
   return new FleetFixture()
     .set("az2.nb", "NB_Global", "az2", { options: { "ic-route-learn": "true", ...options } })

@@ -56,8 +56,8 @@ export function runTrace(
 }
 
 /**
- * Formats the verdict and the reasons why a packet may be dropped on each path. `-` means that there is no
- * such reason, and `?` marks an uncertain reason.
+ * Formats the verdict and, for each path, the reasons why a packet may be dropped. `-` means that the path
+ * has no drop reason, and `?` marks an uncertain reason.
  */
 export function summarizeVerdict({ verdict, paths }: TraceDirection): string {
   const causes = paths.map(({ obstacles }) =>

@@ -73,9 +73,9 @@ export const destroy: CommandHandler = {
 };
 
 /**
- * Destroys a row. An existing row in a non-root table is only hidden from later commands, because the server
- * garbage-collects such rows when no references remain. If this transaction inserted the row, the insert is
- * cancelled, so the server rejects any reference to the row.
+ * Destroys a row. If the row already exists in a non-root table, the row is not deleted but is hidden from
+ * later commands. The server garbage-collects such rows when no references remain. If this transaction
+ * inserted the row, the insert is cancelled, and the server will reject any reference to the row.
  */
 function destroyRow({ txn, destroyed }: CommandContext, table: TableSchema, uuid: Uuid): void {
   if (table.isRoot || txn.isInserted(uuid)) txn.delete(table.name, uuid);

@@ -31,8 +31,7 @@ export const set: CommandHandler = {
 };
 
 /**
- * Monitors the columns that are assigned in `settings`.
- *
+ * Monitors the columns that appear in the assignments in `settings`.
  * @throws CommandError if a column is read-only.
  */
 export function monitorSettingColumns(

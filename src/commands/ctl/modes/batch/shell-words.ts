@@ -35,9 +35,7 @@ export function splitShellWords(text: string): string[] {
   return words;
 }
 
-/**
- * A segment of a word. It holds the segment's text without quotes, and the offset at which the segment ends.
- */
+/** A segment of a word. The object holds the segment's unquoted text and its end offset. */
 interface WordSegment {
   readonly value: string;
   readonly end: number;

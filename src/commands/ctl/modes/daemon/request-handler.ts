@@ -22,7 +22,7 @@ export interface CtlDaemonContext {
   readonly program: Program;
   readonly settings: CtlSettings;
   readonly daemon: Readonly<CtlDaemonSettings>;
-  /** The program's commands by name. */
+  /** The program's commands, keyed by name. */
   readonly commands: ReadonlyMap<string, Command>;
   readonly log: Logger;
   readonly environment: Environment;
@@ -139,8 +139,8 @@ export class DaemonRequestHandler {
   }
 
   /**
-   * Waits until the daemon is connected to the database. Fails if the daemon has never been connected,
-   * because in that case the database address is probably wrong.
+   * Waits until the daemon is connected to the database. Fails if the daemon has never connected
+   * successfully, because in that case the database address is probably wrong.
    */
   async #waitForConnection(line: LoadedCommandLine, signal: AbortSignal): Promise<void> {
     const { session } = this.#client;

@@ -45,8 +45,8 @@ function listEncapTypes({ icSb }: ZoneView, { encaps }: Gateway): string[] {
 }
 
 /**
- * Finds two active gateways on a datapath that are in different zones and whose only common encapsulation is
- * VXLAN.
+ * Finds two active gateways that have only VXLAN encapsulation in common. The gateways must be on the same
+ * datapath but in different zones.
  */
 function findVxlanPair(ic: ZoneView, datapath: string): readonly [Gateway, Gateway] | null {
   const names = new Set(ic.icSbIndexes.portBySwitch.find(datapath).map(({ gateway }) => gateway));

@@ -30,7 +30,8 @@ export const portOutsideNetwork = defineDiagnosticCheck({
     // This port may already be in the same subnet as most ports on the transit switch. In that case, another
     // zone's port has the wrong address.
     if (own.some((one) => networkKey(one) === networkKey(formatPrefix(network)))) return [];
-    // Keep the address if another port is in the same subnet, because the address may be in use.
+    // Keep the existing address if another port is in the same subnet, because traffic may still depend on
+    // this address.
     const shared = listOtherPorts(view, binding.transit_switch, binding.logical_port)
       .flatMap(({ address }) => address.split(" ").slice(1))
       .map((one) => networkKey(one));

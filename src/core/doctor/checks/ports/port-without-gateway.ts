@@ -26,9 +26,9 @@ export const portWithoutGateway = defineDiagnosticCheck({
 });
 
 /**
- * Returns null if assigning a gateway could affect traffic that currently works. This applies to traffic that
- * the router translates. It also applies to traffic to this zone's other ports on the transit switch, because
- * that traffic does not pass through a gateway yet.
+ * Returns null if assigning a gateway could affect traffic that currently works. Two kinds of traffic are at
+ * risk. The first is traffic that the router translates. The second is traffic to this zone's other ports on
+ * the transit switch, because such traffic does not pass through a gateway yet.
  */
 function buildAutomaticFix(zone: LoadedZone, port: LogicalRouterPort): Fix | null {
   const { nb, nbIndexes } = zone.view;

@@ -59,8 +59,9 @@ function findSwitchWithSubnet({ icSb, icNbIndexes }: ZoneView, port: LogicalRout
 }
 
 /**
- * Reattaches a port to `knownSwitch`. If no switch is known, uses an unused transit switch, which may have to
- * be created first. An unused switch that is intended for another subnet is not suggested.
+ * Builds the commands that reattach a port to `knownSwitch`. If no switch is known, the commands use an
+ * unused transit switch, which may have to be created first. An unused switch is not suggested if it is
+ * intended for another subnet.
  */
 function reattachFixes(
   { name: zone, view }: LoadedZone,

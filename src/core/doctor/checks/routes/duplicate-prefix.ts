@@ -36,8 +36,8 @@ export const duplicatePrefix: FleetCheck = {
 };
 
 /**
- * Checks whether an IC-SB route originates from a static route whose next hop is in another zone, and whether
- * that other zone advertises the same network. If so, both paths lead to the other zone.
+ * Checks whether an IC-SB route only forwards traffic to another zone that advertises the same network. Such
+ * a route originates from a static route with a next hop in the other zone, so both paths lead to that zone.
  */
 function leadsToAdvertiser(fleet: FleetState, route: Route, byZone: ReadonlyMap<string, Route>): boolean {
   if (route.origin !== "static" || byZone.size < 2) return false;

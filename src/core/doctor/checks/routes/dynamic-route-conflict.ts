@@ -18,7 +18,7 @@ const SUPPRESSED_DUPLICATES = defineRejectedRouteCheck({
   code: "IC0614",
   name: "dynamic-route-conflict",
   severity: "warning",
-  title: "a prefix is learned from both another zone and a routing protocol such as BGP",
+  title: "a prefix is learned from another zone and also from a routing protocol such as BGP",
   reasons: ["dynamic-route-wins"],
   because: () => "the router already learned this prefix from a routing protocol",
   fix: ({ example, decidedBy }, zone) => preferDynamicRouteFixes(zone, example.subject.uuid, decidedBy?.uuid),

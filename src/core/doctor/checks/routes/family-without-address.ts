@@ -6,7 +6,7 @@ export const familyWithoutAddress = defineRejectedRouteCheck({
   code: "IC0605",
   name: "family-without-address",
   severity: "warning",
-  title: "a transit switch port has no address in a route's IP family to use as the next hop",
+  title: "a transit switch port has no IPv4 or IPv6 address to use as a route's next hop",
   reasons: ["no-ipv4-address-on-port", "no-ipv6-address-on-port"],
   // The rejection is only temporary if the router port already has a suitable address, because the controller
   // is about to copy that address to IC-SB.

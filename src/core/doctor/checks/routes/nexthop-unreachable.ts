@@ -49,8 +49,8 @@ export const nexthopUnreachable: ZoneCheck = {
 };
 
 /**
- * Returns the name of a route's transit switch if it is certain that no port on the switch has the route's
- * next hop address. Otherwise returns null.
+ * Returns the name of a route's transit switch if the route's next hop definitely does not exist on that
+ * switch. Otherwise returns null.
  */
 function findSwitchMissingNexthop(
   fleet: FleetState,

@@ -65,7 +65,9 @@ export const routeLoop: ZoneCheck = {
   },
 };
 
-/** Lists the routes on the next-hop router that send a packet back to `route`. */
+/**
+ * Lists the routes on the next-hop router that send a packet back to the router where `route` is configured.
+ */
 function listReturnHops(
   fleet: FleetState,
   view: ZoneView,
@@ -85,8 +87,8 @@ function listReturnHops(
 }
 
 /**
- * Lists the routes that the next-hop router on a transit switch selects. Omits a route if a policy is certain
- * to override it.
+ * Lists the routes that are selected by the next-hop router on a transit switch. A route is omitted if a
+ * policy is certain to override it.
  */
 function listNextHops(
   { ic, zones }: FleetState,

@@ -35,7 +35,7 @@ export const routeTableWithoutLearned: ZoneCheck = {
         yield {
           zone,
           text:
-            `port ${port.name} uses route table ${table}, which lacks routes of router ${router.name} to other zones, ` +
+            `port ${port.name} uses route table ${table}, which lacks router ${router.name}'s routes to other zones, ` +
             `e.g. ${networkKey(example.ip_prefix)}`,
           rows: [subject, routerRef(router)],
           fix: [
@@ -51,8 +51,9 @@ export const routeTableWithoutLearned: ZoneCheck = {
 };
 
 /**
- * Finds a route to another zone that is missing from a route table. The route does not count as missing if
- * the table has its own route to the same network, or any route that sends the traffic to a transit switch.
+ * Finds a route that leads to another zone and is missing from a route table. The route does not count as
+ * missing if the table has its own route to the same network. Nor does it count as missing if any route in
+ * the table sends the traffic to a transit switch.
  */
 function findMissingRoute(view: ZoneView, router: LogicalRouter, table: string): TransitRoute | undefined {
   for (const candidate of listTransitRoutes(view, router)) {

@@ -27,7 +27,7 @@ export const snatAddressUnroutable: ZoneCheck = {
   code: "IC0627",
   name: "snat-address-unroutable",
   severity: "error",
-  title: "traffic to other zones is translated to a source address that they have no route to",
+  title: "other zones have no route back to a router's SNAT address",
   *findIn({ name: zone, view }, _planned, fleet) {
     if (isDrained(view.options)) return;
     for (const router of view.nb.Logical_Router) {

@@ -6,8 +6,8 @@ import { compareNatural } from "#core/util/natural-order";
 
 interface KnownBug {
   /**
-   * The first release with the fix on each release branch, oldest first. A branch does not have the bug if
-   * the branch is newer than all of these releases.
+   * For each release branch, the first release that contains the fix. The list is sorted from oldest to
+   * newest. Branches that are newer than all listed releases do not have the bug.
    */
   readonly fixedIn: readonly string[];
   /** The symptom of the bug. In the message, this text follows the subject "ovn-ic". */

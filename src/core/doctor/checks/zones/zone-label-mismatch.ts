@@ -15,7 +15,7 @@ export const zoneLabelMismatch: FleetCheck = {
       yield {
         zone: name,
         text:
-          `zone ${name} (${dumps?.nb.remote}) is configured as ${label}, so write commands refuse it: ` +
+          `zone ${name} (${dumps?.nb.remote}) is configured as ${label}, so commands refuse to modify it: ` +
           `change ${label} to ${name} in the config file or the --az option, or correct the remotes`,
         rows: [{ database: "nb", table: "NB_Global", uuid: global._uuid, name }],
         fix: [],

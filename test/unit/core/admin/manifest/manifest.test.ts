@@ -74,7 +74,7 @@ const manifestArbitrary = fc.record({
   routerPorts: some(routerPort),
   attachments: some(attachment),
   groups: fc.array(priorities, { minLength: 2, maxLength: 2 }),
-  /** For each combination of router and switch, whether the router is attached to the switch. */
+  /** Whether each router is attached to each switch. */
   isAttached: some(fc.boolean()),
 });
 

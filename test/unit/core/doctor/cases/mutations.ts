@@ -5,8 +5,8 @@ import type { FleetFixture } from "../fleet-fixture.ts";
 export type FixtureMutation = (fixture: FleetFixture) => unknown;
 
 /**
- * A test case. It consists of a check code, a mutation that triggers the check, the expected fixes, and a
- * similar mutation that must not trigger the check.
+ * A test case. It consists of a check code, a mutation that triggers the check, and the expected fixes. It
+ * also includes a similar mutation that must not trigger the check.
  */
 export type CheckCase = readonly [
   code: string,

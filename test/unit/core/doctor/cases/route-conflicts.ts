@@ -77,7 +77,7 @@ const addPeerStaticRoute = (prefix: string, nexthop: string) => (fixture: FleetF
 const addAddressSet = (name: string, address: string) => (fixture: FleetFixture) =>
   fixture.add("az1.sb", "Address_Set", { name, addresses: [address] });
 
-/** Adds the policies with which Incus drops every packet whose source is outside `allowed`. */
+/** Adds the policies that Incus uses to drop every packet whose source address is outside `allowed`. */
 const addSpoofingProtection = (allowed: string) =>
   combine(
     addAddressSet("routes", allowed),
@@ -206,7 +206,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
     "IC0630",
     addStaticRoute("10.0.1.13", "10.0.1.9", "src-ip"),
     ["az1: ovn-nbctl lr-policy-add lr1 1 ip4.dst == 10.0.2.0/24 reroute 169.254.100.2 ?"],
-    // At the same prefix length, the destination route wins.
+    // If the prefix lengths are equal, the destination-based route takes precedence.
     addStaticRoute("10.0.1.0/24", "10.0.1.9", "src-ip"),
   ],
   [
@@ -267,7 +267,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
     "IC0619",
     addReturnRoute("169.254.100.2"),
     ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-adv=10.9.0.0/16"],
-    // Zone az2 learns its own network back, but prefers the connected route.
+    // Zone az2 learns a route to its own network, but prefers the connected route.
     addReturnRoute("169.254.100.2", "10.0.2.0/24"),
   ],
   [

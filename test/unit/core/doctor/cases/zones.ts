@@ -19,7 +19,7 @@ const addServiceMonitor = (zone: string) => (fixture: FleetFixture) =>
       options: { "az-name": zone },
     });
 
-/** Changes az1's SB so that it contains only a router that does not exist in az1's NB. */
+/** Changes az1's SB so that it contains a single router. That router does not exist in az1's NB. */
 const addSbDatapath = (router: string) => (fixture: FleetFixture) =>
   fixture
     .set("az1.sb", "Datapath_Binding", "ts1", { nb_uuid: [] })
@@ -149,7 +149,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
     "IC0205",
     (fixture) => fixture.set("ic.nb", "IC_NB_Global", "", { nb_ic_cfg: 2 }),
     ["az1: ovn-icctl sync --once"],
-    // A zone is not considered to be lagging if it joined after the most recently acknowledged request.
+    // A zone is not considered to be lagging if it joined after the last request that was acknowledged.
     (fixture) => fixture.set("ic.sb", "Availability_Zone", "az1", { nb_ic_cfg: 0 }),
   ],
   [
@@ -174,7 +174,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
     "IC0206",
     (fixture) => fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.7.1/24"] }),
     ["az1: ovn-icctl sync --once"],
-    // The check does not report the same pending change if the zone's controller is not responding.
+    // If the zone's controller is not responding, the check does not report this pending change.
     (fixture) =>
       fixture
         .set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.7.1/24"] })

@@ -14,7 +14,9 @@ export interface RandomChange {
 
 type AnyValueGenerator = (rng: RandomSource, now: unknown) => unknown;
 
-/** For each non-root table, the parent table and the column that references the table's rows. */
+/**
+ * The parent table of each non-root table, together with the parent's column that references the child rows.
+ */
 const PARENT_COLUMNS: Readonly<Record<string, { readonly table: string; readonly column: string }>> = {
   "nb.Logical_Switch_Port": { table: "Logical_Switch", column: "ports" },
   "nb.Logical_Router_Port": { table: "Logical_Router", column: "ports" },

@@ -16,7 +16,7 @@ import { generateInitialRows } from "./initial-state.ts";
 import { OperationConverter } from "./operation-converter.ts";
 import { RandomSource } from "./random-source.ts";
 
-/** A change for which the watches failed to enqueue an affected work item. */
+/** A missed change: the change affected a work item, but no watch enqueued that item. */
 export interface MissedUpdate extends MissedItem {
   readonly seed: number;
   readonly change: string;

@@ -1,8 +1,7 @@
 /**
- * Records what each work item reads and plans. After a change, the tracker finds work items that have a
- * different plan but were not enqueued by any watch.
- * A plan depends only on the values that were read, so a work item is replanned only if one of those values
- * changed.
+ * Records the values that each work item reads and the operations that it plans. After a change, the tracker
+ * finds work items whose plan changed although no watch enqueued them. A plan depends only on the values that
+ * were read, so a work item is replanned only if one of those values changed.
  */
 import type { ZoneView } from "#core/model/index";
 import type { Reconciler } from "#core/reconcile/index";
@@ -39,8 +38,9 @@ export class DependencyTracker {
   readonly #items = new Map<string, TrackedItem>();
   readonly #readers = new Map<string, Set<string>>();
   /**
-   * Counts how often each watch was the only watch to enqueue a work item that needed replanning. The keys
-   * are watch names, such as `advertised-routes icSb.Route`.
+   * Counts how often each watch was essential. A watch is essential when it enqueues a work item that needs
+   * replanning, and no other watch enqueues that item. The keys are watch names, such as `advertised-routes
+   * icSb.Route`.
    */
   readonly soleTriggerCounts = new Map<string, number>();
   /** The number of plans that changed. */
@@ -104,8 +104,8 @@ export class DependencyTracker {
   }
 
   /**
-   * Checks that each new work item was enqueued if it has operations. Also checks that a work item has no
-   * operations if the reconciler does not list the item.
+   * Checks that every new work item that has operations was enqueued. Also checks that work items not listed
+   * by the reconciler have no operations.
    */
   #checkNewItems(watchResults: ReadonlyMap<Reconciler, readonly WatchResult[]>): MissedItem[] {
     const missed: MissedItem[] = [];
