@@ -6,6 +6,7 @@ import { listLoadBalancers, listRouterPorts, routerPortRef, routerRef } from "..
 import { hostKeys } from "../net/port-addresses.ts";
 import type { Address } from "../net/prefix.ts";
 import { formatAddress, isSameAddress, parsePrefix, prefixContains } from "../net/prefix.ts";
+import { detectNorthdRelease } from "../routing/northd-release.ts";
 import type { ForwardingChoice } from "../routing/route-lookup.ts";
 import { lookupRoutes } from "../routing/route-lookup.ts";
 import type { LogicalRouter, LogicalRouterPort, LogicalRouterStaticRoute } from "../schema/nb.ts";
@@ -182,7 +183,23 @@ function forwardToNexthop(
   const translated = translateOnEgress(there, router, from, port);
   // A packet for a NAT address of the egress port enters the router again through that port.
   if (isHairpin) return [{ to: "router", trail: translated, port, isHairpin }];
-  return leaveRouterPort(fleet, translated, router, port, nexthop);
+  const isReturnedWithNat = from?._uuid === port._uuid && translated.steps.length > there.steps.length;
+  const checked = isReturnedWithNat ? reportNatOnIngressPort(translated, router, port) : translated;
+  return leaveRouterPort(fleet, checked, router, port, nexthop);
+}
+
+/**
+ * Makes the verdict unknown for a packet that is translated as it leaves through its ingress port. With OVN
+ * 26.03.1, identical deployments sometimes delivered such a packet and sometimes lost it. The cause is not known.
+ */
+function reportNatOnIngressPort(
+  trail: TraceState,
+  router: LogicalRouter,
+  port: LogicalRouterPort,
+): TraceState {
+  if (detectNorthdRelease(trail.zone.view).release <= "23.03") return trail;
+  const text = `router ${router.name} translates the packet and returns it through port ${port.name}, which may lose it`;
+  return addObstacle(trail, { cause: "unsupported", text, row: routerRef(router), certain: false });
 }
 
 /** Checks the settings of the route and the policy that selected the next hop. */

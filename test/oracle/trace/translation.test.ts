@@ -189,6 +189,21 @@ const CASES: readonly Case[] = [
     verdicts: ALL,
   },
   {
+    title: "a packet that another zone translates and returns through the same port may be lost in 26.03",
+    deployment: twoZoneDeployment(
+      [
+        ...networkCommands(1, 2),
+        "az1 --policy=src-ip lr-route-add lr1 10.1.1.10 169.254.1.2",
+        "az2 lr-nat-add lr2 snat 169.254.1.2 0.0.0.0/0",
+      ],
+      [createHost(1, 2, 2)],
+    ),
+    from: "vm1-1",
+    to: "10.1.2.10",
+    verdicts: ["unknown", "unknown", "unknown"],
+    oldVerdicts: null,
+  },
+  {
     title: "a router answers only ICMP for its own address",
     deployment: twoZoneDeployment(),
     from: "vm1-1",
