@@ -80,7 +80,8 @@ export function undrainZone(zone: string, options: WriteOptions): Promise<number
     const buildRequest = (): ChangeRequest => {
       const zoneOptions = getZoneOptions(session.fleet(), zone);
       const willAdvertise = ["ic-route-adv", DRAINED_OPTION].some((key) => isTrue(zoneOptions.get(key)));
-      const text = "the zone will not advertise routes: undrain enables ic-route-adv only if a drain disabled it";
+      const text =
+        "the zone will not advertise routes: undrain enables ic-route-adv only if a drain disabled it";
       const hint = "ovn-nbctl set NB_Global . options:ic-route-adv=true";
       return { edits: [edit], warnings: willAdvertise ? [] : [{ zone, text, hint }] };
     };

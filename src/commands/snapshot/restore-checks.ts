@@ -37,7 +37,9 @@ function describeDeploymentMismatch(snapshot: FleetState, live: FleetState): str
   if (listReadableZones(live).length > 0 && !overlaps(({ zones }) => [...zones.keys()]))
     return "it has none of the configured zones";
   const { Transit_Switch, Transit_Router } = live.ic.icNb;
-  return Transit_Switch.size + Transit_Router.size > 0 ? "IC-NB is not empty and has no rows in common with the snapshot" : null;
+  return Transit_Switch.size + Transit_Router.size > 0
+    ? "IC-NB is not empty and has no rows in common with the snapshot"
+    : null;
 }
 
 function listIcUuids({ ic: { icNb, icSb } }: FleetState): string[] {

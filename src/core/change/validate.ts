@@ -161,7 +161,8 @@ export function findOtherIcNbErrors(fleet: FleetState, retiredZones: readonly st
   // A change may repair an inconsistent zone, so `findMismatchErrors` checks such zones after the edits are
   // applied.
   const skipped = new Set([...findInconsistentZones(fleet).keys(), ...retiredZones]);
-  const text = "the zone previously used a different IC-NB, so the configured IC-NB may belong to another deployment";
+  const text =
+    "the zone previously used a different IC-NB, so the configured IC-NB may belong to another deployment";
   const hint = `check the IC-NB remotes; if IC-NB was recreated, run in the zone: ovn-nbctl remove NB_Global . external_ids ${IC_NB_UUID_KEY}`;
   return [...fleet.zones.values()].flatMap(({ name: zone, view }) =>
     view !== null && !skipped.has(zone) && isIcNbReplaced(view) ? { zone, text, hint } : [],

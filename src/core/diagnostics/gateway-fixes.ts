@@ -63,7 +63,10 @@ function planNatChanges(view: ZoneView, port: LogicalRouterPort): { natArgs?: st
     .flatMap(({ _uuid }) => ["--", "set", "NAT", _uuid, `gateway_port=${uplink._uuid}`]);
   return router.load_balancer.length + router.load_balancer_group.length === 0
     ? { natArgs }
-    : { natArgs, condition: "ovn-northd supports load balancers on a router with two gateway ports (23.03 does not)" };
+    : {
+        natArgs,
+        condition: "ovn-northd supports load balancers on a router with two gateway ports (23.03 does not)",
+      };
 }
 
 /**

@@ -113,7 +113,8 @@ function forEachRow(
   if (!isObject(json)) throw new ProtocolError("a table update must be a JSON object");
   for (const [table, rows] of Object.entries(json)) {
     const store = tables.get(table);
-    if (store === undefined) throw new ProtocolError(`received an update for table ${table}, which is not monitored`);
+    if (store === undefined)
+      throw new ProtocolError(`received an update for table ${table}, which is not monitored`);
     if (!isObject(rows)) throw new ProtocolError(`table ${table}: the update must be a JSON object`);
     const predecoded = predecodedRows.get(rows);
     if (predecoded !== undefined && predecoded.layout !== store.layout)

@@ -46,7 +46,11 @@ describe("invalid files", () => {
       .split("\n");
   test.each<[what: string, message: RegExp, bytes: () => Promise<Buffer>]>([
     ["an empty file", /file is truncated or is not a snapshot/, async () => Buffer.alloc(0)],
-    ["plain text", /file is truncated or is not a snapshot/, async () => Buffer.from("OVSDB JSON 12 abc\n{}")],
+    [
+      "plain text",
+      /file is truncated or is not a snapshot/,
+      async () => Buffer.from("OVSDB JSON 12 abc\n{}"),
+    ],
     ["gzipped text", /invalid snapshot/, () => compress("hello\n")],
     [
       "a truncated file",
