@@ -9,24 +9,8 @@ import { DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
 import { FleetState } from "#core/state/fleet-state";
 import { deriveStatus } from "#core/status/status";
 import { ROOT } from "#test/harness/programs/ic-daemon";
-import { GATEWAY_PORT_CASES } from "./cases/gateway-ports.ts";
-import { PORT_CASES } from "./cases/ports.ts";
-import { ROUTE_CONFLICT_CASES } from "./cases/route-conflicts.ts";
-import { ROUTE_CASES } from "./cases/routes.ts";
-import { STALE_ROW_CASES } from "./cases/stale-rows.ts";
-import { TRAFFIC_LOSS_CASES } from "./cases/traffic-loss.ts";
-import { ZONE_CASES } from "./cases/zones.ts";
+import { CASES } from "./cases/all.ts";
 import { FleetFixture } from "./fleet-fixture.ts";
-
-const CASES = [
-  ...ZONE_CASES,
-  ...PORT_CASES,
-  ...GATEWAY_PORT_CASES,
-  ...ROUTE_CASES,
-  ...ROUTE_CONFLICT_CASES,
-  ...STALE_ROW_CASES,
-  ...TRAFFIC_LOSS_CASES,
-];
 
 const findProblems = (fixture: FleetFixture): readonly DoctorProblem[] =>
   runChecks(new FleetState(fixture.dumps), DOCTOR_CHECKS, { verbose: true }).problems;

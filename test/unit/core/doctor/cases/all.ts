@@ -1,0 +1,19 @@
+/** The test cases of all checks except the server checks. */
+import { GATEWAY_PORT_CASES } from "./gateway-ports.ts";
+import type { CheckCase } from "./mutations.ts";
+import { PORT_CASES } from "./ports.ts";
+import { ROUTE_CONFLICT_CASES } from "./route-conflicts.ts";
+import { ROUTE_CASES } from "./routes.ts";
+import { STALE_ROW_CASES } from "./stale-rows.ts";
+import { TRAFFIC_LOSS_CASES } from "./traffic-loss.ts";
+import { ZONE_CASES } from "./zones.ts";
+
+export const CASES: readonly CheckCase[] = [
+  ...ZONE_CASES,
+  ...PORT_CASES,
+  ...GATEWAY_PORT_CASES,
+  ...ROUTE_CASES,
+  ...ROUTE_CONFLICT_CASES,
+  ...STALE_ROW_CASES,
+  ...TRAFFIC_LOSS_CASES,
+];
