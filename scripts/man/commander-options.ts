@@ -15,8 +15,10 @@ export function formatExitStatuses(): string[] {
 /** Formats options with their descriptions and defaults. */
 export function formatOptionList(options: readonly Option[]): string[] {
   const items = options.flatMap(({ flags, description, defaultValue }) => {
-    const [, short, long = "", value] = /^(?:-(\w), )?(--[a-z-]+)(?: <(.*)>)?$/.exec(flags) ?? [];
-    const flag = formatFlag(value === undefined ? long : `${long}=${value}`);
+    const [, short, long = "", value, optional] =
+      /^(?:-(\w), )?(--[a-z-]+)(?: <(.*)>| \[(.*)\])?$/.exec(flags) ?? [];
+    const suffix = value !== undefined ? `=${value}` : optional !== undefined ? `[=${optional}]` : "";
+    const flag = formatFlag(long + suffix);
     const letter = short === undefined ? "" : `Fl ${short}${value === undefined ? "" : ` Ar ${value}`} , `;
     const usual = ["string", "number"].includes(typeof defaultValue) ? [`Default: ${defaultValue}.`] : [];
     return [`.It ${letter}${flag}`, `${escapeText(description)}.`, ...usual];

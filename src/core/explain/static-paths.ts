@@ -33,12 +33,13 @@ export interface StaticPath {
  * @param parts the subnets of `network` that may have their own routes
  */
 export function listStaticPaths(
-  { ic, zones }: FleetState,
+  fleet: FleetState,
   network: string,
   owners: ReadonlySet<string>,
   to: RouterSelector | null,
   parts: ReadonlySet<string>,
 ): StaticPath[] {
+  const { ic, zones } = fleet;
   const asked = parsePrefix(network);
   if (asked === null) return [];
   return [...zones.values()].flatMap(({ name: zone, view }) => {

@@ -47,7 +47,8 @@ export function getStageOfCheck(code: string): StatusStage | undefined {
 }
 
 /** Returns a zone's mode. The mode is `active` if the zone's databases were not read. */
-export function getZoneMode({ ic }: FleetState, { row, view }: ZoneState): ZoneMode {
+export function getZoneMode(fleet: FleetState, zone: ZoneState): ZoneMode {
+  const [{ ic }, { row, view }] = [fleet, zone];
   if (view === null || row === undefined) return "active";
   if (isDrained(view.options)) return "drained";
   return ic.icSbIndexes.portByZone.has(row._uuid) ? "active" : "unattached";
@@ -81,7 +82,8 @@ export function describeStage(fleet: FleetState, zone: ZoneState, stage: StatusS
  * function examines only zones whose databases were not read, because `doctor` checks the ports of all other
  * zones.
  */
-export function findUnboundPort({ ic }: FleetState, { row, view }: ZoneState): string | null {
+export function findUnboundPort(fleet: FleetState, zone: ZoneState): string | null {
+  const [{ ic }, { row, view }] = [fleet, zone];
   if (view !== null || row === undefined) return null;
   // A transit router port has no gateway, because the port's chassis is configured in IC-NB.
   const switches = new Set([...ic.icNb.Transit_Switch].map(({ name }) => name));

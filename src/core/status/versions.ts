@@ -14,7 +14,8 @@ export interface ZoneVersions {
 }
 
 /** Reads the versions from a zone's databases. */
-export function detectVersions({ view, dumps }: ZoneState): ZoneVersions {
+export function detectVersions(zone: ZoneState): ZoneVersions {
+  const { view, dumps } = zone;
   const controller = view === null ? null : detectController(view);
   return {
     controller: controller === null || controller.kind === "unknown" ? null : describeController(controller),

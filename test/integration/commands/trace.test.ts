@@ -24,8 +24,10 @@ test("the suggested fix unblocks the path, and a snapshot gives the same result"
   expect(await runOvnIc(sandbox, "snapshot", "save", file)).toMatchObject({ status: 0 });
   for (const more of [[], ["-v"], ["--json"], ["--json", "--tcp=443"]]) {
     const live = await runOvnIc(sandbox, ...asked, ...more);
-    expect(live).toMatchObject({ status: 0, stderr: "" });
-    if (more.includes("--json")) expect(parseJsonOutput(live.stdout)).toMatchObject({ verdict: "reachable" });
+    // A router answers only ICMP for its own address.
+    const [status, verdict] = more.includes("--tcp=443") ? [2, "unreachable"] : [0, "reachable"];
+    expect(live).toMatchObject({ status, stderr: "" });
+    if (more.includes("--json")) expect(parseJsonOutput(live.stdout)).toMatchObject({ verdict });
     const saved = [...OVN_IC_COMMAND, ...asked, ...more, "--from", file];
     expect(await runProgram(saved, { PATH: process.env["PATH"] })).toEqual(live);
   }
