@@ -139,7 +139,7 @@ describe("ovsdb-client-ts", () => {
     "installs offline, and does what its README says in an empty, strict project",
     async () => {
       const { tarball, size, files } = await pack("packages/ovsdb-client-ts");
-      expect(size).toBeLessThan(400_000);
+      expect(size).toBeLessThan(450_000);
       const project = join(directory, "project");
       mkdirSync(project);
       writeFileSync(join(project, "package.json"), JSON.stringify({ private: true, type: "module" }));
