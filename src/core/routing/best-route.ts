@@ -3,11 +3,13 @@
  * depends first on the prefix length and then on the kind of route. The order of the kinds varies between OVN
  * releases.
  */
+
 import type { RowRef, ZoneView } from "../model/index.ts";
 import {
   isLearnedRoute,
   isTrue,
   listDynamicRoutes,
+  listRouterPorts,
   networkKey,
   routerPortRef,
   STATIC_ROUTES_BY_NETWORK,
@@ -81,7 +83,7 @@ function isInstalled({ port, nexthop }: Pick<CompetingRoute, "port" | "nexthop">
 }
 
 function rankConnectedRoutes(view: ZoneView, router: LogicalRouter, network: string): RankedRoute[] {
-  const ports = router.ports.flatMap((uuid) => view.nb.Logical_Router_Port.get(uuid) ?? []);
+  const ports = listRouterPorts(view, router);
   return ports
     .filter((port) => port.networks.some((text) => networkKey(text) === network))
     .map((port) => ({

@@ -1,4 +1,5 @@
 import type { ZoneView } from "../model/index.ts";
+import { listRouterPorts } from "../model/index.ts";
 import type { Address } from "../net/prefix.ts";
 import { parseNexthop, parsePrefix, prefixContains } from "../net/prefix.ts";
 import type { LogicalRouter, LogicalRouterPort, LogicalRouterStaticRoute } from "../schema/nb.ts";
@@ -13,7 +14,7 @@ export function findOutputPort(
   { nexthop, output_port: name, bfd }: LogicalRouterStaticRoute,
 ): LogicalRouterPort | undefined {
   if (bfd !== null && view.nb.BFD.get(bfd)?.status === "down") return undefined;
-  const ports = router.ports.flatMap((uuid) => view.nb.Logical_Router_Port.get(uuid) ?? []);
+  const ports = listRouterPorts(view, router);
   if (name !== null) return ports.find((port) => port.name === name);
   const address = parseNexthop(nexthop);
   if (address === null) return undefined;

@@ -1,5 +1,7 @@
 /** Selects the source addresses for which a router's decision must be evaluated. */
+
 import type { ZoneView } from "../model/index.ts";
+import { listRouterPorts } from "../model/index.ts";
 import { hostKeys } from "../net/port-addresses.ts";
 import type { Address, Prefix } from "../net/prefix.ts";
 import {
@@ -77,7 +79,7 @@ export function listTrafficSources(
   groups: readonly PrefixGroup[],
 ): TrafficSource[] {
   const classify = createAddressClassifier(groups);
-  const ports = router.ports.flatMap((uuid) => view.nb.Logical_Router_Port.get(uuid) ?? []);
+  const ports = listRouterPorts(view, router);
   return ports
     .filter((port) => port.enabled !== false && !isOnTransitSwitch(view, port) && !isUplink(view, port))
     .flatMap((inport) => {

@@ -1,8 +1,10 @@
 /** Resolves port names, router names and addresses to trace endpoints. */
+
 import type { RowRef, ZoneView } from "../model/index.ts";
 import {
   findRoutersByName,
   getNeutronPortName,
+  listRouterPorts,
   routerPortRef,
   routerRef,
   switchPortRef,
@@ -90,7 +92,7 @@ function findVmPorts(view: ZoneView, key: string): readonly LogicalSwitchPort[] 
  * advertised.
  */
 function listRouterAddresses(view: ZoneView, router: LogicalRouter): Address[] {
-  const ports = router.ports.flatMap((uuid) => view.nb.Logical_Router_Port.get(uuid) ?? []);
+  const ports = listRouterPorts(view, router);
   const isBetween = (port: LogicalRouterPort) => Number(isOnTransitSwitch(view, port));
   return ports.sort((a, b) => isBetween(a) - isBetween(b)).flatMap(listRouterPortAddresses);
 }

@@ -7,7 +7,7 @@ import {
   getPortFilter,
   getRouterFilter,
 } from "#core/doctor/shared/prefix-filters";
-import { isTransitPort, networkKey } from "#core/model/index";
+import { isTransitPort, listRouterPorts, networkKey } from "#core/model/index";
 
 const DEFAULT_PREFIXES = { 4: "0.0.0.0/0", 6: "::/0" } as const;
 
@@ -24,7 +24,7 @@ export const filterBlocksFamily: ZoneCheck = {
       })(),
     );
     for (const router of view.nb.Logical_Router) {
-      const ports = router.ports.flatMap((uuid) => view.nb.Logical_Router_Port.get(uuid) ?? []);
+      const ports = listRouterPorts(view, router);
       const transit = ports.filter((port) => isTransitPort(view, router, port));
       const own = firstPrefixPerFamily(
         ports.filter((one) => !transit.includes(one)).flatMap(({ networks }) => networks),
