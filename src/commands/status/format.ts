@@ -4,8 +4,7 @@ import { HEALTH_STATES } from "#core/status/status";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import type { TerminalPalette, TextStyle } from "../shared/colours.ts";
-import { PLAIN_PALETTE } from "../shared/colours.ts";
-import { formatFixLines } from "../shared/format/shell-command.ts";
+import { listFixLocations } from "../shared/format/shell-command.ts";
 import { formatTextTable } from "../shared/format/table.ts";
 
 interface FormatOptions {
@@ -158,10 +157,8 @@ function suggestCommands(status: FleetStatus, live: boolean, palette: TerminalPa
 
 /** Formats a fix as a comment and a command on separate lines, so that the comment can be wrapped. */
 function formatCommand(fix: Fix, palette: TerminalPalette): string[] {
-  const lines = formatFixLines(fix, PLAIN_PALETTE);
-  const command = shellQuote(fix.argv);
-  const location = (lines.pop() ?? "").slice(command.length).trim();
-  const comments = [location, ...lines].filter((line) => line !== "").map((line) => line.slice("# ".length));
-  const wrapped = comments.length === 0 ? [] : palette.wrap(comments.join(", "), "  # ".length).split("\n");
-  return [...wrapped.map((line) => palette.dim(`  # ${line.trim().replace(/:$/, "")}`)), `  ${command}`];
+  const condition = fix.condition === undefined ? [] : [`if ${toPrintable(fix.condition)}`];
+  const comment = [...listFixLocations(fix), ...condition].join(", ");
+  const lines = comment === "" ? [] : palette.wrap(comment, "  # ".length).split("\n");
+  return [...lines.map((line) => palette.dim(`  # ${line.trim()}`)), `  ${shellQuote(fix.argv)}`];
 }

@@ -23,12 +23,17 @@ export function formatTransaction(fix: Omit<Fix, "condition">): string {
   return commands.map(shellQuote).join(" \\\n    -- ") + formatComment(fix, PLAIN_PALETTE);
 }
 
-function formatComment({ zone, host }: Fix, palette: TerminalPalette): string {
-  const parts = [
+/** Returns the phrases that state where to run a command, such as "on gw1" and "in az1". */
+export function listFixLocations({ zone, host }: Fix): string[] {
+  return [
     ...(host === undefined ? [] : [`on ${quoteInComment(host)}`]),
     ...(zone === null ? [] : [`in ${quoteInComment(zone)}`]),
   ];
-  return parts.length === 0 ? "" : palette.dim(`  # ${parts.join(", ")}`);
+}
+
+function formatComment(fix: Fix, palette: TerminalPalette): string {
+  const locations = listFixLocations(fix);
+  return locations.length === 0 ? "" : palette.dim(`  # ${locations.join(", ")}`);
 }
 
 /**
