@@ -78,6 +78,10 @@ export const SUBCOMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, 
       description: "Manage availability zones",
       load: async () => (await import("../az/command.ts")).azCommand(),
     },
+    gateway: {
+      description: "List, drain and test interconnection gateways",
+      load: async () => (await import("../gateway/command.ts")).gatewayCommand(),
+    },
     ipam: {
       description: "Manage the IP addresses of transit switches",
       load: async () => (await import("../ipam/command.ts")).ipamCommand(),

@@ -24,6 +24,7 @@ export {
 } from "./datapaths.ts";
 export type { DecidingRow, Diagnostic, RowRef } from "./diagnostic.ts";
 export { icPortRef, icRouteRef, routerPortRef, routerRef, switchPortRef, switchRef } from "./diagnostic.ts";
+export { formatGatewayDrainOption, hasGatewayDrainRecord } from "./gateway-drain.ts";
 export type { GatewayPriority } from "./gateway-ports.ts";
 export {
   findTransitSwitchOfRouterPort,

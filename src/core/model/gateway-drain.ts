@@ -1,0 +1,12 @@
+/** The record that `ovn-icctl gateway drain` leaves in NB. */
+import type { ZoneView } from "./zone-view.ts";
+
+/** Returns the key in `NB_Global.options` that marks a gateway as drained. */
+export function formatGatewayDrainOption(chassis: string): string {
+  return `ovn-ic-drained-gateway-${chassis}`;
+}
+
+/** Checks whether a gateway was drained and has not been undrained since. */
+export function hasGatewayDrainRecord({ options }: ZoneView, chassis: string): boolean {
+  return options.has(formatGatewayDrainOption(chassis));
+}
