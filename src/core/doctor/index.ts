@@ -7,3 +7,7 @@ export type { Mute, MuteState } from "./mutes.ts";
 export { applyMutes, matchesMute } from "./mutes.ts";
 export type { DoctorProblem, DoctorReport, SkippedChecks } from "./run-checks.ts";
 export { DOCTOR_CHECKS, runChecks } from "./run-checks.ts";
+export type { DrainedGateway, GatewayDrainState } from "./shared/gateway-drains.ts";
+export { listGatewayDrains } from "./shared/gateway-drains.ts";
+export { describeUnusableChassis, findActiveChassis } from "./shared/gateways.ts";
+export { listInterconnectionPorts } from "./shared/interconnection-ports.ts";

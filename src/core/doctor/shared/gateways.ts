@@ -1,6 +1,8 @@
 import type { Fix } from "#core/diagnostics/fixes";
 import { chassisSettingFix, listGatewayChassis } from "#core/diagnostics/fixes";
-import type { Diagnostic, RowRef } from "#core/model/index";
+import type { Diagnostic, RowRef, ZoneView } from "#core/model/index";
+import { isLocalChassis, isTrue } from "#core/model/index";
+import type { LogicalRouterPort } from "#core/schema/nb";
 import type { Chassis } from "#core/schema/sb";
 import type { FleetState, LoadedZone } from "#core/state/fleet-state";
 
@@ -34,4 +36,21 @@ export function changeEncapIpFix({ ic }: FleetState, zone: LoadedZone, { databas
 /** Returns the name and hostname of a chassis. The hostname is empty if the zone's SB has no such chassis. */
 export function getChassisHost({ view }: LoadedZone, name: string) {
   return view.sbIndexes.chassisByName.get(name) ?? { name, hostname: "" };
+}
+
+/**
+ * Returns the name of the chassis that has claimed a router port in SB, or null if no chassis has. On a gateway
+ * router (`options:chassis`), the chassis claims the port itself instead of a chassisredirect port.
+ */
+export function findActiveChassis({ sb, sbIndexes }: ZoneView, { name }: LogicalRouterPort): string | null {
+  const binding = sbIndexes.portByName.get(`cr-${name}`) ?? sbIndexes.portByName.get(name);
+  return sb.Chassis.get(binding?.chassis ?? "")?.name ?? null;
+}
+
+/** Returns why a chassis is not an interconnection gateway in the zone's SB, or null if it is one. */
+export function describeUnusableChassis(view: ZoneView, name: string): string | null {
+  const chassis = view.sbIndexes.chassisByName.get(name);
+  if (chassis === undefined) return "does not exist in the zone's SB";
+  if (!isLocalChassis(view, name)) return "belongs to another zone";
+  return isTrue(chassis.other_config.get("is-interconn")) ? null : "is not an interconnection gateway";
 }

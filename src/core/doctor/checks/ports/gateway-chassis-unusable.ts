@@ -1,8 +1,9 @@
 import { removeGatewayFix } from "#core/diagnostics/gateway-fixes";
 import type { ZoneCheck } from "#core/doctor/framework/check";
+import { describeUnusableChassis, findActiveChassis } from "#core/doctor/shared/gateways";
 import { listInterconnectionPorts } from "#core/doctor/shared/interconnection-ports";
 import type { ZoneView } from "#core/model/index";
-import { isLocalChassis, isTrue, listPortGateways, routerPortRef } from "#core/model/index";
+import { isLocalChassis, listPortGateways, routerPortRef } from "#core/model/index";
 import type { LogicalRouterPort } from "#core/schema/nb";
 
 export const gatewayChassisUnusable: ZoneCheck = {
@@ -17,7 +18,7 @@ export const gatewayChassisUnusable: ZoneCheck = {
       for (const port of listInterconnectionPorts(view, router)) {
         const gateways = listPortGateways(view, port);
         const unusable = gateways.flatMap(({ chassis }) => {
-          const reason = describeUnusableChassis(view, port, chassis);
+          const reason = describeUnreportedProblem(view, port, chassis);
           return reason === null ? [] : { chassis, reason };
         });
         for (const { chassis, reason } of unusable) {
@@ -39,11 +40,8 @@ export const gatewayChassisUnusable: ZoneCheck = {
  * Returns the reason why a chassis cannot serve a transit port. Returns null if the chassis is usable or if
  * check IC0405 already reports the chassis.
  */
-function describeUnusableChassis(view: ZoneView, port: LogicalRouterPort, name: string): string | null {
-  const chassis = view.sbIndexes.chassisByName.get(name);
-  if (chassis === undefined) return "does not exist in the zone's SB";
-  if (!isLocalChassis(view, name)) return "belongs to another zone";
-  if (isTrue(chassis.other_config.get("is-interconn"))) return null;
-  const isActive = view.sbIndexes.portByName.get(`cr-${port.name}`)?.chassis === chassis._uuid;
-  return isActive && port.peer === null ? null : "is not an interconnection gateway";
+function describeUnreportedProblem(view: ZoneView, port: LogicalRouterPort, name: string): string | null {
+  const isReported =
+    port.peer === null && isLocalChassis(view, name) && findActiveChassis(view, port) === name;
+  return isReported ? null : describeUnusableChassis(view, name);
 }
