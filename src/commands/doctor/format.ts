@@ -6,6 +6,7 @@ import { formatCountedNoun } from "#core/util/counted-noun";
 import { groupByKeys } from "#core/util/group-by";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import type { TerminalPalette, TextStyle } from "../shared/colours.ts";
+import { UNDERLAY_NOTE } from "../shared/format/gateways.ts";
 import { formatFixLines } from "../shared/format/shell-command.ts";
 
 /** Maximum number of problems shown for each check, unless `--verbose` is given. */
@@ -126,5 +127,5 @@ function formatNextStep(diagnosis: DoctorReport, palette: TerminalPalette): stri
     return palette.heading(`Next: ovn-icctl doctor --explain ${worst.code}`);
   return hasUnreachableDatabase(diagnosis)
     ? palette.heading("Next: check that the database servers are running, then retry")
-    : "";
+    : palette.wrap(UNDERLAY_NOTE);
 }

@@ -2,6 +2,7 @@ import type { PacketPath, TraceDirection, TraceObstacle, TraceResult, TraceStep 
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colours.ts";
+import { UNDERLAY_NOTE } from "../shared/format/gateways.ts";
 import { formatRouteVerdict, suggestRouteCommands } from "../shared/format/route-explanation.ts";
 import { formatTextTable } from "../shared/format/table.ts";
 import type { NameAnnotator } from "../shared/neutron-names.ts";
@@ -39,9 +40,16 @@ export function formatTrace(
     [DROPPED, palette.failed],
     [MAY_BE_DROPPED, palette.warning],
   ]);
+  // If the databases already show that the packet is dropped, the underlay is not the next thing to check.
+  const dependsOnUnderlay =
+    found.verdict !== "unreachable" &&
+    [...forward.paths, ...back.paths].some(({ steps }) =>
+      steps.some(({ kind }) => kind === "transit" || kind === "tunnel"),
+    );
   return [
     `${palette.wrap(style(formatHeadline(found, names)))}\n`,
     formatTextTable(["ZONE", "HOP", "DETAILS"], rows, palette, styles),
+    ...(dependsOnUnderlay ? [`${palette.wrap(UNDERLAY_NOTE)}\n`] : []),
     ...(next.length === 0 ? [] : [`${next.map((line) => palette.heading(line)).join("\n")}\n`]),
   ].join("\n");
 }

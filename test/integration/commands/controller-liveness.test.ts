@@ -17,7 +17,10 @@ test("status, doctor and wait report a killed ovn-ic, and a snapshot records it"
   const sandbox = await startTestSandbox({ azs: ["az1"] });
   const controller = await sandbox.startController("az1", "c");
   const check = ["doctor", "--check=IC0215"];
-  expect(await runOvnIc(sandbox, ...check)).toMatchObject({ status: 0, stdout: "No problems found.\n" });
+  expect(await runOvnIc(sandbox, ...check)).toMatchObject({
+    status: 0,
+    stdout: "No problems found.\n\nThe underlay was not tested; run ovn-icctl gateway ping on a gateway.\n",
+  });
   expect(await runOvnIc(sandbox, "wait", "--all")).toMatchObject({ status: 0 });
   const { stdout } = await runOvnIc(sandbox, "status", "-v");
   expect(stdout).toMatch(/^ +controller +healthy +running$/m);

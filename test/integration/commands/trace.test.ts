@@ -84,11 +84,13 @@ test("accepts Neutron names, compares every leg with ovn-trace, and traces witho
     const { status, stdout } = await runOvnIc(sandbox, "trace", "vm1", target, "--ovn-trace");
     expect(status, stdout).toBe(0);
     expect(stdout).toContain(`port ${portOf(1)} (vm1)`);
+    expect(stdout).toContain("\nThe underlay was not tested; run ovn-icctl gateway ping on a gateway.\n");
     const legs = [...stdout.matchAll(/^(az\d) +(forward|return) +agrees/gm)].map((row) =>
       row.slice(1).join(" "),
     );
     expect(legs).toEqual(["az1 forward", "az2 forward", "az2 return", "az1 return"]);
   }
+  expect((await runOvnIc(sandbox, "trace", "vm1", "router1")).stdout).not.toContain("underlay");
   const explained = await runOvnIc(sandbox, "route", "explain", "10.0.2.0/24", "--to=az1/router1");
   expect(explained).toMatchObject({ status: 0, stdout: expect.stringContaining("learned by az1/lr1") });
   const waited = await runOvnIc(sandbox, "wait", "--route=10.0.2.0/24@az1/router1");

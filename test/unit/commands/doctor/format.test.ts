@@ -18,13 +18,15 @@ const PROBLEM: DoctorProblem = {
 const format = (problems: DoctorProblem[], palette = PLAIN_PALETTE) =>
   formatDiagnosis({ problems, checks: ["IC0403"], skipped: [] }, [], palette, false);
 
-test("a healthy deployment gets a single line", () => {
-  expect(format([])).toBe("No problems found.\n");
+const NOTE = "The underlay was not tested; run ovn-icctl gateway ping on a gateway.\n";
+
+test("a healthy deployment gets the verdict and the note about the underlay", () => {
+  expect(format([])).toBe(`No problems found.\n\n${NOTE}`);
 });
 
 test("notes get no next step", () => {
   expect(format([{ ...PROBLEM, severity: "info" }])).toBe(
-    "No problems found (1 note).\n\nnote IC0403 example\n  az1: port ts1-az1 has no gateway\n",
+    `No problems found (1 note).\n\nnote IC0403 example\n  az1: port ts1-az1 has no gateway\n\n${NOTE}`,
   );
 });
 

@@ -1,0 +1,11 @@
+import type { GatewayDrainState } from "#core/doctor/index";
+
+/** The note for a result that is based only on the databases, which cannot show a blocked tunnel. */
+export const UNDERLAY_NOTE = "The underlay was not tested; run ovn-icctl gateway ping on a gateway.";
+
+/** The description of each drain state. Each text completes the sentence "The gateway is ...". */
+export const DRAIN_STATE_TEXTS: Readonly<Record<GatewayDrainState, string>> = {
+  drained: "drained",
+  reverted: "drained, but another client reset its priorities",
+  "still-active": "drained, but still active: no other gateway took over",
+};
