@@ -236,6 +236,7 @@ const COMPLETERS_BY_PLACEHOLDER: Readonly<Record<string, string>> = {
   "[ZONE/]ROUTER": "_ovn_ic_names zones-and-routers",
   SOURCE: "_ovn_ic_names trace-endpoints",
   TARGET: "_ovn_ic_names trace-endpoints",
+  GATEWAY: "_ovn_ic_names gateways",
   TS: "_ovn_ic_names switches",
   SWITCHES: "_ovn_ic_list switches",
   PREFIXES: "_ovn_ic_list prefixes",

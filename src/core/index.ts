@@ -16,6 +16,7 @@ export type {
   ControllerStatus,
 } from "./controller/index.ts";
 export type { Fix } from "./diagnostics/fixes.ts";
+export type { DrainedGateway, GatewayDrainState } from "./doctor/index.ts";
 export type { AdvertiseResult } from "./explain/advertise-results.ts";
 export type {
   RouteExplanation,

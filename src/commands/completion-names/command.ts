@@ -25,6 +25,7 @@ const NAME_SOURCES: Readonly<
   "trace-endpoints": (endpoints, emit) =>
     emitZoneResourceNames(endpoints, emit, ["Logical_Router", "Logical_Switch_Port"]),
   switches: async ({ icNb }, emit) => emit(await readColumnValues("icNb", icNb, "Transit_Switch", "name")),
+  gateways: async ({ icSb }, emit) => emit(await readColumnValues("icSb", icSb, "Gateway", "name")),
   prefixes: async ({ icSb }, emit) => emit(await readColumnValues("icSb", icSb, "Route", "ip_prefix")),
   ports: async ({ icSb }, emit) => emit(await readColumnValues("icSb", icSb, "Port_Binding", "logical_port")),
 };

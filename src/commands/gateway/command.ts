@@ -1,5 +1,6 @@
 import { Command } from "commander";
+import { gatewayListCommand } from "./list.ts";
 
 export function gatewayCommand(): Command {
-  return new Command("gateway");
+  return new Command("gateway").addCommand(gatewayListCommand());
 }

@@ -15,6 +15,8 @@ export const EXAMPLES: Readonly<Record<string, readonly [string, string]>> = {
   "doctor mute": ["doctor mute IC0303", "doctor mute IC0303=ts9 --for 7d"],
   "doctor unmute": ["doctor unmute IC0303", "doctor unmute IC0303=ts9"],
   export: ["export > interconnect.yaml", "export --from before.snap --json"],
+  gateway: ["gateway list", "gateway list --zone az1"],
+  "gateway list": ["gateway list --zone az1 --fail-on warning", "gateway list --from before.snap --json"],
   gather: ["gather support.snap", "gather support.snap --overwrite --timeout 10"],
   ipam: ["ipam list ts1", "ipam next ts1 --owner az1/lr1"],
   "ipam free": ["ipam free ts1 169.254.100.7", "ipam free ts1 az1/lr1 --yes"],

@@ -4,6 +4,7 @@ import { HEALTH_STATES } from "#core/status/status";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import type { TerminalPalette, TextStyle } from "../shared/colours.ts";
+import { DRAIN_STATE_TEXTS } from "../shared/format/gateways.ts";
 import { listFixLocations } from "../shared/format/shell-command.ts";
 import { formatTextTable } from "../shared/format/table.ts";
 
@@ -32,6 +33,11 @@ export function formatStatus(
   if (zones.length > 0) parts.push((verbose ? formatDetailTable : formatOverviewTable)(zones, palette));
   if (zones.length > 0 && verbose) parts.push(formatVersionTable(zones, palette));
   const notes = [
+    ...zones.flatMap(({ zone, drainedGateways }) =>
+      (drainedGateways ?? []).map(({ name, state }) =>
+        toPrintable(`Gateway ${name} in ${zone} is ${DRAIN_STATE_TEXTS[state]}.`),
+      ),
+    ),
     ...(unreachable.length === 0 ? [`IC databases: ${toPrintable(ic.text)}.`] : []),
     ...(muted === 0 ? [] : [`${formatCountedNoun(muted, "finding")} muted; see ovn-icctl doctor.`]),
   ];

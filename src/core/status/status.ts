@@ -4,8 +4,8 @@
  */
 
 import type { Fix } from "../diagnostics/fixes.ts";
-import type { DoctorProblem, DoctorReport } from "../doctor/index.ts";
-import { DOCTOR_CHECKS, runChecks } from "../doctor/index.ts";
+import type { DoctorProblem, DoctorReport, DrainedGateway } from "../doctor/index.ts";
+import { DOCTOR_CHECKS, listGatewayDrains, runChecks } from "../doctor/index.ts";
 import { SEQUENCE_NUMBERS_FEATURE } from "../model/index.ts";
 import type { UnreachableDatabase } from "../state/database-dump.ts";
 import { describeUnreachable, isDatabaseDump } from "../state/database-dump.ts";
@@ -43,6 +43,8 @@ export interface StageResult extends Health {
 export interface ZoneStatus extends Health {
   readonly zone: string;
   readonly mode: ZoneMode;
+  /** The value is null if the zone's databases were not read. */
+  readonly drainedGateways: readonly DrainedGateway[] | null;
   readonly steps: readonly StageResult[];
   readonly versions: ZoneVersions;
 }
@@ -155,7 +157,8 @@ function deriveZoneStatus(
       state === "healthy" || code !== undefined ? [] : [{ state, text }],
     ),
   ]) ?? { state: "healthy", text: MODE_TEXTS[mode] ?? summary.map(({ text }) => text).join(", ") };
-  return { zone: zone.name, ...health, mode, steps, versions: detectVersions(zone) };
+  const drainedGateways = zone.view === null ? null : listGatewayDrains(zone.view);
+  return { zone: zone.name, ...health, mode, drainedGateways, steps, versions: detectVersions(zone) };
 }
 
 /**

@@ -1,0 +1,109 @@
+import type { UnavailableDatabase } from "#core/state/fleet-state";
+import type { GatewayList, ListedGateway, ListedTransitPort } from "#core/status/gateways";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import { groupByKeys } from "#core/util/group-by";
+import { toPrintable } from "#core/util/printable";
+import type { TerminalPalette } from "../shared/colours.ts";
+import { DRAIN_STATE_TEXTS } from "../shared/format/gateways.ts";
+import { formatTruncatedNames } from "../shared/format/route-explanation.ts";
+
+/** The width of the labels in a gateway's paragraph, including the indentation and the gap. */
+const LABEL_COLUMNS = 11;
+
+/**
+ * Formats the verdict, a paragraph for each gateway, and the ports that have no active gateway. A table is not
+ * used, because many platforms name chassis and ports after UUIDs, and such a table would be too wide.
+ */
+export function formatGatewayList(
+  list: GatewayList,
+  unavailable: readonly UnavailableDatabase[],
+  palette: TerminalPalette,
+): string {
+  const { gateways, ports } = list;
+  const portsByGateway = groupByKeys(ports, ({ zone, active, standby }) =>
+    [active, ...(standby ?? [])].map((name) => JSON.stringify([zone, name])),
+  );
+  const unclaimed = ports
+    .filter(({ active }) => active === null)
+    .map((port) => formatField(port.zone ?? "-", `${formatPortName(port)}: ${describePort(port)}`, palette));
+  const paragraphs = [
+    formatVerdict(list, unavailable, palette),
+    ...gateways.map((gateway) =>
+      formatGateway(gateway, portsByGateway.get(JSON.stringify([gateway.zone, gateway.name])) ?? [], palette),
+    ),
+    ...(unclaimed.length === 0 ? [] : [[palette.heading("No active gateway"), ...unclaimed].join("\n")]),
+    ...(ports.some(({ state }) => state === "down") ? [palette.heading("Next: ovn-icctl doctor")] : []),
+  ];
+  return `${paragraphs.join("\n\n")}\n`;
+}
+
+/** Formats one sentence per line, with the most serious problem first. */
+function formatVerdict(
+  { gateways, ports }: GatewayList,
+  unavailable: readonly UnavailableDatabase[],
+  palette: TerminalPalette,
+): string {
+  if (unavailable.some(({ zone }) => zone === null))
+    return palette.warning("Status unknown: cannot read the IC databases.");
+  const total = formatCountedNoun(ports.length, "transit port");
+  const count = (wanted: ListedTransitPort["state"]) => ports.filter(({ state }) => state === wanted).length;
+  const [down, exposed] = [count("down"), count("no-failover")];
+  const unread = [...new Set(unavailable.flatMap(({ zone }) => zone ?? []))];
+  const lines: string[] = [];
+  const add = (style: (text: string) => string, text: string) =>
+    lines.push(style(palette.wrap(toPrintable(text))));
+  if (down > 0) add(palette.failed, `${down} of ${total} ${down === 1 ? "is" : "are"} down.`);
+  if (exposed > 0) add(palette.warning, `${exposed} of ${total} would not survive the loss of a gateway.`);
+  if (unread.length > 0)
+    add(palette.warning, `Failover is unknown in ${formatTruncatedNames(unread)}: NB or SB was not read.`);
+  for (const { name, drain } of gateways)
+    if (drain === "reverted" || drain === "still-active")
+      add(palette.warning, `Gateway ${name} is ${DRAIN_STATE_TEXTS[drain]}.`);
+  if (lines.length > 0) return lines.join("\n");
+  if (ports.length === 0) return `${formatCountedNoun(gateways.length, "gateway")}, no transit ports.`;
+  return palette.healthy(
+    `${ports.length > 1 ? "All " : ""}${total} would survive the loss of any one gateway.`,
+  );
+}
+
+function formatGateway(
+  { zone, name, hostname, encaps, problem, drain }: ListedGateway,
+  ports: readonly ListedTransitPort[],
+  palette: TerminalPalette,
+): string {
+  const states = [
+    ...(drain === "none" || drain === "unknown" ? [] : [DRAIN_STATE_TEXTS[drain]]),
+    ...(problem === null ? [] : [`${name} ${problem}`]),
+    ...(drain === "unknown" ? ["drain state and standby ports unknown"] : []),
+  ];
+  const field = (label: string, text: string) => formatField(label, text, palette);
+  return [
+    palette.heading(toPrintable(`${name} in zone ${zone}`)),
+    field("host", hostname ?? "unknown"),
+    ...encaps.map(({ type, ip }) => field("encap", `${type} ${ip}`)),
+    field("state", states.join("; ") || "in service"),
+    ...ports
+      .filter(({ active }) => active === name)
+      .map((port) => field("active", `${formatPortName(port)}: ${describePort(port)}`)),
+    ...ports
+      .filter(({ active }) => active !== name)
+      .map((port) => {
+        const text = port.state === "down" ? "DOWN" : `active on ${port.active}`;
+        return field("standby", `${formatPortName(port)}: ${text}`);
+      }),
+  ].join("\n");
+}
+
+function formatField(label: string, text: string, palette: TerminalPalette): string {
+  const start = `  ${toPrintable(label)}  `.padEnd(LABEL_COLUMNS);
+  return start + palette.wrap(toPrintable(text), start.length);
+}
+
+function formatPortName({ name, transit }: ListedTransitPort): string {
+  return `${name} on ${transit}`;
+}
+
+function describePort({ state, text }: ListedTransitPort): string {
+  if (state === "redundant") return text;
+  return `${{ down: "DOWN", "no-failover": "no failover", unknown: "failover unknown" }[state]} (${text})`;
+}
