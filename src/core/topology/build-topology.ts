@@ -1,8 +1,10 @@
 import type { DoctorReport } from "../doctor/index.ts";
+import { hasGatewayDrainRecord } from "../model/index.ts";
 import type { FleetState } from "../state/fleet-state.ts";
 import { iterateDumps, listUnavailableDatabases } from "../state/fleet-state.ts";
 import type { ZoneStatus } from "../status/status.ts";
 import { deriveStatus } from "../status/status.ts";
+import { summarizeStatus } from "../status/verdict.ts";
 import { compareNatural } from "../util/natural-order.ts";
 import { orderMatrix } from "./matrix-order.ts";
 import type { Topology, TopologyGateway, TopologyZone, TransitDatapath, TransitRoute } from "./model.ts";
@@ -14,12 +16,14 @@ import { buildTransits } from "./transits.ts";
 export function buildTopology(fleet: FleetState, report: DoctorReport): Topology {
   const { problems } = report;
   const problemIndex = new ProblemIndex(problems);
-  const zones = deriveStatus(fleet, report).zones.map((status) => buildZone(fleet, status, problemIndex));
+  const status = deriveStatus(fleet, report);
+  const zones = status.zones.map((zone) => buildZone(fleet, zone, problemIndex));
   const transits = buildTransits(fleet, problemIndex);
   const { routes, ruleChains } = buildTransitRoutes(fleet, transits);
   const timestamps = [...iterateDumps(fleet.dumps)].map(([, dump]) => dump.timestamp).sort();
   return {
     timestamp: timestamps.at(-1) ?? null,
+    verdict: summarizeStatus(status),
     ...arrangeTopology(zones, transits),
     ruleChains,
     routes: routes.toSorted(byPrefix),
@@ -38,7 +42,12 @@ function buildZone(
   const rows = row === undefined ? [] : [...icSbIndexes.gatewayByZone.find(row._uuid)];
   const gateways = rows.map(({ name, hostname, encaps }): TopologyGateway => {
     const tunnels = encaps.flatMap((uuid) => icSb.Encap.get(uuid) ?? []);
-    return { name, hostname, tunnels: tunnels.map(({ type, ip }) => `${type} ${ip}`).sort() };
+    return {
+      name,
+      hostname,
+      tunnels: tunnels.map(({ type, ip }) => `${type} ${ip}`).sort(),
+      drained: view == null ? null : hasGatewayDrainRecord(view, name),
+    };
   });
   return {
     name,

@@ -7,3 +7,9 @@ export type {
   TransitDatapath,
 } from "./model.ts";
 export { overlayTopologies } from "./overlay.ts";
+export {
+  describeActiveGateway,
+  describeStandbyGateways,
+  isPortBound,
+  NO_ACTIVE_GATEWAY,
+} from "./port-gateways.ts";

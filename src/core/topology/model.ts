@@ -4,6 +4,7 @@ import type { DoctorProblem } from "../doctor/index.ts";
 import type { ResourceDiff } from "../events/index.ts";
 import type { RouteState, RuleResult } from "../explain/index.ts";
 import type { HealthState, StageResult } from "../status/status.ts";
+import type { FleetVerdict } from "../status/verdict.ts";
 
 /** How an element differs from an earlier topology. */
 export type TopologyChangeKind = "added" | "removed" | "changed";
@@ -19,6 +20,17 @@ export interface TopologyGateway {
   readonly hostname: string;
   /** @example "geneve 10.255.0.1" */
   readonly tunnels: readonly string[];
+  /** Whether the gateway is drained; null if the zone's databases are unavailable. */
+  readonly drained: boolean | null;
+}
+
+/** A chassis that hosts a port or can take the port over. */
+export interface PortGateway extends Pick<TopologyGateway, "name" | "drained"> {
+  /**
+   * Whether the other zones can use the chassis. For the active gateway, IC-SB must bind the port to the
+   * chassis. For a standby gateway, IC-SB must list the chassis as a gateway.
+   */
+  readonly published: boolean;
 }
 
 export interface TopologyZone extends TopologyElement {
@@ -43,8 +55,15 @@ export interface TopologyPort extends TopologyElement {
   /** @example ["169.254.100.1/24"] */
   readonly addresses: readonly string[];
   readonly key: number;
-  /** The gateway chassis; null if the port is unbound and receives no traffic. */
+  /** The chassis to which other zones send the port's traffic; null if there is none. */
   readonly gateway: string | null;
+  /**
+   * The chassis that has claimed the port in the zone's SB; null if the port is unbound. If the zone's
+   * databases are unavailable, this is the same chassis as `gateway`.
+   */
+  readonly active: PortGateway | null;
+  /** The port's other gateways, highest priority first; null if the zone's databases are unavailable. */
+  readonly standby: readonly PortGateway[] | null;
 }
 
 /** A transit switch or a transit router. */
@@ -101,6 +120,8 @@ export interface TopologyChanges {
 export interface Topology {
   /** Time of the latest dump, ISO 8601; null if no database was read. */
   readonly timestamp: string | null;
+  /** The health of the whole deployment. Filters do not change it. */
+  readonly verdict: FleetVerdict;
   /** Zones and transit datapaths are ordered so that connected elements are next to each other. */
   readonly zones: readonly TopologyZone[];
   readonly transits: readonly TransitDatapath[];

@@ -74,7 +74,8 @@ function mergeTransits(
   });
 }
 
-const zoneSignature = ({ gateways }: Topology["zones"][number]) => gateways;
+const zoneSignature = ({ gateways }: Topology["zones"][number]) =>
+  gateways.map(({ name, hostname, tunnels }) => [name, hostname, tunnels]);
 const portSignature = ({ zone, router, addresses, gateway }: TopologyPort) => [
   zone,
   router,

@@ -1,8 +1,9 @@
 import type { ZoneView } from "../model/index.ts";
-import { resolveTransitPort } from "../model/index.ts";
+import { hasGatewayDrainRecord, listPortGateways, resolveTransitPort } from "../model/index.ts";
 import type { PortBinding } from "../schema/ic-sb.ts";
+import type { LogicalRouterPort } from "../schema/nb.ts";
 import type { FleetState, ZoneState } from "../state/fleet-state.ts";
-import type { TopologyPort, TransitDatapath } from "./model.ts";
+import type { PortGateway, TopologyPort, TransitDatapath } from "./model.ts";
 import type { ProblemIndex } from "./problem-index.ts";
 
 /**
@@ -86,11 +87,13 @@ function buildPort(
   binding: PortBinding,
   problemIndex: ProblemIndex,
 ): TopologyPort {
-  const { logical_port: name, external_ids, gateway } = binding;
+  const { logical_port: name, external_ids } = binding;
   const { transitSwitchPortByName, transitRouterPortByName } = fleet.ic.icNbIndexes;
   const view = zone?.view ?? null;
   const behind = view === null ? undefined : resolveTransitPort(view, binding);
   const ofRouter = transitRouterPortByName.get(name);
+  // The chassis of a transit router port is configured in IC-NB and does not appear in IC-SB.
+  const gateway = binding.gateway || (getTransitKind(binding) === "router" && ofRouter?.chassis) || null;
   const [mac = "", ...addresses] = binding.address.split(" ").filter((word) => word !== "");
   return {
     name,
@@ -100,7 +103,8 @@ function buildPort(
     mac: mac.includes(":") ? mac : null,
     addresses: addresses.length === 0 ? [...(ofRouter?.networks ?? [])] : addresses,
     key: Number(binding.tunnel_key),
-    gateway: gateway === "" ? null : gateway,
+    gateway,
+    ...findPortGateways(fleet, view, behind?.routerPort, gateway),
     problems: problemIndex.forRows(
       binding._uuid,
       transitSwitchPortByName.get(name)?._uuid,
@@ -110,4 +114,31 @@ function buildPort(
       behind?.router._uuid,
     ),
   };
+}
+
+/**
+ * Finds the active and standby gateways of a port. The zone's SB determines the active gateway, because
+ * IC-SB is outdated after a failover until the zone's controller catches up.
+ *
+ * @param published the chassis to which other zones send the port's traffic
+ */
+function findPortGateways(
+  fleet: FleetState,
+  view: ZoneView | null,
+  routerPort: LogicalRouterPort | undefined,
+  published: string | null,
+): Pick<TopologyPort, "active" | "standby"> {
+  const describe = (name: string, isPublished: boolean): PortGateway => ({
+    name,
+    drained: view === null ? null : hasGatewayDrainRecord(view, name),
+    published: isPublished,
+  });
+  const redirect = routerPort && view?.sbIndexes.portByName.get(`cr-${routerPort.name}`);
+  const bound = redirect === undefined ? published : view?.sb.Chassis.get(redirect.chassis ?? "")?.name;
+  const active = bound == null ? null : describe(bound, bound === published);
+  if (view === null) return { active, standby: null };
+  const standby = (routerPort === undefined ? [] : listPortGateways(view, routerPort))
+    .filter(({ chassis }) => chassis !== bound)
+    .map(({ chassis }) => describe(chassis, fleet.ic.icSbIndexes.gatewayByName.has(chassis)));
+  return { active, standby };
 }

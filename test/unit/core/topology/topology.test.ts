@@ -3,9 +3,16 @@ import { describe, expect, it, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
 import { compareFleets } from "#core/events/index";
 import { listRoutes } from "#core/explain/index";
+import { formatGatewayDrainOption } from "#core/model/index";
 import { FleetState } from "#core/state/fleet-state";
 import type { Topology } from "#core/topology/index";
-import { buildTopology, filterTopology, overlayTopologies } from "#core/topology/index";
+import {
+  buildTopology,
+  describeActiveGateway,
+  describeStandbyGateways,
+  filterTopology,
+  overlayTopologies,
+} from "#core/topology/index";
 import { orderMatrix } from "#core/topology/matrix-order";
 import { FleetFixture } from "../doctor/fleet-fixture.ts";
 
@@ -37,8 +44,8 @@ describe("two healthy zones", () => {
       },
     ]);
     expect(topology.zones.map(({ gateways }) => gateways)).toEqual([
-      [{ name: "gw1", hostname: "host1", tunnels: ["geneve 10.255.0.1"] }],
-      [{ name: "gw2", hostname: "host2", tunnels: ["geneve 10.255.0.2"] }],
+      [{ name: "gw1", hostname: "host1", tunnels: ["geneve 10.255.0.1"], drained: false }],
+      [{ name: "gw2", hostname: "host2", tunnels: ["geneve 10.255.0.2"], drained: false }],
     ]);
   });
 
@@ -90,18 +97,60 @@ test("lists unavailable databases and omits the results that depend on them", ()
   const [az1, az2] = dumps.zones;
   if (az1 === undefined || az2 === undefined) throw new Error("expected two zones");
   const away = { database: "nb", remote: null, reason: "no server" } as const;
-  const { zones, routes, unavailable } = buildFleetTopology(
+  const { zones, routes, unavailable, transits, verdict } = buildFleetTopology(
     new FleetState({ ...dumps, zones: [az1, { ...az2, nb: away }] }),
   );
   expect(zones.map(({ name, loaded: read }) => [name, read])).toEqual([
     ["az1", true],
     ["az2", false],
   ]);
+  expect(transits[0]?.ports[1]).toMatchObject({ active: { name: "gw2", drained: null }, standby: null });
+  expect(verdict).toEqual({ state: "unknown", text: "1 of 2 zones could not be fully checked" });
   expect(unavailable).toEqual([{ zone: "az2", reason: expect.stringContaining("no server") }]);
   expect(routes.map(({ ruleChain, outcomes }) => [ruleChain === null, outcomes.length])).toEqual([
     [false, 0],
     [true, 1],
   ]);
+});
+
+describe("the gateways of a port", () => {
+  /** Adds gateway gw3, which has a higher priority than the active gateway gw1. */
+  const addGateway = () =>
+    new FleetFixture()
+      .add("az1.sb", "Encap", { _uuid: "gw3", type: "geneve", ip: "10.255.0.3", chassis_name: "gw3" })
+      .add("az1.sb", "Chassis", { name: "gw3", encaps: ["gw3"], other_config: { "is-interconn": "true" } })
+      .add(
+        "az1.nb",
+        "Gateway_Chassis",
+        { name: "low", chassis_name: "gw1", priority: 10 },
+        { name: "high", chassis_name: "gw3", priority: 20 },
+      )
+      .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { gateway_chassis: ["low", "high"] });
+  const describeGateways = (fixture: FleetFixture) => {
+    const port = buildFixtureTopology(fixture).transits[0]?.ports[0];
+    return port && [describeActiveGateway(port), describeStandbyGateways(port)];
+  };
+
+  it("follow the binding instead of the priorities, and mark an unregistered standby", () => {
+    expect(describeGateways(addGateway())).toEqual(["active gw1", "standby gw3 (not in IC-SB)"]);
+  });
+
+  it("show a failover that has not reached IC-SB, and a drained gateway", () => {
+    const fixture = addGateway()
+      .set("az1.sb", "Port_Binding", "cr-lr1-ts1", { chassis: "gw3" })
+      .set("az1.nb", "NB_Global", "az1", { options: { [formatGatewayDrainOption("gw1")]: "{}" } });
+    expect(describeGateways(fixture)).toEqual(["active gw3 (not in IC-SB)", "standby gw1 (drained)"]);
+  });
+});
+
+test.each([
+  [[], "healthy", "All 2 zones are healthy"],
+  [["az1"], "failed", "1 of 2 zones failed"],
+  [["az1", "az2"], "failed", "All 2 zones failed"],
+])("with the controllers of %j stopped, the verdict is %s: %s", (stopped, state, text) => {
+  const fixture = new FleetFixture();
+  for (const zone of stopped) fixture.controllers.set(zone, false);
+  expect(buildFixtureTopology(fixture).verdict).toEqual({ state, text });
 });
 
 describe("overlayTopologies", () => {

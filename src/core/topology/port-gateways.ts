@@ -1,0 +1,27 @@
+/** Describes the gateways of a port. All output formats, including the web UI, use the same words. */
+import type { PortGateway, TopologyPort } from "./model.ts";
+
+/** The label of a port that is not bound to any chassis. */
+export const NO_ACTIVE_GATEWAY = "no active gateway";
+
+/** Checks whether a port is bound to a gateway and the other zones have a gateway to send its traffic to. */
+export function isPortBound({ gateway, active }: TopologyPort): boolean {
+  return gateway !== null && active !== null;
+}
+
+/** Formats a gateway's name with its remarks, such as `gw1 (drained)`. */
+export function formatPortGateway({ name, drained, published }: PortGateway): string {
+  const remarks = [...(drained === true ? ["drained"] : []), ...(published ? [] : ["not in IC-SB"])];
+  return remarks.length === 0 ? name : `${name} (${remarks.join(", ")})`;
+}
+
+/** Returns a label such as `active gw1`. */
+export function describeActiveGateway({ active }: TopologyPort): string {
+  return active === null ? NO_ACTIVE_GATEWAY : `active ${formatPortGateway(active)}`;
+}
+
+/** Returns a label such as `standby gw2, gw3`. */
+export function describeStandbyGateways({ standby }: TopologyPort): string {
+  if (standby === null) return "standby unknown";
+  return standby.length === 0 ? "no standby" : `standby ${standby.map(formatPortGateway).join(", ")}`;
+}
