@@ -17,8 +17,10 @@ const TRANSIT_NODE_STYLE =
 
 export function formatDot({ zones, transits, edges }: RenderGraph): string {
   const ports = new Map<string, string[]>();
-  for (const [i, { from, label }] of edges.entries()) {
-    const row = formatLabelRow(escapeLabel(label), label.length, `PORT="p${i}"`);
+  for (const [i, { from, lines }] of edges.entries()) {
+    const text = lines.map((line) => `${escapeLabel(line)}<BR ALIGN="LEFT"/>`).join("");
+    const letters = lines.reduce((longest, { length }) => Math.max(longest, length), 0);
+    const row = formatLabelRow(text, letters, `PORT="p${i}"`);
     const known = ports.get(from);
     if (known === undefined) ports.set(from, [row]);
     else known.push(row);

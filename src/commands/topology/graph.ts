@@ -2,6 +2,7 @@
 // of by name, because the names are untrusted.
 
 import type { Topology, TopologyPort, TransitDatapath } from "#core/topology/index";
+import { describeActiveGateway, describeStandbyGateways, isPortBound } from "#core/topology/index";
 import { toPrintable } from "#core/util/printable";
 
 /** A router, or a port whose router is unknown. */
@@ -25,7 +26,8 @@ export interface GraphTransitNode {
 export interface GraphEdge {
   readonly from: string;
   readonly to: string;
-  readonly label: string;
+  /** The lines of the label: the port's addresses and gateways. */
+  readonly lines: readonly string[];
   /** Whether the port is bound to a gateway and can forward traffic. */
   readonly bound: boolean;
 }
@@ -38,6 +40,8 @@ export interface RenderGraph {
 
 /** Maximum length of a label. Longer labels would distort the graph layout. */
 const MAX_LABEL_LENGTH = 60;
+/** Maximum length of a line in a port's label. It fits two standby gateways that are named by UUID. */
+const MAX_PORT_LINE_LENGTH = 120;
 
 export function buildRenderGraph({ zones, transits }: Topology): RenderGraph {
   const routers = new Map<string, GraphRouterNode & { readonly zone: string }>();
@@ -49,7 +53,7 @@ export function buildRenderGraph({ zones, transits }: Topology): RenderGraph {
       const label = toPrintable(port.router ?? port.name, MAX_LABEL_LENGTH);
       const node = routers.get(key) ?? { id: `r${routers.size}`, label, zone: port.zone };
       routers.set(key, node);
-      edges.push({ from: node.id, to, label: formatPortLabel(port), bound: port.gateway !== null });
+      edges.push({ from: node.id, to, lines: formatPortLabel(port), bound: isPortBound(port) });
     }
     return { id: to, label: toPrintable(name, MAX_LABEL_LENGTH), kind };
   });
@@ -65,7 +69,7 @@ export function buildRenderGraph({ zones, transits }: Topology): RenderGraph {
   };
 }
 
-function formatPortLabel({ addresses, key, gateway }: TopologyPort): string {
-  const by = gateway === null ? ", no gateway" : "";
-  return toPrintable(`${addresses.join(" ")} key ${key}${by}`.trim(), MAX_LABEL_LENGTH);
+function formatPortLabel(port: TopologyPort): string[] {
+  const lines = [...port.addresses, describeActiveGateway(port), describeStandbyGateways(port)];
+  return lines.map((line) => toPrintable(line, MAX_PORT_LINE_LENGTH));
 }

@@ -4,7 +4,7 @@ import { buildRenderGraph } from "./graph.ts";
 /** Renders a topology as a Mermaid flowchart. */
 export function renderMermaid(topology: Topology): string {
   const { zones, transits, edges } = buildRenderGraph(topology);
-  const lines = [
+  const statements = [
     "flowchart LR",
     ...zones.flatMap(({ id, label, routers }) => [
       `  subgraph ${id}[${quoteLabel(label)}]`,
@@ -15,13 +15,15 @@ export function renderMermaid(topology: Topology): string {
       kind === "router" ? `  ${id}{{${quoteLabel(label)}}}` : `  ${id}([${quoteLabel(label)}])`,
     ),
     ...edges.map(
-      ({ from, to, label, bound }) => `  ${from} ${bound ? "---" : "-.-"}|${quoteLabel(label)}| ${to}`,
+      ({ from, to, lines, bound }) => `  ${from} ${bound ? "---" : "-.-"}|${quoteLabel(...lines)}| ${to}`,
     ),
   ];
-  return `${lines.join("\n")}\n`;
+  return `${statements.join("\n")}\n`;
 }
 
-/** Quotes a label, encoding the characters that Mermaid, Markdown or HTML would interpret. */
-function quoteLabel(text: string): string {
-  return `"${text.replace(/[^\p{L}\p{N} .,:/_-]/gu, (character) => `#${character.codePointAt(0)};`)}"`;
+/** Quotes the lines of a label, encoding the characters that Mermaid, Markdown or HTML would interpret. */
+function quoteLabel(...lines: readonly string[]): string {
+  const encode = (line: string) =>
+    line.replace(/[^\p{L}\p{N} .,:/_-]/gu, (character) => `#${character.codePointAt(0)};`);
+  return `"${lines.map(encode).join("<br>")}"`;
 }

@@ -26,7 +26,7 @@ function collapseByZone({ zones, transits, edges }: RenderGraph): RenderGraph {
   for (const { from, to, bound } of edges) {
     const zone = zoneOf.get(from) ?? from;
     const key = `${zone} ${to}`;
-    lines.set(key, { from: zone, to, label: "", bound: bound && lines.get(key)?.bound !== false });
+    lines.set(key, { from: zone, to, lines: [], bound: bound && lines.get(key)?.bound !== false });
   }
   return { zones: zones.map((zone) => ({ ...zone, routers: [] })), transits, edges: [...lines.values()] };
 }

@@ -1,4 +1,5 @@
 import type { Topology, TopologyPort, TransitDatapath } from "#core/topology/index";
+import { describeActiveGateway, describeStandbyGateways, NO_ACTIVE_GATEWAY } from "#core/topology/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colours.ts";
@@ -17,7 +18,7 @@ export function renderTree(topology: Topology, palette: TerminalPalette): string
       const line = cells
         .map(
           (cell, column) =>
-            (cell === NO_GATEWAY ? palette.failed(cell) : cell) +
+            (cell === NO_ACTIVE_GATEWAY ? palette.failed(cell) : cell) +
             " ".repeat((widths[column] ?? 0) - palette.measure(cell)),
         )
         .join("  ");
@@ -49,13 +50,13 @@ function formatSummary({ zones, transits, routes, unavailable }: Topology): stri
   return `${formatCountedNoun(zones.length, "zone")}, ${several}, ${formatCountedNoun(ports, "port")}, ${formatCountedNoun(advertised, "advertised route")}.`;
 }
 
-function formatTransitHeader({ kind, name, key, ports }: TransitDatapath, palette: TerminalPalette): string {
+function formatTransitHeader({ kind, name, ports }: TransitDatapath, palette: TerminalPalette): string {
   const details = [
     ...(kind === "router" ? ["transit router"] : []),
-    key === null ? "no key yet" : `key ${key}`,
     ...(ports.length === 0 ? ["no ports"] : []),
   ];
-  return `${palette.heading(toPrintable(name))}  ${palette.dim(details.join(", "))}`;
+  const heading = palette.heading(toPrintable(name));
+  return details.length === 0 ? heading : `${heading}  ${palette.dim(details.join(", "))}`;
 }
 
 /** Counts the advertised routes by port name. */
@@ -66,17 +67,15 @@ function countRoutesByPort({ routes }: Topology): Map<string, number> {
   return counts;
 }
 
-const NO_GATEWAY = "NO GATEWAY";
-
 function formatPortCells(port: TopologyPort, routes: number, problems: Topology["problems"]): string[] {
-  const { name, zone, router, addresses, key, gateway } = port;
+  const { name, zone, router, addresses } = port;
   const codes = new Set(port.problems.flatMap((index) => problems[index]?.code ?? []));
   return [
     zone,
     router ?? name,
     addresses.join(" "),
-    `key ${key}`,
-    gateway === null ? NO_GATEWAY : `via ${gateway}`,
+    describeActiveGateway(port),
+    describeStandbyGateways(port),
     formatCountedNoun(routes, "route"),
     [...codes].join(" "),
   ].map((cell) => toPrintable(cell));

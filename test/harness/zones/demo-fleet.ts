@@ -54,21 +54,24 @@ export async function syncAllZones(sandbox: Sandbox, root: string): Promise<void
   }
 }
 
-function getZoneEnv(sandbox: Sandbox, zone: DemoZone): NodeJS.ProcessEnv {
+/** Returns the environment variables that select a zone's NB and SB. */
+export function getZoneEnv(sandbox: Sandbox, zone: DemoZone): NodeJS.ProcessEnv {
   const { nb, sb } = sandbox.azs.get(zone) ?? {};
   return { OVN_NB_DB: nb, OVN_SB_DB: sb };
 }
 
 const getZoneNumber = (zone: DemoZone) => DEMO_ZONES.indexOf(zone) + 1;
 
-/** Adds a gateway, and a router with two connected networks and a static route. */
+/** Adds two gateways, and a router with two connected networks and a static route. */
 async function addRouter(sandbox: Sandbox, zone: DemoZone): Promise<void> {
   const n = getZoneNumber(zone);
   await sandbox.run(
     "ovn-sbctl",
     joinCtlCommands(
-      `chassis-add gw-${zone} geneve 192.0.2.${n}`,
-      `set Chassis gw-${zone} hostname=gw-${zone}.example.net other_config:is-interconn=true`,
+      ...[1, 2].flatMap((i) => [
+        `chassis-add ${zone}-gw${i} geneve 192.0.2.${n}${i}`,
+        `set Chassis ${zone}-gw${i} hostname=gw${i}.${zone}.example.net other_config:is-interconn=true`,
+      ]),
     ),
     zone,
   );
@@ -90,11 +93,14 @@ async function attachToSwitches(sandbox: Sandbox, zone: DemoZone): Promise<void>
     if (!(zones as readonly string[]).includes(zone)) continue;
     const [routerPort, switchPort] = [`edge-${name}`, `${name}-${zone}`];
     const isBound = !(zone === "mad1" && name === "voice");
+    const gateways = i % 2 === 0 ? [`${zone}-gw1`, `${zone}-gw2`] : [`${zone}-gw2`, `${zone}-gw1`];
     await sandbox.run(
       "ovn-nbctl",
       joinCtlCommands(
         `--wait=sb lrp-add edge ${routerPort} aa:00:00:00:0${i}:0${n} 169.254.${100 + i}.${n}/24 fd00:${100 + i}::${n}/64`,
-        ...(isBound ? [`lrp-set-gateway-chassis ${routerPort} gw-${zone}`] : []),
+        ...(isBound
+          ? gateways.map((one, rank) => `lrp-set-gateway-chassis ${routerPort} ${one} ${20 - 10 * rank}`)
+          : []),
         `lsp-add ${name} ${switchPort}`,
         `lsp-set-type ${switchPort} router`,
         `lsp-set-addresses ${switchPort} router`,
@@ -102,6 +108,7 @@ async function attachToSwitches(sandbox: Sandbox, zone: DemoZone): Promise<void>
       ),
       zone,
     );
-    if (isBound) await sandbox.run("ovn-sbctl", ["lsp-bind", `cr-${routerPort}`, `gw-${zone}`], zone);
+    if (isBound)
+      await sandbox.run("ovn-sbctl", ["lsp-bind", `cr-${routerPort}`, ...gateways.slice(0, 1)], zone);
   }
 }

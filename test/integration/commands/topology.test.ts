@@ -41,14 +41,33 @@ describe("six zones on five transit switches", () => {
   it("the tree lists each port once with its problems", async () => {
     const { stdout } = await runTopologyFromSnapshot();
     expect(stdout).toMatch(/^6 zones, 5 transit switches, 16 ports, 64 advertised routes\.$/m);
-    expect(stdout).toMatch(/^├─ mad1 {2}edge {2}169\.254\.103\.4\/24 .* NO GATEWAY .* IC0403$/m);
+    expect(stdout).toMatch(
+      /^├─ mad1 {2}edge {2}169\.254\.103\.4\/24 fd00:103::4\/64 +no active gateway +no standby .* IC0403$/m,
+    );
+    expect(stdout).toMatch(/^├─ ams1 {2}edge {2}169\.254\.101\.1\/24 .* active ams1-gw2 +standby ams1-gw1 /m);
     expect(stdout.match(/^[├└]─ /gm)).toHaveLength(16);
     expect(stdout).toContain("Next: ovn-icctl doctor\n");
   });
 
+  it.each(["dot", "mermaid", "svg"])(
+    "%s: shows both address families and the gateways, but no tunnel keys",
+    async (format) => {
+      const text = (await runTopologyFromSnapshot("--format", format)).stdout.replaceAll("&#45;", "-");
+      for (const label of [
+        "169.254.101.1/24",
+        "fd00:101::1/64",
+        "active ams1-gw2",
+        "standby ams1-gw1",
+        "no active gateway",
+      ])
+        expect(text).toContain(label);
+      expect(text).not.toMatch(/key \d/);
+    },
+  );
+
   it("filters by zone or transit switch and rejects unknown names", async () => {
     const { stdout } = await runTopologyFromSnapshot("--zone", "fra1", "--switch", "payments,voice");
-    expect(stdout.match(/^\w+ {2}key \d+$/gm)).toEqual([expect.stringMatching(/^payments /)]);
+    expect(stdout.match(/^\w+$/gm)).toEqual(["payments"]);
     expect(await runTopologyFromSnapshot("--zone", "rom1")).toMatchObject({
       status: 1,
       stdout: "",
