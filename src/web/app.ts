@@ -8,6 +8,7 @@ import { EventLog } from "./components/event-log.ts";
 import { renderLink } from "./components/link.ts";
 import { SearchBox } from "./components/search-box.ts";
 import { initTheme, toggleTheme } from "./components/theme.ts";
+import { HEALTH_ICONS } from "./components/zone-checks.ts";
 import type { Diagram } from "./draw/diagram.ts";
 import { NARROW_SCREEN } from "./draw/diagram.ts";
 import { TopologySearch } from "./model/search.ts";
@@ -24,6 +25,12 @@ import { formatUtcDate } from "./util/format.ts";
 import { buildView } from "./views/registry.ts";
 import type { WebView } from "./views/view.ts";
 
+/** Replaces the verdict while a live page receives no updates, because the last verdict may be outdated. */
+const DISCONNECTED_VERDICT: Topology["verdict"] = {
+  state: "unknown",
+  text: "Status unknown: not connected to the controller",
+};
+
 export class WebApp {
   readonly #search = new SearchBox();
   readonly #main = h("main", { id: "main" });
@@ -31,6 +38,9 @@ export class WebApp {
   readonly #eventLog = new EventLog();
   readonly #saveButton = this.#createButton("save", "Save diagram as SVG", () => this.#saveDiagram());
   #topologyIndex: TopologyIndex | null = null;
+  /** The most recent topology, as it was received. */
+  #topology: Topology | null = null;
+  #isDisconnected = false;
   #view: WebView | null = null;
   #sections: readonly RenderedSection[] = [];
 
@@ -139,10 +149,15 @@ export class WebApp {
   /** Sets whether the event stream is connected. */
   set connected(isConnected: boolean) {
     this.#eventLog.connected = isConnected;
+    if (this.#isDisconnected !== isConnected) return;
+    this.#isDisconnected = !isConnected;
+    if (this.#topology !== null) this.update(this.#topology);
   }
 
   #setTopology(topology: Topology): void {
-    this.#topologyIndex = new TopologyIndex(topology);
+    this.#topology = topology;
+    const verdict = this.#isDisconnected ? DISCONNECTED_VERDICT : topology.verdict;
+    this.#topologyIndex = new TopologyIndex({ ...topology, verdict });
     this.#search.search = new TopologySearch(this.#topologyIndex);
     const { timestamp, changes } = topology;
     this.#footer.replaceChildren(
@@ -188,12 +203,12 @@ export class WebApp {
    * Builds the sections of a view: the title, the diagram (if the view has a diagram), and the remaining
    * content.
    */
-  #buildSections({ kind, title, facts, diagram, sections: parts }: WebView): RenderedSection[] {
+  #buildSections({ kind, title, state, facts, diagram, sections: parts }: WebView): RenderedSection[] {
     const head = h(
       "div",
       { class: "title" },
       renderBreadcrumbs(this.#location, kind),
-      h("h1", { tabindex: -1 }, title),
+      h("h1", { tabindex: -1, class: state }, state === undefined ? null : icon(HEALTH_ICONS[state]), title),
       facts.length === 0 ? null : h("ul", { class: "facts" }, ...facts.map((fact) => h("li", {}, fact))),
     );
     const toSection = (element: Element, also?: () => Element): RenderedSection => {

@@ -1,9 +1,9 @@
 /** Renders doctor findings with their suggested fixes and help pages. */
 import type { DoctorProblem } from "#core/topology/model";
 import { groupByKeys } from "#core/util/group-by";
-import { shellQuote } from "#core/util/printable";
 import { h, icon } from "../util/dom.ts";
 import { formatQuantity } from "../util/format.ts";
+import { renderCommand } from "./command.ts";
 import { renderMarkdown } from "./markdown.ts";
 
 /** The number of findings shown for each check while the check's group of findings is collapsed. */
@@ -26,24 +26,7 @@ function renderFindingGroup(problems: readonly DoctorProblem[], open: boolean): 
   if (first === undefined) return null;
   const { code, name, severity } = first;
   const items = problems.map(({ text, fix: fixes }) =>
-    h(
-      "li",
-      {},
-      h("p", {}, text),
-      ...fixes.map(({ argv, zone, host, condition }) => {
-        const where = [
-          ...(host === undefined ? [] : [`on ${host}`]),
-          ...(zone === null ? [] : [`in ${zone}`]),
-          ...(condition === undefined ? [] : [`if ${condition}`]),
-        ].join(", ");
-        return h(
-          "p",
-          { class: "command" },
-          h("code", {}, new Text(shellQuote(argv))),
-          where === "" ? null : h("small", {}, where),
-        );
-      }),
-    ),
+    h("li", {}, h("p", {}, text), ...fixes.map(renderCommand)),
   );
   const more = items.splice(MAX_VISIBLE_FINDINGS);
   return h(

@@ -4,10 +4,11 @@
  */
 
 import type { TopologyZone, TransitDatapath } from "#core/topology/model";
+import { isPortBound } from "#core/topology/port-gateways";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { getTransitLocation } from "../model/topology-index.ts";
-import { icon } from "../util/dom.ts";
-import { formatQuantity } from "../util/format.ts";
+import { h, icon } from "../util/dom.ts";
+import { describeGatewayRole } from "./gateways.ts";
 import { renderChangeBadge, renderFindingsBadge, renderLink } from "./link.ts";
 import { renderHtmlTable } from "./table.ts";
 import { HEALTH_ICONS } from "./zone-checks.ts";
@@ -27,7 +28,11 @@ export function renderTransitTable(index: TopologyIndex): HTMLElement {
       ],
     },
     { title: "Zones", kind: "number", cell: ({ ports }) => new Set(ports.map(({ zone }) => zone)).size },
-    { title: "Unbound", kind: "number", cell: ({ ports }) => ports.filter((one) => !one.gateway).length },
+    {
+      title: "Unbound",
+      kind: "number",
+      cell: ({ ports }) => ports.filter((one) => !isPortBound(one)).length,
+    },
     { title: "Routes", kind: "number", cell: advertised },
   ]);
 }
@@ -50,7 +55,10 @@ export function renderZoneTable(index: TopologyIndex): HTMLElement {
     { title: "State", cell: renderState },
     {
       title: "Gateways",
-      cell: ({ gateways }) => gateways.map(({ name }) => name).join(", ") || formatQuantity(0, "gateway"),
+      cell: (zone) =>
+        zone.gateways.length === 0
+          ? "none"
+          : zone.gateways.map((one) => h("div", {}, `${one.name}: ${describeGatewayRole(index, zone, one)}`)),
     },
   ]);
 }

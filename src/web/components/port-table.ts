@@ -1,3 +1,4 @@
+import { formatPortGateway } from "#core/topology/port-gateways";
 import type { AttachedPort, TopologyIndex } from "../model/topology-index.ts";
 import { formatRouterName, getPortLocation, getTransitLocation } from "../model/topology-index.ts";
 import { h } from "../util/dom.ts";
@@ -34,11 +35,16 @@ export function renderPortTable(
         renderChangeBadge(attached.port.change),
       ],
     },
-    { title: "Address", cell: ({ port }) => port.addresses.join(" ") },
-    { title: "Tunnel key", kind: "number", cell: ({ port }) => port.key },
+    { title: "Addresses", cell: ({ port }) => port.addresses.join(", ") },
     {
-      title: "Gateway",
-      cell: ({ port }) => port.gateway ?? h("span", { class: "none" }, "not bound"),
+      title: "Active gateway",
+      cell: ({ port: { active } }) =>
+        active === null ? h("span", { class: "none" }, "not bound") : formatPortGateway(active),
+    },
+    {
+      title: "Standby gateways",
+      cell: ({ port: { standby } }) =>
+        standby === null ? "unknown" : standby.map(formatPortGateway).join(", ") || "none",
     },
     { title: "Routes", kind: "number", cell: ({ port }) => index.countAdvertisedRoutes(port.name) },
   ];

@@ -1,71 +1,67 @@
 import type { RuleResult } from "#core/topology/model";
-import { shellQuote } from "#core/util/printable";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { h, icon } from "../util/dom.ts";
-
-const STATE_ICONS = { passed: "ok", rejected: "failed", "not-reached": "off" } as const;
-const STATE_LABELS = { passed: "passed", rejected: "rejected", "not-reached": "not reached" } as const;
+import { renderCommand } from "./command.ts";
 
 /**
- * Renders the result of each rule that was evaluated for a route.
+ * Renders the rules that reject a route, followed by the names of the other rules.
  *
  * @param evaluationIndex index of the rule evaluation in `Topology.ruleChains`
+ * @param zones the zones in which the rules were evaluated
  */
 export function renderRuleEvaluation(
   index: TopologyIndex,
   evaluationIndex: number | null,
+  zones: readonly string[],
 ): HTMLElement | null {
   const found = evaluationIndex === null ? undefined : index.topology.ruleChains[evaluationIndex];
   if (found === undefined) return null;
   const { checks: results, next } = found;
-  const stops = results.some(({ reason }) => reason !== undefined);
+  const rejections = results.filter(({ reason }) => reason !== undefined);
+  const renderNames = (label: string, state: RuleResult["state"]) => {
+    const names = results.flatMap((one) => (one.state === state && one.reason === undefined ? one.rule : []));
+    return names.length === 0 ? null : h("p", { class: state }, label, h("code", {}, names.join(", ")));
+  };
   const after =
-    next === undefined
-      ? "No other rule rejects this route."
-      : `Another rule also rejects this route: ${humanizeCode(next)}.`;
+    next === undefined ? "No other rule rejects this route." : `The ${next} rule also rejects this route.`;
   return h(
     "div",
     { class: "rule-evaluation" },
-    h("ol", {}, ...results.map(renderRuleResult)),
-    stops ? h("p", { class: "next" }, after) : null,
+    ...rejections.map((result) => renderRejection(result, zones)),
+    rejections.length === 0 ? null : h("p", {}, after),
+    renderNames("Rules that do not reject the route: ", "passed"),
+    renderNames("Rules that were not reached: ", "not-reached"),
   );
 }
 
-function renderRuleResult({
-  rule,
-  state,
-  reason,
-  decidedBy,
-  moreSpecific: near,
-  fix,
-}: RuleResult): HTMLElement {
+function renderRejection(
+  { rule, state, reason, decidedBy, moreSpecific, fix }: RuleResult,
+  zones: readonly string[],
+): HTMLElement {
   const { table, name, uuid, option, value } = decidedBy ?? {};
   const row = decidedBy === undefined ? null : `${table} ${name || uuid}`;
   const set =
     option === undefined
       ? null
       : h("code", {}, value === undefined ? `${option} not set` : `${option}=${value}`);
+  const isRejected = state === "rejected";
+  const argv = isRejected ? fix?.command : undefined;
+  // A command for an IC database does not belong to a zone.
+  const targets = /^ovn-[ns]bctl$/.test(argv?.[0] ?? "") ? zones : [null];
   return h(
-    "li",
-    { class: state },
-    icon(STATE_ICONS[state], STATE_LABELS[state]),
+    "div",
+    { class: `rejection ${state}` },
+    icon(isRejected ? "failed" : "off"),
     h(
       "div",
       {},
-      h("strong", {}, humanizeCode(rule)),
-      reason === undefined || reason === rule ? null : h("span", { class: "reason" }, humanizeCode(reason)),
+      h("strong", {}, `${isRejected ? "Rejected" : "Would be rejected"} by the ${rule} rule`),
+      reason === undefined || reason === rule ? null : `: ${reason.replaceAll("-", " ")}`,
       row === null ? null : h("span", { class: "row" }, row, set === null ? null : " ", set),
-      near === undefined
+      moreSpecific === undefined
         ? null
-        : h("span", { class: "row" }, `only more-specific prefixes are allowed: ${near.join(", ")}`),
-      fix === undefined || state !== "rejected"
-        ? null
-        : h("p", { class: "command" }, h("code", {}, new Text(shellQuote(fix.command)))),
+        : h("span", { class: "row" }, `only more-specific prefixes are allowed: ${moreSpecific.join(", ")}`),
+      ...(argv === undefined ? [] : targets.map((zone) => renderCommand({ argv, zone }))),
     ),
   );
-}
-
-/** Turns `deny-list` into `deny list`. */
-function humanizeCode(code: string): string {
-  return code.replaceAll("-", " ");
 }

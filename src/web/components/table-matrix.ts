@@ -2,7 +2,9 @@
  * The overview matrix for small topologies: an HTML table with a row per transit switch and a column per
  * zone.
  */
+
 import type { TopologyZone, TransitDatapath } from "#core/topology/model";
+import { describeActiveGateway, describeStandbyGateways } from "#core/topology/port-gateways";
 import type { Diagram } from "../draw/diagram.ts";
 import { renderMarkerIcon } from "../draw/markers.ts";
 import { renderMatrixSvg } from "../draw/matrix-svg.ts";
@@ -17,6 +19,7 @@ import { h, icon } from "../util/dom.ts";
 import { formatQuantity } from "../util/format.ts";
 import { renderChangeBadge, renderFindingsBadge, renderLink } from "./link.ts";
 import { renderMatrixLegend } from "./matrix-legend.ts";
+import { HEALTH_ICONS } from "./zone-checks.ts";
 
 export class TableMatrix implements Diagram {
   readonly element: HTMLElement;
@@ -58,14 +61,14 @@ function renderZoneHeader(index: TopologyIndex, zone: TopologyZone): HTMLElement
     "div",
     {},
     renderLink({ view: "zone", zone: name }, name),
-    found ?? (state === "failed" ? icon("failed", "failed") : null),
+    found ?? (state === "healthy" ? null : icon(HEALTH_ICONS[state], state)),
     renderChangeBadge(change),
   );
   return h("th", { scope: "col" }, content);
 }
 
 function renderTransitRow(index: TopologyIndex, transit: TransitDatapath, palette: Palette): HTMLElement {
-  const { name, kind, key, change } = transit;
+  const { name, kind, change } = transit;
   const matrixCells = buildMatrixRow(index, transit);
   const [first, last] = [matrixCells[0]?.column ?? -1, matrixCells.at(-1)?.column ?? -1];
   const cells = index.topology.zones.map(() => h("td"));
@@ -74,24 +77,28 @@ function renderTransitRow(index: TopologyIndex, transit: TransitDatapath, palett
   cells[last]?.classList.add("last");
   for (const matrixCell of matrixCells)
     cells[matrixCell.column]?.append(renderCell(index, matrixCell, palette));
-  const about = `${kind === "router" ? "transit router, " : ""}${key === null ? "no tunnel key" : `key ${key}`}`;
   const head = h(
     "th",
     { scope: "row" },
     renderLink(getTransitLocation(transit), name),
     renderFindingsBadge(index, transit),
     renderChangeBadge(change),
-    h("small", {}, about),
+    kind === "router" ? h("small", {}, "transit router") : null,
   );
   return h("tr", {}, head, ...cells);
 }
 
 function renderCell(index: TopologyIndex, matrixCell: MatrixCell, palette: Palette): HTMLElement {
-  const { transit, ports, routes, state, change } = matrixCell;
+  const { transit, ports, routes, change } = matrixCell;
   const [port] = ports;
   const single = ports.length === 1 ? port : undefined;
-  const facts =
-    change === "removed" ? "removed" : state === "unbound" ? "no gateway" : formatQuantity(routes, "route");
+  const renderLines = (lines: readonly string[], className?: string) =>
+    [...new Set(lines)].map((line) => h("span", { class: className }, line));
+  const gateways = [
+    ...renderLines(ports.filter(({ active }) => active === null).map(describeActiveGateway), "none"),
+    ...renderLines(ports.filter(({ active }) => active !== null).map(describeActiveGateway), "active"),
+    ...renderLines(ports.map(describeStandbyGateways)),
+  ];
   return h(
     "a",
     { class: "port", href: formatLocationHash(getCellLocation(matrixCell)) },
@@ -102,9 +109,10 @@ function renderCell(index: TopologyIndex, matrixCell: MatrixCell, palette: Palet
       single === undefined
         ? formatQuantity(ports.length, "port")
         : formatRouterName({ port: single, transit }),
-      port === undefined ? null : renderFindingsBadge(index, port),
+      h("small", {}, ` ${change === "removed" ? "removed" : formatQuantity(routes, "route")}`),
+      renderFindingsBadge(index, { problems: ports.flatMap(({ problems }) => problems) }),
     ),
-    h("span", {}, single?.addresses[0] ?? ""),
-    h("small", {}, facts),
+    ...renderLines(single?.addresses ?? []),
+    ...(change === "removed" ? [] : gateways),
   );
 }

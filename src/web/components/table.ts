@@ -49,11 +49,11 @@ function renderRow<T>(
   columns: readonly HtmlTableColumn<T>[],
   className: string | undefined,
 ): HTMLElement {
-  const cells = columns.map(({ cell, kind }, i) => {
+  const cells = columns.map(({ title, cell, kind }, i) => {
     const content = [cell(row)].flat();
     return i === 0
       ? h("th", { scope: "row", class: kind }, ...content)
-      : h("td", { class: kind }, ...content);
+      : h("td", { class: kind, "data-title": title }, ...content);
   });
   return h("tr", { class: className }, ...cells);
 }

@@ -1,7 +1,7 @@
 /** Renders the results of a zone's status checks. */
 import type { TopologyZone } from "#core/topology/model";
-import { shellQuote } from "#core/util/printable";
 import { h, icon } from "../util/dom.ts";
+import { renderCommand } from "./command.ts";
 
 /** The icon of each health state. */
 export const HEALTH_ICONS = {
@@ -20,7 +20,7 @@ export function renderZoneChecks({ steps: all }: Pick<TopologyZone, "steps">): H
       h("span", {}, text),
       // A conditional fix is shown only in the list of findings, because that list also shows the condition.
       fix.length === 1 && fix[0] !== undefined && fix[0].condition === undefined
-        ? h("code", {}, new Text(shellQuote(fix[0].argv)))
+        ? renderCommand(fix[0])
         : null,
     ),
   );

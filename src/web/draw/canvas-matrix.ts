@@ -3,6 +3,7 @@
  * painted.
  */
 
+import { describeActiveGateway, describeStandbyGateways } from "#core/topology/port-gateways";
 import type { MatrixCell } from "../model/matrix-cells.ts";
 import { buildMatrixRow, getCellLocation } from "../model/matrix-cells.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
@@ -142,14 +143,15 @@ export class CanvasMatrix implements Diagram {
     const matrixCell = this.#findCell(position);
     const names = [zones[position.column ?? -1]?.name, transits[position.row ?? -1]?.name];
     if (matrixCell === undefined) return names.every(Boolean) ? `${names[0]} is not on ${names[1]}` : "";
-    const { ports, state, routes, change, hasFindings: found } = matrixCell;
+    const { ports, routes, change, hasFindings: found } = matrixCell;
     const facts = [
-      ports.flatMap(({ addresses }) => addresses[0] ?? []).join(", "),
-      change === "removed"
-        ? "removed"
-        : state === "unbound"
-          ? "not bound to a gateway"
-          : formatQuantity(routes, "route"),
+      ports.flatMap(({ addresses }) => addresses).join(", "),
+      ...(change === "removed"
+        ? ["removed"]
+        : [
+            ...new Set([...ports.map(describeActiveGateway), ...ports.map(describeStandbyGateways)]),
+            formatQuantity(routes, "route"),
+          ]),
       found ? "with findings" : "",
     ];
     return `${names.join(" on ")}: ${facts.filter((fact) => fact !== "").join(", ")}`;

@@ -6,8 +6,8 @@ import { h, icon, s } from "../util/dom.ts";
 import { formatQuantity } from "../util/format.ts";
 import { drawGraph } from "./graph-canvas.ts";
 import type { GraphSides, Scene } from "./graph-layout.ts";
-import { layoutScene, NARROW_DIMENSIONS, WIDE_DIMENSIONS } from "./graph-layout.ts";
-import { getLineStyle } from "./graph-style.ts";
+import { layoutScene } from "./graph-layout.ts";
+import { getLineStyle, measureBoxWidth } from "./graph-style.ts";
 import { renderSceneSvg } from "./graph-svg.ts";
 import { readPalette } from "./palette.ts";
 
@@ -30,12 +30,22 @@ const PAN_STEP_PX = 60;
 export class GraphDiagram implements Diagram {
   readonly element: HTMLElement;
   readonly #frame = h("div", { class: "canvas" });
+  /** Lays out the diagram, stretched to the given width in pixels. */
+  readonly #layout: (width: number) => Scene;
+  /** The diagram at its natural width. */
   readonly #scene: Scene;
   #canvas: Core | null = null;
 
   /** @param label the description for screen readers */
   constructor(index: TopologyIndex, sides: GraphSides, label: string) {
-    this.#scene = layoutScene(index, sides, NARROW_SCREEN.matches ? NARROW_DIMENSIONS : WIDE_DIMENSIONS);
+    const palette = readPalette();
+    this.#layout = (width) =>
+      layoutScene(index, sides, {
+        isNarrow: NARROW_SCREEN.matches,
+        width,
+        measure: (kind, text) => measureBoxWidth(kind, text, palette),
+      });
+    this.#scene = this.#layout(0);
     const button = (name: "plus" | "minus" | "fit", title: string, onClick: () => void) => {
       const made = h("button", { type: "button", title }, icon(name, title));
       made.addEventListener("click", onClick);
@@ -61,12 +71,14 @@ export class GraphDiagram implements Diagram {
   }
 
   mount(): void {
-    const scene = this.#scene;
     const largest = Number.parseFloat(getComputedStyle(document.documentElement).fontSize) / 15;
     const availableWidth = this.#frame.clientWidth - 2 * MARGIN_PX;
+    const scene = this.#layout(availableWidth / largest);
     const zoom = Math.max(Math.min(availableWidth / scene.width, largest), 0.5);
     const height = scene.height * zoom + 2 * MARGIN_PX;
-    this.#frame.style.height = `min(${Math.ceil(height)}px, 68vh)`;
+    // On a phone, show the whole diagram, because panning it would prevent scrolling the page.
+    const fullHeight = `${Math.ceil(height)}px`;
+    this.#frame.style.height = NARROW_SCREEN.matches ? fullHeight : `min(${fullHeight}, max(75vh, 45rem))`;
     const canvas = drawGraph(this.#frame, scene, readPalette());
     canvas.zoom(zoom);
     canvas.pan({ x: Math.max(MARGIN_PX, (this.#frame.clientWidth - scene.width * zoom) / 2), y: MARGIN_PX });

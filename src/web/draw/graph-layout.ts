@@ -1,3 +1,4 @@
+import { describeActiveGateway, describeStandbyGateways, isPortBound } from "#core/topology/port-gateways";
 import type { LinkStatus } from "../model/reachability.ts";
 import type { AttachedPort, TopologyIndex } from "../model/topology-index.ts";
 import { formatRouterName, getPortLocation, getTransitLocation } from "../model/topology-index.ts";
@@ -5,10 +6,21 @@ import type { ViewLocation } from "../model/view-location.ts";
 import { CHANGE_LABELS } from "../util/format.ts";
 
 /**
- * The kinds of boxes in a diagram. The `zone`, `router`, `port` and `key` boxes are text labels. A `card` is
- * a frame around such labels. A `badge` shows the number of findings.
+ * The kinds of boxes in a diagram. A `card` is a frame around the labels of a router. A `port` is an invisible
+ * box around the labels of a port, to which the port's edge connects. A `badge` shows the number of findings.
  */
-export const BOX_KINDS = ["card", "zone", "router", "port", "key", "badge", "transit"] as const;
+export const BOX_KINDS = [
+  "card",
+  "zone",
+  "router",
+  "port",
+  "address",
+  "active",
+  "no-gateway",
+  "standby",
+  "badge",
+  "transit",
+] as const;
 export type BoxKind = (typeof BOX_KINDS)[number];
 
 export interface SceneBox {
@@ -34,35 +46,28 @@ export interface Scene {
   readonly lines: readonly SceneEdge[];
   readonly width: number;
   readonly height: number;
-  /** The number of ports that are not drawn because of `MAX_PORTS_PER_SIDE`. */
+  /** The number of ports that are not drawn because the diagram would be too large. */
   readonly omitted: number;
 }
 
-/** Sizes in pixels. */
-export interface SceneDimensions {
-  readonly card: number;
-  readonly transit: number;
-  /**
-   * The horizontal space between the router boxes and the transit switch nodes. The edges are drawn in this
-   * space.
-   */
-  readonly gap: number;
-  /** Whether a router's box is wide enough to show two labels side by side. */
-  readonly wide: boolean;
+/** The space that is available for a diagram. */
+export interface SceneOptions {
+  /** Whether to stack all routers in one column, with one label per line, to fit a phone. */
+  readonly isNarrow: boolean;
+  /** The width in pixels that the diagram is stretched to fill. The diagram may be wider. */
+  readonly width: number;
+  /** Returns the width in pixels that a box needs for a label. */
+  readonly measure: (kind: BoxKind, label: string) => number;
 }
 
-export const WIDE_DIMENSIONS: SceneDimensions = { card: 232, transit: 168, gap: 170, wide: true };
-export const NARROW_DIMENSIONS: SceneDimensions = { card: 108, transit: 80, gap: 28, wide: false };
+/** The size limits in pixels, and the number of ports per side. Further ports appear only in the tables. */
+const WIDE_LIMITS = { minCard: 232, maxCard: 620, minTransit: 168, maxTransit: 300, minGap: 110, ports: 40 };
+const NARROW_LIMITS = { minCard: 170, maxCard: 400, minTransit: 70, maxTransit: 200, minGap: 36, ports: 12 };
 
-const [CARD_HEADER_PX, PORT_ROW_PX, CARD_FOOTER_PX, CARD_GAP_PX] = [28, 21, 7, 14];
+const [CARD_HEADER_PX, LINE_PX, PORT_PADDING_PX, CARD_FOOTER_PX, CARD_GAP_PX] = [28, 16, 8, 3, 14];
 const TRANSIT_HEIGHT_PX = 38;
 const MAX_TRANSIT_OFFSET_PX = 220;
-const BADGE_SIZE_PX = 17;
-/**
- * The maximum number of ports drawn on each side of the diagram. Any further ports appear only in the port
- * table.
- */
-const MAX_PORTS_PER_SIDE = 40;
+const [BADGE_SIZE_PX, BADGE_DIGIT_PX] = [17, 6];
 
 export interface GraphSides {
   readonly left: readonly AttachedPort[];
@@ -74,24 +79,37 @@ export interface GraphSides {
   readonly getLinkStatus?: (attached: AttachedPort) => LinkStatus;
 }
 
-function getDefaultLinkStatus({ port: { gateway, change } }: AttachedPort): LinkStatus {
+function getDefaultLinkStatus({ port }: AttachedPort): LinkStatus {
+  const { change } = port;
   const state =
-    change === "added" || change === "removed" ? change : gateway === null ? "unbound" : "default";
+    change === "added" || change === "removed" ? change : isPortBound(port) ? "default" : "unbound";
   return { state, toRouter: false, toTransit: false };
 }
 
 export function layoutScene(
   index: TopologyIndex,
   { left, right, getLinkStatus = getDefaultLinkStatus }: GraphSides,
-  dimensions: SceneDimensions,
+  options: SceneOptions,
 ): Scene {
-  const { card, transit, gap } = dimensions;
-  const [first, second] = [left.slice(0, MAX_PORTS_PER_SIDE), right.slice(0, MAX_PORTS_PER_SIDE)];
+  const { isNarrow, measure } = options;
+  const limits = isNarrow ? NARROW_LIMITS : WIDE_LIMITS;
+  const [leftPorts, rightPorts] = [left.slice(0, limits.ports), right.slice(0, limits.ports)];
+  const all = [...leftPorts, ...rightPorts];
+  const [first, second] = isNarrow ? [all, []] : [leftPorts, rightPorts];
+  const transits = [...new Set(all.map((attached) => attached.transit))];
+  const widths = measureCards(all, options);
+  const card = Math.min(Math.max(widths.card, limits.minCard), limits.maxCard);
+  const transit = Math.min(
+    Math.max(limits.minTransit, ...transits.map(({ name }) => measure("transit", name))),
+    limits.maxTransit,
+  );
+  const sides = second.length === 0 ? 1 : 2;
+  const gap = Math.max((options.width - transit) / sides - card, limits.minGap);
+  const dimensions = { card, measure, gatewayOffset: isNarrow ? 0 : Math.min(widths.address, card / 2) };
   const columns = [
     new RouterColumn(index, first, dimensions),
     new RouterColumn(index, second, dimensions),
   ] as const;
-  const transits = [...new Set([...first, ...second].map((attached) => attached.transit))];
   const pitch = TRANSIT_HEIGHT_PX + CARD_GAP_PX * 2;
   const middle = transits.length * pitch - CARD_GAP_PX * 2;
   const height = Math.max(middle, ...columns.map((column) => column.height));
@@ -127,6 +145,13 @@ export function layoutScene(
   };
 }
 
+/** Sizes in pixels. */
+interface CardDimensions extends Pick<SceneOptions, "measure"> {
+  readonly card: number;
+  /** The distance of the gateway labels from the card's left edge; 0 puts them below the addresses. */
+  readonly gatewayOffset: number;
+}
+
 interface ColumnLayout {
   readonly boxes: readonly SceneBox[];
   readonly ports: ReadonlyMap<AttachedPort, SceneBox>;
@@ -136,10 +161,10 @@ interface ColumnLayout {
 class RouterColumn {
   readonly height: number;
   readonly #topologyIndex: TopologyIndex;
-  readonly #dimensions: SceneDimensions;
+  readonly #dimensions: CardDimensions;
   readonly #routers = new Map<string, AttachedPort[]>();
 
-  constructor(index: TopologyIndex, ports: readonly AttachedPort[], dimensions: SceneDimensions) {
+  constructor(index: TopologyIndex, ports: readonly AttachedPort[], dimensions: CardDimensions) {
     this.#topologyIndex = index;
     this.#dimensions = dimensions;
     for (const attached of ports) {
@@ -147,7 +172,7 @@ class RouterColumn {
       const key = JSON.stringify([zone, router ?? name]);
       this.#routers.set(key, [...(this.#routers.get(key) ?? []), attached]);
     }
-    const heights = [...this.#routers.values()].map(computeCardHeight);
+    const heights = [...this.#routers.values()].map((own) => this.#computeCardHeight(own));
     this.height = heights.reduce((sum, height) => sum + height + CARD_GAP_PX, -CARD_GAP_PX);
   }
 
@@ -168,7 +193,7 @@ class RouterColumn {
         return made;
       };
       this.#addCard(own, x, top, add, ports);
-      top += computeCardHeight(own) + CARD_GAP_PX;
+      top += this.#computeCardHeight(own) + CARD_GAP_PX;
     }
     return { boxes, ports };
   }
@@ -182,50 +207,92 @@ class RouterColumn {
   ): void {
     const [first] = own;
     if (first === undefined) return;
-    const { card, wide } = this.#dimensions;
+    const { card, gatewayOffset, measure } = this.#dimensions;
     const { zone } = first.port;
     const target = getPortLocation(first);
     const centre = left + card / 2;
-    const height = computeCardHeight(own);
+    const height = this.#computeCardHeight(own);
     add({ kind: "card", label: "", x: centre, y: top + height / 2, width: card, height, target });
     const head = { y: top + CARD_HEADER_PX / 2 + 2, height: CARD_HEADER_PX - 4 };
-    const half = wide ? card / 2 : card;
-    const toZone: ViewLocation = { view: "zone", zone };
-    add({ kind: "zone", label: zone, x: left + half / 2, width: half, target: toZone, ...head });
-    if (wide)
-      add({
-        kind: "router",
-        label: formatRouterName(first),
-        x: centre + card / 4,
-        width: half,
-        target,
-        ...head,
-      });
-    for (const [i, attached] of own.entries()) {
-      const row = { y: top + CARD_HEADER_PX + (i + 0.5) * PORT_ROW_PX, height: PORT_ROW_PX, target };
-      const label = getPortLabel(attached);
-      ports.set(attached, add({ kind: "port", label, x: centre, width: card, ...row }));
-      const about = getPortAnnotation(attached);
-      if (wide || attached.port.change !== undefined)
-        add({ kind: "key", label: about, x: centre + card / 4, width: card / 2, ...row });
+    const router = formatRouterName(first);
+    const split = Math.min(measure("zone", zone), Math.max(card - measure("router", router), card / 2));
+    add({
+      kind: "zone",
+      label: zone,
+      x: left + split / 2,
+      width: split,
+      target: { view: "zone", zone },
+      ...head,
+    });
+    add({ kind: "router", label: router, x: centre + split / 2, width: card - split, target, ...head });
+    let y = top + CARD_HEADER_PX;
+    for (const attached of own) {
+      const portHeight = this.#computePortHeight(attached);
+      const box = { x: centre, y: y + portHeight / 2, width: card, height: portHeight, target };
+      ports.set(attached, add({ kind: "port", label: "", ...box }));
+      const addLine = ({ kind, label }: PortLabel, line: number, from: number, to: number) => {
+        const middle = y + PORT_PADDING_PX / 2 + (line + 0.5) * LINE_PX;
+        add({ kind, label, x: left + (from + to) / 2, y: middle, width: to - from, height: LINE_PX, target });
+      };
+      const { addresses, gateways } = listPortLabels(attached);
+      const firstGatewayLine = gatewayOffset === 0 ? addresses.length : 0;
+      for (const [i, label] of addresses.entries()) addLine(label, i, 0, gatewayOffset || card);
+      for (const [i, label] of gateways.entries()) addLine(label, firstGatewayLine + i, gatewayOffset, card);
+      y += portHeight;
     }
     const found = this.#topologyIndex.getErrorsAndWarnings(...own.map(({ port }) => port));
     if (found[0] === undefined) return;
-    const badge = { x: left + card, y: top, width: BADGE_SIZE_PX, height: BADGE_SIZE_PX };
+    const label = String(found.length);
+    const width = BADGE_SIZE_PX + (label.length - 1) * BADGE_DIGIT_PX;
+    const badge = { x: left + card, y: top, width, height: BADGE_SIZE_PX };
     const findings: ViewLocation = { view: "findings", code: found[0].code };
-    add({ kind: "badge", label: String(found.length), target: findings, ...badge });
+    add({ kind: "badge", label, target: findings, ...badge });
+  }
+
+  #computeCardHeight(ports: readonly AttachedPort[]): number {
+    return ports.reduce((sum, port) => sum + this.#computePortHeight(port), CARD_HEADER_PX + CARD_FOOTER_PX);
+  }
+
+  #computePortHeight(attached: AttachedPort): number {
+    const { addresses, gateways } = listPortLabels(attached);
+    const isStacked = this.#dimensions.gatewayOffset === 0;
+    const lines = isStacked
+      ? addresses.length + gateways.length
+      : Math.max(addresses.length, gateways.length);
+    return lines * LINE_PX + PORT_PADDING_PX;
   }
 }
 
-function computeCardHeight(ports: readonly AttachedPort[]): number {
-  return CARD_HEADER_PX + ports.length * PORT_ROW_PX + CARD_FOOTER_PX;
+type PortLabel = Pick<SceneBox, "kind" | "label">;
+
+/** Returns a port's labels. The port's name is used if the port has no address. */
+function listPortLabels({ port }: AttachedPort): Record<"addresses" | "gateways", PortLabel[]> {
+  const { addresses, name, change } = port;
+  const lines = [
+    ...(addresses.length === 0 ? [name] : addresses),
+    ...(change ? [CHANGE_LABELS[change]] : []),
+  ];
+  return {
+    addresses: lines.map((label) => ({ kind: "address", label })),
+    gateways: [
+      { kind: port.active === null ? "no-gateway" : "active", label: describeActiveGateway(port) },
+      { kind: "standby", label: describeStandbyGateways(port) },
+    ],
+  };
 }
 
-/** Returns the port's first address, or the port's name if it has no address. */
-function getPortLabel({ port: { addresses, name } }: AttachedPort): string {
-  return addresses[0]?.split("/")[0] ?? name;
-}
-
-function getPortAnnotation({ port: { key, change } }: AttachedPort): string {
-  return change === undefined ? `key ${key}` : CHANGE_LABELS[change];
+/** Returns the widths in pixels that the widest card and the widest address need. */
+function measureCards(
+  ports: readonly AttachedPort[],
+  { isNarrow, measure }: SceneOptions,
+): Record<"card" | "address", number> {
+  const labels = ports.map(listPortLabels);
+  const findWidest = (all: readonly PortLabel[]) =>
+    Math.max(0, ...all.map(({ kind, label }) => measure(kind, label)));
+  const address = findWidest(labels.flatMap(({ addresses }) => addresses));
+  const gateway = findWidest(labels.flatMap(({ gateways }) => gateways));
+  const headers = ports.map(
+    (one) => measure("zone", one.port.zone) + measure("router", formatRouterName(one)),
+  );
+  return { address, card: Math.max(isNarrow ? Math.max(address, gateway) : address + gateway, ...headers) };
 }

@@ -31,7 +31,10 @@ export function getBoxStyle(kind: BoxKind, palette: Palette): BoxStyle {
     zone: { ...BASE_BOX_STYLE, foreground, weight: 600, size: 13.5 },
     router: { ...BASE_BOX_STYLE, foreground: muted, align: "end" },
     port: { ...BASE_BOX_STYLE, foreground },
-    key: { ...BASE_BOX_STYLE, foreground: muted, align: "end" },
+    address: { ...BASE_BOX_STYLE, foreground: muted },
+    active: { ...BASE_BOX_STYLE, foreground, weight: 600 },
+    "no-gateway": { ...BASE_BOX_STYLE, foreground: danger, weight: 600 },
+    standby: { ...BASE_BOX_STYLE, foreground: muted },
     badge: {
       fill: danger,
       border: background,
@@ -83,6 +86,12 @@ export function getLineStyle(
 /** Horizontal padding between the frame of a router's box and the text inside it. */
 const TEXT_INSET_PX = 11;
 
+/** Returns the width that a box needs to show a label without truncation. */
+export function measureBoxWidth(kind: BoxKind, label: string, palette: Palette): number {
+  const { weight, size } = getBoxStyle(kind, palette);
+  return Math.ceil(measureTextWidth(label, `${weight} ${size}px ${palette.font}`)) + 2 * TEXT_INSET_PX;
+}
+
 export interface BoxLabel {
   readonly text: string;
   readonly width: number;
@@ -94,7 +103,7 @@ export interface BoxLabel {
 export function layoutLabel(box: SceneBox, palette: Palette): BoxLabel {
   const { weight, size, align } = getBoxStyle(box.kind, palette);
   const font = `${weight} ${size}px ${palette.font}`;
-  const text = truncateToWidth(box.label, font, box.width - TEXT_INSET_PX);
+  const text = box.kind === "badge" ? box.label : truncateToWidth(box.label, font, box.width - TEXT_INSET_PX);
   const width = measureTextWidth(text, font);
   const maxShift = box.width / 2 - TEXT_INSET_PX - width / 2;
   return { text, width, shift: align === "middle" ? 0 : align === "start" ? -maxShift : maxShift };

@@ -58,7 +58,7 @@ export function computeMatrixLayout(
   const wide = Math.min(widest(transits), availableWidth * 0.3, 200 * scale);
   const names = wide + LABEL_MARGIN_PX;
   const minCellSize = 2 * MARKER_RADIUS_PX + 2;
-  const cell = Math.min(Math.max((availableWidth - names) / zones.length, minCellSize), 44 * scale);
+  const cell = Math.max(Math.floor((availableWidth - names) / Math.max(zones.length, 1)), minCellSize);
   const high = Math.min(widest(zones), 130 * scale);
   const upright = high > cell - 2;
   const head = (upright ? high : size) + LABEL_MARGIN_PX;

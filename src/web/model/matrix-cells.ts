@@ -1,5 +1,7 @@
 /** The cells of the overview matrix, which shows zones and transit switches. */
+
 import type { TopologyChangeKind, TopologyPort, TransitDatapath } from "#core/topology/model";
+import { isPortBound } from "#core/topology/port-gateways";
 import type { TopologyIndex } from "./topology-index.ts";
 import { getPortLocation, getTransitLocation, isPresent } from "./topology-index.ts";
 import type { ViewLocation } from "./view-location.ts";
@@ -37,7 +39,7 @@ export function buildMatrixRow(index: TopologyIndex, transit: TransitDatapath): 
     const ports = byZone.get(zone);
     if (ports === undefined) return [];
     const routes = ports.reduce((sum, { name }) => sum + index.countAdvertisedRoutes(name), 0);
-    const isBound = ports.some(({ gateway }) => gateway !== null);
+    const isBound = ports.some(isPortBound);
     return [
       {
         transit,

@@ -1,5 +1,7 @@
 /** Determines which routers have a route to a network, and whether a return route exists. */
+
 import type { TransitRoute } from "#core/topology/model";
+import { isPortBound } from "#core/topology/port-gateways";
 import type { AttachedPort, TopologyIndex } from "./topology-index.ts";
 
 /** The result of checking whether a port's router can reach the selected network. */
@@ -108,6 +110,7 @@ export function createLinkStatusLookup({
   const open = peers.filter(({ forwardRoute }) => forwardRoute === "yes");
   const byPort = new Map(peers.map((peer) => [peer.attached.port, peer]));
   return (attached) => {
+    if (!isPortBound(attached.port)) return { state: "unbound", toRouter: false, toTransit: false };
     const peer = byPort.get(attached.port);
     if (peer === undefined) {
       const own = open.filter(({ attached: { transit } }) => transit === attached.transit);

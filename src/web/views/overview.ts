@@ -10,7 +10,7 @@ import { readPalette } from "../draw/palette.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { isAdvertised, isPresent } from "../model/topology-index.ts";
 import { h } from "../util/dom.ts";
-import { formatQuantity } from "../util/format.ts";
+import { formatQuantity, formatUtcDate } from "../util/format.ts";
 import type { WebView } from "./view.ts";
 
 /** The number of findings shown in the overview. The remaining findings are available through a link. */
@@ -27,7 +27,7 @@ function createMatrixDiagram(index: TopologyIndex): Diagram {
 }
 
 export function buildOverview(index: TopologyIndex): WebView {
-  const { transits, routes, problems, unavailable, changes } = index.topology;
+  const { timestamp, verdict, transits, routes, problems, unavailable, changes } = index.topology;
   const zones = index.topology.zones.filter(isPresent);
   const switches = transits.filter((transit) => transit.kind === "switch" && isPresent(transit)).length;
   const routers = transits.filter((transit) => transit.kind === "router" && isPresent(transit)).length;
@@ -38,8 +38,13 @@ export function buildOverview(index: TopologyIndex): WebView {
   const diagram = transits.length === 0 ? null : createMatrixDiagram(index);
   return {
     kind: "OVN Interconnection",
-    title: `${formatQuantity(zones.length, "zone")} on ${formatQuantity(switches, "transit switch", "transit switches")}`,
+    title: verdict.text,
+    state: verdict.state,
     facts: [
+      ...(timestamp === null
+        ? []
+        : [h("time", { datetime: timestamp }, `As of ${formatUtcDate(timestamp)}`)]),
+      `${formatQuantity(zones.length, "zone")} on ${formatQuantity(switches, "transit switch", "transit switches")}`,
       ...(routers === 0 ? [] : [formatQuantity(routers, "transit router")]),
       formatQuantity(ports, "port"),
       formatQuantity(routes.filter(isAdvertised).length, "advertised route"),

@@ -100,10 +100,11 @@ function renderRouteExplanation(index: TopologyIndex, route: TransitRoute): HTML
   const step = (
     title: string,
     evaluationIndex: number | null,
+    zones: readonly string[],
     isOpen: boolean,
     mark: readonly (Node | string | number | null)[],
   ) => {
-    const rules = renderRuleEvaluation(index, evaluationIndex);
+    const rules = renderRuleEvaluation(index, evaluationIndex, zones);
     const head = [h("span", {}, title), ...mark];
     if (rules === null) return h("p", { class: "step" }, ...head);
     return h("details", { open: isOpen }, h("summary", {}, ...head), rules);
@@ -126,6 +127,7 @@ function renderRouteExplanation(index: TopologyIndex, route: TransitRoute): HTML
     step(
       "Advertising",
       route.ruleChain,
+      [zone],
       state !== "advertised",
       renderRouteState(index, state, route.ruleChain),
     ),
@@ -135,6 +137,7 @@ function renderRouteExplanation(index: TopologyIndex, route: TransitRoute): HTML
       return step(
         title,
         outcome.ruleChain,
+        [...new Set(outcome.ports.flatMap((name) => index.ports.get(name)?.port.zone ?? []))],
         outcome.state !== "learned",
         renderRouteState(index, outcome.state, outcome.ruleChain),
       );

@@ -16,7 +16,7 @@ export function buildTransitDatapathView(
 ): WebView {
   const transit = index.findTransit(kind, name);
   if (transit === undefined) return buildNotFoundView(`transit ${kind} ${name}`);
-  const { key, change } = transit;
+  const { change } = transit;
   const ports = transit.ports.map((port) => ({ port, transit }));
   // Split the ports between the left and right sides of the diagram. This halves the diagram's height and
   // shortens the edges.
@@ -29,7 +29,6 @@ export function buildTransitDatapathView(
     facts: [
       formatQuantity(zones, "zone"),
       formatQuantity(ports.length, "port"),
-      key === null ? "no tunnel key" : `key ${key}`,
       ...(change === undefined ? [] : [renderChangeBadge(change) ?? ""]),
     ],
     diagram:

@@ -1,5 +1,6 @@
 /** The content of one view. */
 
+import type { HealthState } from "#core/topology/model";
 import type { Diagram } from "../draw/diagram.ts";
 import { h } from "../util/dom.ts";
 
@@ -7,6 +8,8 @@ export interface WebView {
   /** The type of resource, shown in the breadcrumbs. */
   readonly kind: string;
   readonly title: string;
+  /** The health state that the title reports, if the title is a verdict. */
+  readonly state?: HealthState;
   /** Summary items under the title. */
   readonly facts: readonly (Node | string)[];
   readonly diagram: Diagram | null;

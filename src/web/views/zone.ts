@@ -1,12 +1,11 @@
 import { renderFindings } from "../components/findings.ts";
+import { renderGatewayTable } from "../components/gateways.ts";
 import { renderChangeBadge } from "../components/link.ts";
 import { renderPortTable } from "../components/port-table.ts";
 import { renderIncomingRoutes, renderOutgoingRoutes } from "../components/route-table.ts";
-import { renderHtmlTable } from "../components/table.ts";
 import { renderZoneChecks } from "../components/zone-checks.ts";
 import { GraphDiagram } from "../draw/diagram.ts";
 import type { AttachedPort, TopologyIndex } from "../model/topology-index.ts";
-import { h } from "../util/dom.ts";
 import { formatQuantity } from "../util/format.ts";
 import type { WebView } from "./view.ts";
 import { buildNotFoundView } from "./view.ts";
@@ -36,16 +35,7 @@ export function buildZoneView(index: TopologyIndex, name: string): WebView {
       renderZoneChecks(zone),
       renderFindings(index.getFindings(zone), "Findings"),
       ports.length === 0 ? null : renderPortTable(index, "Ports", ports, "zone"),
-      gateways.length === 0
-        ? null
-        : renderHtmlTable("Gateways", gateways, [
-            { title: "Chassis", cell: (gateway) => gateway.name },
-            { title: "Host", cell: ({ hostname }) => hostname },
-            {
-              title: "Tunnels",
-              cell: ({ tunnels }) => tunnels.join(", ") || h("span", { class: "none" }, "none"),
-            },
-          ]),
+      renderGatewayTable(index, zone),
       renderOutgoingRoutes(
         index,
         ports.flatMap(({ port }) => index.getRoutesFromPort(port.name)),

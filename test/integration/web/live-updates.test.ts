@@ -4,6 +4,7 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import type { Sandbox } from "#sandbox/index";
+import { joinCtlCommands } from "#test/harness/command-line";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { startBrowser } from "#test/harness/programs/browser";
 import {
@@ -52,13 +53,14 @@ test("shows changes and commits in the browser without re-rendering unaffected v
   page.on("pageerror", (error) => complaints.push(error.message));
   page.on("console", (message) => complaints.push(message.text()));
   const titled = (text: string) => page.locator("h1", { hasText: text }).waitFor();
+  const waitForFact = (text: string) => page.locator(".facts", { hasText: text }).waitFor();
   const waitForEvent = (kind: string, text: string) =>
     page.locator(`.event-log li.${kind}`, { hasText: text }).waitFor();
 
   await page.goto(address);
-  await titled("2 zones on 1 transit switch");
+  await waitForFact("2 zones on 1 transit switch");
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
-  await titled("2 zones on 2 transit switches");
+  await waitForFact("2 zones on 2 transit switches");
   await waitForEvent("changed", "transit switch ts2 added");
   await waitForEvent("committed", "az1: added Logical_Switch ts2 in OVN_Northbound");
 
@@ -88,8 +90,44 @@ test("shows changes and commits in the browser without re-rendering unaffected v
   process.kill(server, "SIGKILL");
   await waitForProcessExit(server);
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts4"]);
-  await titled("2 zones on 4 transit switches");
+  await waitForFact("2 zones on 4 transit switches");
   expect(complaints.filter((text) => !text.includes("ERR_INCOMPLETE_CHUNKED"))).toEqual([]);
+});
+
+test("shows a gateway failover, and an unknown status after the controller stops", async () => {
+  const sandbox = await startTwoSyncedZones();
+  const run = (program: "ovn-nbctl" | "ovn-sbctl", ...commands: string[]) =>
+    sandbox.run(program, joinCtlCommands(...commands), "az1");
+  await run(
+    "ovn-sbctl",
+    "chassis-add gw3 geneve 10.255.0.3",
+    "set Chassis gw3 other_config:is-interconn=true",
+  );
+  await run(
+    "ovn-nbctl",
+    "--wait=sb lrp-set-gateway-chassis lr1-ts1 gw1 20",
+    "lrp-set-gateway-chassis lr1-ts1 gw3 10",
+  );
+  await run("ovn-sbctl", "lsp-bind cr-lr1-ts1 gw1");
+  const { program, address } = await startWebServer(sandbox);
+  const browser = await startBrowser();
+  onTestFinished(() => browser.close());
+  const page = await browser.newPage();
+  await page.goto(address);
+  const port = page.locator(".matrix a.port", { hasText: "169.254.100.1/24" });
+  const waitForLabel = (text: string) => port.getByText(text, { exact: true }).waitFor();
+  await waitForLabel("active gw1");
+  await waitForLabel("standby gw3");
+
+  // The priorities stay the same, as they do when BFD detects that a gateway has failed.
+  await run("ovn-sbctl", "lsp-unbind cr-lr1-ts1");
+  await waitForLabel("no active gateway");
+  await run("ovn-sbctl", "lsp-bind cr-lr1-ts1 gw3");
+  await waitForLabel("active gw3");
+  await waitForLabel("standby gw1");
+
+  await program.stop();
+  await page.locator("h1", { hasText: "Status unknown: not connected to the controller" }).waitFor();
 });
 
 test("serves the same JSON as the corresponding command at each API path", async () => {

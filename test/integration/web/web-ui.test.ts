@@ -81,7 +81,9 @@ const VIEWS = [
 
 test("shows all zones and transit switches without network requests", async () => {
   const page = await openView();
-  expect(await title(page)).toBe("6 zones on 5 transit switches");
+  // No controller is running in the demo fleet.
+  expect(await title(page)).toBe("All 6 zones failed");
+  expect(await page.locator(".facts").textContent()).toMatch(/^As of .* UTC6 zones on 5 transit switches/);
   expect(await page.locator(".matrix a.port").count()).toBe(16);
   const policy = await page.locator("meta[http-equiv]").getAttribute("content");
   expect(policy).toContain("default-src 'none'");
@@ -166,6 +168,10 @@ test("shows which routers can reach a prefix and which rule rejects the route", 
   expect(await rowOf("mad1 / edge")).toContain("no route");
   expect(await rowOf("fra1 / edge")).toContain("has a route");
   const stop = page.locator(".rule-evaluation .rejected").first();
+  expect(await stop.locator(".command").textContent()).toMatch(/^Run in zone mad1:ovn-nbctl /);
+  expect(await page.locator(".rule-evaluation .passed").first().textContent()).toMatch(
+    /^Rules that do not reject the route: .*default-route/,
+  );
   expect(await stop.textContent()).toContain("ic-route-denylist=10.6.0.0/16");
   expect(await stop.locator("code").last().textContent()).toMatch(/^ovn-nbctl remove NB_Global /);
   // The diagram also marks the missing route.
@@ -229,6 +235,60 @@ describe.each([360, 1280, 3840])("%i pixels wide", (width) => {
   });
 });
 
+/** Returns the labels of the current view's diagram. */
+function listDiagramLabels(page: Page): Promise<string[]> {
+  return page.evaluate(() => {
+    dispatchEvent(new Event("beforeprint"));
+    const labels = [...document.querySelectorAll(".print text")].map((text) => text.textContent ?? "");
+    dispatchEvent(new Event("afterprint"));
+    return labels;
+  });
+}
+
+test("clips no text, table or diagram in any view at 390 pixels wide", async () => {
+  const page = await openView("", { viewport: { width: 390, height: 844 } });
+  for (const hash of VIEWS) {
+    await navigate(page, hash);
+    const clipped = await page.evaluate(() => {
+      for (const details of document.querySelectorAll("details")) details.open = true;
+      return [...document.querySelectorAll("header *, main *, footer *")]
+        .filter((element) => {
+          const { left, right, width } = element.getBoundingClientRect();
+          const overflows =
+            element.scrollWidth > element.clientWidth + 1 || element.scrollHeight > element.clientHeight + 1;
+          const clips = getComputedStyle(element).overflow !== "visible";
+          return width > 0 && (left < 0 || right > innerWidth || (overflows && clips));
+        })
+        .map((element) => element.outerHTML.slice(0, 100));
+    });
+    expect(clipped, hash).toEqual([]);
+    expect(
+      (await listDiagramLabels(page)).filter((label) => label.endsWith("…")),
+      hash,
+    ).toEqual([]);
+  }
+});
+
+test("fills the width of a 1440-pixel window with the matrix", async () => {
+  const page = await openView("", { viewport: { width: 1440, height: 900 } });
+  const getWidth = async (selector: string) => (await page.locator(selector).boundingBox())?.width;
+  expect(await getWidth(".matrix")).toBeCloseTo((await getWidth(".title")) ?? 0, 0);
+});
+
+test("labels a zone's diagram with addresses, gateways and the number of findings", async () => {
+  const labels = await listDiagramLabels(await openView("#/zone/mad1"));
+  expect(labels).toEqual(
+    expect.arrayContaining([
+      "169.254.100.4/24",
+      "fd00:100::4/64",
+      "active mad1-gw1",
+      "standby mad1-gw2",
+      "no active gateway",
+      "1",
+    ]),
+  );
+});
+
 describe.each(["light", "dark"] as const)("%s", (colorScheme) => {
   it.each([1280, 360])("has no axe violations in any view at %i pixels wide", async (width) => {
     const options = { colorScheme, viewport: { width, height: 900 } };
@@ -288,6 +348,7 @@ test("reports unreachable IC databases instead of suggesting ts-add", async () =
   writeFileSync(path, stdout);
   const page = await openView("", {}, path);
   const text = await page.locator("main").textContent();
+  expect(await title(page)).toBe("Status unknown: cannot read the IC databases");
   expect(text).toContain("Cannot read an IC database");
   expect(text).not.toContain("ts-add");
 });

@@ -1,0 +1,18 @@
+import type { DoctorProblem } from "#core/topology/model";
+import { shellQuote } from "#core/util/printable";
+import { h } from "../util/dom.ts";
+
+/** Renders a suggested command. The zone, host and condition come first, so that they are read first. */
+export function renderCommand({ argv, zone, host, condition }: DoctorProblem["fix"][number]): HTMLElement {
+  const context = [
+    ...(zone === null ? [] : [`in zone ${zone}`]),
+    ...(host === undefined ? [] : [`on ${host}`]),
+    ...(condition === undefined ? [] : [`if ${condition}`]),
+  ].join(", ");
+  return h(
+    "p",
+    { class: "command" },
+    context === "" ? null : h("small", {}, `Run ${context}:`),
+    h("code", {}, new Text(shellQuote(argv))),
+  );
+}
