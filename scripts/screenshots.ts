@@ -1,11 +1,12 @@
 // `npm run screenshots`: takes screenshots of the `ovn-icctl topology` web UI for docs/. The script uses real
 // database servers. To reproduce the committed images, install Debian's fonts-inter package.
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import { openTopology, startBrowser } from "#test/harness/programs/browser";
-import { startDemoFleet } from "#test/harness/zones/demo-fleet";
+import { DEMO_ZONES, getZoneEnv, startDemoFleet } from "#test/harness/zones/demo-fleet";
 
 // This script runs as a bundle in dist/run.
 const root = join(import.meta.dirname, "../..");
@@ -16,20 +17,35 @@ const SCREENSHOTS = [
   { name: "zone", hash: "#/zone/mad1", colorScheme: "dark" },
 ] as const;
 
+/** How many times to check, once per second, whether all controllers have started. */
+const MAX_STARTUP_CHECKS = 60;
+
+const program = join(root, "bin/ovn-ic");
 const directory = mkdtempSync(join(tmpdir(), "ic-screenshots-"));
 const sandbox = await startDemoFleet(root);
+const env = { ...process.env, ...sandbox.env };
+// Without running controllers, the verdict would be that all zones failed.
+const controllers = DEMO_ZONES.map((zone) =>
+  spawn(program, [], {
+    env: { ...env, ...getZoneEnv(sandbox, zone), OVN_RUNDIR: directory },
+    stdio: "ignore",
+  }),
+);
+const printTopology = (format: string) =>
+  execFileSync(program, ["topology", `--format=${format}`], { env, maxBuffer: 1 << 26 });
 try {
-  const page = execFileSync(join(root, "bin/ovn-ic"), ["topology", "--format=html"], {
-    env: { ...process.env, ...sandbox.env },
-    maxBuffer: 1 << 26,
-  });
+  for (let checks = 0; printTopology("json").includes("controller-not-running"); checks++) {
+    if (checks === MAX_STARTUP_CHECKS) throw new Error("the controllers did not start");
+    await delay(1000);
+  }
+  const page = printTopology("html");
   const file = join(directory, "topology.html");
   writeFileSync(file, page);
   const browser = await startBrowser();
   try {
     for (const { name, hash, colorScheme } of SCREENSHOTS) {
-      const viewport = { width: 1280, height: 800 };
-      const view = await browser.newPage({ viewport, colorScheme, deviceScaleFactor: 1.5 });
+      const viewport = { width: 1440, height: 980 };
+      const view = await browser.newPage({ viewport, colorScheme, deviceScaleFactor: 1.25 });
       await openTopology(view, file, hash);
       const path = join(root, `docs/topology-${name}.png`);
       await view.screenshot({ path });
@@ -39,6 +55,7 @@ try {
     await browser.close();
   }
 } finally {
+  for (const controller of controllers) controller.kill();
   await sandbox.stop();
   rmSync(directory, { recursive: true });
 }
