@@ -135,6 +135,21 @@ describe("the gateways of a port", () => {
     expect(describeGateways(addGateway())).toEqual(["active gw1", "standby gw3 (not in IC-SB)"]);
   });
 
+  it("come from IC-NB for a transit router port", () => {
+    const fixture = new FleetFixture()
+      .add("ic.nb", "Transit_Router", { name: "tr1", ports: ["tr1-az1"] })
+      .add("ic.nb", "Transit_Router_Port", { name: "tr1-az1", chassis: "gw1" })
+      .add("ic.sb", "Port_Binding", {
+        logical_port: "tr1-az1",
+        transit_switch: "tr1",
+        availability_zone: "az1",
+        tunnel_key: 1,
+        type: "transit-router-port",
+      });
+    const router = buildFixtureTopology(fixture).transits.find(({ kind }) => kind === "router");
+    expect(router?.ports.map(describeActiveGateway)).toEqual(["active gw1"]);
+  });
+
   it("show a failover that has not reached IC-SB, and a drained gateway", () => {
     const fixture = addGateway()
       .set("az1.sb", "Port_Binding", "cr-lr1-ts1", { chassis: "gw3" })
