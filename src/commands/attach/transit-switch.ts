@@ -1,6 +1,7 @@
 import { datumEquals } from "ovsdb-client-ts";
 import type { AttachmentPorts, AttachmentSpec, DatabaseEdit } from "#core/admin/index";
 import {
+  applyGatewayDrains,
   ensureAttachment,
   ensureLocalSwitch,
   getDefaultPortNames,
@@ -55,7 +56,10 @@ export function planSwitchAttach(
     zone,
     // The zone's controller normally creates the logical switch that represents the transit switch.
     prerequisite: (txn) => ensureLocalSwitch(txn, ts),
-    fill: (txn) => void ensureAttachment(txn, desired),
+    fill: (txn) => {
+      ensureAttachment(txn, desired);
+      applyGatewayDrains(txn);
+    },
   };
   const errors = findChassisGroupErrors(context, existing, options);
   if (isUnchanged) return { edits: [attachEdit], errors };

@@ -9,6 +9,7 @@ import { groupByKeys, memoizeByRow } from "../model/index.ts";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "../schema/nb.ts";
 import { deriveMac } from "./address-pool.ts";
 import { PreconditionError } from "./edit.ts";
+import { setConfiguredPriority } from "./gateway-drain.ts";
 import { diffGateways } from "./gateways.ts";
 import { pinNatRules } from "./nat-rules.ts";
 
@@ -148,7 +149,11 @@ export interface AttachResult {
   readonly isNew: boolean;
 }
 
-/** Creates or updates an attachment. @throws PreconditionError if it conflicts with the zone's rows. */
+/**
+ * Creates or updates an attachment. The caller must call `applyGatewayDrains` later in the same transaction.
+ *
+ * @throws PreconditionError if the attachment conflicts with the zone's rows
+ */
 export function ensureAttachment(txn: NbTransaction, spec: AttachmentSpec): AttachResult {
   const attachment = findAttachment(txn, spec.router, spec.transitSwitch);
   // Verify the router's ports, so that a concurrent client cannot create a duplicate attachment.
@@ -221,7 +226,8 @@ function addSwitchPort(
 /**
  * Sets a router port's gateway chassis to `gateways`. If `gateways` is null and the port has neither gateway
  * chassis nor an HA chassis group, `suggested` is used instead. Setting gateway chassis clears the HA chassis
- * group, which would otherwise take precedence. The router's NAT rules stay on their current ports.
+ * group, which would otherwise take precedence. The router's NAT rules stay on their current ports. The
+ * caller must call `applyGatewayDrains` later in the same transaction.
  */
 export function setPortGateways(
   txn: NbTransaction,
@@ -238,7 +244,7 @@ export function setPortGateways(
   if (gateways.length > 0) pinNatRules(txn, router, uuid);
   const { left, kept, missing } = diffGateways(now, gateways);
   if (left.length > 0) txn.mutate("Logical_Router_Port", uuid, "gateway_chassis", "delete", left);
-  for (const [one, priority] of kept) txn.update("Gateway_Chassis", one, { priority });
+  for (const [one, priority] of kept) setConfiguredPriority(txn, "Gateway_Chassis", one, priority);
   for (const { chassis, priority } of missing) {
     const columns = { name: `${port.name}-${chassis}`, chassis_name: chassis, priority };
     const made = txn.insert("Gateway_Chassis", columns);

@@ -1,7 +1,7 @@
 /** The gateway chassis of a router port. */
 import type { Uuid } from "ovsdb-client-ts";
 import type { GatewayPriority, RowSource, Schemas } from "../model/index.ts";
-import { isTrue } from "../model/index.ts";
+import { isTrue, listDrainedGateways } from "../model/index.ts";
 
 interface GatewayRow<T extends string> {
   readonly _uuid: Uuid<T>;
@@ -34,7 +34,7 @@ export function diffGateways<T extends string>(
 
 /**
  * Returns the zone's IC gateways in order of preference. The chassis with the fewest active ports comes
- * first.
+ * first, and drained gateways come last.
  */
 export function suggestGateways({
   nb,
@@ -49,6 +49,10 @@ export function suggestGateways({
     const [best] = all.sort((a, b) => b.priority - a.priority);
     if (best !== undefined) load.set(best.chassis_name, (load.get(best.chassis_name) ?? 0) + 1);
   }
+  const [global] = nb.table("NB_Global");
+  const drained = listDrainedGateways(global?.options ?? new Map());
+  // A drained gateway has no active ports, so it would otherwise come first.
+  for (const chassis of drained) load.set(chassis, Number.MAX_SAFE_INTEGER);
   return [...(sb?.table("Chassis") ?? [])]
     .filter(
       ({ other_config }) =>

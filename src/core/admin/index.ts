@@ -6,6 +6,12 @@ export { ensureAttachment, ensureLocalSwitch, findAttachment, removeAttachment }
 export { commitEdit } from "./commit-edit.ts";
 export type { DatabaseEdit, SimulatedEdit } from "./edit.ts";
 export { applyEdit, ConflictError, PreconditionError, simulateEdit } from "./edit.ts";
+export {
+  applyGatewayDrains,
+  getConfiguredPriority,
+  isPriorityOverwritten,
+  setGatewayDrained,
+} from "./gateway-drain.ts";
 export { suggestGateways } from "./gateways.ts";
 export { getDefaultPortNames } from "./port-names.ts";
 export type { RestoreSource } from "./restore.ts";

@@ -8,6 +8,7 @@ import { parsePrefix, prefixesOverlap } from "../net/prefix.ts";
 import { deriveMac } from "./address-pool.ts";
 import { setPortGateways } from "./attach.ts";
 import { ConflictError, PreconditionError } from "./edit.ts";
+import { applyGatewayDrains } from "./gateway-drain.ts";
 
 type IcNbTransaction = Transaction<Schemas["icNb"]>;
 type NbTransaction = Transaction<Schemas["nb"]>;
@@ -173,6 +174,7 @@ export function connectRouter(txn: NbTransaction, spec: RouterPeerSpec): void {
     if (mac !== null) txn.update("Logical_Router_Port", port, { mac });
   }
   setPortGateways(txn, router._uuid, port, spec);
+  applyGatewayDrains(txn);
   txn.update("Logical_Router_Port", copy._uuid, { peer: name });
 }
 

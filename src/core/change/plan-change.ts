@@ -13,6 +13,7 @@ import {
   createUnreadableZoneError,
   findDeletedInUseErrors,
   findDependencyErrors,
+  findDrainedGatewayUses,
   findMismatchErrors,
   findOtherIcNbErrors,
   listAffectedZones,
@@ -73,7 +74,8 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
   const newProblems = subtractProblems(problems, [...baseline.problems, ...current.problems]);
   // Most checks cannot see a zone that is disconnected from the IC databases. Restoring the IC databases
   // reveals the zone's existing problems, which must not prevent the recovery.
-  const recovering = steps.every(({ edit }) => edit.zone === null) ? listDisconnectedZones(fleet) : [];
+  const isIcOnly = steps.every(({ edit }) => edit.zone === null);
+  const recovering = isIcOnly ? listDisconnectedZones(fleet) : [];
   const isError = (problem: DoctorProblem) => isBlocking(problem) && !recovering.includes(problem.zone ?? "");
   const blocking = newProblems.filter(isError);
   const isWarning = ({ severity }: DoctorProblem) => severity === "warning";
@@ -82,6 +84,8 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
   const unknown = listAffectedZones(fleet, steps, diff).filter(
     ({ name, view }) => view === null && !retiredZones.includes(name),
   );
+  // A drained gateway must not prevent the recovery of the IC databases either.
+  const drainedUses = findDrainedGatewayUses(fleet, after, diff);
   return {
     steps,
     impact: summarizeImpact(diff, forwarding, listEntriesAtRisk(current.forwarding, forwarding, faultyZones)),
@@ -92,6 +96,7 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
       ...attachments.errors,
       ...(converged ? [] : [NOT_CONVERGING]),
       ...findDependencyErrors(after, forwarding, diff),
+      ...(isIcOnly ? [] : drainedUses),
       // Errors are usually caused by invalid values, but doctor lists invalid values last because it reports
       // them only as warnings.
       ...[...blocking.filter(isWarning), ...blocking.filter((problem) => !isWarning(problem))].map(
@@ -102,6 +107,7 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
     warnings: [
       ...warnings,
       ...attachments.warnings,
+      ...(isIcOnly ? drainedUses : []),
       ...newProblems.filter((problem) => !isError(problem)).map(toChangeProblem),
     ],
     outcome: {

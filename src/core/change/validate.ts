@@ -2,12 +2,14 @@
  * Finds reasons to refuse a change by comparing the states before and after the change. Doctor checks cannot
  * find these reasons, because a check examines only one state.
  */
+
 import { findInconsistentZones } from "../doctor/index.ts";
-import { IC_NB_UUID_KEY, isIcNbReplaced } from "../model/index.ts";
+import { hasGatewayDrainRecord, IC_NB_UUID_KEY, isIcNbReplaced } from "../model/index.ts";
 import type { RowDescription } from "../reconcile/index.ts";
 import { describeUnreachable, isDatabaseDump } from "../state/database-dump.ts";
 import type { FleetState, ZoneState } from "../state/fleet-state.ts";
 import { formatCountedNoun } from "../util/counted-noun.ts";
+import { shellQuote } from "../util/printable.ts";
 import type { PlanStep } from "./change.ts";
 import type { ForwardingDiff, ForwardingEntry, ForwardingState } from "./forwarding-state.ts";
 import { summarizeImpact } from "./impact.ts";
@@ -104,6 +106,30 @@ export function findDependencyErrors(
         }
       : { zone, text: `${subject} would stop applying ${rules}`, hint: "set gateway_port on the NAT rules" };
   });
+}
+
+/** Reports the transit ports that a change makes active on a drained gateway. */
+export function findDrainedGatewayUses(
+  before: FleetState,
+  after: FleetState,
+  { added }: ForwardingDiff,
+): ChangeProblem[] {
+  const bound = [...added.values()].flatMap(({ kind, name, location }) =>
+    kind === "gateway" && location !== undefined ? { name, chassis: location } : [],
+  );
+  const pinned = [...after.ic.icNb.Transit_Router_Port].filter(
+    ({ name, chassis }) => before.ic.icNbIndexes.transitRouterPortByName.get(name)?.chassis !== chassis,
+  );
+  const chassisByPort = new Map([...bound, ...pinned].map(({ name, chassis }) => [name, chassis]));
+  return [...after.zones.values()].flatMap(({ name: zone, view }) =>
+    [...chassisByPort]
+      .filter(([, chassis]) => view !== null && hasGatewayDrainRecord(view, chassis))
+      .map(([port, chassis]) => ({
+        zone,
+        text: `port ${port} would become active on drained gateway ${chassis}`,
+        hint: `choose another gateway, or run ${shellQuote(["ovn-icctl", "gateway", "undrain", chassis])}`,
+      })),
+  );
 }
 
 /**

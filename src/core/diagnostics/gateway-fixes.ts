@@ -1,6 +1,12 @@
 /** Builds the commands that assign a gateway chassis to a router port. */
-import type { ZoneView } from "../model/index.ts";
-import { hasGatewayChassis, listNatPorts, listPortGateways, listRouterPorts } from "../model/index.ts";
+import type { GatewayPriority, ZoneView } from "../model/index.ts";
+import {
+  hasGatewayChassis,
+  hasGatewayDrainRecord,
+  listNatPorts,
+  listPortGateways,
+  listRouterPorts,
+} from "../model/index.ts";
 import type { LogicalRouter, LogicalRouterPort } from "../schema/nb.ts";
 import type { LoadedZone } from "../state/fleet-state.ts";
 import type { Fix } from "./fixes.ts";
@@ -11,10 +17,12 @@ export function translatesAddresses({ nat, load_balancer, load_balancer_group }:
   return nat.length + load_balancer.length + load_balancer_group.length > 0;
 }
 
-/** Returns the name of the zone's first gateway that is not assigned to a port yet. */
+/** Returns the name of the zone's first gateway that is neither drained nor assigned to a port yet. */
 export function findUnassignedGateway(zone: LoadedZone, port: LogicalRouterPort): string | undefined {
   const assigned = listPortGateways(zone.view, port).map(({ chassis }) => chassis);
-  return listGatewayChassis(zone).find(({ name }) => !assigned.includes(name))?.name;
+  return listGatewayChassis(zone).find(
+    ({ name }) => !assigned.includes(name) && !hasGatewayDrainRecord(zone.view, name),
+  )?.name;
 }
 
 /**
@@ -25,8 +33,12 @@ export function findUnassignedGateway(zone: LoadedZone, port: LogicalRouterPort)
 export function addGatewayFix(zone: LoadedZone, port: LogicalRouterPort): Fix {
   const { view } = zone;
   const chassis = findUnassignedGateway(zone, port);
-  const lowest = listPortGateways(view, port).at(-1)?.priority;
-  const priority = lowest === undefined ? [] : [String(Math.max(lowest - 1, 0))];
+  const gateways = listPortGateways(view, port);
+  const isDrained = (gateway: GatewayPriority) => hasGatewayDrainRecord(view, gateway.chassis);
+  const lowest = gateways.filter((gateway) => !isDrained(gateway)).at(-1)?.priority ?? 0;
+  // The new gateway must take precedence over the port's drained gateways.
+  const minimum = (gateways.find(isDrained)?.priority ?? -1) + 1;
+  const priority = gateways.length === 0 ? [] : [String(Math.max(lowest - 1, minimum))];
   const group = view.nb.HA_Chassis_Group.get(port.ha_chassis_group ?? "");
   const argv =
     group === undefined

@@ -10,3 +10,11 @@ export function formatGatewayDrainOption(chassis: string): string {
 export function hasGatewayDrainRecord({ options }: ZoneView, chassis: string): boolean {
   return options.has(formatGatewayDrainOption(chassis));
 }
+
+/** Returns the names of the gateways that are marked as drained in `NB_Global.options`. */
+export function listDrainedGateways(options: ReadonlyMap<string, string>): string[] {
+  const prefix = formatGatewayDrainOption("");
+  return [...options.keys()]
+    .flatMap((key) => (key.startsWith(prefix) ? key.slice(prefix.length) : []))
+    .sort();
+}

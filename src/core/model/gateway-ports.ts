@@ -1,6 +1,6 @@
 /** Determines how ovn-northd treats a router's gateway ports and NAT rules, using only NB. */
 import { parseAddress, parsePrefix, prefixContains } from "../net/prefix.ts";
-import type { LogicalRouter, LogicalRouterPort, NAT } from "../schema/nb.ts";
+import type { GatewayChassis, HAChassis, LogicalRouter, LogicalRouterPort, NAT } from "../schema/nb.ts";
 import type { ZoneView } from "./zone-view.ts";
 
 /** A chassis that can host a gateway port. The chassis with the highest priority is active. */
@@ -20,16 +20,22 @@ export function hasGatewayChassis(port: LogicalRouterPort): boolean {
 }
 
 /**
- * Returns the chassis that can host a router port, highest priority first. ovn-northd ignores the
- * Gateway_Chassis rows of a port that has an HA chassis group.
+ * Returns the rows that assign chassis to a router port. ovn-northd ignores the Gateway_Chassis rows of a port
+ * that has an HA chassis group.
  */
-export function listPortGateways({ nb }: ZoneView, port: LogicalRouterPort): GatewayPriority[] {
+export function listPortGatewayRows(
+  { nb }: ZoneView,
+  port: LogicalRouterPort,
+): (GatewayChassis | HAChassis)[] {
   const group = nb.HA_Chassis_Group.get(port.ha_chassis_group ?? "");
-  const rows =
-    group === undefined
-      ? port.gateway_chassis.flatMap((uuid) => nb.Gateway_Chassis.get(uuid) ?? [])
-      : group.ha_chassis.flatMap((uuid) => nb.HA_Chassis.get(uuid) ?? []);
-  return rows
+  return group === undefined
+    ? port.gateway_chassis.flatMap((uuid) => nb.Gateway_Chassis.get(uuid) ?? [])
+    : group.ha_chassis.flatMap((uuid) => nb.HA_Chassis.get(uuid) ?? []);
+}
+
+/** Returns the chassis that can host a router port, highest priority first. */
+export function listPortGateways(view: ZoneView, port: LogicalRouterPort): GatewayPriority[] {
+  return listPortGatewayRows(view, port)
     .map(({ chassis_name: chassis, priority }) => ({ chassis, priority }))
     .sort((a, b) => b.priority - a.priority || (a.chassis < b.chassis ? -1 : 1));
 }

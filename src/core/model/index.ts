@@ -24,12 +24,13 @@ export {
 } from "./datapaths.ts";
 export type { DecidingRow, Diagnostic, RowRef } from "./diagnostic.ts";
 export { icPortRef, icRouteRef, routerPortRef, routerRef, switchPortRef, switchRef } from "./diagnostic.ts";
-export { formatGatewayDrainOption, hasGatewayDrainRecord } from "./gateway-drain.ts";
+export { formatGatewayDrainOption, hasGatewayDrainRecord, listDrainedGateways } from "./gateway-drain.ts";
 export type { GatewayPriority } from "./gateway-ports.ts";
 export {
   findTransitSwitchOfRouterPort,
   hasGatewayChassis,
   listNatPorts,
+  listPortGatewayRows,
   listPortGateways,
   listRouterPorts,
 } from "./gateway-ports.ts";

@@ -285,6 +285,7 @@ export const nb = {
         name: { type: "string" },
         chassis_name: { type: "string" },
         priority: { type: { key: { type: "integer", minInteger: 0, maxInteger: 32767 } } },
+        external_ids: { type: { key: "string", value: "string", min: 0, max: "unlimited" } },
       },
       indexes: [["name"]],
     },
@@ -292,6 +293,7 @@ export const nb = {
       columns: {
         chassis_name: { type: "string" },
         priority: { type: { key: { type: "integer", minInteger: 0, maxInteger: 32767 } } },
+        external_ids: { type: { key: "string", value: "string", min: 0, max: "unlimited" } },
       },
     },
     HA_Chassis_Group: {

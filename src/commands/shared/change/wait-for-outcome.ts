@@ -2,7 +2,9 @@
 
 import type { ChangePlan, ChangeProblem, ChangeRequest, Impact, Observation } from "#core/change/index";
 import { observeOutcome } from "#core/change/index";
+import { toPrintable } from "#core/util/printable";
 import { EXIT_STATUS } from "../output.ts";
+import { ProgressLine } from "../progress.ts";
 import { TerminationSignals } from "../termination-signals.ts";
 import type { ChangeSession } from "./session.ts";
 
@@ -60,6 +62,11 @@ export async function waitForOutcome(
   let observed = NOTHING_OBSERVED;
   let reason: string | null = null;
   let revert: ChangeProblem | null = null;
+  const progress = new ProgressLine(process.stderr, true, () => {
+    const [first] = [...observed.pending, ...observed.unclaimed];
+    const awaited = reason ?? (first && `${first.zone}: ${first.text}`);
+    return awaited === undefined ? "Verifying" : `Waiting: ${toPrintable(awaited)}`;
+  });
   try {
     for (;;) {
       if (seenVersion !== session.watcher.version) {
@@ -104,6 +111,7 @@ export async function waitForOutcome(
       await session.watcher.next(Date.now() + POLL_INTERVAL_MS, signals.abortSignal, BATCH_WINDOW_MS);
     }
   } finally {
+    progress.end();
     signals.release();
   }
 }

@@ -4,6 +4,7 @@ import type { GatewayPriority, Schemas } from "#core/model/index";
 import { ensureAttachment, ensureLocalSwitch, findAttachment, removeAttachment } from "../attach.ts";
 import type { DatabaseEdit } from "../edit.ts";
 import { PreconditionError } from "../edit.ts";
+import { applyGatewayDrains, setConfiguredPriority } from "../gateway-drain.ts";
 import { diffGateways } from "../gateways.ts";
 import { pinNatRules } from "../nat-rules.ts";
 import { getDefaultPortNames } from "../port-names.ts";
@@ -87,6 +88,7 @@ function applyZone(
     declared.set(port, { options: desired.spec.options });
   }
   if (prune) pruneOrphanedSwitchPorts(txn, owner);
+  applyGatewayDrains(txn);
   for (const table of ["NB_Global", "Logical_Router", "Logical_Router_Port"] as const)
     for (const { _uuid: uuid } of [...txn.rows(table)])
       if (declared.has(uuid) || !retained.has(uuid)) {
@@ -226,7 +228,7 @@ function applyChassisGroup(
   const members = (existing?.ha_chassis ?? []).flatMap((member) => txn.get("HA_Chassis", member) ?? []);
   const { left: obsolete, kept, missing } = diffGateways(members, toGateways(priorities));
   if (obsolete.length > 0) txn.mutate("HA_Chassis_Group", uuid, "ha_chassis", "delete", obsolete);
-  for (const [member, priority] of kept) txn.update("HA_Chassis", member, { priority });
+  for (const [member, priority] of kept) setConfiguredPriority(txn, "HA_Chassis", member, priority);
   for (const { chassis: chassis_name, priority } of missing) {
     const member = txn.insert("HA_Chassis", { chassis_name, priority });
     txn.mutate("HA_Chassis_Group", uuid, "ha_chassis", "insert", [member]);

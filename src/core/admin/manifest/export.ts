@@ -5,8 +5,10 @@ import {
   listRouterPorts,
 } from "#core/model/index";
 import type { TransitSwitch } from "#core/schema/ic-nb";
+import type { GatewayChassis, HAChassis } from "#core/schema/nb";
 import type { FleetState, ZoneState } from "#core/state/fleet-state";
 import { UNNAMED_ZONE } from "#core/state/fleet-state";
+import { getConfiguredPriority } from "../gateway-drain.ts";
 import type { AttachmentManifest, Manifest, ZoneManifest } from "./manifest.ts";
 import { getUndrainedOptions, isOwnershipKey } from "./ownership.ts";
 
@@ -93,10 +95,9 @@ function exportZone({ view }: ZoneState): ZoneManifest {
   return omitEmpty({ options: exportMap(getUndrainedOptions(view.options), IC_OPTION_PATTERN), ...zone });
 }
 
-function exportPriorities(
-  gateways: readonly { readonly chassis_name: string; readonly priority: number }[],
-): Record<string, number> {
-  return toSortedRecord(gateways.map(({ chassis_name, priority }) => [chassis_name, priority] as const));
+/** Exports the configured priorities, because a drain is temporary and is not part of a manifest. */
+function exportPriorities(gateways: readonly (GatewayChassis | HAChassis)[]): Record<string, number> {
+  return toSortedRecord(gateways.map((row) => [row.chassis_name, getConfiguredPriority(row)] as const));
 }
 
 /** Checks whether a key stores a tool's internal state rather than configuration. */
