@@ -195,9 +195,13 @@ export function describePendingDrain(fleet: FleetState, name: string, chassis: s
     return `${chassis} is not marked as drained in the NB of ${name}`;
   const [pinned] = findPinnedPorts({ ...zone, view }, chassis);
   if (pinned !== undefined) return pinned.text;
-  for (const { name: port, active } of listAssignedTransitPorts(view, chassis))
-    if (active !== undefined && hasGatewayDrainRecord(view, active))
+  for (const { name: port, router, active } of listAssignedTransitPorts(view, chassis)) {
+    if (router.enabled === false) continue;
+    if (active === undefined)
+      return `no standby gateway has claimed port ${port}; to move the port back, run ${shellQuote(["ovn-icctl", "gateway", "undrain", chassis])}`;
+    if (hasGatewayDrainRecord(view, active))
       return `port ${port} is still active on drained gateway ${active}`;
+  }
   const pending = describePendingMove(fleet, name, chassis);
   if (pending !== null) return pending;
   // A port can still be bound to the gateway after the gateway was removed from the port's list.

@@ -1,0 +1,168 @@
+// `gateway drain` and `gateway undrain` on real servers. Zone az1 has the gateways gw1, gwb and gwc.
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { joinCtlCommands } from "#test/harness/command-line";
+import { parseJsonOutput } from "#test/harness/json-output";
+import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
+import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
+import { followGatewayPriorities } from "#test/harness/zones/gateway-claims";
+import { selectRows, startTwoZones } from "#test/harness/zones/zones";
+
+/** Starts two connected zones, and runs the `ovn-nbctl` commands that assign the gateways of az1. */
+async function startDeployment(...commands: string[]) {
+  const zones = await startTwoZones();
+  const { sandbox, nbctl, sbctl, settled } = zones;
+  const chassis = ["gwb", "gwc"].flatMap((name, i) => [
+    `chassis-add ${name} geneve 10.255.1.${i + 1}`,
+    `set Chassis ${name} other_config:is-interconn=true hostname=host-${name}`,
+  ]);
+  await sbctl("az1", ...joinCtlCommands(...chassis));
+  await nbctl("az1", "--wait=sb", ...joinCtlCommands(...commands));
+  await nbctl("az2", "--wait=sb", "lrp-set-gateway-chassis", "lr1-ts1", "gw2");
+  const stopClaiming = await followGatewayPriorities(sandbox, "az1");
+  await followGatewayPriorities(sandbox, "az2");
+  await settled();
+  return {
+    ...zones,
+    stopClaiming,
+    run: (line: string) => runOvnIc(sandbox, ...line.split(" ")),
+    readPriorities: async (table: string) =>
+      Object.fromEntries(await selectRows(sandbox, "az1.nb", table, "chassis_name,priority")),
+    /** Returns the gateway to which az2 sends the traffic for az1. */
+    readRemoteGateway: async () => {
+      const uuid = await sbctl("az2", "get", "Port_Binding", "ts1-az1", "chassis");
+      return (await sbctl("az2", "get", "Chassis", uuid.trim(), "name")).trim();
+    },
+  };
+}
+
+const assignGateways = (priorities: Record<string, number>) =>
+  Object.entries(priorities).map(([name, priority]) => `lrp-set-gateway-chassis lr1-ts1 ${name} ${priority}`);
+
+test("draining two of three gateways moves the port in the other zone, and undraining restores the rows", async () => {
+  const { sandbox, run, readRemoteGateway } = await startDeployment(
+    ...assignGateways({ gw1: 2, gwb: 1, gwc: 0 }),
+  );
+  const readRows = () => selectRows(sandbox, "az1.nb", "Gateway_Chassis", "name,priority,external_ids");
+  const original = await readRows();
+  expect(await run("gateway drain gw11 --yes")).toMatchObject({
+    stderr: expect.stringContaining('unknown gateway "gw11"\nhint: did you mean "gw1"?'),
+    status: 1,
+  });
+
+  const drained = await run("gateway drain gw1 --yes --json");
+  expect(drained).toMatchObject({ stderr: "", status: 0 });
+  expect(parseJsonOutput(drained.stdout)).toMatchObject({ verification: { result: "verified" } });
+  expect(await readRemoteGateway()).toBe("gwb");
+  expect(await run("gateway drain gw1 --yes")).toMatchObject({
+    stdout: "No changes.\n",
+    stderr: "",
+    status: 0,
+  });
+  expect(await run("gateway drain host-gwb --yes")).toMatchObject({ stderr: "", status: 0 });
+  expect(await readRemoteGateway()).toBe("gwc");
+
+  const refused = await run("gateway drain gwc --yes");
+  expect(refused.stderr).toContain("port lr1-ts1 has no other gateway that is registered in IC-SB");
+  expect(refused.status).toBe(1);
+  const attached = await run("attach az1/lr1 ts1 --gateway gw1 --yes");
+  expect(attached.stderr).toContain("port ts1-az1 would become active on drained gateway gw1");
+  expect(attached.status).toBe(1);
+
+  const undrained = await run("gateway undrain gw1 --yes --json");
+  expect(parseJsonOutput(undrained.stdout)).toMatchObject({ verification: { result: "verified" } });
+  expect(await readRemoteGateway()).toBe("gw1");
+  expect(await run("gateway undrain gwb --yes")).toMatchObject({ stderr: "", status: 0 });
+  expect(await readRows()).toEqual(original);
+});
+
+test("a drain of an HA chassis group names the other port that moves, and survives export and apply", async () => {
+  const { run, readPriorities, readRemoteGateway } = await startDeployment(
+    "--id=@a create HA_Chassis chassis_name=gw1 priority=30",
+    "--id=@b create HA_Chassis chassis_name=gwb priority=20",
+    "--id=@g create HA_Chassis_Group name=edge ha_chassis=@a,@b",
+    "set Logical_Router_Port lr1-ts1 ha_chassis_group=@g",
+    "lr-add lr2",
+    '--id=@p create Logical_Router_Port name=uplink mac="aa:aa:aa:aa:bb:01" networks=192.0.2.1/24 ha_chassis_group=@g',
+    "add Logical_Router lr2 ports @p",
+    "ls-add public",
+    "lsp-add public public-lr2",
+    "set Logical_Switch_Port public-lr2 type=router addresses=router options:router-port=uplink",
+    "lr-nat-add lr2 snat 192.0.2.1 10.9.0.0/24",
+  );
+  const manifest = (await run("export")).stdout;
+  const drained = await run("gateway drain gw1 --yes");
+  expect(drained.stderr).toContain("warning: az1: port uplink will also move");
+  expect(drained.stderr).toContain("connections through the moved ports of router lr2 may be reset");
+  expect(drained.status).toBe(0);
+  expect((await run("export")).stdout).toBe(manifest);
+
+  const file = join(createTempDirectory(), "manifest.yaml");
+  writeFileSync(file, manifest.replace("gw1: 30", "gw1: 40"));
+  expect(await run(`apply ${file} --yes`)).toMatchObject({ status: 0 });
+  expect(await readPriorities("HA_Chassis")).toEqual({ gw1: 0, gwb: 20 });
+  expect(await readRemoteGateway()).toBe("gwb");
+  expect(await run("gateway undrain gw1 --yes")).toMatchObject({ status: 0 });
+  expect(await readPriorities("HA_Chassis")).toEqual({ gw1: 40, gwb: 20 });
+});
+
+test("a drain fails, also when it is repeated, until the port has moved in every zone", async () => {
+  const { sandbox, run, stopClaiming, sbctl, az2 } = await startDeployment(
+    ...assignGateways({ gw1: 20, gwb: 10 }),
+  );
+  const expectPending = async (reason: string) => {
+    const { stdout, status } = await run("gateway drain gw1 --yes --timeout 1 --json");
+    expect(parseJsonOutput(stdout)).toMatchObject({ verification: { result: "pending" } });
+    expect(stdout).toContain(reason);
+    expect(status).not.toBe(0);
+  };
+  await stopClaiming();
+  await expectPending("port lr1-ts1 is still active on drained gateway gw1");
+  await az2.close();
+  await sbctl("az1", ...joinCtlCommands("lsp-unbind cr-lr1-ts1", "lsp-bind cr-lr1-ts1 gwb"));
+  await expectPending("az2 has not bound port ts1-az1 to gwb");
+  await sandbox.processes.get("az2/sb")?.stop();
+  await expectPending("the port bindings in az2 are unknown");
+});
+
+test("a priority that a platform resets is reported by drain and kept by undrain", async () => {
+  const { sandbox, run, nbctl, stopClaiming, readPriorities } = await startDeployment(
+    ...assignGateways({ gw1: 20, gwb: 10 }),
+  );
+  // Without claims, the drain keeps waiting until the priority is reset.
+  await stopClaiming();
+  const draining = run("gateway drain gw1 --yes");
+  await expect
+    .poll(() => readPriorities("Gateway_Chassis"), { timeout: WAIT_TIMEOUT_MS })
+    .toEqual({ gw1: 0, gwb: 10 });
+  await nbctl("az1", "lrp-set-gateway-chassis", "lr1-ts1", "gw1", "25");
+  expect(await draining).toMatchObject({
+    stderr: expect.stringContaining("gw1 is not drained: another client reset the gateway priorities"),
+    status: 2,
+  });
+  await followGatewayPriorities(sandbox, "az1");
+  const warned = {
+    stderr: expect.stringContaining("another client set the gateway priorities of port lr1-ts1"),
+  };
+  expect(await run("gateway drain gw1 --dry-run")).toMatchObject({ ...warned, status: 2 });
+  expect(await run("gateway undrain gw1 --yes")).toMatchObject({ ...warned, status: 0 });
+  expect(await readPriorities("Gateway_Chassis")).toEqual({ gw1: 25, gwb: 10 });
+});
+
+test("a drain is refused if a port would move to a chassis that is not a gateway, or cannot move", async () => {
+  const { run, nbctl, sbctl, settled } = await startDeployment(
+    ...assignGateways({ gw1: 30, gwb: 20, gwc: 10 }),
+  );
+  const expectRefusal = async (reason: string) => {
+    await settled();
+    expect(await run("gateway drain gw1 --yes")).toMatchObject({
+      stderr: expect.stringContaining(reason),
+      status: 1,
+    });
+  };
+  await sbctl("az1", "remove", "Chassis", "gwb", "other_config", "is-interconn");
+  await expectRefusal("(IC0405)");
+  await nbctl("az1", "--wait=sb", "set", "Logical_Router", "lr1", "options:chassis=gw1");
+  await expectRefusal("router lr1 is pinned to gw1 by options:chassis");
+});
