@@ -1,10 +1,12 @@
 // `gateway drain` and `gateway undrain` on real servers. Zone az1 has the gateways gw1, gwb and gwc.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { parseJsonOutput } from "#test/harness/json-output";
-import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
+import { createTempDirectory, OVN_IC_COMMAND, runOvnIc } from "#test/harness/programs/ic-daemon";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import { followGatewayPriorities } from "#test/harness/zones/gateway-claims";
 import { selectRows, startTwoZones } from "#test/harness/zones/zones";
@@ -69,6 +71,12 @@ test("draining two of three gateways moves the port in the other zone, and undra
   const attached = await run("attach az1/lr1 ts1 --gateway gw1 --yes");
   expect(attached.stderr).toContain("port ts1-az1 would become active on drained gateway gw1");
   expect(attached.status).toBe(1);
+  expect(await run("attach az1/lr1 ts1 --gateway gw1:2 --gateway gwb:1 --gateway gwc:0 --yes")).toMatchObject(
+    {
+      stdout: "No changes.\n",
+      status: 0,
+    },
+  );
 
   const undrained = await run("gateway undrain gw1 --yes --json");
   expect(parseJsonOutput(undrained.stdout)).toMatchObject({ verification: { result: "verified" } });
@@ -165,4 +173,24 @@ test("a drain is refused if a port would move to a chassis that is not a gateway
   await expectRefusal("(IC0405)");
   await nbctl("az1", "--wait=sb", "set", "Logical_Router", "lr1", "options:chassis=gw1");
   await expectRefusal("router lr1 is pinned to gw1 by options:chassis");
+});
+
+test("a drain that is killed while it waits is completed by a second run and can be undone", async () => {
+  const { sandbox, run, stopClaiming, readPriorities, readRemoteGateway } = await startDeployment(
+    ...assignGateways({ gw1: 20, gwb: 0 }),
+  );
+  await stopClaiming();
+  const [program = "", ...args] = [...OVN_IC_COMMAND, "gateway", "drain", "gw1", "--yes"];
+  const child = spawn(program, args, { env: { ...process.env, ...sandbox.env }, stdio: "ignore" });
+  const exited = once(child, "exit");
+  await expect
+    .poll(() => readPriorities("Gateway_Chassis"), { timeout: WAIT_TIMEOUT_MS })
+    .toEqual({ gw1: 0, gwb: 1 });
+  child.kill("SIGKILL");
+  await exited;
+  await followGatewayPriorities(sandbox, "az1");
+  expect(await run("gateway drain gw1 --yes")).toMatchObject({ stdout: "No changes.\n", status: 0 });
+  expect(await readRemoteGateway()).toBe("gwb");
+  expect(await run("gateway undrain gw1 --yes")).toMatchObject({ status: 0 });
+  expect(await readPriorities("Gateway_Chassis")).toEqual({ gw1: 20, gwb: 0 });
 });

@@ -3,6 +3,7 @@
 import { expect, test } from "vitest";
 import { listFixEdits } from "#core/diagnostics/automatic-fixes";
 import { DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
+import { formatGatewayDrainOption } from "#core/model/index";
 import { FleetState } from "#core/state/fleet-state";
 import { nbUuid } from "./cases/mutations.ts";
 import { FleetFixture } from "./fleet-fixture.ts";
@@ -46,6 +47,14 @@ test.each([
   expect(listManualCommands(assignGateway(buildUnclaimedPort(), "lr1-ts1", chassis), "IC0404")).toEqual([
     command,
   ]);
+});
+
+test("does not suggest a drained gateway for an unclaimed port", () => {
+  const options = { [formatGatewayDrainOption("gw1")]: "true" };
+  const fixture = assignGateway(buildUnclaimedPort(), "lr1-ts1", "gone").set("az1.nb", "NB_Global", "az1", {
+    options,
+  });
+  expect(listManualCommands(fixture, "IC0404")).toEqual(["lrp-set-gateway-chassis lr1-ts1 CHASSIS 19"]);
 });
 
 test("keeps NAT at the external port when it suggests a second gateway port", () => {
