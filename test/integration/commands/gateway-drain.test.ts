@@ -6,10 +6,12 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { parseJsonOutput } from "#test/harness/json-output";
-import { createTempDirectory, OVN_IC_COMMAND, runOvnIc } from "#test/harness/programs/ic-daemon";
+import { programCommand } from "#test/harness/programs/built-programs";
+import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
+import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import { followGatewayPriorities } from "#test/harness/zones/gateway-claims";
-import { selectRows, startTwoZones } from "#test/harness/zones/zones";
+import { selectRows, startTwoSyncedZones, startTwoZones, syncOnce } from "#test/harness/zones/zones";
 
 /** Starts two connected zones, and runs the `ovn-nbctl` commands that assign the gateways of az1. */
 async function startDeployment(...commands: string[]) {
@@ -193,4 +195,27 @@ test("a drain that is killed while it waits is completed by a second run and can
   expect(await readRemoteGateway()).toBe("gwb");
   expect(await run("gateway undrain gw1 --yes")).toMatchObject({ status: 0 });
   expect(await readPriorities("Gateway_Chassis")).toEqual({ gw1: 20, gwb: 0 });
+});
+
+test("a transit router port prevents a drain of its gateway, and cannot be added to a drained gateway", async () => {
+  const sandbox = await startTwoSyncedZones({ schemas: writeNewestSchemas() });
+  const run = (line: string) => runOvnIc(sandbox, ...line.split(" "));
+  const commands = joinCtlCommands(
+    "tr-add tr1",
+    "trp-add tr1 tr1-az2 aa:aa:aa:aa:cc:02 192.0.2.2/24 chassis=gw2",
+  );
+  const env = { ...process.env, ...sandbox.env };
+  expect(await runProgram([...programCommand("ovn-ic-nbctl"), ...commands], env)).toMatchObject({
+    status: 0,
+  });
+  for (const zone of ["az1", "az2"]) await syncOnce(sandbox, zone);
+  expect(await run("gateway drain gw2 --yes")).toMatchObject({
+    stderr: expect.stringContaining("Transit_Router_Port tr1-az2 is bound to gw2 in IC-NB"),
+    status: 1,
+  });
+  expect(await run("gateway drain gw1 --yes")).toMatchObject({ status: 0 });
+  expect(await run("attach az1/lr1 tr1 --gateway gw1 --yes")).toMatchObject({
+    stderr: expect.stringContaining("would become active on drained gateway gw1"),
+    status: 1,
+  });
 });
