@@ -1,6 +1,6 @@
 /** Determines whether the drain of a gateway is still in effect. */
 import type { ZoneView } from "#core/model/index";
-import { formatGatewayDrainOption, hasGatewayDrainRecord, listPortGateways } from "#core/model/index";
+import { hasGatewayDrainRecord, listDrainedGateways, listPortGateways } from "#core/model/index";
 import type { LogicalRouterPort } from "#core/schema/nb";
 import { findActiveChassis } from "./gateways.ts";
 import { listInterconnectionPorts } from "./interconnection-ports.ts";
@@ -23,12 +23,10 @@ export interface DrainedGateway {
 
 /** Lists a zone's drained gateways by name, including gateways that are stopped and missing from SB. */
 export function listGatewayDrains(view: ZoneView): DrainedGateway[] {
-  const prefix = formatGatewayDrainOption("");
-  const names = [...view.options.keys()].filter((key) => key.startsWith(prefix));
+  const names = listDrainedGateways(view.options);
   if (names.length === 0) return [];
   const ports = [...view.nb.Logical_Router].flatMap((router) => listInterconnectionPorts(view, router));
-  return names.sort().map((key) => {
-    const name = key.slice(prefix.length);
+  return names.map((name) => {
     // A drain changes only the priorities of ports on transit switches, which have no peer.
     const preferred = ports.filter((port) => port.peer === null && isPreferredGateway(view, port, name));
     const active = ports.filter((port) => findActiveChassis(view, port) === name);
