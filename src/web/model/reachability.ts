@@ -9,8 +9,9 @@ export interface PeerReachability {
   readonly attached: AttachedPort;
   /**
    * Whether this port's router has a route to the network; `unknown` if the zone's databases are unavailable.
+   * The value is `noGateway` if a route exists, but this port or all next hops have no active gateway.
    */
-  readonly forwardRoute: "yes" | "no" | "unknown";
+  readonly forwardRoute: "yes" | "no" | "noGateway" | "unknown";
   /** Index into `Topology.ruleChains`. */
   readonly evaluationIndex: number | null;
   /**
@@ -44,10 +45,14 @@ export function computeReachability(
     const { zone, router, name } = attached.port;
     const outcome = outcomes.get(name);
     const isRead = index.zones.get(zone)?.loaded === true;
+    const hasGateways =
+      isPortBound(attached.port) &&
+      sources.some(({ port, transit }) => transit === attached.transit && isPortBound(port));
+    const learned = hasGateways ? "yes" : "noGateway";
     return {
       attached,
       forwardRoute:
-        outcome === undefined ? (isRead ? "no" : "unknown") : outcome.state === "learned" ? "yes" : "no",
+        outcome === undefined ? (isRead ? "no" : "unknown") : outcome.state === "learned" ? learned : "no",
       evaluationIndex: outcome?.ruleChain ?? null,
       returnRoutes:
         returnRouteCounts?.get(JSON.stringify([zone, router])) ?? (returnRouteCounts === null ? null : 0),
@@ -122,6 +127,7 @@ export function createLinkStatusLookup({
       };
     }
     const { forwardRoute, returnRoutes } = peer;
+    if (forwardRoute === "noGateway") return { state: "default", toTransit: false, toRouter: false };
     // If the router has no route to the network, the diagram shows no arrows on its link. Any return route
     // appears only in the table.
     if (forwardRoute !== "yes")

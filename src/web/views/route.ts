@@ -1,4 +1,5 @@
 import type { TransitRoute } from "#core/topology/model";
+import { NO_ACTIVE_GATEWAY } from "#core/topology/port-gateways";
 import { renderChangeBadge, renderLink } from "../components/link.ts";
 import { renderRouteState } from "../components/route-table.ts";
 import { renderRuleEvaluation } from "../components/rule-evaluation.ts";
@@ -51,6 +52,7 @@ function summarizeReachability({ sources, peers }: NetworkReachability): string[
     `via ${zones.slice(0, 3).join(", ") || "a router without a transit switch port"}`,
     `reachable from ${formatQuantity(has("yes"), "port")}`,
     ...(has("no") === 0 ? [] : [`${has("no")} without a route`]),
+    ...(has("noGateway") === 0 ? [] : [`${has("noGateway")} with no active gateway on the path`]),
     ...(has("unknown") === 0 ? [] : [`${has("unknown")} unknown`]),
   ];
 }
@@ -58,6 +60,7 @@ function summarizeReachability({ sources, peers }: NetworkReachability): string[
 const ROUTE_STATUS_CELLS = {
   yes: () => [icon("ok"), "has a route"],
   no: () => [icon("failed"), "no route"],
+  noGateway: () => [icon("failed"), NO_ACTIVE_GATEWAY],
   unknown: () => [icon("unknown"), "unknown"],
 } as const;
 
@@ -77,16 +80,21 @@ function renderReachabilityTable(network: string, peers: readonly PeerReachabili
     {
       title: "Forward path",
       cell: ({ forwardRoute }) =>
-        state(forwardRoute === "no" ? "filtered" : forwardRoute, ROUTE_STATUS_CELLS[forwardRoute]()),
+        state(
+          forwardRoute === "no" || forwardRoute === "noGateway" ? "filtered" : forwardRoute,
+          ROUTE_STATUS_CELLS[forwardRoute](),
+        ),
     },
     {
       title: "Return path",
-      cell: ({ returnRoutes }) =>
-        returnRoutes === null
-          ? state("unknown", ROUTE_STATUS_CELLS.unknown())
-          : returnRoutes === 0
-            ? state("filtered", ROUTE_STATUS_CELLS.no())
-            : state("yes", [icon("ok"), formatQuantity(returnRoutes, "route")]),
+      cell: ({ forwardRoute, returnRoutes }) =>
+        forwardRoute === "noGateway"
+          ? state("filtered", ROUTE_STATUS_CELLS.noGateway())
+          : returnRoutes === null
+            ? state("unknown", ROUTE_STATUS_CELLS.unknown())
+            : returnRoutes === 0
+              ? state("filtered", ROUTE_STATUS_CELLS.no())
+              : state("yes", [icon("ok"), formatQuantity(returnRoutes, "route")]),
     },
   ]);
 }
