@@ -6,9 +6,12 @@ import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colours.ts";
 import { DRAIN_STATE_TEXTS } from "../shared/format/gateways.ts";
 import { formatTruncatedNames } from "../shared/format/route-explanation.ts";
+import { wrapText } from "../shared/format/wrap.ts";
 
 /** The width of the labels in a gateway's paragraph, including the indentation and the gap. */
 const LABEL_COLUMNS = 11;
+/** The maximum width of the output, also in files and pipes. */
+const MAX_COLUMNS = 80;
 
 /**
  * Formats the verdict, a paragraph for each gateway, and the ports that have no active gateway. A table is not
@@ -50,8 +53,7 @@ function formatVerdict(
   const [down, exposed] = [count("down"), count("no-failover")];
   const unread = [...new Set(unavailable.flatMap(({ zone }) => zone ?? []))];
   const lines: string[] = [];
-  const add = (style: (text: string) => string, text: string) =>
-    lines.push(style(palette.wrap(toPrintable(text))));
+  const add = (style: (text: string) => string, text: string) => lines.push(style(wrapLine(text, palette)));
   if (down > 0) add(palette.failed, `${down} of ${total} ${down === 1 ? "is" : "are"} down.`);
   if (exposed > 0) add(palette.warning, `${exposed} of ${total} would not survive the loss of a gateway.`);
   if (unread.length > 0)
@@ -96,7 +98,11 @@ function formatGateway(
 
 function formatField(label: string, text: string, palette: TerminalPalette): string {
   const start = `  ${toPrintable(label)}  `.padEnd(LABEL_COLUMNS);
-  return start + palette.wrap(toPrintable(text), start.length);
+  return start + wrapLine(text, palette, start.length);
+}
+
+function wrapLine(text: string, { columns }: TerminalPalette, indent = 0): string {
+  return wrapText(toPrintable(text), Math.min(columns, MAX_COLUMNS), indent);
 }
 
 function formatPortName({ name, transit }: ListedTransitPort): string {

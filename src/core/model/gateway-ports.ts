@@ -33,11 +33,14 @@ export function listPortGatewayRows(
     : group.ha_chassis.flatMap((uuid) => nb.HA_Chassis.get(uuid) ?? []);
 }
 
-/** Returns the chassis that can host a router port, highest priority first. */
+/**
+ * Returns the chassis that can host a router port, highest priority first. If priorities are equal,
+ * ovn-controller prefers the chassis whose name sorts last.
+ */
 export function listPortGateways(view: ZoneView, port: LogicalRouterPort): GatewayPriority[] {
   return listPortGatewayRows(view, port)
     .map(({ chassis_name: chassis, priority }) => ({ chassis, priority }))
-    .sort((a, b) => b.priority - a.priority || (a.chassis < b.chassis ? -1 : 1));
+    .sort((a, b) => b.priority - a.priority || (a.chassis < b.chassis ? 1 : -1));
 }
 
 /**

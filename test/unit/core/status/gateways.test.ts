@@ -54,6 +54,12 @@ const bind =
 const pinRouter: Mutation = (fixture) =>
   fixture.set("az1.nb", "Logical_Router", "lr1", { options: { chassis: "gw1" } });
 
+const tieStandbys: Mutation[] = [
+  addChassis("gw4", "registered"),
+  assign("gw1", "gw3", "gw4"),
+  (fixture) => fixture.set("az1.nb", "Gateway_Chassis", "gw3", { priority: 7 }),
+];
+
 function buildFleet(...mutations: Mutation[]): FleetState {
   const fixture = new FleetFixture();
   for (const mutate of [addChassis("gw3", "registered"), ...mutations]) mutate(fixture);
@@ -65,6 +71,7 @@ test.each<[string, Mutation[], string]>([
   ["a standby with a higher priority", [assign("gw3", "gw1")], "redundant: fails over to gw3"],
   ["an HA chassis group", [assign("gw1"), assignGroup], "redundant: fails over to gw3"],
   ["a missing chassis before the standby", [assign("gw1", "gw9", "gw3")], "redundant: fails over to gw3"],
+  ["two standbys of equal priority", tieStandbys, "redundant: fails over to gw4"],
   ["one gateway", [assign("gw1")], "no-failover: no standby gateway"],
   ["a standby in another zone", [assign("gw1", "gw2")], "no-failover: gw2 belongs to another zone"],
   ["a drained standby", [assign("gw1", "gw3"), drain("gw3")], "no-failover: gw3 is drained"],
@@ -127,6 +134,14 @@ test("a transit router port is pinned if a zone has bound it, and down otherwise
     { name: "tr1-a", zone: "az1", active: "gw3", state: "no-failover" },
     { name: "tr1-b", zone: null, active: null, state: "down" },
   ]);
+});
+
+test("a long reason is wrapped at 80 columns in a pipe", () => {
+  const name = "compute-node-in-rack-17.example.org-4";
+  const list = listGateways(buildFleet(addChassis(name, "hypervisor"), assign("gw1", name)));
+  const output = formatGatewayList(list, [], PLAIN_PALETTE);
+  expect(output.replace(/\s+/g, " ")).toContain(`no failover (${name} is not an interconnection gateway)`);
+  expect(output.split("\n").filter((line) => line.length > 80)).toEqual([]);
 });
 
 test("a zone that is not configured is listed from IC-SB as unknown", () => {
