@@ -8,7 +8,9 @@ import type { ZoneView } from "#core/model/index";
 import {
   findTransitSwitchOfRouterPort,
   hasGatewayDrainRecord,
+  isLocalChassis,
   listPortGatewayRows,
+  listPortGateways,
   listRouterPorts,
 } from "#core/model/index";
 import type { GatewayChassis, HAChassis, LogicalRouter } from "#core/schema/nb";
@@ -25,6 +27,8 @@ interface AssignedPort {
   readonly own: GatewayChassis | HAChassis;
   /** The rows of the port's other gateways. */
   readonly others: readonly (GatewayChassis | HAChassis)[];
+  /** The gateway that takes over from the given gateway; undefined if there is none. */
+  readonly standby: string | undefined;
   /** The chassis that has claimed the port in SB; undefined if the port is not claimed. */
   readonly active: string | undefined;
 }
@@ -47,6 +51,12 @@ function listAssignedPorts(view: ZoneView, chassis: string): AssignedPort[] {
           isTransit: findTransitSwitchOfRouterPort(view, port) !== undefined,
           own,
           others: rows.filter(({ chassis_name }) => chassis_name !== chassis),
+          standby: listPortGateways(view, port).find(
+            (other) =>
+              other.chassis !== chassis &&
+              isLocalChassis(view, other.chassis) &&
+              !hasGatewayDrainRecord(view, other.chassis),
+          )?.chassis,
           active: findBoundChassis(view, `cr-${port.name}`),
         };
       }),
@@ -110,7 +120,30 @@ export function findDrainErrors(zone: LoadedZone, chassis: string): ChangeProble
   return [...stranded, ...findPinnedPorts(zone, chassis)];
 }
 
-/** Reports the side effects of a drain or undrain: other ports that move, and lost connection state. */
+/** Checks whether a gateway should take a port from the port's active gateway, once it is not drained. */
+function outranksActive(view: ZoneView, { own, others, active }: AssignedPort): boolean {
+  if (active === own.chassis_name) return false;
+  const current = others.find(({ chassis_name }) => chassis_name === active);
+  if (current === undefined || hasGatewayDrainRecord(view, current.chassis_name)) return true;
+  // If priorities are equal, ovn-controller prefers the chassis whose name sorts last.
+  const lead = getConfiguredPriority(own) - getConfiguredPriority(current);
+  return lead > 0 || (lead === 0 && own.chassis_name > current.chassis_name);
+}
+
+/** Returns the gateways to which a drain or undrain moves a transit port. */
+export function listReceivingGateways({ view }: LoadedZone, chassis: string, isDrain: boolean): string[] {
+  const ports = listAssignedTransitPorts(view, chassis);
+  if (isDrain)
+    return [...new Set(ports.flatMap(({ active, standby }) => (active === chassis && standby) || []))];
+  return hasGatewayDrainRecord(view, chassis) && ports.some((port) => outranksActive(view, port))
+    ? [chassis]
+    : [];
+}
+
+/**
+ * Reports the side effects of a drain or undrain: other ports that move or stay behind, and lost connection
+ * state.
+ */
 export function findMoveWarnings(
   { name: zone, view }: LoadedZone,
   chassis: string,
@@ -118,14 +151,11 @@ export function findMoveWarnings(
 ): ChangeProblem[] {
   const ports = listAssignedPorts(view, chassis);
   const transitRows = new Set(ports.flatMap(({ isTransit, own }) => (isTransit ? own._uuid : [])));
-  const willReturn = ({ own, others, active }: AssignedPort) =>
-    hasGatewayDrainRecord(view, chassis) &&
-    active !== chassis &&
-    others.every(
-      (other) =>
-        hasGatewayDrainRecord(view, other.chassis_name) ||
-        getConfiguredPriority(other) <= getConfiguredPriority(own),
-    );
+  const willReturn = (port: AssignedPort) =>
+    hasGatewayDrainRecord(view, chassis) && outranksActive(view, port);
+  const staying = ports.flatMap(({ name, own, active }) =>
+    isDrain && active === chassis && !transitRows.has(own._uuid) ? name : [],
+  );
   const moving = ports.filter(
     (port) => transitRows.has(port.own._uuid) && (isDrain ? port.active === chassis : willReturn(port)),
   );
@@ -134,6 +164,9 @@ export function findMoveWarnings(
   return [
     ...summarizeNames("port", sharing).map(
       (names) => `${names} will also move, because a transit port uses the same HA chassis group`,
+    ),
+    ...summarizeNames("port", staying).map(
+      (names) => `${names} will stay active on ${chassis}, because a drain moves only transit ports`,
     ),
     ...summarizeNames("router", [...stateful]).map(
       (names) =>
@@ -195,12 +228,12 @@ export function describePendingDrain(fleet: FleetState, name: string, chassis: s
     return `${chassis} is not marked as drained in the NB of ${name}`;
   const [pinned] = findPinnedPorts({ ...zone, view }, chassis);
   if (pinned !== undefined) return pinned.text;
-  for (const { name: port, router, active } of listAssignedTransitPorts(view, chassis)) {
+  for (const { name: port, router, active, standby } of listAssignedTransitPorts(view, chassis)) {
     if (router.enabled === false) continue;
     if (active === undefined)
       return `no standby gateway has claimed port ${port}; to move the port back, run ${shellQuote(["ovn-icctl", "gateway", "undrain", chassis])}`;
     if (hasGatewayDrainRecord(view, active))
-      return `port ${port} is still active on drained gateway ${active}`;
+      return `port ${port} is still active on drained gateway ${active}; ${standby === undefined ? "the port has no standby gateway" : `check that ${standby} is up and runs ovn-controller`}`;
   }
   const pending = describePendingMove(fleet, name, chassis);
   if (pending !== null) return pending;
@@ -215,11 +248,24 @@ export function describePendingDrain(fleet: FleetState, name: string, chassis: s
   return null;
 }
 
+/** Returns the reason why an undrained gateway does not carry its transit ports yet, or null if it does. */
+export function describePendingUndrain(fleet: FleetState, name: string, chassis: string): string | null {
+  const view = fleet.zones.get(name)?.view;
+  if (view == null) return describeUnreadableZone(name);
+  if (hasGatewayDrainRecord(view, chassis)) return `${chassis} is marked as drained in the NB of ${name}`;
+  const port = listAssignedTransitPorts(view, chassis).find(
+    (one) => one.router.enabled !== false && outranksActive(view, one),
+  );
+  if (port === undefined) return describePendingMove(fleet, name, chassis);
+  const state = port.active === undefined ? "has no active gateway" : `is still active on ${port.active}`;
+  return `${chassis} has not taken back port ${port.name}, which ${state}; check that ${chassis} is up and runs ovn-controller`;
+}
+
 /**
  * Follows each transit port of a gateway from the zone's SB through IC-SB to the SB of every other zone.
  * Describes the first database that lacks the port's current chassis, or returns null if all of them agree.
  */
-export function describePendingMove({ zones, ic }: FleetState, name: string, chassis: string): string | null {
+function describePendingMove({ zones, ic }: FleetState, name: string, chassis: string): string | null {
   const view = zones.get(name)?.view;
   if (view == null) return describeUnreadableZone(name);
   for (const { name: routerPort, router, active } of listAssignedTransitPorts(view, chassis)) {

@@ -1,34 +1,42 @@
 // `gateway drain` and `gateway undrain`. Each command is a single transaction in the NB of the gateway's zone.
 
+import { OvsdbError } from "ovsdb-client-ts";
 import type { DatabaseEdit } from "#core/admin/index";
 import { ConflictError, setGatewayDrained } from "#core/admin/index";
-import type { ChangeRequest } from "#core/change/index";
+import type { ChangeProblem, ChangeRequest } from "#core/change/index";
 import { listGatewayChassis } from "#core/diagnostics/fixes";
 import { listDrainedGateways } from "#core/model/index";
 import type { LoadedZone } from "#core/state/fleet-state";
+import { findUnresponsiveChassis } from "#core/status/ping-chassis";
 import { findClosestMatch } from "#core/util/nearest";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { runChange } from "../shared/change/run-change.ts";
 import type { ChangeSession } from "../shared/change/session.ts";
 import { withChangeSession } from "../shared/change/session.ts";
 import { CommandError } from "../shared/index.ts";
+import { toTimeoutMs } from "../shared/seconds.ts";
 import {
   describePendingDrain,
-  describePendingMove,
+  describePendingUndrain,
   findDrainErrors,
   findDrainRevert,
   findMoveWarnings,
   findResetWarnings,
+  listReceivingGateways,
 } from "./drain-checks.ts";
+
+/** The maximum time to wait for ovn-controller on a gateway that is about to receive a port. */
+const MAX_GATEWAY_RESPONSE_MS = 10_000;
 
 /** Moves all transit ports off a gateway, and waits until every other zone has the new bindings. */
 export function drainGateway(name: string, options: WriteOptions): Promise<number> {
   return withChangeSession(options, (session) => {
-    const buildRequest = (): ChangeRequest => {
+    const buildRequest = async (): Promise<ChangeRequest> => {
+      const unresponsive = await checkReceivingGateways(session, name, true, options);
       const { zone, chassis } = resolveGateway(session, name);
       return {
         edits: [buildEdit(zone, chassis, true)],
-        errors: findDrainErrors(zone, chassis),
+        errors: [...findDrainErrors(zone, chassis), ...unresponsive],
         warnings: [
           ...findResetWarnings(zone, chassis, "draining the gateway again"),
           ...findMoveWarnings(zone, chassis, true),
@@ -41,22 +49,54 @@ export function drainGateway(name: string, options: WriteOptions): Promise<numbe
   });
 }
 
-/** Restores the priorities of a drained gateway, and waits until every other zone has the new bindings. */
+/** Restores the priorities of a drained gateway, and waits until its ports are back in every zone. */
 export function undrainGateway(name: string, options: WriteOptions): Promise<number> {
   return withChangeSession(options, (session) => {
-    const buildRequest = (): ChangeRequest => {
+    const buildRequest = async (): Promise<ChangeRequest> => {
+      const errors = await checkReceivingGateways(session, name, false, options);
       const { zone, chassis } = resolveGateway(session, name);
       return {
         edits: [buildEdit(zone, chassis, false)],
+        errors,
         warnings: [
           ...findResetWarnings(zone, chassis, "keeping the values that the other client set"),
           ...findMoveWarnings(zone, chassis, false),
         ],
-        findPendingReason: (fleet) => describePendingMove(fleet, zone.name, chassis),
+        findPendingReason: (fleet) => describePendingUndrain(fleet, zone.name, chassis),
       };
     };
     return runChange("gateway undrain", session, buildRequest, options);
   });
+}
+
+/**
+ * Reports the gateways that would receive a port, but whose ovn-controller does not respond. If Open vSwitch
+ * is still running on such a gateway, BFD stays up and the active gateway stops forwarding for the port.
+ * Dry runs skip the check, because the check writes to NB.
+ */
+async function checkReceivingGateways(
+  session: ChangeSession,
+  name: string,
+  isDrain: boolean,
+  { dryRun, force, timeout }: WriteOptions,
+): Promise<ChangeProblem[]> {
+  const { zone, chassis } = resolveGateway(session, name);
+  const receiving = listReceivingGateways(zone, chassis, isDrain);
+  const { nb, sb } = session.getZoneEndpoints(zone.name) ?? {};
+  if (dryRun || force || receiving.length === 0 || !nb || !sb) return [];
+  const waitMs = Math.min(toTimeoutMs(timeout), MAX_GATEWAY_RESPONSE_MS);
+  try {
+    return (await findUnresponsiveChassis({ nb, sb }, receiving, waitMs)).map((gateway) => ({
+      zone: zone.name,
+      text: `gateway ${gateway} cannot take over: its ovn-controller did not acknowledge nb_cfg within ${waitMs / 1000} s`,
+      hint: `check that ovn-controller is running on ${gateway}, and that ovn-northd is running`,
+    }));
+  } catch (error) {
+    if (!(error instanceof OvsdbError)) throw error;
+    return [
+      { zone: zone.name, text: `cannot check ovn-controller on ${receiving.join(", ")}: ${error.message}` },
+    ];
+  }
 }
 
 function buildEdit({ name, view }: LoadedZone, chassis: string, isDrained: boolean): DatabaseEdit<"nb"> {

@@ -45,7 +45,7 @@ const assignGateways = (priorities: Record<string, number>) =>
   Object.entries(priorities).map(([name, priority]) => `lrp-set-gateway-chassis lr1-ts1 ${name} ${priority}`);
 
 test("draining two of three gateways moves the port in the other zone, and undraining restores the rows", async () => {
-  const { sandbox, run, readRemoteGateway } = await startDeployment(
+  const { sandbox, run, nbctl, sbctl, settled, readRemoteGateway } = await startDeployment(
     ...assignGateways({ gw1: 2, gwb: 1, gwc: 0 }),
   );
   const readRows = () => selectRows(sandbox, "az1.nb", "Gateway_Chassis", "name,priority,external_ids");
@@ -85,6 +85,19 @@ test("draining two of three gateways moves the port in the other zone, and undra
   expect(await readRemoteGateway()).toBe("gw1");
   expect(await run("gateway undrain gwb --yes")).toMatchObject({ stderr: "", status: 0 });
   expect(await readRows()).toEqual(original);
+
+  // A drain is refused if a port would move to a chassis that is not a gateway, or cannot move.
+  const expectRefusal = async (reason: string) => {
+    await settled();
+    expect(await run("gateway drain gw1 --yes")).toMatchObject({
+      stderr: expect.stringContaining(reason),
+      status: 1,
+    });
+  };
+  await sbctl("az1", "remove", "Chassis", "gwb", "other_config", "is-interconn");
+  await expectRefusal("(IC0405)");
+  await nbctl("az1", "--wait=sb", "set", "Logical_Router", "lr1", "options:chassis=gw1");
+  await expectRefusal("router lr1 is pinned to gw1 by options:chassis");
 });
 
 test("a drain of an HA chassis group names the other port that moves, and survives export and apply", async () => {
@@ -136,49 +149,8 @@ test("a drain fails, also when it is repeated, until the port has moved in every
   await expectPending("the port bindings in az2 are unknown");
 });
 
-test("a priority that a platform resets is reported by drain and kept by undrain", async () => {
-  const { sandbox, run, nbctl, stopClaiming, readPriorities } = await startDeployment(
-    ...assignGateways({ gw1: 20, gwb: 10 }),
-  );
-  // Without claims, the drain keeps waiting until the priority is reset.
-  await stopClaiming();
-  const draining = run("gateway drain gw1 --yes");
-  await expect
-    .poll(() => readPriorities("Gateway_Chassis"), { timeout: WAIT_TIMEOUT_MS })
-    .toEqual({ gw1: 0, gwb: 10 });
-  await nbctl("az1", "lrp-set-gateway-chassis", "lr1-ts1", "gw1", "25");
-  expect(await draining).toMatchObject({
-    stderr: expect.stringContaining("gw1 is not drained: another client reset the gateway priorities"),
-    status: 2,
-  });
-  await followGatewayPriorities(sandbox, "az1");
-  const warned = {
-    stderr: expect.stringContaining("another client set the gateway priorities of port lr1-ts1"),
-  };
-  expect(await run("gateway drain gw1 --dry-run")).toMatchObject({ ...warned, status: 2 });
-  expect(await run("gateway undrain gw1 --yes")).toMatchObject({ ...warned, status: 0 });
-  expect(await readPriorities("Gateway_Chassis")).toEqual({ gw1: 25, gwb: 10 });
-});
-
-test("a drain is refused if a port would move to a chassis that is not a gateway, or cannot move", async () => {
-  const { run, nbctl, sbctl, settled } = await startDeployment(
-    ...assignGateways({ gw1: 30, gwb: 20, gwc: 10 }),
-  );
-  const expectRefusal = async (reason: string) => {
-    await settled();
-    expect(await run("gateway drain gw1 --yes")).toMatchObject({
-      stderr: expect.stringContaining(reason),
-      status: 1,
-    });
-  };
-  await sbctl("az1", "remove", "Chassis", "gwb", "other_config", "is-interconn");
-  await expectRefusal("(IC0405)");
-  await nbctl("az1", "--wait=sb", "set", "Logical_Router", "lr1", "options:chassis=gw1");
-  await expectRefusal("router lr1 is pinned to gw1 by options:chassis");
-});
-
-test("a drain that is killed while it waits is completed by a second run and can be undone", async () => {
-  const { sandbox, run, stopClaiming, readPriorities, readRemoteGateway } = await startDeployment(
+test("a killed drain is completed by a second run, and a priority that a platform resets is kept", async () => {
+  const { sandbox, run, nbctl, stopClaiming, readPriorities, readRemoteGateway } = await startDeployment(
     ...assignGateways({ gw1: 20, gwb: 0 }),
   );
   await stopClaiming();
@@ -190,11 +162,64 @@ test("a drain that is killed while it waits is completed by a second run and can
     .toEqual({ gw1: 0, gwb: 1 });
   child.kill("SIGKILL");
   await exited;
-  await followGatewayPriorities(sandbox, "az1");
+  const stopSecondClaims = await followGatewayPriorities(sandbox, "az1");
   expect(await run("gateway drain gw1 --yes")).toMatchObject({ stdout: "No changes.\n", status: 0 });
   expect(await readRemoteGateway()).toBe("gwb");
   expect(await run("gateway undrain gw1 --yes")).toMatchObject({ status: 0 });
   expect(await readPriorities("Gateway_Chassis")).toEqual({ gw1: 20, gwb: 0 });
+
+  // Without claims, the drain keeps waiting until the priority is reset.
+  await stopSecondClaims();
+  const draining = run("gateway drain gw1 --yes");
+  await expect
+    .poll(() => readPriorities("Gateway_Chassis"), { timeout: WAIT_TIMEOUT_MS })
+    .toEqual({ gw1: 0, gwb: 1 });
+  await nbctl("az1", "lrp-set-gateway-chassis", "lr1-ts1", "gw1", "25");
+  expect(await draining).toMatchObject({
+    stderr: expect.stringContaining("gw1 is not drained: another client reset the gateway priorities"),
+    status: 2,
+  });
+  await followGatewayPriorities(sandbox, "az1");
+  const warned = {
+    stderr: expect.stringContaining("another client set the gateway priorities of port lr1-ts1"),
+  };
+  expect(await run("gateway drain gw1 --dry-run")).toMatchObject({ ...warned, status: 2 });
+  expect(await run("gateway undrain gw1 --yes")).toMatchObject({ ...warned, status: 0 });
+  expect(await readPriorities("Gateway_Chassis")).toEqual({ gw1: 25, gwb: 0 });
+});
+
+test("a port moves only to a gateway that responds, and undrain fails until the port is back", async () => {
+  const { run, sbctl, stopClaiming, readPriorities, readRemoteGateway } = await startDeployment(
+    ...assignGateways({ gw1: 30, gwb: 10, gwc: 10 }),
+    "lrp-add lr1 uplink aa:aa:aa:aa:bb:01 192.0.2.1/24",
+    "lrp-set-gateway-chassis uplink gw1 30",
+    "ls-add public",
+    "lsp-add public public-lr1",
+    "set Logical_Switch_Port public-lr1 type=router addresses=router options:router-port=uplink",
+  );
+  const expectUnresponsive = async (verb: string, gateway: string) => {
+    const before = await readPriorities("Gateway_Chassis");
+    await sbctl("az1", "create", "Chassis_Private", `name=${gateway}`);
+    expect(await run(`gateway ${verb} gw1 --yes --timeout 1`)).toMatchObject({
+      stderr: expect.stringContaining(`gateway ${gateway} cannot take over: its ovn-controller did not`),
+      status: 1,
+    });
+    expect(await readPriorities("Gateway_Chassis")).toEqual(before);
+    await sbctl("az1", "set", "Chassis_Private", gateway, "nb_cfg=1000000");
+  };
+  await expectUnresponsive("drain", "gwc");
+  expect(await run("gateway drain gw1 --yes")).toMatchObject({
+    stdout: expect.stringContaining("Applied and verified."),
+    stderr: expect.stringContaining("port uplink will stay active on gw1"),
+    status: 0,
+  });
+  expect(await readRemoteGateway()).toBe("gwc");
+
+  await expectUnresponsive("undrain", "gw1");
+  await stopClaiming();
+  const undrained = await run("gateway undrain gw1 --yes --timeout 1");
+  expect(undrained.stderr).toContain("gw1 has not taken back port lr1-ts1, which is still active on gwc");
+  expect(undrained.status).not.toBe(0);
 });
 
 test("a transit router port prevents a drain of its gateway, and cannot be added to a drained gateway", async () => {
