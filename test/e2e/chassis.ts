@@ -106,6 +106,11 @@ export class Chassis {
     return runOrThrow(["ovs-appctl", "-t", join(this.#directory, `${VSWITCHD}.ctl`), "bfd/show"]);
   }
 
+  /** Runs `ovs-ofctl` against a bridge of the chassis. */
+  ofctl(...args: string[]): Promise<string> {
+    return runOrThrow(["ovs-ofctl", ...args], { ...process.env, OVS_RUNDIR: this.#directory });
+  }
+
   /** Sends a signal to all daemons of the chassis. Sending SIGSTOP simulates a power failure. */
   signal(signal: NodeJS.Signals): void {
     for (const daemon of this.#daemons) daemon.signal(signal);
