@@ -9,8 +9,6 @@
  * written to stdout, and the result of each run is written to stderr.
  */
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
-import { constants, tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { requireNetworking } from "#test/e2e/namespaces";
@@ -18,6 +16,7 @@ import { programCommand, ROOT } from "#test/harness/programs/built-programs";
 import type { FailoverCase } from "./failover/cases.ts";
 import { CASES } from "./failover/cases.ts";
 import { Deployment } from "./failover/deployment.ts";
+import { useTemporaryDirectory } from "./failover/temporary-directory.ts";
 import { describeMachine, summarizeValues } from "./sync/report.ts";
 import { programAt } from "./upstream.ts";
 
@@ -133,14 +132,7 @@ const dataPlane = ["ovsdb-server", "ovn-northd", "ovn-controller", "ovs-vswitchd
   readVersion([name]),
 );
 
-// When this process exits, the kernel kills all child processes and removes their namespaces. Files are left
-// behind if a signal terminates the benchmark, so keep all files in one directory.
-const directory = mkdtempSync(join(tmpdir(), "failover-"));
-process.env.TMPDIR = directory;
-process.once("exit", () => rmSync(directory, { recursive: true, force: true, maxRetries: 5 }));
-for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const)
-  process.on(signal, () => process.exit(128 + constants.signals[signal]));
-
+useTemporaryDirectory();
 const cleanUps: (() => unknown)[] = [];
 try {
   const deployments = new Map<string, Deployment>();

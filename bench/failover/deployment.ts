@@ -8,6 +8,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Sandbox, SandboxProcess } from "#sandbox/index";
 import type { Chassis } from "#test/e2e/chassis";
+import type { Vm } from "#test/e2e/redundant-gateways";
 import type { CleanUp, DataplaneZones } from "#test/e2e/zones";
 import { addTopology, startDataplaneZones, waitForFlows, waitForTunnelKeys } from "#test/e2e/zones";
 import { joinCtlCommands } from "#test/harness/command-line";
@@ -16,7 +17,6 @@ import { getSandboxRemotes } from "#test/harness/databases/names";
 import { getSelectedRows } from "#test/harness/databases/transact";
 import { ChildDaemon } from "#test/harness/programs/process";
 import { waitUntil } from "#test/harness/wait";
-import type { TrafficEndpoint } from "./traffic.ts";
 import { Traffic } from "./traffic.ts";
 
 export const ZONES = ["az1", "az2"] as const;
@@ -40,7 +40,7 @@ export class Deployment {
   readonly #chassis: ReadonlyMap<string, Chassis>;
   readonly #command: readonly string[];
   readonly #tcpPorts = new Map<string, string>();
-  readonly #vms: TrafficEndpoint[] = [];
+  readonly #vms: Vm[] = [];
   #controllers: ChildDaemon[] = [];
   #traffic: Traffic | undefined;
   #flapCountBeforeFault = "";
@@ -153,8 +153,7 @@ export class Deployment {
   /** Waits until both zones use gw1a and packets flow without a gap. */
   async waitForSteadyTraffic(): Promise<void> {
     for (const zone of ZONES) await this.waitForGateway(zone, "gw1a");
-    const outage = await this.#traffic?.measureOutage(performance.now(), PRECONDITION_TIMEOUT_MS);
-    if (!Number.isFinite(outage)) throw new Error("no steady traffic before the fault");
+    await this.#traffic?.waitUntilSteady(PRECONDITION_TIMEOUT_MS);
     this.#flapCountBeforeFault = await this.#readFlapCount();
   }
 

@@ -5,6 +5,7 @@ import { closeSync, openSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import koffi from "koffi";
 import type { Namespace } from "#test/e2e/namespaces";
+import type { Vm } from "#test/e2e/redundant-gateways";
 
 const SEND_INTERVAL_MS = 10;
 const UDP_PORT = 5001;
@@ -19,12 +20,6 @@ const socket = libc.func("int socket(int domain, int type, int protocol)");
 const bind = libc.func("int bind(int fd, void *address, uint32_t length)");
 const setsockopt = libc.func("int setsockopt(int fd, int level, int name, int *value, uint32_t length)");
 const [AF_INET, SOCK_DGRAM, SOCK_CLOEXEC, SOL_SOCKET, SO_NO_CHECK] = [2, 2, 0x80000, 1, 11];
-
-/** A VM and its IPv4 address. */
-export interface TrafficEndpoint {
-  readonly namespace: Namespace;
-  readonly address: string;
-}
 
 /**
  * Opens a UDP socket in another network namespace. A socket always stays in the namespace where it was
@@ -59,17 +54,27 @@ export class Traffic {
   readonly #sockets: Socket[] = [];
   /** Arrival times for each direction. */
   readonly #arrivals: number[][] = [];
+  /** The sequence numbers of the packets that each VM has received. */
+  readonly #received: Set<number>[] = [];
   readonly #timer: NodeJS.Timeout;
+  #nextSequence = 0;
 
-  constructor(first: TrafficEndpoint, second: TrafficEndpoint) {
+  constructor(first: Vm, second: Vm) {
     for (const { namespace } of [first, second]) {
       const arrivals: number[] = [];
       this.#arrivals.push(arrivals);
-      this.#sockets.push(openSocket(namespace).on("message", () => arrivals.push(performance.now())));
+      const received = new Set<number>();
+      this.#received.push(received);
+      const udp = openSocket(namespace).on("message", (payload) => {
+        arrivals.push(performance.now());
+        received.add(Number(payload.toString()));
+      });
+      this.#sockets.push(udp);
     }
     this.#timer = setInterval(() => {
-      this.#sockets[0]?.send("x", UDP_PORT, second.address);
-      this.#sockets[1]?.send("x", UDP_PORT, first.address);
+      const payload = String(this.#nextSequence++);
+      this.#sockets[0]?.send(payload, UDP_PORT, second.address);
+      this.#sockets[1]?.send(payload, UDP_PORT, first.address);
     }, SEND_INTERVAL_MS);
   }
 
@@ -85,6 +90,25 @@ export class Traffic {
       if (this.#longestGap(steadySince) <= MAX_JITTER_MS) return this.#longestGap(since);
       if (steadySince > since + timeoutMs) return Infinity;
     }
+  }
+
+  /**
+   * Waits until traffic is steady in both directions.
+   * @throws Error if traffic does not become steady within `timeoutMs`.
+   */
+  async waitUntilSteady(timeoutMs: number): Promise<void> {
+    if ((await this.measureOutage(performance.now(), timeoutMs)) === Infinity)
+      throw new Error(`no steady traffic after ${timeoutMs / 1000} s`);
+  }
+
+  /** Counts the packets that were sent while `task` ran and did not reach the first and the second VM. */
+  async countLostPackets(task: () => Promise<void>): Promise<number[]> {
+    const first = this.#nextSequence;
+    await task();
+    const sent = Array.from({ length: this.#nextSequence - first }, (_, n) => first + n);
+    // Allow the packets in flight to arrive.
+    await delay(MAX_JITTER_MS);
+    return this.#received.map((received) => sent.filter((sequence) => !received.has(sequence)).length);
   }
 
   stop(): void {

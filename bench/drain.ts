@@ -1,0 +1,58 @@
+/**
+ * Counts the packets that are lost when a gateway is drained and undrained. The benchmark must run as root.
+ *
+ *     npm run bench -- drain [--cycles N]
+ *
+ * Two VMs in different zones each send 100 UDP packets per second to the other. The exit status is 1 if a
+ * command loses more than 10 packets in both directions together.
+ */
+import { loadavg } from "node:os";
+import { parseArgs } from "node:util";
+import { requireNetworking } from "#test/e2e/namespaces";
+import { runGatewayCommand, startRedundantGateways } from "#test/e2e/redundant-gateways";
+import { useTemporaryDirectory } from "./failover/temporary-directory.ts";
+import { Traffic } from "./failover/traffic.ts";
+import { describeMachine } from "./sync/report.ts";
+
+const MAX_LOST_PACKETS = 10;
+const STEADY_TRAFFIC_TIMEOUT_MS = 20_000;
+
+const { values } = parseArgs({ options: { cycles: { type: "string", default: "20" } } });
+const cycles = Number(values.cycles);
+if (!Number.isInteger(cycles) || cycles < 1) {
+  console.error("bench: --cycles: expected a positive integer");
+  process.exit(1);
+}
+
+await requireNetworking();
+useTemporaryDirectory();
+const cleanUps: (() => unknown)[] = [];
+try {
+  const { sandbox, vm1, vm2 } = await startRedundantGateways((task) => cleanUps.unshift(task));
+  const traffic = new Traffic(vm1, vm2);
+  cleanUps.unshift(() => traffic.stop());
+  await traffic.waitUntilSteady(STEADY_TRAFFIC_TIMEOUT_MS);
+  console.log("Packets lost to and from the zone of the drained gateway.\n");
+  console.log("| cycle | drain: inbound | drain: outbound | undrain: inbound | undrain: outbound |");
+  console.log("| ---: | ---: | ---: | ---: | ---: |");
+  const totals: number[] = [];
+  for (let cycle = 1; cycle <= cycles; cycle++) {
+    const cells = [cycle];
+    for (const action of ["drain", "undrain"] as const) {
+      const [inbound = 0, outbound = 0] = await traffic.countLostPackets(async () => {
+        await runGatewayCommand(sandbox, action);
+        await traffic.waitUntilSteady(STEADY_TRAFFIC_TIMEOUT_MS);
+      });
+      cells.push(inbound, outbound);
+      totals.push(inbound + outbound);
+    }
+    console.log(`| ${cells.join(" | ")} |`);
+  }
+  const misses = totals.filter((lost) => lost > MAX_LOST_PACKETS).length;
+  console.log(`\nLost per command: ${Math.min(...totals)} to ${Math.max(...totals)} packets.`);
+  console.log(`${misses} of ${totals.length} commands lost more than ${MAX_LOST_PACKETS}.`);
+  console.log(`Machine: ${describeMachine()}; load average ${loadavg()[0]?.toFixed(1)}.`);
+  if (misses > 0) process.exitCode = 1;
+} finally {
+  for (const cleanUp of cleanUps) await cleanUp();
+}
