@@ -6,9 +6,15 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { runPageExamples } from "./run-examples.ts";
 
-const PAGES = ["tutorial", "production", "operations", "troubleshooting", "migration", "scripting"].map(
-  (name) => `docs/${name}.md`,
-);
+const PAGES = [
+  "tutorial",
+  "production",
+  "operations",
+  "gateways",
+  "troubleshooting",
+  "migration",
+  "scripting",
+].map((name) => `docs/${name}.md`);
 
 test.each(PAGES)("%s", { timeout: 600_000 }, async (page) => {
   const path = join(import.meta.dirname, "../../..", page);
