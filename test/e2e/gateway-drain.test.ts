@@ -1,7 +1,7 @@
 // Checks `gateway drain` and `gateway undrain` with real packets. The number of lost packets depends on the
 // machine's load, so `npm run bench -- drain` measures it instead of this test.
 import { expect, it, onTestFinished } from "vitest";
-import { waitUntil } from "../harness/wait.ts";
+import { expectEventually, waitUntil } from "../harness/wait.ts";
 import type { Chassis } from "./chassis.ts";
 import { requireNetworking } from "./namespaces.ts";
 import { getRemoteBinding, runGatewayCommand, startRedundantGateways } from "./redundant-gateways.ts";
@@ -36,7 +36,8 @@ it(
     await expectPingOnlyThrough(gw1b);
 
     await runGatewayCommand(sandbox, "undrain");
-    expect(await getRemoteBinding(sandbox)).toBe("gw1a");
+    // Unlike drain, undrain may return before a slow gateway has claimed the port.
+    await expectEventually(() => getRemoteBinding(sandbox), "gw1a");
     await expectPingOnlyThrough(gw1a);
 
     await runGatewayCommand(sandbox, "drain");
