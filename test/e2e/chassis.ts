@@ -7,7 +7,9 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { SandboxZone } from "#sandbox/index";
+import type { OvnInstallation } from "#sandbox/installation";
 import { joinCtlCommands } from "../harness/command-line.ts";
+import { locateProgram } from "../harness/programs/ovn-sid.ts";
 import { ChildDaemon, runOrThrow } from "../harness/programs/process.ts";
 import { Namespace } from "./namespaces.ts";
 
@@ -22,6 +24,8 @@ export interface ChassisOptions {
   readonly address: string;
   /** Whether the chassis is an interconnection gateway. */
   readonly gateway: boolean;
+  /** The installation that provides ovs-vswitchd and ovn-controller. */
+  readonly installation: OvnInstallation;
 }
 
 const VSWITCHD = "ovs-vswitchd";
@@ -50,7 +54,8 @@ export class Chassis {
     await chassis.#startDatabase();
     await chassis.#startSwitch();
     await chassis.#connect();
-    chassis.#daemon("ovn-controller", ["ovn-controller", `unix:${chassis.#socket}`, "--pidfile"]);
+    const controller = locateProgram(options.installation, "usr/bin", "ovn-controller");
+    chassis.#daemon("ovn-controller", [...controller, `unix:${chassis.#socket}`, "--pidfile"]);
     return chassis;
   }
 
@@ -59,10 +64,12 @@ export class Chassis {
    * another gateway, traffic moves to that gateway.
    */
   async leave(): Promise<void> {
-    await runOrThrow(["ovn-appctl", "-t", "ovn-controller", "exit"], {
-      ...process.env,
-      OVN_RUNDIR: this.#directory,
-    });
+    await runOrThrow(["ovn-appctl", "-t", "ovn-controller", "exit"], this.env);
+  }
+
+  /** The environment in which the Open vSwitch and OVN programs find the daemons of this chassis. */
+  get env(): NodeJS.ProcessEnv {
+    return { ...process.env, OVS_RUNDIR: this.#directory, OVN_RUNDIR: this.#directory };
   }
 
   /** Adds a VM: a namespace attached to br-int. */
@@ -93,8 +100,7 @@ export class Chassis {
    * key.
    */
   async recompute(): Promise<void> {
-    const env = { ...process.env, OVN_RUNDIR: this.#directory };
-    await runOrThrow(["ovn-appctl", "-t", "ovn-controller", "inc-engine/recompute"], env);
+    await runOrThrow(["ovn-appctl", "-t", "ovn-controller", "inc-engine/recompute"], this.env);
   }
 
   vsctl(...args: string[]): Promise<string> {
@@ -103,7 +109,7 @@ export class Chassis {
 
   /** Returns the state and the negotiated intervals of each BFD session, as `bfd/show` prints them. */
   showBfd(): Promise<string> {
-    return runOrThrow(["ovs-appctl", "-t", join(this.#directory, `${VSWITCHD}.ctl`), "bfd/show"]);
+    return runOrThrow(["ovs-appctl", "bfd/show"], this.env);
   }
 
   /** Sends a signal to all daemons of the chassis. Sending SIGSTOP simulates a power failure. */
@@ -127,7 +133,7 @@ export class Chassis {
 
   #daemon(name: string, command: readonly string[]): void {
     const log = join(this.#directory, `${name}.log`);
-    const env = { ...process.env, OVS_RUNDIR: this.#directory, OVN_RUNDIR: this.#directory };
+    const { env } = this;
     this.#daemons.push(
       new ChildDaemon(this.namespace.inside([...command, "-vconsole:warn", "-vsyslog:off"]), log, { env }),
     );
@@ -135,7 +141,8 @@ export class Chassis {
 
   async #startDatabase(): Promise<void> {
     const file = join(this.#directory, "conf.db");
-    await runOrThrow(["ovsdb-tool", "create", file, "/usr/share/openvswitch/vswitch.ovsschema"]);
+    const schema = `${this.#options.installation.root ?? ""}/usr/share/openvswitch/vswitch.ovsschema`;
+    await runOrThrow(["ovsdb-tool", "create", file, schema]);
     const control = `--unixctl=${join(this.#directory, "ovsdb-server.ctl")}`;
     this.#daemon("ovsdb-server", ["ovsdb-server", `--remote=punix:${this.#socket}`, control, file]);
     const { name, zone, address, gateway } = this.#options;
@@ -152,8 +159,8 @@ export class Chassis {
   }
 
   async #startSwitch(): Promise<void> {
-    const control = `--unixctl=${join(this.#directory, `${VSWITCHD}.ctl`)}`;
-    this.#daemon(VSWITCHD, [VSWITCHD, `unix:${this.#socket}`, control, "--pidfile"]);
+    const program = locateProgram(this.#options.installation, "usr/lib/openvswitch-switch", VSWITCHD);
+    this.#daemon(VSWITCHD, [...program, `unix:${this.#socket}`, "--pidfile"]);
   }
 
   async #connect(): Promise<void> {

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Sandbox, SandboxOptions } from "#sandbox/index";
 import { startSandbox } from "#sandbox/index";
+import { findInstallation } from "#sandbox/installation";
 import { joinCtlCommands } from "../harness/command-line.ts";
 import { programCommand } from "../harness/programs/built-programs.ts";
 import { waitUntil } from "../harness/wait.ts";
@@ -26,13 +27,15 @@ export type CleanUp = (remove: () => Promise<unknown> | unknown) => void;
 export interface DataplaneZones {
   readonly sandbox: Sandbox;
   readonly chassis: Map<string, Chassis>;
+  /** The namespace whose bridge connects all chassis. Each bridge port is named after its chassis. */
+  readonly underlay: Namespace;
 }
 
 /**
  * Starts zones az1 and az2, and connects all their chassis to one network. The zones have no logical topology
  * and no IC controllers.
  *
- * @param options additional sandbox options
+ * @param options additional sandbox options. `ovnRoot` also selects the OVN release of the chassis.
  */
 export async function startDataplaneZones(
   places: readonly ChassisPlacement[],
@@ -52,17 +55,19 @@ export async function startDataplaneZones(
   cleanUp(() => underlay.remove());
   const bridge = "underlay";
   await underlay.ip(`link add ${bridge} type bridge`, `link set ${bridge} up`);
+  const installation = findInstallation(options.ovnRoot);
   const chassis = await Promise.all(
     places.map(([name, az, gateway], index) => {
       const zone = sandbox.azs.get(az);
       if (zone === undefined) throw new Error(`no zone ${az}`);
       const address = `192.168.100.${index + 1}`;
-      return Chassis.start({ name, directory, zone, underlay, bridge, address, gateway }, (made) =>
-        cleanUp(() => made.kill()),
+      return Chassis.start(
+        { name, directory, zone, underlay, bridge, address, gateway, installation },
+        (made) => cleanUp(() => made.kill()),
       );
     }),
   );
-  return { sandbox, chassis: new Map(chassis.map((one) => [one.name, one])) };
+  return { sandbox, underlay, chassis: new Map(chassis.map((one) => [one.name, one])) };
 }
 
 /** Creates a zone's network and router, and attaches the router to ts1, as a CMS would. */

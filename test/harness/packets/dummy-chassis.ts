@@ -13,6 +13,7 @@ import { Connection } from "#client/src/jsonrpc/connection";
 import type { SandboxZone } from "#sandbox/index";
 import type { OvnInstallation } from "#sandbox/installation";
 import { joinCtlCommands } from "../command-line.ts";
+import { locateProgram } from "../programs/ovn-sid.ts";
 import { ChildDaemon, runOrThrow } from "../programs/process.ts";
 import { WAIT_TIMEOUT_MS, waitUntil } from "../wait.ts";
 
@@ -58,11 +59,8 @@ export class DummyChassis {
   }
 
   /** Starts the daemons. ovs-vswitchd and ovn-controller come from `installation`. */
-  async start({ root, loader }: OvnInstallation): Promise<void> {
-    const locate = (name: string, directory: string) =>
-      root === undefined || loader === undefined
-        ? [name]
-        : [loader.file, "--argv0", name, "--library-path", loader.libraries, join(root, directory, name)];
+  async start(installation: OvnInstallation): Promise<void> {
+    const { root } = installation;
     mkdirSync(this.#directory);
     const [file, socket] = [this.#path("conf.db"), this.#path("db.sock")];
     await runOrThrow(["ovsdb-tool", "create", file, `${root ?? ""}/usr/share/openvswitch/vswitch.ovsschema`]);
@@ -92,12 +90,13 @@ export class DummyChassis {
       ...this.#addPortCommands("br-ex", UPLINK_PORT),
     );
     const dummyOptions = ["--enable-dummy=system", "--disable-system", "--disable-system-route"];
-    const vswitchd = locate("ovs-vswitchd", "usr/lib/openvswitch-switch");
+    const vswitchd = locateProgram(installation, "usr/lib/openvswitch-switch", "ovs-vswitchd");
     await this.#startDaemon("ovs-vswitchd", [...vswitchd, ...dummyOptions, `unix:${socket}`]);
     await this.waitForSwitch();
     await this.#appctl("netdev-dummy/ip4addr", "br-phys", `${this.address}/24`);
     await this.#appctl("ovs/route/add", `${this.address}/24`, "br-phys");
-    await this.#startDaemon("ovn-controller", [...locate("ovn-controller", "usr/bin"), `unix:${socket}`]);
+    const controller = locateProgram(installation, "usr/bin", "ovn-controller");
+    await this.#startDaemon("ovn-controller", [...controller, `unix:${socket}`]);
   }
 
   async stop(): Promise<void> {
