@@ -40,6 +40,7 @@ test_needs=(
   ovn-host:ovn-controller
   iproute2:ip
   iputils-ping:ping
+  nftables:nft
   openssl:openssl
   bsdutils:script
   zsh:zsh

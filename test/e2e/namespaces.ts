@@ -12,6 +12,7 @@ import { runOrThrow } from "../harness/programs/process.ts";
 const REQUIRED_PROGRAMS = new Map([
   ["ip", "iproute2"],
   ["ping", "iputils-ping"],
+  ["nft", "nftables"],
   ["unshare", "util-linux"],
   ["nsenter", "util-linux"],
   ["setpriv", "util-linux"],

@@ -16,6 +16,7 @@ export const EXAMPLES: Readonly<Record<string, readonly [string, string]>> = {
   "doctor unmute": ["doctor unmute IC0303", "doctor unmute IC0303=ts9"],
   export: ["export > interconnect.yaml", "export --from before.snap --json"],
   gather: ["gather support.snap", "gather support.snap --overwrite --timeout 10"],
+  "gateway ping": ["gateway ping", "gateway ping az2 --mtu"],
   ipam: ["ipam list ts1", "ipam next ts1 --owner az1/lr1"],
   "ipam free": ["ipam free ts1 169.254.100.7", "ipam free ts1 az1/lr1 --yes"],
   "ipam list": ["ipam list ts1", "ipam list ts1 --json"],

@@ -1,0 +1,164 @@
+// Derives a verdict, and the next things to check, from the measurements.
+
+import { formatAddress, parseAddress } from "#core/net/prefix";
+import { shellQuote } from "#core/util/printable";
+import type { LocalGateway, TunnelPort } from "./local-gateway.ts";
+import { MAX_TESTED_MTU } from "./path-mtu.ts";
+import type { PingMeasurement } from "./ping.ts";
+
+const STANDARD_UNDERLAY_MTU = 1500;
+const MAX_VXLAN_SWITCH_KEY = 0xfff;
+
+/** The verdicts, from worst to best. */
+export const PING_VERDICTS = ["failed", "degraded", "unknown", "healthy"] as const;
+
+/** The interpretation of one measurement. */
+export interface PingDiagnosis {
+  readonly verdict: (typeof PING_VERDICTS)[number];
+  /** The observed problem, or null if there is none. */
+  readonly reason: string | null;
+  /** The next things to check or to do, in order. */
+  readonly hints: readonly string[];
+}
+
+/** The facts about this gateway that help to explain a measurement. */
+export interface PingContext {
+  readonly gateway: Pick<LocalGateway, "name" | "hasFlowBasedTunnels">;
+  /** The IP addresses of this host, in canonical form. */
+  readonly hostAddresses: readonly string[];
+  /** The measurements of all targets. */
+  readonly measurements: readonly PingMeasurement[];
+}
+
+const RUN_DOCTOR = "run `ovn-icctl doctor`";
+
+/** Interprets a measurement. Only a target that replied to every request can be healthy. */
+export function diagnosePing(measurement: PingMeasurement, context: PingContext): PingDiagnosis {
+  const { target, tunnel, sent, received, mtu } = measurement;
+  const { remotePort, gateway: remote } = target;
+  const local = context.gateway.name;
+  if (!target.isInSb)
+    return diagnosis(
+      "failed",
+      `port ${remotePort} is in IC-SB but not in this zone's SB`,
+      "check that this zone's ovn-ic and ovn-northd are running",
+      RUN_DOCTOR,
+    );
+  if (remote === null) return diagnosis("failed", `port ${remotePort} is not bound to a gateway`, RUN_DOCTOR);
+  if (tunnel === null && context.gateway.hasFlowBasedTunnels)
+    return diagnosis("unknown", "not tested: flow-based tunnels are not supported");
+  if (tunnel === null)
+    return diagnosis(
+      "failed",
+      `no tunnel port to ${remote}`,
+      `check that ovn-controller is running on ${local}`,
+      `check that ${local} and ${remote} have a common ovn-encap-type and matching ovn-transport-zones`,
+    );
+  if (tunnel.ofport === null)
+    return diagnosis(
+      "failed",
+      `tunnel port ${tunnel.name} is down: ${tunnel.error ?? "the interface was not created"}`,
+      `check the log of ovs-vswitchd on ${local}`,
+    );
+  if (target.addresses === null)
+    return diagnosis(
+      "unknown",
+      `not tested: ${target.local.routerPort.logical_port} and ${remotePort} have no common subnet`,
+      RUN_DOCTOR,
+    );
+  if (sent === 0)
+    return diagnosis(
+      "unknown",
+      `not tested: ofproto/trace shows that a request would not leave through tunnel port ${tunnel.name}`,
+      `check that ovn-controller is running on ${local}, and that no ACL on ${target.local.transitSwitch} drops ICMP`,
+      "otherwise, this OVN release may use an unsupported OpenFlow pipeline",
+    );
+  if (received === null)
+    return diagnosis(
+      "unknown",
+      "cannot count the replies: the temporary flow was removed or matched other packets",
+      "run the command again",
+    );
+  if (received === 0)
+    return diagnosis("failed", "no reply", ...listNoReplyHints(measurement, tunnel, context));
+  if (received < sent)
+    return diagnosis(
+      "degraded",
+      `${sent - received} of ${sent} packets lost`,
+      `check the underlay between ${tunnel.localIp} and ${tunnel.remoteIp} for congestion and errors`,
+    );
+  return mtu === undefined ? diagnosis("healthy", null) : diagnoseMtu(measurement, mtu, tunnel, context);
+}
+
+function listNoReplyHints(
+  { target }: PingMeasurement,
+  tunnel: TunnelPort,
+  { gateway, hostAddresses, measurements }: PingContext,
+): string[] {
+  const { transitSwitch, switchKey, routerPort, publishedGateway } = target.local;
+  if (publishedGateway !== null && publishedGateway !== gateway.name)
+    return [
+      `other zones do not reply to ${gateway.name}, because IC-SB binds ${routerPort.logical_port} to ${publishedGateway || "no gateway"}`,
+      RUN_DOCTOR,
+    ];
+  const filters = `check that no ACL on ${transitSwitch} and no policy of the remote router drops ICMP`;
+  if (tunnel.type === "vxlan" && switchKey > MAX_VXLAN_SWITCH_KEY)
+    return [
+      `the tunnel key of ${transitSwitch} (${switchKey}) is too large for VXLAN; use Geneve on both gateways`,
+    ];
+  if (measurements.some((other) => other.tunnel === tunnel && (other.received ?? 0) > 0))
+    return [`the tunnel works for other addresses; ${filters}`, RUN_DOCTOR];
+  // The address can be missing for a valid reason, such as NAT in the underlay, so the other hints still apply.
+  const foreignIps = tunnel.localIp.split(",").filter((text) => {
+    const address = parseAddress(text.trim());
+    return address === null || !hostAddresses.includes(formatAddress(address));
+  });
+  return [
+    ...foreignIps.map(
+      (ip) => `check external_ids:ovn-encap-ip on ${gateway.name}: ${ip} is not an address of this host`,
+    ),
+    `check that UDP port ${tunnel.udpPort} is open in both directions between ${tunnel.localIp} and ${tunnel.remoteIp}`,
+    `check that ${tunnel.chassis} has the address ${tunnel.remoteIp}, and runs ovs-vswitchd and ovn-controller`,
+    filters,
+  ];
+}
+
+function diagnoseMtu(
+  { target }: PingMeasurement,
+  { path, gateway }: NonNullable<PingMeasurement["mtu"]>,
+  tunnel: TunnelPort,
+  { measurements }: PingContext,
+): PingDiagnosis {
+  if (path === null)
+    return diagnosis(
+      "unknown",
+      "cannot measure the MTU: the replies were inconsistent",
+      "run the command again",
+    );
+  if (gateway === null ? path === MAX_TESTED_MTU : gateway <= path) return diagnosis("healthy", null);
+  const port = target.local.routerPort.logical_port;
+  // One value applies to all remote ports, so the smallest path MTU is suggested.
+  const smallest = measurements
+    .filter((other) => other.target.local === target.local)
+    .reduce((least, other) => Math.min(least, other.mtu?.path ?? least), path);
+  const fix = `in this zone, run: ovn-nbctl set Logical_Router_Port ${shellQuote([port])} options:gateway_mtu=${smallest}`;
+  const reason = `packets over ${path} bytes do not pass, and gateway_mtu of ${port} is ${gateway ?? "not set"}`;
+  // Without gateway_mtu, VMs are assumed to have the usual MTU: that of a standard underlay minus the headers.
+  const overhead = (tunnel.type === "vxlan" ? 50 : 58) + (tunnel.remoteIp.includes(":") ? 20 : 0);
+  if (gateway === null && path >= STANDARD_UNDERLAY_MTU - overhead)
+    return diagnosis("healthy", reason, `if a VM has a larger MTU, then ${fix}`);
+  return diagnosis(
+    "degraded",
+    reason,
+    fix,
+    `or raise the limit: the underlay MTU between ${tunnel.localIp} and ${tunnel.remoteIp}, or gateway_mtu of the remote port`,
+  );
+}
+
+function diagnosis(
+  verdict: PingDiagnosis["verdict"],
+  reason: string | null,
+  ...hints: string[]
+): PingDiagnosis {
+  return { verdict, reason, hints };
+}

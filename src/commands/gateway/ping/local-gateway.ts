@@ -1,0 +1,134 @@
+// Reads the settings and the tunnels of this host from its Open vSwitch database.
+
+import { join } from "node:path";
+import type { OvsSchema, Row, TlsOptions } from "ovsdb-client-ts";
+import { OvsdbClient, OvsdbError } from "ovsdb-client-ts";
+import type { DatabaseEndpoint } from "#commands/shared/databases/config-file";
+import { CommandError } from "#commands/shared/index";
+
+const STRING = { type: "string" } as const;
+const STRING_MAP = { type: { key: "string", value: "string", min: 0, max: "unlimited" } } as const;
+const UUID_SET = { type: { key: "uuid", min: 0, max: "unlimited" } } as const;
+
+/** The columns of ovs-vswitchd.conf.db(5) that the command reads. */
+const VSWITCH_SCHEMA = {
+  name: "Open_vSwitch",
+  version: "8.3.0",
+  tables: {
+    Open_vSwitch: { columns: { external_ids: STRING_MAP } },
+    SSL: { columns: { private_key: STRING, certificate: STRING, ca_cert: STRING } },
+    Bridge: { columns: { name: STRING, ports: UUID_SET } },
+    Port: { columns: { name: STRING, external_ids: STRING_MAP } },
+    Interface: {
+      columns: {
+        name: STRING,
+        type: STRING,
+        options: STRING_MAP,
+        ofport: { type: { key: "integer", min: 0, max: 1 } },
+        error: { type: { key: "string", min: 0, max: 1 } },
+      },
+    },
+  },
+} as const satisfies OvsSchema;
+
+/** A tunnel port on the integration bridge. */
+export interface TunnelPort {
+  readonly name: string;
+  /** The name of the chassis at the other end. */
+  readonly chassis: string;
+  /** The encapsulation, such as `geneve` or `vxlan`. */
+  readonly type: string;
+  readonly localIp: string;
+  readonly remoteIp: string;
+  readonly udpPort: number;
+  /** The OpenFlow port number, or null if ovs-vswitchd has not created the interface. */
+  readonly ofport: number | null;
+  readonly error: string | null;
+}
+
+/** The interconnection gateway on which the command runs. */
+export interface LocalGateway {
+  /** The chassis name. */
+  readonly name: string;
+  readonly bridge: string;
+  /** The SB that ovn-controller uses. */
+  readonly sb: DatabaseEndpoint;
+  readonly tunnels: readonly TunnelPort[];
+  /** Whether ovn-controller shares one tunnel port among all remote chassis. */
+  readonly hasFlowBasedTunnels: boolean;
+}
+
+/**
+ * Reads the Open vSwitch database in `$OVS_RUNDIR`.
+ *
+ * @throws CommandError if the database is unreadable or this host is not an interconnection gateway
+ */
+export async function readLocalGateway(timeout: number): Promise<LocalGateway> {
+  const socket = join(process.env.OVS_RUNDIR || "/var/run/openvswitch", "db.sock");
+  const client = new OvsdbClient({ remotes: `unix:${socket}`, schema: VSWITCH_SCHEMA, retry: false });
+  client.start();
+  try {
+    const [[root], [ssl], bridges, ports, interfaces] = await Promise.all([
+      client.select("Open_vSwitch", { timeout }),
+      client.select("SSL", { timeout }),
+      client.select("Bridge", { timeout }),
+      client.select("Port", { timeout }),
+      client.select("Interface", { timeout }),
+    ]);
+    const name = root?.external_ids.get("system-id") ?? "";
+    // A key that ends with the chassis name overrides the plain key (ovn-controller(8)).
+    const getSetting = (key: string) =>
+      root?.external_ids.get(`${key}-${name}`) ?? root?.external_ids.get(key) ?? "";
+    if (getSetting("ovn-is-interconn").toLowerCase() !== "true")
+      throw createNotGatewayError("ovn-is-interconn is not true");
+    if (name === "") throw createNotGatewayError("system-id is not set");
+    if (getSetting("ovn-remote") === "") throw createNotGatewayError("ovn-remote is not set");
+    const bridge = getSetting("ovn-bridge") || "br-int";
+    const bridgePorts = new Set(bridges.find((row) => row.name === bridge)?.ports);
+    const interfacesByName = new Map(interfaces.map((row) => [row.name, row]));
+    const tunnels = ports.flatMap((port) => {
+      const [id, row] = [port.external_ids.get("ovn-chassis-id"), interfacesByName.get(port.name)];
+      if (id === undefined || row === undefined || !bridgePorts.has(port._uuid)) return [];
+      return toTunnelPort(row, id, getSetting("ovn-encap-ip"));
+    });
+    const tls: TlsOptions =
+      ssl === undefined
+        ? {}
+        : { privateKey: ssl.private_key, certificate: ssl.certificate, caCert: ssl.ca_cert };
+    const hasFlowBasedTunnels = getSetting("ovn-enable-flow-based-tunnels").toLowerCase() === "true";
+    return { name, bridge, sb: { remotes: getSetting("ovn-remote"), tls }, tunnels, hasFlowBasedTunnels };
+  } catch (error) {
+    if (!(error instanceof OvsdbError)) throw error;
+    const hint = /permission denied/i.test(error.message)
+      ? "run this command as root"
+      : "run this command on a gateway; set OVS_RUNDIR if Open vSwitch uses another run directory";
+    throw new CommandError(`cannot connect to Open vSwitch: ${error.message}\nhint: ${hint}`);
+  } finally {
+    await client.close();
+  }
+}
+
+/** @param chassisId the port's `ovn-chassis-id`, which has the form `CHASSIS@ADDRESSES` */
+function toTunnelPort(
+  { name, type, options, ofport, error }: Row<typeof VSWITCH_SCHEMA, "Interface">,
+  chassisId: string,
+  encapIp: string,
+): TunnelPort {
+  return {
+    name,
+    chassis: chassisId.replace(/@[^@]*$/, ""),
+    type,
+    localIp: options.get("local_ip") ?? encapIp,
+    remoteIp: options.get("remote_ip") ?? "",
+    udpPort: Number(options.get("dst_port") ?? (type === "vxlan" ? 4789 : 6081)),
+    ofport: Number(ofport) > 0 ? Number(ofport) : null,
+    error: error ?? null,
+  };
+}
+
+function createNotGatewayError(reason: string): CommandError {
+  return new CommandError(
+    `this host is not an interconnection gateway: external_ids:${reason} in Open vSwitch\n` +
+      "hint: run this command on a host that `ovn-icctl gateway list` shows",
+  );
+}

@@ -1,0 +1,176 @@
+// Finds the pairs of local and remote transit ports that a gateway can test.
+
+import type { OvsdbClient } from "ovsdb-client-ts";
+import { CommandError } from "#commands/shared/index";
+import type { Schemas } from "#core/model/index";
+import type { EchoEndpoint } from "#core/net/echo-request";
+import { parsePortAddresses } from "#core/net/port-addresses";
+import { isLinkLocalNexthop, prefixContains } from "#core/net/prefix";
+import type { PortBinding } from "#core/schema/sb";
+
+/** A transit port that is active on this gateway. */
+export interface ActiveTransitPort {
+  readonly transitSwitch: string;
+  readonly switchKey: number;
+  /** The switch's side of the port. */
+  readonly switchPort: PortBinding;
+  /** The router's side of the port. */
+  readonly routerPort: PortBinding;
+  readonly routerKey: number;
+  /** The port's gateway in IC-SB: empty if there is none, and null if IC-SB is unreadable. */
+  readonly publishedGateway: string | null;
+}
+
+/** A local port, a remote port on the same transit switch, and their addresses in one family. */
+export interface PingTarget {
+  readonly local: ActiveTransitPort;
+  readonly remotePort: string;
+  /** The remote zone, or null if IC-SB is unreadable or lacks the port. */
+  readonly zone: string | null;
+  /** False if the remote port is in IC-SB but not in this zone's SB. */
+  readonly isInSb: boolean;
+  /** The remote gateway, or null if the remote port is not bound. */
+  readonly gateway: string | null;
+  /** The transit addresses, or null if the two ports have no common subnet. */
+  readonly addresses: { readonly source: EchoEndpoint; readonly destination: EchoEndpoint } | null;
+}
+
+/** The zone names in IC-SB, and the transit switch, zone and gateway of each port. */
+export interface ZoneDirectory {
+  readonly zones: readonly string[];
+  readonly ports: ReadonlyMap<
+    string,
+    { readonly transitSwitch: string; readonly zone: string | null; readonly gateway: string }
+  >;
+}
+
+/** Reads the zones and their ports from IC-SB. */
+export async function readZoneDirectory(
+  icSb: OvsdbClient<Schemas["icSb"]>,
+  timeout: number,
+): Promise<ZoneDirectory> {
+  const [zones, ports] = await Promise.all([
+    icSb.select("Availability_Zone", { timeout }),
+    icSb.select("Port_Binding", { timeout }),
+  ]);
+  const names = new Map(zones.map(({ _uuid, name }) => [_uuid, name]));
+  return {
+    zones: [...names.values()],
+    ports: new Map(
+      ports.map((port) => [
+        port.logical_port,
+        {
+          transitSwitch: port.transit_switch,
+          gateway: port.gateway,
+          zone: names.get(port.availability_zone) ?? null,
+        },
+      ]),
+    ),
+  };
+}
+
+/**
+ * Reads the targets of a gateway from its zone's SB.
+ *
+ * @throws CommandError if the gateway is not registered or has no active transit port
+ */
+export async function readPingTargets(
+  sb: OvsdbClient<Schemas["sb"]>,
+  gateway: string,
+  directory: ZoneDirectory | null,
+  timeout: number,
+): Promise<PingTarget[]> {
+  const [chassis, datapaths, ...portsByType] = await Promise.all([
+    sb.select("Chassis", { columns: ["name"], timeout }),
+    sb.select("Datapath_Binding", { timeout }),
+    ...["patch", "l3gateway", "chassisredirect", "remote"].map((type) =>
+      sb.select("Port_Binding", { where: [["type", "==", type]], timeout }),
+    ),
+  ]);
+  const self = chassis.find(({ name }) => name === gateway);
+  if (self === undefined)
+    throw new CommandError(
+      `chassis ${gateway} is not registered in the zone's SB\nhint: check that ovn-controller is running on this host`,
+    );
+  const ports = portsByType.flat().sort((a, b) => a.logical_port.localeCompare(b.logical_port, "en"));
+  const portsByName = new Map(ports.map((port) => [port.logical_port, port]));
+  const datapathsByUuid = new Map(datapaths.map((datapath) => [datapath._uuid, datapath]));
+  // A patch port can keep the chassis from a time when its router was pinned to that chassis.
+  const activeRouterPorts = new Set(
+    ports
+      .filter((port) => port.chassis === self._uuid && port.type !== "patch")
+      .map((port) => port.options.get("distributed-port") ?? port.logical_port),
+  );
+  const active = ports.flatMap((switchPort): ActiveTransitPort[] => {
+    const datapath = datapathsByUuid.get(switchPort.datapath);
+    const transitSwitch = datapath?.external_ids.get("interconn-ts");
+    const routerPort = portsByName.get(switchPort.options.get("peer") ?? "");
+    if (datapath === undefined || transitSwitch === undefined || routerPort === undefined) return [];
+    if (!activeRouterPorts.has(routerPort.logical_port)) return [];
+    const routerKey = Number(datapathsByUuid.get(routerPort.datapath)?.tunnel_key);
+    const publishedGateway = directory && (directory.ports.get(switchPort.logical_port)?.gateway ?? "");
+    return [
+      {
+        transitSwitch,
+        switchKey: Number(datapath.tunnel_key),
+        switchPort,
+        routerPort,
+        routerKey,
+        publishedGateway,
+      },
+    ];
+  });
+  if (active.length === 0)
+    throw new CommandError(
+      `nothing to test: no transit port is active on ${gateway}\nhint: run this command on an active gateway; see \`ovn-icctl gateway list\``,
+    );
+  const chassisNames = new Map(chassis.map(({ _uuid, name }) => [_uuid, name]));
+  const remotePorts = ports.filter(({ type }) => type === "remote");
+  const missingPorts = [...(directory?.ports ?? [])].filter(([name]) => !portsByName.has(name));
+  return active.flatMap((local): PingTarget[] => {
+    const localZone = directory?.ports.get(local.switchPort.logical_port)?.zone;
+    const present = remotePorts
+      .filter(({ datapath }) => datapath === local.switchPort.datapath)
+      .flatMap((remote) => {
+        const pairs = pairAddresses(local.routerPort, remote);
+        return (pairs.length > 0 ? pairs : [null]).map((addresses) => ({
+          local,
+          remotePort: remote.logical_port,
+          zone: directory?.ports.get(remote.logical_port)?.zone ?? null,
+          isInSb: true,
+          gateway: (remote.chassis && chassisNames.get(remote.chassis)) ?? null,
+          addresses,
+        }));
+      });
+    const missing = missingPorts
+      .filter(([, { transitSwitch, zone }]) => transitSwitch === local.transitSwitch && zone !== localZone)
+      .map(([remotePort, { zone }]) => ({
+        local,
+        remotePort,
+        zone,
+        isInSb: false,
+        gateway: null,
+        addresses: null,
+      }));
+    return [...present, ...missing];
+  });
+}
+
+/** Returns, for each address family, the first addresses of the two ports that are in the same subnet. */
+function pairAddresses(localPort: PortBinding, remotePort: PortBinding): PingTarget["addresses"][] {
+  const [local, remote] = [localPort, remotePort].map(({ mac }) => parsePortAddresses([...mac][0] ?? ""));
+  if (!local || !remote) return [];
+  return (["ipv4", "ipv6"] as const).flatMap((family) =>
+    local[family]
+      .filter((source) => !isLinkLocalNexthop(source))
+      .flatMap((source) =>
+        remote[family]
+          .filter((destination) => prefixContains(source, { ...destination, length: source.length }))
+          .map((destination) => ({
+            source: { mac: local.mac, address: source },
+            destination: { mac: remote.mac, address: destination },
+          })),
+      )
+      .slice(0, 1),
+  );
+}

@@ -1,0 +1,69 @@
+/** Builds ICMP echo requests (RFC 792) and ICMPv6 echo requests (RFC 4443) as Ethernet frames. */
+import type { Address } from "./prefix.ts";
+
+/** The MAC address and one IP address of a port. */
+export interface EchoEndpoint {
+  readonly mac: string;
+  readonly address: Address;
+}
+
+/** The fields of an echo request. Both endpoints must have the same address family. */
+export interface EchoRequest {
+  readonly source: EchoEndpoint;
+  readonly destination: EchoEndpoint;
+  /** The size of the IP packet in bytes, including the IP header. */
+  readonly size: number;
+  /** The Differentiated Services code point, from 0 to 63. */
+  readonly dscp: number;
+}
+
+const TTL = 64;
+const DONT_FRAGMENT = 0x4000;
+const PROTOCOL_ICMP = 1;
+const PROTOCOL_ICMPV6 = 58;
+const ICMP_ECHO_REQUEST = 8;
+const ICMPV6_ECHO_REQUEST = 128;
+
+/** Returns the Ethernet frame of an echo request in hexadecimal. The packet cannot be fragmented in transit. */
+export function encodeEchoRequest(request: EchoRequest): string {
+  const { source, destination } = request;
+  const macs = [destination, source].flatMap(({ mac }) => mac.split(":").map((byte) => Number(`0x${byte}`)));
+  const addresses = [source, destination].flatMap(({ address }) =>
+    address.words.flatMap((word) => [...toBytes(word >>> 16), ...toBytes(word)]),
+  );
+  const rest =
+    source.address.family === 4
+      ? [...toBytes(0x0800), ...encodeIpv4(request, addresses)]
+      : [...toBytes(0x86dd), ...encodeIpv6(request, addresses)];
+  return [...macs, ...rest].map((byte) => byte.toString(16).padStart(2, "0")).join("");
+}
+
+function encodeIpv4({ size, dscp }: EchoRequest, addresses: readonly number[]): number[] {
+  const start = [0x45, dscp << 2, ...toBytes(size), 0, 0, ...toBytes(DONT_FRAGMENT), TTL, PROTOCOL_ICMP];
+  const header = [...start, ...computeChecksum([...start, ...addresses]), ...addresses];
+  return [...header, ...encodeIcmp(ICMP_ECHO_REQUEST, size - header.length, [])];
+}
+
+function encodeIpv6({ size, dscp }: EchoRequest, addresses: readonly number[]): number[] {
+  const length = size - 8 - addresses.length;
+  const start = [...toBytes(0x6000 | (dscp << 6)), 0, 0, ...toBytes(length), PROTOCOL_ICMPV6, TTL];
+  const pseudoHeader = [...addresses, ...toBytes(length), 0, PROTOCOL_ICMPV6];
+  return [...start, ...addresses, ...encodeIcmp(ICMPV6_ECHO_REQUEST, length, pseudoHeader)];
+}
+
+/** Returns an ICMP message whose code, identifier, sequence number and data are all zero. */
+function encodeIcmp(type: number, length: number, pseudoHeader: readonly number[]): number[] {
+  return [type, 0, ...computeChecksum([...pseudoHeader, type, 0]), ...new Array<number>(length - 4).fill(0)];
+}
+
+/** Computes the Internet checksum (RFC 1071). */
+function computeChecksum(bytes: readonly number[]): number[] {
+  let sum = bytes.reduce((total, byte, i) => total + (i % 2 === 0 ? byte << 8 : byte), 0);
+  while (sum > 0xffff) sum = (sum & 0xffff) + (sum >>> 16);
+  return toBytes(~sum);
+}
+
+/** Returns the low 16 bits of a number in network byte order. */
+function toBytes(value: number): number[] {
+  return [(value >>> 8) & 0xff, value & 0xff];
+}

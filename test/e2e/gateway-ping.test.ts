@@ -1,0 +1,334 @@
+/**
+ * `gateway ping` on gw1, with real packets. `npm run test:long` runs every scenario on both OVN releases.
+ *
+ *     vm1 -- gw1 ==(ts1)== gw2 -- vm2
+ */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { chmodSync, mkdtempSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import type { PingReport } from "#commands/gateway/ping/report";
+import { shellQuote } from "#core/util/printable";
+import type { Sandbox } from "#sandbox/index";
+import { findInstallation } from "#sandbox/installation";
+import { joinCtlCommands } from "../harness/command-line.ts";
+import { parseJsonOutput } from "../harness/json-output.ts";
+import { installProgram, programCommand } from "../harness/programs/built-programs.ts";
+import { createTempDirectory, runProgram } from "../harness/programs/ic-daemon.ts";
+import type { OvnRelease } from "../harness/programs/ovn-sid.ts";
+import { ensureSidOvn, INSTALL_TIMEOUT_MS, locateProgram } from "../harness/programs/ovn-sid.ts";
+import { runOrThrow } from "../harness/programs/process.ts";
+import { waitUntil } from "../harness/wait.ts";
+import type { Chassis } from "./chassis.ts";
+import type { Namespace } from "./namespaces.ts";
+import { requireNetworking } from "./namespaces.ts";
+import { addTopology, isReachable, startControllers, startDataplaneZones, waitForFlows } from "./zones.ts";
+
+const RUNS_ALL_SCENARIOS = process.env.OVSDB_TEST_ALL_PINGS !== undefined;
+const RELEASES: readonly OvnRelease[] = ["23.03.1", "26.03.1"];
+const FIREWALL_HINT = "UDP port 6081 is open in both directions between 192.168.100.1 and 192.168.100.2";
+
+describe.each(RELEASES)("gateway ping on OVN %s", (release) => {
+  const cleanUps: (() => unknown)[] = [];
+  let sandbox: Sandbox;
+  let underlay: Namespace;
+  let gw1: Chassis;
+  let gw2: Chassis;
+  let vm1: Namespace;
+  let env: NodeJS.ProcessEnv;
+
+  /** Defines a scenario. `npm test` runs the scenario only on `quickRelease`. */
+  function scenario(title: string, quickRelease: OvnRelease | null, run: () => Promise<void>): void {
+    if (RUNS_ALL_SCENARIOS || quickRelease === release) it(title, run);
+  }
+
+  const pingCommand = (...args: string[]) =>
+    gw1.namespace.inside([...programCommand("ovn-icctl"), "gateway", "ping", ...args]);
+  const runPing = (...args: string[]) => runProgram(pingCommand(...args), env);
+  const listProbeFlows = async () =>
+    (await runOrThrow(["ovs-ofctl", "dump-flows", "br-int", "table=0"], env)).match(/.*hard_timeout.*/g) ??
+    [];
+  const waitForProbeFlows = () =>
+    waitUntil(async () => (await listProbeFlows()).length > 0, "the flows exist");
+  const waitForTenantTraffic = () => waitUntil(() => isReachable(vm1, "10.0.2.10"), "vm1 reaches vm2");
+
+  async function runPingJson(...args: string[]): Promise<PingReport & { status: number | null }> {
+    const { stdout, status } = await runPing("--json", ...args);
+    return { ...(parseJsonOutput(stdout) as PingReport), status };
+  }
+
+  /** Changes a zone's NB until the test ends. */
+  async function changeNb(zone: string, change: readonly string[], undo: readonly string[]): Promise<void> {
+    const run = (commands: readonly string[]) =>
+      sandbox.run("ovn-nbctl", ["--wait=hv", "--", ...joinCtlCommands(...commands)], zone);
+    await run(change);
+    onTestFinished(async () => void (await run(undo)));
+  }
+
+  /** Changes an `external_ids` key of gw1 until the test ends. */
+  async function changeSetting(key: string, value: string, original: string): Promise<void> {
+    await gw1.vsctl("set", "Open_vSwitch", ".", `external_ids:${key}="${value}"`);
+    onTestFinished(async () => {
+      await gw1.vsctl("set", "Open_vSwitch", ".", `external_ids:${key}="${original}"`);
+      await waitForTenantTraffic();
+    });
+  }
+
+  /** Drops the Geneve packets that match an nftables expression until the test ends. */
+  async function dropGeneve(match: string): Promise<void> {
+    const chain = "add chain bridge test forward { type filter hook forward priority 0; }";
+    await underlay.run(
+      "nft",
+      `add table bridge test; ${chain}; add rule bridge test forward udp dport 6081 ${match} drop`,
+    );
+    onTestFinished(async () => void (await underlay.run("nft", "delete table bridge test")));
+  }
+
+  /** Runs `work` while vm1 runs one `ping` per argument list. Fails if a tenant packet is lost. */
+  async function runWithTenantPings<T>(pings: readonly string[][], work: () => Promise<T>): Promise<T> {
+    let isRunning = true;
+    const tenants = pings.map(async (args) => {
+      while (isRunning) {
+        // With a deadline, ping keeps sending until 50 replies have arrived. A loss skips a sequence number.
+        const output = await vm1.run("ping", "-n", "-c50", `-i${0.005 * pings.length}`, "-w30", ...args);
+        for (let i = 1; i <= 50; i++) expect(output).toContain(`icmp_seq=${i} ttl`);
+      }
+    });
+    const finished = work().finally(() => {
+      isRunning = false;
+    });
+    return (await Promise.all([finished, ...tenants]))[0];
+  }
+
+  beforeAll(async () => {
+    await requireNetworking();
+    const options = release === "23.03.1" ? {} : { ovnRoot: (await ensureSidOvn()).root };
+    const places = [
+      ["gw1", "az1", true],
+      ["gw2", "az2", true],
+    ] as const;
+    const zones = await startDataplaneZones(places, (remove) => cleanUps.unshift(remove), options);
+    ({ sandbox, underlay } = zones);
+    [gw1, gw2] = [...zones.chassis.values()] as [Chassis, Chassis];
+    await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
+    for (const n of [1, 2]) {
+      await addTopology(sandbox, n, [`gw${n}`]);
+      const network = `"fd00:100::${n}/64"`;
+      await sandbox.run(
+        "ovn-nbctl",
+        ["add", "Logical_Router_Port", `lr${n}-ts1`, "networks", network],
+        `az${n}`,
+      );
+    }
+    vm1 = await gw1.addVm("vm1", "aa:aa:aa:aa:01:10", "10.0.1.10", "10.0.1.1");
+    const vm2 = await gw2.addVm("vm2", "aa:aa:aa:aa:02:10", "10.0.2.10", "10.0.2.1");
+    cleanUps.unshift(() => Promise.all([vm1.remove(), vm2.remove()]));
+    await startControllers(sandbox);
+    await waitForFlows(sandbox, [gw1, gw2]);
+    await waitForTenantTraffic();
+    env = { ...gw1.env, OVN_IC_SB_DB: sandbox.icSb };
+    if (options.ovnRoot === undefined) return;
+    // Use the Open vSwitch programs of the same release, because the command parses their output.
+    const bin = mkdtempSync(join(sandbox.dir, "ovs-"));
+    for (const name of ["ovs-ofctl", "ovs-appctl"]) {
+      const command = shellQuote(locateProgram(findInstallation(options.ovnRoot), "usr/bin", name));
+      writeFileSync(join(bin, name), `#!/bin/sh\nexec ${command} "$@"\n`, { mode: 0o755 });
+    }
+    env.PATH = `${bin}:${env.PATH}`;
+  }, INSTALL_TIMEOUT_MS);
+
+  afterAll(async () => {
+    for (const remove of cleanUps) await remove();
+  });
+
+  it("reports a working tunnel as healthy for IPv4 and IPv6, and removes its flows", async () => {
+    const { stdout, stderr, status } = await runPing("az2");
+    expect(stdout.split("\n")).toEqual([
+      "All 2 paths from gw1 are healthy.",
+      "",
+      "ZONE  GATEWAY  ENDPOINT       FROM     TO             SENT  RECEIVED  VERDICT",
+      "az2   gw2      192.168.100.2  lr1-ts1  169.254.100.2  5     5         healthy",
+      "az2   gw2      192.168.100.2  lr1-ts1  fd00:100::2    5     5         healthy",
+      "",
+    ]);
+    expect({ stderr, status }).toEqual({ stderr: "", status: 0 });
+    expect(await listProbeFlows()).toEqual([]);
+  });
+
+  for (const [direction, match, quickRelease] of [
+    ["outbound", "ip saddr 192.168.100.1", null],
+    ["inbound", "ip saddr 192.168.100.2", "23.03.1"],
+  ] as const)
+    scenario(
+      `names the UDP port and both addresses if ${direction} Geneve is blocked`,
+      quickRelease,
+      async () => {
+        await dropGeneve(match);
+        const failed = { verdict: "failed", sent: 5, received: 0 };
+        const report = await runPingJson();
+        expect(report).toMatchObject({ status: 2, verdict: "failed", paths: [failed, failed] });
+        expect(report.paths[0]?.hints[0]).toContain(FIREWALL_HINT);
+      },
+    );
+
+  scenario("reports the loss of every third packet as degraded", null, async () => {
+    await dropGeneve("ip saddr 192.168.100.1 numgen inc mod 3 == 0");
+    expect(await runPingJson()).toMatchObject({ status: 2, verdict: "degraded" });
+  });
+
+  scenario("suggests gateway_mtu 1342 for an underlay MTU of 1400", "26.03.1", async () => {
+    await underlay.ip("link set gw2 mtu 1400");
+    onTestFinished(() => underlay.ip("link set gw2 mtu 1500"));
+    await changeNb(
+      "az1",
+      ["set Logical_Router_Port lr1-ts1 options:gateway_mtu=1442"],
+      ["remove Logical_Router_Port lr1-ts1 options gateway_mtu"],
+    );
+    const degraded = { verdict: "degraded", received: 5, pathMtu: 1342, gatewayMtu: 1442 };
+    const report = await runPingJson("--mtu");
+    expect(report).toMatchObject({ status: 2, paths: [degraded, degraded] });
+    expect(report.paths[0]?.hints[0]).toContain(
+      "ovn-nbctl set Logical_Router_Port lr1-ts1 options:gateway_mtu=1342",
+    );
+  });
+
+  scenario("measures 1442 bytes on an underlay MTU of 1500", null, async () => {
+    const healthy = { verdict: "healthy", pathMtu: 1442, gatewayMtu: null };
+    expect(await runPingJson("--mtu")).toMatchObject({ status: 0, paths: [healthy, healthy] });
+  });
+
+  scenario("fails if the remote ovs-vswitchd is stopped", null, async () => {
+    gw2.signal("SIGSTOP");
+    onTestFinished(async () => {
+      gw2.signal("SIGCONT");
+      await waitForTenantTraffic();
+    });
+    const { stdout, status } = await runPing();
+    expect(stdout).toContain("2 of 2 paths from gw1 failed.");
+    expect(stdout).toContain("check that gw2 has the address 192.168.100.2, and runs ovs-vswitchd");
+    expect(status).toBe(2);
+  });
+
+  scenario("names ovn-encap-ip if the address does not belong to the host", null, async () => {
+    await changeSetting("ovn-encap-ip", "192.168.100.99", "192.168.100.1");
+    await waitUntil(async () => (await gw2.vsctl("show")).includes("192.168.100.99"), "gw2 uses the address");
+    const report = await runPingJson();
+    expect(report).toMatchObject({ status: 2, verdict: "failed" });
+    expect(report.paths[0]?.hints[0]).toBe(
+      "check external_ids:ovn-encap-ip on gw1: 192.168.100.99 is not an address of this host",
+    );
+  });
+
+  scenario("reports a missing tunnel port if the transport zones differ", null, async () => {
+    await changeSetting("ovn-transport-zones", "other", "");
+    await waitUntil(async () => !(await gw1.vsctl("show")).includes("geneve"), "gw1 removes the tunnel");
+    const failed = { verdict: "failed", sent: 0, reason: "no tunnel port to gw2" };
+    expect(await runPingJson()).toMatchObject({ status: 2, paths: [failed, failed] });
+  });
+
+  scenario("does not blame the firewall if a remote policy drops only IPv4", null, async () => {
+    await changeNb("az2", ["lr-policy-add lr2 100 icmp4 drop"], ["lr-policy-del lr2"]);
+    const report = await runPingJson();
+    expect(report).toMatchObject({ status: 2, paths: [{ verdict: "failed" }, { verdict: "healthy" }] });
+    expect(report.paths[0]?.hints.join()).toMatch(/^the tunnel works for other addresses; .* policy/);
+    expect(report.paths[0]?.hints.join()).not.toContain("UDP");
+  });
+
+  scenario(
+    "sends nothing and reports unknown if the request would not enter the tunnel",
+    "23.03.1",
+    async () => {
+      await changeNb("az1", ["acl-add ts1 from-lport 100 ip drop"], ["acl-del ts1"]);
+      const unknown = { verdict: "unknown", sent: 0, received: null };
+      expect(await runPingJson()).toMatchObject({ status: 1, paths: [unknown, unknown] });
+    },
+  );
+
+  scenario(
+    "counts only its own replies beside other pings and SNAT traffic, and drops no tenant packet",
+    "23.03.1",
+    async () => {
+      await changeNb("az1", ["lr-nat-add lr1 snat 169.254.100.1 10.0.1.0/24"], ["lr-nat-del lr1"]);
+      // After SNAT, a tenant's ping to the remote router has the same addresses as the command's requests.
+      await waitUntil(() => isReachable(vm1, "169.254.100.2"), "vm1 reaches the remote router");
+      const reports = await runWithTenantPings([["169.254.100.2"], ["10.0.2.10"]], () =>
+        Promise.all([runPingJson(), runPingJson(), runPingJson()]),
+      );
+      for (const report of reports)
+        expect(report).toMatchObject({ status: 0, paths: [{ received: 5 }, { received: 5 }] });
+    },
+  );
+
+  scenario("reports unknown and drops nothing if tenants imitate its requests", null, async () => {
+    await changeNb("az1", ["lr-nat-add lr1 snat 169.254.100.1 10.0.1.0/24"], ["lr-nat-del lr1"]);
+    await waitUntil(() => isReachable(vm1, "169.254.100.2"), "vm1 reaches the remote router");
+    const everyLocalUseDscp = Array.from({ length: 16 }, (_, i) => ["-Q", `${16 * i + 12}`, "169.254.100.2"]);
+    const report = await runWithTenantPings(everyLocalUseDscp, runPingJson);
+    expect(report).toMatchObject({ status: 1, paths: [{ verdict: "unknown" }, { verdict: "healthy" }] });
+  });
+
+  scenario(
+    "names the missing IC-SB binding of a router that is pinned with options:chassis",
+    null,
+    async () => {
+      onTestFinished(waitForTenantTraffic);
+      await changeNb(
+        "az1",
+        ["lrp-del-gateway-chassis lr1-ts1 gw1", "set Logical_Router lr1 options:chassis=gw1"],
+        ["remove Logical_Router lr1 options chassis", "lrp-set-gateway-chassis lr1-ts1 gw1"],
+      );
+      await sandbox.run("ovn-sbctl", ["wait-until", "Port_Binding", "lr1-ts1", "chassis!=[]"], "az1");
+      await waitUntil(async () => !(await isReachable(vm1, "10.0.2.10")), "tenant traffic is lost");
+      const report = await runPingJson();
+      expect(report).toMatchObject({ status: 2, verdict: "failed" });
+      expect(report.paths[0]?.hints[0]).toContain("IC-SB binds lr1-ts1 to no gateway");
+    },
+  );
+
+  for (const [signal, quickRelease] of [
+    ["SIGINT", "23.03.1"],
+    ["SIGKILL", null],
+  ] as const)
+    scenario(`leaves no flows after ${signal}`, quickRelease, async () => {
+      const [file = "", ...args] = pingCommand("--mtu");
+      const child = spawn(file, args, { env, stdio: "ignore" });
+      const exited = once(child, "exit");
+      await waitForProbeFlows();
+      child.kill(signal);
+      expect(await exited).toEqual(signal === "SIGINT" ? [130, null] : [null, signal]);
+      if (signal === "SIGKILL")
+        await waitUntil(async () => (await listProbeFlows()).length === 0, "the flows expire");
+      expect(await listProbeFlows()).toEqual([]);
+    });
+
+  scenario("works without IC-SB unless zones are named", null, async () => {
+    const missing = "--ic-sb-db=unix:/nonexistent";
+    expect(await runPingJson(missing)).toMatchObject({ status: 0, paths: [{ zone: null }, { zone: null }] });
+    expect(await runPing("az2", missing)).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining("without IC-SB"),
+    });
+  });
+
+  scenario("exits 1 with the reason if it cannot test anything", "23.03.1", async () => {
+    const failure = (text: string) => ({ status: 1, stdout: "", stderr: expect.stringContaining(text) });
+    expect(await runPing("az9")).toEqual(failure('unknown zone "az9"'));
+    expect(await runPing("az1")).toEqual(failure("nothing to test"));
+    const directory = createTempDirectory();
+    expect(await runProgram(pingCommand(), { ...env, OVS_RUNDIR: directory })).toEqual(
+      failure("cannot connect to Open vSwitch"),
+    );
+    chmodSync(directory, 0o755);
+    const asNobody = ["setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"];
+    const program = installProgram("ovn-icctl", directory);
+    expect(await runProgram([...asNobody, ...program, "gateway", "ping"], env)).toEqual(failure("as root"));
+    await changeNb("az1", ["lrp-del-gateway-chassis lr1-ts1 gw1"], ["lrp-set-gateway-chassis lr1-ts1 gw1"]);
+    expect(await runPing()).toEqual(failure("no transit port is active on gw1"));
+    await gw1.vsctl("set", "Open_vSwitch", ".", "external_ids:ovn-is-interconn=false");
+    onTestFinished(
+      async () => void (await gw1.vsctl("set", "Open_vSwitch", ".", "external_ids:ovn-is-interconn=true")),
+    );
+    expect(await runPing()).toEqual(failure("not an interconnection gateway"));
+  });
+});

@@ -1,0 +1,137 @@
+import { describe, expect, it } from "vitest";
+import type { EchoExchange, EchoPath } from "#commands/gateway/ping/echo-session";
+import type { TunnelPort } from "#commands/gateway/ping/local-gateway";
+import { measurePathMtus } from "#commands/gateway/ping/path-mtu";
+import type { PingMeasurement } from "#commands/gateway/ping/ping";
+import { buildPingReport, formatPingReport } from "#commands/gateway/ping/report";
+import type { ActiveTransitPort, PingTarget } from "#commands/gateway/ping/targets";
+import { PLAIN_PALETTE } from "#commands/shared/colours";
+
+const LOCAL = {
+  transitSwitch: "ts1",
+  switchKey: 0xff0001,
+  publishedGateway: "gw1",
+  routerPort: { logical_port: "lr1-ts1" },
+} as ActiveTransitPort;
+const ENDPOINT = { mac: "0a:00:00:00:00:01", address: { family: 4, words: [1] } } as const;
+const PATH: EchoPath = { port: LOCAL, source: ENDPOINT, destination: ENDPOINT, tunnels: [] };
+const TUNNEL: TunnelPort = {
+  name: "ovn-gw2-0",
+  chassis: "gw2",
+  type: "geneve",
+  localIp: "192.0.2.1",
+  remoteIp: "192.0.2.2",
+  udpPort: 6081,
+  ofport: 1,
+  error: null,
+};
+const TARGET: PingTarget = {
+  local: LOCAL,
+  remotePort: "ts1-az2",
+  zone: "az2",
+  isInSb: true,
+  gateway: "gw2",
+  addresses: PATH,
+};
+
+function buildReport(...changes: Partial<PingMeasurement>[]) {
+  return buildPingReport({
+    gateway: { name: "gw1", hasFlowBasedTunnels: false },
+    hostAddresses: ["192.0.2.1"],
+    measurements: changes.map((change) => ({
+      target: TARGET,
+      tunnel: TUNNEL,
+      sent: 5,
+      received: 5,
+      ...change,
+    })),
+  });
+}
+
+/** Simulates a path with an MTU. The packet with the index `lost` is also dropped. */
+function simulatePath(mtu: number, lost = -1): EchoExchange {
+  let index = 0;
+  return async (sizes) =>
+    new Map(
+      [...sizes].map(([path, list]) => [path, list.filter((size) => index++ !== lost && size <= mtu).length]),
+    );
+}
+
+describe("measurePathMtus", () => {
+  it.each([84, 85, 1342, 1442, 8942, 9215, 9216])("finds an MTU of %i", async (mtu) => {
+    expect((await measurePathMtus([PATH], simulatePath(mtu))).get(PATH)).toBe(mtu);
+  });
+
+  it("never returns a wrong MTU if one packet is lost", async () => {
+    for (let lost = 0; lost < 70; lost++)
+      expect([1442, undefined]).toContain(
+        (await measurePathMtus([PATH], simulatePath(1442, lost))).get(PATH),
+      );
+  });
+});
+
+describe("buildPingReport", () => {
+  const unsent = { sent: 0, received: null };
+
+  it.each<[string, Partial<PingMeasurement>, string, string]>([
+    [
+      "a port missing from SB",
+      { ...unsent, target: { ...TARGET, isInSb: false } },
+      "failed",
+      "not in this zone's SB",
+    ],
+    ["an unbound port", { ...unsent, target: { ...TARGET, gateway: null } }, "failed", "not bound"],
+    [
+      "an interface error",
+      { ...unsent, tunnel: { ...TUNNEL, ofport: null, error: "File exists" } },
+      "failed",
+      "File exists",
+    ],
+    [
+      "no common subnet",
+      { ...unsent, target: { ...TARGET, addresses: null } },
+      "unknown",
+      "no common subnet",
+    ],
+    ["an unreliable counter", { received: null }, "unknown", "cannot count"],
+    [
+      "a large key with VXLAN",
+      { received: 0, tunnel: { ...TUNNEL, type: "vxlan" } },
+      "failed",
+      "too large for VXLAN",
+    ],
+    ["an inconclusive MTU", { mtu: { path: null, gateway: 1442 } }, "unknown", "cannot measure"],
+    [
+      "a small MTU without gateway_mtu",
+      { mtu: { path: 1441, gateway: null } },
+      "degraded",
+      "gateway_mtu=1441",
+    ],
+    [
+      "the usual MTU without gateway_mtu",
+      { mtu: { path: 1442, gateway: null } },
+      "healthy",
+      "gateway_mtu=1442",
+    ],
+    ["an MTU equal to gateway_mtu", { mtu: { path: 1342, gateway: 1342 } }, "healthy", "1342"],
+  ])("diagnoses %s", (_, change, verdict, text) => {
+    const report = buildReport(change);
+    expect(report.verdict).toBe(verdict);
+    expect(formatPingReport(report, PLAIN_PALETTE)).toContain(text);
+  });
+
+  it("suggests the smallest MTU of all paths from a port", () => {
+    const { paths } = buildReport(
+      { mtu: { path: 1400, gateway: 1442 } },
+      { mtu: { path: 1300, gateway: 1442 } },
+    );
+    for (const { hints } of paths) expect(hints[0]).toContain("gateway_mtu=1300");
+  });
+
+  it("starts the summary with the worst verdict", () => {
+    const report = buildReport({}, { received: null }, { received: 4 });
+    expect(formatPingReport(report, PLAIN_PALETTE)).toMatch(
+      /^1 of 3 paths from gw1 is degraded \(1 unknown\)\./,
+    );
+  });
+});
