@@ -4,6 +4,7 @@ import { addWriteOptions } from "../shared/change/options.ts";
 import { runSubcommand } from "../shared/output.ts";
 import { drainGateway, undrainGateway } from "./drain.ts";
 import { gatewayListCommand } from "./list.ts";
+import { pingCommand } from "./ping/command.ts";
 
 export function gatewayCommand(): Command {
   const drain = new Command("drain").description("Move all transit ports off a gateway");
@@ -16,5 +17,9 @@ export function gatewayCommand(): Command {
   undrain.action((name: string, options: WriteOptions) =>
     runSubcommand("gateway undrain", () => undrainGateway(name, options)),
   );
-  return new Command("gateway").addCommand(gatewayListCommand()).addCommand(drain).addCommand(undrain);
+  return new Command("gateway")
+    .addCommand(gatewayListCommand())
+    .addCommand(drain)
+    .addCommand(undrain)
+    .addCommand(pingCommand());
 }
