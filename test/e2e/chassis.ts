@@ -122,6 +122,11 @@ export class Chassis {
     for (const daemon of this.#daemons) daemon.signal(signal);
   }
 
+  /** Kills ovn-controller, which is the last daemon to start. Open vSwitch keeps running. */
+  async killController(): Promise<void> {
+    await this.#daemons.at(-1)?.kill();
+  }
+
   /** Kills all daemons, as in a power failure. */
   async kill(): Promise<void> {
     await Promise.all(this.#daemons.map((daemon) => daemon.kill()));

@@ -1,7 +1,9 @@
 // Checks `gateway drain` and `gateway undrain` with real packets. The number of lost packets depends on the
 // machine's load, so `npm run bench -- drain` measures it instead of this test.
 import { expect, it, onTestFinished } from "vitest";
-import { expectEventually, waitUntil } from "../harness/wait.ts";
+import { programCommand } from "../harness/programs/built-programs.ts";
+import { runOrThrow } from "../harness/programs/process.ts";
+import { waitUntil } from "../harness/wait.ts";
 import type { Chassis } from "./chassis.ts";
 import { requireNetworking } from "./namespaces.ts";
 import { getRemoteBinding, runGatewayCommand, startRedundantGateways } from "./redundant-gateways.ts";
@@ -36,12 +38,16 @@ it(
     await expectPingOnlyThrough(gw1b);
 
     await runGatewayCommand(sandbox, "undrain");
-    // Unlike drain, undrain may return before a slow gateway has claimed the port.
-    await expectEventually(() => getRemoteBinding(sandbox), "gw1a");
+    expect(await getRemoteBinding(sandbox)).toBe("gw1a");
     await expectPingOnlyThrough(gw1a);
 
     await runGatewayCommand(sandbox, "drain");
     expect(await getRemoteBinding(sandbox)).toBe("gw1b");
+    // BFD stays up without ovn-controller, so gw1b would release the port and no gateway would claim it.
+    await gw1a.killController();
+    const env = { ...process.env, ...sandbox.env };
+    const undrain = [...programCommand("ovn-icctl"), "gateway", "undrain", "gw1a", "--yes", "--timeout=2"];
+    await expect(runOrThrow(undrain, env)).rejects.toThrow("gateway gw1a cannot take over");
     await gw1a.kill();
     await expectPingOnlyThrough(gw1b, [gw1b]);
   },
