@@ -12,6 +12,7 @@ import type { PingReport } from "#commands/gateway/ping/report";
 import { shellQuote } from "#core/util/printable";
 import type { Sandbox } from "#sandbox/index";
 import { findInstallation } from "#sandbox/installation";
+import { connectRouter } from "#sandbox/layouts/commands";
 import { joinCtlCommands } from "../harness/command-line.ts";
 import { parseJsonOutput } from "../harness/json-output.ts";
 import { installProgram, programCommand } from "../harness/programs/built-programs.ts";
@@ -151,6 +152,8 @@ describe.each(RELEASES)("gateway ping on OVN %s", (release) => {
       "az2   gw2      192.168.100.2  lr1-ts1  169.254.100.2  5     5         healthy",
       "az2   gw2      192.168.100.2  lr1-ts1  fd00:100::2    5     5         healthy",
       "",
+      "Not tested: routes, policies, NAT and transit routers. Run `ovn-icctl doctor`.",
+      "",
     ]);
     expect({ stderr, status }).toEqual({ stderr: "", status: 0 });
     expect(await listProbeFlows()).toEqual([]);
@@ -177,7 +180,7 @@ describe.each(RELEASES)("gateway ping on OVN %s", (release) => {
     expect(await runPingJson()).toMatchObject({ status: 2, verdict: "degraded" });
   });
 
-  scenario("suggests gateway_mtu 1342 for an underlay MTU of 1400", "26.03.1", async () => {
+  scenario("suggests gateway_mtu 1342 for an underlay MTU of 1400", null, async () => {
     await underlay.ip("link set gw2 mtu 1400");
     onTestFinished(() => underlay.ip("link set gw2 mtu 1500"));
     await changeNb(
@@ -247,7 +250,7 @@ describe.each(RELEASES)("gateway ping on OVN %s", (release) => {
 
   scenario(
     "counts only its own replies beside other pings and SNAT traffic, and drops no tenant packet",
-    "23.03.1",
+    null,
     async () => {
       await changeNb("az1", ["lr-nat-add lr1 snat 169.254.100.1 10.0.1.0/24"], ["lr-nat-del lr1"]);
       // After SNAT, a tenant's ping to the remote router has the same addresses as the command's requests.
@@ -302,6 +305,100 @@ describe.each(RELEASES)("gateway ping on OVN %s", (release) => {
       expect(await listProbeFlows()).toEqual([]);
     });
 
+  for (const [fault, change, undo] of [
+    ["an ACL drops inbound traffic", `acl-add ts1 to-lport 100 'outport == "ts1-az1"' drop`, "acl-del ts1"],
+    ["the router port is disabled", "lrp-set-enabled lr1-ts1 disabled", "lrp-set-enabled lr1-ts1 enabled"],
+  ] as const)
+    scenario(`does not report a working tunnel as healthy if ${fault}`, null, async () => {
+      onTestFinished(waitForTenantTraffic);
+      await changeNb("az1", [change], [undo]);
+      expect(await isReachable(vm1, "10.0.2.10")).toBe(false);
+      const { stdout, status } = await runPing();
+      expect(stdout).toContain("gw1 drops the replies");
+      expect(status).toBe(2);
+    });
+
+  scenario("fails if the remote gateway sends an outdated port key", null, async () => {
+    // Change the output port in the Geneve option, to simulate a remote gateway with outdated flows.
+    const flow =
+      "table=0,priority=65535,cookie=0x1,tun_metadata0=0x0/0x4000,actions=load:1->tun_metadata0[14],resubmit(,0)";
+    const tunnel = (await gw1.vsctl("--bare", "--columns=ofport", "find", "Interface", "type=geneve")).trim();
+    await gw1.ofctl("add-flow", "br-int", `in_port=${tunnel},${flow}`);
+    onTestFinished(async () => {
+      await gw1.ofctl("del-flows", "br-int", "cookie=0x1/-1");
+      await waitForTenantTraffic();
+    });
+    await waitUntil(async () => !(await isReachable(vm1, "10.0.2.10")), "tenant traffic is lost");
+    expect(await runPingJson()).toMatchObject({ status: 2, verdict: "failed" });
+  });
+
+  for (const address of ["203.0.113.2", "169.254.100.2"])
+    scenario(`gets replies from a router that translates all sources to ${address}`, null, async () => {
+      onTestFinished(waitForTenantTraffic);
+      await changeNb("az2", [`lr-nat-add lr2 snat ${address} 0.0.0.0/0`], ["lr-nat-del lr2"]);
+      expect((await runPingJson()).paths).toMatchObject([{ verdict: "healthy" }, { verdict: "healthy" }]);
+    });
+
+  scenario("tests two routers of one zone on two switches that use the same subnet", null, async () => {
+    await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
+    onTestFinished(async () => void (await sandbox.run("ovn-ic-nbctl", ["ts-del", "ts2"])));
+    for (const [n, ts, host] of [
+      [1, "ts1", 11],
+      [1, "ts2", 1],
+      [2, "ts2", 2],
+    ] as const) {
+      const router = `${ts}-router${host}`;
+      const link = {
+        routerPort: `${router}-lrp`,
+        switchPort: `${router}-lsp`,
+        mac: `aa:aa:aa:aa:aa:${host + 10}`,
+        networks: [`169.254.100.${host}/24`],
+      };
+      await sandbox.run("ovn-nbctl", ["wait-until", "Logical_Switch", ts], `az${n}`);
+      await changeNb(
+        `az${n}`,
+        [
+          `lr-add ${router}`,
+          ...connectRouter(router, ts, link),
+          `lrp-set-gateway-chassis ${link.routerPort} gw${n}`,
+        ],
+        [`lsp-del ${link.switchPort}`, `lr-del ${router}`],
+      );
+    }
+    await waitUntil(async () => {
+      await waitForFlows(sandbox, [gw1, gw2]);
+      const { status, paths } = await runPingJson();
+      return status === 0 && paths.length === 4;
+    }, "all four paths are healthy");
+  });
+
+  scenario("reads SB over TLS with the SSL table of Open vSwitch", null, async () => {
+    const directory = createTempDirectory();
+    const [key, certificate] = [join(directory, "key.pem"), join(directory, "cert.pem")];
+    const request = "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=gw1".split(" ");
+    await runOrThrow([...request, "-keyout", key, "-out", certificate]);
+    const sb = sandbox.azs.get("az1")?.sb ?? "";
+    const proxy = `const pem = (file) => fs.readFileSync(file), [, key, cert, sb] = process.argv;
+      tls.createServer({ key: pem(key), cert: pem(cert), ca: pem(cert), requestCert: true }, (client) =>
+        stream.pipeline(client, net.connect(sb.slice("unix:".length)), client, () => {}),
+      ).listen(6642, "192.168.100.1", () => console.log("listening"))`;
+    const [file = "", ...args] = gw1.namespace.inside([process.execPath, "-e", proxy, key, certificate, sb]);
+    await gw1.namespace.ip("link set lo up");
+    const server = spawn(file, args, { stdio: ["ignore", "pipe", "inherit"] });
+    onTestFinished(() => void server.kill("SIGKILL"));
+    await once(server.stdout, "data");
+    await gw1.vsctl("set-ssl", key, certificate, certificate);
+    await changeSetting("ovn-remote", "ssl:192.168.100.1:6642", sb);
+    expect(await runPingJson()).toMatchObject({ status: 0 });
+    const failure = { status: 1, stderr: expect.stringMatching(/^ovn-icctl gateway ping: .*\nhint: .*\n$/) };
+    expect(await runPing("--private-key=/nonexistent")).toMatchObject(failure);
+    await gw1.vsctl("del-ssl");
+    expect(await runPing()).toMatchObject(failure);
+    server.kill("SIGSTOP");
+    const tls = [`--private-key=${key}`, `--certificate=${certificate}`, `--ca-cert=${certificate}`];
+    expect(await runPing("--timeout=2", ...tls)).toMatchObject(failure);
+  });
+
   scenario("works without IC-SB unless zones are named", null, async () => {
     const missing = "--ic-sb-db=unix:/nonexistent";
     expect(await runPingJson(missing)).toMatchObject({ status: 0, paths: [{ zone: null }, { zone: null }] });
@@ -311,7 +408,7 @@ describe.each(RELEASES)("gateway ping on OVN %s", (release) => {
     });
   });
 
-  scenario("exits 1 with the reason if it cannot test anything", "23.03.1", async () => {
+  scenario("exits 1 with the reason if it cannot test anything", null, async () => {
     const failure = (text: string) => ({ status: 1, stdout: "", stderr: expect.stringContaining(text) });
     expect(await runPing("az9")).toEqual(failure('unknown zone "az9"'));
     expect(await runPing("az1")).toEqual(failure("nothing to test"));
@@ -324,7 +421,7 @@ describe.each(RELEASES)("gateway ping on OVN %s", (release) => {
     const program = installProgram("ovn-icctl", directory);
     expect(await runProgram([...asNobody, ...program, "gateway", "ping"], env)).toEqual(failure("as root"));
     await changeNb("az1", ["lrp-del-gateway-chassis lr1-ts1 gw1"], ["lrp-set-gateway-chassis lr1-ts1 gw1"]);
-    expect(await runPing()).toEqual(failure("no transit port is active on gw1"));
+    expect(await runPing()).toEqual(failure("no transit switch port is active on gw1"));
     await gw1.vsctl("set", "Open_vSwitch", ".", "external_ids:ovn-is-interconn=false");
     onTestFinished(
       async () => void (await gw1.vsctl("set", "Open_vSwitch", ".", "external_ids:ovn-is-interconn=true")),

@@ -17,7 +17,7 @@ import { readLocalGateway } from "./local-gateway.ts";
 import { pingTargets } from "./ping.ts";
 import { buildPingReport, formatPingReport } from "./report.ts";
 import type { PingTarget } from "./targets.ts";
-import { readPingTargets, readZoneDirectory } from "./targets.ts";
+import { listUntestedZones, readPingTargets, readZoneDirectory } from "./targets.ts";
 
 interface PingOptions extends FleetOptions {
   readonly mtu?: boolean;
@@ -39,7 +39,7 @@ export function pingCommand(): Command {
 async function runPing(zones: readonly string[], options: PingOptions): Promise<number> {
   const timeout = toTimeoutMs(options.timeout);
   const gateway = await readLocalGateway(timeout);
-  const targets = await selectTargets(gateway, zones, options);
+  const { targets, untestedZones } = await selectTargets(gateway, zones, options);
   const signals = new TerminationSignals();
   const measurements = await pingTargets(gateway, new IntegrationBridge(gateway.bridge, timeout), targets, {
     testsMtu: options.mtu === true,
@@ -54,7 +54,7 @@ async function runPing(zones: readonly string[], options: PingOptions): Promise<
   const hostAddresses = Object.values(networkInterfaces()).flatMap((addresses = []) =>
     addresses.flatMap(({ address }) => hostKey(address) ?? []),
   );
-  const report = buildPingReport({ gateway, hostAddresses, measurements });
+  const report = buildPingReport({ gateway, hostAddresses, measurements, untestedZones });
   if (options.json === true) printJson("gateway ping", report);
   else print(formatPingReport(report, await selectPalette(process.stdout, process.env)));
   if (report.verdict === "healthy") return EXIT_STATUS.ok;
@@ -70,7 +70,7 @@ function selectTargets(
   gateway: LocalGateway,
   zones: readonly string[],
   options: PingOptions,
-): Promise<PingTarget[]> {
+): Promise<{ targets: PingTarget[]; untestedZones: string[] | null }> {
   const timeout = toTimeoutMs(options.timeout);
   return withClients(options, async (clients, { icSb }) => {
     let directory = null;
@@ -102,13 +102,18 @@ function selectTargets(
         throw new CommandError(`unknown zone "${zone}"\nhint: run \`ovn-icctl az list\``);
       if (!targets.some((target) => target.zone === zone))
         throw new CommandError(
-          `nothing to test: no transit port on ${gateway.name} has a remote port in zone ${zone}`,
+          `nothing to test: zone ${zone} has no remote port on the transit switches of ${gateway.name}, and transit routers are not tested`,
         );
     }
     if (targets.length === 0)
       throw new CommandError(
         `nothing to test: the transit switches on ${gateway.name} have no remote ports\nhint: run \`ovn-icctl status\``,
       );
-    return targets.filter(({ zone }) => zones.length === 0 || (zone !== null && zones.includes(zone)));
+    if (zones.length === 0)
+      return { targets, untestedZones: directory && listUntestedZones(directory, targets) };
+    return {
+      targets: targets.filter(({ zone }) => zone !== null && zones.includes(zone)),
+      untestedZones: [],
+    };
   });
 }

@@ -26,6 +26,8 @@ export interface PingContext {
   readonly gateway: Pick<LocalGateway, "name" | "hasFlowBasedTunnels">;
   /** The IP addresses of this host, in canonical form. */
   readonly hostAddresses: readonly string[];
+  /** The other zones that have no target, or null if IC-SB is unreadable. */
+  readonly untestedZones: readonly string[] | null;
   /** The measurements of all targets. */
   readonly measurements: readonly PingMeasurement[];
 }
@@ -81,6 +83,13 @@ export function diagnosePing(measurement: PingMeasurement, context: PingContext)
     );
   if (received === 0)
     return diagnosis("failed", "no reply", ...listNoReplyHints(measurement, tunnel, context));
+  if (measurement.dropsReplies === true)
+    return diagnosis(
+      "failed",
+      `the tunnel works, but ${local} drops the replies before they reach the router`,
+      `check that ${target.local.routerPort.logical_port} is enabled, and that no ACL on ${target.local.transitSwitch} drops ICMP`,
+      RUN_DOCTOR,
+    );
   if (received < sent)
     return diagnosis(
       "degraded",
@@ -120,6 +129,7 @@ function listNoReplyHints(
     `check that UDP port ${tunnel.udpPort} is open in both directions between ${tunnel.localIp} and ${tunnel.remoteIp}`,
     `check that ${tunnel.chassis} has the address ${tunnel.remoteIp}, and runs ovs-vswitchd and ovn-controller`,
     filters,
+    `${RUN_DOCTOR} to check that both zones use the same tunnel keys and MAC addresses`,
   ];
 }
 

@@ -33,6 +33,8 @@ const COUNTING_ACTIONS = "actions=set_field:0xffffffff->reg0,resubmit(,0)";
 /** The path of the echo requests for one pair of transit addresses. */
 export interface EchoPath {
   readonly port: ActiveTransitPort;
+  /** The tunnel key of the remote port. */
+  readonly remoteKey: number;
   readonly source: EchoEndpoint;
   readonly destination: EchoEndpoint;
   /** The tunnels on which a reply can arrive. */
@@ -46,6 +48,26 @@ export interface EchoPath {
 export type EchoExchange = (
   sizes: ReadonlyMap<EchoPath, readonly number[]>,
 ) => Promise<Map<EchoPath, number>>;
+
+/**
+ * Returns the OpenFlow fields of a reply that arrives through `tunnel`. The fields include the tunnel keys and
+ * the MAC address, because a reply with an outdated value crosses the tunnel but never reaches the router.
+ * ovn-architecture(7) describes the encoding of the keys.
+ */
+export function formatReplyMatch(path: EchoPath, { type, ofport }: TunnelPort): string {
+  const { port, remoteKey, source, destination } = path;
+  const localKey = Number(port.switchPort.tunnel_key);
+  const keys =
+    type === "vxlan"
+      ? `tun_id=${(localKey << 12) | (port.switchKey & 0xfff)}`
+      : `tun_id=${port.switchKey},tun_metadata0=0x${((remoteKey << 16) | localKey).toString(16)}`;
+  const [from, to] = [formatAddress(destination.address), formatAddress(source.address)];
+  const echoReply =
+    source.address.family === 4
+      ? `icmp,icmp_type=0,nw_src=${from},nw_dst=${to}`
+      : `icmp6,icmpv6_type=129,ipv6_src=${from},ipv6_dst=${to}`;
+  return `in_port=${ofport},${keys},dl_src=${destination.mac},dl_dst=${source.mac},${echoReply}`;
+}
 
 /**
  * Installs the counting flows for `paths`, runs `work`, and removes the flows.
@@ -151,22 +173,15 @@ class EchoSession {
     );
   }
 
-  #formatFlows({ port, source, destination, tunnels }: EchoPath, index: number): string[] {
-    const [from, to] = [formatAddress(destination.address), formatAddress(source.address)];
-    const echoReply =
-      source.address.family === 4
-        ? `icmp,icmp_type=0,nw_src=${from},nw_dst=${to}`
-        : `icmp6,icmp_type=129,ipv6_src=${from},ipv6_dst=${to}`;
-    return tunnels.map(({ type, ofport }) =>
+  #formatFlows(path: EchoPath, index: number): string[] {
+    return path.tunnels.map((tunnel) =>
       [
         `flow add table=0,priority=${FLOW_PRIORITY},hard_timeout=${FLOW_HARD_TIMEOUT_SECONDS}`,
         `cookie=${this.#id}${index.toString(16).padStart(8, "0")}`,
         // reg0 is zero when a packet arrives, so any mask matches. The mask makes the flows of two sessions
         // differ, because Open vSwitch replaces an identical flow instead of reporting an overlap.
         `check_overlap,reg0=0/${this.#id}`,
-        // With VXLAN, only the lower 12 bits of the tunnel ID hold the key of the switch.
-        `in_port=${ofport},tun_id=${type === "vxlan" ? `${port.switchKey & 0xfff}/0xfff` : port.switchKey}`,
-        `${echoReply},ip_dscp=${this.#dscp}`,
+        `${formatReplyMatch(path, tunnel)},ip_dscp=${this.#dscp}`,
         COUNTING_ACTIONS,
       ].join(","),
     );

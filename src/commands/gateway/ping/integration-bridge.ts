@@ -26,6 +26,14 @@ export class IntegrationBridge {
     return [...trace.matchAll(/output:(\d+)\s+-> output to \w+ tunnel/g)].map(([, ofport]) => Number(ofport));
   }
 
+  /** Returns whether the local router would accept a packet with the given OpenFlow fields. */
+  async traceToRouter({ routerKey }: ActiveTransitPort, fields: string): Promise<boolean> {
+    const trace = await this.#run("ovs-appctl", ["ofproto/trace", this.#name, `${fields},nw_ttl=64`]);
+    // A router's first table is admission control, so only an accepted packet reaches the second table.
+    const accepted = `^ *${INGRESS_TABLE + 1}\\. .*metadata=0x${routerKey.toString(16)}\\b`;
+    return new RegExp(accepted, "m").test(trace);
+  }
+
   /** Injects each frame into a transit switch, as if the local router had sent the frame. */
   send(packets: readonly { readonly port: ActiveTransitPort; readonly frame: string }[]): Promise<void> {
     return this.commitBundle(

@@ -2,7 +2,7 @@
 
 import { encodeEchoRequest } from "#core/net/echo-request";
 import type { EchoPath } from "./echo-session.ts";
-import { ECHO_REQUEST_BYTES, withEchoSession } from "./echo-session.ts";
+import { ECHO_REQUEST_BYTES, formatReplyMatch, withEchoSession } from "./echo-session.ts";
 import type { IntegrationBridge } from "./integration-bridge.ts";
 import type { LocalGateway, TunnelPort } from "./local-gateway.ts";
 import { measurePathMtus } from "./path-mtu.ts";
@@ -21,6 +21,8 @@ export interface PingMeasurement {
   readonly sent: number;
   /** The number of replies, or null if no request was sent or the replies could not be counted. */
   readonly received: number | null;
+  /** True if `ofproto/trace` shows that this gateway drops the replies after they have left the tunnel. */
+  readonly dropsReplies?: boolean;
   /** Present if the MTU was tested. `path` is null if the test was inconclusive. */
   readonly mtu?: { readonly path: number | null; readonly gateway: number | null };
 }
@@ -60,6 +62,7 @@ export async function pingTargets(
       return { replies, mtuPaths, mtus: await measurePathMtus(mtuPaths, exchange) };
     });
     for (const { target, tunnel, path } of batch) {
+      signal.throwIfAborted();
       const mtu = mtuPaths.includes(path)
         ? { mtu: { path: mtus.get(path) ?? null, gateway: await bridge.readGatewayMtu(target.local) } }
         : {};
@@ -68,6 +71,7 @@ export async function pingTargets(
         tunnel,
         sent: sizes.length,
         received: replies.get(path) ?? null,
+        dropsReplies: !(await bridge.traceToRouter(target.local, formatReplyMatch(path, tunnel))),
         ...mtu,
       });
     }

@@ -28,6 +28,7 @@ export interface PingReport {
   /** The worst verdict of all paths. */
   readonly verdict: PingDiagnosis["verdict"];
   readonly paths: readonly PingResult[];
+  readonly untestedZones: PingContext["untestedZones"];
 }
 
 /** Diagnoses all measurements. */
@@ -50,7 +51,12 @@ export function buildPingReport(context: PingContext): PingReport {
     };
   });
   const verdict = PING_VERDICTS.find((candidate) => paths.some((path) => path.verdict === candidate));
-  return { gateway: context.gateway.name, verdict: verdict ?? "unknown", paths };
+  return {
+    gateway: context.gateway.name,
+    verdict: verdict ?? "unknown",
+    paths,
+    untestedZones: context.untestedZones,
+  };
 }
 
 /** Formats the summary, the table and the problems. Paths with the same problem share one explanation. */
@@ -86,7 +92,19 @@ export function formatPingReport(report: PingReport, palette: TerminalPalette): 
     const lines = [`${localPort} to ${remotePort}: ${reason}`, ...hints.map((hint) => `  hint: ${hint}`)];
     return `${lines.map((line) => toPrintable(line)).join("\n")}\n`;
   });
-  return [`${formatSummary(report)}\n`, formatTextTable(head, rows, palette), ...new Set(problems)].join(
+  return [
+    `${formatSummary(report)}\n`,
+    formatTextTable(head, rows, palette),
+    ...new Set(problems),
+    formatScope(report),
+  ].join("\n");
+}
+
+function formatScope({ gateway, untestedZones }: PingReport): string {
+  const zones = (untestedZones ?? []).map((zone) =>
+    toPrintable(`Not tested: zone ${zone} shares no transit switch with the active ports of ${gateway}.`),
+  );
+  return [...zones, "Not tested: routes, policies, NAT and transit routers. Run `ovn-icctl doctor`.\n"].join(
     "\n",
   );
 }

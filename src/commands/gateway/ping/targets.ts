@@ -31,8 +31,12 @@ export interface PingTarget {
   readonly isInSb: boolean;
   /** The remote gateway, or null if the remote port is not bound. */
   readonly gateway: string | null;
-  /** The transit addresses, or null if the two ports have no common subnet. */
-  readonly addresses: { readonly source: EchoEndpoint; readonly destination: EchoEndpoint } | null;
+  /** The transit addresses and the remote port's tunnel key, or null if the ports have no common subnet. */
+  readonly addresses: {
+    readonly source: EchoEndpoint;
+    readonly destination: EchoEndpoint;
+    readonly remoteKey: number;
+  } | null;
 }
 
 /** The zone names in IC-SB, and the transit switch, zone and gateway of each port. */
@@ -122,7 +126,7 @@ export async function readPingTargets(
   });
   if (active.length === 0)
     throw new CommandError(
-      `nothing to test: no transit port is active on ${gateway}\nhint: run this command on an active gateway; see \`ovn-icctl gateway list\``,
+      `nothing to test: no transit switch port is active on ${gateway}, and transit routers are not tested\nhint: run this command on an active gateway; see \`ovn-icctl gateway list\``,
     );
   const chassisNames = new Map(chassis.map(({ _uuid, name }) => [_uuid, name]));
   const remotePorts = ports.filter(({ type }) => type === "remote");
@@ -156,6 +160,14 @@ export async function readPingTargets(
   });
 }
 
+/** Returns the other zones that have no target, such as a zone that is attached only to a transit router. */
+export function listUntestedZones(directory: ZoneDirectory, targets: readonly PingTarget[]): string[] {
+  const covered = new Set(
+    targets.flatMap(({ zone, local }) => [zone, directory.ports.get(local.switchPort.logical_port)?.zone]),
+  );
+  return directory.zones.filter((zone) => !covered.has(zone)).sort();
+}
+
 /** Returns, for each address family, the first addresses of the two ports that are in the same subnet. */
 function pairAddresses(localPort: PortBinding, remotePort: PortBinding): PingTarget["addresses"][] {
   const [local, remote] = [localPort, remotePort].map(({ mac }) => parsePortAddresses([...mac][0] ?? ""));
@@ -169,6 +181,7 @@ function pairAddresses(localPort: PortBinding, remotePort: PortBinding): PingTar
           .map((destination) => ({
             source: { mac: local.mac, address: source },
             destination: { mac: remote.mac, address: destination },
+            remoteKey: Number(remotePort.tunnel_key),
           })),
       )
       .slice(0, 1),

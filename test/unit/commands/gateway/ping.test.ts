@@ -5,6 +5,7 @@ import { measurePathMtus } from "#commands/gateway/ping/path-mtu";
 import type { PingMeasurement } from "#commands/gateway/ping/ping";
 import { buildPingReport, formatPingReport } from "#commands/gateway/ping/report";
 import type { ActiveTransitPort, PingTarget } from "#commands/gateway/ping/targets";
+import { listUntestedZones } from "#commands/gateway/ping/targets";
 import { PLAIN_PALETTE } from "#commands/shared/colours";
 
 const LOCAL = {
@@ -12,9 +13,10 @@ const LOCAL = {
   switchKey: 0xff0001,
   publishedGateway: "gw1",
   routerPort: { logical_port: "lr1-ts1" },
+  switchPort: { logical_port: "ts1-az1" },
 } as ActiveTransitPort;
 const ENDPOINT = { mac: "0a:00:00:00:00:01", address: { family: 4, words: [1] } } as const;
-const PATH: EchoPath = { port: LOCAL, source: ENDPOINT, destination: ENDPOINT, tunnels: [] };
+const PATH: EchoPath = { port: LOCAL, remoteKey: 2, source: ENDPOINT, destination: ENDPOINT, tunnels: [] };
 const TUNNEL: TunnelPort = {
   name: "ovn-gw2-0",
   chassis: "gw2",
@@ -37,6 +39,7 @@ const TARGET: PingTarget = {
 function buildReport(...changes: Partial<PingMeasurement>[]) {
   return buildPingReport({
     gateway: { name: "gw1", hasFlowBasedTunnels: false },
+    untestedZones: ["az3"],
     hostAddresses: ["192.0.2.1"],
     measurements: changes.map((change) => ({
       target: TARGET,
@@ -70,6 +73,16 @@ describe("measurePathMtus", () => {
   });
 });
 
+describe("listUntestedZones", () => {
+  it("lists a zone that is attached only to a transit router, but not the local zone", () => {
+    const ports = new Map([
+      ["ts1-az1", { transitSwitch: "ts1", zone: "az1", gateway: "gw1" }],
+      ["tr1-az3", { transitSwitch: "tr1", zone: "az3", gateway: "gw3" }],
+    ]);
+    expect(listUntestedZones({ zones: ["az1", "az2", "az3"], ports }, [TARGET])).toEqual(["az3"]);
+  });
+});
+
 describe("buildPingReport", () => {
   const unsent = { sent: 0, received: null };
 
@@ -93,6 +106,8 @@ describe("buildPingReport", () => {
       "unknown",
       "no common subnet",
     ],
+    ["replies that the gateway drops", { dropsReplies: true }, "failed", "drops the replies"],
+    ["a zone without a target", {}, "healthy", "Not tested: zone az3"],
     ["an unreliable counter", { received: null }, "unknown", "cannot count"],
     [
       "a large key with VXLAN",
