@@ -3,7 +3,8 @@
 import { getConfiguredPriority, isPriorityOverwritten } from "#core/admin/index";
 import type { ChangeProblem } from "#core/change/index";
 import { listGatewayChassis } from "#core/diagnostics/fixes";
-import { translatesAddresses } from "#core/diagnostics/gateway-fixes";
+import { addGatewayFix, translatesAddresses } from "#core/diagnostics/gateway-fixes";
+import { findBoundChassis } from "#core/doctor/index";
 import type { ZoneView } from "#core/model/index";
 import {
   findTransitSwitchOfRouterPort,
@@ -13,7 +14,7 @@ import {
   listPortGateways,
   listRouterPorts,
 } from "#core/model/index";
-import type { GatewayChassis, HAChassis, LogicalRouter } from "#core/schema/nb";
+import type { GatewayChassis, HAChassis, LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { FleetState, LoadedZone } from "#core/state/fleet-state";
 import { shellQuote } from "#core/util/printable";
 import { summarizeNames } from "#core/util/summarize-names";
@@ -21,6 +22,7 @@ import { summarizeNames } from "#core/util/summarize-names";
 /** A router port that has a given gateway among its gateway chassis. */
 interface AssignedPort {
   readonly name: string;
+  readonly row: LogicalRouterPort;
   readonly router: LogicalRouter;
   readonly isTransit: boolean;
   /** The row of the given gateway. */
@@ -47,6 +49,7 @@ function listAssignedPorts(view: ZoneView, chassis: string): AssignedPort[] {
         if (own === undefined) return [];
         return {
           name: port.name,
+          row: port,
           router,
           isTransit: findTransitSwitchOfRouterPort(view, port) !== undefined,
           own,
@@ -66,10 +69,6 @@ function listAssignedPorts(view: ZoneView, chassis: string): AssignedPort[] {
 
 function listAssignedTransitPorts(view: ZoneView, chassis: string): AssignedPort[] {
   return listAssignedPorts(view, chassis).filter(({ isTransit }) => isTransit);
-}
-
-function findBoundChassis({ sb, sbIndexes }: ZoneView, port: string): string | undefined {
-  return sb.Chassis.get(sbIndexes.portByName.get(port)?.chassis ?? "")?.name;
 }
 
 /** Describes the transit ports that are bound to a gateway by a setting other than priorities. */
@@ -106,14 +105,14 @@ export function findDrainErrors(zone: LoadedZone, chassis: string): ChangeProble
   );
   const stranded = listAssignedTransitPorts(view, chassis)
     .filter(({ others }) => !others.some(({ chassis_name }) => usable.has(chassis_name)))
-    .map(({ name, others }) => {
+    .map(({ name, row, others }) => {
       const drained = others.find(({ chassis_name }) => hasGatewayDrainRecord(view, chassis_name));
       return {
         zone: zone.name,
         text: `port ${name} has no other gateway that is registered in IC-SB and not drained`,
         hint:
           drained === undefined
-            ? "add a standby gateway to the port first"
+            ? `add a standby gateway first: ${shellQuote(addGatewayFix(zone, row).argv)}`
             : shellQuote(["ovn-icctl", "gateway", "undrain", drained.chassis_name]),
       };
     });

@@ -9,6 +9,7 @@ import { listDrainedGateways } from "#core/model/index";
 import type { LoadedZone } from "#core/state/fleet-state";
 import { findUnresponsiveChassis } from "#core/status/ping-chassis";
 import { findClosestMatch } from "#core/util/nearest";
+import { shellQuote } from "#core/util/printable";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { runChange } from "../shared/change/run-change.ts";
 import type { ChangeSession } from "../shared/change/session.ts";
@@ -33,7 +34,7 @@ export function drainGateway(name: string, options: WriteOptions): Promise<numbe
   return withChangeSession(options, (session) => {
     const buildRequest = async (): Promise<ChangeRequest> => {
       const unresponsive = await checkReceivingGateways(session, name, true, options);
-      const { zone, chassis } = resolveGateway(session, name);
+      const { zone, chassis } = resolveGateway(session, name, true);
       return {
         edits: [buildEdit(zone, chassis, true)],
         errors: [...findDrainErrors(zone, chassis), ...unresponsive],
@@ -54,7 +55,7 @@ export function undrainGateway(name: string, options: WriteOptions): Promise<num
   return withChangeSession(options, (session) => {
     const buildRequest = async (): Promise<ChangeRequest> => {
       const errors = await checkReceivingGateways(session, name, false, options);
-      const { zone, chassis } = resolveGateway(session, name);
+      const { zone, chassis } = resolveGateway(session, name, false);
       return {
         edits: [buildEdit(zone, chassis, false)],
         errors,
@@ -80,7 +81,7 @@ async function checkReceivingGateways(
   isDrain: boolean,
   { dryRun, force, timeout }: WriteOptions,
 ): Promise<ChangeProblem[]> {
-  const { zone, chassis } = resolveGateway(session, name);
+  const { zone, chassis } = resolveGateway(session, name, isDrain);
   const receiving = listReceivingGateways(zone, chassis, isDrain);
   const { nb, sb } = session.getZoneEndpoints(zone.name) ?? {};
   if (dryRun || force || receiving.length === 0 || !nb || !sb) return [];
@@ -122,7 +123,11 @@ function buildEdit({ name, view }: LoadedZone, chassis: string, isDrained: boole
  *
  * @throws CommandError if the name is unknown or ambiguous, or the gateway's zone cannot be read
  */
-function resolveGateway(session: ChangeSession, name: string): { zone: LoadedZone; chassis: string } {
+function resolveGateway(
+  session: ChangeSession,
+  name: string,
+  isDrain: boolean,
+): { zone: LoadedZone; chassis: string } {
   const { zones, ic } = session.fleet();
   const gateways = [...zones.values()].flatMap((zone) => {
     const { view, row } = zone;
@@ -141,6 +146,12 @@ function resolveGateway(session: ChangeSession, name: string): { zone: LoadedZon
   const named = gateways.filter(({ chassis }) => chassis === name);
   const matches = named.length > 0 ? named : gateways.filter(({ hostname }) => hostname === name);
   const [match] = matches;
+  if (match === undefined && zones.has(name)) {
+    const command = shellQuote(["ovn-icctl", "az", isDrain ? "drain" : "undrain", name]);
+    throw new CommandError(
+      `"${name}" is a zone, not a gateway\nhint: for the whole zone, run ${command}; to find a gateway, run ovn-icctl gateway list`,
+    );
+  }
   if (match === undefined) {
     const closest = findClosestMatch(
       name,

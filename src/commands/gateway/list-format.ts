@@ -48,24 +48,25 @@ function formatVerdict(
 ): string {
   if (unavailable.some(({ zone }) => zone === null))
     return palette.warning("Status unknown: cannot read the IC databases.");
-  const total = formatCountedNoun(ports.length, "transit port");
+  const countPorts = (count: number) => formatCountedNoun(count, "transit port");
+  const total = countPorts(ports.length);
   const count = (wanted: ListedTransitPort["state"]) => ports.filter(({ state }) => state === wanted).length;
-  const [down, exposed] = [count("down"), count("no-failover")];
+  const [down, exposed, unknown] = [count("down"), count("no-failover"), count("unknown")];
   const unread = [...new Set(unavailable.flatMap(({ zone }) => zone ?? []))];
   const lines: string[] = [];
   const add = (style: (text: string) => string, text: string) => lines.push(style(wrapLine(text, palette)));
   if (down > 0) add(palette.failed, `${down} of ${total} ${down === 1 ? "is" : "are"} down.`);
-  if (exposed > 0) add(palette.warning, `${exposed} of ${total} would not survive the loss of a gateway.`);
+  if (exposed > 0)
+    add(palette.warning, `${countPorts(exposed)} ${exposed === 1 ? "has" : "have"} no failover.`);
   if (unread.length > 0)
     add(palette.warning, `Failover is unknown in ${formatTruncatedNames(unread)}: NB or SB was not read.`);
+  else if (unknown > 0) add(palette.warning, `Failover is unknown for ${countPorts(unknown)}.`);
   for (const { name, drain } of gateways)
-    if (drain === "reverted" || drain === "still-active")
+    if (drain !== "none" && drain !== "unknown" && drain !== "drained")
       add(palette.warning, `Gateway ${name} is ${DRAIN_STATE_TEXTS[drain]}.`);
   if (lines.length > 0) return lines.join("\n");
   if (ports.length === 0) return `${formatCountedNoun(gateways.length, "gateway")}, no transit ports.`;
-  return palette.healthy(
-    `${ports.length > 1 ? "All " : ""}${total} would survive the loss of any one gateway.`,
-  );
+  return palette.healthy(`${ports.length > 1 ? "All " : ""}${total} can fail over.`);
 }
 
 function formatGateway(
@@ -90,8 +91,8 @@ function formatGateway(
     ...ports
       .filter(({ active }) => active !== name)
       .map((port) => {
-        const text = port.state === "down" ? "DOWN" : `active on ${port.active}`;
-        return field("standby", `${formatPortName(port)}: ${text}`);
+        const text = port.state === "down" ? ": DOWN" : ` (active gateway: ${port.active})`;
+        return field("standby", formatPortName(port) + text);
       }),
   ].join("\n");
 }

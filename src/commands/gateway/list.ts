@@ -1,13 +1,16 @@
 import { Command } from "commander";
 import type { Severity } from "#core/diagnostics/severity";
+import { isControllerRunning } from "#core/state/controller-lock";
 import { describeUnreachable, isDatabaseDump } from "#core/state/database-dump";
+import type { FleetState } from "#core/state/fleet-state";
 import { listUnavailableDatabases } from "#core/state/fleet-state";
 import type { GatewayList } from "#core/status/gateways";
 import { GATEWAY_TABLES, listGateways } from "#core/status/gateways";
 import { toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
+import { resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
-import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
+import { addFleetOptions, buildFleetState, readDatabases } from "../shared/databases/read-fleet.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { writeEscaped } from "../shared/index.ts";
 import { collectNames, requireKnownNames } from "../shared/names.ts";
@@ -20,6 +23,7 @@ import {
   printJson,
   runSubcommand,
 } from "../shared/output.ts";
+import { toTimeoutMs } from "../shared/seconds.ts";
 import { formatGatewayList } from "./list-format.ts";
 
 interface GatewayListOptions extends FleetOptions {
@@ -41,7 +45,7 @@ export function gatewayListCommand(): Command {
 }
 
 async function runGatewayList(options: GatewayListOptions): Promise<number> {
-  const fleet = await readFleet(options, process.env, GATEWAY_TABLES);
+  const fleet = await readGatewayState(options);
   if (fleet.isAvailable("icSb")) requireKnownNames("zone", options.zone, fleet.zones.keys());
   const isSelected = (zone: string | null) => options.zone?.some((name) => name === zone) ?? true;
   const all = listGateways(fleet);
@@ -67,6 +71,20 @@ async function runGatewayList(options: GatewayListOptions): Promise<number> {
         : EXIT_STATUS.ok;
   const zones = fleet.dumps.zones.filter(({ name }) => name === null || isSelected(name));
   return reportUnreadableZones("gateway list", { zones }, status);
+}
+
+/** Reads the gateway tables and probes each zone's controller, which a partial dump does not do. */
+async function readGatewayState(options: FleetOptions): Promise<FleetState> {
+  const dumps = await readDatabases(options, process.env, GATEWAY_TABLES);
+  if (options.from !== undefined) return buildFleetState(dumps);
+  const endpoints = resolveFleetEndpoints(options, process.env);
+  const zones = dumps.zones.map(async (zone, i) => {
+    const sb = endpoints.zones[i]?.sb;
+    if (sb == null || !isDatabaseDump(zone.sb)) return zone;
+    const controllerRunning = await isControllerRunning({ ...sb, timeout: toTimeoutMs(options.timeout) });
+    return controllerRunning === null ? zone : { ...zone, sb: { ...zone.sb, controllerRunning } };
+  });
+  return buildFleetState({ ...dumps, zones: await Promise.all(zones) });
 }
 
 function findWorstSeverity({ gateways, ports }: GatewayList): Severity | null {

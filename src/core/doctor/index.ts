@@ -11,3 +11,4 @@ export type { DrainedGateway, GatewayDrainState } from "./shared/gateway-drains.
 export { listGatewayDrains } from "./shared/gateway-drains.ts";
 export { describeUnusableChassis, findActiveChassis } from "./shared/gateways.ts";
 export { listInterconnectionPorts } from "./shared/interconnection-ports.ts";
+export { findBoundChassis, listAttachedZones } from "./shared/port-bindings.ts";

@@ -31,7 +31,7 @@ export { duplicatePortName } from "./checks/ports/duplicate-port-name.ts";
 export { duplicateRouterPort } from "./checks/ports/duplicate-router-port.ts";
 export { duplicateTransitAddress } from "./checks/ports/duplicate-transit-address.ts";
 export { gatewayChassisUnusable } from "./checks/ports/gateway-chassis-unusable.ts";
-export { gatewayDrainReverted } from "./checks/ports/gateway-drain-reverted.ts";
+export { gatewayDrainIncomplete } from "./checks/ports/gateway-drain-incomplete.ts";
 export { portAddressMismatch } from "./checks/ports/port-address-mismatch.ts";
 export { portBindingMissing } from "./checks/ports/port-binding-missing.ts";
 export { portBindingOutdated } from "./checks/ports/port-binding-outdated.ts";

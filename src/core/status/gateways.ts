@@ -4,6 +4,8 @@ import type { GatewayDrainState } from "../doctor/index.ts";
 import {
   describeUnusableChassis,
   findActiveChassis,
+  findBoundChassis,
+  listAttachedZones,
   listGatewayDrains,
   listInterconnectionPorts,
 } from "../doctor/index.ts";
@@ -19,6 +21,7 @@ import { findGatewayMisconfiguration } from "../reconcilers/index.ts";
 import type { PortBinding } from "../schema/ic-sb.ts";
 import type { LogicalRouter, LogicalRouterPort } from "../schema/nb.ts";
 import type { FleetState, ZoneState } from "../state/fleet-state.ts";
+import { getControllerRunning } from "../state/fleet-state.ts";
 import type { TableSelection } from "../state/table-selection.ts";
 
 /** The tables that `listGateways` needs. */
@@ -82,7 +85,10 @@ type PortVerdict = Pick<ListedTransitPort, "state" | "text">;
 /** Lists the gateways and transit ports of all zones. Uses IC-SB for zones whose databases were not read. */
 export function listGateways(fleet: FleetState): GatewayList {
   const zones = [...fleet.zones.values()].map((zone) => {
-    const ports = [...listRouterTransitPorts(zone), ...listOtherTransitPorts(fleet, zone)];
+    const ports = [...listRouterTransitPorts(zone), ...listOtherTransitPorts(fleet, zone)].map((port) => ({
+      ...port,
+      ...judgeAttachedZones(fleet, zone, port),
+    }));
     ports.sort((a, b) => (a.name < b.name ? -1 : 1));
     return { gateways: listZoneGateways(fleet, zone, ports), ports };
   });
@@ -92,13 +98,42 @@ export function listGateways(fleet: FleetState): GatewayList {
   };
 }
 
+/**
+ * Checks whether the zones on a port's transit switch use the port's active gateway, and would follow a
+ * failover. Returns null if these zones do not change the state of the port.
+ */
+function judgeAttachedZones(
+  fleet: FleetState,
+  own: ZoneState,
+  { name, active, state }: ListedTransitPort,
+): PortVerdict | null {
+  const switchPort = own.view?.nbIndexes.switchPortByRouterPort.get(name)?.name ?? name;
+  const binding = fleet.ic.icSbIndexes.portByName.get(switchPort);
+  if (binding === undefined || state === "down") return null;
+  const zones = listAttachedZones(fleet, binding);
+  for (const { name: zone, view } of zones) {
+    const bound = zone === own.name || view === null ? undefined : findBoundChassis(view, switchPort);
+    if (bound !== undefined && bound !== active)
+      return { state: "down", text: `zone ${zone} still sends traffic to ${bound}` };
+  }
+  if (state !== "redundant") return null;
+  const stopped = zones.find((zone) => getControllerRunning(zone) === false);
+  if (stopped !== undefined)
+    return { state: "no-failover", text: `zone ${stopped.name} has no running controller` };
+  const unknown = zones.find((zone) => getControllerRunning(zone) === null);
+  return unknown === undefined
+    ? null
+    : { state: "unknown", text: `the controller of zone ${unknown.name} was not checked` };
+}
+
 function listZoneGateways(
-  { ic }: FleetState,
+  fleet: FleetState,
   { name: zone, row, view }: ZoneState,
   ports: readonly ListedTransitPort[],
 ): ListedGateway[] {
+  const { ic } = fleet;
   const registered = ic.icSbIndexes.gatewayByZone.find(row?._uuid ?? "");
-  const drained = view === null ? [] : listGatewayDrains(view);
+  const drained = view === null ? [] : listGatewayDrains(fleet, view);
   const names = new Set([
     ...[...registered, ...drained, ...(view === null ? [] : listGatewayChassis({ view }))].map(
       ({ name }) => name,
@@ -218,7 +253,7 @@ function predictFailover(view: ZoneView, port: LogicalRouterPort, active: string
     return { state: "no-failover", text: `${obstacle.chassis} ${obstacle.problem}` };
   return next === undefined
     ? { state: "no-failover", text: "no standby gateway" }
-    : { state: "redundant", text: `fails over to ${next.chassis}` };
+    : { state: "redundant", text: `can fail over to ${next.chassis}` };
 }
 
 /**

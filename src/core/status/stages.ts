@@ -35,7 +35,7 @@ const STAGE_BY_CHECK: Readonly<Record<string, StatusStage>> = {
   "transit-switch-missing": "databases",
   "zone-label-mismatch": "databases",
   "drain-reverted": "routes",
-  "gateway-drain-reverted": "gateways",
+  "gateway-drain-incomplete": "gateways",
 };
 
 const STAGE_BY_CODE = new Map<string, StatusStage>(

@@ -157,7 +157,7 @@ function deriveZoneStatus(
       state === "healthy" || code !== undefined ? [] : [{ state, text }],
     ),
   ]) ?? { state: "healthy", text: MODE_TEXTS[mode] ?? summary.map(({ text }) => text).join(", ") };
-  const drainedGateways = zone.view === null ? null : listGatewayDrains(zone.view);
+  const drainedGateways = zone.view === null ? null : listGatewayDrains(fleet, zone.view);
   return { zone: zone.name, ...health, mode, drainedGateways, steps, versions: detectVersions(zone) };
 }
 

@@ -70,6 +70,7 @@ test("draining two of three gateways moves the port in the other zone, and undra
   const refused = await run("gateway drain gwc --yes");
   expect(refused.stderr).toContain("port lr1-ts1 has no other gateway that is registered in IC-SB");
   expect(refused.status).toBe(1);
+  expect((await run("gateway drain az1")).stderr).toMatch(/"az1" is a zone.*\n.*ovn-icctl az drain az1/);
   const attached = await run("attach az1/lr1 ts1 --gateway gw1 --yes");
   expect(attached.stderr).toContain("port ts1-az1 would become active on drained gateway gw1");
   expect(attached.status).toBe(1);
@@ -142,11 +143,34 @@ test("a drain fails, also when it is repeated, until the port has moved in every
   };
   await stopClaiming();
   await expectPending("port lr1-ts1 is still active on drained gateway gw1");
+  expect((await run("doctor")).stdout.replace(/\s+/g, " ")).toContain("do not shut down gw1");
   await az2.close();
   await sbctl("az1", ...joinCtlCommands("lsp-unbind cr-lr1-ts1", "lsp-bind cr-lr1-ts1 gwb"));
   await expectPending("az2 has not bound port ts1-az1 to gwb");
   await sandbox.processes.get("az2/sb")?.stop();
   await expectPending("the port bindings in az2 are unknown");
+});
+
+test("a port does not move away from the gateway that a zone without a controller uses", async () => {
+  const { run, az1, az2, readPriorities } = await startDeployment(...assignGateways({ gw1: 20, gwb: 10 }));
+  const list = async () => (await run("gateway list --zone az1")).stdout.replace(/\s+/g, " ");
+  const expectRefusal = async (line: string, reason: string) =>
+    expect(await run(line)).toMatchObject({ stderr: expect.stringContaining(reason), status: 1 });
+  await az2.close();
+  expect(await list()).toContain("no failover (zone az2 has no running controller)");
+  for (const line of ["gateway drain gw1 --yes", "attach az1/lr1 ts1 --gateway gwb --dry-run"])
+    await expectRefusal(line, "zone az2 has no running controller and would keep sending traffic to gw1");
+  expect(await readPriorities("Gateway_Chassis")).toEqual({ gw1: 20, gwb: 10 });
+
+  await run("gateway drain gw1 --yes --force --timeout 1");
+  await expect
+    .poll(list, { timeout: WAIT_TIMEOUT_MS })
+    .toContain("DOWN (zone az2 still sends traffic to gw1)");
+  expect(await list()).toContain("Gateway gw1 is drained, but another zone still sends traffic to it.");
+  expect(await run("gateway undrain gw1 --yes")).toMatchObject({ status: 0 });
+
+  await az1.close();
+  await expectRefusal("gateway drain gw1 --dry-run", "zone az1 has no running controller, so other zones");
 });
 
 test("a killed drain is completed by a second run, and a priority that a platform resets is kept", async () => {

@@ -36,13 +36,13 @@ test("gateway list and status follow a port from unclaimed to redundant to drain
   );
   const live = await list("--fail-on=warning");
   expect(live.status).toBe(0);
-  expect(live.stdout).toMatch(/^1 transit port would survive the loss of any one gateway\.\n/);
+  expect(live.stdout).toMatch(/^1 transit port can fail over\.\n/);
   expect(live.stdout).toContain(`\
 gwb in zone az1
   host     host-gwb
   encap    geneve 192.0.2.2
   state    in service
-  active   lr1-ts1 on ts1: fails over to gwa
+  active   lr1-ts1 on ts1: can fail over to gwa
 `);
 
   const records = ["gwa", "gwb"].map((name) => `options:${formatGatewayDrainOption(name)}=true`);

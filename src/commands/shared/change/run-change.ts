@@ -18,6 +18,7 @@ import { toTimeoutMs } from "../seconds.ts";
 import { StepCommitter } from "./commit-steps.ts";
 import type { StepReport } from "./format.ts";
 import { describeStep, formatPlan, formatProblems, formatVerification } from "./format.ts";
+import { findGatewayMoveErrors } from "./gateway-moves.ts";
 import type { WriteOptions } from "./options.ts";
 import { computePlanDigest, readPlanDigest } from "./plan-file.ts";
 import type { ChangeSession } from "./session.ts";
@@ -166,13 +167,16 @@ class ChangeRun {
     for (const { database, zone } of request.edits)
       if (zone !== null) this.#session.openZone(database === "sb" ? "sb" : "nb", zone);
     const fleet = this.#session.fleet();
-    const plan = await planChange(fleet, request);
-    const steps = plan.steps.map((step) => {
+    const simulated = await planChange(fleet, request);
+    // Compute the digest first, because the replicas can change while the controllers are probed.
+    const digest = computePlanDigest(simulated, fleet);
+    const steps = simulated.steps.map((step) => {
       const report = describeStep(this.#session, step);
       this.#reports.set(step, report);
       return report;
     });
-    return { request, plan, steps, digest: computePlanDigest(plan, fleet) };
+    const errors = [...simulated.errors, ...(await findGatewayMoveErrors(this.#session, fleet, simulated))];
+    return { request, plan: { ...simulated, errors }, steps, digest };
   }
 
   async #show({ request, plan, steps }: PreparedPlan): Promise<void> {

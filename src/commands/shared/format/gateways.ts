@@ -8,4 +8,5 @@ export const DRAIN_STATE_TEXTS: Readonly<Record<GatewayDrainState, string>> = {
   drained: "drained",
   reverted: "drained, but another client reset its priorities",
   "still-active": "drained, but still active: no other gateway took over",
+  "still-used": "drained, but another zone still sends traffic to it",
 };

@@ -35,7 +35,7 @@ const NOT_APPLICABLE: readonly SilentCases[] = [
     reportedBy: "IC0209",
   },
   {
-    ids: ["IC0415#1", "IC0415#3", "IC0418#1"],
+    ids: ["IC0415#1", "IC0415#3"],
     platforms: ["incus"],
     reason: "northd ignores Gateway_Chassis rows on a port that has an HA chassis group",
   },

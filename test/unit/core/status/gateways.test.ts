@@ -51,6 +51,11 @@ const bind =
   (fixture) =>
     fixture.set("az1.sb", "Port_Binding", "cr-lr1-ts1", { chassis });
 
+const publish: Mutation = (fixture) => fixture.set("ic.sb", "Port_Binding", "ts1-az1", { gateway: "gw3" });
+
+const unbindInAz2: Mutation = (fixture) =>
+  fixture.set("az2.sb", "Port_Binding", "ts1-az1", { chassis: null });
+
 const pinRouter: Mutation = (fixture) =>
   fixture.set("az1.nb", "Logical_Router", "lr1", { options: { chassis: "gw1" } });
 
@@ -67,11 +72,11 @@ function buildFleet(...mutations: Mutation[]): FleetState {
 }
 
 test.each<[string, Mutation[], string]>([
-  ["a registered standby", [assign("gw1", "gw3")], "redundant: fails over to gw3"],
-  ["a standby with a higher priority", [assign("gw3", "gw1")], "redundant: fails over to gw3"],
-  ["an HA chassis group", [assign("gw1"), assignGroup], "redundant: fails over to gw3"],
-  ["a missing chassis before the standby", [assign("gw1", "gw9", "gw3")], "redundant: fails over to gw3"],
-  ["two standbys of equal priority", tieStandbys, "redundant: fails over to gw4"],
+  ["a registered standby", [assign("gw1", "gw3")], "redundant: can fail over to gw3"],
+  ["a standby with a higher priority", [assign("gw3", "gw1")], "redundant: can fail over to gw3"],
+  ["an HA chassis group", [assign("gw1"), assignGroup], "redundant: can fail over to gw3"],
+  ["a missing chassis before the standby", [assign("gw1", "gw9", "gw3")], "redundant: can fail over to gw3"],
+  ["two standbys of equal priority", tieStandbys, "redundant: can fail over to gw4"],
   ["one gateway", [assign("gw1")], "no-failover: no standby gateway"],
   ["a standby in another zone", [assign("gw1", "gw2")], "no-failover: gw2 belongs to another zone"],
   ["a drained standby", [assign("gw1", "gw3"), drain("gw3")], "no-failover: gw3 is drained"],
@@ -92,6 +97,11 @@ test.each<[string, Mutation[], string]>([
     [addChassis("gw4", "unregistered"), assign("gw4", "gw1"), bind("gw4")],
     "down: gw4 is not registered in IC-SB",
   ],
+  [
+    "an outdated binding in another zone",
+    [assign("gw1", "gw3"), bind("gw3"), publish],
+    "down: zone az2 still sends traffic to gw1",
+  ],
   ["a gateway router", [assign("gw1", "gw3"), pinRouter], "down: unreachable from other zones"],
 ])("reports the state of a port with %s", (_, mutations, expected) => {
   const [port] = listGateways(buildFleet(...mutations)).ports;
@@ -99,7 +109,9 @@ test.each<[string, Mutation[], string]>([
 });
 
 test.each<[string, string, Mutation[]]>([
-  ["drained", "a standby", [assign("gw3", "gw1"), bind("gw3")]],
+  ["drained", "a standby", [assign("gw3", "gw1"), bind("gw3"), publish, unbindInAz2]],
+  ["still-used", "the binding in IC-SB", [assign("gw3", "gw1"), bind("gw3"), unbindInAz2]],
+  ["still-used", "the binding in another zone", [assign("gw3", "gw1"), bind("gw3"), publish]],
   ["reverted", "the highest priority", [assign("gw1", "gw3"), bind("gw3")]],
   ["still-active", "the lowest priority and the binding", [assign("gw3", "gw1")]],
   ["still-active", "the only chassis", [assign("gw1")]],
@@ -155,13 +167,14 @@ gw1 in zone az1
   host     host1
   encap    geneve 10.255.0.1
   state    in service
-  active   lr1-ts1 on ts1: fails over to gw3
+  active   lr1-ts1 on ts1: failover unknown (the controller of zone az2 was not
+           checked)
 
 gw3 in zone az1
   host     unknown
   encap    geneve 10.255.1.3
   state    in service
-  standby  lr1-ts1 on ts1: active on gw1
+  standby  lr1-ts1 on ts1 (active gateway: gw1)
 
 gw2 in zone az2
   host     host2

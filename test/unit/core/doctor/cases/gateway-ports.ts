@@ -42,24 +42,32 @@ const addLoadBalancer = (release: string) => (fixture: FleetFixture) =>
     .add("az1.nb", "Load_Balancer", { name: "web", vips: { "203.0.113.80:80": "10.0.1.2:80" } })
     .set("az1.nb", "Logical_Router", "lr1", { load_balancer: ["web"] });
 
-const drainWithPriority = (priority: number) => (fixture: FleetFixture) =>
-  setZoneOptions({ "ovn-ic-drained-gateway-gw1": "true" })(fixture)
-    .add("az1.sb", "Encap", { _uuid: "gw3", type: "geneve", ip: "10.255.0.3", chassis_name: "gw3" })
-    .add("az1.sb", "Chassis", { name: "gw3", encaps: ["gw3"], other_config: { "is-interconn": "true" } })
-    .add("ic.sb", "Encap", { _uuid: "gw3", type: "geneve", ip: "10.255.0.3", gateway_name: "gw3" })
-    .add("ic.sb", "Gateway", { name: "gw3", availability_zone: "az1", encaps: ["gw3"] })
-    .add("az2.sb", "Encap", { _uuid: "gw3", type: "geneve", ip: "10.255.0.3", chassis_name: "gw3" })
-    .add("az2.sb", "Chassis", { name: "gw3", encaps: ["gw3"], other_config: { "is-remote": "true" } })
-    .add("az1.nb", "Gateway_Chassis", { name: "first", chassis_name: "gw1", priority })
-    .add("az1.nb", "Gateway_Chassis", { name: "second", chassis_name: "gw3", priority: 10 })
-    .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { gateway_chassis: ["first", "second"] });
+const drainWithPriority =
+  (priority: number, drained = "gw1") =>
+  (fixture: FleetFixture) =>
+    setZoneOptions({ [`ovn-ic-drained-gateway-${drained}`]: "true" })(fixture)
+      .add("az1.sb", "Encap", { _uuid: "gw3", type: "geneve", ip: "10.255.0.3", chassis_name: "gw3" })
+      .add("az1.sb", "Chassis", { name: "gw3", encaps: ["gw3"], other_config: { "is-interconn": "true" } })
+      .add("ic.sb", "Encap", { _uuid: "gw3", type: "geneve", ip: "10.255.0.3", gateway_name: "gw3" })
+      .add("ic.sb", "Gateway", { name: "gw3", availability_zone: "az1", encaps: ["gw3"] })
+      .add("az2.sb", "Encap", { _uuid: "gw3", type: "geneve", ip: "10.255.0.3", chassis_name: "gw3" })
+      .add("az2.sb", "Chassis", { name: "gw3", encaps: ["gw3"], other_config: { "is-remote": "true" } })
+      .add("az1.nb", "Gateway_Chassis", { name: "first", chassis_name: "gw1", priority })
+      .add("az1.nb", "Gateway_Chassis", { name: "second", chassis_name: "gw3", priority: 10 })
+      .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { gateway_chassis: ["first", "second"] });
 
 export const GATEWAY_PORT_CASES: readonly CheckCase[] = [
   [
     "IC0418",
     drainWithPriority(20),
     ["ic: ovn-icctl gateway drain gw1 ?", "ic: ovn-icctl gateway undrain gw1 ?"],
+    drainWithPriority(20, "gw3"),
+  ],
+  [
+    "IC0418",
     drainWithPriority(0),
+    ["ic: ovn-icctl gateway drain gw1 ?", "ic: ovn-icctl gateway undrain gw1 ?"],
+    drainWithPriority(20, "gw3"),
   ],
   [
     "IC0415",

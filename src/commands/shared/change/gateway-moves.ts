@@ -1,0 +1,41 @@
+// Validates gateway moves against the live controllers. The simulation assumes that every controller is running.
+
+import type { ChangePlan, ChangeProblem } from "#core/change/index";
+import { findBoundChassis, listAttachedZones } from "#core/doctor/index";
+import type { FleetState } from "#core/state/fleet-state";
+import type { ChangeSession } from "./session.ts";
+
+/**
+ * Reports the zones that would not follow a transit port to its new gateway, because their controllers are
+ * stopped. A zone that already has the new gateway is not reported, so a port can always be moved back.
+ */
+export async function findGatewayMoveErrors(
+  session: ChangeSession,
+  fleet: FleetState,
+  { outcome }: ChangePlan,
+): Promise<ChangeProblem[]> {
+  if (outcome === null) return [];
+  const texts = new Map<string, string>();
+  for (const { kind, name, location } of outcome.diff.added.values()) {
+    const binding = kind === "gateway" ? fleet.ic.icSbIndexes.portByName.get(name) : undefined;
+    if (binding === undefined) continue;
+    for (const { name: zone, row, view } of listAttachedZones(fleet, binding)) {
+      const isOwner = row?._uuid === binding.availability_zone;
+      const current = isOwner ? binding.gateway : view && findBoundChassis(view, name);
+      if (!current || current === location || outcome.retiredZones.includes(zone)) continue;
+      const subject = isOwner ? ", so other zones" : " and";
+      texts.set(
+        zone,
+        `zone ${zone} has no running controller${subject} would keep sending traffic to ${current}`,
+      );
+    }
+  }
+  const running = await Promise.all([...texts.keys()].map((zone) => session.isControllerRunning(zone)));
+  return [...texts]
+    .filter((_, i) => running[i] === false)
+    .map(([zone, text]) => ({
+      zone: null,
+      text,
+      hint: `start ovn-ic in ${zone}; if the zone relies on ovn-icctl sync, use --force and then run sync there`,
+    }));
+}
