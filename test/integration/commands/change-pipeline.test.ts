@@ -168,7 +168,7 @@ test.each([
   ["az1", "az1: gateway gw3 of port ts1-az1 has not been published in IC-SB"],
   ["az2", "az2: port ts1-az1 is still bound to its old gateway gw1"],
 ] as const)(
-  "moving a gateway while the controller of %s is stopped gives exit status 4",
+  "a forced gateway move while the controller of %s is stopped gives exit status 4",
   async (zone, text) => {
     const deployment = await startDeployment();
     const { run, nbctl, sbctl, settled } = deployment;
@@ -177,7 +177,7 @@ test.each([
     await settled();
     await deployment[zone].close();
     const old = (await nbctl("az1", "get", "Logical_Router_Port", "lr1-ts1", "gateway_chassis")).trim();
-    const result = run("attach az1/lr1 ts1 --gateway=gw3 --yes");
+    const result = run("attach az1/lr1 ts1 --gateway=gw3 --yes --force");
     await Promise.race([
       result,
       nbctl("az1", "wait-until", "Logical_Router_Port", "lr1-ts1", `gateway_chassis!=${old}`),
