@@ -78,6 +78,7 @@ export { findRoutersByName, getNeutronPortName, getNeutronRouterName, isNeutronR
 export type { ReasonCode } from "./reason-codes.ts";
 export { REASON_CODES } from "./reason-codes.ts";
 export type { ZoneOwnedRow } from "./reassigned-rows.ts";
+export { AGGREGATE_KEY, AGGREGATE_OPTION, isAggregateRoute } from "./route-aggregates.ts";
 export {
   DYNAMIC_ROUTES_BY_NETWORK,
   findIcRoutesForRouter,
@@ -133,7 +134,6 @@ export {
   listTransitPorts,
   resolveTransitPort,
 } from "./transit-ports.ts";
-
 export {
   describeController,
   detectController,
