@@ -113,6 +113,14 @@ export class CountedIndex<R> {
     return found;
   }
 
+  /** Yields the same rows as `find`, but counts only the rows that the caller consumes. */
+  *iterate(...values: readonly IndexKey[]): Generator<R, void, void> {
+    for (const row of this.#index.find(...values)) {
+      this.#reads.rows++;
+      yield row;
+    }
+  }
+
   /**
    * Checks whether any row has the given values in the indexed columns. The call does not increment the
    * counter of rows read.

@@ -78,7 +78,15 @@ export { findRoutersByName, getNeutronPortName, getNeutronRouterName, isNeutronR
 export type { ReasonCode } from "./reason-codes.ts";
 export { REASON_CODES } from "./reason-codes.ts";
 export type { ZoneOwnedRow } from "./reassigned-rows.ts";
-export { AGGREGATE_KEY, AGGREGATE_OPTION, isAggregateRoute } from "./route-aggregates.ts";
+export type { Aggregate } from "./route-aggregates.ts";
+export {
+  AGGREGATE_KEY,
+  AGGREGATE_OPTION,
+  findCoveringAggregate,
+  getPortAggregates,
+  isAggregateRoute,
+  parseAggregates,
+} from "./route-aggregates.ts";
 export {
   DYNAMIC_ROUTES_BY_NETWORK,
   findIcRoutesForRouter,

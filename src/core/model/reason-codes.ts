@@ -74,6 +74,9 @@ export const REASON_CODES = {
   "no-ipv4-address-on-port": "The router's transit port has no IPv4 address to use as the next hop.",
   "no-ipv6-address-on-port": "The router's transit port has no IPv6 address to use as the next hop.",
   "duplicate-route": "The router advertises another route to the same prefix instead.",
+  aggregated: "The router advertises an aggregate that covers the prefix instead.",
+  "no-contributor": "The aggregate covers no connected or static route that passes the filters.",
+  "invalid-aggregate": "An entry of ic-route-aggregate is invalid and is ignored.",
   "schema-too-old": "The IC-SB schema does not support this route origin.",
 
   // Route learning

@@ -1,4 +1,11 @@
 /** Route aggregation, an extension to OVN. See ROUTE AGGREGATION in ovn-ic(8). */
+import type { Prefix } from "../net/prefix.ts";
+import { clearHostBits, formatPrefix, isDefaultRoute, isSameAddress, parsePrefix } from "../net/prefix.ts";
+import { findContainingPrefix, findOutermostPrefixes } from "../net/prefix-list.ts";
+import type { DecidingRow } from "./diagnostic.ts";
+import { routerPortRef, routerRef } from "./diagnostic.ts";
+import { memoizeByRow } from "./memoize.ts";
+import type { TransitPort } from "./transit-ports.ts";
 
 /** The option of a router or transit router port that lists its aggregates, as comma-separated CIDRs. */
 export const AGGREGATE_OPTION = "ic-route-aggregate";
@@ -10,3 +17,82 @@ export const AGGREGATE_KEY = "ic-aggregate";
 export function isAggregateRoute(route: { readonly external_ids: ReadonlyMap<string, string> }): boolean {
   return route.external_ids.has(AGGREGATE_KEY);
 }
+
+/** An entry of `ic-route-aggregate` that is ignored. */
+export interface InvalidAggregate {
+  readonly entry: string;
+  /** Why the entry is invalid, such as "host bits are set; did you mean 10.0.0.0/16?". */
+  readonly problem: string;
+}
+
+/** Parses a value of `ic-route-aggregate`. White space around an entry and empty entries are ignored. */
+export function parseAggregates(value: string): { prefixes: Prefix[]; invalid: InvalidAggregate[] } {
+  const prefixes: Prefix[] = [];
+  const invalid: InvalidAggregate[] = [];
+  for (const entry of value.split(",").map((part) => part.trim())) {
+    if (entry === "") continue;
+    const prefix = entry.includes("/") ? parsePrefix(entry) : null;
+    if (prefix === null) invalid.push({ entry, problem: "expected a CIDR, e.g. 10.0.0.0/16" });
+    else if (isDefaultRoute(prefix))
+      invalid.push({ entry, problem: "a default route cannot be an aggregate" });
+    else if (isSameAddress(prefix, clearHostBits(prefix))) prefixes.push(prefix);
+    else {
+      // The mistake may be in the length. Clearing the host bits could then discard traffic to other networks.
+      const problem = `host bits are set; did you mean ${formatPrefix(clearHostBits(prefix))}?`;
+      invalid.push({ entry, problem });
+    }
+  }
+  return { prefixes, invalid };
+}
+
+/** An aggregate that is in effect on a transit port. */
+export interface Aggregate extends Prefix {
+  /** The prefix in canonical form. */
+  readonly text: string;
+  /** The row and option that list the aggregate. The port is preferred if the router lists it too. */
+  readonly decidedBy: DecidingRow;
+}
+
+/** The combined `ic-route-aggregate` options of a transit port and its router. */
+export interface PortAggregates {
+  /** The aggregates that no other aggregate contains, sorted by address. */
+  readonly aggregates: readonly Aggregate[];
+  readonly invalid: readonly (InvalidAggregate & { readonly decidedBy: DecidingRow })[];
+}
+
+type RouterAndPort = Pick<TransitPort, "router" | "routerPort">;
+
+const NO_AGGREGATES: PortAggregates = { aggregates: [], invalid: [] };
+
+/** Returns the aggregates that are configured for a transit port, whether or not they have contributors. */
+export function getPortAggregates(port: RouterAndPort): PortAggregates {
+  const isSet = port.router.options.has(AGGREGATE_OPTION) || port.routerPort.options.has(AGGREGATE_OPTION);
+  return isSet ? combineOptions(port) : NO_AGGREGATES;
+}
+
+/** Returns the port's aggregate that equals or contains a prefix. */
+export function findCoveringAggregate(port: RouterAndPort, prefix: Prefix): Aggregate | undefined {
+  return findContainingPrefix(getPortAggregates(port).aggregates, prefix);
+}
+
+const parseOption = memoizeByRow((options: ReadonlyMap<string, string>) => {
+  const value = options.get(AGGREGATE_OPTION) ?? "";
+  const { prefixes, invalid } = parseAggregates(value);
+  return { value, prefixes, invalid, texts: new Set(prefixes.map(formatPrefix)) };
+});
+
+const combineOptions = memoizeByRow(({ router, routerPort }: RouterAndPort): PortAggregates => {
+  const [ofPort, ofRouter] = [parseOption(routerPort.options), parseOption(router.options)];
+  const portOption = { ...routerPortRef(routerPort), option: AGGREGATE_OPTION, value: ofPort.value };
+  const routerOption = { ...routerRef(router), option: AGGREGATE_OPTION, value: ofRouter.value };
+  return {
+    aggregates: findOutermostPrefixes([...ofPort.prefixes, ...ofRouter.prefixes]).map((prefix) => {
+      const text = formatPrefix(prefix);
+      return { ...prefix, text, decidedBy: ofPort.texts.has(text) ? portOption : routerOption };
+    }),
+    invalid: [
+      ...ofPort.invalid.map((entry) => ({ ...entry, decidedBy: portOption })),
+      ...ofRouter.invalid.map((entry) => ({ ...entry, decidedBy: routerOption })),
+    ],
+  };
+});

@@ -41,7 +41,8 @@ export function parsePrefixList(text: string | undefined): PrefixList {
   };
 }
 
-function findOutermostPrefixes(prefixes: readonly Prefix[]): Prefix[] {
+/** Returns the networks that no other prefix contains, sorted by address and without duplicates. */
+export function findOutermostPrefixes(prefixes: readonly Prefix[]): Prefix[] {
   const outermost: Prefix[] = [];
   for (const network of prefixes
     .map(clearHostBits)
@@ -57,12 +58,20 @@ function findOutermostPrefixes(prefixes: readonly Prefix[]): Prefix[] {
  * entry.
  */
 export function prefixListMatches({ outermost }: PrefixList, prefix: Prefix): boolean {
+  return findContainingPrefix(outermost, prefix) !== undefined;
+}
+
+/** Searches a result of `findOutermostPrefixes` for the network that equals or contains `prefix`. */
+export function findContainingPrefix<P extends Prefix>(
+  outermost: readonly P[],
+  prefix: Prefix,
+): P | undefined {
   for (let low = 0, high = outermost.length; low < high; ) {
     const middle = (low + high) >>> 1;
     const network = outermost[middle];
     if (network === undefined || compareAddresses(prefix, network) < 0) high = middle;
-    else if (prefixContains(network, prefix)) return true;
+    else if (prefixContains(network, prefix)) return network;
     else low = middle + 1;
   }
-  return false;
+  return undefined;
 }

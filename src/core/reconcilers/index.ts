@@ -15,6 +15,7 @@ export {
 export { findGatewayMisconfiguration } from "./ports/port-misconfiguration.ts";
 export { CONTROLLER_RULES, RECONCILERS, SIMULATION_RULES } from "./registry.ts";
 export { listAdvertisablePrefixes } from "./routes/advertised-routes.ts";
+export { listContributors } from "./routes/route-candidates.ts";
 export type { EvaluatedCandidate } from "./routes/route-evaluation.ts";
 export { evaluateCandidates, evaluateOffers } from "./routes/route-evaluation.ts";
 export { ROUTE_QUOTA } from "./routes/route-guards.ts";

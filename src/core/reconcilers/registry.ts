@@ -10,6 +10,7 @@ import { portBindingReconciler } from "./ports/port-bindings.ts";
 import { transitRouterPortReconciler } from "./ports/transit-router-ports.ts";
 import { transitSwitchPortReconciler } from "./ports/transit-switch-ports.ts";
 import { advertisedRouteReconciler } from "./routes/advertised-routes.ts";
+import { discardRouteReconciler } from "./routes/discard-routes.ts";
 import { learnedRouteReconciler } from "./routes/learned-routes.ts";
 import { sequenceNumberReconciler } from "./sequence-numbers/sequence-numbers.ts";
 import { serviceMonitorReconciler } from "./service-monitors/service-monitors.ts";
@@ -34,10 +35,10 @@ export const RECONCILERS: readonly Reconciler[] = [
 
 /**
  * This controller's reconcilers and monitor conditions. The reconcilers implement the behavior of OVN's
- * ovn-ic and also record the UUIDs of the IC databases.
+ * ovn-ic, install the discard routes of aggregates, and record the UUIDs of the IC databases.
  */
 export const CONTROLLER_RULES: ControllerRules = {
-  reconcilers: [...RECONCILERS, icNbUuidReconciler, icSbUuidReconciler],
+  reconcilers: [...RECONCILERS, discardRouteReconciler, icNbUuidReconciler, icSbUuidReconciler],
   conditions: [...new Set(RECONCILERS.flatMap(({ conditions = [] }) => conditions))],
   failover: { moves: gatewayMoveReconciler, gateways: newGatewayReconciler },
 };

@@ -1,15 +1,17 @@
 /**
  * Advertises the routes of attached routers in IC-SB. A router is attached if it has a port on a transit
- * switch. Routes come from static routes, connected networks, VIPs and dynamic routes. A work key consists of
- * a transit switch and a canonical prefix, and covers every router that has that prefix.
+ * switch. Routes come from static routes, connected networks, VIPs, dynamic routes and aggregates. A work key
+ * consists of a transit switch and a canonical prefix, and covers every router that has that prefix.
  */
 import type { Uuid } from "ovsdb-client-ts";
 import type { ChangeBatchContext, RowChange, ZoneView } from "#core/model/index";
 import {
+  AGGREGATE_OPTION,
   affectsRoutes,
   diffVips,
   findChangedLoadBalancers,
   findContendedTransitSwitch,
+  findCoveringAggregate,
   findIcRoutesOnSwitch,
   findLoadBalancersOfChangedGroups,
   findLocalRouterIds,
@@ -21,7 +23,9 @@ import {
   findRoutersByLoadBalancer,
   findRoutersByStaticRoute,
   findRoutesAffectedByDatapath,
+  getPortAggregates,
   hasRegisteredPeer,
+  isAggregateRoute,
   isColumnChanged,
   isLearnedRoute,
   isOptionChanged,
@@ -33,6 +37,7 @@ import {
   listAttachedTransitSwitches,
   listDynamicRoutes,
   listLoadBalancers,
+  listTransitPorts,
   memoizePerPass,
   networkKey,
   oldAndNewRows,
@@ -65,7 +70,7 @@ import {
 } from "./advertising-rules.ts";
 import { keysForChangedOptions } from "./option-changes.ts";
 import { buildAdvertisement, getIcRouteKey, listRouteCandidates } from "./route-candidates.ts";
-import { getRouteIndexes, ROUTE_CONDITIONS } from "./tables.ts";
+import { getRouteIndexes, ROUTE_CONDITIONS, usesAggregation } from "./tables.ts";
 
 /** The name of each kind of route source, as shown in the warning about duplicate routes. */
 const SOURCE_NAMES: Readonly<Record<RouteSourceKind, string>> = {
@@ -73,6 +78,7 @@ const SOURCE_NAMES: Readonly<Record<RouteSourceKind, string>> = {
   connected: "NB lrp",
   loadbalancer: "NB loadbalancer",
   dynamic: "NB lr",
+  aggregate: "NB lrp",
 };
 
 export const advertisedRouteReconciler: Reconciler = {
@@ -228,6 +234,8 @@ function describeWithdrawal(
     ofRouter.find(({ port }) => prefix !== null && selectNexthop(port, prefix) === route.nexthop) ??
     ofRouter[0];
   if (candidate === undefined) {
+    if (isAggregateRoute(route))
+      return `${name} is no longer an aggregate in options:${AGGREGATE_OPTION} of an attached router or port`;
     const table = route.route_table === "" ? "" : ` in route table ${route.route_table}`;
     return `the source of ${name}${table} was deleted, is now a transit port, or belongs to a detached router`;
   }
@@ -271,7 +279,8 @@ export function* listAdvertisablePrefixes(
 ): Generator<string, void, void> {
   for (const uuid of router.static_routes) {
     const route = view.nb.Logical_Router_Static_Route.get(uuid);
-    if (route !== undefined && !isLearnedRoute(route)) yield prefixKey(route.ip_prefix);
+    if (route !== undefined && !isLearnedRoute(route) && !isAggregateRoute(route))
+      yield prefixKey(route.ip_prefix);
   }
   yield* listNonStaticPrefixes(view, router);
 }
@@ -279,19 +288,35 @@ export function* listAdvertisablePrefixes(
 function* listNonStaticPrefixes(view: ZoneView, router: LogicalRouter): Generator<string, void, void> {
   for (const uuid of router.ports) {
     const port = view.nb.Logical_Router_Port.get(uuid);
+    if (port === undefined) continue;
     // Skip the networks of transit ports, because they are never advertised. This avoids hundreds of work
     // items per transit switch.
-    if (port !== undefined && !isTransitPort(view, router, port)) yield* port.networks.map(prefixKey);
+    if (!isTransitPort(view, router, port)) yield* port.networks.map(prefixKey);
+    else for (const { text } of getPortAggregates({ router, routerPort: port }).aggregates) yield text;
   }
   for (const loadBalancer of listLoadBalancers(view, router)) yield* listVipPrefixes(loadBalancer);
   for (const route of listDynamicRoutes(view, router)) yield prefixKey(route.ip_prefix);
 }
 
+/** Returns the work keys of a router's prefixes, and of the aggregates that cover them. */
 function keysForPrefixes(view: ZoneView, router: Uuid, prefixes: Iterable<string>): string[] {
   const names = listAttachedTransitSwitches(view, router);
   if (names.length === 0) return [];
   const list = [...prefixes];
-  return names.flatMap((name) => list.map((prefix) => joinKey(name, prefix)));
+  const keys = names.flatMap((name) => list.map((prefix) => joinKey(name, prefix)));
+  return usesAggregation(view) ? keys.concat(keysForCoveringAggregates(view, router, list)) : keys;
+}
+
+function keysForCoveringAggregates(view: ZoneView, uuid: Uuid, texts: readonly string[]): string[] {
+  const router = view.nb.Logical_Router.get(uuid);
+  if (router === undefined) return [];
+  const prefixes = texts.flatMap((text) => parsePrefix(text) ?? []);
+  return listAttachedTransitSwitches(view, uuid)
+    .flatMap((name) => listTransitPorts(view, router, name))
+    .flatMap((port) => {
+      const aggregates = new Set(prefixes.flatMap((prefix) => findCoveringAggregate(port, prefix) ?? []));
+      return [...aggregates].map(({ text }) => joinKey(port.transitSwitch, text));
+    });
 }
 
 /**
@@ -354,7 +379,8 @@ function keysForPeerNetworks(view: ZoneView, switchPorts: readonly LogicalSwitch
     // router may be attached to hundreds of transit switches.
     return prefixes
       .flatMap((prefix) => view.icSbIndexes.routeByNetwork.find(networkKey(prefix)))
-      .flatMap((route) => (route.availability_zone === view.zone ? [keyForIcRoute(route)] : []));
+      .flatMap((route) => (route.availability_zone === view.zone ? [keyForIcRoute(route)] : []))
+      .concat(usesAggregation(view) ? keysForCoveringAggregates(view, router._uuid, prefixes) : []);
   });
 }
 
@@ -442,12 +468,12 @@ function buildDesiredRoutes(
     const key = getIcRouteKey(candidate, nexthop);
     const winner = winners.get(key);
     if (winner === undefined) winners.set(key, { candidate, nexthop });
-    else warnDuplicate(plan, candidate, winner.candidate, text);
+    else if (candidate.kind !== "aggregate") warnDuplicate(plan, candidate, winner.candidate, text);
   }
   return [...winners].map(([key, { candidate, nexthop }]) => ({
     keys: [key],
     ...buildAdvertisement(view, candidate, text, nexthop),
-    why: `advertised-routes: ${candidate.source.table} ${candidate.source.name} of router ${candidate.port.router.name}`,
+    why: `advertised-routes: ${candidate.kind === "aggregate" ? "aggregate on " : ""}${candidate.source.table} ${candidate.source.name} of router ${candidate.port.router.name}`,
   }));
 }
 

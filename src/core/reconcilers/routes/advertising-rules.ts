@@ -1,18 +1,27 @@
 /** The rules that decide whether a route is advertised on a transit switch. */
-import type { RowRef, TransitPort, ZoneView } from "#core/model/index";
-import { isTrue, memoizeByRow, routerPortRef, routerRef, zoneOptionRef } from "#core/model/index";
+import type { Aggregate, RowRef, TransitPort, ZoneView } from "#core/model/index";
+import {
+  findCoveringAggregate,
+  getPortAggregates,
+  isTrue,
+  memoizeByRow,
+  routerPortRef,
+  routerRef,
+  zoneOptionRef,
+} from "#core/model/index";
 import { parsePortAddresses } from "#core/net/port-addresses";
 import type { Prefix } from "#core/net/prefix";
 import { formatAddress, isLinkLocalNexthop, parseNexthop, parsePrefix } from "#core/net/prefix";
 import type { Plan } from "#core/reconcile/index";
 import type { LogicalRouterStaticRoute } from "#core/schema/nb";
 import type { Rejection, WarningSink } from "../shared/rejection.ts";
+import { MAX_REPORTED_ENTRIES } from "../shared/rejection.ts";
 import type { RejectionRule } from "../shared/rules.ts";
 import { findFirstRejection } from "../shared/rules.ts";
 import type { PrefixRuleContext } from "./route-filters.ts";
 import { createPrefixRules } from "./route-filters.ts";
 
-export type RouteSourceKind = "static" | "connected" | "loadbalancer" | "dynamic";
+export type RouteSourceKind = "static" | "connected" | "loadbalancer" | "dynamic" | "aggregate";
 
 /**
  * A route that could be advertised. If several candidates map to the same IC-SB row, the order of
@@ -27,6 +36,15 @@ export interface RouteCandidate {
   readonly override: boolean;
   /** The NB static route that would be advertised. Undefined if the source is not a static route. */
   readonly route?: LogicalRouterStaticRoute;
+  /** The aggregate that would be advertised. Undefined for the other kinds. */
+  readonly aggregate?: AggregateState;
+}
+
+/** An aggregate, with the routes that decide whether it is advertised in one route table. */
+interface AggregateState extends Aggregate {
+  readonly hasContributor: boolean;
+  /** The source of an advertised route to the same network, which makes the aggregate unnecessary. */
+  readonly equalRoute: RowRef | undefined;
 }
 
 /** The input of the advertising rules. */
@@ -68,15 +86,66 @@ const LOAD_BALANCER_RULES: readonly RejectionRule<AdvertiseContext>[] = [
   },
 ];
 
+const SUPPRESSION_RULE: RejectionRule<AdvertiseContext> = { name: "aggregate", check: checkNotAggregated };
+
+/**
+ * The rules for an aggregate. The filters apply to its contributors instead. An aggregate with a contributor
+ * must not be rejected unless another route covers the same network, because the contributor is suppressed.
+ */
+const AGGREGATE_RULES: readonly RejectionRule<AdvertiseContext>[] = [
+  { name: "advertising-enabled", check: ({ view }) => checkAdvertisingEnabled(view) },
+  { name: "port-address", check: checkPortHasAddress },
+  {
+    name: "contributor",
+    check: ({ candidate: { aggregate } }) =>
+      aggregate?.hasContributor === false
+        ? { reason: "no-contributor", decidedBy: aggregate.decidedBy }
+        : null,
+  },
+  {
+    name: "equal-route",
+    check: ({ candidate: { aggregate } }) =>
+      aggregate?.equalRoute === undefined
+        ? null
+        : { reason: "duplicate-route", decidedBy: aggregate.equalRoute },
+  },
+];
+
 /** The advertising rules for each kind of route source, in evaluation order. */
 export const ADVERTISING_RULES: Readonly<
   Record<RouteSourceKind, readonly RejectionRule<AdvertiseContext>[]>
 > = {
-  static: [...STATIC_RULES, ...COMMON_RULES],
-  connected: COMMON_RULES,
+  static: [...STATIC_RULES, ...COMMON_RULES, SUPPRESSION_RULE],
+  connected: [...COMMON_RULES, SUPPRESSION_RULE],
   loadbalancer: [...LOAD_BALANCER_RULES, ...COMMON_RULES],
   dynamic: COMMON_RULES,
+  aggregate: AGGREGATE_RULES,
 };
+
+/** Checks whether a route would be advertised if the port had no aggregates. */
+export function passesFilters(context: AdvertiseContext): boolean {
+  const rules = ADVERTISING_RULES[context.candidate.kind];
+  return rules.every((rule) => rule === SUPPRESSION_RULE || rule.check(context) === null);
+}
+
+function checkNotAggregated({ plan, port, prefix }: AdvertiseContext): Rejection | null {
+  for (const { entry, problem, decidedBy } of getPortAggregates(port).invalid.slice(
+    0,
+    MAX_REPORTED_ENTRIES,
+  )) {
+    const { option, value: _, ...subject } = decidedBy;
+    plan.warn({
+      reason: "invalid-aggregate",
+      text: `${subject.table} ${subject.name}: option ${option}: ignoring "${entry}": ${problem}`,
+      subject,
+      decidedBy: { ...decidedBy, value: entry },
+    });
+  }
+  if (prefix === null) return null;
+  const aggregate = findCoveringAggregate(port, prefix);
+  if (aggregate === undefined || aggregate.length === prefix.length) return null;
+  return { reason: "aggregated", decidedBy: aggregate.decidedBy };
+}
 
 /** Checks whether a route satisfies all advertising rules. A rejection is reported to `plan.explain`. */
 export function isAdvertisable(plan: Plan, context: AdvertiseContext): boolean {

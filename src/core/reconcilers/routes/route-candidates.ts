@@ -1,9 +1,14 @@
 /** Finds the routes that routers could advertise, together with the source row of each route. */
 import { compareAtoms } from "ovsdb-client-ts";
-import type { RowRef, TransitPort, ZoneView } from "#core/model/index";
+import type { Aggregate, RowRef, TransitPort, ZoneView } from "#core/model/index";
 import {
+  AGGREGATE_KEY,
   DYNAMIC_ROUTES_BY_NETWORK,
+  defineIndexes,
   findIcRoutesOnSwitch,
+  getPortAggregates,
+  groupByKeys,
+  isAggregateRoute,
   isTransitPort,
   isTrue,
   joinKey,
@@ -18,6 +23,7 @@ import {
   routerPortRef,
   routerRef,
 } from "#core/model/index";
+import { parsePrefix } from "#core/net/prefix";
 import type {
   LoadBalancer,
   LogicalRouter,
@@ -25,13 +31,18 @@ import type {
   LogicalRouterStaticRoute,
 } from "#core/schema/nb";
 import type { LearnedRoute } from "#core/schema/sb";
+import { DISCARD_WARNINGS } from "../shared/rejection.ts";
 import type { RouteCandidate, RouteSourceKind } from "./advertising-rules.ts";
+import { passesFilters } from "./advertising-rules.ts";
+import { listCoveredPrefixes } from "./covered-prefixes.ts";
+import { usesAggregation } from "./tables.ts";
 
 const SOURCE_PRIORITY: Readonly<Record<RouteSourceKind, number>> = {
   static: 0,
   connected: 1,
   loadbalancer: 2,
   dynamic: 3,
+  aggregate: 4,
 };
 
 const getAttachedRouterSet = memoizePerPass(
@@ -45,8 +56,10 @@ export function listRouteCandidates(view: ZoneView, transitSwitch: string, text:
   const found: RouteCandidate[][] = [];
   const routers = getAttachedRouterSet(view, transitSwitch);
   const getPorts = (router: LogicalRouter) => listTransitPorts(view, router, transitSwitch);
-  for (const { router, row } of OWN_ROUTES_BY_PREFIX.findForRouters(view, routers, text))
+  for (const { router, row } of OWN_ROUTES_BY_PREFIX.findForRouters(view, routers, text)) {
+    if (isAggregateRoute(row)) continue;
     for (const port of getPorts(router)) found.push([createStaticCandidate(view, row, port)]);
+  }
   for (const { router, row } of PORTS_BY_PREFIX.findForRouters(view, routers, text)) {
     if (isTransitPort(view, router, row)) continue;
     for (const port of getPorts(router)) found.push(createConnectedCandidates(view, row, port));
@@ -57,6 +70,9 @@ export function listRouteCandidates(view: ZoneView, transitSwitch: string, text:
     if (prefixKey(row.ip_prefix) !== text) continue;
     for (const port of getPorts(router)) found.push(createDynamicCandidates(view, row, port));
   }
+  if (usesAggregation(view))
+    for (const { port, aggregate } of groupAggregatesByPrefix(view, transitSwitch).get(text) ?? [])
+      found.push(createAggregateCandidates(view, aggregate, port));
   // Load balancers with the same VIP produce the same route. OVN's ovn-ic may have recorded any one of them
   // in the IC-SB row. Prefer the recorded load balancer, so that the row is not rewritten when this
   // controller replaces ovn-ic.
@@ -101,6 +117,7 @@ export function buildAdvertisement(view: ZoneView, candidate: RouteCandidate, te
         "nb-id": source.uuid,
         "lr-id": port.router._uuid,
         "ic-route-tag": port.routerPort.options.get("ic-route-tag") ?? null,
+        [AGGREGATE_KEY]: candidate.kind === "aggregate" ? "true" : null,
       },
     },
   };
@@ -198,4 +215,92 @@ function createDynamicCandidates(view: ZoneView, route: LearnedRoute, port: Tran
     override: false,
   };
   return [main, ...copyToPortRouteTable(view, main)];
+}
+
+const groupAggregatesByPrefix = memoizePerPass((view: ZoneView, transitSwitch: string) => {
+  const all = listAttachedRouters(view, transitSwitch)
+    .flatMap((uuid) => view.nb.Logical_Router.get(uuid) ?? [])
+    .flatMap((router) => listTransitPorts(view, router, transitSwitch))
+    .flatMap((port) => getPortAggregates(port).aggregates.map((aggregate) => ({ port, aggregate })));
+  return groupByKeys(all, ({ aggregate }) => [aggregate.text]);
+});
+
+/**
+ * Creates the candidates for an aggregate, one for each route table in which the port can advertise routes.
+ * The source is the transit port, so that the IC-SB row does not depend on any particular contributor.
+ */
+function createAggregateCandidates(
+  view: ZoneView,
+  aggregate: Aggregate,
+  port: TransitPort,
+): RouteCandidate[] {
+  const tables = new Set(["", port.routerPort.options.get("route_table") ?? ""]);
+  return [...tables].map((routeTable) => {
+    const findRoute = (prefixes: Iterable<string>) => {
+      for (const route of listPassingRoutes(view, port, prefixes))
+        if (route.candidate.routeTable === routeTable) return route;
+      return undefined;
+    };
+    const cache = getLastContributors(view);
+    const key = joinKey(port.routerPort._uuid, routeTable, aggregate.text);
+    const last = cache.get(key);
+    const contributor =
+      findRoute(last === undefined ? [] : [last]) ??
+      findRoute(listCoveredPrefixes(view, aggregate, "more-specific"));
+    if (cache.size >= MAX_CACHED_CONTRIBUTORS) cache.clear();
+    if (contributor !== undefined) cache.set(key, contributor.text);
+    const equalRoute = findRoute(listCoveredPrefixes(view, aggregate, "equal"))?.candidate.source;
+    return {
+      kind: "aggregate",
+      origin: "static",
+      port,
+      source: routerPortRef(port.routerPort),
+      routeTable,
+      override: false,
+      aggregate: { ...aggregate, hasContributor: contributor !== undefined, equalRoute },
+    };
+  });
+}
+
+/**
+ * The prefix of the contributor that was last found for each aggregate. Checking that prefix first avoids
+ * reading the filtered routes again. An outdated entry is harmless, because every entry is checked before use.
+ */
+const getLastContributors = defineIndexes(() => new Map<string, string>());
+
+/** The size at which the cache of contributors is cleared, which drops the entries of removed aggregates. */
+const MAX_CACHED_CONTRIBUTORS = 100_000;
+
+/** A connected or static route that passes the filters of a transit port. */
+export interface Contributor {
+  /** The prefix in canonical form. A connected network keeps its host bits. */
+  readonly text: string;
+  readonly candidate: RouteCandidate;
+}
+
+/** Returns the routes that an aggregate suppresses on a port, in all route tables. */
+export function listContributors(view: ZoneView, port: TransitPort, aggregate: Aggregate): Contributor[] {
+  return [...listPassingRoutes(view, port, new Set(listCoveredPrefixes(view, aggregate, "more-specific")))];
+}
+
+function* listPassingRoutes(
+  view: ZoneView,
+  port: TransitPort,
+  prefixes: Iterable<string>,
+): Generator<Contributor, void, void> {
+  const { router } = port;
+  for (const text of prefixes) {
+    const candidates = [
+      ...OWN_ROUTES_BY_PREFIX.find(view, router, text)
+        .filter((row) => !isAggregateRoute(row))
+        .map((row) => createStaticCandidate(view, row, port)),
+      ...PORTS_BY_PREFIX.find(view, router, text)
+        .filter((row) => !isTransitPort(view, router, row))
+        .flatMap((row) => createConnectedCandidates(view, row, port)),
+    ];
+    const prefix = parsePrefix(text);
+    for (const candidate of candidates)
+      if (passesFilters({ view, plan: DISCARD_WARNINGS, port, candidate, text, prefix }))
+        yield { text, candidate };
+  }
 }

@@ -1,6 +1,7 @@
 /** Indexes and monitor conditions of the route reconcilers. */
 import type { RowChange, RowOf, ZoneView } from "#core/model/index";
 import {
+  AGGREGATE_OPTION,
   defineIndexes,
   getLearnedRouteSource,
   isColumnChanged,
@@ -26,8 +27,20 @@ export const getRouteIndexes = defineIndexes(({ nb, icSb }) => ({
     [...row.options.keys()].filter((key) => key.startsWith("ic-route-learn-")),
   ),
   nbRouteBySource: nb.Logical_Router_Static_Route.indexBy("ic-learned-route", getLearnedRouteSource),
+  nbRouterByAggregation: nb.Logical_Router.indexBy(AGGREGATE_OPTION, getAggregationKey),
+  nbRouterPortByAggregation: nb.Logical_Router_Port.indexBy(AGGREGATE_OPTION, getAggregationKey),
   icSbRouteBySwitch: icSb.Route.index("transit_switch"),
 }));
+
+function getAggregationKey(row: { readonly options: ReadonlyMap<string, string> }): string | undefined {
+  return row.options.has(AGGREGATE_OPTION) ? AGGREGATE_OPTION : undefined;
+}
+
+/** Checks whether any router or router port of the zone has `ic-route-aggregate`. Reads no rows. */
+export function usesAggregation(view: ZoneView): boolean {
+  const { nbRouterByAggregation, nbRouterPortByAggregation } = getRouteIndexes(view);
+  return nbRouterByAggregation.has(AGGREGATE_OPTION) || nbRouterPortByAggregation.has(AGGREGATE_OPTION);
+}
 
 /**
  * Selects all static routes, but only after the initial NB dump has arrived. The monitor condition for IC-SB

@@ -39,7 +39,7 @@ export const DISCARD_WARNINGS: WarningSink = { warn: () => {} };
  * The maximum number of invalid entries to report for one option. The limit is needed because a list can have
  * thousands of invalid entries and is checked for every route.
  */
-const MAX_REPORTED_ENTRIES = 3;
+export const MAX_REPORTED_ENTRIES = 3;
 
 export function warnInvalidFilterEntries(plan: WarningSink, { subject, option, list }: PrefixFilter): void {
   for (const entry of list.invalid.slice(0, MAX_REPORTED_ENTRIES)) {
