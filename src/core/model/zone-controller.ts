@@ -101,6 +101,7 @@ export const OPTION_RELEASES: ReadonlyMap<string, string | null> = new Map([
   ["ic-max-routes", null],
   ["ic-max-svc-monitors", null],
   ["ic-port-address-check", null],
+  ["ic-route-aggregate", null],
   ["ic-route-learn-check-nexthop", null],
   ["ic-route-learn-ignore-override", null],
   ["ic-route-learn-min-plen", null],

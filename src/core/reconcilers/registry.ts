@@ -17,7 +17,7 @@ import { serviceMonitorReconciler } from "./service-monitors/service-monitors.ts
 import { transitRouterReconciler } from "./transit-routers/transit-routers.ts";
 import { transitSwitchReconciler } from "./transit-switches/transit-switches.ts";
 
-/** The reconcilers that implement the same behavior as OVN's ovn-ic. */
+/** The reconcilers that implement the behavior of OVN's ovn-ic, and route aggregation. */
 export const RECONCILERS: readonly Reconciler[] = [
   availabilityZoneReconciler,
   gatewayReconciler,
@@ -28,6 +28,7 @@ export const RECONCILERS: readonly Reconciler[] = [
   transitRouterPortReconciler,
   advertisedRouteReconciler,
   learnedRouteReconciler,
+  discardRouteReconciler,
   serviceMonitorReconciler,
   addressSetReconciler,
   sequenceNumberReconciler,
@@ -35,10 +36,10 @@ export const RECONCILERS: readonly Reconciler[] = [
 
 /**
  * This controller's reconcilers and monitor conditions. The reconcilers implement the behavior of OVN's
- * ovn-ic, install the discard routes of aggregates, and record the UUIDs of the IC databases.
+ * ovn-ic and also record the UUIDs of the IC databases.
  */
 export const CONTROLLER_RULES: ControllerRules = {
-  reconcilers: [...RECONCILERS, discardRouteReconciler, icNbUuidReconciler, icSbUuidReconciler],
+  reconcilers: [...RECONCILERS, icNbUuidReconciler, icSbUuidReconciler],
   conditions: [...new Set(RECONCILERS.flatMap(({ conditions = [] }) => conditions))],
   failover: { moves: gatewayMoveReconciler, gateways: newGatewayReconciler },
 };
