@@ -69,8 +69,8 @@ export interface Reconciler {
    */
   readonly features?: readonly SchemaFeature[];
   /**
-   * Whether the work items are independent of each other's writes. If so, their transactions can be
-   * pipelined.
+   * Whether the work items are independent of each other's writes. If so, the scheduler collects their writes
+   * into large transactions, and commits no deletion before the insertions of the same change.
    */
   readonly independent?: boolean;
   /**

@@ -6,6 +6,7 @@ import type { BackoffQueue } from "./backoff-queue.ts";
 import { computeBackoffMs } from "./backoff-queue.ts";
 import type { TransactionPart } from "./planning-round.ts";
 import type { ProblemReporter } from "./problem-reporter.ts";
+import { onlyDeletes } from "./staged-writes.ts";
 import type { WorkItemState } from "./work-item-state.ts";
 import {
   MAX_CONSECUTIVE_COMMITS,
@@ -194,6 +195,10 @@ export class CommitOutcomeHandler {
       this.#options.problems.report([first], `${database}: ${outcome.text ?? outcome.status}`);
       return;
     }
-    this.#backoff.bisect(database, items);
+    // Leave the deletions of independent reconcilers in the queue, where they wait for the insertions.
+    const others = parts
+      .filter(({ item, operations }) => item.reconciler.independent !== true || !onlyDeletes(operations))
+      .map(({ item }) => item);
+    this.#backoff.bisect(database, others.length > 0 ? others : items);
   }
 }

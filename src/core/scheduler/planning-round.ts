@@ -6,6 +6,7 @@ import type { DatabaseName, ZoneView } from "../model/index.ts";
 import { DATABASE_NAMES } from "../model/index.ts";
 import type { PlannedOperation, PlannedTransaction, PlanOptions, Reconciler } from "../reconcile/index.ts";
 import { Plan, TunnelKeyAllocator } from "../reconcile/index.ts";
+import type { ItemWrites } from "./staged-writes.ts";
 import type { WorkItemState } from "./work-item-state.ts";
 import { markSent } from "./work-item-state.ts";
 
@@ -28,11 +29,12 @@ export class PlanningRound {
    */
   readonly reserved = new Set<DatabaseName>();
   planned = 0;
+  /** The number of operations in all transactions of this round. */
+  operationCount = 0;
 
   readonly #view: ZoneView;
   readonly #options: Partial<Pick<PlanOptions, "warn" | "explain" | "finding">>;
   readonly #transactions = new Map<DatabaseName, RoundTransaction>();
-  readonly #operations = { nb: 0, sb: 0, icNb: 0, icSb: 0 };
   /** An empty plan that is kept for reuse, because most work items need no changes. */
   #sparePlan: Plan | null = null;
 
@@ -57,20 +59,15 @@ export class PlanningRound {
     this.#sparePlan = plan;
   }
 
-  /** Adds a work item's operations to the transaction that is being built for a database. */
-  addOperations(item: WorkItemState, database: DatabaseName, operations: readonly PlannedOperation[]): void {
-    const transaction = this.#transactions.get(database) ?? { database, parts: [] };
-    this.#transactions.set(database, transaction);
-    transaction.parts.push({ item, operations });
-    markSent(item, transaction);
-    this.#operations[database] += operations.length;
-  }
-
-  /** Counts the operations planned so far for the given databases. */
-  countOperations(databases: readonly DatabaseName[]): number {
-    let sum = 0;
-    for (const database of databases) sum += this.#operations[database];
-    return sum;
+  /** Adds a work item's operations to the transactions that are being built. */
+  addWrites(item: WorkItemState, writes: ItemWrites): void {
+    for (const [database, operations] of writes) {
+      const transaction = this.#transactions.get(database) ?? { database, parts: [] };
+      this.#transactions.set(database, transaction);
+      transaction.parts.push({ item, operations });
+      markSent(item, transaction);
+      this.operationCount += operations.length;
+    }
   }
 
   get transactions(): RoundTransaction[] {
@@ -78,16 +75,10 @@ export class PlanningRound {
   }
 }
 
-/** Maximum number of transactions in flight per database for an independent reconciler. */
-const MAX_PIPELINED_TRANSACTIONS = 2;
-
 /**
- * The transactions that are waiting for a reply.
- *
- * Normally there is at most one per database, so that each plan reflects all earlier commits. A reconciler
- * that is marked `independent` can plan the next transaction while the server commits the previous one.
- * Planning and committing take about the same time, so more than two transactions in flight would not be
- * faster (bench/NOTES.md).
+ * The transactions that are waiting for a reply. There is at most one per database, so that each plan reflects
+ * all earlier commits. A reconciler that is marked `independent` can plan its next transaction while the
+ * server commits the previous one.
  */
 export class InFlightTransactions {
   readonly #transactions = new Map<PlannedTransaction, readonly TransactionPart[]>();
@@ -113,7 +104,7 @@ export class InFlightTransactions {
   canPlan(reconciler: Reconciler, database: DatabaseName): boolean {
     const transactions = this.#listForDatabase(database);
     if (transactions.length === 0) return true;
-    if (reconciler.independent !== true || transactions.length >= MAX_PIPELINED_TRANSACTIONS) return false;
+    if (reconciler.independent !== true) return false;
     return transactions.every(({ parts }) => parts.every(({ item }) => item.reconciler === reconciler));
   }
 

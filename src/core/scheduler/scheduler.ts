@@ -12,7 +12,10 @@
  *   deletions. A reconciler with `partialTables` defers the affected items itself (`Plan.waitForRows`).
  * - A `runsLast` reconciler is planned only when all other items are done or stalled.
  * - Each database has at most one transaction in flight, and no item that writes to it is planned meanwhile,
- *   so each plan reflects all earlier commits. See `InFlightTransactions` for independent reconcilers.
+ *   so each plan reflects all earlier commits. An independent reconciler is planned meanwhile, but its
+ *   writes are staged (`staged-writes.ts`).
+ * - An independent reconciler commits no deletion before the insertions of the same change, unless those
+ *   insertions are stalled.
  */
 import type { ChangeSet, OvsSchema, Uuid } from "ovsdb-client-ts";
 import type { DatabaseName, Diagnostic, ReconcileContext, TableKey, ZoneSources } from "../model/index.ts";
@@ -42,8 +45,10 @@ import { KeyEnumerator } from "./key-enumerator.ts";
 import { freesTunnelKeys, ParkedItems } from "./parked-items.ts";
 import { InFlightTransactions, PlanningRound } from "./planning-round.ts";
 import { ProblemReporter } from "./problem-reporter.ts";
+import type { PlanningProgress } from "./staged-writes.ts";
+import { StagedWrites } from "./staged-writes.ts";
 import type { WorkItemState } from "./work-item-state.ts";
-import { isDue, markPlanning, setPersistent } from "./work-item-state.ts";
+import { isDue, isStalled, markPlanning, setPersistent } from "./work-item-state.ts";
 import { WorkQueue } from "./work-queue.ts";
 import { WriteConflictDamper } from "./write-conflict-damper.ts";
 
@@ -64,19 +69,6 @@ export interface SchedulerOptions {
  * server's processing time and the time spent in one turn of the event loop.
  */
 const MAX_OPERATIONS = 1000;
-
-/**
- * The maximum number of operations in a pipelined transaction. One transaction must fit in the socket buffer
- * (208 KiB by default), so that the server can read the transaction while this process is busy. An operation
- * takes 320 to 380 bytes.
- */
-const MAX_INDEPENDENT_OPERATIONS = 500;
-
-/**
- * The maximum number of operations in the first of several pipelined transactions. The limit is low so that
- * an idle server receives work sooner.
- */
-const MAX_INITIAL_OPERATIONS = 100;
 
 /** The maximum number of work items to enqueue or plan in one turn of the event loop. */
 const MAX_ITEMS_PER_TICK = 3000;
@@ -117,6 +109,8 @@ export class Scheduler {
   readonly #view: ZoneView;
   readonly #queue: WorkQueue;
   readonly #inFlight = new InFlightTransactions();
+  /** The unsent writes of each independent reconciler. */
+  readonly #staged = new Map<Reconciler, StagedWrites>();
   readonly #enumerator: KeyEnumerator;
   readonly #backoff = new BackoffQueue();
   /** Work items that are waiting for a tunnel key to become free. */
@@ -141,6 +135,8 @@ export class Scheduler {
     this.#observers = options.observers ?? [];
     this.#view = new ZoneView(options.sources, this.#context);
     this.#queue = new WorkQueue(options.reconcilers);
+    for (const reconciler of options.reconcilers)
+      if (reconciler.independent === true) this.#staged.set(reconciler, new StagedWrites());
     this.#enumerator = new KeyEnumerator(this.#view, (reconciler, key, isUrgent) =>
       this.#enqueue(reconciler, key, isUrgent),
     );
@@ -232,7 +228,7 @@ export class Scheduler {
       const affected: [Reconciler, Iterable<string>][] = [];
       for (const reconciler of this.#queue.reconcilers) {
         const keys = collectAffectedKeys(reconciler, this.#view, batch);
-        if (keys === ALL_KEYS) this.#enumerator.startFullPass(reconciler);
+        if (keys === ALL_KEYS) this.#startFullPass(reconciler);
         else affected.push([reconciler, keys]);
       }
       this.#enumerator.add(affected, MAX_ITEMS_PER_TICK);
@@ -373,13 +369,18 @@ export class Scheduler {
 
   /** Enqueues work items and cancels their delays, because the cause of a failure may be gone. */
   #enqueueKeys(reconciler: Reconciler, keys: Iterable<string> | typeof ALL_KEYS): void {
-    if (keys === ALL_KEYS) this.#enumerator.startFullPass(reconciler);
+    if (keys === ALL_KEYS) this.#startFullPass(reconciler);
     else for (const key of keys) this.#enqueue(reconciler, key);
   }
 
+  #startFullPass(reconciler: Reconciler): void {
+    this.#staged.get(reconciler)?.clear();
+    this.#enumerator.startFullPass(reconciler);
+  }
+
   #enqueue(reconciler: Reconciler, key: string, isUrgent = false): void {
-    const item = this.#queue.getOrAdd(reconciler, key);
-    if (isUrgent) this.#queue.expedite(item);
+    const item = this.#queue.add(reconciler, key, isUrgent);
+    this.#staged.get(reconciler)?.discard(item);
     this.#backoff.cancelDelay(item);
     this.#parkedForRows.remove(item);
     this.counters.enqueued++;
@@ -394,31 +395,71 @@ export class Scheduler {
 
   #planDue(round: PlanningRound, now: number): void {
     this.#reserve(round, now);
+    let budget = MAX_ITEMS_PER_TICK - round.planned;
+    // Staged writes are not counted, so that they cannot starve the reconcilers that are planned later.
+    let operations = round.operationCount;
     for (const reconciler of this.#queue.reconcilers) {
       if (!this.#mayPlan(round, reconciler)) continue;
-      const limit = this.#getOperationLimit(reconciler);
-      // For an `independent` reconciler, count only the operations on that reconciler's target databases, so
-      // that route learning and route advertising can run concurrently.
-      const counted = reconciler.independent === true ? reconciler.writes : DATABASE_NAMES;
+      const staged = this.#staged.get(reconciler);
+      if (staged !== undefined) {
+        this.#stageDue(round, reconciler, staged, now);
+        this.#addStaged(round, reconciler, staged, now);
+        continue;
+      }
       for (const item of this.#queue.itemsFor(reconciler)) {
-        // Skip only the rest of this reconciler's work items. A later reconciler may have a higher operation
-        // limit, and it must not wait until an `independent` reconciler has finished all its items.
-        if (round.countOperations(counted) >= limit) break;
-        this.#interrupted = round.planned >= MAX_ITEMS_PER_TICK;
-        if (this.#interrupted) return;
-        if (isDue(item, now)) this.#plan(round, item, now);
+        if (operations >= MAX_OPERATIONS) break;
+        if (!isDue(item, now)) continue;
+        if (budget-- <= 0) {
+          this.#interrupted = true;
+          return;
+        }
+        const before = round.operationCount;
+        this.#plan(round, item, now);
+        operations += round.operationCount - before;
       }
     }
   }
 
-  #getOperationLimit({ independent, writes }: Reconciler): number {
-    if (independent !== true) return MAX_OPERATIONS;
-    const isBusy = writes.some((database) => this.#inFlight.has(database));
-    return isBusy ? MAX_INDEPENDENT_OPERATIONS : MAX_INITIAL_OPERATIONS;
+  /**
+   * Plans the work items of an independent reconciler and stages their writes. The reconciler has its own
+   * limit per turn of the event loop, so that a large change does not delay the other reconcilers.
+   */
+  #stageDue(round: PlanningRound, reconciler: Reconciler, staged: StagedWrites, now: number): void {
+    let budget = MAX_ITEMS_PER_TICK;
+    for (const item of this.#queue.itemsFor(reconciler)) {
+      if (!isDue(item, now) || staged.has(item) || (staged.isFull && !this.#queue.isUrgent(item))) continue;
+      if (budget-- <= 0) {
+        this.#interrupted = true;
+        return;
+      }
+      this.#plan(round, item, now, staged);
+    }
+  }
+
+  /** Adds the staged writes that are ready to the transactions of the planning round. */
+  #addStaged(round: PlanningRound, reconciler: Reconciler, staged: StagedWrites, now: number): void {
+    if (reconciler.writes.some((database) => this.#inFlight.has(database))) return;
+    const getProgress = (items: Iterable<WorkItemState>): PlanningProgress => {
+      let progress: PlanningProgress = "complete";
+      for (const item of items) {
+        if (staged.has(item) || isStalled(item)) continue;
+        if (isDue(item, now)) return "planning";
+        progress = "retrying";
+      }
+      return progress;
+    };
+    // A deletion that also belongs to a large change must wait for the insertions of that change.
+    const items = [...this.#queue.urgentItemsFor(reconciler)].filter(
+      (item) => !staged.isDeletion(item) || this.#queue.isOnlyUrgent(item),
+    );
+    const isReceivingRows = this.#hasIncompleteTables(reconciler);
+    const progress = isReceivingRows ? "planning" : getProgress(this.#queue.itemsFor(reconciler));
+    for (const [item, writes] of staged.take({ items, progress: getProgress(items) }, progress))
+      round.addWrites(item, writes);
   }
 
   /**
-   * Reserves databases for reconcilers that are waiting, so that pipelined transactions cannot starve those
+   * Reserves databases for reconcilers that are waiting, so that bulk transactions cannot starve those
    * reconcilers.
    */
   #reserve(round: PlanningRound, now: number): void {
@@ -459,7 +500,8 @@ export class Scheduler {
     );
   }
 
-  #plan(round: PlanningRound, item: WorkItemState, now: number): void {
+  /** Plans a work item. Its writes are added to `staged` if given, and otherwise to the planning round. */
+  #plan(round: PlanningRound, item: WorkItemState, now: number, staged?: StagedWrites): void {
     const plan = round.acquirePlan();
     const rowsBefore = this.#view.reads.rows;
     const { failedAllocations } = round.tunnelKeys;
@@ -484,6 +526,7 @@ export class Scheduler {
       this.#queue.remove(item);
       return;
     }
+    const writes: [DatabaseName, PlannedOperation[]][] = [];
     let wait = 0;
     let isConflict = false;
     for (const database of DATABASE_NAMES) {
@@ -492,12 +535,14 @@ export class Scheduler {
       const pause =
         this.#resetGuard.getDelay(database, operations, now) ??
         this.#damper.getDelay(item, database, operations);
-      if (pause === null || pause.until <= now) round.addOperations(item, database, operations);
+      if (pause === null || pause.until <= now) writes.push([database, operations]);
       else {
         wait = Math.max(wait, pause.until);
         isConflict ||= pause.isConflict;
       }
     }
+    if (staged === undefined) round.addWrites(item, writes);
+    else if (wait === 0) staged.add(item, writes);
     if (isConflict) this.#delayConflictingItem(item, wait, now);
     else if (wait > 0) this.#backoff.add(item, wait);
   }

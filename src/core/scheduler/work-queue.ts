@@ -7,6 +7,8 @@ export class WorkQueue {
   readonly #items: ReadonlyMap<Reconciler, Map<string, WorkItemState>>;
   /** The work items that are marked as urgent. */
   readonly #urgent: ReadonlyMap<Reconciler, Set<WorkItemState>>;
+  /** The urgent work items that no large change and no full pass has enqueued. */
+  readonly #onlyUrgent = new Set<WorkItemState>();
 
   /** @param reconcilers in planning order */
   constructor(reconcilers: readonly Reconciler[]) {
@@ -32,9 +34,17 @@ export class WorkQueue {
     yield* oldest ?? [];
   }
 
-  /** Marks a work item as urgent. The item stays urgent until it is removed from the queue. */
-  expedite(item: WorkItemState): void {
-    this.#urgent.get(item.reconciler)?.add(item);
+  urgentItemsFor(reconciler: Reconciler): Iterable<WorkItemState> {
+    return this.#urgent.get(reconciler) ?? [];
+  }
+
+  isUrgent(item: WorkItemState): boolean {
+    return this.#urgent.get(item.reconciler)?.has(item) === true;
+  }
+
+  /** Checks whether a work item was enqueued only by small changes. */
+  isOnlyUrgent(item: WorkItemState): boolean {
+    return this.#onlyUrgent.has(item);
   }
 
   some(reconciler: Reconciler, condition: (item: WorkItemState) => boolean): boolean {
@@ -44,14 +54,18 @@ export class WorkQueue {
 
   /**
    * Returns the queued work item for a key. If there is none, adds a new item that can be planned
-   * immediately.
+   * immediately. An urgent item stays urgent until it is removed from the queue.
    */
-  getOrAdd(reconciler: Reconciler, key: string): WorkItemState {
+  add(reconciler: Reconciler, key: string, isUrgent: boolean): WorkItemState {
     const items = this.#items.get(reconciler);
-    const known = items?.get(key);
-    if (known !== undefined) return known;
-    const item = createItemState({ reconciler, key });
-    items?.set(key, item);
+    let item = items?.get(key);
+    if (item === undefined) {
+      item = createItemState({ reconciler, key });
+      items?.set(key, item);
+      if (isUrgent) this.#onlyUrgent.add(item);
+    }
+    if (isUrgent) this.#urgent.get(reconciler)?.add(item);
+    else this.#onlyUrgent.delete(item);
     return item;
   }
 
@@ -62,6 +76,7 @@ export class WorkQueue {
   remove(item: WorkItemState): void {
     this.#items.get(item.reconciler)?.delete(item.key);
     this.#urgent.get(item.reconciler)?.delete(item);
+    this.#onlyUrgent.delete(item);
   }
 
   get size(): number {

@@ -321,7 +321,6 @@ it("replans leader-dependent items when the IC-SB lock is acquired or lost", () 
 });
 
 describe("an independent reconciler", () => {
-  /** More items than fit in one transaction. */
   const many = Array.from({ length: 2500 }, (_, n) => `unit${n}`);
   let other: ScriptedReconciler;
 
@@ -336,20 +335,7 @@ describe("an independent reconciler", () => {
     useScheduler([other.reconciler, reconciler]);
   });
 
-  it("has two transactions in flight, and sends a third when the first completes", () => {
-    start(...many);
-    const [first] = planNext(0);
-    const [second] = planNext(0);
-    expect(first?.parts.length).toBeGreaterThan(1);
-    expect(second?.parts[0]?.item.key).toBe(many[first?.parts.length ?? 0]);
-    expect(planNext(0)).toEqual([]);
-    for (const { item } of first?.parts ?? []) script.wanted.delete(item.key);
-    completeOldest({ status: "committed" }, 0);
-    const [third] = planNext(0);
-    expect(third?.parts[0]?.item.key).toBe(many[(first?.parts.length ?? 0) + (second?.parts.length ?? 0)]);
-  });
-
-  it("drains its pipeline for an earlier reconciler", () => {
+  it("lets an earlier reconciler write after the transaction in flight", () => {
     start(...many);
     planNext(0);
     other.wanted.add("gateway");
@@ -359,7 +345,7 @@ describe("an independent reconciler", () => {
     expect(listKeys(planNext(0))[0]?.[0]).toBe("gateway");
   });
 
-  it("drains its pipeline for a later reconciler", () => {
+  it("lets a later reconciler write after the transaction in flight", () => {
     useScheduler([
       { ...script.reconciler, name: "independent", independent: true, watches: {} },
       other.reconciler,

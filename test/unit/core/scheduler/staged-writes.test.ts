@@ -1,0 +1,143 @@
+/** The size and order of the transactions of an independent reconciler. */
+import { beforeEach, describe, expect, it } from "vitest";
+import type { CommitOutcome } from "#core/reconcile/work-item";
+import { MAX_BULK_ITEMS } from "#core/scheduler/staged-writes";
+import {
+  completeOldest,
+  emitGatewayChange,
+  listKeys,
+  planNext,
+  resetScheduler,
+  runUntilIdle,
+  scheduler,
+  script,
+  start,
+  useScheduler,
+} from "./scripted-scheduler.ts";
+
+/** The work keys of the next change. A key that starts with "del" deletes a row, and other keys insert one. */
+let affected: readonly string[] = [];
+
+const createKeys = (prefix: string, count: number) => Array.from({ length: count }, (_, n) => prefix + n);
+const isDeletion = (key: string) => key.startsWith("del");
+
+function change(keys: readonly string[]): void {
+  affected = keys;
+  for (const key of keys) script.wanted.add(key);
+  emitGatewayChange("any");
+}
+
+/** Plans until a transaction is sent, completes that transaction, and returns its work keys. */
+function commitNext(outcome: CommitOutcome = { status: "committed" }, now = 0): string[] {
+  let keys: string[] | undefined;
+  do [keys] = listKeys(planNext(now));
+  while (keys === undefined && scheduler.interrupted);
+  if (keys === undefined) return [];
+  if (outcome.status === "committed") for (const key of keys) script.wanted.delete(key);
+  completeOldest(outcome, now);
+  return keys;
+}
+
+function expectInsertionsFirst(keys: readonly string[], count: number): void {
+  expect(keys).toHaveLength(count);
+  expect(keys.slice(keys.findIndex(isDeletion)).filter((key) => !isDeletion(key))).toEqual([]);
+}
+
+beforeEach(() => {
+  resetScheduler();
+  useScheduler([
+    {
+      ...script.reconciler,
+      independent: true,
+      partialTables: ["icSb.Route"],
+      watches: { icSb: { Gateway: () => affected, Route: () => [] } },
+      plan(key, view, plan) {
+        if (!isDeletion(key)) script.reconciler.plan(key, view, plan);
+        else if (script.wanted.has(key))
+          plan.delete("icSb", "Availability_Zone", { _uuid: key, name: key } as never, { why: key });
+      },
+    },
+  ]);
+  start();
+  runUntilIdle(new Set());
+});
+
+describe("one change with insertions and deletions", () => {
+  it.each([
+    [1, 7000],
+    [7000, 1],
+    [1, 20],
+    [1, MAX_BULK_ITEMS],
+  ])("is one transaction: %i insertions, %i deletions", (insertions, deletions) => {
+    change([...createKeys("del", deletions), ...createKeys("new", insertions)]);
+    expect(commitNext()).toHaveLength(insertions + deletions);
+  });
+
+  it.each([
+    ["a change", change],
+    ["a full pass", (keys: string[]) => start(...keys)],
+  ])("commits the insertions first if %s exceeds the limit", (_, enqueue) => {
+    const count = MAX_BULK_ITEMS * 1.5;
+    enqueue([...createKeys("del", count), ...createKeys("new", count)]);
+    const transactions = [commitNext(), commitNext(), commitNext()];
+    expect(transactions.map(({ length }) => length)).toEqual(Array(3).fill(MAX_BULK_ITEMS));
+    expectInsertionsFirst(transactions.flat(), 2 * count);
+  });
+
+  it("is sent whole and first if it is small and a large change is queued", () => {
+    change(createKeys("bulk", 7000));
+    change(["del", "new"]);
+    expect(commitNext()).toEqual(["new", "del"]);
+  });
+
+  it("keeps its order if a later small change affects one of its deletions", () => {
+    change(["del", ...createKeys("new", 7000)]);
+    change(["del"]);
+    expect(commitNext()).toHaveLength(7001);
+  });
+
+  it("commits the insertions first while a rejected row is isolated", () => {
+    change([...createKeys("del", 100), ...createKeys("new", 100)]);
+    expectInsertionsFirst(runUntilIdle(new Set(["del7"])), 199);
+  });
+
+  it("holds the deletions while an insertion is retried, until the insertion is stalled", () => {
+    change(["del", "new"]);
+    const bad = new Set(["new"]);
+    expect([0, 100, 300].map((now) => runUntilIdle(bad, now))).toEqual([[], [], ["del"]]);
+  });
+
+  it("holds the deletions while the first transaction of a split change backs off", () => {
+    change([...createKeys("del", 1000), ...createKeys("new", MAX_BULK_ITEMS)]);
+    commitNext({ status: "notLocked" });
+    expect(commitNext()).toEqual([]);
+    expectInsertionsFirst(runUntilIdle(new Set(), 100), MAX_BULK_ITEMS + 1000);
+  });
+});
+
+describe("while rows are arriving", () => {
+  beforeEach(() => {
+    scheduler.setIncomplete(new Set(["icSb.Route"]));
+    change(createKeys("first", 100));
+    expect(commitNext()).toEqual([]);
+  });
+
+  it("large changes are collected into one transaction, and a small change is sent at once", () => {
+    change(["small"]);
+    expect(commitNext()).toEqual(["small"]);
+    change(createKeys("second", 100));
+    scheduler.setIncomplete(new Set());
+    expect(commitNext()).toHaveLength(200);
+  });
+
+  it.each([
+    ["a change", () => emitGatewayChange("any")],
+    ["a full pass", () => scheduler.enqueueAll()],
+  ])("a staged write that %s makes obsolete is not sent", (_, enqueue) => {
+    script.wanted.delete("first7");
+    affected = ["first7"];
+    enqueue();
+    scheduler.setIncomplete(new Set());
+    expect(commitNext()).toHaveLength(99);
+  });
+});
