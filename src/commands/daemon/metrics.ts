@@ -1,7 +1,13 @@
 /** Handlers for `/metrics`, `/healthz` and `/readyz`. Most values are collected at scrape time. */
 import { Histogram, Registry } from "prom-client";
 import type { Controller } from "#core/controller/index";
-import { DATABASE_NAMES, SCHEMAS, SEQUENCE_NUMBERS_FEATURE } from "#core/model/index";
+import {
+  DATABASE_NAMES,
+  groupByKeys,
+  isAggregateRoute,
+  SCHEMAS,
+  SEQUENCE_NUMBERS_FEATURE,
+} from "#core/model/index";
 import type { HttpRoutes } from "#daemon/http-server";
 import type { FindingTracker } from "../shared/finding-tracker.ts";
 import { BoundedMetrics } from "./bounded-metrics.ts";
@@ -43,6 +49,7 @@ export const METRICS = {
   ovn_ic_pass_duration_seconds: "Duration of a reconciliation pass, by stage (reconciler).",
   ovn_ic_units_planned_total: "Number of work items planned, by reconciler.",
   ovn_ic_routes: "Number of routes advertised by this zone or learned from other zones.",
+  ovn_ic_aggregates: "Number of aggregates advertised by this zone, by transit switch.",
   ovn_ic_dropped_candidates: "Number of objects currently filtered out, by reason.",
   ovn_ic_findings: "Number of likely configuration errors, by reason. See the log for details.",
   ovn_ic_az_config_lag: "Number of nb_ic_cfg increments that a zone has not acknowledged.",
@@ -183,6 +190,13 @@ function registerRouteMetrics(series: MetricSeries, { controller }: MetricsConte
       else known[1]++;
     }
     return counts.values();
+  });
+  series.gauge("ovn_ic_aggregates", ["transit_switch"], () => {
+    const { zone, icSbIndexes } = controller.view;
+    const aggregates = zone === null ? [] : icSbIndexes.routeByZone.find(zone).filter(isAggregateRoute);
+    return [...groupByKeys(aggregates, (route) => [route.transit_switch])].map(
+      ([name, routes]) => [{ transit_switch: name }, routes.length] as const,
+    );
   });
 }
 

@@ -106,6 +106,13 @@ test("metrics count routes and the reasons for dropped routes", async () => {
   await waitUntil(async () => (await readMetric(address, advertised)) === 1, "one route is advertised");
   const dropped = /^ovn_ic_dropped_candidates\{reason="[a-z-]*default[a-z-]*"\} 1$/m;
   await waitUntil(async () => dropped.test((await get(address, "/metrics"))[1]), "one route is dropped");
+
+  await nbctl("set", "Logical_Router", "lr1", "options:ic-route-aggregate=10.0.0.0/16");
+  for (const metric of [
+    'ovn_ic_aggregates{transit_switch="ts1"}',
+    'ovn_ic_dropped_candidates{reason="aggregated"}',
+  ])
+    await waitUntil(async () => (await readMetric(address, metric)) === 1, `${metric} is 1`);
 });
 
 test("without databases the daemon is alive, and not ready", async () => {

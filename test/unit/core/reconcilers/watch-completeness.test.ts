@@ -6,6 +6,8 @@
 import { describe, expect, it } from "vitest";
 import { getWatchedTables } from "#core/reconcile/index";
 import { RECONCILERS } from "#core/reconcilers/index";
+import type { AnyColumns } from "#test/harness/memory/fixture-database";
+import { fixtureUuid } from "#test/harness/memory/memory-zone";
 import { SEED } from "#test/harness/random";
 import type { RandomChange } from "./random/change-generator.ts";
 import type { MissedUpdate, WalkResult } from "./random/random-walk.ts";
@@ -18,6 +20,22 @@ import { runDirectedWalk, runRandomWalk } from "./random/random-walk.ts";
 const COVERING_SEEDS = [31, 5, 464, 569, 19, 13, 85, 1002, 404, 755];
 /** The seeds that revealed missed updates when `ic-max-routes` was set. */
 const REGRESSION_SEEDS = [124, 776];
+const updateNb = (update: string, uuid: string, row: AnyColumns): RandomChange => ({
+  database: "nb",
+  edits: [{ update, uuid, row }],
+});
+const updateSb = (update: string, uuid: string, row: AnyColumns): RandomChange => ({
+  database: "sb",
+  edits: [{ update, uuid, row }],
+});
+/** Configures aggregates that equal or cover many of the random prefixes. */
+const ENABLE_AGGREGATES = [
+  updateNb("NB_Global", "az1", { options: { "ic-route-adv": "true", "ic-route-learn": "true" } }),
+  updateNb("Logical_Router", "lr1", { options: { "ic-route-aggregate": "10.0.0.0/8,fd02::/16,fd00::/8" } }),
+  updateNb("Logical_Router_Port", "lr2-ts1", {
+    options: { "ic-route-aggregate": "10.2.0.0/15,168.0.0.0/6" },
+  }),
+];
 /**
  * Handwritten scenarios for watches that are rarely triggered by random changes. The scenarios do not depend
  * on the value generators.
@@ -28,6 +46,20 @@ const DIRECTED_SCENARIOS: Readonly<Record<string, readonly RandomChange[]>> = {
     { database: "nb", edits: [{ update: "Logical_Router", uuid: "lr1", row: { enabled: false } }] },
     { database: "sb", edits: [{ update: "Port_Binding", uuid: "cr-lr1-ts2", row: { chassis: null } }] },
     { database: "nb", edits: [{ update: "Logical_Router", uuid: "lr1", row: { enabled: true } }] },
+  ],
+  // Each kind of local route to the aggregate replaces the discard route.
+  "discard-routes": [
+    ...ENABLE_AGGREGATES,
+    updateNb("Logical_Router_Static_Route", "s1", { ip_prefix: "10.0.0.0/8" }),
+    updateNb("Logical_Router_Static_Route", "s1", { ip_prefix: "10.4.0.0/24" }),
+    updateNb("Logical_Router_Port", "lr1-net", { networks: ["10.1.0.1/8"] }),
+    updateNb("Logical_Router_Port", "lr1-net", { networks: ["10.1.0.1/24"] }),
+    updateSb("Learned_Route", "d1", { ip_prefix: "10.0.0.0/8" }),
+    updateSb("Learned_Route", "d1", { ip_prefix: "10.4.0.0/24" }),
+    updateSb("Learned_Route", "d2", { ip_prefix: "10.0.0.0/8" }),
+    updateSb("Datapath_Binding", "ts2", { nb_uuid: fixtureUuid("nb", "Logical_Router", "lr1") }),
+    updateSb("Datapath_Binding", "ts2", { nb_uuid: null }),
+    updateNb("Logical_Router", "lr1", { options: {} }),
   ],
 };
 /** The number of additional seeds to try when searching for a walk that exercises an uncovered watch. */
@@ -107,7 +139,10 @@ describe("under random changes", () => {
       runSeed(seed);
       if (idle().length < before) missingSeeds.push(seed);
     }
-    for (const seed of RANDOM_SEEDS) runSeed(seed);
+    for (const seed of RANDOM_SEEDS) {
+      runSeed(seed);
+      record(runRandomWalk(seed, STEPS, RECONCILERS, ENABLE_AGGREGATES));
+    }
     const isUrgent = ({ before, after }: MissedUpdate) =>
       after.some((line) => !before.includes(line) && !DEFERRABLE_WARNINGS.some((one) => one.test(line)));
     expect(missedUpdates.filter(isUrgent).slice(0, 5)).toEqual([]);

@@ -32,8 +32,15 @@ export interface WalkResult {
 /** The maximum number of reconciliation passes before the first change. */
 const MAX_SETTLE_ROUNDS = 6;
 
-export function runRandomWalk(seed: number, steps: number, reconcilers: readonly Reconciler[]): WalkResult {
+/** Runs a random walk. The changes in `setup` are applied to the initial state first. */
+export function runRandomWalk(
+  seed: number,
+  steps: number,
+  reconcilers: readonly Reconciler[],
+  setup: readonly RandomChange[] = [],
+): WalkResult {
   const walker = new RandomWalker(seed, reconcilers);
+  for (const change of setup) walker.apply(change);
   walker.settle();
   for (let i = 0; i < steps; i++) walker.step();
   return walker;
