@@ -77,9 +77,9 @@ export function withRelays(variant: ControllerVariant, relays: number): Controll
   };
 }
 
-/** Returns the controller variant for this checkout's single-executable build, if that build exists. */
-export function findNativeVariants(): ControllerVariant[] {
-  const path = join(root, "dist/native/ovn-ic");
+/** Returns the controller variant for a checkout's single-executable build, if that build exists. */
+export function findNativeVariants(checkout = root): ControllerVariant[] {
+  const path = resolve(checkout, "dist/native/ovn-ic");
   return existsSync(path) ? [executableVariant(path)] : [];
 }
 
@@ -208,8 +208,8 @@ export class ControllerProcess {
     throw new StepTimeoutError(`the controller is still busy after ${IDLE_TIMEOUT_MS / 1000} s`);
   }
 
-  async stop(): Promise<void> {
-    this.#child.kill("SIGTERM");
+  async stop(signal: NodeJS.Signals = "SIGTERM"): Promise<void> {
+    this.#child.kill(signal);
     // Kill the process if it does not exit in time. OVN's ovn-ic handles signals only between main loop
     // iterations, and one iteration can take many minutes.
     const killTimer = setTimeout(() => this.#child.kill("SIGKILL"), EXIT_TIMEOUT_MS);

@@ -2,6 +2,7 @@
  * The initial contents of a zone's four databases: transit switches, local routers, remote zones with routes,
  * and the rows that northd would write. UUIDs are deterministic, so every run starts with the same rows.
  */
+import { AGGREGATE_KEY } from "#core/model/route-aggregates";
 import type { DatabaseName } from "#core/util/default-remotes";
 
 export interface Dataset {
@@ -26,6 +27,10 @@ export interface Dataset {
   readonly unrelated: number;
   /** Whether SB already has bindings for the remote ports. */
   readonly remoteBindings: boolean;
+  /** Whether a real ovn-northd runs. If so, SB starts without datapaths and port bindings. */
+  readonly northd: boolean;
+  /** Whether each remote route is an aggregate. */
+  readonly aggregates: boolean;
 }
 
 export interface RowInsert {
@@ -96,6 +101,7 @@ export function routeRow(dataset: Dataset, n: number): Record<string, unknown> {
     ip_prefix: dataset.ipv6 ? ipv6 : ipv4,
     nexthop: dataset.ipv6 ? `fd00::1:${zone + 1}` : remoteAddress(zone * dataset.portsPerZone),
     origin: "static",
+    ...(dataset.aggregates && { ip_prefix: `10.${n}.0.0/16`, external_ids: { [AGGREGATE_KEY]: "true" } }),
   };
 }
 
@@ -223,6 +229,7 @@ function* sbRows(dataset: Dataset): Generator<RowInsert> {
   const chassis = { name: "gateway", hostname: "gateway", encaps: [makeUuid("chassisEncap", 0)] };
   const row = { ...chassis, other_config: { "is-interconn": "true" } };
   yield { database, table: "Chassis", uuid: makeUuid("chassis", 0), row };
+  if (dataset.northd) return;
   for (const n of range(dataset.switches)) {
     const external_ids = { "logical-switch": makeUuid("ls", n), name: switchName(n) };
     const datapath = { tunnel_key: 2 * n + 2, external_ids };

@@ -18,7 +18,7 @@ export interface MetricSummary {
 }
 
 /** Returns one row per metric. `results` holds the runs of each variant. */
-export function summarize(results: readonly (readonly SessionResult[])[]): MetricRow[] {
+export function summarize(results: readonly (readonly Pick<SessionResult, "samples">[])[]): MetricRow[] {
   const samples = results.map((runs) => runs.flatMap((run) => run.samples));
   const metrics = new Map(samples.flat().map(({ metric, unit }) => [metric, unit]));
   return [...metrics].map(([metric, unit]) => ({

@@ -19,6 +19,7 @@ export interface SyncScenario {
 
 const PRIMARY_SCENARIOS = ["R=1000", "R=100000", "ten-of-1000", "unrelated"];
 const ROUTES_PER_ROUTER = 100;
+const CONVERGENCE_ROUTERS = 20;
 const ALL_STEPS: readonly StepName[] = ["route", "network", "filter", "bursts", "warm"];
 
 const DEFAULT_DATASET: Dataset = {
@@ -32,6 +33,8 @@ const DEFAULT_DATASET: Dataset = {
   portsPerZone: 1,
   unrelated: 0,
   remoteBindings: false,
+  northd: false,
+  aggregates: false,
 };
 
 function defineScenario(
@@ -49,6 +52,13 @@ function defineScenario(
 export function createRouteScenario(count: number): SyncScenario {
   const switches = Math.max(1, Math.round(count / ROUTES_PER_ROUTER));
   return defineScenario(`R=${count}`, { switches, routes: count }, ALL_STEPS, count > 10_000);
+}
+
+/** Returns a zone for the convergence benchmark. With `aggregates`, each router learns a single route. */
+export function createConvergenceDataset(routes: number, aggregates: boolean): Dataset {
+  const switches = CONVERGENCE_ROUTERS;
+  const topology = { ...DEFAULT_DATASET, switches, attached: switches, northd: true };
+  return { ...topology, routes: aggregates ? switches : routes, aggregates };
 }
 
 export const SCENARIOS: readonly SyncScenario[] = [

@@ -1,0 +1,50 @@
+/** Formats measured ratios as a Markdown table, next to their targets. */
+
+import { summarizeValues } from "../sync/report.ts";
+import type { Sample } from "../sync/session.ts";
+
+/** The samples of all runs of one controller in one scenario. */
+export interface Series {
+  readonly name: string;
+  readonly samples: readonly Sample[];
+}
+
+/** An upper limit for the ratio between the medians of a metric in two series. */
+export interface Target {
+  readonly scenario: string;
+  readonly metric: string;
+  readonly own: Series;
+  readonly reference: Series;
+  readonly maxRatio: number;
+}
+
+/** Formats one row per target. A target is omitted if its metric was not measured. */
+export function formatTargets(targets: readonly Target[]): string {
+  const rows = targets.flatMap(({ scenario, metric, own, reference, maxRatio }) => {
+    const [mine, theirs] = [own, reference].map(({ samples }) => findMedian(samples, metric));
+    if (mine === undefined || theirs === undefined) return [];
+    const ratio = mine.value / theirs.value;
+    const cells = [scenario, metric, formatSample(mine), `${formatSample(theirs)} (${reference.name})`];
+    return [
+      [...cells, formatRatio(ratio), `≤ ${formatRatio(maxRatio)}`, ratio <= maxRatio ? "met" : "missed"],
+    ];
+  });
+  const head = ["scenario", "metric", "this build", "reference", "ratio", "target", "result"];
+  const rule = ["---", "---", "--:", "--:", "--:", "--:", "---"];
+  return [head, rule, ...rows].map((cells) => `| ${cells.join(" | ")} |`).join("\n");
+}
+
+function findMedian(samples: readonly Sample[], metric: string): Sample | undefined {
+  const matching = samples.filter((sample) => sample.metric === metric);
+  const [first, summary] = [matching[0], summarizeValues(matching.map(({ value }) => value))];
+  return first === undefined || summary === null ? undefined : { ...first, value: summary.median };
+}
+
+function formatSample({ value, unit }: Sample): string {
+  if (unit === "MiB") return `${value.toFixed(0)} MiB`;
+  return value < 100 ? `${value.toFixed(1)} ms` : `${(value / 1000).toFixed(2)} s`;
+}
+
+function formatRatio(ratio: number): string {
+  return ratio < 0.1 ? `1/${(1 / ratio).toFixed(0)}` : ratio.toFixed(2);
+}
