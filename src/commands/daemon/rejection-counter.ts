@@ -20,6 +20,9 @@ export class RejectionCounter implements PlanObserver {
   };
 
   readonly explain: NonNullable<ControllerOptions["explain"]> = ({ reason }) => {
+    // While learning is disabled, the controller does not track advertised routes, so this count would be
+    // incomplete and stale.
+    if (reason === "learning-off") return;
     const reasons = this.#reasonsByItem.get(this.#currentItem);
     if (reasons === undefined) this.#reasonsByItem.set(this.#currentItem, [reason]);
     else reasons.push(reason);

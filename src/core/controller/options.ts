@@ -51,7 +51,7 @@ export interface ControllerOptions extends ControllerConnectOptions {
   readonly warn?: (diagnostic: Diagnostic) => void;
   /**
    * Called for each route, port or other object that a rule rejects. Setting this callback slows
-   * reconciliation.
+   * reconciliation. While route learning is disabled, most advertised routes are not evaluated or reported.
    */
   readonly explain?: (diagnostic: Diagnostic) => void;
   /** Called for configuration that is valid but probably a mistake. */

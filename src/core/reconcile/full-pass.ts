@@ -44,7 +44,7 @@ function planAll(
   if (findOrphans(view) !== null) return [];
   for (const reconciler of reconcilers) {
     if (reconciler.runsLast === true && [...parts.values()].some((list) => list.length > 0)) continue;
-    for (const key of listAllKeys(reconciler, view)) {
+    for (const key of listAllKeys(reconciler, view, options.explain !== undefined)) {
       const plan = new Plan({
         warn: options.warn ?? (() => {}),
         explain: options.explain ?? null,

@@ -100,12 +100,22 @@ export interface Reconciler {
    * Yields null for each row that is not an orphan, so that the caller can interrupt the scan.
    */
   orphanKeys?(view: ZoneView): Generator<string | null, void, void>;
+  /**
+   * Returns additional work keys whose only effect is to call `Plan.explain`. A dry run plans these keys if it
+   * collects explanations. The scheduler does not enumerate them.
+   */
+  explanationKeys?(view: ZoneView): Iterable<string>;
   plan(key: string, view: ZoneView, plan: Plan): void;
 }
 
-/** Returns a reconciler's work keys without duplicates. The result includes the keys of orphaned objects. */
-export function listAllKeys(reconciler: Reconciler, view: ZoneView): Set<string> {
+/**
+ * Returns a reconciler's work keys without duplicates. The result includes the keys of orphaned objects.
+ *
+ * @param explain whether to include the keys that only produce explanations
+ */
+export function listAllKeys(reconciler: Reconciler, view: ZoneView, explain = false): Set<string> {
   const keys = new Set(reconciler.keys(view));
+  if (explain) for (const key of reconciler.explanationKeys?.(view) ?? []) keys.add(key);
   for (const key of reconciler.orphanKeys?.(view) ?? []) if (key !== null) keys.add(key);
   return keys;
 }

@@ -1,4 +1,7 @@
-/** The work keys and watches of the reconciler for learned routes. */
+/**
+ * The work keys and watches of the reconciler for learned routes. While learning is disabled, the only work is
+ * to remove existing learned routes, so advertised routes produce no work keys.
+ */
 import type { Uuid } from "ovsdb-client-ts";
 import type { ChangeBatchContext, RowChange, ZoneView } from "#core/model/index";
 import {
@@ -31,22 +34,16 @@ import {
 import type { Reconciler, WorkKeys } from "#core/reconcile/index";
 import { ALL_KEYS, lazyKeys } from "#core/reconcile/index";
 import type { PortBinding, Route } from "#core/schema/ic-sb";
-import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
+import type { LogicalRouter, LogicalRouterStaticRoute, NBGlobal } from "#core/schema/nb";
 import { createKeyListMapper } from "../shared/quota.ts";
+import { isLearningEnabled } from "./learning-rules.ts";
 import { keysForChangedOptions } from "./option-changes.ts";
 import { hasRouteGuard, ROUTE_QUOTA } from "./route-guards.ts";
 import { getRouteIndexes } from "./tables.ts";
 
 export const LEARNED_ROUTE_WATCHES: Reconciler["watches"] = {
   nb: {
-    NB_Global: (change, view) =>
-      keysForChangedOptions(change, (isAffected) => {
-        // If a route quota is set, requeue all routes, because rejecting one route can bring another route
-        // within the quota.
-        if (ROUTE_QUOTA.isSet(view)) return ALL_KEYS;
-        const routes = [...view.icSb.Route].filter((route) => isAffected(route.ip_prefix));
-        return routes.flatMap((route) => keysForIcRoute(view, route));
-      }),
+    NB_Global: keysForChangedZoneOptions,
     Logical_Router: keysForChangedRouter,
     Logical_Router_Port: (change, view) =>
       oldAndNewRows(change).flatMap((port) => {
@@ -115,7 +112,24 @@ function makeWorkKey(router: Uuid, prefix: string): string {
   return joinKey(router, networkKey(prefix));
 }
 
+function keysForChangedZoneOptions(change: RowChange<NBGlobal>, view: ZoneView): WorkKeys {
+  // Once learning is disabled, a full pass omits the advertised routes. Replan them one last time to clear
+  // their findings and rejection counts.
+  if (change.old !== null && isLearningEnabled(change.old) && !isLearningEnabled(view)) {
+    const learned = [...view.nb.Logical_Router].map((router) => keysForRouter(view, router._uuid));
+    return [...learned, lazyKeys(() => keysForAllOffers(view))];
+  }
+  return keysForChangedOptions(change, (isAffected) => {
+    // If a route quota is set, requeue all routes, because rejecting one route can bring another route
+    // within the quota.
+    if (ROUTE_QUOTA.isSet(view)) return ALL_KEYS;
+    const routes = [...view.icSb.Route].filter((route) => isAffected(route.ip_prefix));
+    return routes.flatMap((route) => keysForIcRoute(view, route));
+  });
+}
+
 function keysForIcRoute(view: ZoneView, route: Route): string[] {
+  if (!isLearningEnabled(view)) return [];
   return listAttachedRouters(view, route.transit_switch).map((uuid) => makeWorkKey(uuid, route.ip_prefix));
 }
 
@@ -145,22 +159,27 @@ function findQuotaCompetitors(
 /** Returns the work keys of all routes that a router has learned or could learn. */
 const keysForRouter = memoizePerPass((view: ZoneView, uuid: Uuid) =>
   lazyKeys(function* () {
-    yield* keysForOfferedRoutes(view, uuid);
+    if (isLearningEnabled(view)) yield* keysForOfferedRoutes(view, uuid);
     for (const key of keysForOrphanRoutes(view, uuid)) if (key !== null) yield key;
   }),
 );
 
+/** Yields a work key for each combination of a router and a route on the router's transit switches. */
+export function* keysForAllOffers(view: ZoneView): Generator<string, void, void> {
+  for (const router of view.nb.Logical_Router) yield* keysForOfferedRoutes(view, router._uuid);
+}
+
 /** Yields the work keys of the routes on a router's transit switches. */
-export function* keysForOfferedRoutes(view: ZoneView, uuid: Uuid): Generator<string, void, void> {
+function* keysForOfferedRoutes(view: ZoneView, uuid: Uuid): Generator<string, void, void> {
   for (const name of listAttachedTransitSwitches(view, uuid)) yield* keysForSwitch(view, uuid, name);
 }
 
 /**
  * Yields the work key of each learned route that is no longer advertised to the router. Yields null for every
- * other learned route.
+ * other learned route. If learning is disabled, yields the work keys of all learned routes.
  */
 export function* keysForOrphanRoutes(view: ZoneView, uuid: Uuid): Generator<string | null, void, void> {
-  const switches = new Set(listAttachedTransitSwitches(view, uuid));
+  const switches = new Set(isLearningEnabled(view) ? listAttachedTransitSwitches(view, uuid) : []);
   for (const one of view.nb.Logical_Router.get(uuid)?.static_routes ?? []) {
     const route = view.nb.Logical_Router_Static_Route.get(one);
     const from = route && getLearnedRouteSource(route);
@@ -206,7 +225,7 @@ const keysForSwitch = memoizePerPass((view: ZoneView, uuid: Uuid, transitSwitch:
  */
 function keysForDetachedSwitch(view: ZoneView, uuid: Uuid, transitSwitch: string): Iterable<string>[] {
   const isOn = view.icSbIndexes.portByRouterAndSwitch.has(joinKey(uuid, transitSwitch));
-  return isOn ? [] : [keysForSwitch(view, uuid, transitSwitch)];
+  return isOn || !isLearningEnabled(view) ? [] : [keysForSwitch(view, uuid, transitSwitch)];
 }
 
 function keysForChangedRouter(

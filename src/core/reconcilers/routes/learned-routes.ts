@@ -10,7 +10,6 @@ import {
   getLearnedRouteSource,
   icRouteRef,
   isLearnedRoute,
-  isTrue,
   joinKey,
   listTransitPorts,
   networkKey,
@@ -27,8 +26,8 @@ import { listFormerZonePorts } from "../availability-zone/former-zone.ts";
 import { prefixWithZone } from "../shared/diagnostics.ts";
 import type { Rejection } from "../shared/rejection.ts";
 import { DISCARD_WARNINGS, describeRejection } from "../shared/rejection.ts";
-import { keysForOfferedRoutes, keysForOrphanRoutes, LEARNED_ROUTE_WATCHES } from "./learned-route-watches.ts";
-import { findLearnRejection } from "./learning-rules.ts";
+import { keysForAllOffers, keysForOrphanRoutes, LEARNED_ROUTE_WATCHES } from "./learned-route-watches.ts";
+import { findLearnRejection, isLearningEnabled } from "./learning-rules.ts";
 import { checkNexthopNotOwn, overridesConnected, ROUTE_QUOTA } from "./route-guards.ts";
 import { ROUTE_CONDITIONS } from "./tables.ts";
 
@@ -45,9 +44,8 @@ export const learnedRouteReconciler: Reconciler = {
     const [uuid = "", text = ""] = splitKey(key);
     return `${text} of router ${view.nb.Logical_Router.get(uuid)?.name ?? uuid}`;
   },
-  *keys(view) {
-    for (const router of view.nb.Logical_Router) yield* keysForOfferedRoutes(view, router._uuid);
-  },
+  keys: (view) => (isLearningEnabled(view) ? keysForAllOffers(view) : []),
+  explanationKeys: (view) => (isLearningEnabled(view) ? [] : keysForAllOffers(view)),
   *orphanKeys(view) {
     for (const router of view.nb.Logical_Router) yield* keysForOrphanRoutes(view, router._uuid);
   },
@@ -149,7 +147,7 @@ function selectAcceptedRoutes(
   own: readonly LogicalRouterStaticRoute[],
 ): AcceptedRoute[] {
   const accepted: AcceptedRoute[] = [];
-  if (!isTrue(view.options.get("ic-route-learn")) && plan.explain === null) return accepted;
+  if (!isLearningEnabled(view) && plan.explain === null) return accepted;
   for (const route of findIcRoutesForRouter(view, router, network)) {
     let misconfiguration: { readonly port: TransitPort; readonly reason: ReasonCode } | null = null;
     for (const port of listLearningPorts(view, router, route)) {

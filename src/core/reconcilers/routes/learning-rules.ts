@@ -115,8 +115,13 @@ export function evaluateOffer(offer: RouteOffer): RuleEvaluation[] {
   ];
 }
 
+/** Checks whether a zone's NB_Global.options enable route learning. */
+export function isLearningEnabled({ options }: Pick<ZoneView, "options">): boolean {
+  return isTrue(options.get("ic-route-learn"));
+}
+
 function checkLearningEnabled({ view }: RouteOffer): Rejection | null {
-  if (isTrue(view.options.get("ic-route-learn"))) return null;
+  if (isLearningEnabled(view)) return null;
   return { reason: "learning-off", decidedBy: zoneOptionRef(view, "ic-route-learn") };
 }
 

@@ -5,14 +5,15 @@
 import { describe, expect, it } from "vitest";
 import { summarizeRoutes } from "#core/explain/index";
 import type { Reconciler } from "#core/reconcile/index";
-import { ChangeBatch, collectAffectedKeys } from "#core/reconcile/index";
+import { ALL_KEYS, ChangeBatch, collectAffectedKeys } from "#core/reconcile/index";
+import { listAllKeys } from "#core/reconcile/reconciler";
 import { gatewayReconciler } from "#core/reconcilers/gateways/gateways";
 import { portBindingReconciler } from "#core/reconcilers/ports/port-bindings";
 import { CONTROLLER_RULES } from "#core/reconcilers/registry";
 import { advertisedRouteReconciler } from "#core/reconcilers/routes/advertised-routes";
 import { learnedRouteReconciler } from "#core/reconcilers/routes/learned-routes";
 import { toFleetState } from "#test/harness/memory/dumps";
-import type { FixtureRow, FixtureRows } from "#test/harness/memory/memory-zone";
+import type { AppliedChanges, FixtureRow, FixtureRows } from "#test/harness/memory/memory-zone";
 import { fixtureUuid, MemoryZone } from "#test/harness/memory/memory-zone";
 import { summarizePlans } from "./support/plan-summary.ts";
 import { itEnqueues, mergeRows, twoZones } from "./support/table-tests.ts";
@@ -293,6 +294,69 @@ describe.each([learnedRouteReconciler, advertisedRouteReconciler])(
     ]);
   },
 );
+
+describe("routers that share a transit switch and advertise 5 routes each", () => {
+  const attachedRouter = (n: number): FixtureRows => {
+    const router = fixtureUuid("nb", "Logical_Router", `lr${n}`);
+    const owner = { transit_switch: "ts0", availability_zone: "az1" };
+    return {
+      nb: { Logical_Router: [{ name: `lr${n}` }] },
+      icSb: {
+        Port_Binding: [
+          { ...owner, logical_port: `lsp${n}`, tunnel_key: n + 1, external_ids: { "router-id": router } },
+        ],
+      },
+    };
+  };
+  const advertisedRoutes = (n: number): FixtureRows => ({
+    icSb: {
+      Route: Array.from({ length: 5 }, (_, i) => ({
+        ...ROUTE,
+        _uuid: `r${n}-${i}`,
+        ip_prefix: `10.${100 + i}.${n >> 8}.${n & 255}/32`,
+        transit_switch: "ts0",
+        availability_zone: "az1",
+      })),
+    },
+  });
+  /** Router lr0 has also learned one route from az2. */
+  const createZone = (routers: number, learn: string) =>
+    new MemoryZone(
+      mergeRows(
+        twoZones({ "ic-route-learn": learn }),
+        withLearned(0),
+        repeatRows(routers - 1, (n) => attachedRouter(n + 1)),
+        repeatRows(routers, advertisedRoutes),
+      ),
+    );
+  const countEnqueued = ({ view }: MemoryZone, { database, changes }: AppliedChanges) =>
+    view.passCache.run(() => {
+      const keys = collectAffectedKeys(learnedRouteReconciler, view, new ChangeBatch(database, changes));
+      return (keys === ALL_KEYS ? listAllKeys(learnedRouteReconciler, view) : new Set(keys)).size;
+    });
+
+  it("need one work item per learned route in a full pass over 400 routers with learning off", () => {
+    expect(listAllKeys(learnedRouteReconciler, createZone(400, "false").view).size).toBe(1);
+  });
+
+  it.each([
+    ["true", 10],
+    ["false", 0],
+  ])("with ic-route-learn=%s, need %i work items when one route is withdrawn", (learn, count) => {
+    const zone = createZone(10, learn);
+    expect(countEnqueued(zone, zone.edit("icSb", [{ delete: "Route", uuid: "r3-0" }]))).toBe(count);
+  });
+
+  it.each([
+    ["true", "false"],
+    ["false", "true"],
+  ])("replan every route when ic-route-learn changes from %s to %s", (before, after) => {
+    const zone = createZone(10, before);
+    const row = { options: { "ic-route-learn": after } };
+    const changes = zone.edit("nb", [{ update: "NB_Global", uuid: "NB_Global", row }]);
+    expect(countEnqueued(zone, changes)).toBe(10 * 51);
+  });
+});
 
 it("router-type ports outside transit switches do not invalidate monitor conditions", () => {
   const elsewhere = (n: number): FixtureRows => ({

@@ -218,7 +218,9 @@ const dynamic: FixtureRows = {
 };
 
 /** The port has moved to another router, and IC-SB is not updated yet. */
-const taken: FixtureRows = mergeRows(twoZones(), attachedRouter, icRows, {
+const LEARNING = { "ic-route-learn": "true" };
+
+const taken: FixtureRows = mergeRows(twoZones(LEARNING), attachedRouter, icRows, {
   nb: { Logical_Router: [{ name: "lr2" }] },
 });
 const learnedItemName = (network: string) => `${network} of router lr1`;
@@ -326,13 +328,18 @@ describe("a route is enqueued", () => {
     },
     {
       name: "learned: when a local port's address changes with the next hop guard enabled",
-      given: mergeRows(twoZones({ "ic-route-learn-check-nexthop": "true" }), attachedRouter, icRows, {
-        icSb: {
-          Port_Binding: [
-            { logical_port: "q1", transit_switch: "ts1", availability_zone: "az1", tunnel_key: 5 },
-          ],
+      given: mergeRows(
+        twoZones({ ...LEARNING, "ic-route-learn-check-nexthop": "true" }),
+        attachedRouter,
+        icRows,
+        {
+          icSb: {
+            Port_Binding: [
+              { logical_port: "q1", transit_switch: "ts1", availability_zone: "az1", tunnel_key: 5 },
+            ],
+          },
         },
-      }),
+      ),
       change: (memoryZone) =>
         memoryZone.change("icSb", {
           update: "Port_Binding",
@@ -359,7 +366,12 @@ describe("a service monitor is enqueued", () => {
 });
 
 describe("rows under a quota are enqueued when their admission changes", () => {
-  const limited = twoZones({ "ic-max-gateways": "1", "ic-max-ports": "1", "ic-max-routes": "1" });
+  const limited = twoZones({
+    ...LEARNING,
+    "ic-max-gateways": "1",
+    "ic-max-ports": "1",
+    "ic-max-routes": "1",
+  });
   itEnqueues(gatewayReconciler, [
     {
       name: "a gateway, when an imported gateway moves to its zone",
@@ -484,7 +496,7 @@ describe("rows under a quota are enqueued when their admission changes", () => {
 });
 
 describe("rows that are already imported are enqueued when they cross a limit", () => {
-  const limited = twoZones({ "ic-max-ports": "1", "ic-max-routes": "1" });
+  const limited = twoZones({ ...LEARNING, "ic-max-ports": "1", "ic-max-routes": "1" });
   const learnedFrom = (route: string) => ({ "ic-learned-route": fixtureUuid("icSb", "Route", route) });
   /**
    * az2 advertises routes r2 and r3, in that order. Router lr2 has learned r3. Router lr2 also has static

@@ -61,7 +61,7 @@ export function summarizePlans(reconciler: Reconciler, view: ZoneView): PlanSumm
   const keys = new TunnelKeyAllocator(view);
   const quietKeys = new TunnelKeyAllocator(view);
   view.passCache.run(() => {
-    for (const key of listAllKeys(reconciler, view)) {
+    for (const key of listAllKeys(reconciler, view, true)) {
       const { plan, diagnostics } = planItem(reconciler, key, view, true, keys);
       const lines = formatPlan(plan);
       const quiet = formatPlan(planItem(reconciler, key, view, false, quietKeys).plan);
