@@ -38,6 +38,11 @@ export const PLAIN_PALETTE: TerminalPalette = {
   wrap: plain,
 };
 
+/** Checks whether a string has only printable ASCII characters, which are all one column wide. */
+export function isPrintableAscii(text: string): boolean {
+  return /^[ -~]*$/.test(text);
+}
+
 /** The width to assume for terminals that report a width of 0, such as serial consoles. */
 const DEFAULT_COLUMNS = 80;
 
@@ -50,7 +55,7 @@ export async function selectPalette(
   env: NodeJS.ProcessEnv,
 ): Promise<TerminalPalette> {
   if (output.isTTY !== true) return PLAIN_PALETTE;
-  const [{ Chalk }, { default: measure }, { wrapText }] = await Promise.all([
+  const [{ Chalk }, { default: measureUnicode }, { wrapText }] = await Promise.all([
     import("chalk"),
     import("string-width"),
     import("./format/wrap.ts"),
@@ -67,7 +72,8 @@ export async function selectPalette(
     delete: chalk.red,
     dim: chalk.dim,
     columns,
-    measure,
+    // string-width segments the text into graphemes, which is too slow for a table of 200,000 routes.
+    measure: (text) => (isPrintableAscii(text) ? text.length : measureUnicode(text)),
     wrap: (text, indent) => wrapText(text, columns, indent),
   };
 }

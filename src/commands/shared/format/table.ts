@@ -1,7 +1,7 @@
 import Table from "cli-table3";
 import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette, TextStyle } from "../colours.ts";
-import { PLAIN_PALETTE } from "../colours.ts";
+import { isPrintableAscii, PLAIN_PALETTE } from "../colours.ts";
 
 const COLUMN_GAP = 2;
 
@@ -9,8 +9,11 @@ const BORDERS =
   "top top-mid top-left top-right bottom bottom-mid bottom-left bottom-right left left-mid mid mid-mid right right-mid middle";
 const NO_BORDERS = Object.fromEntries(BORDERS.split(" ").map((name) => [name, ""]));
 
-/** cli-table3 takes quadratic time in the number of rows, so long tables are laid out in chunks. */
-const ROWS_PER_CHUNK = 50;
+/**
+ * The maximum number of rows that cli-table3 lays out together. The library takes quadratic time in the number
+ * of rows, and about 0.3 ms per row even in short tables.
+ */
+const MAX_LIBRARY_ROWS = 50;
 
 /**
  * Minimum width of a table's last column. If less space is available, the text of that column is printed
@@ -34,15 +37,10 @@ export function formatTextTable(
   const widths = measureColumns(cells, palette).slice(0, -1);
   const offset = widths.reduce((sum, width) => sum + width + COLUMN_GAP, 0);
   const available = palette.columns - offset;
-  const leading = cells.map((row) =>
-    widths.map((_, i) => {
-      const cell = row[i] ?? "";
-      return i === 0 ? cell : (styles.get(cell)?.(cell) ?? cell);
-    }),
-  );
+  const style = (cell: string, column: number) => (column === 0 ? cell : (styles.get(cell)?.(cell) ?? cell));
   // Append the last column without using cli-table3, because that library truncates words that are wider than
   // the column.
-  const lines = alignColumns(leading, widths).map((start, i) => {
+  const lines = alignColumns(cells, widths, style).map((start, i) => {
     const last = cells[i]?.[widths.length] ?? "";
     if (last === "" || palette.measure(last) <= available) return (start + last).trimEnd();
     if (available >= MIN_WRAPPED_COLUMNS) return start + palette.wrap(last, offset);
@@ -51,20 +49,38 @@ export function formatTextTable(
   return `${lines.join("\n")}\n`;
 }
 
-/** Returns one line per row. Each cell is padded to the column width plus the gap between columns. */
-function alignColumns(rows: readonly string[][], widths: readonly number[]): string[] {
+type CellStyle = (cell: string, column: number) => string;
+
+/**
+ * Returns one line per row, without the last column. Each cell is padded to the column width plus the gap
+ * between columns. In a long table, cli-table3 handles only the rows that may contain wide characters.
+ */
+function alignColumns(rows: readonly string[][], widths: readonly number[], style: CellStyle): string[] {
   if (widths.length === 0) return rows.map(() => "");
-  const lines: string[] = [];
-  for (let start = 0; start < rows.length; start += ROWS_PER_CHUNK) {
-    const table = new Table({
-      chars: NO_BORDERS,
-      style: { "padding-left": 0, "padding-right": 0, head: [], border: [], compact: true },
-      colWidths: widths.map((width) => width + COLUMN_GAP),
-    });
-    for (const row of rows.slice(start, start + ROWS_PER_CHUNK)) table.push(row);
-    for (const line of table.toString().split("\n")) lines.push(line);
-  }
-  return lines;
+  if (rows.length <= MAX_LIBRARY_ROWS) return alignWithLibrary(rows, widths, style);
+  return rows.map((row) =>
+    row.every(isPrintableAscii)
+      ? padAsciiRow(row, widths, style)
+      : alignWithLibrary([row], widths, style).join(""),
+  );
+}
+
+function padAsciiRow(row: readonly string[], widths: readonly number[], style: CellStyle): string {
+  const padded = widths.map((width, column) => {
+    const cell = row[column] ?? "";
+    return style(cell, column) + " ".repeat(width + COLUMN_GAP - cell.length);
+  });
+  return padded.join("");
+}
+
+function alignWithLibrary(rows: readonly string[][], widths: readonly number[], style: CellStyle): string[] {
+  const table = new Table({
+    chars: NO_BORDERS,
+    style: { "padding-left": 0, "padding-right": 0, head: [], border: [], compact: true },
+    colWidths: widths.map((width) => width + COLUMN_GAP),
+  });
+  for (const row of rows) table.push(widths.map((_, column) => style(row[column] ?? "", column)));
+  return table.toString().split("\n");
 }
 
 /** Returns the width of the widest cell of each column. */

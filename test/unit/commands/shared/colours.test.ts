@@ -51,6 +51,17 @@ describe("formatTextTable", () => {
     ]);
   });
 
+  it("lays out a table of 300 rows like a table of 3 rows", async () => {
+    const palette = await terminal(80, {});
+    const format = (some: string[][]) =>
+      formatTextTable(head, some, palette, new Map([["ok", palette.healthy]]))
+        .split("\n")
+        .slice(1, -1);
+    const three = [...rows, ["az1", "ok", ""], ["az2", "", "no gateways"]];
+    const repeat = <T>(items: T[]) => Array.from({ length: 100 }, () => items).flat();
+    expect(format(repeat(three))).toEqual(repeat(format(three)));
+  });
+
   it("moves the last column below the row on a narrow terminal", async () => {
     expect(formatTextTable(head, rows, await terminal(26))).toContain(
       "ok\n    two gateways and four\n    learned routes\n",
