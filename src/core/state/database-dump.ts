@@ -223,13 +223,14 @@ export function filterDump(dump: DumpResult, selection: DatabaseSelection): Dump
 /**
  * Loads a dump into an in-memory database.
  *
+ * @param database the database that receives the rows; default: a new database
  * @throws ProtocolError or SchemaError if the dump does not match the schema.
  */
 export function loadDump<S extends OvsSchema>(
   description: S,
   { schema, tables }: DatabaseDump,
+  database = new MemoryDatabase(description, parseConstantSchema(schema)),
 ): MemoryDatabase<S> {
-  const database = new MemoryDatabase(description, parseConstantSchema(schema));
   for (const [table, rows] of Object.entries(tables))
     if (Object.hasOwn(description.tables, table)) database.load(table, rows.map(withSyntheticUuid));
   return database;

@@ -4,6 +4,7 @@ import type { DatabaseName, RowOf, RowSource, Schemas, ZoneSources } from "../mo
 import { SCHEMAS, ZoneView } from "../model/index.ts";
 import type { DatabaseDump, DumpResult } from "./database-dump.ts";
 import { filterDump, isDatabaseDump, loadDump } from "./database-dump.ts";
+import type { IncrementalLoader } from "./incremental-loader.ts";
 import type { TableSelection } from "./table-selection.ts";
 
 /** The dumps of a zone's NB and SB. */
@@ -171,18 +172,24 @@ function pickUniqueName(
   return name;
 }
 
-function loadFleetRows({ icNb, icSb, zones }: FleetDumps): FleetRows {
-  return {
-    icNb: loadRowSource("icNb", icNb),
-    icSb: loadRowSource("icSb", icSb),
-    zones: zones.map(({ nb, sb }) => ({ nb: loadRowSource("nb", nb), sb: loadRowSource("sb", sb) })),
+/**
+ * Decodes the rows of all dumps.
+ *
+ * @param loader the loader that has already taken some of the rows from the dumps
+ * @throws ProtocolError or SchemaError if a dump does not match the schema of its database.
+ */
+export function loadFleetRows({ icNb, icSb, zones }: FleetDumps, loader?: IncrementalLoader): FleetRows {
+  const load = <D extends DatabaseName>(database: D, dump: DumpResult): RowSource<Schemas[D]> => {
+    if (!isDatabaseDump(dump)) return createEmptyRowSource(database);
+    // The cast is safe because the loader chooses the client schema by the dump's database name.
+    const started = loader?.databases.get(dump.schema) as MemoryDatabase<Schemas[D]> | undefined;
+    return loadDump<Schemas[D]>(SCHEMAS[database], dump, started);
   };
-}
-
-function loadRowSource<D extends DatabaseName>(database: D, dumpResult: DumpResult): RowSource<Schemas[D]> {
-  return isDatabaseDump(dumpResult)
-    ? loadDump<Schemas[D]>(SCHEMAS[database], dumpResult)
-    : createEmptyRowSource(database);
+  return {
+    icNb: load("icNb", icNb),
+    icSb: load("icSb", icSb),
+    zones: zones.map(({ nb, sb }) => ({ nb: load("nb", nb), sb: load("sb", sb) })),
+  };
 }
 
 /** Creates an empty set of tables to stand in for an unreachable database. */

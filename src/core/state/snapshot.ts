@@ -9,8 +9,8 @@ import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { buffer } from "node:stream/consumers";
 import { createGunzip, createGzip } from "node:zlib";
-import type { JsonValue } from "ovsdb-client-ts";
-import { Framer, ProtocolError, stringifyJson } from "ovsdb-client-ts";
+import type { JsonObject, JsonValue } from "ovsdb-client-ts";
+import { Framer, isJsonObject, ProtocolError, stringifyJson } from "ovsdb-client-ts";
 import type { DatabaseName } from "../model/index.ts";
 import type { DumpResult } from "./database-dump.ts";
 import { isDatabaseDump } from "./database-dump.ts";
@@ -98,9 +98,21 @@ export interface Snapshot {
  * @throws SnapshotError if the file is invalid or too large.
  * @example const { dumps, timestamp } = await readSnapshot(await readFile(file));
  */
-export async function readSnapshot(bytes: Buffer, maxBytes = MAX_SNAPSHOT_BYTES): Promise<Snapshot> {
+export function readSnapshot(bytes: Buffer, maxBytes = MAX_SNAPSHOT_BYTES): Promise<Snapshot> {
+  return parseSnapshot(bytes, undefined, maxBytes);
+}
+
+/**
+ * Like `readSnapshot`, but repeatedly passes each large dump to `onPartialDump` while that dump is being parsed.
+ * Rows that the callback removes are missing from the result.
+ */
+export async function parseSnapshot(
+  bytes: Buffer,
+  onPartialDump?: (dump: JsonObject) => void,
+  maxBytes = MAX_SNAPSHOT_BYTES,
+): Promise<Snapshot> {
   await checkDecompressedSize(bytes, maxBytes);
-  const [head, ...lines] = await decodeLines(bytes);
+  const [head, ...lines] = await decodeLines(bytes, onPartialDump);
   const timestamp = validateHeader(head);
   const reports = new Map(lines.flatMap(decodeReport));
   const databases = lines.filter((line) => getJsonMember(line, "report") === undefined);
@@ -142,9 +154,16 @@ const CHECKSUM_LINE_BYTES = 78;
  *
  * @throws SnapshotError if the file is invalid.
  */
-async function decodeLines(bytes: Buffer): Promise<JsonValue[]> {
+async function decodeLines(bytes: Buffer, onPartialDump?: (dump: JsonObject) => void): Promise<JsonValue[]> {
   const lines: JsonValue[] = [];
-  const framer = new Framer((line) => lines.push(line), { maxMessageSize: MAX_SNAPSHOT_BYTES });
+  let partialLine: JsonObject | undefined;
+  const framer = new Framer((line) => lines.push(line), {
+    maxMessageSize: MAX_SNAPSHOT_BYTES,
+    onPartialMessage: ({ message }) => {
+      partialLine = message;
+      return false;
+    },
+  });
   const hash = createHash("sha256");
   let [end, isJson]: [Buffer, boolean] = [Buffer.alloc(0), true];
   for await (const chunk of decompress(bytes)) {
@@ -155,6 +174,8 @@ async function decodeLines(bytes: Buffer): Promise<JsonValue[]> {
     // Keep reading after a syntax error. If the checksum is also wrong, reporting the wrong checksum is more
     // useful than reporting the syntax error.
     if (isJson) isJson = tryPush(framer, chunk);
+    const dump = getJsonMember(partialLine, "dump");
+    if (isJsonObject(dump)) onPartialDump?.(dump);
   }
   const sum = CHECKSUM_LINE.exec(end.toString("latin1"))?.[1];
   if (sum !== undefined && hash.digest("hex") !== sum)

@@ -221,9 +221,9 @@ function getUntypedTable<S extends OvsSchema>(source: CopySource<S>, name: strin
 
 function decodeRow(layout: RowLayout, json: JsonValue): AnyRow {
   if (!isJsonObject(json)) throw new ProtocolError(`table ${layout.table}: a row must be an object`);
-  const { _uuid: named, ...columns } = json;
+  const named = json._uuid;
   const uuid: unknown = Array.isArray(named) && named[0] === "uuid" ? named[1] : undefined;
   if (typeof uuid !== "string" || !isUuid(uuid))
     throw new ProtocolError(`table ${layout.table}: row has no _uuid`);
-  return layout.decode(uuid satisfies Uuid, columns);
+  return layout.decode(uuid satisfies Uuid, json);
 }

@@ -1,9 +1,10 @@
 import { existsSync } from "node:fs";
 import { SnapshotError } from "#core/state/dump-codec";
 import type { FleetDumps } from "#core/state/fleet-state";
+import type { IncrementalLoader } from "#core/state/incremental-loader";
 import type { Recording } from "#core/state/recording";
 import { isRecording, readRecording, reconstructDumpsAt } from "#core/state/recording";
-import { readSnapshot } from "#core/state/snapshot";
+import { parseSnapshot } from "#core/state/snapshot";
 import { readInputFile } from "../files.ts";
 import { CommandError } from "../index.ts";
 
@@ -12,9 +13,10 @@ import { CommandError } from "../index.ts";
  * the end of the recording.
  *
  * @param name FILE or FILE@TIME, e.g. `rec@14:05` or `rec@2026-12-18T14:05:30Z`
+ * @param loader takes rows from a snapshot during parsing; those rows are missing from the result
  * @throws CommandError
  */
-export async function readDumpFile(name: string): Promise<FleetDumps> {
+export async function readDumpFile(name: string, loader?: IncrementalLoader): Promise<FleetDumps> {
   const { file, time } = splitTimeSuffix(name);
   return withFileErrors(name, async () => {
     const bytes = readInputFile(file);
@@ -25,7 +27,7 @@ export async function readDumpFile(name: string): Promise<FleetDumps> {
         : await readRecordingAt(file, recording, time);
     }
     if (time !== null) throw new SnapshotError("@TIME requires a recording, but the file is a snapshot");
-    return (await readSnapshot(bytes)).dumps;
+    return (await parseSnapshot(bytes, loader?.takeRows)).dumps;
   });
 }
 

@@ -3,7 +3,8 @@ import type { DatabaseName } from "#core/model/index";
 import type { DumpResult } from "#core/state/database-dump";
 import { dumpDatabase, isDatabaseDump } from "#core/state/database-dump";
 import type { FleetDumps, ZoneDumps } from "#core/state/fleet-state";
-import { FleetState, filterFleetDumps } from "#core/state/fleet-state";
+import { FleetState, filterFleetDumps, loadFleetRows } from "#core/state/fleet-state";
+import { IncrementalLoader } from "#core/state/incremental-loader";
 import type { TableSelection } from "#core/state/table-selection";
 import type { Environment } from "#core/util/default-remotes";
 import { setUpV8 } from "#platform/v8-tuning";
@@ -47,11 +48,8 @@ export async function readDatabases(
   tables?: TableSelection,
   before?: FleetDumps,
 ): Promise<FleetDumps> {
+  if (options.from !== undefined) return readStoredDumps(options.from, tables);
   setUpV8();
-  if (options.from !== undefined) {
-    const stored = await readDumpFile(options.from);
-    return tables === undefined ? stored : filterFleetDumps(stored, tables);
-  }
   const endpoints = resolveFleetEndpoints(options, environment);
   const read = async (
     database: DatabaseName,
@@ -80,6 +78,12 @@ export async function readDatabases(
   return { icNb, icSb, zones: rest };
 }
 
+async function readStoredDumps(name: string, tables?: TableSelection, loader?: IncrementalLoader) {
+  setUpV8();
+  const stored = await readDumpFile(name, loader);
+  return tables === undefined ? stored : filterFleetDumps(stored, tables);
+}
+
 /**
  * Like `readDatabases`, but returns an indexed `FleetState` and releases the raw rows.
  *
@@ -90,13 +94,15 @@ export async function readFleet(
   environment: Environment,
   tables?: TableSelection,
 ): Promise<FleetState> {
-  return buildFleetState(await readDatabases(options, environment, tables));
+  if (options.from === undefined) return buildFleetState(await readDatabases(options, environment, tables));
+  const loader = new IncrementalLoader(tables);
+  return buildFleetState(await readStoredDumps(options.from, tables, loader), loader);
 }
 
 /** @throws CommandError */
-export function buildFleetState(dumps: FleetDumps): FleetState {
+export function buildFleetState(dumps: FleetDumps, loader?: IncrementalLoader): FleetState {
   try {
-    return new FleetState(dumps);
+    return new FleetState(dumps, loadFleetRows(dumps, loader));
   } catch (error) {
     throw new CommandError(`not a valid OVN database: ${error instanceof Error ? error.message : error}`);
   }
