@@ -5,7 +5,7 @@ import { omitIgnoredOptions } from "../explain/index.ts";
 import type { UnreachableDatabase } from "../state/database-dump.ts";
 import { describeUnreachable, isDatabaseDump } from "../state/database-dump.ts";
 import type { LoadedZone, ZoneState } from "../state/fleet-state.ts";
-import { FleetState } from "../state/fleet-state.ts";
+import { FleetState, withMemoization } from "../state/fleet-state.ts";
 import type { CheckCode, CheckGroup, DoctorCheck } from "./framework/check.ts";
 import { getCheckGroup, isFleetCheck } from "./framework/check.ts";
 import { selectSupportedFixes } from "./framework/supported-fixes.ts";
@@ -88,7 +88,7 @@ export function runChecks(
   // Skip zones that have the same name. Otherwise, each zone's checks would report the other zone's rows as
   // stale.
   const shared = new Set([...listDuplicateNamePairs(fleet)].flatMap((pair) => pair.map(({ name }) => name)));
-  for (const check of checks) {
+  const runCheck = (check: DoctorCheck) => {
     // Both IC databases are required for per-zone checks.
     const away = findUnreachableIcDatabase(fleet, isFleetCheck(check) ? check.requires : IC_DATABASES);
     if (away !== undefined) skip(check, null, describeUnreachable(away), true);
@@ -107,7 +107,8 @@ export function runChecks(
           else collectFindings(problems, check, check.findIn(zone, getZonePlan(zone), fleet), verbose);
         } else skip(check, zone.name, ...describeNotLoaded(zone));
       }
-  }
+  };
+  withMemoization(fleet, () => checks.forEach(runCheck));
   return {
     problems: [...problems.values()]
       .map((problem) => ({ ...problem, fix: selectSupportedFixes(fleet, problem.fix) }))

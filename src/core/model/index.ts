@@ -85,6 +85,8 @@ export {
   findIcRoutesOnSwitch,
   findRoutersByStaticRoute,
   LOAD_BALANCERS_BY_VIP,
+  listOwnStaticRoutes,
+  listStaticRoutes,
   OWN_ROUTES_BY_PREFIX,
   PORTS_BY_PREFIX,
   STATIC_ROUTES_BY_NETWORK,

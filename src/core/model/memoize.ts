@@ -15,8 +15,12 @@ interface HasPassCache {
 export class PassCache {
   #entries: Map<Compute | CacheKey, unknown> | null = null;
 
-  /** Runs `work` with an empty cache, and discards the cache afterwards. */
+  /**
+   * Runs `work` with an empty cache, and discards the cache afterwards. A nested call shares the cache of the
+   * outer call.
+   */
   run<R>(work: () => R): R {
+    if (this.#entries !== null) return work();
     this.#entries = new Map();
     try {
       return work();

@@ -20,6 +20,7 @@ import {
   listLoadBalancers,
   listOwnerAndGroups,
 } from "./load-balancers.ts";
+import { memoizePerPass } from "./memoize.ts";
 import { MAX_LINEAR_SCAN_ROWS, RouterRowIndex } from "./router-row-index.ts";
 import { listAttachedTransitSwitches } from "./transit-ports.ts";
 import type { ZoneView } from "./zone-view.ts";
@@ -34,12 +35,25 @@ export function findRoutersByStaticRoute(
   return view.nbIndexes.routersByRoute.find(_uuid);
 }
 
+/** Returns all static routes of a router, sorted by UUID. */
+export const listStaticRoutes = memoizePerPass(
+  (view: ZoneView, router: LogicalRouter): readonly LogicalRouterStaticRoute[] =>
+    router.static_routes
+      .map((uuid) => view.nb.Logical_Router_Static_Route.get(uuid))
+      .filter((route) => route !== undefined),
+);
+
+/** Returns the static routes of a router that are not learned routes, sorted by UUID. */
+export const listOwnStaticRoutes = memoizePerPass(
+  (view: ZoneView, router: LogicalRouter): readonly LogicalRouterStaticRoute[] =>
+    listStaticRoutes(view, router).filter((route) => !isLearnedRoute(route)),
+);
+
 const staticRouteAccessors = {
   getRouters: findRoutersByStaticRoute,
   has: (_: ZoneView, router: LogicalRouter, { _uuid }: LogicalRouterStaticRoute) =>
     setHas(router.static_routes, _uuid),
-  getRows: (view: ZoneView, router: LogicalRouter) =>
-    router.static_routes.flatMap((uuid) => view.nb.Logical_Router_Static_Route.get(uuid) ?? []),
+  getRows: listStaticRoutes,
   countKeys: (_: ZoneView, router: LogicalRouter) => router.static_routes.length,
 };
 

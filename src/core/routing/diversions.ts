@@ -1,6 +1,6 @@
 /** Finds the policies and src-ip routes that prevent local hosts from reaching other zones. */
 import type { RowRef, ZoneView } from "../model/index.ts";
-import { isLearnedRoute } from "../model/index.ts";
+import { isLearnedRoute, listStaticRoutes } from "../model/index.ts";
 import type { Address, Prefix } from "../net/prefix.ts";
 import { formatAddress, parseRoutePrefix, prefixContains } from "../net/prefix.ts";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "../schema/nb.ts";
@@ -92,10 +92,9 @@ export function describeDiversion(
 /** Groups src-ip routes that differ only in their address, and returns the prefixes of each group. */
 function groupSourceRoutes(view: ZoneView, router: LogicalRouter): PrefixGroup[] {
   const groups = new Map<string, Prefix[]>();
-  for (const uuid of router.static_routes) {
-    const route = view.nb.Logical_Router_Static_Route.get(uuid);
-    const prefix = route?.policy === "src-ip" ? parseRoutePrefix(route.ip_prefix) : null;
-    if (route === undefined || prefix === null) continue;
+  for (const route of listStaticRoutes(view, router)) {
+    const prefix = route.policy === "src-ip" ? parseRoutePrefix(route.ip_prefix) : null;
+    if (prefix === null) continue;
     const key = describeRouteShape(route, prefix);
     groups.set(key, [...(groups.get(key) ?? []), prefix]);
   }

@@ -3,7 +3,7 @@
  * alike.
  */
 import type { ZoneView } from "../model/index.ts";
-import { findTransitSwitchOfRouterPort, isLearnedRoute } from "../model/index.ts";
+import { findTransitSwitchOfRouterPort, listOwnStaticRoutes, listStaticRoutes } from "../model/index.ts";
 import { hostKey } from "../net/port-addresses.ts";
 import type { Address, Prefix } from "../net/prefix.ts";
 import { clearHostBits, formatAddress, parseRoutePrefix } from "../net/prefix.ts";
@@ -30,10 +30,8 @@ export function* listTransitRoutes(
 ): Generator<TransitRoute> {
   // A router can have 100,000 routes, but the routes share a few next hops.
   const isTransitByNexthop = new Map<string, boolean>();
-  for (const uuid of router.static_routes) {
-    const route = view.nb.Logical_Router_Static_Route.get(uuid);
-    if (route === undefined || route.policy === "src-ip") continue;
-    if (kind === "static" && isLearnedRoute(route)) continue;
+  for (const route of (kind === "static" ? listOwnStaticRoutes : listStaticRoutes)(view, router)) {
+    if (route.policy === "src-ip") continue;
     const key = `${route.nexthop} ${route.output_port} ${route.bfd}`;
     const isTransit =
       isTransitByNexthop.get(key) ?? isOnTransitSwitch(view, findOutputPort(view, router, route));

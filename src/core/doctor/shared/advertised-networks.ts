@@ -7,13 +7,10 @@ import type { FleetState } from "#core/state/fleet-state";
 /** The maximum number of prefixes that are reported by one check. */
 export const MAX_FINDINGS = 20;
 
-/**
- * An advertised network, with one route for each zone that advertises the network. The routes are keyed by
- * zone UUID.
- */
+/** An advertised network, with one route for each zone that advertises the network. */
 export interface AdvertisedNetwork {
   readonly prefix: Prefix;
-  readonly routes: ReadonlyMap<string, Route>;
+  readonly routes: readonly Route[];
 }
 
 const networkCache = new WeakMap<FleetState, ReadonlyMap<string, AdvertisedNetwork>>();
@@ -29,19 +26,24 @@ export function getAdvertisedNetworks(fleet: FleetState): ReadonlyMap<string, Ad
 }
 
 function indexAdvertisedNetworks({ ic }: FleetState): ReadonlyMap<string, AdvertisedNetwork> {
-  const networks = new Map<string, { prefix: Prefix; routes: Map<string, Route> }>();
+  const networks = new Map<string, { prefix: Prefix; routes: Route[] }>();
   for (const route of ic.icSb.Route) {
     const key = networkKey(route.ip_prefix);
     const known = networks.get(key);
     if (known !== undefined) {
-      if (!known.routes.has(route.availability_zone)) known.routes.set(route.availability_zone, route);
+      if (!hasRouteFromZone(known.routes, route.availability_zone)) known.routes.push(route);
       continue;
     }
     const prefix = parseRoutePrefix(route.ip_prefix);
     if (prefix === null || isDefaultRoute(prefix)) continue;
-    networks.set(key, { prefix: clearHostBits(prefix), routes: new Map([[route.availability_zone, route]]) });
+    networks.set(key, { prefix: clearHostBits(prefix), routes: [route] });
   }
   return networks;
+}
+
+/** Checks whether any of the routes belongs to the zone with the given UUID. */
+export function hasRouteFromZone(routes: readonly Route[], zone: string): boolean {
+  return routes.some((route) => route.availability_zone === zone);
 }
 
 export function getZoneName({ ic }: FleetState, { availability_zone: zone }: Route): string {

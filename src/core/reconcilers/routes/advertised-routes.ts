@@ -33,6 +33,7 @@ import {
   listAttachedTransitSwitches,
   listDynamicRoutes,
   listLoadBalancers,
+  listOwnStaticRoutes,
   memoizePerPass,
   networkKey,
   oldAndNewRows,
@@ -269,10 +270,7 @@ export function* listAdvertisablePrefixes(
   view: ZoneView,
   router: LogicalRouter,
 ): Generator<string, void, void> {
-  for (const uuid of router.static_routes) {
-    const route = view.nb.Logical_Router_Static_Route.get(uuid);
-    if (route !== undefined && !isLearnedRoute(route)) yield prefixKey(route.ip_prefix);
-  }
+  for (const route of listOwnStaticRoutes(view, router)) yield prefixKey(route.ip_prefix);
   yield* listNonStaticPrefixes(view, router);
 }
 

@@ -9,7 +9,7 @@ import {
   suggestFreeAddress,
 } from "#core/doctor/shared/transit-addresses";
 import type { ZoneView } from "#core/model/index";
-import { icPortRef, listIncusAllocations, listReservations } from "#core/model/index";
+import { groupByKeys, icPortRef, listIncusAllocations, listReservations } from "#core/model/index";
 import { hostKey, hostKeys, isMacKey } from "#core/net/port-addresses";
 import { parsePrefix } from "#core/net/prefix";
 import type { PortBinding } from "#core/schema/ic-sb";
@@ -33,8 +33,11 @@ export const duplicateTransitAddress: FleetCheck = {
     const nameOf = (port: PortBinding) => icSb.Availability_Zone.get(port.availability_zone)?.name ?? "?";
     const conflicts = new Map<string, AddressConflict>();
     for (const address of icSbIndexes.portByAddress.keys()) {
+      // Transit switches can use the same addresses, so sort only the ports that conflict on one switch.
+      const groups = groupByKeys(icSbIndexes.portByAddress.find(address), (port) => [port.transit_switch]);
+      const conflicting = [...groups.values()].filter((ports) => ports.length > 1).flat();
       const bySwitch = new Map<string, PortBinding>();
-      for (const port of sortByReservation(fleet, icSbIndexes.portByAddress.find(address), nameOf)) {
+      for (const port of sortByReservation(fleet, conflicting, nameOf)) {
         const first = bySwitch.get(port.transit_switch) ?? port;
         bySwitch.set(port.transit_switch, first);
         if (first === port) continue;
@@ -96,7 +99,7 @@ function sortByReservation(
     const isReserved = records.some(({ address }) => own.includes(hostKey(address) ?? ""));
     return `${isReserved ? 0 : 1} ${zoneOf(port)} ${port.logical_port}`;
   };
-  return ports.length < 2 ? [...ports] : ports.toSorted((a, b) => (rank(a) < rank(b) ? -1 : 1));
+  return ports.toSorted((a, b) => (rank(a) < rank(b) ? -1 : 1));
 }
 
 /**

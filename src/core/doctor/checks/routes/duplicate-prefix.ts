@@ -1,5 +1,10 @@
 import type { FleetCheck } from "#core/doctor/framework/check";
-import { getAdvertisedNetworks, getZoneName, MAX_FINDINGS } from "#core/doctor/shared/advertised-networks";
+import {
+  getAdvertisedNetworks,
+  getZoneName,
+  hasRouteFromZone,
+  MAX_FINDINGS,
+} from "#core/doctor/shared/advertised-networks";
 import { icRouteRef } from "#core/model/index";
 import { hostKey } from "#core/net/port-addresses";
 import type { Route } from "#core/schema/ic-sb";
@@ -14,7 +19,8 @@ export const duplicatePrefix: FleetCheck = {
   *find(fleet) {
     let found = 0;
     for (const [network, { routes }] of getAdvertisedNetworks(fleet)) {
-      const [first, ...others] = [...routes.values()]
+      if (routes.length < 2) continue;
+      const [first, ...others] = routes
         .filter((route) => !leadsToAdvertiser(fleet, route, routes))
         .sort((a, b) => (getZoneName(fleet, a) < getZoneName(fleet, b) ? -1 : 1));
       if (first === undefined || others.length === 0 || ++found > MAX_FINDINGS) continue;
@@ -39,14 +45,16 @@ export const duplicatePrefix: FleetCheck = {
  * Checks whether an IC-SB route only forwards traffic to another zone that advertises the same network. Such
  * a route originates from a static route with a next hop in the other zone, so both paths lead to that zone.
  */
-function leadsToAdvertiser(fleet: FleetState, route: Route, byZone: ReadonlyMap<string, Route>): boolean {
-  if (route.origin !== "static" || byZone.size < 2) return false;
+function leadsToAdvertiser(fleet: FleetState, route: Route, routes: readonly Route[]): boolean {
+  if (route.origin !== "static") return false;
   const view = fleet.zones.get(getZoneName(fleet, route))?.view;
   const source = view?.nb.Logical_Router_Static_Route.get(route.external_ids.get("nb-id") ?? "");
   return (
     source !== undefined &&
     fleet.ic.icSbIndexes.portByAddress
       .find(hostKey(source.nexthop) ?? "")
-      .some(({ availability_zone: zone }) => zone !== route.availability_zone && byZone.has(zone))
+      .some(
+        ({ availability_zone: zone }) => zone !== route.availability_zone && hasRouteFromZone(routes, zone),
+      )
   );
 }

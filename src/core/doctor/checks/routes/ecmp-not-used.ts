@@ -1,6 +1,6 @@
 import type { ZoneCheck } from "#core/doctor/framework/check";
 import { detectNorthdRelease } from "#core/explain/index";
-import { isLearnedRoute, networkKey, routerRef } from "#core/model/index";
+import { isLearnedRoute, listStaticRoutes, networkKey, routerRef } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 
 /** Since 25.03, ovn-northd does not form ECMP groups from learned routes with origin `connected`. */
@@ -14,10 +14,8 @@ export const ecmpNotUsed: ZoneCheck = {
     if (release < "25.03" || !certain) return;
     for (const router of view.nb.Logical_Router) {
       const seen = new Map<string, number>();
-      for (const uuid of router.static_routes) {
-        const route = view.nb.Logical_Router_Static_Route.get(uuid);
-        if (route === undefined || !isLearnedRoute(route) || route.options.get("origin") !== "connected")
-          continue;
+      for (const route of listStaticRoutes(view, router)) {
+        if (route.options.get("origin") !== "connected" || !isLearnedRoute(route)) continue;
         const key = `${networkKey(route.ip_prefix)} ${route.route_table}`;
         seen.set(key, (seen.get(key) ?? 0) + 1);
       }

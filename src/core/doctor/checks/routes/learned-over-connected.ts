@@ -2,7 +2,13 @@ import { denyRouteFixes } from "#core/diagnostics/fixes";
 import type { ZoneCheck } from "#core/doctor/framework/check";
 import { selectBestRoute } from "#core/explain/index";
 import type { RowRef, ZoneView } from "#core/model/index";
-import { getLearnedRouteSource, isLearnedRoute, networkKey, routerPortRef } from "#core/model/index";
+import {
+  getLearnedRouteSource,
+  isLearnedRoute,
+  listStaticRoutes,
+  networkKey,
+  routerPortRef,
+} from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";
 import { isDefaultRoute, parsePrefix, parseRoutePrefix, prefixContains } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
@@ -24,18 +30,16 @@ export const learnedOverConnected: ZoneCheck = {
         return port === undefined ? [] : networks.map((network) => ({ port, network }));
       });
       if (connected.length === 0) continue;
-      for (const uuid of router.static_routes) {
-        const route = view.nb.Logical_Router_Static_Route.get(uuid);
-        if (route === undefined || !isLearnedRoute(route)) continue;
+      for (const route of listStaticRoutes(view, router)) {
         const prefix = parseRoutePrefix(route.ip_prefix);
         const hit = prefix && connected.find(({ network }) => covers(network, prefix));
         // If a learned route and a connected route have the same prefix, ovn-northd usually prefers the
         // connected route.
-        if (prefix === null || !hit || !isBestRoute(view, router, route)) continue;
+        if (prefix === null || !hit || !isLearnedRoute(route) || !isBestRoute(view, router, route)) continue;
         const subject: RowRef = {
           database: "nb",
           table: "Logical_Router_Static_Route",
-          uuid,
+          uuid: route._uuid,
           name: route.ip_prefix,
         };
         yield {

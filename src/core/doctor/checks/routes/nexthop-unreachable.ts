@@ -2,7 +2,7 @@ import { changeNexthopFix } from "#core/diagnostics/fixes";
 import type { ZoneCheck } from "#core/doctor/framework/check";
 import { findOutputPort } from "#core/explain/index";
 import type { ZoneView } from "#core/model/index";
-import { findTransitSwitchOfPort, isLearnedRoute, isTransitPort } from "#core/model/index";
+import { findTransitSwitchOfPort, isTransitPort, listOwnStaticRoutes } from "#core/model/index";
 import { parseNexthop } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import type { FleetState } from "#core/state/fleet-state";
@@ -18,12 +18,8 @@ export const nexthopUnreachable: ZoneCheck = {
   title: "a static route's next hop does not exist on the transit switch",
   *findIn({ name: zone, view }, _planned, fleet) {
     for (const router of view.nb.Logical_Router) {
-      const routes = router.static_routes.flatMap((uuid) => {
-        const route = view.nb.Logical_Router_Static_Route.get(uuid);
-        return route === undefined || isLearnedRoute(route) ? [] : [route];
-      });
       const lost = new Map<string, LogicalRouterStaticRoute[]>();
-      for (const route of routes) {
+      for (const route of listOwnStaticRoutes(view, router)) {
         const transitSwitch = findSwitchMissingNexthop(fleet, view, router, route);
         if (transitSwitch === null) continue;
         const key = `${route.nexthop} on ${transitSwitch}`;

@@ -1,6 +1,6 @@
 import type { ZoneCheck } from "#core/doctor/framework/check";
 import { detectNorthdRelease } from "#core/explain/index";
-import { isLearnedRoute, networkKey, routerRef } from "#core/model/index";
+import { isLearnedRoute, listStaticRoutes, networkKey, routerRef } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 
 /** Origin `connected-dynamic` was added in 26.09. Older ovn-northd releases rank unknown origins lowest. */
@@ -13,11 +13,8 @@ export const originUnknown: ZoneCheck = {
     const { release, certain } = detectNorthdRelease(view);
     if (release >= "26.09" || !certain) return;
     for (const router of view.nb.Logical_Router) {
-      const routes = router.static_routes.flatMap(
-        (uuid) => view.nb.Logical_Router_Static_Route.get(uuid) ?? [],
-      );
-      const found = routes.filter(
-        (route) => isLearnedRoute(route) && route.options.get("origin") === "connected-dynamic",
+      const found = listStaticRoutes(view, router).filter(
+        (route) => route.options.get("origin") === "connected-dynamic" && isLearnedRoute(route),
       );
       const [first] = found;
       if (first === undefined) continue;

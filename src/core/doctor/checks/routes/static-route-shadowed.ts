@@ -2,7 +2,7 @@ import { denyRouteFixes } from "#core/diagnostics/fixes";
 import type { ZoneCheck } from "#core/doctor/framework/check";
 import { selectBestRoute } from "#core/explain/index";
 import type { RowRef } from "#core/model/index";
-import { getLearnedRouteSource, isLearnedRoute, networkKey, routerRef } from "#core/model/index";
+import { getLearnedRouteSource, listOwnStaticRoutes, networkKey, routerRef } from "#core/model/index";
 import { hostKey } from "#core/net/port-addresses";
 
 /** ovn-northd ranks another zone's connected routes above static routes. */
@@ -13,15 +13,14 @@ export const staticRouteShadowed: ZoneCheck = {
   title: "a learned route overrides a static route",
   *findIn({ name: zone, view }) {
     for (const router of view.nb.Logical_Router) {
-      for (const uuid of router.static_routes) {
-        const own = view.nb.Logical_Router_Static_Route.get(uuid);
-        if (own === undefined || isLearnedRoute(own) || own.policy === "src-ip") continue;
+      for (const own of listOwnStaticRoutes(view, router)) {
+        if (own.policy === "src-ip") continue;
         const network = networkKey(own.ip_prefix);
         // Fast path: most networks have only one route.
         if (view.nbIndexes.routeByNetwork.count(network) < 2) continue;
         const { candidates, northd } = selectBestRoute(view, router, network);
         const winner = candidates.find(({ kind, best }) => kind === "learned" && best);
-        const loses = candidates.some(({ row, best }) => row.uuid === uuid && !best);
+        const loses = candidates.some(({ row, best }) => row.uuid === own._uuid && !best);
         const learned = view.nb.Logical_Router_Static_Route.get(winner?.row.uuid ?? "");
         if (!northd.certain || !loses || learned === undefined) continue;
         // If both routes lead to the same router, it does not matter which route is selected.
@@ -29,7 +28,7 @@ export const staticRouteShadowed: ZoneCheck = {
         const row: RowRef = {
           database: "nb",
           table: "Logical_Router_Static_Route",
-          uuid,
+          uuid: own._uuid,
           name: own.ip_prefix,
         };
         yield {
