@@ -37,6 +37,7 @@ import {
   listAttachedTransitSwitches,
   listDynamicRoutes,
   listLoadBalancers,
+  listOwnStaticRoutes,
   listTransitPorts,
   memoizePerPass,
   networkKey,
@@ -277,11 +278,8 @@ export function* listAdvertisablePrefixes(
   view: ZoneView,
   router: LogicalRouter,
 ): Generator<string, void, void> {
-  for (const uuid of router.static_routes) {
-    const route = view.nb.Logical_Router_Static_Route.get(uuid);
-    if (route !== undefined && !isLearnedRoute(route) && !isAggregateRoute(route))
-      yield prefixKey(route.ip_prefix);
-  }
+  for (const route of listOwnStaticRoutes(view, router))
+    if (!isAggregateRoute(route)) yield prefixKey(route.ip_prefix);
   yield* listNonStaticPrefixes(view, router);
 }
 
