@@ -57,8 +57,15 @@ export function formatRouteExplanation(
     ...found.staticPaths.flatMap(formatStaticRows),
   ];
   if (choices.length > 0) parts.push(formatTextTable(["ROUTER", "STATE", "ROUTE"], choices, palette));
-  const near = found.nearby.map(({ prefix, relation }) => [prefix, relation.replace("-", " ")]);
+  const contributors = found.aggregate?.contributors ?? [];
+  const listed = verbose ? contributors : contributors.slice(0, MAX_DISPLAYED_CONTRIBUTORS);
+  const near = [
+    ...found.nearby.map(({ prefix, relation }) => [prefix, relation.replace("-", " ")]),
+    ...listed.map((prefix) => [prefix, "contributor"]),
+  ];
   if (near.length > 0) parts.push(formatTextTable(["RELATED PREFIX", "RELATION"], near, palette));
+  if (listed.length < contributors.length)
+    parts.push(`${formatCountedNoun(contributors.length - listed.length, "more contributor")} (use -v).\n`);
   const next = suggestRouteCommands(found);
   if (next.length > 0) parts.push(`${next.map((line) => palette.heading(line)).join("\n")}\n`);
   return parts.join("\n");
@@ -67,10 +74,13 @@ export function formatRouteExplanation(
 /** Number of paths shown without `--verbose`. */
 const MAX_DISPLAYED_PATHS = 8;
 
+/** Number of an aggregate's contributors shown without `--verbose`. */
+const MAX_DISPLAYED_CONTRIBUTORS = 10;
+
 /** Selects the paths to display. Paths on which the route is rejected are preferred. */
 function selectRelevantPaths(paths: readonly RoutePath[]): readonly RoutePath[] {
   const stops = (path: RoutePath) =>
-    [path, ...path.learnResults].some(({ checks }) => checks.some(({ state }) => state === "rejected"));
+    [path, ...path.learnResults].some(({ checks }) => checks.some((result) => formatRuleState(result) === RULE_STATE_LABELS.rejected));
   if (paths.length <= MAX_DISPLAYED_PATHS) return paths;
   return [...paths].sort((a, b) => Number(stops(b)) - Number(stops(a))).slice(0, MAX_DISPLAYED_PATHS);
 }
@@ -79,7 +89,7 @@ function formatPathRows(path: RoutePath, verbose: boolean): string[][] {
   const { prefix, source, transitSwitch, advertised, checks } = path;
   const where =
     transitSwitch === null ? formatRouterName(path) : `${formatRouterName(path)} to ${transitSwitch}`;
-  const from = `${networkKey(prefix)}, ${path.origin ?? ""} ${source.table} ${source.name || source.uuid}`;
+  const from = `${networkKey(prefix)}, ${path.isAggregate ? "aggregate" : (path.origin ?? "")} ${source.table} ${source.name || source.uuid}`;
   const end = advertised === null ? [] : [["", "advertised", normalizeRouteName(advertised.name)]];
   const [first] = listFailedRules(checks);
   const rows = [[where, "from", from], ...formatRuleRows(checks, first, verbose), ...end];
@@ -142,6 +152,10 @@ const RULE_STATE_LABELS: Readonly<Record<RuleResult["state"], string>> = {
   "not-reached": "not reached",
 };
 
+function formatRuleState({ state, reason }: RuleResult): string {
+  return state === "rejected" && reason === "aggregated" ? "suppressed" : RULE_STATE_LABELS[state];
+}
+
 /**
  * @param first the first rule that rejects the route. This rule may be in `results`, or it may belong to an
  * earlier step of the route's path.
@@ -161,14 +175,14 @@ function formatRuleRows(
     const isComplete = result.reason === "zone-drained" || reason.startsWith(result.rule);
     return isComplete ? reason : `${result.rule}: ${reason}`;
   };
-  if (verbose) return results.map((result) => ["", RULE_STATE_LABELS[result.state], formatRule(result)]);
+  if (verbose) return results.map((result) => ["", formatRuleState(result), formatRule(result)]);
   const passed = results.filter(({ state }) => state === "passed").length;
   const rejected = results.filter(({ state }) => state === "rejected");
   const next = first === undefined ? undefined : findNextFailedRule(results, first);
   return [
     ...(passed === 0 ? [] : [["", RULE_STATE_LABELS.passed, formatCountedNoun(passed, "rule")]]),
-    ...rejected.map((result) => ["", RULE_STATE_LABELS.rejected, formatRule(result)]),
-    ...(first === undefined
+    ...rejected.map((result) => ["", formatRuleState(result), formatRule(result)]),
+    ...(first === undefined || first.reason === "aggregated"
       ? []
       : [["", "after fix", next === undefined ? "all other rules pass" : `rejected by ${formatRule(next)}`]]),
   ];

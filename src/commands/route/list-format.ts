@@ -32,6 +32,12 @@ export function sortRoutes(routes: readonly ListedRoute[], within?: readonly Pre
     .map(({ route }) => route);
 }
 
+function formatDetails(route: ListedRoute): string {
+  if (route.suppressedBy !== undefined) return `in ${route.suppressedBy}`;
+  const cause = route.reason === undefined ? [] : [formatCause(route)];
+  return [...(route.isAggregate ? ["aggregate"] : []), ...cause].join(", ");
+}
+
 /**
  * Formats a summary and a table of routes. In the summary, routes with the same network and the same
  * originating zone count as one route. The table has one row for each combination of router and transit
@@ -41,11 +47,11 @@ export function formatRouteList(instances: readonly ListedRoute[], palette: Term
   if (instances.length === 0) return "No routes found.\n";
   const routes = new Set<string>();
   const rows = instances.map((instance) => {
-    const { zone, router, state, prefix, nexthop, origin, transitSwitch, from, reason } = instance;
+    const { zone, router, state, prefix, nexthop, origin, transitSwitch, from } = instance;
     const network = parseNetwork(prefix);
     const name = network === null ? prefix : formatPrefix(network);
     routes.add(`${name} ${from}`);
-    const details = reason === undefined ? "" : formatCause(instance);
+    const details = formatDetails(instance);
     return [name, nexthop || "-", zone, router ?? "?", state, origin ?? "", transitSwitch, from, details];
   });
   const states = ROUTE_STATES.flatMap((state) => {

@@ -133,16 +133,21 @@ function parseRouteOption(text: string): { prefix: string; zone: string; router:
 
 /**
  * Checks whether the configuration blocks any route that was specified with --route. Returns the reason, or
- * null if no route is blocked. Always returns null if --any was given.
+ * null if no route is blocked.
  */
 async function findUnsatisfiableReason(options: WaitCommandOptions): Promise<string | null> {
-  if (options.route.length === 0 || options.any === true) return null;
   for (const route of options.route) {
     const { prefix, zone, router } = parseRouteOption(route);
     const { fleet, knownPrefixes } = await readFleetForPrefix(prefix, options);
     const routers = fleet.zones.get(zone)?.view?.nb.Logical_Router ?? [];
     const to = { zone, router: router && resolveRouterName(routers, router) };
-    const stop = findBlockingOption(explainRoute(fleet, { text: prefix, from: null, to }, knownPrefixes));
+    const found = explainRoute(fleet, { text: prefix, from: null, to }, knownPrefixes);
+    const stop = findBlockingOption(found);
+    if (stop !== null && found.aggregate?.relation === "suppressed") {
+      const aggregate = found.aggregate.prefix;
+      const instead = `${aggregate}${route.slice(prefix.length)}`;
+      return `${route} is suppressed by aggregate ${aggregate}; use --route ${instead} instead`;
+    }
     if (stop !== null) return `${route} is blocked by the configuration: ${formatCause(stop)}`;
   }
   return null;
@@ -269,7 +274,8 @@ function waitForGoals(
         if (text === null)
           return after(pause, () => checkSatisfiable(Math.min(2 * pause, MAX_RECHECK_INTERVAL_MS)));
         writeEscaped(2, `ovn-icctl wait: ${toPrintable(text)}\n`);
-        finish("unsatisfiable");
+        // With --any, another condition can still be met.
+        if (any !== true) finish("unsatisfiable");
       }, reject);
     };
     after(CONNECT_GRACE_MS, () => {

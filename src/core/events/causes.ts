@@ -1,7 +1,7 @@
 /** Determines why a route was removed, by evaluating the same rules as `explainRoute`. */
 
 import type { RuleResult } from "../explain/index.ts";
-import { evaluateAdvertising, evaluateLearning, listFailedRules } from "../explain/index.ts";
+import { evaluateAdvertising, evaluateLearning, isWithinConfiguredAggregate, listFailedRules } from "../explain/index.ts";
 import { networkKey } from "../model/index.ts";
 import type { FleetState, ZoneState } from "../state/fleet-state.ts";
 import { withMemoization } from "../state/fleet-state.ts";
@@ -51,9 +51,19 @@ function explainLearnedRouteRemoval(
   const offered = fleet.ic.icSbIndexes.routeByNetwork
     .find(network)
     .filter((route) => route.availability_zone !== zone.row?._uuid);
-  if (offered.length === 0) return { reason: "withdrawn" };
+  if (offered.length === 0) return { reason: isSuppressed(fleet, network) ? "aggregated" : "withdrawn" };
   const to = { zone: zone.name, router: router ?? null };
   return findFirstRejection(offered.flatMap((route) => evaluateLearning(fleet, zone, route, true, to)));
+}
+
+/** Checks whether a readable zone still has a network, but advertises an aggregate instead. */
+function isSuppressed(fleet: FleetState, network: string): boolean {
+  return (
+    isWithinConfiguredAggregate(fleet, network) &&
+    [...fleet.zones.values()]
+      .flatMap((zone) => evaluateAdvertising(fleet, zone, network))
+      .some(({ advertisement }) => advertisement.suppressedBy !== undefined)
+  );
 }
 
 /**

@@ -5,7 +5,7 @@
 import type { AnyRow, OvsSchema, ReplicaTable, Uuid } from "ovsdb-client-ts";
 import { ROUTE_TABLES } from "../explain/index.ts";
 import type { DatabaseName, RowOf, TableOf, ZoneOwnedTable, ZoneOwnerColumn } from "../model/index.ts";
-import { findRoutersByStaticRoute, isLearnedRoute, SCHEMAS, ZONE_OWNED_TABLES } from "../model/index.ts";
+import { findRoutersByStaticRoute, isAggregateRoute, isLearnedRoute, SCHEMAS, ZONE_OWNED_TABLES } from "../model/index.ts";
 import type { AnyRowSource, FleetState, ZoneState } from "../state/fleet-state.ts";
 import { getTable } from "../state/fleet-state.ts";
 import type { TableSelection } from "../state/table-selection.ts";
@@ -135,7 +135,8 @@ const CUSTOM_OWNED_KINDS: readonly ResourceKind[] = [
   defineOwnedKind("advertised route", "Route", (route) => {
     const { ip_prefix: prefix, nexthop, transit_switch: transitSwitch, route_table } = route;
     const table = route_table === "" ? "" : ` (table ${route_table})`;
-    return { name: `${prefix} via ${nexthop} on ${transitSwitch}${table}`, value: "", prefix, transitSwitch };
+    const value = isAggregateRoute(route) ? "aggregate" : "";
+    return { name: `${prefix} via ${nexthop} on ${transitSwitch}${table}`, value, prefix, transitSwitch };
   }),
   defineOwnedKind("service monitor", "Service_Monitor", (monitor) => {
     const { protocol, ip, port, logical_port, target_availability_zone: target, status } = monitor;

@@ -3,12 +3,14 @@ import type { RowRef, ZoneView } from "../model/index.ts";
 import {
   findIcRoutesOnSwitch,
   icRouteRef,
+  isAggregateRoute,
   isTransitPort,
   nbGlobalRef,
   networkKey,
   prefixKey,
   routerPortRef,
 } from "../model/index.ts";
+import { formatPrefix, parsePrefix, prefixContains } from "../net/prefix.ts";
 import type { EvaluatedCandidate, Rejection, RuleEvaluation } from "../reconcilers/index.ts";
 import { evaluateCandidates, listAdvertisablePrefixes } from "../reconcilers/index.ts";
 import type { Route } from "../schema/ic-sb.ts";
@@ -34,6 +36,10 @@ export interface AdvertiseResult {
   readonly checks: readonly RuleResult[];
   /** The Route row in IC-SB; null if the route is not advertised. */
   readonly advertised: RowRef | null;
+  /** Present if the route is an aggregate. */
+  readonly isAggregate?: true;
+  /** The aggregate that is advertised instead of the route. Absent unless the route is suppressed. */
+  readonly suppressedBy?: string;
 }
 
 /**
@@ -129,6 +135,7 @@ function createSourcelessResult(
     transitSwitch,
     checks,
     advertised: subject,
+    ...(isAggregateRoute(route) ? { isAggregate: true } : {}),
   };
   return { advertisement, route };
 }
@@ -167,6 +174,7 @@ function createCandidateResult(
   const all = [evaluateRegistration(view), { rule: "transit-port", rejection: null }, ...evaluations];
   const last = evaluateControllerRule(all, written, "not-advertised-yet", view);
   const checks = buildRuleResults(view, [...all, last], { prefix });
+  const suppressedBy = written ? undefined : findSuppressingAggregate(view, prefix, checks);
   const advertisement: AdvertiseResult = {
     zone: name,
     router: router.name,
@@ -176,8 +184,23 @@ function createCandidateResult(
     transitSwitch: port.transitSwitch,
     checks,
     advertised: written && route !== null ? icRouteRef(route) : null,
+    ...(candidate.kind === "aggregate" ? { isAggregate: true } : {}),
+    ...(suppressedBy === undefined ? {} : { suppressedBy }),
   };
   return { advertisement, route };
+}
+
+/** Returns the aggregate that suppresses a route, or undefined if the route has another outcome. */
+function findSuppressingAggregate(
+  view: ZoneView,
+  text: string,
+  checks: readonly RuleResult[],
+): string | undefined {
+  const stop = checks.find(({ state }) => state === "rejected");
+  const prefix = stop?.reason === "aggregated" ? parsePrefix(text) : null;
+  if (prefix === null) return undefined;
+  const found = view.getPrefixList(stop?.decidedBy?.value).outermost.find((one) => prefixContains(one, prefix));
+  return found && formatPrefix(found);
 }
 
 function createRejectedResult(

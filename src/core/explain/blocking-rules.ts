@@ -10,9 +10,11 @@ import { listFailedRules } from "./rule-results.ts";
  * Returns the first failed rule if configuration options block every propagation path of a route. Otherwise
  * returns null. A blocked route cannot be learned until the configuration changes.
  */
-export function findBlockingOption({ verdict, paths }: RouteExplanation): FailedRule | null {
-  if (verdict !== "rejected" && verdict !== "static") return null;
-  const checkLists = paths.flatMap(({ advertised, checks, learnResults }) =>
+export function findBlockingOption({ verdict, paths, aggregate }: RouteExplanation): FailedRule | null {
+  const isSuppressed = aggregate?.relation === "suppressed";
+  if (verdict !== "rejected" && verdict !== "static" && !isSuppressed) return null;
+  const ownPaths = paths.filter(({ isAggregate }) => !(isSuppressed && isAggregate));
+  const checkLists = ownPaths.flatMap(({ advertised, checks, learnResults }) =>
     advertised === null ? [checks] : learnResults.map((learnResult) => learnResult.checks),
   );
   const first = checkLists.map((checks) => listFailedRules(checks)[0]);

@@ -20,6 +20,8 @@ import type { FleetState, UnavailableDatabase } from "../state/fleet-state.ts";
 import { listUnavailableDatabases, withMemoization } from "../state/fleet-state.ts";
 import type { AdvertisedCandidate, AdvertiseResult } from "./advertise-results.ts";
 import { evaluateAdvertising } from "./advertise-results.ts";
+import type { RelatedAggregate } from "./aggregates.ts";
+import { checkLongestMatch, evaluateSuppressingAggregates, findRelatedAggregate } from "./aggregates.ts";
 import { omitIgnoredOptions } from "./ignored-options.ts";
 import type { LearnResult, LearnState, RouterSelector } from "./learn-results.ts";
 import { evaluateLearning, matchesSelector } from "./learn-results.ts";
@@ -40,10 +42,11 @@ import { listStaticPaths } from "./static-paths.ts";
 /**
  * The overall result of explaining a route.
  *
- * - `learned`: every eligible router in the available zones learned the route.
+ * - `learned`: every eligible router in the available zones learned the route, or uses the aggregate that
+ *   suppresses the route.
  * - `static`: the route is not exchanged, but every router that lacks it has a static route instead.
  * - `advertised`: the route is advertised, but no other router is eligible to learn it.
- * - `not-found`: no zone has the route.
+ * - `not-found`: no zone has the route, or only the discard route of an aggregate matches.
  * - `unknown`: a required database is unavailable.
  */
 export type RouteVerdict = "learned" | "static" | "advertised" | "rejected" | "not-found" | "unknown";
@@ -72,7 +75,10 @@ export interface RouteExplanation {
   /** The network that is being explained; null if no network contains the queried address. */
   readonly prefix: string | null;
   readonly verdict: RouteVerdict;
+  /** The paths of the route, followed by the paths of the aggregates that suppress the route. */
   readonly paths: readonly RoutePath[];
+  /** null if no aggregate affects the result. */
+  readonly aggregate: RelatedAggregate | null;
   /**
    * One outcome for each router. If the route can reach a router over several paths, the most successful
    * result is used.
@@ -123,7 +129,8 @@ export function explainRoute(
     const hasIc = fleet.isAvailable("icNb") && fleet.isAvailable("icSb");
     const zones = [...fleet.zones.values()].filter(({ view }) => hasIc || view === null);
     const offers = network === null ? [] : zones.flatMap((zone) => evaluateAdvertising(fleet, zone, network));
-    const paths = buildRoutePaths(fleet, offers, query);
+    const ownPaths = buildRoutePaths(fleet, offers, query);
+    const paths = network === null ? [] : [...ownPaths, ...buildAggregatePaths(fleet, ownPaths, network, query)];
     // Skip the search for more specific routes if the query is an address, because an address already
     // resolves to its longest matching prefix.
     const parts =
@@ -155,14 +162,21 @@ export function explainRoute(
           state === "learned" ||
           [...owners, ...staticPaths].some((one) => one.zone === zone && one.router === router),
       );
+    const nearby = paths.length > 0 || network === null ? [] : findNearbyPrefixes(networks, network);
+    const hasSubnets = nearby.some(({ relation }) => relation === "more-specific");
+    // If `from` excludes every zone that has the network, no aggregate is relevant.
+    const isExcluded = ownPaths.length === 0 && offers.length > 0;
+    const aggregate = isExcluded ? null : findRelatedAggregate(fleet, text, ownPaths, hasSubnets);
+    const isDiscarded = aggregate?.relation === "unused" && verdict !== "unknown";
     return {
       query: text,
       prefix: network,
-      verdict: isStatic ? "static" : verdict,
+      verdict: isDiscarded ? "not-found" : isStatic ? "static" : verdict,
       paths,
+      aggregate,
       routers,
       staticPaths,
-      nearby: paths.length > 0 || network === null ? [] : findNearbyPrefixes(networks, network),
+      nearby,
       unavailable,
     };
   });
@@ -213,12 +227,29 @@ function buildRoutePaths(
     .map(({ advertisement, route }) => ({
       ...advertisement,
       learnResults:
-        route === null
+        route === null || advertisement.suppressedBy !== undefined
           ? []
           : [...fleet.zones.values()].flatMap((zone) =>
               evaluateLearning(fleet, zone, route, advertisement.advertised !== null, to),
             ),
     }));
+}
+
+/** Builds the paths of the aggregates that carry the traffic for `network` instead of the suppressed paths. */
+function buildAggregatePaths(
+  fleet: FleetState,
+  paths: readonly RoutePath[],
+  network: string,
+  query: RouteQuery,
+): RoutePath[] {
+  return evaluateSuppressingAggregates(fleet, paths).flatMap((offer) => {
+    const { route } = offer;
+    return buildRoutePaths(fleet, [offer], query).map((path) => ({
+      ...path,
+      learnResults:
+        route === null ? [] : path.learnResults.map((one) => checkLongestMatch(fleet, one, network, route)),
+    }));
+  });
 }
 
 const LEARN_STATE_ORDER: readonly LearnState[] = ["learned", "unknown", "rejected", "not-reached"];
@@ -238,7 +269,7 @@ function selectBestLearnResults(paths: readonly RoutePath[]): LearnResult[] {
   return [...best.values()];
 }
 
-type RouterState = Pick<LearnResult, "zone" | "router" | "state">;
+type RouterState = Pick<LearnResult, "zone" | "router" | "state" | "learned">;
 
 /**
  * Lists the routers that still have a learned route to a network even though no zone advertises the network.
@@ -254,7 +285,7 @@ function listLeftoverLearners(
       : [...view.nb.Logical_Router]
           .filter((router) => matchesSelector(to, zone, router.name))
           .filter((router) => STATIC_ROUTES_BY_NETWORK.find(view, router, network).some(isLearnedRoute))
-          .map(({ name }): RouterState => ({ zone, router: name, state: "not-reached" })),
+          .map(({ name }): RouterState => ({ zone, router: name, state: "not-reached", learned: null })),
   );
 }
 
@@ -264,7 +295,9 @@ function buildRouterOutcomes(
   results: readonly RouterState[],
   parts: ReadonlySet<string>,
 ): RouterOutcome[] {
-  return results.map(({ zone, router: name, state }): RouterOutcome => {
+  return results.map(({ zone, router: name, state, learned }): RouterOutcome => {
+    // If the router learned an aggregate, the route's prefix is less specific than the network.
+    const routed = learned === null ? network : networkKey(learned.name);
     const view = zones.get(zone)?.view ?? null;
     const router = [...(view?.nb.Logical_Router ?? [])].find((one) => one.name === name);
     const isKnown = view !== null && router !== undefined;
@@ -272,9 +305,9 @@ function buildRouterOutcomes(
       zone,
       router: name,
       state,
-      bestRoute: isKnown ? selectBestRoute(view, router, network) : null,
-      overrides: isKnown && state === "learned" ? findRouteOverrides(view, router, network, parts) : [],
-      redistribution: isKnown ? findRedistribution(view, router, network) : null,
+      bestRoute: isKnown ? selectBestRoute(view, router, routed) : null,
+      overrides: isKnown && state === "learned" ? findRouteOverrides(view, router, network, parts, routed) : [],
+      redistribution: isKnown ? findRedistribution(view, router, routed) : null,
     };
   });
 }

@@ -9,8 +9,11 @@ import { listRoutePropagations } from "./propagation.ts";
 import { listFailedRules } from "./rule-results.ts";
 
 /** All values of `RouteState`. */
-export const ROUTE_STATES = ["advertised", "learned", "filtered", "pending"] as const;
-/** The state of a `ListedRoute`. A `pending` route passes all rules but is not yet written. */
+export const ROUTE_STATES = ["advertised", "learned", "aggregated", "filtered", "pending"] as const;
+/**
+ * The state of a `ListedRoute`. An `aggregated` route is suppressed by an aggregate. A `pending` route passes
+ * all rules but is not yet written.
+ */
 export type RouteState = (typeof ROUTE_STATES)[number];
 
 /** A route that one router advertises, learns or filters. */
@@ -32,6 +35,10 @@ export interface ListedRoute {
   /** Why the route is filtered, pending or about to be removed. */
   readonly reason?: string;
   readonly decidedBy?: DecidingRow;
+  /** Present if the route is an aggregate. */
+  readonly isAggregate?: true;
+  /** The aggregate that is advertised instead of an `aggregated` route. */
+  readonly suppressedBy?: string;
 }
 
 /**
@@ -54,12 +61,13 @@ export function getRouteState(step: AdvertiseResult | LearnResult): RouteState {
   if ("learned" in step) {
     if (step.learned !== null) return "learned";
   } else if (step.advertised !== null) return "advertised";
+  else if (step.suppressedBy !== undefined) return "aggregated";
   const [stop] = listFailedRules(step.checks);
   return stop === undefined || stop.rule === "controller" ? "pending" : "filtered";
 }
 
 function toListedRoute(
-  { advertisement: { zone: from, prefix, origin }, transitSwitch, route }: RoutePropagation,
+  { advertisement: { zone: from, prefix, origin, isAggregate, suppressedBy }, transitSwitch, route }: RoutePropagation,
   step: AdvertiseResult | LearnResult,
 ): ListedRoute {
   const { zone, router, checks } = step;
@@ -75,5 +83,7 @@ function toListedRoute(
     from,
     ...(reason === undefined ? {} : { reason }),
     ...(decidedBy === undefined ? {} : { decidedBy }),
+    ...(isAggregate === undefined ? {} : { isAggregate }),
+    ...(suppressedBy === undefined ? {} : { suppressedBy }),
   };
 }

@@ -113,12 +113,13 @@ export function listFailedRules(checks: readonly RuleResult[]): FailedRule[] {
 
 /**
  * Finds the next rule that would still fail after the first failure is fixed. Skips failures that the same
- * fix would resolve.
+ * fix would resolve. Suppression by an aggregate is not a failure.
  */
 export function findNextFailedRule(checks: readonly RuleResult[], first: FailedRule): FailedRule | undefined {
   const { fix } = first;
   const isFixed = (stop: FailedRule) =>
     stop === first ||
+    stop.reason === "aggregated" ||
     (fix !== undefined &&
       stop.reason === first.reason &&
       stop.fix?.uuid === fix.uuid &&

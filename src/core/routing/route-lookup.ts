@@ -2,7 +2,7 @@
 
 import type { ZoneView } from "../model/index.ts";
 import { networkKey, STATIC_ROUTES_BY_NETWORK } from "../model/index.ts";
-import type { Address } from "../net/prefix.ts";
+import type { Address, Prefix } from "../net/prefix.ts";
 import { clearHostBits, formatPrefix, parseNexthop } from "../net/prefix.ts";
 import type { LogicalRouter, LogicalRouterPort } from "../schema/nb.ts";
 import type { CompetingRoute } from "./best-route.ts";
@@ -28,15 +28,8 @@ export function lookupRoutes(
   table: string,
 ): ForwardingChoice[] {
   for (let length = destination.family === 4 ? 32 : 128; length >= 0; length--) {
-    const network = formatPrefix(clearHostBits({ ...destination, length }));
-    const { candidates } = selectBestRoute(view, router, network, table);
-    const chosen = candidates.filter(({ best }) => best);
-    if (chosen.length > 0)
-      return chosen.map(({ kind, row, nexthop, port }) => ({
-        port: port === null ? null : (view.nbIndexes.routerPortByName.get(port) ?? null),
-        nexthop: (nexthop === null ? null : parseNexthop(nexthop)) ?? destination,
-        route: { kind, row, network },
-      }));
+    const chosen = lookupExactRoutes(view, router, destination, length, table);
+    if (chosen.length > 0) return chosen;
     // At the same prefix length, src-ip routes have lower priority than dst-ip routes.
     const bySource = lookupSourceRoutes(
       view,
@@ -48,6 +41,38 @@ export function lookupRoutes(
     if (bySource.length > 0) return bySource;
   }
   return [];
+}
+
+/** Looks up the best of the routes that contain all of `prefix`. Ignores src-ip routes. */
+export function lookupCoveringRoutes(
+  view: ZoneView,
+  router: LogicalRouter,
+  prefix: Prefix,
+  table: string,
+): ForwardingChoice[] {
+  for (let { length } = prefix; length >= 0; length--) {
+    const chosen = lookupExactRoutes(view, router, prefix, length, table);
+    if (chosen.length > 0) return chosen;
+  }
+  return [];
+}
+
+/** Looks up the best of the routes to `destination` that have the given prefix length. */
+function lookupExactRoutes(
+  view: ZoneView,
+  router: LogicalRouter,
+  destination: Address,
+  length: number,
+  table: string,
+): ForwardingChoice[] {
+  const network = formatPrefix(clearHostBits({ ...destination, length }));
+  return selectBestRoute(view, router, network, table)
+    .candidates.filter(({ best }) => best)
+    .map(({ kind, row, nexthop, port }) => ({
+      port: port === null ? null : (view.nbIndexes.routerPortByName.get(port) ?? null),
+      nexthop: (nexthop === null ? null : parseNexthop(nexthop)) ?? destination,
+      route: { kind, row, network },
+    }));
 }
 
 function lookupSourceRoutes(

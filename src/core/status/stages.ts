@@ -1,7 +1,7 @@
 /** Assigns each `doctor` check to a `status` stage, and describes the stages that have no problems. */
 
 import { DOCTOR_CHECKS, getCheckGroup } from "../doctor/index.ts";
-import { isDrained, isLearnedRoute } from "../model/index.ts";
+import { isAggregateRoute, isDrained, isLearnedRoute } from "../model/index.ts";
 import type { FleetState, ZoneState } from "../state/fleet-state.ts";
 import { getControllerRunning } from "../state/fleet-state.ts";
 import { formatCountedNoun } from "../util/counted-noun.ts";
@@ -72,7 +72,9 @@ export function describeStage(fleet: FleetState, zone: ZoneState, stage: StatusS
       const learned = [...(zone.view?.nb.Logical_Router_Static_Route ?? [])].filter(isLearnedRoute).length;
       const [advertised, manual] = [routeByZone.count(uuid), countStaticTransitRoutes(zone)];
       if (manual > 0 && advertised + learned === 0) return formatCountedNoun(manual, "static route");
-      const exchanged = `${formatCountedNoun(advertised, "route")} advertised, ${learned} learned`;
+      const aggregates = routeByZone.find(uuid).filter(isAggregateRoute).length;
+      const including = aggregates === 0 ? "" : ` (${formatCountedNoun(aggregates, "aggregate")})`;
+      const exchanged = `${formatCountedNoun(advertised, "route")} advertised${including}, ${learned} learned`;
       return manual === 0 ? exchanged : `${exchanged}, ${manual} static`;
     }
   }

@@ -2,7 +2,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { OvsdbClient } from "ovsdb-client-ts";
 import type { Schemas } from "../model/index.ts";
-import { configLag, findRoutersByName, getNeutronRouterName, networkKey } from "../model/index.ts";
+import { configLag, findRoutersByName, getNeutronRouterName, isAggregateRoute, networkKey } from "../model/index.ts";
 
 export interface WaitResult {
   /** Whether the condition is met. The state is `unknown` if a required database is unavailable. */
@@ -166,7 +166,10 @@ export function portBoundCondition({ icSb }: IcClients, port: string): WaitCondi
   });
 }
 
-/** Waits until a router has a static or learned route to `prefix`. If `router` is null, any router counts. */
+/**
+ * Waits until a router has a static or learned route to `prefix`. If `router` is null, any router counts. The
+ * discard route of an aggregate does not count.
+ */
 export function routePresentCondition(
   nb: Client<"nb">,
   prefix: string,
@@ -176,7 +179,7 @@ export function routePresentCondition(
   const north = nb.replica({
     NB_Global: { columns: ["name"] },
     Logical_Router: { columns: ["name", "static_routes", "external_ids"] },
-    Logical_Router_Static_Route: { columns: ["ip_prefix"] },
+    Logical_Router_Static_Route: { columns: ["ip_prefix", "external_ids"] },
   });
   const network = networkKey(prefix);
   const where = router === null ? `zone ${zone}` : `router ${router} of zone ${zone}`;
@@ -194,7 +197,7 @@ export function routePresentCondition(
     const found = routers.find(({ static_routes }) =>
       static_routes.some((uuid) => {
         const route = routes.get(uuid);
-        return route !== undefined && networkKey(route.ip_prefix) === network;
+        return route !== undefined && networkKey(route.ip_prefix) === network && !isAggregateRoute(route);
       }),
     );
     if (found === undefined) return missingResult(`no route to ${prefix} in ${where}`);

@@ -95,6 +95,10 @@ export interface TransitRoute {
    */
   readonly port: string | null;
   readonly state: RouteState;
+  /** Present if the route is an aggregate. */
+  readonly isAggregate?: true;
+  /** The aggregate that is advertised instead of an `aggregated` route. */
+  readonly suppressedBy?: string;
   /** Index into `Topology.ruleChains`; null if the zone's databases are unavailable. */
   readonly ruleChain: number | null;
   /** The results at the receiving routers, in the zones whose databases are available. */

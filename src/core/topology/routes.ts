@@ -23,7 +23,7 @@ export function buildTransitRoutes(fleet: FleetState, transits: readonly Transit
   const routes = withMemoization(fleet, () => {
     const found: TransitRoute[] = [];
     for (const { advertisement, transitSwitch, route, learnResults } of listRoutePropagations(fleet)) {
-      const { prefix, origin, zone, router, checks } = advertisement;
+      const { prefix, origin, zone, router, checks, isAggregate, suppressedBy } = advertisement;
       found.push({
         prefix,
         origin,
@@ -32,6 +32,8 @@ export function buildTransitRoutes(fleet: FleetState, transits: readonly Transit
         transitSwitch,
         port: ports.findNexthopPort(transitSwitch, zone, router, route?.nexthop),
         state: getRouteState(advertisement),
+        ...(isAggregate === undefined ? {} : { isAggregate }),
+        ...(suppressedBy === undefined ? {} : { suppressedBy }),
         ruleChain: fleet.zones.get(zone)?.view == null ? null : ruleChains.intern(checks),
         outcomes: groupLearnOutcomes(learnResults, ruleChains, (learnResult) =>
           ports.findLearningPort(transitSwitch, learnResult),

@@ -48,7 +48,8 @@ function findMissedRoute(fleet: FleetState, trail: TraceState, to: TraceEndpoint
   const certain = target !== null && !isOnPhysicalNetwork(fleet, target, destination);
   const common = { zone, after: index + 1, certain, explanation };
   const policy = step.route === null ? steps[index - 1]?.row : undefined;
-  if (getPrefixLength(best.route.network) < getPrefixLength(prefix)) {
+  const usesAggregate = best.route.kind === "learned" && best.route.network === explanation.aggregate?.prefix;
+  if (!usesAggregate && getPrefixLength(best.route.network) < getPrefixLength(prefix)) {
     const rule = policy === undefined ? `route ${best.route.network}` : "a reroute policy";
     const where = table === "" ? "" : ` in route table ${table}`;
     const text = `router ${router.name} has no route to ${prefix} of zone ${owner}${where}, so ${rule} sends the packet to ${step.nexthop}`;

@@ -7,6 +7,7 @@ import { hostKeys } from "../net/port-addresses.ts";
 import type { Address } from "../net/prefix.ts";
 import { formatAddress, isSameAddress, parsePrefix, prefixContains } from "../net/prefix.ts";
 import { detectNorthdRelease } from "../routing/northd-release.ts";
+import { isAggregateDiscard } from "../routing/aggregate-paths.ts";
 import type { ForwardingChoice } from "../routing/route-lookup.ts";
 import { lookupRoutes } from "../routing/route-lookup.ts";
 import type { LogicalRouter, LogicalRouterPort, LogicalRouterStaticRoute } from "../schema/nb.ts";
@@ -151,12 +152,15 @@ function forwardToNexthop(
   trail: TraceState,
   router: LogicalRouter,
   from: LogicalRouterPort | null,
-  { port, nexthop, route: taken }: ForwardingChoice,
+  choice: ForwardingChoice,
 ): NextStage[] {
+  const { port, nexthop, route: taken } = choice;
   const { view, name: zone } = trail.zone;
   const row = routerRef(router);
   if (port === null) {
-    const text = `dropped by discard route ${taken?.network} on router ${router.name}`;
+    const text = isAggregateDiscard(view, choice)
+      ? `dropped by the discard route of aggregate ${taken?.network}: router ${router.name} has no more specific route to ${formatAddress(trail.packet.destination)}`
+      : `dropped by discard route ${taken?.network} on router ${router.name}`;
     return endTrace(addObstacle(trail, { cause: "discard-route", text, row: taken?.row ?? row }));
   }
   const mtu = Number(port.options.get("gateway_mtu")) || null;

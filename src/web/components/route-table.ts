@@ -11,12 +11,14 @@ import { renderHtmlTable } from "./table.ts";
 const STATE_ICONS: Readonly<Record<RouteState, IconName>> = {
   advertised: "ok",
   learned: "ok",
+  aggregated: "off",
   filtered: "failed",
   pending: "unknown",
 };
 const STATE_LABELS: Readonly<Record<RouteState, string>> = {
   advertised: "advertised",
   learned: "learned",
+  aggregated: "aggregated",
   filtered: "filtered",
   pending: "pending",
 };
@@ -51,6 +53,7 @@ export function renderOutgoingRoutes(
   index: TopologyIndex,
   routes: readonly TransitRoute[],
   common: "transit" | "zone" | "router",
+  title = "Outgoing routes",
 ): HTMLElement | null {
   if (routes.length === 0) return null;
   const scopeColumns: Readonly<Record<typeof common, readonly HtmlTableColumn<TransitRoute>[]>> = {
@@ -59,7 +62,7 @@ export function renderOutgoingRoutes(
     router: [TRANSIT_SWITCH_COLUMN],
   };
   return renderHtmlTable(
-    "Outgoing routes",
+    title,
     routes,
     [
       { title: "Prefix", cell: (route) => [renderPrefixLink(route), renderChangeBadge(route.change)] },
@@ -68,7 +71,7 @@ export function renderOutgoingRoutes(
         title: "State",
         cell: ({ state, ruleChain: evaluationIndex }) => renderRouteState(index, state, evaluationIndex),
       },
-      { title: "Origin", cell: ({ origin }) => origin ?? "" },
+      { title: "Origin", cell: ({ origin, isAggregate }) => (isAggregate ? "aggregate" : (origin ?? "")) },
     ],
     ({ change }) => change,
   );

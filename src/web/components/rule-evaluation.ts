@@ -17,7 +17,7 @@ export function renderRuleEvaluation(
   const found = evaluationIndex === null ? undefined : index.topology.ruleChains[evaluationIndex];
   if (found === undefined) return null;
   const { checks: results, next } = found;
-  const rejections = results.filter(({ reason }) => reason !== undefined);
+  const rejections = results.filter(({ reason }) => reason !== undefined && reason !== "aggregated");
   const renderNames = (label: string, state: RuleResult["state"]) => {
     const names = results.flatMap((one) => (one.state === state && one.reason === undefined ? one.rule : []));
     return names.length === 0 ? null : h("p", { class: state }, label, h("code", {}, names.join(", ")));

@@ -1,7 +1,7 @@
 import type { TransitRoute } from "#core/topology/model";
 import { NO_ACTIVE_GATEWAY } from "#core/topology/port-gateways";
 import { renderChangeBadge, renderLink } from "../components/link.ts";
-import { renderRouteState } from "../components/route-table.ts";
+import { renderOutgoingRoutes, renderRouteState } from "../components/route-table.ts";
 import { renderRuleEvaluation } from "../components/rule-evaluation.ts";
 import { renderHtmlTable } from "../components/table.ts";
 import { GraphDiagram } from "../draw/diagram.ts";
@@ -18,7 +18,13 @@ export function buildRouteView(index: TopologyIndex, prefix: string): WebView {
   const network = normalizePrefix(prefix);
   const routes = index.getRoutesToNetwork(network);
   if (routes.length === 0) return buildNotFoundView(`route to ${prefix}`);
-  const reachability = computeReachability(index, routes);
+  const aggregates = routes.flatMap((route) => findAggregates(index, route));
+  // If no route is advertised, the aggregate determines where the network is reachable.
+  const aggregate = routes.some(({ state }) => state === "advertised") ? undefined : aggregates[0]?.prefix;
+  const reachability = computeReachability(index, [...aggregates, ...routes]);
+  const contributors = routes.some(({ isAggregate }) => isAggregate)
+    ? index.topology.routes.filter(({ suppressedBy }) => suppressedBy === network)
+    : [];
   const sides = {
     left: reachability.sources,
     right: reachability.peers.map(({ attached }) => attached),
@@ -28,18 +34,28 @@ export function buildRouteView(index: TopologyIndex, prefix: string): WebView {
   return {
     kind: "Route",
     title: network,
-    facts: summarizeReachability(reachability),
+    facts: [
+      ...(routes.some(({ isAggregate }) => isAggregate) ? ["aggregate"] : []),
+      ...(aggregate === undefined ? [] : [`suppressed by aggregate ${aggregate}`]),
+      ...summarizeReachability(reachability),
+    ],
     diagram: reachability.sources.length === 0 ? null : new GraphDiagram(index, sides, label),
     sections: [
-      reachability.peers.length === 0 ? null : renderReachabilityTable(network, reachability.peers),
+      reachability.peers.length === 0 ? null : renderReachabilityTable(aggregate === undefined ? network : `aggregate ${aggregate}`, reachability.peers),
+      renderOutgoingRoutes(index, contributors, "transit", "Contributors"),
       h(
         "section",
         {},
         h("h2", {}, "Rule evaluation"),
-        ...routes.map((route) => renderRouteExplanation(index, route)),
+        ...[...routes, ...new Set(aggregates)].map((route) => renderRouteExplanation(index, route)),
       ),
     ],
   };
+}
+
+/** Finds the aggregates that a router advertises instead of a suppressed route. */
+function findAggregates(index: TopologyIndex, { suppressedBy, port }: TransitRoute): TransitRoute[] {
+  return index.getRoutesToNetwork(suppressedBy ?? "").filter((one) => one.isAggregate && one.port === port);
 }
 
 function summarizeReachability({ sources, peers }: NetworkReachability): string[] {
@@ -136,7 +152,7 @@ function renderRouteExplanation(index: TopologyIndex, route: TransitRoute): HTML
       "Advertising",
       route.ruleChain,
       [zone],
-      state !== "advertised",
+      state !== "advertised" && state !== "aggregated",
       renderRouteState(index, state, route.ruleChain),
     ),
     ...outcomes.map((outcome) => {

@@ -1,6 +1,7 @@
 import {
   collectStoredPrefixes,
   hasRouteLimit,
+  isWithinConfiguredAggregate,
   PREFIX_TABLES,
   ROUTE_TABLES,
   selectTablesForNetwork,
@@ -26,7 +27,8 @@ export interface PrefixFleetState {
 
 /**
  * Reads the databases, but skips the routes that are unrelated to the given prefix. If a route limit is
- * configured, all routes are read, because they all count towards the limit.
+ * configured, all routes are read, because they all count towards the limit. All routes are also read if the
+ * prefix is within an aggregate, because the aggregate depends on its contributors.
  *
  * @param text a prefix or an IP address
  * @throws CommandError in the same cases as `readDatabases`
@@ -41,7 +43,7 @@ export async function readFleetForPrefix(text: string, options: FleetOptions): P
     );
   const fleet = await read(selectTablesForNetwork(stored, text));
   return {
-    fleet: hasRouteLimit(fleet) ? await read(ROUTE_TABLES) : fleet,
+    fleet: hasRouteLimit(fleet) || isWithinConfiguredAggregate(fleet, text) ? await read(ROUTE_TABLES) : fleet,
     knownPrefixes: stored.destinations,
   };
 }

@@ -4,13 +4,41 @@
 import type { ChangeCause } from "#core/events/index";
 import type { RouteExplanation, RoutePath, RouterOutcome } from "#core/explain/index";
 import { listFailedRules, PARTICIPATION_RULES } from "#core/explain/index";
+import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote, toPrintable } from "#core/util/printable";
 
-/** Summarizes a route explanation in one sentence. */
+/** Summarizes a route explanation, starting with the verdict. */
 export function formatRouteVerdict(found: RouteExplanation): string {
-  const { query, prefix, verdict, routers, unavailable } = found;
+  const { query, prefix, verdict, aggregate, paths } = found;
   if (prefix === null && verdict !== "unknown") return `No known prefix covers ${toPrintable(query)}.`;
   const what = toPrintable(prefix === null || query === prefix ? query : `${query} (${prefix})`);
+  if (aggregate === null || verdict === "unknown") return describeOutcome(what, found);
+  const name = `aggregate ${aggregate.prefix}`;
+  const owner = toPrintable(formatRouterName(aggregate));
+  switch (aggregate.relation) {
+    case "unused":
+      return `${toPrintable(query)} is in an unused part of ${name}: its discard route on ${owner} drops the traffic.`;
+    case "covered":
+      return `${describeOutcome(what, found)} Routers that learn ${name} still send the traffic to ${owner}.`;
+    case "aggregate": {
+      const { length } = aggregate.contributors;
+      const size = length === 0 ? "" : ` of ${formatCountedNoun(length, "route")}`;
+      return `${describeOutcome(what, found)} It is an aggregate${size}.`;
+    }
+    case "suppressed": {
+      if (verdict === "static") return describeOutcome(what, found);
+      if (paths.some(({ isAggregate, advertised }) => !isAggregate && advertised !== null))
+        return `${describeOutcome(what, found)} On some paths, ${name} replaces it.`;
+      const state = verdict === "learned" ? "reachable through" : "suppressed by";
+      const aggregatePaths = paths.filter(({ isAggregate }) => isAggregate);
+      return `${what} is ${state} ${name}. ${describeOutcome("The aggregate", { ...found, paths: aggregatePaths })}`;
+    }
+  }
+}
+
+/** Describes where a route is advertised and learned. `what` is the subject of the sentence. */
+function describeOutcome(what: string, found: RouteExplanation): string {
+  const { verdict, routers, unavailable } = found;
   const learners = routers.filter(({ state }) => state === "learned").map(formatRouterName);
   switch (verdict) {
     case "learned":
@@ -157,6 +185,7 @@ function truncateValue(text: string): string {
 const DOCTOR_REASONS: ReadonlySet<string> = new Set([
   "nexthop-not-on-network",
   "nexthop-is-own-address",
+  "aggregate-overridden",
   "own-static-route-wins",
   "own-load-balancer-wins",
   "no-ipv4-address-on-port",
@@ -165,7 +194,8 @@ const DOCTOR_REASONS: ReadonlySet<string> = new Set([
 
 /** Returns the "Next:" lines for a route explanation. */
 export function suggestRouteCommands(found: RouteExplanation): string[] {
-  const { paths, routers, staticPaths, verdict, prefix } = found;
+  const { paths, routers, staticPaths, verdict, prefix, aggregate } = found;
+  if (aggregate?.relation === "unused") return [`Next: ovn-icctl route explain ${aggregate.prefix}`];
   if (verdict === "not-found" && routers.length > 0) return ["Next: ovn-icctl doctor"];
   if (verdict === "not-found" || prefix === null) return ["Next: ovn-icctl route list"];
   const overrides = [...routers, ...staticPaths].flatMap((one) => one.overrides);
