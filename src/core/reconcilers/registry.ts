@@ -10,13 +10,14 @@ import { portBindingReconciler } from "./ports/port-bindings.ts";
 import { transitRouterPortReconciler } from "./ports/transit-router-ports.ts";
 import { transitSwitchPortReconciler } from "./ports/transit-switch-ports.ts";
 import { advertisedRouteReconciler } from "./routes/advertised-routes.ts";
+import { discardRouteReconciler } from "./routes/discard-routes.ts";
 import { learnedRouteReconciler } from "./routes/learned-routes.ts";
 import { sequenceNumberReconciler } from "./sequence-numbers/sequence-numbers.ts";
 import { serviceMonitorReconciler } from "./service-monitors/service-monitors.ts";
 import { transitRouterReconciler } from "./transit-routers/transit-routers.ts";
 import { transitSwitchReconciler } from "./transit-switches/transit-switches.ts";
 
-/** The reconcilers that implement the same behavior as OVN's ovn-ic. */
+/** The reconcilers that implement the behavior of OVN's ovn-ic, and route aggregation. */
 export const RECONCILERS: readonly Reconciler[] = [
   availabilityZoneReconciler,
   gatewayReconciler,
@@ -27,6 +28,7 @@ export const RECONCILERS: readonly Reconciler[] = [
   transitRouterPortReconciler,
   advertisedRouteReconciler,
   learnedRouteReconciler,
+  discardRouteReconciler,
   serviceMonitorReconciler,
   addressSetReconciler,
   sequenceNumberReconciler,
