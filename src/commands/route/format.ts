@@ -80,7 +80,9 @@ const MAX_DISPLAYED_CONTRIBUTORS = 10;
 /** Selects the paths to display. Paths on which the route is rejected are preferred. */
 function selectRelevantPaths(paths: readonly RoutePath[]): readonly RoutePath[] {
   const stops = (path: RoutePath) =>
-    [path, ...path.learnResults].some(({ checks }) => checks.some((result) => formatRuleState(result) === RULE_STATE_LABELS.rejected));
+    [path, ...path.learnResults].some(({ checks }) =>
+      checks.some((result) => formatRuleState(result) === RULE_STATE_LABELS.rejected),
+    );
   if (paths.length <= MAX_DISPLAYED_PATHS) return paths;
   return [...paths].sort((a, b) => Number(stops(b)) - Number(stops(a))).slice(0, MAX_DISPLAYED_PATHS);
 }

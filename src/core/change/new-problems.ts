@@ -32,6 +32,7 @@ const SKIPPED_CHECKS = new Set([
  * but a command must not write a new invalid value.
  */
 const INVALID_INPUT_CHECKS = new Set([
+  "aggregate-invalid",
   "filter-entry-invalid",
   "option-invalid",
   "option-unknown",

@@ -1,7 +1,12 @@
 /** Determines why a route was removed, by evaluating the same rules as `explainRoute`. */
 
 import type { RuleResult } from "../explain/index.ts";
-import { evaluateAdvertising, evaluateLearning, isWithinConfiguredAggregate, listFailedRules } from "../explain/index.ts";
+import {
+  evaluateAdvertising,
+  evaluateLearning,
+  isWithinConfiguredAggregate,
+  listFailedRules,
+} from "../explain/index.ts";
 import { networkKey } from "../model/index.ts";
 import type { FleetState, ZoneState } from "../state/fleet-state.ts";
 import { withMemoization } from "../state/fleet-state.ts";

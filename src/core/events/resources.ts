@@ -5,7 +5,13 @@
 import type { AnyRow, OvsSchema, ReplicaTable, Uuid } from "ovsdb-client-ts";
 import { ROUTE_TABLES } from "../explain/index.ts";
 import type { DatabaseName, RowOf, TableOf, ZoneOwnedTable, ZoneOwnerColumn } from "../model/index.ts";
-import { findRoutersByStaticRoute, isAggregateRoute, isLearnedRoute, SCHEMAS, ZONE_OWNED_TABLES } from "../model/index.ts";
+import {
+  findRoutersByStaticRoute,
+  isAggregateRoute,
+  isLearnedRoute,
+  SCHEMAS,
+  ZONE_OWNED_TABLES,
+} from "../model/index.ts";
 import type { AnyRowSource, FleetState, ZoneState } from "../state/fleet-state.ts";
 import { getTable } from "../state/fleet-state.ts";
 import type { TableSelection } from "../state/table-selection.ts";

@@ -1,6 +1,7 @@
 /** Evaluates whether a zone advertises a prefix to IC-SB on each transit switch. */
 import type { RowRef, ZoneView } from "../model/index.ts";
 import {
+  findCoveringAggregate,
   findIcRoutesOnSwitch,
   icRouteRef,
   isAggregateRoute,
@@ -10,7 +11,7 @@ import {
   prefixKey,
   routerPortRef,
 } from "../model/index.ts";
-import { formatPrefix, parsePrefix, prefixContains } from "../net/prefix.ts";
+import { parsePrefix } from "../net/prefix.ts";
 import type { EvaluatedCandidate, Rejection, RuleEvaluation } from "../reconcilers/index.ts";
 import { evaluateCandidates, listAdvertisablePrefixes } from "../reconcilers/index.ts";
 import type { Route } from "../schema/ic-sb.ts";
@@ -174,7 +175,9 @@ function createCandidateResult(
   const all = [evaluateRegistration(view), { rule: "transit-port", rejection: null }, ...evaluations];
   const last = evaluateControllerRule(all, written, "not-advertised-yet", view);
   const checks = buildRuleResults(view, [...all, last], { prefix });
-  const suppressedBy = written ? undefined : findSuppressingAggregate(view, prefix, checks);
+  const isSuppressed = !written && checks.find(({ state }) => state === "rejected")?.reason === "aggregated";
+  const parsed = isSuppressed ? parsePrefix(prefix) : null;
+  const suppressedBy = parsed === null ? undefined : findCoveringAggregate(port, parsed)?.text;
   const advertisement: AdvertiseResult = {
     zone: name,
     router: router.name,
@@ -188,19 +191,6 @@ function createCandidateResult(
     ...(suppressedBy === undefined ? {} : { suppressedBy }),
   };
   return { advertisement, route };
-}
-
-/** Returns the aggregate that suppresses a route, or undefined if the route has another outcome. */
-function findSuppressingAggregate(
-  view: ZoneView,
-  text: string,
-  checks: readonly RuleResult[],
-): string | undefined {
-  const stop = checks.find(({ state }) => state === "rejected");
-  const prefix = stop?.reason === "aggregated" ? parsePrefix(text) : null;
-  if (prefix === null) return undefined;
-  const found = view.getPrefixList(stop?.decidedBy?.value).outermost.find((one) => prefixContains(one, prefix));
-  return found && formatPrefix(found);
 }
 
 function createRejectedResult(

@@ -1,8 +1,15 @@
 /** Relates a prefix to the route aggregates that contain it. See ROUTE AGGREGATION in ovn-ic(8). */
-import type { ZoneView } from "../model/index.ts";
-import { AGGREGATE_OPTION, isAggregateRoute, joinKey, networkKey } from "../model/index.ts";
-import type { Prefix } from "../net/prefix.ts";
+import {
+  AGGREGATE_OPTION,
+  getPortAggregates,
+  isAggregateRoute,
+  joinKey,
+  listTransitPorts,
+  networkKey,
+  parseAggregates,
+} from "../model/index.ts";
 import { compareAddresses, formatPrefix, parsePrefix, prefixContains } from "../net/prefix.ts";
+import { listContributors } from "../reconcilers/index.ts";
 import { isAggregateDiscard, leadsToAggregator } from "../routing/aggregate-paths.ts";
 import { lookupCoveringRoutes } from "../routing/route-lookup.ts";
 import type { Route } from "../schema/ic-sb.ts";
@@ -11,6 +18,7 @@ import type { AdvertisedCandidate, AdvertiseResult } from "./advertise-results.t
 import { evaluateAdvertising } from "./advertise-results.ts";
 import type { LearnResult } from "./learn-results.ts";
 import type { RuleResult } from "./rule-results.ts";
+import { listFailedRules } from "./rule-results.ts";
 
 /** The aggregate that affects an explained prefix or address. */
 export interface RelatedAggregate {
@@ -32,13 +40,13 @@ export interface RelatedAggregate {
 /** Checks whether a prefix or address is within an aggregate that is configured in a readable zone. */
 export function isWithinConfiguredAggregate({ zones }: FleetState, text: string): boolean {
   const asked = parsePrefix(text);
-  const covers = (view: ZoneView, options: ReadonlyMap<string, string>) =>
+  const covers = (options: ReadonlyMap<string, string>) =>
     asked !== null &&
-    view.getPrefixList(options.get(AGGREGATE_OPTION)).outermost.some((one) => prefixContains(one, asked));
+    parseAggregates(options.get(AGGREGATE_OPTION) ?? "").prefixes.some((one) => prefixContains(one, asked));
   return [...zones.values()].some(
     ({ view }) =>
       view !== null &&
-      [...view.nb.Logical_Router, ...view.nb.Logical_Router_Port].some(({ options }) => covers(view, options)),
+      [...view.nb.Logical_Router, ...view.nb.Logical_Router_Port].some(({ options }) => covers(options)),
   );
 }
 
@@ -53,10 +61,13 @@ export function evaluateSuppressingAggregates(
     const key = joinKey(name, router ?? "", transitSwitch ?? "", suppressedBy ?? "");
     if (zone === undefined || suppressedBy === undefined || found.has(key)) continue;
     const candidates = evaluateAdvertising(fleet, zone, suppressedBy).filter(
-      ({ advertisement: one }) =>
-        one.isAggregate === true && one.router === router && one.transitSwitch === transitSwitch,
+      ({ advertisement: one }) => one.router === router && one.transitSwitch === transitSwitch,
     );
-    found.set(key, candidates);
+    // If the router has an ordinary route to the aggregate's prefix, that route is advertised instead.
+    const passing = candidates.filter(({ advertisement: { checks } }) =>
+      listFailedRules(checks).every(({ rule }) => rule === "controller"),
+    );
+    found.set(key, passing.length > 0 ? passing : candidates);
   }
   return [...found.values()].flat();
 }
@@ -114,7 +125,7 @@ export function findRelatedAggregate(
   if (own !== undefined) {
     const { zone, router } = own;
     const prefix = networkKey(own.prefix);
-    return { relation: "aggregate", prefix, zone, router, contributors: listContributors(fleet, own) };
+    return { relation: "aggregate", prefix, zone, router, contributors: listSuppressedNetworks(fleet, own) };
   }
   const isWithheld = results.length > 0 && results.every(({ advertised }) => advertised === null);
   const attracting = covering.find(({ about }) => results.some(({ zone }) => zone === about.zone));
@@ -151,15 +162,17 @@ function listCoveringAggregates({ ic, zones }: FleetState, text: string): Coveri
 }
 
 /** Lists the networks that an aggregate suppresses, in address order. */
-function listContributors(fleet: FleetState, aggregate: AdvertiseResult): string[] {
-  const zone = fleet.zones.get(aggregate.zone);
-  const network = networkKey(aggregate.prefix);
-  const texts = (zone === undefined ? [] : evaluateAdvertising(fleet, zone, null))
-    .map(({ advertisement }) => advertisement)
-    .filter(({ router, suppressedBy }) => suppressedBy === network && router === aggregate.router)
-    .map(({ prefix }) => networkKey(prefix));
-  return [...new Set(texts)]
-    .flatMap((text): Prefix | [] => parsePrefix(text) ?? [])
+function listSuppressedNetworks({ zones }: FleetState, result: AdvertiseResult): string[] {
+  const view = zones.get(result.zone)?.view ?? null;
+  const router = view?.nbIndexes.routerByPort.get(result.source.uuid);
+  if (view === null || router === undefined) return [];
+  const texts = listTransitPorts(view, router, result.transitSwitch ?? "").flatMap((port) =>
+    getPortAggregates(port)
+      .aggregates.filter(({ text }) => text === result.prefix)
+      .flatMap((aggregate) => listContributors(view, port, aggregate)),
+  );
+  return [...new Set(texts.map(({ text }) => networkKey(text)))]
+    .flatMap((text) => parsePrefix(text) ?? [])
     .sort((a, b) => compareAddresses(a, b) || a.length - b.length)
     .map(formatPrefix);
 }

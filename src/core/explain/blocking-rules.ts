@@ -2,6 +2,7 @@
  * Determines whether a route can still be learned with the current configuration, so that a command does not
  * wait for a route that will never arrive.
  */
+import { networkKey } from "../model/index.ts";
 import type { RouteExplanation } from "./explain.ts";
 import type { FailedRule } from "./rule-results.ts";
 import { listFailedRules } from "./rule-results.ts";
@@ -10,10 +11,15 @@ import { listFailedRules } from "./rule-results.ts";
  * Returns the first failed rule if configuration options block every propagation path of a route. Otherwise
  * returns null. A blocked route cannot be learned until the configuration changes.
  */
-export function findBlockingOption({ verdict, paths, aggregate }: RouteExplanation): FailedRule | null {
+export function findBlockingOption({
+  verdict,
+  paths,
+  prefix,
+  aggregate,
+}: RouteExplanation): FailedRule | null {
   const isSuppressed = aggregate?.relation === "suppressed";
   if (verdict !== "rejected" && verdict !== "static" && !isSuppressed) return null;
-  const ownPaths = paths.filter(({ isAggregate }) => !(isSuppressed && isAggregate));
+  const ownPaths = paths.filter((path) => networkKey(path.prefix) === prefix);
   const checkLists = ownPaths.flatMap(({ advertised, checks, learnResults }) =>
     advertised === null ? [checks] : learnResults.map((learnResult) => learnResult.checks),
   );

@@ -130,7 +130,8 @@ export function explainRoute(
     const zones = [...fleet.zones.values()].filter(({ view }) => hasIc || view === null);
     const offers = network === null ? [] : zones.flatMap((zone) => evaluateAdvertising(fleet, zone, network));
     const ownPaths = buildRoutePaths(fleet, offers, query);
-    const paths = network === null ? [] : [...ownPaths, ...buildAggregatePaths(fleet, ownPaths, network, query)];
+    const paths =
+      network === null ? [] : [...ownPaths, ...buildAggregatePaths(fleet, ownPaths, network, query)];
     // Skip the search for more specific routes if the query is an address, because an address already
     // resolves to its longest matching prefix.
     const parts =
@@ -306,7 +307,8 @@ function buildRouterOutcomes(
       router: name,
       state,
       bestRoute: isKnown ? selectBestRoute(view, router, routed) : null,
-      overrides: isKnown && state === "learned" ? findRouteOverrides(view, router, network, parts, routed) : [],
+      overrides:
+        isKnown && state === "learned" ? findRouteOverrides(view, router, network, parts, routed) : [],
       redistribution: isKnown ? findRedistribution(view, router, routed) : null,
     };
   });

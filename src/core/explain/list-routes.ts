@@ -67,7 +67,11 @@ export function getRouteState(step: AdvertiseResult | LearnResult): RouteState {
 }
 
 function toListedRoute(
-  { advertisement: { zone: from, prefix, origin, isAggregate, suppressedBy }, transitSwitch, route }: RoutePropagation,
+  {
+    advertisement: { zone: from, prefix, origin, isAggregate, suppressedBy },
+    transitSwitch,
+    route,
+  }: RoutePropagation,
   step: AdvertiseResult | LearnResult,
 ): ListedRoute {
   const { zone, router, checks } = step;

@@ -4,6 +4,7 @@ import type { Route } from "../schema/ic-sb.ts";
 import { compareNatural } from "../util/natural-order.ts";
 import { getRecordedIcNbUuid } from "./ic-database-reset.ts";
 import { memoizePerPass } from "./memoize.ts";
+import { isAggregateRoute } from "./route-aggregates.ts";
 import type { ZoneView } from "./zone-view.ts";
 
 /** The interconnection controller of a zone. */
@@ -30,7 +31,8 @@ export interface ZoneController {
 export const detectController = memoizePerPass((view: ZoneView): ZoneController => {
   const routes = view.zone === null ? [] : view.icSbIndexes.routeByZone.find(view.zone);
   const isOld = routes.some(lacksRouterId);
-  if (getRecordedIcNbUuid(view) !== null && !isOld && !routes.some(hasLinkLocalNexthop))
+  const isWrittenByOvn = (route: Route) => hasLinkLocalNexthop(route) || advertisesDiscardRoute(view, route);
+  if (getRecordedIcNbUuid(view) !== null && !isOld && !routes.some(isWrittenByOvn))
     return { kind: "ovn-ic-tools", release: null };
   if (view.zone === null) return { kind: "unknown", release: null };
   const release = getNorthdVersion(view);
@@ -63,6 +65,12 @@ function lacksRouterId({ external_ids: ids }: Route): boolean {
 function hasLinkLocalNexthop({ nexthop, external_ids: ids }: Route): boolean {
   const address = ids.has("nb-id") && nexthop.includes(":") ? parseAddress(nexthop) : null;
   return address !== null && isLinkLocalNexthop(address);
+}
+
+/** OVN's controller advertises the discard route of an aggregate like any other static route. */
+function advertisesDiscardRoute({ nb }: ZoneView, { external_ids: ids }: Route): boolean {
+  const source = nb.Logical_Router_Static_Route.get(ids.get("nb-id") ?? "");
+  return source !== undefined && isAggregateRoute(source);
 }
 
 /** Formats a controller as a noun phrase, such as `OVN's ovn-ic 23.03.1`. */

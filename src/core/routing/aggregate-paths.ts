@@ -1,5 +1,5 @@
 /** Determines how routers forward traffic to the addresses within a route aggregate. */
-import type { ZoneView } from "../model/index.ts";
+import type { RowRef, ZoneView } from "../model/index.ts";
 import { isAggregateRoute, resolveTransitPort } from "../model/index.ts";
 import type { Prefix } from "../net/prefix.ts";
 import type { Route } from "../schema/ic-sb.ts";
@@ -8,10 +8,15 @@ import type { ForwardingChoice } from "./route-lookup.ts";
 import { lookupCoveringRoutes } from "./route-lookup.ts";
 import { findNexthopBinding } from "./transit-routes.ts";
 
+/** Checks whether a row is the discard route of an aggregate. */
+export function isAggregateDiscardRow({ nb }: ZoneView, ref: Pick<RowRef, "uuid"> | undefined): boolean {
+  const row = nb.Logical_Router_Static_Route.get(ref?.uuid ?? "");
+  return row !== undefined && isAggregateRoute(row);
+}
+
 /** Checks whether a router has selected the discard route of one of its aggregates. */
-export function isAggregateDiscard(view: ZoneView, { port, route }: ForwardingChoice): boolean {
-  const row = view.nb.Logical_Router_Static_Route.get(route?.row.uuid ?? "");
-  return port === null && row !== undefined && isAggregateRoute(row);
+export function isAggregateDiscard(view: ZoneView, { route }: ForwardingChoice): boolean {
+  return isAggregateDiscardRow(view, route?.row);
 }
 
 /** The maximum number of transit switches that `leadsToAggregator` crosses. The limit ends routing loops. */

@@ -2,7 +2,13 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { OvsdbClient } from "ovsdb-client-ts";
 import type { Schemas } from "../model/index.ts";
-import { configLag, findRoutersByName, getNeutronRouterName, isAggregateRoute, networkKey } from "../model/index.ts";
+import {
+  configLag,
+  findRoutersByName,
+  getNeutronRouterName,
+  isAggregateRoute,
+  networkKey,
+} from "../model/index.ts";
 
 export interface WaitResult {
   /** Whether the condition is met. The state is `unknown` if a required database is unavailable. */

@@ -6,8 +6,8 @@ import { listLoadBalancers, listRouterPorts, routerPortRef, routerRef } from "..
 import { hostKeys } from "../net/port-addresses.ts";
 import type { Address } from "../net/prefix.ts";
 import { formatAddress, isSameAddress, parsePrefix, prefixContains } from "../net/prefix.ts";
-import { detectNorthdRelease } from "../routing/northd-release.ts";
 import { isAggregateDiscard } from "../routing/aggregate-paths.ts";
+import { detectNorthdRelease } from "../routing/northd-release.ts";
 import type { ForwardingChoice } from "../routing/route-lookup.ts";
 import { lookupRoutes } from "../routing/route-lookup.ts";
 import type { LogicalRouter, LogicalRouterPort, LogicalRouterStaticRoute } from "../schema/nb.ts";

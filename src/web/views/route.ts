@@ -20,7 +20,9 @@ export function buildRouteView(index: TopologyIndex, prefix: string): WebView {
   if (routes.length === 0) return buildNotFoundView(`route to ${prefix}`);
   const aggregates = routes.flatMap((route) => findAggregates(index, route));
   // If no route is advertised, the aggregate determines where the network is reachable.
-  const aggregate = routes.some(({ state }) => state === "advertised") ? undefined : aggregates[0]?.prefix;
+  const aggregate = routes.some(({ state }) => state === "advertised")
+    ? undefined
+    : routes.find(({ suppressedBy }) => suppressedBy)?.suppressedBy;
   const reachability = computeReachability(index, [...aggregates, ...routes]);
   const contributors = routes.some(({ isAggregate }) => isAggregate)
     ? index.topology.routes.filter(({ suppressedBy }) => suppressedBy === network)
@@ -41,7 +43,12 @@ export function buildRouteView(index: TopologyIndex, prefix: string): WebView {
     ],
     diagram: reachability.sources.length === 0 ? null : new GraphDiagram(index, sides, label),
     sections: [
-      reachability.peers.length === 0 ? null : renderReachabilityTable(aggregate === undefined ? network : `aggregate ${aggregate}`, reachability.peers),
+      reachability.peers.length === 0
+        ? null
+        : renderReachabilityTable(
+            aggregate === undefined ? network : `aggregate ${aggregate}`,
+            reachability.peers,
+          ),
       renderOutgoingRoutes(index, contributors, "transit", "Contributors"),
       h(
         "section",
@@ -55,7 +62,9 @@ export function buildRouteView(index: TopologyIndex, prefix: string): WebView {
 
 /** Finds the aggregates that a router advertises instead of a suppressed route. */
 function findAggregates(index: TopologyIndex, { suppressedBy, port }: TransitRoute): TransitRoute[] {
-  return index.getRoutesToNetwork(suppressedBy ?? "").filter((one) => one.isAggregate && one.port === port);
+  return index
+    .getRoutesToNetwork(suppressedBy ?? "")
+    .filter((one) => one.port === port && one.state !== "filtered");
 }
 
 function summarizeReachability({ sources, peers }: NetworkReachability): string[] {

@@ -43,7 +43,8 @@ export async function readFleetForPrefix(text: string, options: FleetOptions): P
     );
   const fleet = await read(selectTablesForNetwork(stored, text));
   return {
-    fleet: hasRouteLimit(fleet) || isWithinConfiguredAggregate(fleet, text) ? await read(ROUTE_TABLES) : fleet,
+    fleet:
+      hasRouteLimit(fleet) || isWithinConfiguredAggregate(fleet, text) ? await read(ROUTE_TABLES) : fleet,
     knownPrefixes: stored.destinations,
   };
 }

@@ -4,6 +4,7 @@
 import type { ChangeCause } from "#core/events/index";
 import type { RouteExplanation, RoutePath, RouterOutcome } from "#core/explain/index";
 import { listFailedRules, PARTICIPATION_RULES } from "#core/explain/index";
+import { networkKey } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote, toPrintable } from "#core/util/printable";
 
@@ -27,10 +28,11 @@ export function formatRouteVerdict(found: RouteExplanation): string {
     }
     case "suppressed": {
       if (verdict === "static") return describeOutcome(what, found);
-      if (paths.some(({ isAggregate, advertised }) => !isAggregate && advertised !== null))
+      const isOwn = (path: RoutePath) => networkKey(path.prefix) === prefix;
+      if (paths.some((path) => isOwn(path) && path.advertised !== null))
         return `${describeOutcome(what, found)} On some paths, ${name} replaces it.`;
       const state = verdict === "learned" ? "reachable through" : "suppressed by";
-      const aggregatePaths = paths.filter(({ isAggregate }) => isAggregate);
+      const aggregatePaths = paths.filter((path) => !isOwn(path));
       return `${what} is ${state} ${name}. ${describeOutcome("The aggregate", { ...found, paths: aggregatePaths })}`;
     }
   }

@@ -17,6 +17,7 @@ import {
 import { isLinkLocalNexthop, parseAddress, parsePrefix } from "#core/net/prefix";
 import type { RowDescription } from "#core/reconcile/index";
 import { evaluateOffers } from "#core/reconcilers/index";
+import { isAggregateDiscardRow } from "#core/routing/aggregate-paths";
 
 type Change = Omit<RowDescription, "database">;
 
@@ -53,6 +54,7 @@ const DIFFERENCES: readonly Difference[] = [
   },
   { since: null, matches: isMaintainedLearnedRoute },
   { since: null, matches: isUnusableAdvertisement },
+  { since: null, matches: isAdvertisedAggregateDiscard },
   { since: null, matches: ({ action, name }) => action === "insert" && name.startsWith("::ffff:") },
   { since: null, matches: isUnmaintainedUpdate },
   { since: null, matches: isPortWithoutRouterPort },
@@ -142,6 +144,12 @@ function isSecondAdvertisement({ table, action, columns }: Change, view: ZoneVie
 function isDiscardAdvertisement({ table, action, columns }: Change, view: ZoneView): boolean {
   if (table !== "Route" || action !== "insert") return false;
   return view.nb.Logical_Router_Static_Route.get(getExternalId(columns, "nb-id"))?.nexthop === "discard";
+}
+
+/** Matches the deletion of a route that OVN advertises for the discard route of a former aggregate. */
+function isAdvertisedAggregateDiscard({ table, action, uuid }: Change, view: ZoneView): boolean {
+  const route = table === "Route" && action === "delete" ? view.icSb.Route.get(uuid ?? "") : undefined;
+  return isAggregateDiscardRow(view, { uuid: route?.external_ids.get("nb-id") ?? "" });
 }
 
 function getExternalId(columns: Change["columns"], key: string): string {

@@ -12,7 +12,10 @@ const KNOWN_OPTIONS = [...ROUTE_OPTIONS, STRICT_OPTION];
  */
 const OPTION_TABLES: readonly (readonly [option: RegExp, tables: readonly string[]])[] = [
   [/^ic-(strict|route-(denylist|blacklist|(adv|learn)(-default|-lb)?))$/, ["NB_Global"]],
-  [/^ic-route-(filter-(adv|learn)|deny-adv|ipv4-next-hop-ipv6)$/, ["Logical_Router", "Logical_Router_Port"]],
+  [
+    /^ic-route-(filter-(adv|learn)|deny-adv|aggregate|ipv4-next-hop-ipv6)$/,
+    ["Logical_Router", "Logical_Router_Port"],
+  ],
   [/^ic-route-(filter-)?tag$/, ["Logical_Router_Port"]],
 ];
 

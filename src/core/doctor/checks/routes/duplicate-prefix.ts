@@ -1,6 +1,6 @@
 import type { FleetCheck } from "#core/doctor/framework/check";
 import { getAdvertisedNetworks, getZoneName, MAX_FINDINGS } from "#core/doctor/shared/advertised-networks";
-import { icRouteRef } from "#core/model/index";
+import { icRouteRef, isAggregateRoute } from "#core/model/index";
 import { hostKey } from "#core/net/port-addresses";
 import type { Route } from "#core/schema/ic-sb";
 import type { FleetState } from "#core/state/fleet-state";
@@ -14,6 +14,8 @@ export const duplicatePrefix: FleetCheck = {
   *find(fleet) {
     let found = 0;
     for (const [network, { routes }] of getAdvertisedNetworks(fleet)) {
+      // The check `aggregate-overlaps` reports identical aggregates.
+      if (routes.size > 1 && [...routes.values()].every(isAggregateRoute)) continue;
       const [first, ...others] = [...routes.values()]
         .filter((route) => !leadsToAdvertiser(fleet, route, routes))
         .sort((a, b) => (getZoneName(fleet, a) < getZoneName(fleet, b) ? -1 : 1));

@@ -1,7 +1,7 @@
 import type { FleetCheck } from "#core/doctor/framework/check";
 import type { AdvertisedNetwork } from "#core/doctor/shared/advertised-networks";
 import { getAdvertisedNetworks, getZoneName, MAX_FINDINGS } from "#core/doctor/shared/advertised-networks";
-import { icRouteRef } from "#core/model/index";
+import { icRouteRef, isAggregateRoute } from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";
 import { prefixContains } from "#core/net/prefix";
 
@@ -28,6 +28,8 @@ export const prefixOverlaps: FleetCheck = {
       if (outer === undefined) continue;
       const [large, small] = [[...outer[1].routes.values()][0], [...one.routes.values()][0]];
       if (large === undefined || small === undefined) continue;
+      // The check `aggregate-overlaps` reports nested aggregates.
+      if (isAggregateRoute(large) && isAggregateRoute(small)) continue;
       if ([...one.routes.keys()].every((zone) => outer[1].routes.has(zone)) || ++found > MAX_FINDINGS)
         continue;
       yield {

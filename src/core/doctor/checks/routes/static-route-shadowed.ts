@@ -2,7 +2,13 @@ import { denyRouteFixes } from "#core/diagnostics/fixes";
 import type { ZoneCheck } from "#core/doctor/framework/check";
 import { selectBestRoute } from "#core/explain/index";
 import type { RowRef } from "#core/model/index";
-import { getLearnedRouteSource, isLearnedRoute, networkKey, routerRef } from "#core/model/index";
+import {
+  getLearnedRouteSource,
+  isAggregateRoute,
+  isLearnedRoute,
+  networkKey,
+  routerRef,
+} from "#core/model/index";
 import { hostKey } from "#core/net/port-addresses";
 
 /** ovn-northd ranks another zone's connected routes above static routes. */
@@ -16,6 +22,8 @@ export const staticRouteShadowed: ZoneCheck = {
       for (const uuid of router.static_routes) {
         const own = view.nb.Logical_Router_Static_Route.get(uuid);
         if (own === undefined || isLearnedRoute(own) || own.policy === "src-ip") continue;
+        // The check `duplicate-prefix` reports another zone's route to the prefix of an aggregate.
+        if (isAggregateRoute(own)) continue;
         const network = networkKey(own.ip_prefix);
         // Fast path: most networks have only one route.
         if (view.nbIndexes.routeByNetwork.count(network) < 2) continue;

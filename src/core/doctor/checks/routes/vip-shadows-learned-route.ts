@@ -1,10 +1,14 @@
 import type { ZoneCheck } from "#core/doctor/framework/check";
+import { listActiveAggregates } from "#core/doctor/shared/aggregates";
 import { loadBalancerRef } from "#core/doctor/shared/load-balancers";
 import type { ZoneView } from "#core/model/index";
 import { isLearnedRoute, listLoadBalancers, STATIC_ROUTES_BY_NETWORK } from "#core/model/index";
 import { clearHostBits, formatPrefix } from "#core/net/prefix";
 import { parseVip } from "#core/net/vips";
+import { isAggregateDiscard } from "#core/routing/aggregate-paths";
+import { lookupCoveringRoutes } from "#core/routing/route-lookup";
 import type { LogicalRouter } from "#core/schema/nb";
+import type { FleetState } from "#core/state/fleet-state";
 
 /**
  * Reports load balancer VIPs that are inside a learned network. Load balancing happens before routing, so
@@ -15,12 +19,12 @@ export const vipShadowsLearnedRoute: ZoneCheck = {
   name: "vip-shadows-learned-route",
   severity: "warning",
   title: "a load balancer VIP is inside another zone's network",
-  *findIn({ name: zone, view }) {
+  *findIn({ name: zone, view }, _planned, fleet) {
     for (const router of view.nb.Logical_Router)
       for (const loadBalancer of listLoadBalancers(view, router))
         for (const key of loadBalancer.vips.keys()) {
           const learned = findCoveringLearnedNetwork(view, router, key);
-          if (learned === undefined) continue;
+          if (learned === undefined || isInUnusedAggregatePart(fleet, learned, key)) continue;
           yield {
             zone,
             text: `VIP ${key} of load balancer ${loadBalancer.name} on router ${router.name} is in learned network ${learned}: traffic to it never reaches the other zone`,
@@ -31,6 +35,19 @@ export const vipShadowsLearnedRoute: ZoneCheck = {
         }
   },
 };
+
+/** Checks whether a learned network is an aggregate whose router would discard the traffic to a VIP. */
+function isInUnusedAggregatePart(fleet: FleetState, network: string, key: string): boolean {
+  const vip = parseVip(key);
+  return listActiveAggregates(fleet).some(
+    ({ view, port, aggregate, route }) =>
+      vip !== null &&
+      aggregate.text === network &&
+      lookupCoveringRoutes(view, port.router, vip, route.route_table).some((one) =>
+        isAggregateDiscard(view, one),
+      ),
+  );
+}
 
 /**
  * Returns the learned network that contains a VIP. Learned host routes are ignored, because a host route to

@@ -6,6 +6,7 @@ import { evaluateAdvertising, listFailedRules } from "#core/explain/index";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { findRoutersByStaticRoute, isTrue, networkKey } from "#core/model/index";
 import { hostKey, hostKeys } from "#core/net/port-addresses";
+import { isAggregateDiscardRow } from "#core/routing/aggregate-paths";
 import type { FleetState, LoadedZone } from "#core/state/fleet-state";
 import { withMemoization } from "#core/state/fleet-state";
 
@@ -17,7 +18,12 @@ export const learnedRouteStale = defineStaleRowCheck({
   table: "Logical_Router_Static_Route",
   what: "stale learned route",
   why: "(no longer advertised or accepted)",
-  filterRows: excludePendingRoutes,
+  filterRows: (rows, zone, fleet) =>
+    excludePendingRoutes(
+      rows.filter((row) => !isAggregateDiscardRow(zone.view, row)),
+      zone,
+      fleet,
+    ),
   remove: ({ uuid }, { name, view }, fleet) => {
     const route = view.nb.Logical_Router_Static_Route.get(uuid);
     if (route === undefined) return [];

@@ -1,4 +1,5 @@
 /** The test cases of all checks except the server checks. */
+import { AGGREGATE_CASES } from "./aggregates.ts";
 import { GATEWAY_PORT_CASES } from "./gateway-ports.ts";
 import type { CheckCase } from "./mutations.ts";
 import { PORT_CASES } from "./ports.ts";
@@ -14,6 +15,7 @@ export const CASES: readonly CheckCase[] = [
   ...GATEWAY_PORT_CASES,
   ...ROUTE_CASES,
   ...ROUTE_CONFLICT_CASES,
+  ...AGGREGATE_CASES,
   ...STALE_ROW_CASES,
   ...TRAFFIC_LOSS_CASES,
 ];

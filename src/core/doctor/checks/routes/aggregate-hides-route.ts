@@ -1,0 +1,124 @@
+import type { Finding } from "#core/diagnostics/finding";
+import type { FleetCheck } from "#core/doctor/framework/check";
+import { toRowRef } from "#core/doctor/framework/diagnostic-check";
+import { getAdvertisedNetworks, getZoneName } from "#core/doctor/shared/advertised-networks";
+import type { ActiveAggregate, AggregatePeer } from "#core/doctor/shared/aggregates";
+import { createSubnetLookup, listActiveAggregates, listPeers } from "#core/doctor/shared/aggregates";
+import { isAggregateRoute } from "#core/model/index";
+import type { Prefix } from "#core/net/prefix";
+import { formatPrefix, prefixContains, prefixesOverlap } from "#core/net/prefix";
+import { isAggregateDiscard, leadsToAggregator } from "#core/routing/aggregate-paths";
+import type { ForwardingChoice } from "#core/routing/route-lookup";
+import { lookupCoveringRoutes } from "#core/routing/route-lookup";
+import { isOnTransitSwitch } from "#core/routing/transit-routes";
+import type { FleetState } from "#core/state/fleet-state";
+import { withMemoization } from "#core/state/fleet-state";
+
+type Router = Omit<AggregatePeer, "results">;
+
+/**
+ * Reports the less specific routes that no longer apply to the unused part of an aggregate. The routes can be
+ * on the advertising router or on a router that learned the aggregate.
+ */
+export const aggregateHidesRoute: FleetCheck = {
+  code: "IC0634",
+  name: "aggregate-hides-route",
+  severity: "warning",
+  title: "an aggregate drops traffic that a less specific route would forward",
+  requires: ["icNb", "icSb"],
+  find: (fleet) =>
+    withMemoization(fleet, () => {
+      const listSubnets = createSubnetLookup(fleet);
+      return listActiveAggregates(fleet).flatMap((active) => {
+        const { zone, view, port, aggregate, route } = active;
+        if (!isDiscarded(active, aggregate)) return [];
+        const routed = listSubnets(view, port.router, aggregate);
+        const learners = listPeers(fleet, route).filter(({ results }) =>
+          results.some(({ state }) => state === "learned"),
+        );
+        const unused = findUnusedPrefix(aggregate, routed);
+        if (unused === null) return [];
+        return [{ zone, view, router: port.router }, ...learners].flatMap((router) => {
+          const own = router.router === port.router ? [] : listSubnets(router.view, router.router, aggregate);
+          const dropped = own.length === 0 ? unused : findUnusedPrefix(aggregate, [...routed, ...own]);
+          return dropped === null ? [] : reportHiddenRoute(fleet, active, router, dropped);
+        });
+      });
+    }),
+};
+
+function isDiscarded({ view, port, route }: ActiveAggregate, prefix: Prefix): boolean {
+  return lookupCoveringRoutes(view, port.router, prefix, route.route_table).some((choice) =>
+    isAggregateDiscard(view, choice),
+  );
+}
+
+/** Returns the first subnet of `network` that overlaps none of `subnets`, or null if they cover all of it. */
+function findUnusedPrefix(network: Prefix, subnets: readonly Prefix[]): Prefix | null {
+  const inside = subnets.filter((subnet) => prefixesOverlap(network, subnet));
+  if (inside.length === 0) return network;
+  if (inside.some(({ length }) => length <= network.length)) return null;
+  const { family, words, length } = network;
+  const upper = words.map((word, i) =>
+    i === length >> 5 ? (word | (0x80000000 >>> (length & 31))) >>> 0 : word,
+  );
+  return (
+    findUnusedPrefix({ family, words, length: length + 1 }, inside) ??
+    findUnusedPrefix({ family, words: upper, length: length + 1 }, inside)
+  );
+}
+
+function reportHiddenRoute(
+  fleet: FleetState,
+  active: ActiveAggregate,
+  { zone, view, router }: Router,
+  unused: Prefix,
+): Finding[] {
+  const { aggregate, route, port } = active;
+  const parent = { ...aggregate, length: aggregate.length - 1 };
+  const hidden = lookupCoveringRoutes(view, router, parent, route.route_table).find(
+    (choice) =>
+      choice.port !== null &&
+      !isLearnedAggregate(fleet, choice) &&
+      !leadsToAggregator(fleet, view, choice, parent, route),
+  );
+  if (hidden?.route == null) return [];
+  const { kind, network, row } = hidden.route;
+  const isDefault = network.endsWith("/0");
+  if (isDefault && router !== port.router) return [];
+  // Nearly every router has a default route, so that route matters only if the dropped addresses are in use.
+  const known = isOnTransitSwitch(view, hidden.port) ? findDiscardedNetwork(fleet, active) : undefined;
+  const what = known ?? `unused addresses such as ${formatPrefix(unused)}`;
+  const isNote = isDefault && known === undefined;
+  return [
+    {
+      zone: active.zone,
+      text:
+        `aggregate ${aggregate.text} of router ${port.router.name} drops traffic to ${what}, which router ` +
+        `${zone}/${router.name} would otherwise reach by its ${isDefault ? "default route" : `${kind} route ${network}`}`,
+      ...(isNote ? { severity: "info", verboseOnly: true } : {}),
+      rows: [toRowRef(aggregate.decidedBy), ...(zone === active.zone ? [row] : [])],
+      key: `${port.router._uuid} ${aggregate.text} ${network}`,
+      fix: [],
+    },
+  ];
+}
+
+/** Checks whether a route is another router's aggregate. The check `aggregate-overlaps` reports that case. */
+function isLearnedAggregate({ ic }: FleetState, { route }: ForwardingChoice): boolean {
+  return (
+    route?.kind === "learned" && ic.icSbIndexes.routeByNetwork.find(route.network).some(isAggregateRoute)
+  );
+}
+
+/** Describes a network that another zone advertises and that the aggregate's discard route drops. */
+function findDiscardedNetwork(fleet: FleetState, active: ActiveAggregate): string | undefined {
+  const { aggregate, view } = active;
+  for (const [network, { prefix, routes }] of getAdvertisedNetworks(fleet)) {
+    if (prefix.length <= aggregate.length || !prefixContains(aggregate, prefix)) continue;
+    const other = [...routes.values()].find((route) => !view.isOwnRow(route));
+    if (other !== undefined && isDiscarded(active, prefix))
+      return `${network} of zone ${getZoneName(fleet, other)}`;
+  }
+  return undefined;
+}

@@ -1,0 +1,128 @@
+import type { Finding } from "#core/diagnostics/finding";
+import type { FleetCheck } from "#core/doctor/framework/check";
+import { toRowRef } from "#core/doctor/framework/diagnostic-check";
+import type { ActiveAggregate, AggregatePeer } from "#core/doctor/shared/aggregates";
+import { createSubnetLookup, listActiveAggregates, listPeers } from "#core/doctor/shared/aggregates";
+import { listFailedRules } from "#core/explain/index";
+import { networkKey, normalizeRouteName, routerRef } from "#core/model/index";
+import type { Prefix } from "#core/net/prefix";
+import { compareAddresses, parsePrefix } from "#core/net/prefix";
+import { findContainingPrefix, findOutermostPrefixes } from "#core/net/prefix-list";
+import { evaluateOffers, listContributors } from "#core/reconcilers/index";
+import { leadsToAggregator } from "#core/routing/aggregate-paths";
+import type { ForwardingChoice } from "#core/routing/route-lookup";
+import { lookupCoveringRoutes } from "#core/routing/route-lookup";
+import type { Route } from "#core/schema/ic-sb";
+import type { FleetState } from "#core/state/fleet-state";
+import { withMemoization } from "#core/state/fleet-state";
+import { formatCountedNoun } from "#core/util/counted-noun";
+
+/** A contributor, with the IC-SB route that it would have without the aggregate. */
+interface SuppressedRoute {
+  readonly prefix: Prefix;
+  readonly route: Route;
+}
+
+/** Reports the routers that would learn a suppressed route, but do not reach it through the aggregate. */
+export const aggregateNotUsed: FleetCheck = {
+  code: "IC0636",
+  name: "aggregate-not-used",
+  severity: "error",
+  title: "a router cannot reach the networks that an aggregate suppresses",
+  requires: ["icNb", "icSb"],
+  find: (fleet) =>
+    withMemoization(fleet, () => {
+      const listSubnets = createSubnetLookup(fleet);
+      return listActiveAggregates(fleet).flatMap((active) => {
+        let suppressed: readonly SuppressedRoute[] | undefined;
+        return listPeers(fleet, active.route).flatMap((peer) => {
+          // A router that only waits for its controller is reported by the check `zone-out-of-date`.
+          if (peer.results.some(({ checks }) => listFailedRules(checks)[0]?.rule === "controller")) return [];
+          // If the router uses the aggregate, only its more specific routes can divert traffic.
+          const suspects =
+            findWrongRoute(fleet, active, peer, active.aggregate) === undefined
+              ? findOutermostPrefixes(listSubnets(peer.view, peer.router, active.aggregate))
+              : [active.aggregate];
+          if (suspects.length === 0) return [];
+          suppressed ??= listSuppressedRoutes(active);
+          const affected = suppressed.filter(({ prefix }) => findContainingPrefix(suspects, prefix));
+          return reportLostRoutes(fleet, active, peer, affected);
+        });
+      });
+    }),
+};
+
+function listSuppressedRoutes({ view, port, aggregate, route }: ActiveAggregate): SuppressedRoute[] {
+  return listContributors(view, port, aggregate)
+    .flatMap(({ text, candidate: { origin, routeTable } }) => {
+      const prefix = parsePrefix(text);
+      if (prefix === null || routeTable !== route.route_table) return [];
+      return [{ prefix, route: { ...route, _uuid: "", ip_prefix: text, origin } }];
+    })
+    .sort((a, b) => compareAddresses(a.prefix, b.prefix));
+}
+
+/**
+ * Returns the route that keeps a router's traffic for `prefix` from reaching the aggregating router. Returns
+ * null if the router has no route, and undefined if the traffic arrives.
+ */
+function findWrongRoute(
+  fleet: FleetState,
+  { route }: ActiveAggregate,
+  { view, router }: AggregatePeer,
+  prefix: Prefix,
+): ForwardingChoice | null | undefined {
+  const choices = lookupCoveringRoutes(view, router, prefix, route.route_table);
+  if (choices.length === 0) return null;
+  return choices.find((choice) => !leadsToAggregator(fleet, view, choice, prefix, route));
+}
+
+function reportLostRoutes(
+  fleet: FleetState,
+  active: ActiveAggregate,
+  peer: AggregatePeer,
+  suppressed: readonly SuppressedRoute[],
+): Finding[] {
+  const { zone, view, router, results } = peer;
+  const lost = suppressed.flatMap(({ prefix, route }) => {
+    const wouldLearn = evaluateOffers(view, router, route).some(({ evaluations }) =>
+      evaluations.every(({ rejection }) => rejection === null),
+    );
+    const wrong = wouldLearn ? findWrongRoute(fleet, active, peer, prefix) : undefined;
+    const network = networkKey(route.ip_prefix);
+    const winner = wrong?.route ?? null;
+    const isDuplicate = winner?.network === network;
+    // A connected network would take precedence over the suppressed route too.
+    if (wrong === undefined || (isDuplicate && winner.kind === "connected")) return [];
+    return [{ network, winner, isShared: isDuplicate && winner.kind === "learned" }];
+  });
+  const first = lost.find(({ isShared }) => !isShared) ?? lost[0];
+  if (first === undefined) return [];
+  const { aggregate, port } = active;
+  const stop = results.some(({ state }) => state === "learned")
+    ? undefined
+    : listFailedRules(results[0]?.checks ?? [])[0];
+  const { option, value, table, name = "" } = stop?.decidedBy ?? {};
+  const setting = option === undefined ? `${table} ${normalizeRouteName(name)}` : `${option}=${value ?? ""}`;
+  const cause =
+    stop === undefined
+      ? `its ${first.winner?.kind} route ${first.winner?.network} takes precedence over the aggregate`
+      : `it rejects the aggregate (${stop.reason}${table === undefined ? "" : `: ${setting}`})`;
+  const others = new Set(lost.map(({ network }) => network)).size - 1;
+  const more = others === 0 ? "" : ` (and ${formatCountedNoun(others, "more network")})`;
+  const row = stop === undefined ? first.winner?.row : stop.decidedBy;
+  return [
+    {
+      zone,
+      // If another zone advertises the same network, that zone may serve the traffic equally well.
+      severity: first.isShared ? "warning" : "error",
+      text: `router ${router.name} cannot reach ${first.network}${more} in aggregate ${aggregate.text} of zone ${active.zone}: ${cause}`,
+      rows: [...(row === undefined ? [] : [toRowRef(row)]), routerRef(router)],
+      key: `${router._uuid} ${port.router._uuid} ${aggregate.text}`,
+      fix:
+        stop?.fix === undefined
+          ? []
+          : [{ zone, argv: stop.fix.command, condition: `the router may learn all of ${aggregate.text}` }],
+    },
+  ];
+}

@@ -1,0 +1,97 @@
+/** Cases for the checks of route aggregates. */
+import { labelToUuid } from "#test/harness/memory/fixture-database";
+import type { FleetFixture } from "../fleet-fixture.ts";
+import type { CheckCase } from "./mutations.ts";
+import { nbUuid, setPortOptions } from "./mutations.ts";
+
+/** Puts an aggregate into effect on router lr2, whose only network is 10.0.2.0/24. */
+export function aggregateInAz2(fixture: FleetFixture, prefix = "10.0.2.0/23"): FleetFixture {
+  const marker = { "ic-aggregate": "true" };
+  return fixture
+    .set("az2.nb", "Logical_Router", "lr2", {
+      options: { "ic-route-aggregate": prefix },
+      static_routes: ["10.0.1.1/24", "discard"],
+    })
+    .add("az2.nb", "Logical_Router_Static_Route", {
+      _uuid: "discard",
+      ip_prefix: prefix,
+      nexthop: "discard",
+      external_ids: marker,
+    })
+    .set("ic.sb", "Route", "az2", {
+      ip_prefix: prefix,
+      origin: "static",
+      external_ids: { ...marker, "nb-id": labelToUuid("nb", "Logical_Router_Port", "lr2-ts1") },
+    })
+    .set("az1.nb", "Logical_Router_Static_Route", "10.0.2.1/24", {
+      ip_prefix: prefix,
+      options: { origin: "static" },
+    });
+}
+
+/** Adds a static route to lr1 or lr2, and keeps the router from advertising it. */
+export function addLocalRoute(
+  fixture: FleetFixture,
+  n: 1 | 2,
+  prefix: string,
+  nexthop: string,
+): FleetFixture {
+  const existing = n === 1 ? ["10.0.2.1/24"] : ["10.0.1.1/24", "discard"];
+  return fixture
+    .add(`az${n}.nb`, "Logical_Router_Static_Route", { _uuid: "own", ip_prefix: prefix, nexthop })
+    .set(`az${n}.nb`, "Logical_Router", `lr${n}`, {
+      static_routes: [...existing, "own"],
+      options: { "ic-route-filter-adv": `10.0.${n}.0/24` },
+    });
+}
+
+/** Sets options on lr1's transit port, and removes the route that lr1 learned from az2. */
+export function rejectInAz1(fixture: FleetFixture, options: object): FleetFixture {
+  return setPortOptions(options)(fixture)
+    .drop("az1.nb", "Logical_Router_Static_Route")
+    .set("az1.nb", "Logical_Router", "lr1", { static_routes: [] });
+}
+
+const markAz1RouteAsAggregate = (prefix: string) => (fixture: FleetFixture) =>
+  aggregateInAz2(fixture, "10.0.0.0/22").set("ic.sb", "Route", "az1", {
+    ip_prefix: prefix,
+    external_ids: { "ic-aggregate": "true" },
+  });
+
+export const AGGREGATE_CASES: readonly CheckCase[] = [
+  [
+    "IC0633",
+    setPortOptions({ "ic-route-aggregate": "10.8.0.0/16,10.9.0.1/16" }),
+    [`az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-aggregate="10.8.0.0/16,PREFIX" ?`],
+    setPortOptions({ "ic-route-aggregate": "10.8.0.0/16, fd00::/48" }),
+  ],
+  [
+    "IC0634",
+    (fixture) => addLocalRoute(aggregateInAz2(fixture), 2, "10.0.0.0/8", "10.0.2.9"),
+    [],
+    (fixture) =>
+      addLocalRoute(aggregateInAz2(fixture), 2, "10.0.0.0/8", "10.0.2.9").set(
+        "az2.nb",
+        "Logical_Router_Port",
+        "lr2-ls1",
+        { networks: ["10.0.2.1/24", "10.0.3.1/24"] },
+      ),
+  ],
+  ["IC0635", markAz1RouteAsAggregate("10.0.0.0/22"), [], markAz1RouteAsAggregate("10.0.4.0/22")],
+  [
+    "IC0636",
+    (fixture) => rejectInAz1(aggregateInAz2(fixture), { "ic-route-filter-learn": "10.0.2.0/24" }),
+    [
+      `az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-filter-learn="10.0.2.0/24,10.0.2.0/23" ?`,
+    ],
+    (fixture) => rejectInAz1(aggregateInAz2(fixture), { "ic-route-filter-learn": "10.9.0.0/16" }),
+  ],
+  [
+    "IC0637",
+    (fixture) => aggregateInAz2(fixture).runOvnController("az2", "26.03.1"),
+    [
+      `az2: ovn-nbctl remove Logical_Router lr2 static_routes ${nbUuid("Logical_Router_Static_Route", "discard")}`,
+    ],
+    aggregateInAz2,
+  ],
+];

@@ -1,0 +1,130 @@
+// Tests how `route explain`, `route list` and `doctor` treat an aggregate in az2 that az1 learns.
+import { expect, test } from "vitest";
+import { formatRouteVerdict, suggestRouteCommands } from "#commands/shared/format/route-explanation";
+import { DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
+import { explainRoute, findBlockingOption, listRoutes } from "#core/explain/index";
+import { FleetState } from "#core/state/fleet-state";
+import { addLocalRoute, aggregateInAz2, rejectInAz1 } from "../doctor/cases/aggregates.ts";
+import { nbUuid } from "../doctor/cases/mutations.ts";
+import { FleetFixture } from "../doctor/fleet-fixture.ts";
+
+const build = (prefix?: string) => aggregateInAz2(new FleetFixture(), prefix);
+const explain = ({ dumps }: FleetFixture, text: string) =>
+  explainRoute(new FleetState(dumps), { text, from: null, to: null });
+const diagnose = ({ dumps }: FleetFixture, verbose = false) =>
+  runChecks(new FleetState(dumps), DOCTOR_CHECKS, { verbose }).problems.map(
+    ({ severity, code, text }) => `${severity} ${code} ${text}`,
+  );
+
+const UNUSED =
+  "is in an unused part of aggregate 10.0.2.0/23: its discard route on az2/lr2 drops the traffic.";
+
+test.each([
+  [
+    "10.0.2.0/24",
+    "learned",
+    "is reachable through aggregate 10.0.2.0/23. The aggregate is learned by az1/lr1.",
+  ],
+  ["10.0.2.0/23", "learned", "is learned by az1/lr1. It is an aggregate of 1 route."],
+  ["10.0.3.7", "not-found", UNUSED],
+  ["10.0.3.0/24", "not-found", UNUSED],
+])("explains %s as %s", (text, verdict, message) => {
+  const found = explain(build(), text);
+  expect([found.verdict, formatRouteVerdict(found)]).toEqual([verdict, `${text} ${message}`]);
+});
+
+test("lists the aggregate and the suppressed route, which blocks only a wait for the suppressed route", () => {
+  const fixture = build();
+  expect(listRoutes(new FleetState(fixture.dumps)).filter(({ from }) => from === "az2")).toEqual(
+    expect.arrayContaining([
+      expect.objectContaining({ state: "aggregated", prefix: "10.0.2.1/24", suppressedBy: "10.0.2.0/23" }),
+      expect.objectContaining({ state: "advertised", prefix: "10.0.2.0/23", isAggregate: true }),
+      expect.objectContaining({ state: "learned", prefix: "10.0.2.0/23", isAggregate: true }),
+    ]),
+  );
+  expect(findBlockingOption(explain(fixture, "10.0.2.0/24"))?.reason).toBe("aggregated");
+  expect(findBlockingOption(explain(fixture, "10.0.2.0/23"))).toBeNull();
+  expect(diagnose(fixture, true)).toEqual([]);
+});
+
+test("a rejected aggregate makes the suppressed route unreachable, and the fix accepts the aggregate", () => {
+  const fixture = rejectInAz1(build(), { "ic-route-learn-min-plen": "24" });
+  const found = explain(fixture, "10.0.2.0/24");
+  expect(formatRouteVerdict(found)).toMatch(
+    /^10.0.2.0\/24 is suppressed by aggregate 10.0.2.0\/23. The aggregate from az2\/lr2 is not learned by az1\/lr1: prefix-too-short/,
+  );
+  expect(suggestRouteCommands(found)).toEqual([expect.stringMatching(/az1: .*min-plen=23$/)]);
+  expect(diagnose(fixture)).toEqual([
+    "error IC0636 router lr1 cannot reach 10.0.2.0/24 in aggregate 10.0.2.0/23 of zone az2: it rejects the aggregate (prefix-too-short: ic-route-learn-min-plen=24)",
+  ]);
+});
+
+test.each([
+  [
+    "10.0.1.9",
+    "rejected",
+    [expect.stringMatching(/^error IC0636 .*static route 10.0.2.0\/23 takes precedence/)],
+  ],
+  ["169.254.100.2", "learned", []],
+])(
+  "a route via %s that is more specific than the aggregate gives the verdict %s",
+  (nexthop, verdict, errors) => {
+    const fixture = addLocalRoute(build("10.0.0.0/16"), 1, "10.0.2.0/23", nexthop);
+    expect(explain(fixture, "10.0.2.0/24").verdict).toBe(verdict);
+    expect(diagnose(fixture).filter((line) => line.startsWith("error"))).toEqual(errors);
+  },
+);
+
+test("follows a static route that is advertised instead of an aggregate with the same prefix", () => {
+  const fixture = build()
+    .set("az2.nb", "Logical_Router_Static_Route", "discard", { external_ids: { "ic-aggregate": undefined } })
+    .set("ic.sb", "Route", "az2", {
+      external_ids: { "ic-aggregate": undefined, "nb-id": nbUuid("Logical_Router_Static_Route", "discard") },
+    });
+  expect(explain(fixture, "10.0.2.0/24").verdict).toBe("learned");
+  expect(diagnose(fixture)).toEqual([]);
+  rejectInAz1(fixture, { "ic-route-learn-min-plen": "24" });
+  expect(diagnose(fixture)).toEqual([expect.stringMatching(/^error IC0636 /)]);
+});
+
+test("reports that the aggregate attracts the traffic for a filtered route", () => {
+  const fixture = build().set("az2.nb", "Logical_Router_Port", "lr2-ls1", {
+    networks: ["10.0.2.1/24", "10.0.3.1/24"],
+  });
+  fixture.set("az2.nb", "Logical_Router", "lr2", { options: { "ic-route-deny-adv": "10.0.3.0/24" } });
+  expect(formatRouteVerdict(explain(fixture, "10.0.3.0/24"))).toMatch(
+    /deny-list .* Routers that learn aggregate 10.0.2.0\/23 still send the traffic to az2\/lr2\.$/,
+  );
+});
+
+test("a default route behind the discard route is a verbose note, unless it leads to an advertised network", () => {
+  const local = addLocalRoute(build(), 2, "0.0.0.0/0", "10.0.2.9");
+  const hidden = (fixture: FleetFixture, verbose: boolean) =>
+    diagnose(fixture, verbose).filter((line) => line.includes("IC0634"));
+  expect(hidden(local, false)).toEqual([]);
+  expect(hidden(local, true)).toEqual([expect.stringMatching(/^info .* such as 10.0.3.0\/24, /)]);
+  const remote = addLocalRoute(build("10.0.0.0/16"), 2, "0.0.0.0/0", "169.254.100.1")
+    .drop("az2.nb", "Logical_Router_Static_Route", "10.0.1.1/24")
+    .set("az2.nb", "Logical_Router", "lr2", { static_routes: ["discard", "own"] });
+  expect(hidden(remote, false)).toEqual([expect.stringMatching(/^warning .* 10.0.1.0\/24 of zone az1, /)]);
+});
+
+test("a VIP in the unused part of a learned aggregate is not reported", () => {
+  const findVipProblems = (vip: string) =>
+    diagnose(
+      build()
+        .add("az1.nb", "Load_Balancer", { name: "lb", vips: { [vip]: "10.0.1.5" } })
+        .set("az1.nb", "Logical_Router", "lr1", { load_balancer: ["lb"] }),
+    ).filter((line) => line.includes("IC0622"));
+  expect(findVipProblems("10.0.3.7")).toEqual([]);
+  expect(findVipProblems("10.0.2.7")).toHaveLength(1);
+});
+
+test("detects a takeover by OVN's controller from its advertisement of the discard route", () => {
+  const fixture = build().set("ic.sb", "Route", "az2", {
+    external_ids: { "nb-id": nbUuid("Logical_Router_Static_Route", "discard") },
+  });
+  const codes = diagnose(fixture).map((line) => line.split(" ")[1]);
+  expect(codes).toEqual(expect.arrayContaining(["IC0511", "IC0637"]));
+  expect(codes.filter((code) => code?.startsWith("IC07"))).toEqual([]);
+});
