@@ -83,6 +83,20 @@ test("wait exits 5 for a filtered route and names the option", async () => {
   );
 });
 
+test("wait exits 5 for a suppressed route and names the aggregate", async () => {
+  const sandbox = await startTwoSyncedZones();
+  const option = "options:ic-route-aggregate=10.0.2.0/23";
+  await sandbox.run("ovn-nbctl", ["set", "Logical_Router", "lr1", option], "az2");
+  await sandbox.run("ovn-ic-sbctl", ["--all", "destroy", "Route"]);
+  await sandbox.run("ovn-nbctl", ["lr-route-del", "lr1"], "az1");
+  expect(await runOvnIc(sandbox, "wait", "--route=10.0.2.0/24@az1", "--timeout=60")).toMatchObject({
+    status: 5,
+    stderr: expect.stringContaining(
+      "is suppressed by aggregate 10.0.2.0/23; use --route 10.0.2.0/23@az1 instead\n",
+    ),
+  });
+});
+
 test("wait stops if the route becomes filtered later", async () => {
   const sandbox = await startTwoSyncedZones();
   await sandbox.run("ovn-nbctl", ["lr-route-del", "lr1"], "az1");

@@ -5,6 +5,7 @@
  */
 import { writeFileSync } from "node:fs";
 import { beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
+import { clearHostBits, formatAddress, formatPrefix, parsePrefix } from "#core/net/prefix";
 import type { PlatformName } from "#sandbox/layouts/index";
 import { parseJsonOutput } from "#test/harness/json-output";
 import type { ControllerImplementation } from "#test/harness/lab/lab";
@@ -58,6 +59,18 @@ async function checkPaths(platform: PlatformName, from: DeployedZone, to: Deploy
   // The databases do not show what happens beyond the uplink, so the verdict can only be unknown.
   const { stdout } = await runIcctl(["trace", source, EXTERNAL_ADDRESS]);
   expect.soft(stdout).toMatch(new RegExp(`^.* result unknown: .*through port ${from.uplink.name}`));
+}
+
+/** Returns an aggregate of four times the size of a subnet, and an address in the aggregate's other half. */
+function widenSubnet(subnet: string): { aggregate: string; unused: string } {
+  const prefix = parsePrefix(subnet);
+  if (prefix === null) throw new Error(`invalid subnet ${subnet}`);
+  const length = prefix.length - 2;
+  const words = prefix.words.map((word, i) =>
+    i === length >> 5 ? (word ^ (0x80000000 >>> (length & 31))) >>> 0 : word,
+  );
+  const unused = formatAddress({ ...prefix, words: words.with(-1, (words.at(-1) ?? 0) + 7) });
+  return { aggregate: formatPrefix(clearHostBits({ ...prefix, length })), unused };
 }
 
 /** Defines the tests for one release. */
@@ -115,6 +128,30 @@ export function defineLayoutTests(release: OvnRelease): void {
       expect(stderr).toContain("ovn-trace cannot parse the logical flows of zone az1");
       expect(status).toBe(1);
     });
+
+  if (release === "26.03.1" || process.env.OVSDB_TEST_FULL)
+    test.each(PLATFORMS)(
+      `%s with OVN ${release} and an aggregate is healthy, and only unused addresses are dropped`,
+      async (platform) => {
+        const [zone, peer] = await buildLayout(platform, "ovn-ic-tools");
+        const widened = peer.subnets.map(widenSubnet);
+        const option = `options:ic-route-aggregate="${widened.map(({ aggregate }) => aggregate).join()}"`;
+        await deployment.run(peer.id, [`set Logical_Router ${peer.router} ${option}`]);
+        await deployment.settle();
+        expect.soft(await runWithoutAlarm("status")).toMatch(/^All 2 zones are healthy\.$/m);
+        expect.soft(await runWithoutAlarm("doctor")).not.toMatch(/IC0(60[68]|63[3-7])/);
+        expect.soft(await runWithoutAlarm("route", "list")).toMatch(/ aggregated /);
+        await checkPaths(platform, zone, peer);
+        for (const { aggregate, unused } of widened) {
+          const trace = await runIcctl(["trace", `${zone.name}/${zone.vm.name}`, unused, "--ovn-trace"]);
+          expect.soft(trace.stdout).toMatch(new RegExp(`^${peer.name} +forward +agrees`, "m"));
+          expect.soft(trace, trace.stdout).toMatchObject({
+            status: 2,
+            stdout: expect.stringContaining(`discard route of aggregate ${aggregate}`),
+          });
+        }
+      },
+    );
 
   for (const platform of PLATFORMS)
     describe.each(CONTROLLERS)(`${platform} with OVN ${release} and the %s controller`, (controller) => {

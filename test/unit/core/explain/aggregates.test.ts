@@ -75,6 +75,13 @@ test.each([
   },
 );
 
+test("reports a port whose route table had the connected route but lacks the aggregate", () => {
+  const fixture = build().set("az1.nb", "Logical_Router_Port", "lr1-ls1", {
+    options: { route_table: "red" },
+  });
+  expect(diagnose(fixture)).toContainEqual(expect.stringMatching(/^error IC0636 .* route table red$/));
+});
+
 test("follows a static route that is advertised instead of an aggregate with the same prefix", () => {
   const fixture = build()
     .set("az2.nb", "Logical_Router_Static_Route", "discard", { external_ids: { "ic-aggregate": undefined } })

@@ -4,7 +4,7 @@ import { toRowRef } from "#core/doctor/framework/diagnostic-check";
 import type { ActiveAggregate, AggregatePeer } from "#core/doctor/shared/aggregates";
 import { createSubnetLookup, listActiveAggregates, listPeers } from "#core/doctor/shared/aggregates";
 import { listFailedRules } from "#core/explain/index";
-import { networkKey, normalizeRouteName, routerRef } from "#core/model/index";
+import { listRouterPorts, networkKey, normalizeRouteName, routerRef } from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";
 import { compareAddresses, parsePrefix } from "#core/net/prefix";
 import { findContainingPrefix, findOutermostPrefixes } from "#core/net/prefix-list";
@@ -12,6 +12,8 @@ import { evaluateOffers, listContributors } from "#core/reconcilers/index";
 import { leadsToAggregator } from "#core/routing/aggregate-paths";
 import type { ForwardingChoice } from "#core/routing/route-lookup";
 import { lookupCoveringRoutes } from "#core/routing/route-lookup";
+import { getRouteTable } from "#core/routing/router-decision";
+import { isOnTransitSwitch } from "#core/routing/transit-routes";
 import type { Route } from "#core/schema/ic-sb";
 import type { FleetState } from "#core/state/fleet-state";
 import { withMemoization } from "#core/state/fleet-state";
@@ -21,6 +23,11 @@ import { formatCountedNoun } from "#core/util/counted-noun";
 interface SuppressedRoute {
   readonly prefix: Prefix;
   readonly route: Route;
+}
+
+/** A router that could learn an aggregate, and the route table in which it looks up destinations. */
+interface Learner extends AggregatePeer {
+  readonly table: string;
 }
 
 /** Reports the routers that would learn a suppressed route, but do not reach it through the aggregate. */
@@ -38,19 +45,36 @@ export const aggregateNotUsed: FleetCheck = {
         return listPeers(fleet, active.route).flatMap((peer) => {
           // A router that only waits for its controller is reported by the check `zone-out-of-date`.
           if (peer.results.some(({ checks }) => listFailedRules(checks)[0]?.rule === "controller")) return [];
-          // If the router uses the aggregate, only its more specific routes can divert traffic.
-          const suspects =
-            findWrongRoute(fleet, active, peer, active.aggregate) === undefined
-              ? findOutermostPrefixes(listSubnets(peer.view, peer.router, active.aggregate))
-              : [active.aggregate];
-          if (suspects.length === 0) return [];
-          suppressed ??= listSuppressedRoutes(active);
-          const affected = suppressed.filter(({ prefix }) => findContainingPrefix(suspects, prefix));
-          return reportLostRoutes(fleet, active, peer, affected);
+          return listRouteTables(active, peer).flatMap((table) => {
+            const learner = { ...peer, table };
+            // If the router uses the aggregate, only its more specific routes can divert traffic.
+            const suspects =
+              findWrongRoute(fleet, active, learner, active.aggregate) === undefined
+                ? findOutermostPrefixes(listSubnets(peer.view, peer.router, active.aggregate))
+                : [active.aggregate];
+            if (suspects.length === 0) return [];
+            suppressed ??= listSuppressedRoutes(active);
+            const affected = suppressed.filter(
+              ({ prefix, route }) =>
+                (route.route_table === table || route.origin === "connected") &&
+                findContainingPrefix(suspects, prefix) !== undefined,
+            );
+            return reportLostRoutes(fleet, active, learner, affected);
+          });
         });
       });
     }),
 };
+
+/**
+ * Lists the route tables to which a router would apply the suppressed routes. A connected route in the main
+ * table applies to all tables, but an aggregate is a static route and applies to only one table.
+ */
+function listRouteTables({ route }: ActiveAggregate, { view, router }: AggregatePeer): string[] {
+  if (route.route_table !== "") return [route.route_table];
+  const ports = listRouterPorts(view, router).filter((port) => !isOnTransitSwitch(view, port));
+  return [...new Set(["", ...ports.map(getRouteTable)])];
+}
 
 function listSuppressedRoutes({ view, port, aggregate, route }: ActiveAggregate): SuppressedRoute[] {
   return listContributors(view, port, aggregate)
@@ -69,10 +93,10 @@ function listSuppressedRoutes({ view, port, aggregate, route }: ActiveAggregate)
 function findWrongRoute(
   fleet: FleetState,
   { route }: ActiveAggregate,
-  { view, router }: AggregatePeer,
+  { view, router, table }: Learner,
   prefix: Prefix,
 ): ForwardingChoice | null | undefined {
-  const choices = lookupCoveringRoutes(view, router, prefix, route.route_table);
+  const choices = lookupCoveringRoutes(view, router, prefix, table);
   if (choices.length === 0) return null;
   return choices.find((choice) => !leadsToAggregator(fleet, view, choice, prefix, route));
 }
@@ -80,7 +104,7 @@ function findWrongRoute(
 function reportLostRoutes(
   fleet: FleetState,
   active: ActiveAggregate,
-  peer: AggregatePeer,
+  peer: Learner,
   suppressed: readonly SuppressedRoute[],
 ): Finding[] {
   const { zone, view, router, results } = peer;
@@ -104,10 +128,13 @@ function reportLostRoutes(
     : listFailedRules(results[0]?.checks ?? [])[0];
   const { option, value, table, name = "" } = stop?.decidedBy ?? {};
   const setting = option === undefined ? `${table} ${normalizeRouteName(name)}` : `${option}=${value ?? ""}`;
+  const isOtherTable = peer.table !== active.route.route_table;
   const cause =
-    stop === undefined
-      ? `its ${first.winner?.kind} route ${first.winner?.network} takes precedence over the aggregate`
-      : `it rejects the aggregate (${stop.reason}${table === undefined ? "" : `: ${setting}`})`;
+    stop === undefined && isOtherTable
+      ? `the aggregate does not apply to route table ${peer.table}`
+      : stop === undefined
+        ? `its ${first.winner?.kind} route ${first.winner?.network} takes precedence over the aggregate`
+        : `it rejects the aggregate (${stop.reason}${table === undefined ? "" : `: ${setting}`})`;
   const others = new Set(lost.map(({ network }) => network)).size - 1;
   const more = others === 0 ? "" : ` (and ${formatCountedNoun(others, "more network")})`;
   const row = stop === undefined ? first.winner?.row : stop.decidedBy;
