@@ -18,6 +18,7 @@ export type {
 export type { Fix } from "./diagnostics/fixes.ts";
 export type { DrainedGateway, GatewayDrainState } from "./doctor/index.ts";
 export type { AdvertiseResult } from "./explain/advertise-results.ts";
+export type { RelatedAggregate } from "./explain/aggregates.ts";
 export type {
   RouteExplanation,
   RoutePath,
