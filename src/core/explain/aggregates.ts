@@ -10,12 +10,13 @@ import {
 } from "../model/index.ts";
 import { compareAddresses, formatPrefix, parsePrefix, prefixContains } from "../net/prefix.ts";
 import { listContributors } from "../reconcilers/index.ts";
-import { isAggregateDiscard, leadsToAggregator } from "../routing/aggregate-paths.ts";
+import { isAggregateDiscard } from "../routing/aggregate-discards.ts";
 import { lookupCoveringRoutes } from "../routing/route-lookup.ts";
 import type { Route } from "../schema/ic-sb.ts";
 import type { FleetState } from "../state/fleet-state.ts";
 import type { AdvertisedCandidate, AdvertiseResult } from "./advertise-results.ts";
 import { evaluateAdvertising } from "./advertise-results.ts";
+import { leadsToAggregator } from "./aggregate-paths.ts";
 import type { LearnResult } from "./learn-results.ts";
 import type { RuleResult } from "./rule-results.ts";
 import { listFailedRules } from "./rule-results.ts";

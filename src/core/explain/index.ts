@@ -5,6 +5,7 @@ export { detectNorthdRelease } from "../routing/northd-release.ts";
 export { findOutputPort } from "../routing/output-port.ts";
 export type { AdvertiseResult } from "./advertise-results.ts";
 export { evaluateAdvertising } from "./advertise-results.ts";
+export { leadsToAggregator } from "./aggregate-paths.ts";
 export { isWithinConfiguredAggregate } from "./aggregates.ts";
 export { findBlockingOption, isPropagationPending, PARTICIPATION_RULES } from "./blocking-rules.ts";
 export { isRejectionEnforced, UNUSABLE_ROUTE_REASONS } from "./controller-rules.ts";

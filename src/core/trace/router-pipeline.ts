@@ -6,7 +6,7 @@ import { listLoadBalancers, listRouterPorts, routerPortRef, routerRef } from "..
 import { hostKeys } from "../net/port-addresses.ts";
 import type { Address } from "../net/prefix.ts";
 import { formatAddress, isSameAddress, parsePrefix, prefixContains } from "../net/prefix.ts";
-import { isAggregateDiscard } from "../routing/aggregate-paths.ts";
+import { isAggregateDiscard } from "../routing/aggregate-discards.ts";
 import { detectNorthdRelease } from "../routing/northd-release.ts";
 import type { ForwardingChoice } from "../routing/route-lookup.ts";
 import { lookupRoutes } from "../routing/route-lookup.ts";

@@ -17,7 +17,7 @@ import {
 import { isLinkLocalNexthop, parseAddress, parsePrefix } from "#core/net/prefix";
 import type { RowDescription } from "#core/reconcile/index";
 import { evaluateOffers } from "#core/reconcilers/index";
-import { isAggregateDiscardRow } from "#core/routing/aggregate-paths";
+import { isAggregateDiscardRow } from "#core/routing/aggregate-discards";
 
 type Change = Omit<RowDescription, "database">;
 

@@ -1,6 +1,6 @@
 import { removeRouteFixes } from "#core/diagnostics/fixes";
 import { defineStaleRowCheck } from "#core/doctor/framework/stale-row-check";
-import { isAggregateDiscardRow } from "#core/routing/aggregate-paths";
+import { isAggregateDiscardRow } from "#core/routing/aggregate-discards";
 
 export const aggregateDiscardStale = defineStaleRowCheck({
   code: "IC0637",

@@ -1,6 +1,6 @@
 import { removeRouteFixes } from "#core/diagnostics/fixes";
 import { defineRejectedRouteCheck } from "#core/doctor/framework/rejected-route-check";
-import { isAggregateDiscardRow } from "#core/routing/aggregate-paths";
+import { isAggregateDiscardRow } from "#core/routing/aggregate-discards";
 
 export const localRoutePreferred = defineRejectedRouteCheck({
   code: "IC0606",

@@ -5,7 +5,7 @@ import type { ZoneView } from "#core/model/index";
 import { isLearnedRoute, listLoadBalancers, STATIC_ROUTES_BY_NETWORK } from "#core/model/index";
 import { clearHostBits, formatPrefix } from "#core/net/prefix";
 import { parseVip } from "#core/net/vips";
-import { isAggregateDiscard } from "#core/routing/aggregate-paths";
+import { isAggregateDiscard } from "#core/routing/aggregate-discards";
 import { lookupCoveringRoutes } from "#core/routing/route-lookup";
 import type { LogicalRouter } from "#core/schema/nb";
 import type { FleetState } from "#core/state/fleet-state";

@@ -6,7 +6,7 @@ import { evaluateAdvertising, listFailedRules } from "#core/explain/index";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { findRoutersByStaticRoute, isTrue, networkKey } from "#core/model/index";
 import { hostKey, hostKeys } from "#core/net/port-addresses";
-import { isAggregateDiscardRow } from "#core/routing/aggregate-paths";
+import { isAggregateDiscardRow } from "#core/routing/aggregate-discards";
 import type { FleetState, LoadedZone } from "#core/state/fleet-state";
 import { withMemoization } from "#core/state/fleet-state";
 

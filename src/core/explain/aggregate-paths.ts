@@ -1,23 +1,12 @@
-/** Determines how routers forward traffic to the addresses within a route aggregate. */
-import type { RowRef, ZoneView } from "../model/index.ts";
-import { isAggregateRoute, resolveTransitPort } from "../model/index.ts";
+/** Follows the traffic for a network within an aggregate from router to router. */
+import type { ZoneView } from "../model/index.ts";
+import { resolveTransitPort } from "../model/index.ts";
 import type { Prefix } from "../net/prefix.ts";
+import type { ForwardingChoice } from "../routing/route-lookup.ts";
+import { lookupCoveringRoutes } from "../routing/route-lookup.ts";
+import { findNexthopBinding } from "../routing/transit-routes.ts";
 import type { Route } from "../schema/ic-sb.ts";
 import type { FleetState } from "../state/fleet-state.ts";
-import type { ForwardingChoice } from "./route-lookup.ts";
-import { lookupCoveringRoutes } from "./route-lookup.ts";
-import { findNexthopBinding } from "./transit-routes.ts";
-
-/** Checks whether a row is the discard route of an aggregate. */
-export function isAggregateDiscardRow({ nb }: ZoneView, ref: Pick<RowRef, "uuid"> | undefined): boolean {
-  const row = nb.Logical_Router_Static_Route.get(ref?.uuid ?? "");
-  return row !== undefined && isAggregateRoute(row);
-}
-
-/** Checks whether a router has selected the discard route of one of its aggregates. */
-export function isAggregateDiscard(view: ZoneView, { route }: ForwardingChoice): boolean {
-  return isAggregateDiscardRow(view, route?.row);
-}
 
 /** The maximum number of transit switches that `leadsToAggregator` crosses. The limit ends routing loops. */
 const MAX_TRANSIT_HOPS = 4;
