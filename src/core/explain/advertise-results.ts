@@ -1,14 +1,17 @@
 /** Evaluates whether a zone advertises a prefix to IC-SB on each transit switch. */
 import type { RowRef, ZoneView } from "../model/index.ts";
 import {
+  findCoveringAggregate,
   findIcRoutesOnSwitch,
   icRouteRef,
+  isAggregateRoute,
   isTransitPort,
   nbGlobalRef,
   networkKey,
   prefixKey,
   routerPortRef,
 } from "../model/index.ts";
+import { parsePrefix } from "../net/prefix.ts";
 import type { EvaluatedCandidate, Rejection, RuleEvaluation } from "../reconcilers/index.ts";
 import { evaluateCandidates, listAdvertisablePrefixes } from "../reconcilers/index.ts";
 import type { Route } from "../schema/ic-sb.ts";
@@ -34,6 +37,10 @@ export interface AdvertiseResult {
   readonly checks: readonly RuleResult[];
   /** The Route row in IC-SB; null if the route is not advertised. */
   readonly advertised: RowRef | null;
+  /** Present if the route is an aggregate. */
+  readonly isAggregate?: true;
+  /** The aggregate that is advertised instead of the route. Absent unless the route is suppressed. */
+  readonly suppressedBy?: string;
 }
 
 /**
@@ -129,6 +136,7 @@ function createSourcelessResult(
     transitSwitch,
     checks,
     advertised: subject,
+    ...(isAggregateRoute(route) ? { isAggregate: true } : {}),
   };
   return { advertisement, route };
 }
@@ -167,6 +175,9 @@ function createCandidateResult(
   const all = [evaluateRegistration(view), { rule: "transit-port", rejection: null }, ...evaluations];
   const last = evaluateControllerRule(all, written, "not-advertised-yet", view);
   const checks = buildRuleResults(view, [...all, last], { prefix });
+  const isSuppressed = !written && checks.find(({ state }) => state === "rejected")?.reason === "aggregated";
+  const parsed = isSuppressed ? parsePrefix(prefix) : null;
+  const suppressedBy = parsed === null ? undefined : findCoveringAggregate(port, parsed)?.text;
   const advertisement: AdvertiseResult = {
     zone: name,
     router: router.name,
@@ -176,6 +187,8 @@ function createCandidateResult(
     transitSwitch: port.transitSwitch,
     checks,
     advertised: written && route !== null ? icRouteRef(route) : null,
+    ...(candidate.kind === "aggregate" ? { isAggregate: true } : {}),
+    ...(suppressedBy === undefined ? {} : { suppressedBy }),
   };
   return { advertisement, route };
 }

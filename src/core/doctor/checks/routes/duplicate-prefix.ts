@@ -5,7 +5,7 @@ import {
   hasRouteFromZone,
   MAX_FINDINGS,
 } from "#core/doctor/shared/advertised-networks";
-import { icRouteRef } from "#core/model/index";
+import { icRouteRef, isAggregateRoute } from "#core/model/index";
 import { hostKey } from "#core/net/port-addresses";
 import type { Route } from "#core/schema/ic-sb";
 import type { FleetState } from "#core/state/fleet-state";
@@ -19,7 +19,8 @@ export const duplicatePrefix: FleetCheck = {
   *find(fleet) {
     let found = 0;
     for (const [network, { routes }] of getAdvertisedNetworks(fleet)) {
-      if (routes.length < 2) continue;
+      // The check `aggregate-overlaps` reports identical aggregates.
+      if (routes.length < 2 || routes.every(isAggregateRoute)) continue;
       const [first, ...others] = routes
         .filter((route) => !leadsToAdvertiser(fleet, route, routes))
         .sort((a, b) => (getZoneName(fleet, a) < getZoneName(fleet, b) ? -1 : 1));

@@ -6,7 +6,7 @@ import {
   hasRouteFromZone,
   MAX_FINDINGS,
 } from "#core/doctor/shared/advertised-networks";
-import { icRouteRef } from "#core/model/index";
+import { icRouteRef, isAggregateRoute } from "#core/model/index";
 import { compareAddresses, formatPrefix, prefixContains } from "#core/net/prefix";
 
 export const prefixOverlaps: FleetCheck = {
@@ -33,6 +33,8 @@ export const prefixOverlaps: FleetCheck = {
       if (outer === undefined) continue;
       const [large, small] = [outer.routes[0], one.routes[0]];
       if (large === undefined || small === undefined) continue;
+      // The check `aggregate-overlaps` reports nested aggregates.
+      if (isAggregateRoute(large) && isAggregateRoute(small)) continue;
       const hasSameZones = one.routes.every((route) =>
         hasRouteFromZone(outer.routes, route.availability_zone),
       );

@@ -2,7 +2,13 @@ import { denyRouteFixes } from "#core/diagnostics/fixes";
 import type { ZoneCheck } from "#core/doctor/framework/check";
 import { selectBestRoute } from "#core/explain/index";
 import type { RowRef } from "#core/model/index";
-import { getLearnedRouteSource, listOwnStaticRoutes, networkKey, routerRef } from "#core/model/index";
+import {
+  getLearnedRouteSource,
+  isAggregateRoute,
+  listOwnStaticRoutes,
+  networkKey,
+  routerRef,
+} from "#core/model/index";
 import { hostKey } from "#core/net/port-addresses";
 
 /** ovn-northd ranks another zone's connected routes above static routes. */
@@ -15,6 +21,8 @@ export const staticRouteShadowed: ZoneCheck = {
     for (const router of view.nb.Logical_Router) {
       for (const own of listOwnStaticRoutes(view, router)) {
         if (own.policy === "src-ip") continue;
+        // The check `duplicate-prefix` reports another zone's route to the prefix of an aggregate.
+        if (isAggregateRoute(own)) continue;
         const network = networkKey(own.ip_prefix);
         // Fast path: most networks have only one route.
         if (view.nbIndexes.routeByNetwork.count(network) < 2) continue;
