@@ -23,6 +23,7 @@ import {
 } from "../shared/output.ts";
 import { formatRouteExplanation } from "./format.ts";
 import { routeListCommand } from "./list.ts";
+import { routeSummarizeCommand } from "./summarize.ts";
 
 interface ExplainOptions extends FleetOptions {
   readonly source?: RouterSelector;
@@ -47,7 +48,8 @@ export function routeCommand(): Command {
         runSubcommand("route explain", () => runRouteExplain(text, options)),
       ),
     )
-    .addCommand(routeListCommand());
+    .addCommand(routeListCommand())
+    .addCommand(routeSummarizeCommand());
 }
 
 /** Parses ZONE or ZONE/ROUTER, splitting at the first slash. */

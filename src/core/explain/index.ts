@@ -18,6 +18,8 @@ export { listRoutePropagations } from "./propagation.ts";
 export { suggestRouteFix } from "./route-fixes.ts";
 export type { FailedRule, RuleResult } from "./rule-results.ts";
 export { findNextFailedRule, listFailedRules } from "./rule-results.ts";
+export type { AggregateSuggestions } from "./suggest-aggregates.ts";
+export { suggestAggregates } from "./suggest-aggregates.ts";
 export {
   collectStoredPrefixes,
   hasRouteLimit,

@@ -160,6 +160,12 @@ export function clearHostBits(prefix: Prefix): Prefix {
   return { family: prefix.family, words, length: prefix.length };
 }
 
+/** Parses a route's prefix and clears its host bits. Returns null if OVN would reject the text. */
+export function parseNetwork(text: string): Prefix | null {
+  const prefix = parseRoutePrefix(text);
+  return prefix && clearHostBits(prefix);
+}
+
 /** Checks whether a prefix has length 0. */
 export function isDefaultRoute(prefix: Prefix): boolean {
   return prefix.length === 0;

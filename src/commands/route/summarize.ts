@@ -1,0 +1,99 @@
+import { Command } from "commander";
+import type { AggregateSuggestions } from "#core/explain/index";
+import { ROUTE_TABLES, suggestAggregates } from "#core/explain/index";
+import { listUnavailableDatabases } from "#core/state/fleet-state";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import { toPrintable } from "#core/util/printable";
+import type { TerminalPalette } from "../shared/colours.ts";
+import { selectPalette } from "../shared/colours.ts";
+import type { FleetOptions } from "../shared/databases/read-fleet.ts";
+import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
+import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
+import { formatTruncatedNames } from "../shared/format/route-explanation.ts";
+import { formatFixLines } from "../shared/format/shell-command.ts";
+import { formatTextTable } from "../shared/format/table.ts";
+import { CommandError } from "../shared/index.ts";
+import { collectNames, requireKnownNames } from "../shared/names.ts";
+import { EXIT_STATUS, print, printJson, runSubcommand } from "../shared/output.ts";
+
+interface SummarizeOptions extends FleetOptions {
+  readonly zone?: readonly string[];
+  readonly json?: boolean;
+}
+
+/** Creates the `route summarize` subcommand. */
+export function routeSummarizeCommand(): Command {
+  const command = new Command("summarize")
+    .description("Suggest aggregates that replace advertised routes")
+    .option("--zone <ZONES>", "Only the routers of these zones; repeatable, comma-separated", collectNames)
+    .option("--json", "Print JSON");
+  return addFleetOptions(command).action((options: SummarizeOptions) =>
+    runSubcommand("route summarize", () => runRouteSummarize(options)),
+  );
+}
+
+async function runRouteSummarize(options: SummarizeOptions): Promise<number> {
+  const fleet = await readFleet(options, process.env, ROUTE_TABLES);
+  const unavailable = listUnavailableDatabases(fleet);
+  const icDatabase = unavailable.find(({ zone }) => zone === null);
+  if (icDatabase !== undefined) throw new CommandError(`cannot read the IC databases: ${icDatabase.reason}`);
+  requireKnownNames("zone", options.zone, fleet.zones.keys());
+  const selected = unavailable.find(({ zone }) => options.zone?.includes(zone ?? ""));
+  if (selected !== undefined) throw new CommandError(`cannot read zone ${selected.zone}: ${selected.reason}`);
+  const suggestions = suggestAggregates(fleet, options.zone);
+  if (options.json === true) printJson("route summarize", { ...suggestions, unavailable });
+  else {
+    const unread = [...new Set(unavailable.flatMap(({ zone }) => zone ?? []))];
+    print(formatSuggestions(suggestions, unread, await selectPalette(process.stdout, process.env)));
+  }
+  return reportUnreadableZones("route summarize", fleet.dumps, EXIT_STATUS.ok);
+}
+
+function formatSuggestions(
+  { routers, unsupported }: AggregateSuggestions,
+  unreadZones: readonly string[],
+  palette: TerminalPalette,
+): string {
+  const ports = routers.flatMap(({ zone, router, ports: own }) =>
+    own.map((port) => ({ ...port, router: `${zone}/${router}` })),
+  );
+  const sum = (key: "routes" | "saved") => ports.reduce((total, port) => total + port[key], 0);
+  const rows = ports
+    .filter(({ saved }) => saved > 0)
+    .map(({ router, port, routes, saved, aggregates }) => [
+      router,
+      port,
+      String(routes),
+      String(saved),
+      formatTruncatedNames(aggregates),
+    ]);
+  const skipped = [
+    ...ports.flatMap(({ router, transitSwitch, skipped: own }) =>
+      own.map(({ prefix, text }) => `${prefix} of ${router} on ${transitSwitch}: ${text}`),
+    ),
+    ...unsupported.map(({ zone, controller }) => `zone ${zone}: ${controller} does not support aggregation`),
+  ];
+  const formatSection = (heading: string, lines: readonly string[]) =>
+    lines.length === 0 ? "" : `\n${palette.heading(heading)}\n${lines.map((line) => `  ${line}\n`).join("")}`;
+  const total = formatCountedNoun(sum("routes"), "advertised route");
+  return [
+    rows.length === 0
+      ? `No aggregates to suggest for ${total}.\n`
+      : `Aggregation would save ${sum("saved")} of ${total}.\n\n` +
+        formatTextTable(["ROUTER", "PORT", "ROUTES", "SAVED", "AGGREGATES"], rows, palette),
+    formatSection(
+      "Not aggregated:",
+      skipped.map((line) => toPrintable(line)),
+    ),
+    formatSection(
+      "Not checked:",
+      unreadZones.map(
+        (zone) => `zone ${toPrintable(zone)} was not read; its routers may reject an aggregate`,
+      ),
+    ),
+    formatSection(
+      "Commands:",
+      routers.flatMap(({ commands }) => commands.flatMap((command) => formatFixLines(command, palette))),
+    ),
+  ].join("");
+}

@@ -1,0 +1,152 @@
+/** Checks whether an exact aggregate would change forwarding at a router that learns it. */
+import type { TransitPort, ZoneView } from "../model/index.ts";
+import {
+  getLearnedRouteSource,
+  isTrue,
+  listAttachedRouters,
+  listRouterPorts,
+  memoizePerPass,
+} from "../model/index.ts";
+import type { Prefix } from "../net/prefix.ts";
+import { formatPrefix, parseNetwork } from "../net/prefix.ts";
+import { selectWithin, sortByNetwork } from "../net/prefix-ranges.ts";
+import { evaluateOffers } from "../reconcilers/index.ts";
+import type { Route } from "../schema/ic-sb.ts";
+import type { LogicalRouter } from "../schema/nb.ts";
+import type { FleetState } from "../state/fleet-state.ts";
+import { isRejectionEnforced } from "./controller-rules.ts";
+
+/** An IC-SB route and its parsed network. */
+export interface NetworkRoute {
+  readonly route: Route;
+  readonly network: Prefix;
+}
+
+/**
+ * Describes how an aggregate would change forwarding, or returns null if forwarding stays the same.
+ *
+ * @param tables the routes within the aggregate, grouped by route table and sorted by network
+ */
+type ConflictFinder = (aggregate: Prefix, tables: readonly (readonly NetworkRoute[])[]) => string | null;
+
+/** Creates a function that checks a port's aggregates against the other routers on the transit switch. */
+export function createConflictFinder(fleet: FleetState, port: TransitPort): ConflictFinder {
+  let learners: LearningRouter[] | undefined;
+  return (aggregate, tables) => {
+    learners ??= listLearningRouters(fleet, port);
+    for (const learner of learners) {
+      const conflict = learner.findConflict(aggregate, tables);
+      if (conflict !== null) return conflict;
+    }
+    return null;
+  };
+}
+
+function listLearningRouters(fleet: FleetState, port: TransitPort): LearningRouter[] {
+  return [...fleet.zones.values()].flatMap(({ name, view }) =>
+    view === null || !isTrue(view.options.get("ic-route-learn"))
+      ? []
+      : listAttachedRouters(view, port.transitSwitch)
+          .flatMap((uuid) => view.nb.Logical_Router.get(uuid) ?? [])
+          .filter(({ _uuid }) => _uuid !== port.router._uuid)
+          .map((router) => new LearningRouter(`${name}/${router.name}`, view, router, port.router)),
+  );
+}
+
+/** A router that can learn routes from one advertising router. */
+class LearningRouter {
+  readonly #name: string;
+  readonly #view: ZoneView;
+  readonly #router: LogicalRouter;
+  readonly #advertiser: LogicalRouter;
+  readonly #rejections = new WeakMap<Route, string | null>();
+
+  constructor(name: string, view: ZoneView, router: LogicalRouter, advertiser: LogicalRouter) {
+    this.#name = name;
+    this.#view = view;
+    this.#router = router;
+    this.#advertiser = advertiser;
+  }
+
+  /** @param tables the routes within the aggregate, grouped by route table and sorted by network */
+  findConflict(aggregate: Prefix, tables: readonly (readonly NetworkRoute[])[]): string | null {
+    const learnedTables = new Map<string, readonly NetworkRoute[]>();
+    for (const routes of tables) {
+      const template = routes[0]?.route;
+      if (template === undefined) continue;
+      const rejection = this.#findRejection({
+        ...template,
+        ip_prefix: formatPrefix(aggregate),
+        origin: "static",
+      });
+      const isLearned = ({ route }: NetworkRoute) => this.#findRejection(route) === null;
+      if (rejection !== null) {
+        if (!routes.some(isLearned)) continue;
+        return `${this.#name} learns the specific routes, but would reject the aggregate (${rejection})`;
+      }
+      const rejected = routes.find((route) => !isLearned(route));
+      if (rejected !== undefined)
+        return `${this.#name} rejects ${formatPrefix(rejected.network)} (${this.#findRejection(rejected.route)}), but would learn the aggregate`;
+      const preferred = this.#findPreferredRoute(aggregate, routes);
+      if (preferred !== null) return preferred;
+      learnedTables.set(template.route_table, routes);
+    }
+    return this.#findUnreachedTable(learnedTables);
+  }
+
+  /** Returns the reason code for rejecting a route, or null if the router accepts the route on any port. */
+  #findRejection(route: Route): string | null {
+    const known = this.#rejections.get(route);
+    if (known !== undefined) return known;
+    const reasons = evaluateOffers(this.#view, this.#router, route).map(
+      ({ evaluations }) =>
+        evaluations.find(
+          // The route limit is ignored, because aggregation can only reduce the number of routes.
+          ({ rule, rejection }) =>
+            rejection !== null && rule !== "route-limit" && isRejectionEnforced(this.#view, rejection.reason),
+        )?.rejection?.reason ?? null,
+    );
+    const reason = reasons.includes(null) ? null : (reasons[0] ?? "no-transit-port");
+    this.#rejections.set(route, reason);
+    return reason;
+  }
+
+  /** A learned connected route in the main table applies to all route tables, but an aggregate does not. */
+  #findUnreachedTable(learnedTables: ReadonlyMap<string, readonly NetworkRoute[]>): string | null {
+    const table = listPortRouteTables(this.#view, this.#router).find((name) => !learnedTables.has(name));
+    if (table === undefined || !learnedTables.get("")?.some(({ route }) => route.origin === "connected"))
+      return null;
+    return `${this.#name} uses the connected routes in route table ${table}, where the aggregate would not apply`;
+  }
+
+  /** Finds a route from another source that would win the longest prefix match against the aggregate. */
+  #findPreferredRoute(aggregate: Prefix, routes: readonly NetworkRoute[]): string | null {
+    const preferred = selectWithin(listRouterNetworks(this.#view, this.#router), aggregate).find(
+      ({ network, advertiser }) =>
+        advertiser !== this.#advertiser._uuid && selectWithin(routes, network).length > 0,
+    );
+    if (preferred === undefined) return null;
+    return `${this.#name} has another route to ${formatPrefix(preferred.network)}, which would take the traffic`;
+  }
+}
+
+const listPortRouteTables = memoizePerPass((view: ZoneView, router: LogicalRouter): string[] =>
+  listRouterPorts(view, router).flatMap(({ options }) => options.get("route_table") || []),
+);
+
+/** Lists the networks of a router's ports and routes. A learned route has the UUID of its advertising router. */
+const listRouterNetworks = memoizePerPass((view: ZoneView, router: LogicalRouter) => {
+  const parse = (text: string, advertiser?: string) => {
+    const network = parseNetwork(text);
+    return network === null ? [] : { network, advertiser };
+  };
+  return sortByNetwork([
+    ...listRouterPorts(view, router).flatMap(({ networks }) => networks.flatMap((text) => parse(text))),
+    ...router.static_routes.flatMap((uuid) => {
+      const route = view.nb.Logical_Router_Static_Route.get(uuid);
+      if (route === undefined || route.policy === "src-ip") return [];
+      const source = view.icSb.Route.get(getLearnedRouteSource(route) ?? "");
+      return parse(route.ip_prefix, source?.external_ids.get("lr-id"));
+    }),
+  ]);
+});
