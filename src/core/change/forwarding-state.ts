@@ -7,6 +7,7 @@ import type { ZoneView } from "../model/index.ts";
 import {
   addressKey,
   findTransitSwitchOfRouterPort,
+  getLearnedRouteSource,
   isLearnedRoute,
   joinKey,
   listNatPorts,
@@ -17,6 +18,8 @@ import { hostKeys } from "../net/port-addresses.ts";
 import { parseAddress, parsePrefix, prefixContains } from "../net/prefix.ts";
 import type { LogicalRouter, LogicalRouterPort } from "../schema/nb.ts";
 import type { FleetState } from "../state/fleet-state.ts";
+import type { AggregateContents, FindContents } from "./aggregate-contents.ts";
+import { createContentsFinder } from "./aggregate-contents.ts";
 
 /**
  * The kind of an entry:
@@ -55,10 +58,14 @@ export interface ForwardingEntry {
   /** The UUID of the static route, policy or NAT rule. */
   readonly uuid?: string;
   /** The IC-SB port whose address is the next hop of the route or policy. */
-  readonly nexthopPort?: string;
+  readonly nexthopPort?: string | undefined;
   /** The next hop of a route. It is the last part of the entry's key. */
   readonly nexthop?: string;
   readonly routeTable?: string;
+  /** The other route tables to which a learned connected route applies. */
+  readonly otherTables?: readonly string[];
+  /** Defined only if the advertised or learned route is an aggregate. */
+  readonly contents?: AggregateContents | undefined;
 }
 
 /** A map of forwarding entries. The keys do not depend on zone names or on controller-generated UUIDs. */
@@ -103,6 +110,7 @@ function summarizeViews(
   const portsByAddress = new Map<string, string>();
   const findPort: FindPort = (transitSwitch, address) =>
     portsByAddress.get(joinKey(transitSwitch, addressKey(address)));
+  const findContents = createContentsFinder(zones.map(({ view }) => view));
 
   for (const { name } of icSb.Availability_Zone) add({ kind: "zone", zone: name, name });
   // If two ports have the same address, the order determines which port is used. The order must therefore be
@@ -117,14 +125,16 @@ function summarizeViews(
     for (const key of addresses) portsByAddress.set(joinKey(transitSwitch, key), name);
   }
   for (const route of icSb.Route) {
-    const { transit_switch: transitSwitch, nexthop } = route;
+    const { transit_switch: transitSwitch, nexthop, route_table: routeTable } = route;
     const [zone, name] = [getZoneName(route.availability_zone), networkKey(route.ip_prefix)];
-    add({ kind: "advertisement", zone, name, transitSwitch, nexthop }, route.route_table);
+    const path = { transitSwitch, nexthop, nexthopPort: findPort(transitSwitch, nexthop), routeTable };
+    add({ kind: "advertisement", zone, name, ...path, contents: findContents(route) }, routeTable);
   }
   for (const { name: zone, id, view } of zones) {
     const addInZone: AddEntry = (entry, ...identity) => add(entry, String(id), ...identity);
     addTransitSwitches(zone, view, addInZone);
-    for (const router of view.nb.Logical_Router) addRouter(zone, view, router, findPort, addInZone);
+    for (const router of view.nb.Logical_Router)
+      addRouter(zone, view, router, { findPort, findContents }, addInZone);
   }
   return entries;
 }
@@ -140,7 +150,13 @@ function addTransitSwitches(zone: string, { nb }: ZoneView, add: AddEntry): void
   }
 }
 
-function addRouter(zone: string, view: ZoneView, router: LogicalRouter, findPort: FindPort, add: AddEntry) {
+function addRouter(
+  zone: string,
+  view: ZoneView,
+  router: LogicalRouter,
+  { findPort, findContents }: { readonly findPort: FindPort; readonly findContents: FindContents },
+  add: AddEntry,
+) {
   if (router.enabled === false) return;
   const location = { zone, router: router.name };
   const ports = listRouterPorts(view, router).sort((a, b) => (a.name < b.name ? -1 : 1));
@@ -176,6 +192,7 @@ function addRouter(zone: string, view: ZoneView, router: LogicalRouter, findPort
     const peer = link?.isPointToPoint ? link.port.name : link && findPort(link.transitSwitch, nexthop);
     return link === undefined || peer === undefined ? null : { transitSwitch: link.transitSwitch, peer };
   };
+  const portTables = [...new Set(ports.flatMap(({ options }) => options.get("route_table") || []))];
   for (const route of router.static_routes.flatMap(
     (uuid) => view.nb.Logical_Router_Static_Route.get(uuid) ?? [],
   )) {
@@ -184,7 +201,13 @@ function addRouter(zone: string, view: ZoneView, router: LogicalRouter, findPort
     const kind = isLearnedRoute(route) ? "learned-route" : "static-route";
     // The controller updates the next hop of a learned route, but a static route keeps its next hop.
     const nexthop = kind === "learned-route" ? route.nexthop : "";
-    const entry = { ...location, name: networkKey(route.ip_prefix), transitSwitch: path.transitSwitch };
+    const entry = {
+      ...location,
+      name: networkKey(route.ip_prefix),
+      transitSwitch: path.transitSwitch,
+      otherTables: route.route_table === "" && route.options.get("origin") === "connected" ? portTables : [],
+      contents: findContents(view.icSb.Route.get(getLearnedRouteSource(route) ?? ""), router),
+    };
     add(
       { kind, ...entry, uuid: route._uuid, nexthopPort: path.peer, nexthop, routeTable: route.route_table },
       router._uuid,

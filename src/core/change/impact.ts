@@ -1,7 +1,9 @@
 /** Summarizes how a change affects traffic, for example "az2 loses 14 routes via ts-prod". */
 import type { ZoneView } from "../model/index.ts";
-import { groupByKeys, joinKey } from "../model/index.ts";
+import { groupByKeys, joinKey, summarizeNames } from "../model/index.ts";
 import { formatCountedNoun } from "../util/counted-noun.ts";
+import type { SpecificRoute } from "./aggregate-effects.ts";
+import { separateAggregateEffects } from "./aggregate-effects.ts";
 import type { ForwardingDiff, ForwardingEntry, ForwardingKind, ForwardingState } from "./forwarding-state.ts";
 import { diffForwarding, summarizeZoneForwarding } from "./forwarding-state.ts";
 
@@ -14,9 +16,10 @@ export interface Impact {
   /**
    * `changed` means that a route leads to the same port as before, but the port has a new address. `reduced`
    * means that a router loses a path to a prefix, but keeps another path to the same zone. `at-risk` means that a
-   * route stays in place, but an error in the plan can stop its traffic.
+   * route stays in place, but an error in the plan can stop its traffic. `aggregated` means that an
+   * aggregate replaces the routes, and `deaggregated` means that the routes replace an aggregate.
    */
-  readonly effect: "added" | "removed" | "changed" | "reduced" | "at-risk";
+  readonly effect: "added" | "removed" | "changed" | "reduced" | "at-risk" | "aggregated" | "deaggregated";
   readonly zone: string;
   readonly transitSwitch: string | null;
   /** The routers that are affected; empty for rows of IC-SB. */
@@ -26,7 +29,10 @@ export interface Impact {
   readonly text: string;
 }
 
-type Describe = (entry: ForwardingEntry, count: number) => string;
+type ImpactEntry = ForwardingEntry & Partial<SpecificRoute>;
+
+/** Describes a group of entries, given its first entry and the number of distinct names. */
+type Describe = (entry: ForwardingEntry, count: number, group: readonly ImpactEntry[]) => string;
 
 /** Builds a description such as "loses 2 routes via ts1". */
 const counted =
@@ -34,12 +40,25 @@ const counted =
   ({ transitSwitch, location }, count) =>
     `${verb} ${formatCountedNoun(count, noun, plural)} ${preposition} ${location ?? transitSwitch}`;
 
+/** Builds descriptions such as "replaces 2 routes with aggregate 10.1.0.0/16 via ts1". */
+function describeReplacements(preposition: string): Record<"aggregated" | "deaggregated", Describe> {
+  const formatAggregates = (group: readonly ImpactEntry[]) =>
+    summarizeNames("aggregate", [...new Set(group.flatMap(({ aggregate }) => aggregate ?? []))].sort());
+  return {
+    aggregated: ({ transitSwitch }, count, group) =>
+      `replaces ${formatCountedNoun(count, "route")} with ${formatAggregates(group)} ${preposition} ${transitSwitch}`,
+    deaggregated: ({ transitSwitch }, count, group) =>
+      `replaces ${formatAggregates(group)} with ${formatCountedNoun(count, "route")} ${preposition} ${transitSwitch}`,
+  };
+}
+
 /** The descriptions of the entry kinds that directly affect traffic, listed in display order. */
 const IMPACT_TEXTS: Partial<Record<ForwardingKind, Partial<Record<Impact["effect"], Describe>>>> = {
   advertisement: {
     added: counted("advertises", "route", "on"),
     removed: counted("withdraws", "route", "from"),
     changed: counted("advertises a new next hop for", "route", "on"),
+    ...describeReplacements("on"),
   },
   "learned-route": {
     added: counted("learns", "route", "via"),
@@ -47,6 +66,7 @@ const IMPACT_TEXTS: Partial<Record<ForwardingKind, Partial<Record<Impact["effect
     changed: counted("changes the next hop of", "route", "via"),
     "at-risk": counted("may lose traffic for", "route", "via"),
     reduced: counted("loses a redundant path for", "route", "via"),
+    ...describeReplacements("via"),
   },
   "connected-route": { added: counted("gains", "network", "on"), removed: counted("loses", "network", "on") },
   "static-route": {
@@ -80,8 +100,18 @@ export function summarizeImpact(
   after: ForwardingState,
   atRisk: readonly ForwardingEntry[] = [],
 ): Impact[] {
-  const entriesByEffect = { ...classifyEffects(diff, after), "at-risk": atRisk };
-  const impact = (["removed", "at-risk", "reduced", "changed", "added"] as const).flatMap((effect) =>
+  const { remaining, ...replaced } = separateAggregateEffects(diff, after);
+  const entriesByEffect = { ...classifyEffects(remaining, after), ...replaced, "at-risk": atRisk };
+  const effects = [
+    "removed",
+    "at-risk",
+    "reduced",
+    "changed",
+    "aggregated",
+    "deaggregated",
+    "added",
+  ] as const;
+  const impact = effects.flatMap((effect) =>
     Object.entries(IMPACT_TEXTS).flatMap(([kind, { [effect]: describe }]) => {
       const groups = groupByKeys(entriesByEffect[effect], (entry) =>
         entry.kind === kind ? [joinKey(entry.zone, entry.location ?? "", entry.transitSwitch ?? "")] : [],
@@ -94,7 +124,7 @@ export function summarizeImpact(
           const items = [...new Set(entries.map(({ name }) => name))].sort();
           const routers = [...new Set(entries.flatMap(({ router }) => router ?? []))].sort();
           const { zone, transitSwitch = null } = first;
-          const text = `${zone} ${describe(first, items.length)}`;
+          const text = `${zone} ${describe(first, items.length, entries)}`;
           return [{ kind: first.kind, effect, zone, transitSwitch, routers, items, text }];
         });
     }),
@@ -109,7 +139,7 @@ export function summarizeImpact(
 function classifyEffects(
   { added, removed }: ForwardingDiff,
   after: ForwardingState,
-): Record<Exclude<Impact["effect"], "at-risk">, ForwardingEntry[]> {
+): Record<"removed" | "reduced" | "changed" | "added", ForwardingEntry[]> {
   const omitNexthop = ([key, { zone, nexthop = "" }]: [string, ForwardingEntry]) =>
     joinKey(zone, key.slice(0, key.length - nexthop.length));
   const select = (entries: ForwardingState, others: ForwardingState, isPaired: boolean) => {

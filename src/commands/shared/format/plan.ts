@@ -82,6 +82,8 @@ export function formatImpact(impact: readonly Impact[], palette: TerminalPalette
       "at-risk": palette.delete,
       changed: palette.update,
       reduced: palette.update,
+      aggregated: palette.update,
+      deaggregated: palette.update,
       added: palette.insert,
     }[effect];
     return `  ${palette.wrap(`${style(toPrintable(text))}: ${toPrintable(shown.join(", "))}`, 4)}`;
