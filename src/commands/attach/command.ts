@@ -5,7 +5,7 @@ import { addWriteOptions } from "../shared/change/options.ts";
 import { runChange } from "../shared/change/run-change.ts";
 import { EXIT_STATUS, runSubcommand } from "../shared/output.ts";
 import type { AttachOptions } from "./options.ts";
-import { parseAddresses, parseGateway, parseMac, parseRouteFilter } from "./options.ts";
+import { parseAddresses, parseAggregateList, parseGateway, parseMac, parseRouteFilter } from "./options.ts";
 import { waitForRoutePropagation } from "./route-propagation.ts";
 import { planTransitRouterAttach } from "./transit-router.ts";
 import { planSwitchAttach } from "./transit-switch.ts";
@@ -34,6 +34,11 @@ export function attachCommand(): Command {
       "--learn <PREFIXES>",
       "Learn only these prefixes from this switch; `all` removes the filter",
       parseRouteFilter,
+    )
+    .option(
+      "--aggregate <PREFIXES>",
+      "Advertise these aggregates instead of their more specific routes; `none` removes them",
+      parseAggregateList,
     )
     .option("--tag <TAG>", "Tag for advertised routes (ic-route-tag); `none` removes it")
     .option("--router-port <NAME>", "Router port name (default: lrp-ROUTER-TS; ic-ROUTER-TS for Neutron)")

@@ -1,6 +1,7 @@
 import { InvalidArgumentError } from "commander";
 import type { ChangeProblem } from "#core/change/index";
 import type { GatewayPriority } from "#core/model/index";
+import { parseAggregates } from "#core/model/index";
 import { parsePrefix } from "#core/net/prefix";
 import { parsePrefixList } from "#core/net/prefix-list";
 import type { LogicalRouterPort } from "#core/schema/nb";
@@ -22,6 +23,8 @@ export interface AttachOptions extends AttachmentOptions {
   /** Route filters. An empty string removes the filter. */
   readonly advertise?: string;
   readonly learn?: string;
+  /** The port's aggregates. An empty string removes them. */
+  readonly aggregate?: string;
   readonly tag?: string;
   readonly switchPort?: string;
   readonly routes: boolean;
@@ -55,6 +58,18 @@ export function parseRouteFilter(text: string): string {
   const { invalid, exists } = parsePrefixList(text);
   if (invalid.length > 0 || !exists)
     throw new InvalidArgumentError("Expected comma-separated CIDRs, e.g. 10.0.0.0/8,fd00::/8.");
+  return text;
+}
+
+/** Validates the value of --aggregate. Returns an empty string for the keyword `none`. */
+export function parseAggregateList(text: string): string {
+  if (text === "none") return "";
+  const {
+    prefixes,
+    invalid: [first],
+  } = parseAggregates(text);
+  if (first !== undefined) throw new InvalidArgumentError(`${first.entry}: ${first.problem}`);
+  if (prefixes.length === 0) throw new InvalidArgumentError("Expected comma-separated CIDRs, or none.");
   return text;
 }
 

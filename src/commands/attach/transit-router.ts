@@ -33,10 +33,10 @@ export function planTransitRouterAttach(
   tr: string,
   options: AttachOptions,
 ): ChangeRequest {
-  const { advertise, learn, tag, wait, gateway = [] } = options;
-  if ([advertise, learn, tag].some((candidate) => candidate !== undefined) || wait === true)
+  const { advertise, learn, aggregate, tag, wait, gateway = [] } = options;
+  if ([advertise, learn, aggregate, tag].some((candidate) => candidate !== undefined) || wait === true)
     throw new PreconditionError(
-      "--advertise, --learn, --tag and --wait require a transit switch: transit routers do not exchange routes",
+      "--advertise, --learn, --aggregate, --tag and --wait require a transit switch: transit routers do not exchange routes",
     );
   if (gateway.length > 1) throw new PreconditionError("a transit router port accepts only one --gateway");
   return isLogicalRouter(context)

@@ -9,6 +9,7 @@ import {
   suggestGateways,
 } from "#core/admin/index";
 import type { ChangeRequest } from "#core/change/index";
+import { AGGREGATE_OPTION } from "#core/model/index";
 import { shellQuote } from "#core/util/printable";
 import { requireAddressPool } from "../shared/admin/address-pool.ts";
 import type { AttachmentContext } from "../shared/admin/attachment.ts";
@@ -48,7 +49,7 @@ export function planSwitchAttach(
     mac: mac === "" ? null : mac,
     gateways: options.gateway?.length ? options.gateway : null,
     suggested: suggestGateways(context),
-    options: buildRouteFilterOptions(options),
+    options: buildRouteOptions(options),
     routes: options.routes,
   };
   const attachEdit: DatabaseEdit<"nb"> = {
@@ -100,10 +101,11 @@ function selectPorts(
 }
 
 /** Returns the router port options to set. A null value removes the option. */
-function buildRouteFilterOptions({ advertise, learn, tag }: AttachOptions): Map<string, string | null> {
+function buildRouteOptions({ advertise, learn, aggregate, tag }: AttachOptions): Map<string, string | null> {
   const requested = [
     ["ic-route-filter-adv", advertise === "" ? null : advertise],
     ["ic-route-filter-learn", learn === "" ? null : learn],
+    [AGGREGATE_OPTION, aggregate === "" ? null : aggregate],
     ["ic-route-tag", tag === "none" ? null : tag],
   ] as const;
   return new Map(requested.flatMap(([option, value]) => (value === undefined ? [] : [[option, value]])));

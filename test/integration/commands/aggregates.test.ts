@@ -1,0 +1,153 @@
+// Route aggregates in `route summarize` and in the write commands.
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { parseJsonOutput } from "#test/harness/json-output";
+import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
+import { listLearnedRoutes, startTwoZones } from "#test/harness/zones/zones";
+
+const SPECIFICS = [0, 1, 2, 3].map((n) => `10.1.${n}.0/24`);
+const LISTED = "10.1.0.0/24, 10.1.1.0/24, 10.1.2.0/24, ...";
+
+/** Starts two connected zones. az1 advertises four static routes that fill 10.1.0.0/22. */
+async function startDeployment() {
+  const zones = await startTwoZones();
+  const { sandbox, nbctl, settled } = zones;
+  const change = async (zone: string, line: string) => {
+    await nbctl(zone, ...line.split(" "));
+    await settled();
+  };
+  for (const n of [1, 2]) await nbctl(`az${n}`, "--wait=sb", "lrp-set-gateway-chassis", "lr1-ts1", `gw${n}`);
+  for (const n of [1, 2]) await zones.sbctl(`az${n}`, "lsp-bind", "cr-lr1-ts1", `gw${n}`);
+  await change("az1", SPECIFICS.map((prefix) => `lr-route-add lr1 ${prefix} 10.0.1.9`).join(" -- "));
+  const run = (line: string) => runOvnIc(sandbox, ...line.split(" "));
+  return { ...zones, change, run };
+}
+
+test("route summarize suggests exact aggregates that do not change forwarding", async () => {
+  const { sandbox, run, change, nbctl, settled } = await startDeployment();
+  const command = "ovn-nbctl set Logical_Router lr1 options:ic-route-aggregate=10.1.0.0/22";
+  expect(await run("route summarize --zone=az1")).toMatchObject({
+    stdout: [
+      "Aggregation would save 3 of 5 advertised routes.",
+      "",
+      "ROUTER   PORT     ROUTES  SAVED  AGGREGATES",
+      "az1/lr1  lr1-ts1  5       3      10.1.0.0/22",
+      "",
+      "Commands:",
+      `  ${command}  # in az1`,
+      "",
+    ].join("\n"),
+    status: 0,
+  });
+
+  const summarize = async (options = "") =>
+    parseJsonOutput((await run(`route summarize --zone=az1 --json${options}`)).stdout);
+  const expectSkipped = async (text: string, aggregates: string[]) =>
+    expect(await summarize()).toMatchObject({
+      routers: [{ ports: [{ aggregates, skipped: [{ prefix: "10.1.0.0/22", text }] }] }],
+    });
+  await change("az2", "set Logical_Router lr1 options:ic-route-learn-min-plen=23");
+  await expectSkipped(
+    "az2/lr1 learns the specific routes, but would reject the aggregate (prefix-too-short)",
+    ["10.1.0.0/23", "10.1.2.0/23"],
+  );
+  await change("az2", "set Logical_Router lr1 options={ic-route-deny-learn=10.1.3.0/24}");
+  await expectSkipped("az2/lr1 rejects 10.1.3.0/24 (deny-list), but would learn the aggregate", [
+    "10.1.0.0/23",
+  ]);
+  await change("az2", "clear Logical_Router lr1 options -- lr-route-add lr1 10.1.2.0/23 10.0.2.9");
+  await expectSkipped("az2/lr1 has another route to 10.1.2.0/23, which would take the traffic", [
+    "10.1.0.0/23",
+  ]);
+  expect((await run("attach az1/lr1 ts1 --aggregate=10.1.0.0/22 --dry-run")).stdout).toContain(
+    "  az2 loses 2 routes via ts1: 10.1.2.0/24, 10.1.3.0/24\n",
+  );
+  await change("az2", "lr-route-del lr1 10.1.2.0/23");
+
+  // A configured aggregate is kept unless a new aggregate contains it.
+  await change("az1", 'set Logical_Router lr1 options:ic-route-aggregate="10.1.0.0/23,10.9.0.0/16"');
+  const snapshot = join(createTempDirectory(), "fleet.snap");
+  await run(`snapshot save ${snapshot}`);
+  const args = ["set", "Logical_Router", "lr1", 'options:ic-route-aggregate="10.9.0.0/16,10.1.0.0/22"'];
+  expect(await summarize(` --from=${snapshot}`)).toMatchObject({
+    routers: [
+      { ports: [{ routes: 4, saved: 2 }], commands: [{ zone: "az1", argv: ["ovn-nbctl", ...args] }] },
+    ],
+  });
+  await nbctl("az1", ...args);
+  await settled();
+  expect(await listLearnedRoutes(sandbox, "az2")).toHaveLength(2);
+  expect((await run("route summarize")).stdout).toBe("No aggregates to suggest for 3 advertised routes.\n");
+});
+
+test("write commands show an aggregate as a replacement, and a rejected route as a loss", async () => {
+  const { sandbox, run, change, nbctl, settled } = await startDeployment();
+  const expectImpact = async (line: string, ...impact: string[]) => {
+    const { stdout, stderr, status } = await run(line);
+    const isDryRun = line.endsWith("--dry-run");
+    const lines = stdout.split("Impact:\n")[1]?.trimEnd().split("\n");
+    expect(lines, stdout + stderr).toEqual([
+      ...impact.map((text) => `  ${text}`),
+      ...(isDryRun ? [] : ["Applied and verified."]),
+    ]);
+    expect(status, stderr).toBe(isDryRun ? 2 : 0);
+  };
+  const attach = "attach az1/lr1 ts1 --aggregate";
+  const advertised = `az1 replaces 4 routes with aggregate 10.1.0.0/16 on ts1: ${LISTED}`;
+  const learned = `az2 replaces 4 routes with aggregate 10.1.0.0/16 via ts1: ${LISTED}`;
+  expect((await run(`${attach}=10.1.1.0/16`)).stderr).toContain(
+    "host bits are set; did you mean 10.1.0.0/16?",
+  );
+
+  await change("az2", "set Logical_Router lr1 options:ic-route-learn-min-plen=24");
+  await expectImpact(`${attach}=10.1.0.0/16 --dry-run`, advertised, `az2 loses 4 routes via ts1: ${LISTED}`);
+  await change("az2", "clear Logical_Router lr1 options");
+  await expectImpact(`${attach}=10.1.0.0/16 --yes`, advertised, learned);
+
+  await change("az2", "set Logical_Router lr1 options:ic-route-deny-learn=10.1.3.0/24");
+  await expectImpact(
+    `${attach}=none --dry-run`,
+    `az1 replaces aggregate 10.1.0.0/16 with 4 routes on ts1: ${LISTED}`,
+    "az2 loses 1 route via ts1: 10.1.3.0/24",
+    "az2 replaces aggregate 10.1.0.0/16 with 3 routes via ts1: 10.1.0.0/24, 10.1.1.0/24, 10.1.2.0/24",
+  );
+  await change("az2", "clear Logical_Router lr1 options");
+  await expectImpact(
+    "az drain az1 --dry-run",
+    "az1 withdraws 2 routes from ts1: 10.0.1.0/24, 10.1.0.0/16",
+    "az2 loses 2 routes via ts1: 10.0.1.0/24, 10.1.0.0/16",
+  );
+  const exported = (await run("export")).stdout;
+  expect(exported).toContain("ic-route-aggregate: 10.1.0.0/16");
+  expect(exported).not.toContain("discard");
+  const restored = [
+    `az1 replaces aggregate 10.1.0.0/16 with 4 routes on ts1: ${LISTED}`,
+    `az2 replaces aggregate 10.1.0.0/16 with 4 routes via ts1: ${LISTED}`,
+  ];
+  await expectImpact(`${attach}=none --yes`, ...restored);
+
+  // The manifest owns the option, so removing the option from the manifest disables the aggregate.
+  const file = join(createTempDirectory(), "manifest.json");
+  const writeManifest = (options: object) =>
+    writeFileSync(file, JSON.stringify({ version: 1, zones: { az1: { routers: { lr1: { options } } } } }));
+  writeManifest({ "ic-route-aggregate": ["10.1.1.0/16"] });
+  expect(await run(`apply ${file} --yes`)).toMatchObject({
+    stderr: expect.stringContaining("host bits"),
+    status: 1,
+  });
+  writeManifest({ "ic-route-aggregate": ["10.1.0.0/16"] });
+  await expectImpact(`apply ${file} --yes`, advertised, learned);
+  writeManifest({});
+  await expectImpact(`apply ${file} --yes`, ...restored);
+
+  // A route to the same network serves as the aggregate.
+  await change("az1", "lr-route-add lr1 10.1.0.0/16 10.0.1.9");
+  await expectImpact(`${attach}=10.1.0.0/16 --yes`, advertised, learned);
+  await change("az1", "lr-route-del lr1 10.1.0.0/16");
+  expect(await nbctl("az1", "lr-route-list", "lr1")).toContain("discard");
+  expect(await run("detach az1/lr1 ts1 --yes")).toMatchObject({ status: 0 });
+  await settled();
+  expect(await nbctl("az1", "lr-route-list", "lr1")).not.toContain("discard");
+  expect(await listLearnedRoutes(sandbox, "az2")).toEqual([]);
+});
