@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
-import { listLearnedRoutes, startTwoZones } from "#test/harness/zones/zones";
+import { attachToSwitch, listLearnedRoutes, startTwoZones } from "#test/harness/zones/zones";
 
 const SPECIFICS = [0, 1, 2, 3].map((n) => `10.1.${n}.0/24`);
 const LISTED = "10.1.0.0/24, 10.1.1.0/24, 10.1.2.0/24, ...";
@@ -79,6 +79,40 @@ test("route summarize suggests exact aggregates that do not change forwarding", 
   await settled();
   expect(await listLearnedRoutes(sandbox, "az2")).toHaveLength(2);
   expect((await run("route summarize")).stdout).toBe("No aggregates to suggest for 3 advertised routes.\n");
+});
+
+test("route summarize handles IPv6, ports with different filters, route tables and OVN's controller", async () => {
+  const { sandbox, run, change, settled, az1 } = await startDeployment();
+  await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
+  await settled();
+  await attachToSwitch(sandbox, "az1", 1, "ts2");
+  await change(
+    "az1",
+    [
+      "--wait=sb set Logical_Router_Port lr1-ts2 options:ic-route-deny-adv=10.1.0.0/24",
+      'add Logical_Router_Port lr1-ts2 networks "fd99::1/64"',
+      'add Logical_Router_Port lr1-ls1 networks "fd00::1/64" "fd00:0:0:1::1/64" 10.0.0.1/24',
+    ].join(" -- "),
+  );
+  expect((await run("route summarize")).stdout).toContain(
+    "  ovn-nbctl set Logical_Router_Port lr1-ts1 'options:ic-route-aggregate=\"10.0.0.0/23,10.1.0.0/22\"'  # in az1\n" +
+      "  ovn-nbctl set Logical_Router_Port lr1-ts2 'options:ic-route-aggregate=\"10.0.0.0/23,10.1.2.0/23,fd00::/63\"'  # in az1\n",
+  );
+
+  // A learned connected route applies to every route table, but an aggregate applies only to its own table.
+  await change("az2", "set Logical_Router_Port lr1-ls1 options:route_table=blue");
+  expect((await run("route summarize")).stdout).toContain(
+    "  10.0.0.0/23 of az1/lr1 on ts1: az2/lr1 uses the connected routes in route table blue,",
+  );
+  expect((await run("attach az1/lr1 ts1 --aggregate=10.0.0.0/23 --dry-run")).stdout).toContain(
+    "  az2 loses 2 routes via ts1: 10.0.0.0/24, 10.0.1.0/24\n",
+  );
+
+  // OVN's controller does not write the IC-NB UUID to NB_Global.
+  await az1.close();
+  await sandbox.run("ovn-nbctl", ["clear", "NB_Global", ".", "external_ids"], "az1");
+  const { stdout } = await run("route summarize --zone=az1");
+  expect(stdout).toMatch(/zone az1: OVN's ovn-ic .* does not support aggregation\n$/);
 });
 
 test("write commands show an aggregate as a replacement, and a rejected route as a loss", async () => {
