@@ -79,7 +79,9 @@ export async function planChange(fleet: FleetState, request: ChangeRequest): Pro
   const isError = (problem: DoctorProblem) => isBlocking(problem) && !recovering.includes(problem.zone ?? "");
   const blocking = newProblems.filter(isError);
   const isWarning = ({ severity }: DoctorProblem) => severity === "warning";
-  const faults = [...attachments.errors, ...blocking.filter((problem) => !isWarning(problem))];
+  // A rejected aggregate affects only its own routes, which the impact already lists as lost.
+  const isFault = (problem: DoctorProblem) => !isWarning(problem) && problem.name !== "aggregate-not-used";
+  const faults = [...attachments.errors, ...blocking.filter(isFault)];
   const faultyZones = new Set(faults.map(({ zone }) => zone));
   const unknown = listAffectedZones(fleet, steps, diff).filter(
     ({ name, view }) => view === null && !retiredZones.includes(name),

@@ -135,7 +135,11 @@ test("write commands show an aggregate as a replacement, and a rejected route as
   );
 
   await change("az2", "set Logical_Router lr1 options:ic-route-learn-min-plen=24");
-  await expectImpact(`${attach}=10.1.0.0/16 --dry-run`, advertised, `az2 loses 4 routes via ts1: ${LISTED}`);
+  expect(await run(`${attach}=10.1.0.0/16 --yes`)).toMatchObject({
+    stdout: expect.stringContaining(`Impact:\n  ${advertised}\n  az2 loses 4 routes via ts1: ${LISTED}\n`),
+    stderr: expect.stringContaining("it rejects the aggregate (prefix-too-short"),
+    status: 1,
+  });
   await change("az2", "clear Logical_Router lr1 options");
   await expectImpact(`${attach}=10.1.0.0/16 --yes`, advertised, learned);
 
