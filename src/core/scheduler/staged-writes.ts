@@ -10,10 +10,16 @@ import type { PlannedOperation } from "../reconcile/index.ts";
 import type { WorkItemState } from "./work-item-state.ts";
 
 /**
- * The number of work items at which a bulk transaction is split. A higher limit saves ovn-northd work, but
- * the server answers no other client and sends no RAFT heartbeat while it commits (bench/NOTES.md).
+ * The number of work items at which a transaction is split. A clustered server sends no heartbeat while it
+ * commits, so a transaction must take much less time than the default election timer of 1 s.
  */
-export const MAX_BULK_ITEMS = 10_000;
+export const MAX_BULK_ITEMS = 5000;
+
+/**
+ * The number of work items at which a transaction is split for a standalone NB server. A higher limit saves
+ * ovn-northd work, but needs more memory and blocks the event loop and the server for longer (bench/NOTES.md).
+ */
+export const MAX_STANDALONE_NB_ITEMS = 25_000;
 
 /**
  * The minimum number of work items that a split leaves for the next transaction. Other zones would treat a
@@ -27,7 +33,8 @@ export type ItemWrites = readonly (readonly [DatabaseName, readonly PlannedOpera
 /**
  * How far a set of work items has been planned.
  * - `planning`: more items are about to be staged, so the staged writes wait.
- * - `retrying`: an item will be retried after a delay. That item may insert rows, so deletions wait.
+ * - `retrying`: an item is delayed, or is planned again after its commit. That item may still insert rows, so
+ *   deletions wait.
  * - `complete`: every item is staged or stalled.
  */
 export type PlanningProgress = "planning" | "retrying" | "complete";
@@ -42,6 +49,12 @@ export class StagedWrites {
   /** The work items that insert or update a row. Such an item may also delete the row that it replaces. */
   readonly #additions = new Map<WorkItemState, ItemWrites>();
   readonly #deletions = new Map<WorkItemState, ItemWrites>();
+  readonly #getLimit: () => number;
+
+  /** @param getLimit returns the number of work items at which a transaction is split */
+  constructor(getLimit: () => number) {
+    this.#getLimit = getLimit;
+  }
 
   add(item: WorkItemState, writes: ItemWrites): void {
     const isDeletion = writes.every(([, operations]) => onlyDeletes(operations));
@@ -65,7 +78,7 @@ export class StagedWrites {
 
   /** Whether the staged additions fill a transaction. */
   get isFull(): boolean {
-    return this.#additions.size >= MAX_BULK_ITEMS + MIN_REMAINDER_ITEMS;
+    return this.#additions.size >= this.#getLimit() + MIN_REMAINDER_ITEMS;
   }
 
   /**
@@ -78,10 +91,11 @@ export class StagedWrites {
     urgent: { readonly items: readonly WorkItemState[]; readonly progress: PlanningProgress },
     progress: PlanningProgress,
   ): [WorkItemState, ItemWrites][] {
+    const limit = this.#getLimit();
     const ready = new Map<WorkItemState, ItemWrites>();
     const select = (staged: ReadonlyMap<WorkItemState, ItemWrites>, items: Iterable<WorkItemState>) => {
       for (const item of items) {
-        if (ready.size >= MAX_BULK_ITEMS + MIN_REMAINDER_ITEMS) return;
+        if (ready.size >= limit + MIN_REMAINDER_ITEMS) return;
         const writes = staged.get(item);
         if (writes !== undefined) ready.set(item, writes);
       }
@@ -91,7 +105,7 @@ export class StagedWrites {
     if (progress !== "planning" || this.isFull) select(this.#additions, this.#additions.keys());
     if (progress === "complete") select(this.#deletions, this.#deletions.keys());
     const taken = [...ready];
-    if (taken.length >= MAX_BULK_ITEMS + MIN_REMAINDER_ITEMS) taken.length = MAX_BULK_ITEMS;
+    if (taken.length >= limit + MIN_REMAINDER_ITEMS) taken.length = limit;
     for (const [item] of taken) this.discard(item);
     return taken;
   }

@@ -64,8 +64,8 @@ beforeEach(() => {
 
 describe("one change with insertions and deletions", () => {
   it.each([
-    [1, 7000],
-    [7000, 1],
+    [1, 4000],
+    [4000, 1],
     [1, 20],
     [1, MAX_BULK_ITEMS],
   ])("is one transaction: %i insertions, %i deletions", (insertions, deletions) => {
@@ -85,15 +85,15 @@ describe("one change with insertions and deletions", () => {
   });
 
   it("is sent whole and first if it is small and a large change is queued", () => {
-    change(createKeys("bulk", 7000));
+    change(createKeys("bulk", 4000));
     change(["del", "new"]);
     expect(commitNext()).toEqual(["new", "del"]);
   });
 
   it("keeps its order if a later small change affects one of its deletions", () => {
-    change(["del", ...createKeys("new", 7000)]);
+    change(["del", ...createKeys("new", 4000)]);
     change(["del"]);
-    expect(commitNext()).toHaveLength(7001);
+    expect(commitNext()).toHaveLength(4001);
   });
 
   it("commits the insertions first while a rejected row is isolated", () => {
