@@ -2,7 +2,7 @@
  * Measures the time until a zone's SB has the logical flows for a change, and the CPU time of ovn-northd.
  *
  *     npm run bench -- convergence [--routes=N,...] [--release=VERSION,...] [--runs=N] [--steps=NAME,...]
- *       [--against=CHECKOUT]... [--alone]
+ *       [--against=CHECKOUT]... [--alone] [--quick]
  *
  * One zone with 20 routers learns the routes (default: 10,000 and 50,000). This controller and OVN's run in
  * turns, with ovn-northd of the same release (default: every installed release). A checkout's executable is
@@ -12,6 +12,9 @@
  * - `route` and `withdraw`: another zone advertises one more route, or withdraws a tenth of its routes.
  * - `aggregates`: a cold start in which the largest number of routes arrives as one aggregate per router.
  * - `latency`: one route until it is written to NB, with 100,000 routes and no ovn-northd. Needs `--against`.
+ *
+ * `--quick` shortens the runs with more than 10,000 routes. These runs use only the newest selected release,
+ * and only the first run includes the `route` step and the `--against` checkouts.
  */
 import { basename, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
@@ -31,6 +34,7 @@ import type { Program } from "./upstream.ts";
 import { findUpstreamDirectories, programAt } from "./upstream.ts";
 
 const STEP_NAMES = [...Object.keys(CHANGES), "aggregates", "latency"];
+const MAX_QUICK_ROUTES = 10_000;
 const LATENCY_ROUTES = 100_000;
 const LATENCY_TIMEOUT_MS = 300_000;
 
@@ -42,6 +46,7 @@ const { values } = parseArgs({
     steps: { type: "string", default: STEP_NAMES.join() },
     against: { type: "string", multiple: true, default: [] },
     alone: { type: "boolean", default: false },
+    quick: { type: "boolean", default: false },
   },
 });
 const sizes = values.routes.split(",").map(Number);
@@ -61,6 +66,10 @@ const baselines = values.against.map((checkout) => ({
 /** A controller in one scenario, and the samples of its runs so far. */
 interface Contender extends Series, ConvergenceRun {
   readonly samples: Sample[];
+}
+
+function isShortened(routes: number): boolean {
+  return values.quick && routes > MAX_QUICK_ROUTES;
 }
 
 function logProgress(text: string): void {
@@ -94,8 +103,11 @@ async function compare(upstream: ControllerVariant, northd: Program, routes: num
   const contenders = [mine, ...(values.alone ? [] : [theirs]), ...others, ...aggregated];
   try {
     for (let run = 1; run <= runs; run++) {
+      const isShort = run > 1 && isShortened(routes);
       for (const contender of contenders) {
-        const samples = await measureConvergence(contender);
+        if (isShort && others.includes(contender)) continue;
+        const selected = contender.changes.filter((name) => !isShort || name !== "route");
+        const samples = await measureConvergence({ ...contender, changes: selected });
         contender.samples.push(...samples);
         const times = samples.flatMap(({ metric, value }) =>
           metric.endsWith("flows") ? value.toFixed(0) : [],
@@ -156,7 +168,11 @@ const releases = findUpstreamDirectories()
 if (releases.length === 0) throw new Error(`OVN ${values.release} is not installed`);
 
 const targets: Target[] = [];
-for (const { upstream, northd } of releases)
-  for (const routes of sizes) targets.push(...(await compare(upstream, northd, routes)));
+for (const release of releases) {
+  for (const routes of sizes) {
+    if (isShortened(routes) && release !== releases.at(-1)) continue;
+    targets.push(...(await compare(release.upstream, release.northd, routes)));
+  }
+}
 if (steps.includes("latency") && baselines[0] !== undefined) targets.push(await compareLatency(baselines[0]));
 console.log(`\n### Targets\n\n${formatTargets(targets)}\n\n${describeMachine()}; ${own.name}; ${runs} runs`);
