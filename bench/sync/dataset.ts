@@ -28,9 +28,9 @@ export interface Dataset {
   /** Whether SB already has bindings for the remote ports. */
   readonly remoteBindings: boolean;
   /** Whether a real ovn-northd runs. If so, SB starts without datapaths and port bindings. */
-  readonly northd: boolean;
+  readonly northd?: boolean;
   /** Whether each remote route is an aggregate. */
-  readonly aggregates: boolean;
+  readonly aggregates?: boolean;
 }
 
 export interface RowInsert {

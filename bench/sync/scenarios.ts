@@ -33,8 +33,6 @@ const DEFAULT_DATASET: Dataset = {
   portsPerZone: 1,
   unrelated: 0,
   remoteBindings: false,
-  northd: false,
-  aggregates: false,
 };
 
 function defineScenario(

@@ -459,8 +459,9 @@ export class Scheduler {
     const items = [...this.#queue.urgentItemsFor(reconciler)].filter(
       (item) => !staged.isDeletion(item) || this.#queue.isOnlyUrgent(item),
     );
-    const isReceivingRows = this.#hasIncompleteTables(reconciler);
-    const progress = isReceivingRows ? "planning" : getProgress(this.#queue.itemsFor(reconciler));
+    let progress = getProgress(this.#queue.itemsFor(reconciler));
+    // A work item that is parked until more rows arrive may insert rows.
+    if (progress === "complete" && this.#hasIncompleteTables(reconciler)) progress = "retrying";
     for (const [item, writes] of staged.take({ items, progress: getProgress(items) }, progress))
       round.addWrites(item, writes);
   }

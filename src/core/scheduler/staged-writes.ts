@@ -33,8 +33,8 @@ export type ItemWrites = readonly (readonly [DatabaseName, readonly PlannedOpera
 /**
  * How far a set of work items has been planned.
  * - `planning`: more items are about to be staged, so the staged writes wait.
- * - `retrying`: an item is delayed, or is planned again after its commit. That item may still insert rows, so
- *   deletions wait.
+ * - `retrying`: an item is delayed, waits for rows, or is planned again after its commit. That item may
+ *   still insert rows, so deletions wait.
  * - `complete`: every item is staged or stalled.
  */
 export type PlanningProgress = "planning" | "retrying" | "complete";

@@ -1,7 +1,8 @@
 /** The size and order of the transactions of an independent reconciler. */
 import { beforeEach, describe, expect, it } from "vitest";
+import type { Reconciler } from "#core/reconcile/reconciler";
 import type { CommitOutcome } from "#core/reconcile/work-item";
-import { MAX_BULK_ITEMS } from "#core/scheduler/staged-writes";
+import { MAX_BULK_ITEMS, MAX_STANDALONE_NB_ITEMS } from "#core/scheduler/staged-writes";
 import {
   completeOldest,
   emitGatewayChange,
@@ -115,18 +116,26 @@ describe("one change with insertions and deletions", () => {
   });
 });
 
-describe("while rows are arriving", () => {
+it("the deletions of a large change wait until all rows have arrived, but its insertions do not", () => {
+  scheduler.setIncomplete(new Set(["icSb.Route"]));
+  change([...createKeys("del", 100), "new"]);
+  expect([commitNext(), commitNext()]).toEqual([["new"], []]);
+  scheduler.setIncomplete(new Set());
+  expect(commitNext()).toHaveLength(100);
+});
+
+describe("while a transaction is in flight", () => {
   beforeEach(() => {
-    scheduler.setIncomplete(new Set(["icSb.Route"]));
+    change(["sent"]);
+    planNext(0);
+    script.wanted.delete("sent");
     change(createKeys("first", 100));
-    expect(commitNext()).toEqual([]);
+    expect(planNext(0)).toEqual([]);
   });
 
-  it("large changes are collected into one transaction, and a small change is sent at once", () => {
-    change(["small"]);
-    expect(commitNext()).toEqual(["small"]);
+  it("changes are collected into the next transaction", () => {
     change(createKeys("second", 100));
-    scheduler.setIncomplete(new Set());
+    completeOldest({ status: "committed" }, 0);
     expect(commitNext()).toHaveLength(200);
   });
 
@@ -137,7 +146,19 @@ describe("while rows are arriving", () => {
     script.wanted.delete("first7");
     affected = ["first7"];
     enqueue();
-    scheduler.setIncomplete(new Set());
+    completeOldest({ status: "committed" }, 0);
     expect(commitNext()).toHaveLength(99);
   });
+});
+
+it("splits a change for a standalone NB at the higher limit", () => {
+  const reconciler: Reconciler = {
+    ...script.reconciler,
+    independent: true,
+    writes: ["nb"],
+    plan: (name, _view, plan) => plan.insert("nb", "Logical_Switch", { name }, { why: name }),
+  };
+  useScheduler([reconciler], undefined, { isNbStandalone: () => true });
+  start(...createKeys("new", MAX_STANDALONE_NB_ITEMS + 1000));
+  expect(commitNext()).toHaveLength(MAX_STANDALONE_NB_ITEMS);
 });
