@@ -179,10 +179,10 @@ export class CommitOutcomeHandler {
   ): void {
     this.#counters.refused++;
     const items = parts.map(({ item }) => item);
-    const isRepeated = items.some(({ rejectedBy }) => rejectedBy.includes(database));
+    const repeated = parts.filter(({ item }) => item.rejectedBy.includes(database));
     for (const item of items) recordRejected(item, database);
     const [first] = items;
-    if (first === undefined || !isRepeated) return;
+    if (first === undefined || repeated.length === 0) return;
     const losers = parts
       .filter(({ operations }) => operations.some((one) => hasTunnelKeyConflict(this.#options.view, one)))
       .map(({ item }) => item);
@@ -196,9 +196,15 @@ export class CommitOutcomeHandler {
       return;
     }
     // Leave the deletions of independent reconcilers in the queue, where they wait for the insertions.
-    const others = parts
-      .filter(({ item, operations }) => item.reconciler.independent !== true || !onlyDeletes(operations))
-      .map(({ item }) => item);
-    this.#backoff.bisect(database, others.length > 0 ? others : items);
+    const isDeletion = ({ item, operations }: TransactionPart) =>
+      item.reconciler.independent === true && onlyDeletes(operations);
+    const others = parts.filter((part) => !isDeletion(part));
+    // If only deletions were rejected twice, bisect them too, after the other items. Otherwise a steady stream
+    // of insertions would prevent a rejected deletion from ever being isolated.
+    for (const batch of repeated.every(isDeletion) ? [others, repeated] : [others])
+      this.#backoff.bisect(
+        database,
+        batch.map(({ item }) => item),
+      );
   }
 }

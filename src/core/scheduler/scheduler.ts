@@ -15,7 +15,7 @@
  *   so each plan reflects all earlier commits. An independent reconciler is planned meanwhile, but its
  *   writes are staged (`staged-writes.ts`).
  * - An independent reconciler commits no deletion before the insertions of the same change, unless those
- *   insertions are stalled.
+ *   insertions are stalled, or changes keep arriving faster than they are planned.
  */
 import type { ChangeSet, OvsSchema, Uuid } from "ovsdb-client-ts";
 import type { DatabaseName, Diagnostic, ReconcileContext, TableKey, ZoneSources } from "../model/index.ts";

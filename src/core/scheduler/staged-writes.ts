@@ -27,6 +27,14 @@ export const MAX_STANDALONE_NB_ITEMS = 25_000;
  */
 const MIN_REMAINDER_ITEMS = 500;
 
+/**
+ * The number of turns of the event loop for which staged writes wait while other work items are planned. These
+ * limits apply if changes arrive faster than they are planned. Deletions wait much longer than additions,
+ * because an early deletion can drop packets.
+ */
+const MAX_ADDITION_WAIT_TURNS = 50;
+const MAX_DELETION_WAIT_TURNS = 500;
+
 /** The operations of one work item, for each database that the item writes to. */
 export type ItemWrites = readonly (readonly [DatabaseName, readonly PlannedOperation[]])[];
 
@@ -50,6 +58,8 @@ export class StagedWrites {
   readonly #additions = new Map<WorkItemState, ItemWrites>();
   readonly #deletions = new Map<WorkItemState, ItemWrites>();
   readonly #getLimit: () => number;
+  #additionWaitTurns = 0;
+  #deletionWaitTurns = 0;
 
   /** @param getLimit returns the number of work items at which a transaction is split */
   constructor(getLimit: () => number) {
@@ -102,8 +112,20 @@ export class StagedWrites {
     };
     if (urgent.progress !== "planning") select(this.#additions, urgent.items);
     if (urgent.progress === "complete") select(this.#deletions, urgent.items);
-    if (progress !== "planning" || this.isFull) select(this.#additions, this.#additions.keys());
-    if (progress === "complete") select(this.#deletions, this.#deletions.keys());
+    if (progress === "planning") {
+      this.#additionWaitTurns++;
+      this.#deletionWaitTurns++;
+    }
+    const sendsDeletions = progress === "complete" || this.#deletionWaitTurns >= MAX_DELETION_WAIT_TURNS;
+    const isOverdue = sendsDeletions || this.#additionWaitTurns >= MAX_ADDITION_WAIT_TURNS;
+    if (progress !== "planning" || this.isFull || isOverdue) {
+      select(this.#additions, this.#additions.keys());
+      this.#additionWaitTurns = 0;
+    }
+    if (sendsDeletions) {
+      select(this.#deletions, this.#deletions.keys());
+      this.#deletionWaitTurns = 0;
+    }
     const taken = [...ready];
     if (taken.length >= limit + MIN_REMAINDER_ITEMS) taken.length = limit;
     for (const [item] of taken) this.discard(item);

@@ -124,6 +124,52 @@ it("the deletions of a large change wait until all rows have arrived, but its in
   expect(commitNext()).toHaveLength(100);
 });
 
+describe("during continuous changes", () => {
+  it("a rejected deletion does not block the other deletions", () => {
+    change(createKeys("del", 100));
+    for (let turn = 0; turn < 100; turn++) {
+      change([`new${turn}`]);
+      const [keys = []] = listKeys(planNext(0));
+      const isRejected = keys.includes("del7");
+      if (!isRejected) for (const key of keys) script.wanted.delete(key);
+      completeOldest(isRejected ? { status: "error", text: "no" } : { status: "committed" }, 0);
+    }
+    expect([...script.wanted].filter(isDeletion)).toEqual(["del7"]);
+  });
+
+  it("more work items than one turn can plan do not block an insertion or a deletion", () => {
+    const keys = ["del", "new", ...createKeys("unchanged", 3100)];
+    script.wanted.add("del").add("new");
+    affected = keys;
+    const committed: string[] = [];
+    for (let turn = 0; turn < 600 && script.wanted.size > 0; turn++) {
+      script.planned.length = 0;
+      emitGatewayChange("any");
+      for (const sent of listKeys(planNext(0))) {
+        for (const key of sent) script.wanted.delete(key);
+        committed.push(...sent);
+        completeOldest({ status: "committed" }, 0);
+      }
+    }
+    expect(committed).toEqual(["new", "del"]);
+  }, 30_000);
+});
+
+it("one rejected row in a full transaction costs less than five times the operations", () => {
+  change([...createKeys("del", 100), ...createKeys("new", MAX_BULK_ITEMS - 100)]);
+  let operations = 0;
+  for (let now = 0; now < 1000; now += 10) {
+    for (const keys of listKeys(planNext(now))) {
+      operations += keys.length;
+      const isRejected = keys.includes("new7");
+      if (!isRejected) for (const key of keys) script.wanted.delete(key);
+      completeOldest(isRejected ? { status: "error", text: "no" } : { status: "committed" }, now);
+    }
+  }
+  expect([...script.wanted]).toEqual(["new7"]);
+  expect(operations).toBeLessThan(5 * MAX_BULK_ITEMS);
+});
+
 describe("while a transaction is in flight", () => {
   beforeEach(() => {
     change(["sent"]);
