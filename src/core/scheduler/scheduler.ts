@@ -15,7 +15,7 @@
  *   so each plan reflects all earlier commits. An independent reconciler is planned meanwhile, but its
  *   writes are staged (`staged-writes.ts`).
  * - An independent reconciler commits no deletion before the insertions of the same change, unless those
- *   insertions are stalled, or changes keep arriving faster than they are planned.
+ *   insertions are stalled or dampened, or changes keep arriving faster than they are planned.
  */
 import type { ChangeSet, OvsSchema, Uuid } from "ovsdb-client-ts";
 import type { DatabaseName, Diagnostic, ReconcileContext, TableKey, ZoneSources } from "../model/index.ts";
@@ -123,6 +123,8 @@ export class Scheduler {
    */
   readonly #parkedForRows = new ParkedItems();
   readonly #damper = new WriteConflictDamper();
+  /** The work items whose last plan was postponed, for example because the item is flapping. */
+  readonly #postponed = new WeakSet<WorkItemState>();
   readonly #duplicateZoneDetector: DuplicateZoneDetector;
   readonly #resetGuard: DatabaseResetGuard;
   readonly #problems: ProblemReporter;
@@ -451,7 +453,8 @@ export class Scheduler {
       for (const item of items) {
         if (staged.has(item) || isStalled(item)) continue;
         if (isDue(item, now) && item.commits === 0) return "planning";
-        progress = "retrying";
+        // A flapping route must not delay the withdrawal of other routes.
+        if (isDue(item, now) || !this.#postponed.has(item)) progress = "retrying";
       }
       return progress;
     };
@@ -549,6 +552,8 @@ export class Scheduler {
         isConflict ||= pause.isConflict;
       }
     }
+    if (wait > 0) this.#postponed.add(item);
+    else this.#postponed.delete(item);
     if (staged === undefined) round.addWrites(item, writes);
     else if (wait === 0) staged.add(item, writes);
     if (isConflict) this.#delayConflictingItem(item, wait, now);

@@ -137,6 +137,15 @@ describe("during continuous changes", () => {
     expect([...script.wanted].filter(isDeletion)).toEqual(["del7"]);
   });
 
+  it("a dampened flapping insertion does not delay an unrelated deletion", () => {
+    do {
+      script.version = (script.version + 1) % 2;
+      change(["flapping"]);
+    } while (commitNext().length > 0);
+    change(["del"]);
+    expect(commitNext()).toEqual(["del"]);
+  });
+
   it("more work items than one turn can plan do not block an insertion or a deletion", () => {
     const keys = ["del", "new", ...createKeys("unchanged", 3100)];
     script.wanted.add("del").add("new");
