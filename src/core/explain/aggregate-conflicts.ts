@@ -4,7 +4,9 @@ import {
   getLearnedRouteSource,
   isTrue,
   listAttachedRouters,
+  listDynamicRoutes,
   listRouterPorts,
+  listStaticRoutes,
   memoizePerPass,
 } from "../model/index.ts";
 import type { Prefix } from "../net/prefix.ts";
@@ -15,6 +17,7 @@ import type { Route } from "../schema/ic-sb.ts";
 import type { LogicalRouter } from "../schema/nb.ts";
 import type { FleetState } from "../state/fleet-state.ts";
 import { isRejectionEnforced } from "./controller-rules.ts";
+import { getRedistributionByOrigin } from "./redistribution.ts";
 
 /** An IC-SB route and its parsed network. */
 export interface NetworkRoute {
@@ -87,8 +90,11 @@ class LearningRouter {
       const rejected = routes.find((route) => !isLearned(route));
       if (rejected !== undefined)
         return `${this.#name} rejects ${formatPrefix(rejected.network)} (${this.#findRejection(rejected.route)}), but would learn the aggregate`;
-      const preferred = this.#findPreferredRoute(aggregate, routes);
-      if (preferred !== null) return preferred;
+      const conflict =
+        this.#findPreferredRoute(aggregate, routes) ??
+        this.#findPreferredSourceRoute(aggregate, routes) ??
+        this.#findRedistributionChange(routes);
+      if (conflict !== null) return conflict;
       learnedTables.set(template.route_table, routes);
     }
     return this.#findUnreachedTable(learnedTables);
@@ -128,7 +134,33 @@ class LearningRouter {
     if (preferred === undefined) return null;
     return `${this.#name} has another route to ${formatPrefix(preferred.network)}, which would take the traffic`;
   }
+
+  /** Finds a src-ip route that loses to one of the routes, but has a longer prefix than the aggregate. */
+  #findPreferredSourceRoute(aggregate: Prefix, routes: readonly NetworkRoute[]): string | null {
+    const longest = routes.reduce((most, { network }) => Math.max(most, network.length), 0);
+    const preferred = listSourceNetworks(this.#view, this.#router).find(
+      ({ family, length }) => family === aggregate.family && length > aggregate.length && length <= longest,
+    );
+    if (preferred === undefined) return null;
+    return `${this.#name} has a src-ip route for ${formatPrefix(preferred)}, which would take the traffic`;
+  }
+
+  /** An aggregate is a static route, so a router may redistribute it differently from a connected route. */
+  #findRedistributionChange(routes: readonly NetworkRoute[]): string | null {
+    if (!isTrue(this.#router.options.get("dynamic-routing"))) return null;
+    if (!routes.some(({ route }) => route.origin === "connected")) return null;
+    const listPorts = (origin: string) =>
+      getRedistributionByOrigin(this.#view, this.#router, origin).ports.join();
+    if (listPorts("connected") === listPorts("static")) return null;
+    return `${this.#name} redistributes connected and static routes differently, and the aggregate would be static`;
+  }
 }
+
+const listSourceNetworks = memoizePerPass((view: ZoneView, router: LogicalRouter): Prefix[] =>
+  listStaticRoutes(view, router).flatMap(({ policy, ip_prefix: text }) =>
+    policy === "src-ip" ? (parseNetwork(text) ?? []) : [],
+  ),
+);
 
 const listPortRouteTables = memoizePerPass((view: ZoneView, router: LogicalRouter): string[] =>
   listRouterPorts(view, router).flatMap(({ options }) => options.get("route_table") || []),
@@ -142,6 +174,7 @@ const listRouterNetworks = memoizePerPass((view: ZoneView, router: LogicalRouter
   };
   return sortByNetwork([
     ...listRouterPorts(view, router).flatMap(({ networks }) => networks.flatMap((text) => parse(text))),
+    ...listDynamicRoutes(view, router).flatMap(({ ip_prefix: text }) => parse(text)),
     ...router.static_routes.flatMap((uuid) => {
       const route = view.nb.Logical_Router_Static_Route.get(uuid);
       if (route === undefined || route.policy === "src-ip") return [];

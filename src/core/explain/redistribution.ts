@@ -24,11 +24,20 @@ export function findRedistribution(
   router: LogicalRouter,
   network: string,
 ): Redistribution | null {
-  const option = "dynamic-routing-redistribute";
   if (!isTrue(router.options.get("dynamic-routing"))) return null;
   const learned = STATIC_ROUTES_BY_NETWORK.find(view, router, network).find(isLearnedRoute);
   if (learned === undefined) return null;
-  const token = getRedistributeToken(learned.options.get("origin"), detectNorthdRelease(view).release);
+  return getRedistributionByOrigin(view, router, learned.options.get("origin"));
+}
+
+/** Determines how a router would redistribute a learned route that has the given origin. */
+export function getRedistributionByOrigin(
+  view: ZoneView,
+  router: LogicalRouter,
+  origin: string | undefined,
+): Redistribution {
+  const option = "dynamic-routing-redistribute";
+  const token = getRedistributeToken(origin, detectNorthdRelease(view).release);
   const ports = router.ports
     .flatMap((uuid) => view.nb.Logical_Router_Port.get(uuid) ?? [])
     .filter(({ options }) =>
