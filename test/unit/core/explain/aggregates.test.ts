@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { formatRouteVerdict, suggestRouteCommands } from "#commands/shared/format/route-explanation";
 import { DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
-import { explainRoute, findBlockingOption, listRoutes } from "#core/explain/index";
+import { explainRoute, findBlockingOption, listRoutes, suggestAggregates } from "#core/explain/index";
 import { FleetState } from "#core/state/fleet-state";
 import { addLocalRoute, aggregateInAz2, rejectInAz1 } from "../doctor/cases/aggregates.ts";
 import { nbUuid } from "../doctor/cases/mutations.ts";
@@ -114,6 +114,82 @@ test("a default route behind the discard route is a verbose note, unless it lead
     .drop("az2.nb", "Logical_Router_Static_Route", "10.0.1.1/24")
     .set("az2.nb", "Logical_Router", "lr2", { static_routes: ["discard", "own"] });
   expect(hidden(remote, false)).toEqual([expect.stringMatching(/^warning .* 10.0.1.0\/24 of zone az1, /)]);
+});
+
+const findHiddenRoutes = (fixture: FleetFixture) =>
+  diagnose(fixture).filter((line) => line.includes("IC0634"));
+
+test.each([
+  ["10.0.3.128/25", [expect.stringMatching(/^warning .* to 10.0.3.128\/25, .* by its policy 700 /)]],
+  ["10.0.0.0/8", [expect.stringMatching(/^warning .* to 10.0.3.0\/24, .* by its policy 700 /)]],
+  ["10.0.2.128/25", []],
+])("a reroute policy for %s is reported only if the discard route drops its traffic", (prefix, expected) => {
+  const policy = { priority: 700, match: `ip4.dst == ${prefix}`, action: "reroute", nexthops: ["10.0.2.8"] };
+  const fixture = addLocalRoute(build(), 2, "0.0.0.0/0", "10.0.2.9")
+    .add("az2.nb", "Logical_Router_Policy", { _uuid: "policy", ...policy })
+    .set("az2.nb", "Logical_Router", "lr2", { policies: ["policy"] });
+  expect(findHiddenRoutes(fixture)).toEqual(expected);
+});
+
+test.each([
+  ["10.0.3.7", [expect.stringMatching(/^warning .* NAT address 10.0.3.7 of .* az1\/lr1 .* default route$/)]],
+  ["10.0.2.7", []],
+])("the NAT address %s is reported only if it is in the unused part of an aggregate", (address, expected) => {
+  const nat = { type: "dnat_and_snat", external_ip: address, logical_ip: "10.0.2.5" };
+  const fixture = addLocalRoute(build(), 1, "0.0.0.0/0", "10.0.1.9")
+    .add("az2.nb", "NAT", { _uuid: "nat", ...nat })
+    .set("az2.nb", "Logical_Router", "lr2", { nat: ["nat"] });
+  expect(findHiddenRoutes(fixture)).toEqual(expected);
+});
+
+test.each([
+  [1, [expect.stringMatching(/^warning .* VIP 10.0.3.7 of router az1\/lr1, which router az2\/lr2 /)]],
+  [2, []],
+] as const)(
+  "a VIP of lr%i in an aggregate of lr2 is reported only if lr2 discards its traffic",
+  (n, expected) => {
+    const fixture = addLocalRoute(build(), 2, "0.0.0.0/0", "10.0.2.9")
+      .add(`az${n}.nb`, "Load_Balancer", { name: "lb", vips: { "10.0.3.7:80": "10.0.1.5:80" } })
+      .set(`az${n}.nb`, "Logical_Router", `lr${n}`, { load_balancer: ["lb"] });
+    expect(findHiddenRoutes(fixture)).toEqual(expected);
+  },
+);
+
+const addSourceRoute = (prefix: string) => (fixture: FleetFixture) =>
+  addLocalRoute(fixture, 1, prefix, "10.0.1.9").set("az1.nb", "Logical_Router_Static_Route", "own", {
+    policy: "src-ip",
+  });
+const redistribute = (value: string) => (fixture: FleetFixture) =>
+  fixture.set("az1.nb", "Logical_Router", "lr1", {
+    options: { "dynamic-routing": "true", "dynamic-routing-redistribute": value },
+  });
+const addDynamicRoute = (fixture: FleetFixture) =>
+  fixture.add("az1.sb", "Learned_Route", {
+    _uuid: "bgp",
+    datapath: "lr1",
+    logical_port: "lr1-ts1",
+    ip_prefix: "10.0.3.0/24",
+    nexthop: "169.254.100.9",
+  });
+
+test.each([
+  ["a src-ip route for a /24", 0, addSourceRoute("10.0.1.0/24")],
+  ["a src-ip route for a /23", 1, addSourceRoute("10.0.0.0/23")],
+  ["a dynamic route to one of them", 0, addDynamicRoute],
+  ["redistribution of connected routes", 0, redistribute("connected")],
+  ["redistribution of connected and static routes", 1, redistribute("connected,static")],
+])("for two /24 routes and a learning router with %s, summarize saves %i", (_title, saved, change) => {
+  const fixture = new FleetFixture().add("ic.sb", "Route", {
+    _uuid: "second",
+    transit_switch: "ts1",
+    availability_zone: "az2",
+    ip_prefix: "10.0.3.1/24",
+    nexthop: "169.254.100.2",
+    origin: "connected",
+    external_ids: { "lr-id": nbUuid("Logical_Router", "lr2") },
+  });
+  const { routers } = suggestAggregates(new FleetState(change(fixture).dumps), ["az2"]);
+  expect(routers[0]?.ports).toMatchObject([{ saved, skipped: { length: 1 - saved } }]);
 });
 
 test("a VIP in the unused part of a learned aggregate is not reported", () => {

@@ -5,12 +5,16 @@ import { getAdvertisedNetworks, getZoneName } from "#core/doctor/shared/advertis
 import type { ActiveAggregate, AggregatePeer } from "#core/doctor/shared/aggregates";
 import { createSubnetLookup, listActiveAggregates, listPeers } from "#core/doctor/shared/aggregates";
 import { leadsToAggregator } from "#core/explain/index";
-import { isAggregateRoute } from "#core/model/index";
+import { isAggregateRoute, listLoadBalancers, memoizeByRow } from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";
-import { formatPrefix, prefixContains, prefixesOverlap } from "#core/net/prefix";
+import { formatAddress, formatPrefix, parsePrefix, prefixContains, prefixesOverlap } from "#core/net/prefix";
+import { selectWithin, sortByNetwork } from "#core/net/prefix-ranges";
+import { parseVip } from "#core/net/vips";
 import { isAggregateDiscard } from "#core/routing/aggregate-discards";
 import type { ForwardingChoice } from "#core/routing/route-lookup";
 import { lookupCoveringRoutes } from "#core/routing/route-lookup";
+import { listPolicies } from "#core/routing/router-decision";
+import { listAddressComparisons } from "#core/routing/traffic-sources";
 import { isOnTransitSwitch } from "#core/routing/transit-routes";
 import type { FleetState } from "#core/state/fleet-state";
 import { withMemoization } from "#core/state/fleet-state";
@@ -42,7 +46,7 @@ export const aggregateHidesRoute: FleetCheck = {
         return [{ zone, view, router: port.router }, ...learners].flatMap((router) => {
           const own = router.router === port.router ? [] : listSubnets(router.view, router.router, aggregate);
           const dropped = own.length === 0 ? unused : findUnusedPrefix(aggregate, [...routed, ...own]);
-          return dropped === null ? [] : reportHiddenRoute(fleet, active, router, dropped);
+          return dropped === null ? [] : reportHiddenRoute(fleet, active, router, dropped, routed);
         });
       });
     }),
@@ -74,6 +78,7 @@ function reportHiddenRoute(
   active: ActiveAggregate,
   { zone, view, router }: Router,
   unused: Prefix,
+  routed: readonly Prefix[],
 ): Finding[] {
   const { aggregate, route, port } = active;
   const parent = { ...aggregate, length: aggregate.length - 1 };
@@ -86,9 +91,17 @@ function reportHiddenRoute(
   if (hidden?.route == null) return [];
   const { kind, network, row } = hidden.route;
   const isDefault = network.endsWith("/0");
-  if (isDefault && router !== port.router) return [];
   // Nearly every router has a default route, so that route matters only if the dropped addresses are in use.
-  const known = isOnTransitSwitch(view, hidden.port) ? findDiscardedNetwork(fleet, active) : undefined;
+  const isLearnerDefault = isDefault && router !== port.router;
+  const rerouted = router === port.router ? findDiscardedPolicyTraffic(active, routed) : undefined;
+  const known =
+    rerouted?.destination ??
+    findDiscardedAddress(fleet, active, { zone, view, router }) ??
+    (!isLearnerDefault && isOnTransitSwitch(view, hidden.port)
+      ? findDiscardedNetwork(fleet, active)
+      : undefined);
+  if (isLearnerDefault && known === undefined) return [];
+  const path = rerouted?.policy ?? (isDefault ? "default route" : `${kind} route ${network}`);
   const what = known ?? `unused addresses such as ${formatPrefix(unused)}`;
   const isNote = isDefault && known === undefined;
   return [
@@ -96,7 +109,7 @@ function reportHiddenRoute(
       zone: active.zone,
       text:
         `aggregate ${aggregate.text} of router ${port.router.name} drops traffic to ${what}, which router ` +
-        `${zone}/${router.name} would otherwise reach by its ${isDefault ? "default route" : `${kind} route ${network}`}`,
+        `${zone}/${router.name} would otherwise reach by its ${path}`,
       ...(isNote ? { severity: "info", verboseOnly: true } : {}),
       rows: [toRowRef(aggregate.decidedBy), ...(zone === active.zone ? [row] : [])],
       key: `${port.router._uuid} ${aggregate.text} ${network}`,
@@ -111,6 +124,73 @@ function isLearnedAggregate({ ic }: FleetState, { route }: ForwardingChoice): bo
     route?.kind === "learned" && ic.icSbIndexes.routeByNetwork.find(route.network).some(isAggregateRoute)
   );
 }
+
+/** Finds a reroute policy of the aggregating router whose destination the discard route drops first. */
+function findDiscardedPolicyTraffic({ view, port, aggregate }: ActiveAggregate, routed: readonly Prefix[]) {
+  for (const { action, match, priority } of listPolicies(view, port.router)) {
+    if (action !== "reroute") continue;
+    const destinations = listAddressComparisons(view, match, "dst")
+      .flatMap(({ isEquality, prefixes }) => (isEquality ? prefixes : []))
+      .filter((prefix) => prefix.length > 0 && prefixesOverlap(prefix, aggregate));
+    for (const prefix of destinations) {
+      const dropped = findUnusedPrefix(prefix.length > aggregate.length ? prefix : aggregate, routed);
+      if (dropped !== null)
+        return { destination: formatPrefix(dropped), policy: `policy ${priority} (${match})` };
+    }
+  }
+  return undefined;
+}
+
+/** Describes a NAT address or VIP that a router reaches only through the aggregate's discard route. */
+function findDiscardedAddress(
+  fleet: FleetState,
+  active: ActiveAggregate,
+  { view, router }: Router,
+): string | undefined {
+  const { aggregate, port, route } = active;
+  const addresses = selectWithin(listTranslatedAddresses(fleet), aggregate);
+  const translated = new Set(
+    addresses
+      .filter(({ owner, onAllPorts }) => onAllPorts && (owner === router || owner === port.router))
+      .map(({ network }) => formatAddress(network)),
+  );
+  const found = addresses.find(
+    ({ network }) =>
+      !translated.has(formatAddress(network)) &&
+      isDiscarded(active, network) &&
+      lookupCoveringRoutes(view, router, network, route.route_table).some(
+        (choice) => choice.route?.network === aggregate.text,
+      ),
+  );
+  return found && `${found.kind} ${formatAddress(found.network)} of router ${found.zone}/${found.owner.name}`;
+}
+
+/**
+ * Lists the NAT addresses and VIPs of all routers. `onAllPorts` is true if the router translates the address
+ * before the route lookup, regardless of the ingress port.
+ */
+const listTranslatedAddresses = memoizeByRow(({ zones }: FleetState) =>
+  sortByNetwork(
+    [...zones.values()].flatMap(({ name: zone, view }) =>
+      view === null
+        ? []
+        : [...view.nb.Logical_Router].flatMap((owner) => {
+            const describe = (kind: string, network: Prefix | null, onAllPorts: boolean) =>
+              network === null ? [] : { kind, network, zone, owner, onAllPorts };
+            return [
+              ...owner.nat
+                .flatMap((uuid) => view.nb.NAT.get(uuid) ?? [])
+                .flatMap((nat) =>
+                  describe("NAT address", parsePrefix(nat.external_ip), owner.options.has("chassis")),
+                ),
+              ...listLoadBalancers(view, owner)
+                .flatMap(({ vips }) => [...vips.keys()])
+                .flatMap((key) => describe("VIP", parseVip(key), true)),
+            ];
+          }),
+    ),
+  ),
+);
 
 /** Describes a network that another zone advertises and that the aggregate's discard route drops. */
 function findDiscardedNetwork(fleet: FleetState, active: ActiveAggregate): string | undefined {
