@@ -134,8 +134,14 @@ function groupDestinations(
       const key = `${describeRouteShape(route, prefix)} ${classify(destination)}`;
       const known = classes.get(key);
       if (known !== undefined) known.members.push(member);
-      else if (leadsToTransitSwitch(view, router, destination, route.route_table))
-        classes.set(key, { destination, members: [member] });
+      else {
+        const choices = lookupRoutes(view, router, buildProbePacket(destination), route.route_table);
+        const transit = choices.filter(({ port }) => isOnTransitSwitch(view, port));
+        if (transit.length === 0) continue;
+        // A destination that also has a local next hop does not represent the other routes.
+        const ownKey = transit.length === choices.length ? key : `${key} ${formatAddress(destination)}`;
+        classes.set(ownKey, { destination, members: [member] });
+      }
     }
   }
   return classes.values();
@@ -173,6 +179,7 @@ function evaluateFlow(
   const route = choices[0]?.route ?? null;
   const policy = blocker?.rule ?? (route === null ? matched : null);
   if (policy === null) {
+    if (view.nb.Logical_Router_Static_Route.get(route?.row.uuid ?? "")?.policy !== "src-ip") return null;
     const nexthops = choices.flatMap(({ port, nexthop }) => (port === null ? [] : [formatAddress(nexthop)]));
     return route && { row: route.row, policy, effect: outcome, nexthops, source };
   }
