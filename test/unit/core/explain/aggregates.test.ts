@@ -192,6 +192,32 @@ test.each([
   expect(routers[0]?.ports).toMatchObject([{ saved, skipped: { length: 1 - saved } }]);
 });
 
+test.each([
+  ["connected", [expect.stringMatching(/^warning IC0636 router lr1 does not redistribute 10.0.2.0\/24 /)]],
+  ["connected,static", []],
+])("warns if a router that redistributes %s routes omits the aggregate", (value, expected) => {
+  expect(diagnose(redistribute(value)(build()))).toEqual(expected);
+});
+
+test("a learned route that ties with a connected network is not reported as a src-ip route", () => {
+  const policy = { priority: 100, match: "ip4.src == 192.0.2.1", action: "drop" };
+  const fixture = new FleetFixture()
+    .add("az1.nb", "Logical_Router_Policy", { _uuid: "policy", ...policy })
+    .set("az1.nb", "Logical_Router", "lr1", { policies: ["policy"] })
+    .set("az1.nb", "NB_Global", "az1", { options: { northd_internal_version: "26.03.1-20.27.0-70.6" } })
+    .set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.1.1/24", "10.0.2.9/24"] })
+    .add("az1.nb", "Logical_Switch", { name: "ls1", ports: ["ls1-lr1", "vm1"] })
+    .add(
+      "az1.nb",
+      "Logical_Switch_Port",
+      { name: "ls1-lr1", type: "router", addresses: ["router"], options: { "router-port": "lr1-ls1" } },
+      { name: "vm1", addresses: ["02:00:00:00:00:05 10.0.1.5"] },
+    );
+  const codes = diagnose(fixture).map((line) => line.split(" ")[1]);
+  expect(codes).toContain("IC0610");
+  expect(codes).not.toContain("IC0630");
+});
+
 test("a VIP in the unused part of a learned aggregate is not reported", () => {
   const findVipProblems = (vip: string) =>
     diagnose(

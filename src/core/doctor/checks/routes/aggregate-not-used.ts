@@ -3,8 +3,8 @@ import type { FleetCheck } from "#core/doctor/framework/check";
 import { toRowRef } from "#core/doctor/framework/diagnostic-check";
 import type { ActiveAggregate, AggregatePeer } from "#core/doctor/shared/aggregates";
 import { createSubnetLookup, listActiveAggregates, listPeers } from "#core/doctor/shared/aggregates";
-import { leadsToAggregator, listFailedRules } from "#core/explain/index";
-import { listRouterPorts, networkKey, normalizeRouteName, routerRef } from "#core/model/index";
+import { getRedistributionByOrigin, leadsToAggregator, listFailedRules } from "#core/explain/index";
+import { isTrue, listRouterPorts, networkKey, normalizeRouteName, routerRef } from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";
 import { compareAddresses, parsePrefix } from "#core/net/prefix";
 import { findContainingPrefix, findOutermostPrefixes } from "#core/net/prefix-list";
@@ -44,7 +44,7 @@ export const aggregateNotUsed: FleetCheck = {
         return listPeers(fleet, active.route).flatMap((peer) => {
           // A router that only waits for its controller is reported by the check `zone-out-of-date`.
           if (peer.results.some(({ checks }) => listFailedRules(checks)[0]?.rule === "controller")) return [];
-          return listRouteTables(active, peer).flatMap((table) => {
+          const lost = listRouteTables(active, peer).flatMap((table) => {
             const learner = { ...peer, table };
             // If the router uses the aggregate, only its more specific routes can divert traffic.
             const suspects =
@@ -60,6 +60,7 @@ export const aggregateNotUsed: FleetCheck = {
             );
             return reportLostRoutes(fleet, active, learner, affected);
           });
+          return lost.length > 0 ? lost : reportLostRedistribution(active, peer);
         });
       });
     }),
@@ -100,6 +101,35 @@ function findWrongRoute(
   return choices.find((choice) => !leadsToAggregator(fleet, view, choice, prefix, route));
 }
 
+/** Reports a router that would redistribute a suppressed connected route, but not the static aggregate. */
+function reportLostRedistribution(active: ActiveAggregate, { zone, view, router }: AggregatePeer): Finding[] {
+  if (!isTrue(router.options.get("dynamic-routing"))) return [];
+  const listPorts = (origin: string) => getRedistributionByOrigin(view, router, origin).ports;
+  const kept = listPorts(active.route.origin);
+  if (listPorts("connected").every((port) => kept.includes(port))) return [];
+  const lost = listSuppressedRoutes(active).find(
+    ({ route }) => route.origin === "connected" && wouldLearn(view, router, route),
+  );
+  if (lost === undefined) return [];
+  const { aggregate, port } = active;
+  return [
+    {
+      zone,
+      severity: "warning",
+      text: `router ${router.name} does not redistribute ${networkKey(lost.route.ip_prefix)} in aggregate ${aggregate.text} of zone ${active.zone}: dynamic-routing-redistribute includes connected, but not static`,
+      rows: [routerRef(router)],
+      key: `${router._uuid} ${port.router._uuid} ${aggregate.text} redistribute`,
+      fix: [],
+    },
+  ];
+}
+
+function wouldLearn(view: AggregatePeer["view"], router: AggregatePeer["router"], route: Route): boolean {
+  return evaluateOffers(view, router, route).some(({ evaluations }) =>
+    evaluations.every(({ rejection }) => rejection === null),
+  );
+}
+
 function reportLostRoutes(
   fleet: FleetState,
   active: ActiveAggregate,
@@ -108,10 +138,7 @@ function reportLostRoutes(
 ): Finding[] {
   const { zone, view, router, results } = peer;
   const lost = suppressed.flatMap(({ prefix, route }) => {
-    const wouldLearn = evaluateOffers(view, router, route).some(({ evaluations }) =>
-      evaluations.every(({ rejection }) => rejection === null),
-    );
-    const wrong = wouldLearn ? findWrongRoute(fleet, active, peer, prefix) : undefined;
+    const wrong = wouldLearn(view, router, route) ? findWrongRoute(fleet, active, peer, prefix) : undefined;
     const network = networkKey(route.ip_prefix);
     const winner = wrong?.route ?? null;
     const isDuplicate = winner?.network === network;
