@@ -1,10 +1,10 @@
 import { InvalidArgumentError } from "commander";
 import type { ChangeProblem } from "#core/change/index";
 import type { GatewayPriority } from "#core/model/index";
-import { parseAggregates } from "#core/model/index";
+import { AGGREGATE_OPTION, parseAggregates } from "#core/model/index";
 import { parsePrefix } from "#core/net/prefix";
 import { parsePrefixList } from "#core/net/prefix-list";
-import type { LogicalRouterPort } from "#core/schema/nb";
+import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { shellQuote } from "#core/util/printable";
 import type { AttachmentContext, AttachmentOptions } from "../shared/admin/attachment.ts";
 
@@ -71,6 +71,19 @@ export function parseAggregateList(text: string): string {
   if (first !== undefined) throw new InvalidArgumentError(`${first.entry}: ${first.problem}`);
   if (prefixes.length === 0) throw new InvalidArgumentError("Expected comma-separated CIDRs, or none.");
   return text;
+}
+
+/** Warns that `--aggregate none` changes only the port, so the aggregates on the router remain in effect. */
+export function findRouterAggregateWarnings(
+  zone: string,
+  router: Pick<LogicalRouter, "name" | "options">,
+  { aggregate }: Pick<AttachOptions, "aggregate">,
+): ChangeProblem[] {
+  const value = router.options.get(AGGREGATE_OPTION) ?? "";
+  if (aggregate !== "" || value === "") return [];
+  const command = ["ovn-nbctl", "remove", "Logical_Router", router.name, "options", AGGREGATE_OPTION];
+  const text = `--aggregate none changes only the port, and router ${router.name} still has ${AGGREGATE_OPTION}=${value}`;
+  return [{ zone, text, hint: `to remove the router's aggregates, run in ${zone}: ${shellQuote(command)}` }];
 }
 
 const HIGHEST_PRIORITY = 32767;

@@ -16,7 +16,7 @@ import type { AttachmentContext } from "../shared/admin/attachment.ts";
 import { buildReservationEdit, readAttachment } from "../shared/admin/attachment.ts";
 import { chooseAddresses } from "./addresses.ts";
 import type { AttachOptions } from "./options.ts";
-import { findChassisGroupErrors } from "./options.ts";
+import { findChassisGroupErrors, findRouterAggregateWarnings } from "./options.ts";
 
 /**
  * Plans the attachment of a router to a transit switch.
@@ -63,11 +63,12 @@ export function planSwitchAttach(
     },
   };
   const errors = findChassisGroupErrors(context, existing, options);
-  if (isUnchanged) return { edits: [attachEdit], errors };
+  const warnings = findRouterAggregateWarnings(zone, router, options);
+  if (isUnchanged) return { edits: [attachEdit], errors, warnings };
   const kept = allPorts.flatMap((other) => (other === ports ? [] : other.router.networks));
   // Reserve the addresses first, so that a concurrent command cannot allocate them.
   const reservation = buildReservationEdit(context, ts, { wanted: networks, kept, port: ports?.switch.name });
-  return { edits: [reservation, attachEdit], errors };
+  return { edits: [reservation, attachEdit], errors, warnings };
 }
 
 /**

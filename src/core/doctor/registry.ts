@@ -47,6 +47,7 @@ export { transitRouterPortUnbound } from "./checks/ports/transit-router-port-unb
 export { zoneWithoutPort } from "./checks/ports/zone-without-port.ts";
 export { advertisingOff } from "./checks/routes/advertising-off.ts";
 export { aggregateDiscardStale } from "./checks/routes/aggregate-discard-stale.ts";
+export { aggregateEmpty } from "./checks/routes/aggregate-empty.ts";
 export { aggregateHidesRoute } from "./checks/routes/aggregate-hides-route.ts";
 export { aggregateInvalid } from "./checks/routes/aggregate-invalid.ts";
 export { aggregateNotUsed } from "./checks/routes/aggregate-not-used.ts";

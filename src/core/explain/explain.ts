@@ -175,7 +175,8 @@ export function explainRoute(
       verdict: isDiscarded ? "not-found" : isStatic ? "static" : verdict,
       paths,
       aggregate,
-      routers,
+      // The overrides apply to other parts of the aggregate, not to the unused addresses.
+      routers: isDiscarded ? routers.map((router) => ({ ...router, overrides: [] })) : routers,
       staticPaths,
       nearby,
       unavailable,

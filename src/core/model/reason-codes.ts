@@ -89,6 +89,7 @@ export const REASON_CODES = {
   "prefix-too-short": "The prefix is shorter than the configured minimum length.",
   "overlaps-connected-network": "The prefix overlaps a network that the router is connected to.",
   "aggregate-overridden": "Another route to the network takes precedence over the learned aggregate.",
+  "own-aggregate-wins": "The router has an aggregate with the same prefix.",
   "own-static-route-wins": "The router has a local static route to this prefix.",
   "own-load-balancer-wins": "The router has a local load balancer with a VIP in this prefix.",
   "dynamic-route-wins": "The router has learned this prefix through dynamic routing.",

@@ -23,6 +23,8 @@ export interface InvalidAggregate {
   readonly entry: string;
   /** Why the entry is invalid, such as "host bits are set; did you mean 10.0.0.0/16?". */
   readonly problem: string;
+  /** The entry without its host bits, if they are the problem. */
+  readonly suggestion?: string;
 }
 
 /** Parses a value of `ic-route-aggregate`. White space around an entry and empty entries are ignored. */
@@ -32,17 +34,25 @@ export function parseAggregates(value: string): { prefixes: Prefix[]; invalid: I
   for (const entry of value.split(",").map((part) => part.trim())) {
     if (entry === "") continue;
     const prefix = entry.includes("/") ? parsePrefix(entry) : null;
-    if (prefix === null) invalid.push({ entry, problem: "expected a CIDR, e.g. 10.0.0.0/16" });
+    if (prefix === null) invalid.push({ entry, problem: describeSyntaxError(entry) });
     else if (isDefaultRoute(prefix))
       invalid.push({ entry, problem: "a default route cannot be an aggregate" });
     else if (isSameAddress(prefix, clearHostBits(prefix))) prefixes.push(prefix);
     else {
       // The mistake may be in the length. Clearing the host bits could then discard traffic to other networks.
-      const problem = `host bits are set; did you mean ${formatPrefix(clearHostBits(prefix))}?`;
-      invalid.push({ entry, problem });
+      const suggestion = formatPrefix(clearHostBits(prefix));
+      invalid.push({ entry, problem: `host bits are set; did you mean ${suggestion}?`, suggestion });
     }
   }
   return { prefixes, invalid };
+}
+
+function describeSyntaxError(entry: string): string {
+  const [, address = "", length] = /^([^/]+)\/(\d+)$/.exec(entry) ?? [];
+  const maxLength = parsePrefix(address)?.length;
+  return maxLength !== undefined && Number(length) > maxLength
+    ? `the prefix length must be at most ${maxLength}`
+    : "expected a CIDR, e.g. 10.0.0.0/16";
 }
 
 /** An aggregate that is in effect on a transit port. */

@@ -161,6 +161,8 @@ export function formatCause({ reason = "?", decidedBy }: ChangeCause): string {
   const { table, name, uuid, option, value } = decidedBy;
   if (reason === "option-unsupported") return `${reason} (the zone's controller does not support ${option})`;
   if (reason === "zone-drained") return `zone ${name} is drained`;
+  if (reason === "own-aggregate-wins" && option !== undefined)
+    return `${reason} (${table} ${name || uuid} has the same aggregate in ${option})`;
   const set =
     option === undefined
       ? ""
@@ -188,6 +190,7 @@ const DOCTOR_REASONS: ReadonlySet<string> = new Set([
   "nexthop-not-on-network",
   "nexthop-is-own-address",
   "aggregate-overridden",
+  "own-aggregate-wins",
   "own-static-route-wins",
   "own-load-balancer-wins",
   "no-ipv4-address-on-port",

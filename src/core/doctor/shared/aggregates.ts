@@ -1,8 +1,11 @@
 /** Lists the route aggregates that are in effect, and the routes that routers have within them. */
+import type { Fix } from "#core/diagnostics/fixes";
+import { removeOptionFix, setOptionFix } from "#core/diagnostics/fixes";
 import type { LearnResult } from "#core/explain/index";
 import { evaluateLearning } from "#core/explain/index";
 import type { Aggregate, TransitPort, ZoneView } from "#core/model/index";
 import {
+  AGGREGATE_OPTION,
   findIcRoutesOnSwitch,
   getPortAggregates,
   groupByKeys,
@@ -11,13 +14,14 @@ import {
   listRouterPorts,
   listTransitPorts,
   memoizeByRow,
+  networkKey,
 } from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";
 import { clearHostBits, parseRoutePrefix, prefixContains } from "#core/net/prefix";
 import { findContainingPrefix, findOutermostPrefixes } from "#core/net/prefix-list";
 import type { Route } from "#core/schema/ic-sb";
 import type { LogicalRouter } from "#core/schema/nb";
-import type { FleetState } from "#core/state/fleet-state";
+import type { FleetState, LoadedZone } from "#core/state/fleet-state";
 
 /** An aggregate that a readable zone advertises on one transit port. */
 export interface ActiveAggregate {
@@ -49,6 +53,20 @@ export const listActiveAggregates = memoizeByRow(({ zones }: FleetState): Active
           ),
   ),
 );
+
+/** Creates the command that removes an aggregate from its option. The option's other entries are kept. */
+export function removeAggregateFix(
+  zone: Pick<LoadedZone, "name" | "view">,
+  { text, decidedBy }: Aggregate,
+): Fix {
+  const kept = (decidedBy.value ?? "")
+    .split(",")
+    .map((entry) => entry.trim())
+    .filter((entry) => entry !== "" && networkKey(entry) !== text);
+  return kept.length === 0
+    ? removeOptionFix(zone, decidedBy, AGGREGATE_OPTION)
+    : setOptionFix(zone, decidedBy, AGGREGATE_OPTION, kept.join());
+}
 
 /** A router that could learn an aggregate. */
 export interface AggregatePeer {

@@ -4,8 +4,10 @@ import type { TransitPort, ZoneView } from "#core/model/index";
 import {
   DYNAMIC_ROUTES_BY_NETWORK,
   findCoveredLoadBalancer,
+  getPortAggregates,
   getTransitPortNetworks,
   icRouteRef,
+  isAggregateRoute,
   isStrict,
   isTrue,
   networkKey,
@@ -194,10 +196,11 @@ function checkStaticRouteConflict({ view, port, route, own }: RouteOffer): Rejec
   );
   if (winner === undefined) return null;
   const name = `${winner.ip_prefix} of ${port.router.name}`;
-  return {
-    reason: "own-static-route-wins",
-    decidedBy: { database: "nb", table: "Logical_Router_Static_Route", uuid: winner._uuid, name },
-  };
+  const row = { database: "nb", table: "Logical_Router_Static_Route", uuid: winner._uuid, name } as const;
+  if (!isAggregateRoute(winner)) return { reason: "own-static-route-wins", decidedBy: row };
+  // The controller creates the discard route, so report the option that the user has set.
+  const aggregate = getPortAggregates(port).aggregates.find(({ text }) => text === winner.ip_prefix);
+  return { reason: "own-aggregate-wins", decidedBy: aggregate?.decidedBy ?? row };
 }
 
 function checkNexthopOnLink({ port, nexthop }: ParsedOffer): Rejection | null {

@@ -104,16 +104,37 @@ test("reports that the aggregate attracts the traffic for a filtered route", () 
   );
 });
 
-test("a default route behind the discard route is a verbose note, unless it leads to an advertised network", () => {
+test("a default route behind the discard route is a warning", () => {
   const local = addLocalRoute(build(), 2, "0.0.0.0/0", "10.0.2.9");
-  const hidden = (fixture: FleetFixture, verbose: boolean) =>
-    diagnose(fixture, verbose).filter((line) => line.includes("IC0634"));
-  expect(hidden(local, false)).toEqual([]);
-  expect(hidden(local, true)).toEqual([expect.stringMatching(/^info .* such as 10.0.3.0\/24, /)]);
+  const hidden = (fixture: FleetFixture) => diagnose(fixture).filter((line) => line.includes("IC0634"));
+  expect(hidden(local)).toEqual([expect.stringMatching(/^warning .* such as 10.0.3.0\/24, /)]);
   const remote = addLocalRoute(build("10.0.0.0/16"), 2, "0.0.0.0/0", "169.254.100.1")
     .drop("az2.nb", "Logical_Router_Static_Route", "10.0.1.1/24")
     .set("az2.nb", "Logical_Router", "lr2", { static_routes: ["discard", "own"] });
-  expect(hidden(remote, false)).toEqual([expect.stringMatching(/^warning .* 10.0.1.0\/24 of zone az1, /)]);
+  expect(hidden(remote)).toEqual([expect.stringMatching(/^warning .* 10.0.1.0\/24 of zone az1, /)]);
+});
+
+test("an unused address has no overrides from other parts of the aggregate", () => {
+  const { routers } = explain(build("10.0.0.0/8"), "10.9.9.9");
+  expect(routers).toMatchObject([{ router: "lr1", overrides: [] }]);
+});
+
+test("a router with the same aggregate rejects the route because of its option", () => {
+  const fixture = build()
+    .add("az1.nb", "Logical_Router_Static_Route", {
+      _uuid: "own",
+      ip_prefix: "10.0.2.0/23",
+      nexthop: "discard",
+      external_ids: { "ic-aggregate": "true" },
+    })
+    .drop("az1.nb", "Logical_Router_Static_Route", "10.0.2.1/24")
+    .set("az1.nb", "Logical_Router", "lr1", {
+      options: { "ic-route-aggregate": "10.0.2.0/23" },
+      static_routes: ["own"],
+    });
+  expect(formatRouteVerdict(explain(fixture, "10.0.2.0/24"))).toContain(
+    "own-aggregate-wins (Logical_Router lr1 has the same aggregate in ic-route-aggregate)",
+  );
 });
 
 test("a VIP in the unused part of a learned aggregate is not reported", () => {

@@ -87,17 +87,14 @@ function reportHiddenRoute(
   const { kind, network, row } = hidden.route;
   const isDefault = network.endsWith("/0");
   if (isDefault && router !== port.router) return [];
-  // Nearly every router has a default route, so that route matters only if the dropped addresses are in use.
   const known = isOnTransitSwitch(view, hidden.port) ? findDiscardedNetwork(fleet, active) : undefined;
   const what = known ?? `unused addresses such as ${formatPrefix(unused)}`;
-  const isNote = isDefault && known === undefined;
   return [
     {
       zone: active.zone,
       text:
         `aggregate ${aggregate.text} of router ${port.router.name} drops traffic to ${what}, which router ` +
         `${zone}/${router.name} would otherwise reach by its ${isDefault ? "default route" : `${kind} route ${network}`}`,
-      ...(isNote ? { severity: "info", verboseOnly: true } : {}),
       rows: [toRowRef(aggregate.decidedBy), ...(zone === active.zone ? [row] : [])],
       key: `${port.router._uuid} ${aggregate.text} ${network}`,
       fix: [],

@@ -18,14 +18,18 @@ export const aggregateInvalid: ZoneCheck = {
       const [first] = invalid;
       if (first === undefined) continue;
       const more = invalid.length === 1 ? "" : ` (and ${invalid.length - 1} more)`;
-      const bad = new Set(invalid.map(({ entry }) => entry));
-      const entries = value.split(",").map((entry) => (bad.has(entry.trim()) ? "PREFIX" : entry.trim()));
+      const bad = new Map(invalid.map(({ entry, suggestion }) => [entry, suggestion ?? "PREFIX"]));
+      const entries = value.split(",").map((entry) => bad.get(entry.trim()) ?? entry.trim());
       const fix = setOptionFix({ name: zone, view }, subject, AGGREGATE_OPTION, entries.join());
       yield {
         zone,
         text: `${AGGREGATE_OPTION} on ${subject.name} has the invalid entry ${JSON.stringify(first.entry)}${more}: ${first.problem}`,
         rows: [subject],
-        fix: [{ ...fix, placeholders: ["PREFIX"] }],
+        fix: [
+          entries.includes("PREFIX")
+            ? { ...fix, placeholders: ["PREFIX"] }
+            : { ...fix, condition: "the prefix length is correct" },
+        ],
       };
     }
   },

@@ -1,7 +1,9 @@
+import type { Finding } from "#core/diagnostics/finding";
+import type { Fix } from "#core/diagnostics/fixes";
 import type { FleetCheck } from "#core/doctor/framework/check";
 import type { AdvertisedNetwork } from "#core/doctor/shared/advertised-networks";
 import { getAdvertisedNetworks, getZoneName, MAX_FINDINGS } from "#core/doctor/shared/advertised-networks";
-import { listActiveAggregates } from "#core/doctor/shared/aggregates";
+import { listActiveAggregates, removeAggregateFix } from "#core/doctor/shared/aggregates";
 import { icRouteRef, isAggregateRoute, networkKey } from "#core/model/index";
 import { prefixContains } from "#core/net/prefix";
 import { listContributors } from "#core/reconcilers/index";
@@ -13,7 +15,7 @@ export const aggregateOverlaps: FleetCheck = {
   leadsTo: "IC0636",
   name: "aggregate-overlaps",
   severity: "error",
-  title: "the aggregates of two zones overlap",
+  title: "an aggregate overlaps another zone's aggregate or network",
   requires: ["icSb"],
   *find(fleet) {
     const aggregates = [...getAdvertisedNetworks(fleet).values()]
@@ -36,11 +38,47 @@ export const aggregateOverlaps: FleetCheck = {
             : `aggregate ${small} of zone ${inner.zone} is within aggregate ${large} of zone ${outer.zone}: other zones cannot reach networks of zone ${outer.zone} in ${small}`,
           rows: [inner.route, outer.route].map(icRouteRef),
           key: `${small} ${inner.zone} ${large} ${outer.zone}`,
-          fix: [],
+          fix: (isIdentical ? [outer, inner] : [outer]).flatMap(({ route }) => suggestRemoval(fleet, route)),
         };
       }
+    for (const outer of aggregates.slice(0, MAX_FINDINGS)) yield* reportForeignNetworks(fleet, outer);
   },
 };
+
+/** Reports the ordinary routes that other zones advertise within an aggregate, as one finding. */
+function reportForeignNetworks(
+  fleet: FleetState,
+  { prefix, route, zone }: ReturnType<typeof listAggregateRoutes>[number] & { readonly zone: string },
+): Finding[] {
+  for (const [network, inner] of getAdvertisedNetworks(fleet)) {
+    if (inner.prefix.length <= prefix.length || !prefixContains(prefix, inner.prefix)) continue;
+    const other = inner.routes.find(
+      (one) => one.availability_zone !== route.availability_zone && !isAggregateRoute(one),
+    );
+    if (other === undefined) continue;
+    return [
+      {
+        zone: null,
+        severity: "warning",
+        text: `aggregate ${route.ip_prefix} of zone ${zone} contains networks of other zones, such as ${network} of zone ${getZoneName(fleet, other)}: routers that do not learn such a network send its traffic to zone ${zone}`,
+        rows: [route, other].map(icRouteRef),
+        key: `${route.ip_prefix} ${zone}`,
+        fix: suggestRemoval(fleet, route),
+      },
+    ];
+  }
+  return [];
+}
+
+function suggestRemoval(fleet: FleetState, route: Route): Fix[] {
+  return listActiveAggregates(fleet)
+    .filter((active) => active.route._uuid === route._uuid)
+    .slice(0, 1)
+    .map(({ zone, view, aggregate }) => ({
+      ...removeAggregateFix({ name: zone, view }, aggregate),
+      condition: `zone ${zone} should advertise its specific routes instead`,
+    }));
+}
 
 function listAggregateRoutes({ prefix, routes }: AdvertisedNetwork) {
   return [...routes.values()].filter(isAggregateRoute).map((route) => ({ prefix, route }));

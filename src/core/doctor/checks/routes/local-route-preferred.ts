@@ -1,6 +1,5 @@
 import { removeRouteFixes } from "#core/diagnostics/fixes";
 import { defineRejectedRouteCheck } from "#core/doctor/framework/rejected-route-check";
-import { isAggregateDiscardRow } from "#core/routing/aggregate-discards";
 
 export const localRoutePreferred = defineRejectedRouteCheck({
   code: "IC0606",
@@ -8,8 +7,6 @@ export const localRoutePreferred = defineRejectedRouteCheck({
   severity: "info",
   title: "a route is not learned because a local route takes precedence",
   reasons: ["own-static-route-wins", "own-load-balancer-wins"],
-  // A conflict with an aggregate is reported by the checks for overlapping prefixes.
-  isPersistent: ({ decidedBy }, { view }) => !isAggregateDiscardRow(view, decidedBy),
   because: ({ decidedBy }) => `local ${decidedBy?.table} ${decidedBy?.name} takes precedence`,
   fix: ({ decidedBy }, { name, view }) =>
     removeRouteFixes(name, view, decidedBy?.uuid ?? "", {

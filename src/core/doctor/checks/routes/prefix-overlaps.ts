@@ -33,8 +33,8 @@ export const prefixOverlaps: FleetCheck = {
       if (outer === undefined) continue;
       const [large, small] = [outer.routes[0], one.routes[0]];
       if (large === undefined || small === undefined) continue;
-      // The check `aggregate-overlaps` reports nested aggregates.
-      if (isAggregateRoute(large) && isAggregateRoute(small)) continue;
+      // The check `aggregate-overlaps` reports the networks within an aggregate.
+      if (outer.routes.some(isAggregateRoute)) continue;
       const hasSameZones = one.routes.every((route) =>
         hasRouteFromZone(outer.routes, route.availability_zone),
       );

@@ -58,12 +58,20 @@ const markAz1RouteAsAggregate = (prefix: string) => (fixture: FleetFixture) =>
     external_ids: { "ic-aggregate": "true" },
   });
 
+const REMOVE_IN_AZ2 = "az2: ovn-nbctl remove Logical_Router lr2 options ic-route-aggregate ?";
+
 export const AGGREGATE_CASES: readonly CheckCase[] = [
   [
     "IC0633",
     setPortOptions({ "ic-route-aggregate": "10.8.0.0/16,10.9.0.1/16" }),
-    [`az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-aggregate="10.8.0.0/16,PREFIX" ?`],
+    [`az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-aggregate="10.8.0.0/16,10.9.0.0/16" ?`],
     setPortOptions({ "ic-route-aggregate": "10.8.0.0/16, fd00::/48" }),
+  ],
+  [
+    "IC0633",
+    setPortOptions({ "ic-route-aggregate": "10.8.0.0/16,10.9.0.0/33" }),
+    [`az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-aggregate="10.8.0.0/16,PREFIX" ?`],
+    setPortOptions({ "ic-route-aggregate": "10.9.0.0/32" }),
   ],
   [
     "IC0634",
@@ -77,7 +85,17 @@ export const AGGREGATE_CASES: readonly CheckCase[] = [
         { networks: ["10.0.2.1/24", "10.0.3.1/24"] },
       ),
   ],
-  ["IC0635", markAz1RouteAsAggregate("10.0.0.0/22"), [], markAz1RouteAsAggregate("10.0.4.0/22")],
+  ["IC0635", markAz1RouteAsAggregate("10.0.0.0/22"), [REMOVE_IN_AZ2], markAz1RouteAsAggregate("10.0.4.0/22")],
+  ["IC0635", (fixture) => aggregateInAz2(fixture, "10.0.0.0/22"), [REMOVE_IN_AZ2], aggregateInAz2],
+  [
+    "IC0638",
+    setPortOptions({ "ic-route-aggregate": "10.0.0.0/23,10.11.0.0/22" }),
+    ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-aggregate=10.0.0.0/23 ?"],
+    (fixture) =>
+      setPortOptions({ "ic-route-aggregate": "10.11.0.0/22" })(fixture).set("az1.nb", "NB_Global", "az1", {
+        options: { "ic-route-adv": "false" },
+      }),
+  ],
   [
     "IC0636",
     (fixture) => rejectInAz1(aggregateInAz2(fixture), { "ic-route-filter-learn": "10.0.2.0/24" }),
