@@ -141,6 +141,9 @@ test("write commands show an aggregate as a replacement, and a rejected route as
     status: 1,
   });
   await change("az2", "clear Logical_Router lr1 options");
+  await change("az1", "lr-route-add lr1 0.0.0.0/0 10.0.1.9");
+  expect((await run(`${attach}=10.1.0.0/16 --dry-run`)).stderr).toMatch(/warning.*by its default route/);
+  await change("az1", "lr-route-del lr1 0.0.0.0/0");
   await expectImpact(`${attach}=10.1.0.0/16 --yes`, advertised, learned);
 
   await change("az2", "set Logical_Router lr1 options:ic-route-deny-learn=10.1.3.0/24");

@@ -131,15 +131,23 @@ export function defineLayoutTests(release: OvnRelease): void {
 
   if (release === "26.03.1" || process.env.OVSDB_TEST_FULL)
     test.each(PLATFORMS)(
-      `%s with OVN ${release} and an aggregate is healthy, and only unused addresses are dropped`,
+      `%s with OVN ${release} and a wide aggregate drops only unused addresses, and doctor warns about them`,
       async (platform) => {
         const [zone, peer] = await buildLayout(platform, "ovn-ic-tools");
         const widened = peer.subnets.map(widenSubnet);
         const option = `options:ic-route-aggregate="${widened.map(({ aggregate }) => aggregate).join()}"`;
         await deployment.run(peer.id, [`set Logical_Router ${peer.router} ${option}`]);
         await deployment.settle();
-        expect.soft(await runWithoutAlarm("status")).toMatch(/^All 2 zones are healthy\.$/m);
-        expect.soft(await runWithoutAlarm("doctor")).not.toMatch(/IC0(60[68]|63[3-7])/);
+        // Every layout has a default route, which no longer applies to the unused addresses.
+        // In the Kube-OVN layout, the aggregate also contains the other zone's subnet.
+        const { problems }: DoctorReport = JSON.parse((await runIcctl(["doctor", "--json"])).stdout);
+        const alarms = problems.filter(({ severity }) => severity !== "info");
+        expect
+          .soft([...new Set(alarms.map(({ severity, code }) => `${severity} ${code}`))])
+          .toEqual(["warning IC0634", ...(platform === "kube-ovn" ? ["warning IC0635"] : [])]);
+        expect
+          .soft(await runWithoutAlarm("doctor", "--skip=IC0634,IC0635"))
+          .not.toMatch(/IC0(60[68]|63[3-8])/);
         expect.soft(await runWithoutAlarm("route", "list")).toMatch(/ aggregated /);
         await checkPaths(platform, zone, peer);
         for (const { aggregate, unused } of widened) {
