@@ -91,7 +91,7 @@ function reportHiddenRoute(
   if (hidden?.route == null) return [];
   const { kind, network, row } = hidden.route;
   const isDefault = network.endsWith("/0");
-  // Nearly every router has a default route, so that route matters only if the dropped addresses are in use.
+  // The default route of a learning router matters only if the dropped addresses are in use.
   const isLearnerDefault = isDefault && router !== port.router;
   const rerouted = router === port.router ? findDiscardedPolicyTraffic(active, routed) : undefined;
   const known =
@@ -103,14 +103,12 @@ function reportHiddenRoute(
   if (isLearnerDefault && known === undefined) return [];
   const path = rerouted?.policy ?? (isDefault ? "default route" : `${kind} route ${network}`);
   const what = known ?? `unused addresses such as ${formatPrefix(unused)}`;
-  const isNote = isDefault && known === undefined;
   return [
     {
       zone: active.zone,
       text:
         `aggregate ${aggregate.text} of router ${port.router.name} drops traffic to ${what}, which router ` +
         `${zone}/${router.name} would otherwise reach by its ${path}`,
-      ...(isNote ? { severity: "info", verboseOnly: true } : {}),
       rows: [toRowRef(aggregate.decidedBy), ...(zone === active.zone ? [row] : [])],
       key: `${port.router._uuid} ${aggregate.text} ${network}`,
       fix: [],
