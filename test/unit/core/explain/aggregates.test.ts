@@ -137,13 +137,14 @@ test("a router with the same aggregate rejects the route because of its option",
   );
 });
 
+const DEFAULT_ROUTE_WARNING = expect.stringMatching(/^warning .* to unused addresses .* default route$/);
 const findHiddenRoutes = (fixture: FleetFixture) =>
   diagnose(fixture).filter((line) => line.includes("IC0634"));
 
 test.each([
   ["10.0.3.128/25", [expect.stringMatching(/^warning .* to 10.0.3.128\/25, .* by its policy 700 /)]],
   ["10.0.0.0/8", [expect.stringMatching(/^warning .* to 10.0.3.0\/24, .* by its policy 700 /)]],
-  ["10.0.2.128/25", []],
+  ["10.0.2.128/25", [DEFAULT_ROUTE_WARNING]],
 ])("a reroute policy for %s is reported only if the discard route drops its traffic", (prefix, expected) => {
   const policy = { priority: 700, match: `ip4.dst == ${prefix}`, action: "reroute", nexthops: ["10.0.2.8"] };
   const fixture = addLocalRoute(build(), 2, "0.0.0.0/0", "10.0.2.9")
@@ -165,7 +166,7 @@ test.each([
 
 test.each([
   [1, [expect.stringMatching(/^warning .* VIP 10.0.3.7 of router az1\/lr1, which router az2\/lr2 /)]],
-  [2, []],
+  [2, [DEFAULT_ROUTE_WARNING]],
 ] as const)(
   "a VIP of lr%i in an aggregate of lr2 is reported only if lr2 discards its traffic",
   (n, expected) => {
