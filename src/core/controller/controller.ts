@@ -79,7 +79,6 @@ export class Controller {
       ...options,
       sources: this.sources,
       reconcilers: options.rules.reconcilers,
-      isNbStandalone: () => nb.client.session.model === "standalone",
     });
     this.view = this.scheduler.view;
     this.#sequenceBarrier = new SequenceBarrier(this.connections, (value) => {

@@ -46,7 +46,7 @@ import { freesTunnelKeys, ParkedItems } from "./parked-items.ts";
 import { InFlightTransactions, PlanningRound } from "./planning-round.ts";
 import { ProblemReporter } from "./problem-reporter.ts";
 import type { PlanningProgress } from "./staged-writes.ts";
-import { MAX_BULK_ITEMS, MAX_STANDALONE_NB_ITEMS, StagedWrites } from "./staged-writes.ts";
+import { StagedWrites } from "./staged-writes.ts";
 import type { WorkItemState } from "./work-item-state.ts";
 import { isDue, isStalled, markPlanning, setPersistent } from "./work-item-state.ts";
 import { WorkQueue } from "./work-queue.ts";
@@ -60,8 +60,6 @@ export interface SchedulerOptions {
   readonly explain?: (diagnostic: Diagnostic) => void;
   readonly finding?: (diagnostic: Diagnostic) => void;
   readonly observers?: readonly PlanObserver[];
-  /** Returns whether NB is a standalone database, which can take larger transactions. Default: false. */
-  readonly isNbStandalone?: () => boolean;
   /** Called when a work item starts to fail. */
   readonly onProblem?: (problem: WorkItemProblem) => void;
 }
@@ -139,13 +137,8 @@ export class Scheduler {
     this.#observers = options.observers ?? [];
     this.#view = new ZoneView(options.sources, this.#context);
     this.#queue = new WorkQueue(options.reconcilers);
-    for (const reconciler of options.reconcilers) {
-      if (reconciler.independent !== true) continue;
-      const writesOnlyNb = reconciler.writes.every((database) => database === "nb");
-      const getLimit = () =>
-        writesOnlyNb && options.isNbStandalone?.() === true ? MAX_STANDALONE_NB_ITEMS : MAX_BULK_ITEMS;
-      this.#staged.set(reconciler, new StagedWrites(getLimit));
-    }
+    for (const reconciler of options.reconcilers)
+      if (reconciler.independent === true) this.#staged.set(reconciler, new StagedWrites());
     this.#enumerator = new KeyEnumerator(this.#view, (reconciler, key, isUrgent) =>
       this.#enqueue(reconciler, key, isUrgent),
     );

@@ -11,15 +11,10 @@ import type { WorkItemState } from "./work-item-state.ts";
 
 /**
  * The number of work items at which a transaction is split. A clustered server sends no heartbeat while it
- * commits, so a transaction must take much less time than the default election timer of 1 s.
+ * commits, so a transaction must take much less time than the default election timer of 1 s. Small
+ * changes also wait for the transaction in flight. See bench/NOTES.md.
  */
 export const MAX_BULK_ITEMS = 5000;
-
-/**
- * The number of work items at which a transaction is split for a standalone NB server. A higher limit saves
- * ovn-northd work, but needs more memory and blocks the event loop and the server for longer (bench/NOTES.md).
- */
-export const MAX_STANDALONE_NB_ITEMS = 25_000;
 
 /**
  * The minimum number of work items that a split leaves for the next transaction. Other zones would treat a
@@ -57,14 +52,8 @@ export class StagedWrites {
   /** The work items that insert or update a row. Such an item may also delete the row that it replaces. */
   readonly #additions = new Map<WorkItemState, ItemWrites>();
   readonly #deletions = new Map<WorkItemState, ItemWrites>();
-  readonly #getLimit: () => number;
   #additionWaitTurns = 0;
   #deletionWaitTurns = 0;
-
-  /** @param getLimit returns the number of work items at which a transaction is split */
-  constructor(getLimit: () => number) {
-    this.#getLimit = getLimit;
-  }
 
   add(item: WorkItemState, writes: ItemWrites): void {
     const isDeletion = writes.every(([, operations]) => onlyDeletes(operations));
@@ -88,7 +77,7 @@ export class StagedWrites {
 
   /** Whether the staged additions fill a transaction. */
   get isFull(): boolean {
-    return this.#additions.size >= this.#getLimit() + MIN_REMAINDER_ITEMS;
+    return this.#additions.size >= MAX_BULK_ITEMS + MIN_REMAINDER_ITEMS;
   }
 
   /**
@@ -101,11 +90,10 @@ export class StagedWrites {
     urgent: { readonly items: readonly WorkItemState[]; readonly progress: PlanningProgress },
     progress: PlanningProgress,
   ): [WorkItemState, ItemWrites][] {
-    const limit = this.#getLimit();
     const ready = new Map<WorkItemState, ItemWrites>();
     const select = (staged: ReadonlyMap<WorkItemState, ItemWrites>, items: Iterable<WorkItemState>) => {
       for (const item of items) {
-        if (ready.size >= limit + MIN_REMAINDER_ITEMS) return;
+        if (ready.size >= MAX_BULK_ITEMS + MIN_REMAINDER_ITEMS) return;
         const writes = staged.get(item);
         if (writes !== undefined) ready.set(item, writes);
       }
@@ -127,7 +115,7 @@ export class StagedWrites {
       this.#deletionWaitTurns = 0;
     }
     const taken = [...ready];
-    if (taken.length >= limit + MIN_REMAINDER_ITEMS) taken.length = limit;
+    if (taken.length >= MAX_BULK_ITEMS + MIN_REMAINDER_ITEMS) taken.length = MAX_BULK_ITEMS;
     for (const [item] of taken) this.discard(item);
     return taken;
   }

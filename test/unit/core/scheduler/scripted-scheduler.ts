@@ -2,7 +2,6 @@
 import type { ZoneSources } from "#core/model/zone-view";
 import type { Reconciler } from "#core/reconcile/reconciler";
 import type { CommitOutcome, PlannedTransaction } from "#core/reconcile/work-item";
-import type { SchedulerOptions } from "#core/scheduler/scheduler";
 import { Scheduler } from "#core/scheduler/scheduler";
 import { MemoryZone } from "#test/harness/memory/memory-zone";
 
@@ -49,12 +48,10 @@ export function resetScheduler(): void {
 export function useScheduler(
   reconcilers: readonly Reconciler[],
   sources: ZoneSources = new MemoryZone({}).databases,
-  options: Pick<SchedulerOptions, "isNbStandalone"> = {},
 ): void {
   reported = [];
   sent = [];
   scheduler = new Scheduler({
-    ...options,
     sources,
     reconcilers,
     onProblem: ({ item, text }) => reported.push(`${item.key}: ${text}`),

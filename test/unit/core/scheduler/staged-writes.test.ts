@@ -1,8 +1,7 @@
 /** The size and order of the transactions of an independent reconciler. */
 import { beforeEach, describe, expect, it } from "vitest";
-import type { Reconciler } from "#core/reconcile/reconciler";
 import type { CommitOutcome } from "#core/reconcile/work-item";
-import { MAX_BULK_ITEMS, MAX_STANDALONE_NB_ITEMS } from "#core/scheduler/staged-writes";
+import { MAX_BULK_ITEMS } from "#core/scheduler/staged-writes";
 import {
   completeOldest,
   emitGatewayChange,
@@ -204,16 +203,4 @@ describe("while a transaction is in flight", () => {
     completeOldest({ status: "committed" }, 0);
     expect(commitNext()).toHaveLength(99);
   });
-});
-
-it("splits a change for a standalone NB at the higher limit", () => {
-  const reconciler: Reconciler = {
-    ...script.reconciler,
-    independent: true,
-    writes: ["nb"],
-    plan: (name, _view, plan) => plan.insert("nb", "Logical_Switch", { name }, { why: name }),
-  };
-  useScheduler([reconciler], undefined, { isNbStandalone: () => true });
-  start(...createKeys("new", MAX_STANDALONE_NB_ITEMS + 1000));
-  expect(commitNext()).toHaveLength(MAX_STANDALONE_NB_ITEMS);
 });
