@@ -48,7 +48,7 @@ export default {
     allow(`${CLIENT}/(generate|testing)/`, `${CLIENT}/`),
 
     ...layered("src/core", [
-      ["util", "net", "schema"],
+      ["util", "net", "schema", "rbac"],
       ["model"],
       ["reconcile", "routing"],
       ["reconcilers", "scheduler", "simulation", "state"],
@@ -64,7 +64,12 @@ export default {
 
     allow("src/platform/", "src/(platform|core/util)/", packages("koffi")),
     allow("src/daemon/", "src/(daemon|platform|core/util)/"),
-    allow("src/sandbox/", "src/(sandbox|platform|core/util)/", CLIENT_API, `${CLIENT}/testing/index\\.ts`),
+    allow(
+      "src/sandbox/",
+      "src/(sandbox|platform|core/(util|rbac))/",
+      CLIENT_API,
+      `${CLIENT}/testing/index\\.ts`,
+    ),
 
     ...layered("src/web", [["util", "model"], ["draw"], ["components"], ["views"]]),
     allow("src/web/", "src/core/(topology|net|util)/", packages("cytoscape")),
