@@ -109,7 +109,7 @@ export function findDrainErrors(zone: LoadedZone, chassis: string): ChangeProble
       const drained = others.find(({ chassis_name }) => hasGatewayDrainRecord(view, chassis_name));
       return {
         zone: zone.name,
-        text: `port ${name} has no other gateway that is registered in IC-SB and not drained`,
+        text: `port ${name} has no usable standby gateway: a standby must be registered in IC-SB and must not be drained`,
         hint:
           drained === undefined
             ? `add a standby gateway first: ${shellQuote(addGatewayFix(zone, row).argv)}`
@@ -119,7 +119,7 @@ export function findDrainErrors(zone: LoadedZone, chassis: string): ChangeProble
   return [...stranded, ...findPinnedPorts(zone, chassis)];
 }
 
-/** Checks whether a gateway should take a port from the port's active gateway, once it is not drained. */
+/** Checks whether a gateway, once undrained, should take over a port from the port's active gateway. */
 function outranksActive(view: ZoneView, { own, others, active }: AssignedPort): boolean {
   if (active === own.chassis_name) return false;
   const current = others.find(({ chassis_name }) => chassis_name === active);
@@ -140,8 +140,8 @@ export function listReceivingGateways({ view }: LoadedZone, chassis: string, isD
 }
 
 /**
- * Reports the side effects of a drain or undrain: other ports that move or stay behind, and lost connection
- * state.
+ * Reports the side effects of a drain or undrain: other ports that move or remain on the gateway, and lost
+ * connection state.
  */
 export function findMoveWarnings(
   { name: zone, view }: LoadedZone,
@@ -169,12 +169,15 @@ export function findMoveWarnings(
     ),
     ...summarizeNames("router", [...stateful]).map(
       (names) =>
-        `NAT and load balancer connections through the moved ports of ${names} may be reset, because gateways do not share connection state`,
+        `NAT and load balancer connections may be reset when the ports of ${names} move, because gateways do not share connection state`,
     ),
   ].map((text) => ({ zone, text }));
 }
 
-/** Checks whether a drained gateway has at least the priority of a gateway that is not drained. */
+/**
+ * Checks whether a drained gateway's priority is equal to or higher than that of a gateway that is not
+ * drained.
+ */
 function isPreferred(view: ZoneView, { own, others }: AssignedPort): boolean {
   return others.some(
     (other) => !hasGatewayDrainRecord(view, other.chassis_name) && other.priority <= own.priority,
@@ -261,8 +264,9 @@ export function describePendingUndrain(fleet: FleetState, name: string, chassis:
 }
 
 /**
- * Follows each transit port of a gateway from the zone's SB through IC-SB to the SB of every other zone.
- * Describes the first database that lacks the port's current chassis, or returns null if all of them agree.
+ * Traces the binding of each transit port of a gateway from the zone's SB through IC-SB to the SB of every
+ * other zone. Describes the first database that does not show the port's current chassis, or returns null if
+ * all databases agree.
  */
 function describePendingMove({ zones, ic }: FleetState, name: string, chassis: string): string | null {
   const view = zones.get(name)?.view;

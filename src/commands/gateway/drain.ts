@@ -71,9 +71,9 @@ export function undrainGateway(name: string, options: WriteOptions): Promise<num
 }
 
 /**
- * Reports the gateways that would receive a port, but whose ovn-controller does not respond. If Open vSwitch
- * is still running on such a gateway, BFD stays up and the active gateway stops forwarding for the port.
- * Dry runs skip the check, because the check writes to NB.
+ * Reports the gateways that would receive a port but whose ovn-controller does not respond. If Open vSwitch
+ * is still running on such a gateway, BFD stays up, so the active gateway stops forwarding the port's
+ * traffic. Dry runs skip this check because it writes to NB.
  */
 async function checkReceivingGateways(
   session: ChangeSession,
@@ -108,7 +108,7 @@ function buildEdit({ name, view }: LoadedZone, chassis: string, isDrained: boole
     database: "nb",
     zone: name,
     fill: (txn) => {
-      // Two concurrent drains must not each count on the other gateway to take over.
+      // Prevents two concurrent drains from each relying on the other's gateway to take over.
       for (const { options } of txn.rows("NB_Global"))
         if (listOthers(options) !== validated)
           throw new ConflictError("another gateway was drained or undrained after planning");

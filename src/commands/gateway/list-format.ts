@@ -8,9 +8,9 @@ import { DRAIN_STATE_TEXTS } from "../shared/format/gateways.ts";
 import { formatTruncatedNames } from "../shared/format/route-explanation.ts";
 import { wrapText } from "../shared/format/wrap.ts";
 
-/** The width of the labels in a gateway's paragraph, including the indentation and the gap. */
+/** The width of the labels in a gateway's section of the output, including the indentation and the gap. */
 const LABEL_COLUMNS = 11;
-/** The maximum width of the output, also in files and pipes. */
+/** The maximum width of the output. The limit also applies to output that is written to a file or pipe. */
 const MAX_COLUMNS = 80;
 
 /**
@@ -59,8 +59,11 @@ function formatVerdict(
   if (exposed > 0)
     add(palette.warning, `${countPorts(exposed)} ${exposed === 1 ? "has" : "have"} no failover.`);
   if (unread.length > 0)
-    add(palette.warning, `Failover is unknown in ${formatTruncatedNames(unread)}: NB or SB was not read.`);
-  else if (unknown > 0) add(palette.warning, `Failover is unknown for ${countPorts(unknown)}.`);
+    add(
+      palette.warning,
+      `Failover status is unknown in ${formatTruncatedNames(unread)}: NB or SB was not read.`,
+    );
+  else if (unknown > 0) add(palette.warning, `Failover status is unknown for ${countPorts(unknown)}.`);
   for (const { name, drain } of gateways)
     if (drain !== "none" && drain !== "unknown" && drain !== "drained")
       add(palette.warning, `Gateway ${name} is ${DRAIN_STATE_TEXTS[drain]}.`);

@@ -73,7 +73,10 @@ async function runGatewayList(options: GatewayListOptions): Promise<number> {
   return reportUnreadableZones("gateway list", { zones }, status);
 }
 
-/** Reads the gateway tables and probes each zone's controller, which a partial dump does not do. */
+/**
+ * Reads the gateway tables and probes each zone's controller. A partial dump alone does not probe the
+ * controllers.
+ */
 async function readGatewayState(options: FleetOptions): Promise<FleetState> {
   const dumps = await readDatabases(options, process.env, GATEWAY_TABLES);
   if (options.from !== undefined) return buildFleetState(dumps);

@@ -79,7 +79,7 @@ function formatSuggestions(
   return [
     rows.length === 0
       ? `No aggregates to suggest for ${total}.\n`
-      : `Aggregation would save ${sum("saved")} of ${total}.\n\n` +
+      : `Aggregation would eliminate ${sum("saved")} of ${total}.\n\n` +
         formatTextTable(["ROUTER", "PORT", "ROUTES", "SAVED", "AGGREGATES"], rows, palette),
     formatSection(
       "Not aggregated:",

@@ -75,7 +75,7 @@ export function setGatewayDrained(txn: NbTransaction, chassis: string, isDrained
 
 /**
  * Gives the drained gateways of each transit port lower priorities than the port's other gateways, and
- * restores the priorities that no drain affects any longer.
+ * restores the priorities that are no longer affected by a drain.
  */
 export function applyGatewayDrains(txn: NbTransaction): void {
   const [global] = txn.rows("NB_Global");
@@ -97,8 +97,9 @@ export function applyGatewayDrains(txn: NbTransaction): void {
 }
 
 /**
- * Assigns the priorities 0, 1, ... to the drained gateways, and raises the other gateways only as far as
- * needed to stay above them. The other gateways keep their order and their ties.
+ * Assigns the priorities 0, 1, ... to the drained gateways, and raises the priorities of the other gateways
+ * just enough to keep them higher. The other gateways keep their relative order, and equal priorities stay
+ * equal.
  */
 function computePriorities(
   rows: readonly PriorityRow[],

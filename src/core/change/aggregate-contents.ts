@@ -1,4 +1,7 @@
-/** Finds the networks within an aggregate, which determine the impact of adding or removing the aggregate. */
+/**
+ * Finds the networks within an aggregate. These networks determine the impact of adding or removing the
+ * aggregate.
+ */
 import type { ZoneView } from "../model/index.ts";
 import {
   getPortAggregates,
@@ -47,7 +50,8 @@ export function createContentsFinder(views: readonly ZoneView[]): FindContents {
   return (route, learner) => {
     if (route === undefined) return undefined;
     const router = route.external_ids.get("lr-id") ?? "";
-    // If the router has a route to the network of an aggregate, that route is advertised as the aggregate.
+    // If the router has a route with the same prefix as an aggregate, that route is advertised as the
+    // aggregate.
     const isConfigured =
       configured.size > 0 &&
       configured.has(joinKey(router, route.transit_switch, networkKey(route.ip_prefix)));

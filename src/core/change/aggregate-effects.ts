@@ -1,4 +1,6 @@
-/** Recognizes the routes that replace each other when an aggregate is enabled or disabled. */
+/**
+ * Identifies the routes that replace other routes, or are replaced, when an aggregate is enabled or disabled.
+ */
 import { groupByKeys, joinKey } from "../model/index.ts";
 import type { Prefix } from "../net/prefix.ts";
 import { clearHostBits, formatPrefix, parseNetwork, prefixContains } from "../net/prefix.ts";
@@ -10,7 +12,7 @@ export interface SpecificRoute extends ForwardingEntry {
   readonly aggregate: string;
 }
 
-/** The part of a difference that aggregation explains, and the remaining difference. */
+/** A diff, split into the changes that aggregation causes and the remaining changes. */
 interface AggregateEffects {
   /** The removed routes whose traffic now follows an aggregate to the same port. */
   readonly aggregated: SpecificRoute[];

@@ -1,4 +1,7 @@
-/** Checks whether an exact aggregate would change forwarding at a router that learns it. */
+/**
+ * Checks whether an exact aggregate (one that covers only advertised addresses) would change forwarding on a
+ * router that learns the aggregate.
+ */
 import type { TransitPort, ZoneView } from "../model/index.ts";
 import {
   getLearnedRouteSource,
@@ -132,17 +135,20 @@ class LearningRouter {
         advertiser !== this.#advertiser._uuid && selectWithin(routes, network).length > 0,
     );
     if (preferred === undefined) return null;
-    return `${this.#name} has another route to ${formatPrefix(preferred.network)}, which would take the traffic`;
+    return `${this.#name} has another route to ${formatPrefix(preferred.network)}, which would take precedence over the aggregate`;
   }
 
-  /** Finds a src-ip route that loses to one of the routes, but has a longer prefix than the aggregate. */
+  /**
+   * Finds a src-ip route that has lower precedence than one of the specific routes, but a longer prefix than
+   * the aggregate.
+   */
   #findPreferredSourceRoute(aggregate: Prefix, routes: readonly NetworkRoute[]): string | null {
     const longest = routes.reduce((most, { network }) => Math.max(most, network.length), 0);
     const preferred = listSourceNetworks(this.#view, this.#router).find(
       ({ family, length }) => family === aggregate.family && length > aggregate.length && length <= longest,
     );
     if (preferred === undefined) return null;
-    return `${this.#name} has a src-ip route for ${formatPrefix(preferred)}, which would take the traffic`;
+    return `${this.#name} has a src-ip route for ${formatPrefix(preferred)}, which would take precedence over the aggregate`;
   }
 
   /** An aggregate is a static route, so a router may redistribute it differently from a connected route. */

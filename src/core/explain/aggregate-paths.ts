@@ -1,4 +1,4 @@
-/** Follows the traffic for a network within an aggregate from router to router. */
+/** Traces, router by router, the path of traffic to a network that is within an aggregate. */
 import type { ZoneView } from "../model/index.ts";
 import { resolveTransitPort } from "../model/index.ts";
 import type { Prefix } from "../net/prefix.ts";
@@ -8,7 +8,10 @@ import { findNexthopBinding } from "../routing/transit-routes.ts";
 import type { Route } from "../schema/ic-sb.ts";
 import type { FleetState } from "../state/fleet-state.ts";
 
-/** The maximum number of transit switches that `leadsToAggregator` crosses. The limit ends routing loops. */
+/**
+ * The maximum number of transit switches that `leadsToAggregator` crosses. The limit ensures that the search
+ * ends if there is a routing loop.
+ */
 const MAX_TRANSIT_HOPS = 4;
 
 /**

@@ -21,7 +21,7 @@ import type { LearnResult } from "./learn-results.ts";
 import type { RuleResult } from "./rule-results.ts";
 import { listFailedRules } from "./rule-results.ts";
 
-/** The aggregate that affects an explained prefix or address. */
+/** The aggregate that affects the queried prefix or address. */
 export interface RelatedAggregate {
   /**
    * - `suppressed`: the aggregate is advertised instead of the explained prefix.
@@ -51,7 +51,7 @@ export function isWithinConfiguredAggregate({ zones }: FleetState, text: string)
   );
 }
 
-/** Evaluates the aggregates that are advertised instead of the suppressed routes among `results`. */
+/** Evaluates the aggregates that are advertised in place of the suppressed routes in `results`. */
 export function evaluateSuppressingAggregates(
   fleet: FleetState,
   results: readonly AdvertiseResult[],
@@ -74,8 +74,8 @@ export function evaluateSuppressingAggregates(
 }
 
 /**
- * Adds the rule `longest-match` to the result of learning an aggregate. The rule fails if the router sends
- * the traffic for `network` elsewhere, because another route takes precedence over the aggregate.
+ * Adds the `longest-match` rule to an aggregate's learning result. The rule fails if another route takes
+ * precedence over the aggregate and sends the traffic for `network` elsewhere.
  */
 export function checkLongestMatch(
   fleet: FleetState,

@@ -41,7 +41,10 @@ interface PortSuggestion {
   readonly saved: number;
   /** The new aggregates. Aggregates that are already configured are not listed. */
   readonly aggregates: readonly string[];
-  /** The exact aggregates that would change forwarding. Parts of them can be listed in `aggregates`. */
+  /**
+   * The exact aggregates that would change forwarding. `aggregates` may contain more specific prefixes within
+   * them.
+   */
   readonly skipped: readonly { readonly prefix: string; readonly text: string }[];
 }
 

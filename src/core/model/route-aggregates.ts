@@ -23,11 +23,11 @@ export interface InvalidAggregate {
   readonly entry: string;
   /** Why the entry is invalid, such as "host bits are set; did you mean 10.0.0.0/16?". */
   readonly problem: string;
-  /** The entry without its host bits, if they are the problem. */
+  /** The entry with its host bits cleared, if the entry is invalid because host bits are set. */
   readonly suggestion?: string;
 }
 
-/** Parses a value of `ic-route-aggregate`. White space around an entry and empty entries are ignored. */
+/** Parses a value of `ic-route-aggregate`. Ignores empty entries and any white space around an entry. */
 export function parseAggregates(value: string): { prefixes: Prefix[]; invalid: InvalidAggregate[] } {
   const prefixes: Prefix[] = [];
   const invalid: InvalidAggregate[] = [];
@@ -39,7 +39,8 @@ export function parseAggregates(value: string): { prefixes: Prefix[]; invalid: I
       invalid.push({ entry, problem: "a default route cannot be an aggregate" });
     else if (isSameAddress(prefix, clearHostBits(prefix))) prefixes.push(prefix);
     else {
-      // The mistake may be in the length. Clearing the host bits could then discard traffic to other networks.
+      // The prefix length may be the actual mistake. In that case, clearing the host bits could cause traffic
+      // to other networks to be discarded.
       const suggestion = formatPrefix(clearHostBits(prefix));
       invalid.push({ entry, problem: `host bits are set; did you mean ${suggestion}?`, suggestion });
     }
@@ -59,7 +60,10 @@ function describeSyntaxError(entry: string): string {
 export interface Aggregate extends Prefix {
   /** The prefix in canonical form. */
   readonly text: string;
-  /** The row and option that list the aggregate. The port is preferred if the router lists it too. */
+  /**
+   * The row and option that list the aggregate. If both the port and the router list the aggregate, the
+   * port's row is used.
+   */
   readonly decidedBy: DecidingRow;
 }
 

@@ -8,9 +8,10 @@
 export const ZONE_ROLE = "ovn-ic-zone";
 
 /**
- * The column that holds the name of the zone that owns an IC-SB row. The owner needs its own column, because
- * the server grants updates per column, and zones must be able to update `external_ids`. The value is empty
- * in rows that OVN's controller writes, which is possible only on an unrestricted listener.
+ * The column that holds the name of the zone that owns an IC-SB row. The name needs a separate column,
+ * because the server grants update permission per column, and zones must be able to update `external_ids`.
+ * The value is empty in rows written by OVN's controller, which can write those rows only through an
+ * unrestricted listener.
  */
 export const OWNER_COLUMN = "rbac_owner";
 
@@ -22,7 +23,9 @@ export const RBAC_ENABLED_OPTION = "ovn-ic-rbac";
 
 /** A zone's access to one table. The fields correspond to the columns of RBAC_Permission. */
 export interface TablePermission {
-  /** The zone may write a row if any of these columns equals its name. An empty string matches every row. */
+  /**
+   * A zone may write a row if any of these columns equals the zone's name. An empty string matches every row.
+   */
   readonly authorization: readonly string[];
   readonly insertDelete: boolean;
   /** The columns that the zone may update. Columns that the server's schema lacks are ignored. */

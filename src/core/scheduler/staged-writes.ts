@@ -10,22 +10,23 @@ import type { PlannedOperation } from "../reconcile/index.ts";
 import type { WorkItemState } from "./work-item-state.ts";
 
 /**
- * The number of work items at which a transaction is split. A clustered server sends no heartbeat while it
- * commits, so a transaction must take much less time than the default election timer of 1 s. Small
- * changes also wait for the transaction in flight. See bench/NOTES.md.
+ * The number of work items at which a transaction is split. A clustered server sends no heartbeats while it
+ * commits, so a transaction must take much less time than the default election timer of 1 s. A long
+ * transaction also delays small changes, which wait for the transaction in flight. See bench/NOTES.md.
  */
 export const MAX_BULK_ITEMS = 5000;
 
 /**
- * The minimum number of work items that a split leaves for the next transaction. Other zones would treat a
- * small remainder as urgent, and would apply its deletions before the insertions of the previous transaction.
+ * The minimum number of work items left for the next transaction when a transaction is split. Other zones
+ * would treat a small remainder as urgent, and would apply the remainder's deletions before the previous
+ * transaction's insertions.
  */
 const MIN_REMAINDER_ITEMS = 500;
 
 /**
- * The number of turns of the event loop for which staged writes wait while other work items are planned. These
- * limits apply if changes arrive faster than they are planned. Deletions wait much longer than additions,
- * because an early deletion can drop packets.
+ * The maximum number of event loop turns that staged writes wait while other work items are planned. These
+ * limits apply if changes arrive faster than they can be planned. Deletions wait much longer than additions,
+ * because a premature deletion can cause packet loss.
  */
 const MAX_ADDITION_WAIT_TURNS = 50;
 const MAX_DELETION_WAIT_TURNS = 500;

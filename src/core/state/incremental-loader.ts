@@ -5,8 +5,8 @@ import { getJsonMember } from "./dump-codec.ts";
 import type { TableSelection } from "./table-selection.ts";
 
 /**
- * Moves the rows of a snapshot into in-memory databases while the file is still being parsed. The JSON of a row
- * is larger than the decoded row, and is cheap to garbage-collect only if it is released at once.
+ * Moves the rows of a snapshot into in-memory databases while the file is still being parsed. A row's JSON is
+ * larger than the decoded row, and garbage-collecting the JSON is cheap only if it is released immediately.
  */
 export class IncrementalLoader {
   /** The databases that have received rows, keyed by the `schema` object of their dump. */

@@ -57,11 +57,14 @@ export interface ListedGateway {
 export interface ListedTransitPort {
   /** The value is null for a transit router port that no zone has bound. */
   readonly zone: string | null;
-  /** The name of the router port if the port has one and NB was read. Otherwise, the name in IC-SB. */
+  /**
+   * The name of the corresponding router port, if there is one and NB was read. Otherwise, the port's name in
+   * IC-SB.
+   */
   readonly name: string;
   /** The name of the transit switch or transit router. */
   readonly transit: string;
-  /** The chassis that the port is bound to, which does not always have the highest priority. */
+  /** The chassis to which the port is bound. This is not always the chassis with the highest priority. */
   readonly active: string | null;
   /** The port's other chassis, highest priority first. The value is null if the zone's NB was not read. */
   readonly standby: readonly string[] | null;
@@ -99,8 +102,8 @@ export function listGateways(fleet: FleetState): GatewayList {
 }
 
 /**
- * Checks whether the zones on a port's transit switch use the port's active gateway, and would follow a
- * failover. Returns null if these zones do not change the state of the port.
+ * Checks whether the zones on a port's transit switch use the port's active gateway, and would switch to the
+ * new gateway after a failover. Returns null if these zones do not affect the port's state.
  */
 function judgeAttachedZones(
   fleet: FleetState,

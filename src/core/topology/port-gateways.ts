@@ -4,7 +4,10 @@ import type { PortGateway, TopologyPort } from "./model.ts";
 /** The label of a port that is not bound to any chassis. */
 export const NO_ACTIVE_GATEWAY = "no active gateway";
 
-/** Checks whether a port is bound to a gateway and the other zones have a gateway to send its traffic to. */
+/**
+ * Checks whether a port is bound to a gateway, and whether the other zones have a gateway to which they can
+ * send traffic for the port.
+ */
 export function isPortBound({ gateway, active }: TopologyPort): boolean {
   return gateway !== null && active !== null;
 }

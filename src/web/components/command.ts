@@ -2,7 +2,10 @@ import type { DoctorProblem } from "#core/topology/model";
 import { shellQuote } from "#core/util/printable";
 import { h } from "../util/dom.ts";
 
-/** Renders a suggested command. The zone, host and condition come first, so that they are read first. */
+/**
+ * Renders a suggested command. The zone, host and condition come first, so that the user reads them before
+ * the command.
+ */
 export function renderCommand({ argv, zone, host, condition }: DoctorProblem["fix"][number]): HTMLElement {
   const context = [
     ...(zone === null ? [] : [`in zone ${zone}`]),

@@ -29,7 +29,7 @@ test("route summarize suggests exact aggregates that do not change forwarding", 
   const command = "ovn-nbctl set Logical_Router lr1 options:ic-route-aggregate=10.1.0.0/22";
   expect(await run("route summarize --zone=az1")).toMatchObject({
     stdout: [
-      "Aggregation would save 3 of 5 advertised routes.",
+      "Aggregation would eliminate 3 of 5 advertised routes.",
       "",
       "ROUTER   PORT     ROUTES  SAVED  AGGREGATES",
       "az1/lr1  lr1-ts1  5       3      10.1.0.0/22",
@@ -57,9 +57,10 @@ test("route summarize suggests exact aggregates that do not change forwarding", 
     "10.1.0.0/23",
   ]);
   await change("az2", "clear Logical_Router lr1 options -- lr-route-add lr1 10.1.2.0/23 10.0.2.9");
-  await expectSkipped("az2/lr1 has another route to 10.1.2.0/23, which would take the traffic", [
-    "10.1.0.0/23",
-  ]);
+  await expectSkipped(
+    "az2/lr1 has another route to 10.1.2.0/23, which would take precedence over the aggregate",
+    ["10.1.0.0/23"],
+  );
   expect((await run("attach az1/lr1 ts1 --aggregate=10.1.0.0/22 --dry-run")).stdout).toContain(
     "  az2 loses 2 routes via ts1: 10.1.2.0/24, 10.1.3.0/24\n",
   );

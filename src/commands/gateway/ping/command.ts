@@ -29,7 +29,7 @@ export function pingCommand(): Command {
   const command = new Command("ping")
     .description("Test the tunnels from this gateway to other zones with real packets")
     .argument("[ZONE...]", "Remote zones to test (default: all)")
-    .option("--mtu", "Find the largest packet that passes, and compare it with gateway_mtu")
+    .option("--mtu", "Measure the path MTU and compare it with gateway_mtu")
     .option("--json", "Print JSON");
   return addFleetOptions(command, true).action((zones: string[], options: PingOptions) =>
     runSubcommand("gateway ping", () => runPing(zones, options)),

@@ -110,7 +110,7 @@ function listNoReplyHints(
       `other zones do not reply to ${gateway.name}, because IC-SB binds ${routerPort.logical_port} to ${publishedGateway || "no gateway"}`,
       RUN_DOCTOR,
     ];
-  const filters = `check that no ACL on ${transitSwitch} and no policy of the remote router drops ICMP`;
+  const filters = `check that ICMP is not dropped by an ACL on ${transitSwitch} or by a policy on the remote router`;
   if (tunnel.type === "vxlan" && switchKey > MAX_VXLAN_SWITCH_KEY)
     return [
       `the tunnel key of ${transitSwitch} (${switchKey}) is too large for VXLAN; use Geneve on both gateways`,
@@ -147,12 +147,12 @@ function diagnoseMtu(
     );
   if (gateway === null ? path === MAX_TESTED_MTU : gateway <= path) return diagnosis("healthy", null);
   const port = target.local.routerPort.logical_port;
-  // One value applies to all remote ports, so the smallest path MTU is suggested.
+  // Suggest the smallest path MTU, because a single value applies to all remote ports.
   const smallest = measurements
     .filter((other) => other.target.local === target.local)
     .reduce((least, other) => Math.min(least, other.mtu?.path ?? least), path);
   const fix = `in this zone, run: ovn-nbctl set Logical_Router_Port ${shellQuote([port])} options:gateway_mtu=${smallest}`;
-  const reason = `packets over ${path} bytes do not pass, and gateway_mtu of ${port} is ${gateway ?? "not set"}`;
+  const reason = `packets larger than ${path} bytes are dropped, and gateway_mtu of ${port} is ${gateway ?? "not set"}`;
   // Without gateway_mtu, VMs are assumed to have the usual MTU: that of a standard underlay minus the headers.
   const overhead = (tunnel.type === "vxlan" ? 50 : 58) + (tunnel.remoteIp.includes(":") ? 20 : 0);
   if (gateway === null && path >= STANDARD_UNDERLAY_MTU - overhead)
@@ -161,7 +161,7 @@ function diagnoseMtu(
     "degraded",
     reason,
     fix,
-    `or raise the limit: the underlay MTU between ${tunnel.localIp} and ${tunnel.remoteIp}, or gateway_mtu of the remote port`,
+    `or increase the underlay MTU between ${tunnel.localIp} and ${tunnel.remoteIp}, or gateway_mtu of the remote port`,
   );
 }
 

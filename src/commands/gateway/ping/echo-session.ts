@@ -16,7 +16,10 @@ import type { ActiveTransitPort } from "./targets.ts";
 /** The IP packet size of an ordinary echo request, in bytes. */
 export const ECHO_REQUEST_BYTES = 84;
 
-/** The time after which Open vSwitch removes the flows of a killed process. Each exchange restarts the timer. */
+/**
+ * The timeout after which Open vSwitch removes the flows that a killed process left behind. Each exchange of
+ * requests and replies restarts the timer.
+ */
 const FLOW_HARD_TIMEOUT_SECONDS = 10;
 const FLOW_PRIORITY = 65000;
 const REPLY_TIMEOUT_MS = 1000;
@@ -43,7 +46,8 @@ export interface EchoPath {
 
 /**
  * Sends one request for each listed packet size on each path, and returns the number of replies per path. A
- * path is missing from the result if its counter is unreliable: the flow was removed, or counted other packets.
+ * path is omitted from the result if its counter is unreliable because the flow was removed or matched other
+ * packets.
  */
 export type EchoExchange = (
   sizes: ReadonlyMap<EchoPath, readonly number[]>,
@@ -108,8 +112,8 @@ class EchoSession {
 
   async start(): Promise<void> {
     await this.#addFlows();
-    // Each gateway can drop a first packet while it resolves the next hop. These two requests have DSCP 0, so
-    // their replies are not counted. The two waits also ensure that the datapath uses the new flows.
+    // Each gateway can drop the first packet while it resolves the next hop. These two requests have DSCP 0,
+    // so their replies are not counted. The two waits also ensure that the datapath uses the new flows.
     for (let i = 0; i < 2; i++) {
       this.#signal.throwIfAborted();
       await this.#send(
@@ -131,8 +135,8 @@ class EchoSession {
         this.#dscp,
       );
     const deadline = performance.now() + REPLY_TIMEOUT_MS;
-    // Counters lag behind the datapath. A reply is lost only if a full revalidation pass after the deadline
-    // has not counted the reply.
+    // Counters lag behind the datapath. A reply is considered lost only if it is still uncounted after a full
+    // revalidation pass that follows the deadline.
     for (let waitsAfterDeadline = 0; ; ) {
       this.#signal.throwIfAborted();
       if (performance.now() >= deadline) waitsAfterDeadline++;
@@ -178,8 +182,9 @@ class EchoSession {
       [
         `flow add table=0,priority=${FLOW_PRIORITY},hard_timeout=${FLOW_HARD_TIMEOUT_SECONDS}`,
         `cookie=${this.#id}${index.toString(16).padStart(8, "0")}`,
-        // reg0 is zero when a packet arrives, so any mask matches. The mask makes the flows of two sessions
-        // differ, because Open vSwitch replaces an identical flow instead of reporting an overlap.
+        // Open vSwitch replaces an identical flow instead of reporting an overlap, so the mask is used to
+        // make the flows of two sessions differ. Any mask matches, because reg0 is zero when a packet
+        // arrives.
         `check_overlap,reg0=0/${this.#id}`,
         `${formatReplyMatch(path, tunnel)},ip_dscp=${this.#dscp}`,
         COUNTING_ACTIONS,

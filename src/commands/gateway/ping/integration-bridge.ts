@@ -55,7 +55,8 @@ export class IntegrationBridge {
 
   /**
    * Waits for the end of the current revalidation pass. A pass applies flow changes to the datapath and
-   * updates the flow counters. Only the second call waits for a pass that started after the first call.
+   * updates the flow counters. The current pass may have started before the call, so call this method twice
+   * to wait for a pass that started after the first call.
    */
   async waitForRevalidation(): Promise<void> {
     await this.#run("ovs-appctl", ["revalidator/wait"]);

@@ -9,8 +9,9 @@ const SIZES_PER_EXCHANGE = 20;
 const CONFIRMATION_REQUESTS = 3;
 
 /**
- * Finds the largest IP packet that gets a reply on each path. Ordinary requests must already pass on each
- * path. A path is missing from the result if its replies were inconsistent, as with random loss.
+ * Finds the largest IP packet that gets a reply on each path. Each path must already be known to carry echo
+ * requests of ordinary size. A path is omitted from the result if its replies were inconsistent, for example
+ * because of random packet loss.
  */
 export async function measurePathMtus(
   paths: readonly EchoPath[],
@@ -25,14 +26,15 @@ export async function measurePathMtus(
     const sizes = new Map(open.map(([path, { passes, fails }]) => [path, listSizesBetween(passes, fails)]));
     const replies = await exchange(sizes);
     for (const [path, { passes, fails }] of open) {
-      // Only the smallest packets pass, so the number of replies locates the limit.
+      // Only packets up to the size limit get a reply, so the number of replies indicates where the limit is.
       const [count, sent = []] = [replies.get(path), sizes.get(path)];
       if (count === undefined) ranges.delete(path);
       else ranges.set(path, { passes: sent[count - 1] ?? passes, fails: sent[count] ?? fails });
     }
   }
   if (ranges.size === 0) return new Map();
-  // A randomly lost packet makes the result too small. In that case, the next larger size also gets replies.
+  // Random packet loss makes the result too small. In that case, the next size above the result also gets
+  // replies.
   const repeat = (size: number) =>
     new Array<number>(size > MAX_TESTED_MTU ? 0 : CONFIRMATION_REQUESTS).fill(size);
   const replies = await exchange(

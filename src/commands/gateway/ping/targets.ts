@@ -99,7 +99,7 @@ export async function readPingTargets(
   const ports = portsByType.flat().sort((a, b) => a.logical_port.localeCompare(b.logical_port, "en"));
   const portsByName = new Map(ports.map((port) => [port.logical_port, port]));
   const datapathsByUuid = new Map(datapaths.map((datapath) => [datapath._uuid, datapath]));
-  // A patch port can keep the chassis from a time when its router was pinned to that chassis.
+  // A patch port can still refer to a chassis to which its router was previously pinned.
   const activeRouterPorts = new Set(
     ports
       .filter((port) => port.chassis === self._uuid && port.type !== "patch")
@@ -168,7 +168,10 @@ export function listUntestedZones(directory: ZoneDirectory, targets: readonly Pi
   return directory.zones.filter((zone) => !covered.has(zone)).sort();
 }
 
-/** Returns, for each address family, the first addresses of the two ports that are in the same subnet. */
+/**
+ * Returns, for each address family, the first pair of addresses, one from each port, that are in the same
+ * subnet.
+ */
 function pairAddresses(localPort: PortBinding, remotePort: PortBinding): PingTarget["addresses"][] {
   const [local, remote] = [localPort, remotePort].map(({ mac }) => parsePortAddresses([...mac][0] ?? ""));
   if (!local || !remote) return [];

@@ -6,8 +6,9 @@ import type { FleetState } from "#core/state/fleet-state";
 import type { ChangeSession } from "./session.ts";
 
 /**
- * Reports the zones that would not follow a transit port to its new gateway, because their controllers are
- * stopped. A zone that already has the new gateway is not reported, so a port can always be moved back.
+ * Reports the zones that would not switch to a transit port's new gateway because their controllers are
+ * stopped. A zone that already binds the port to the new gateway is not reported, so a port can always be
+ * moved back.
  */
 export async function findGatewayMoveErrors(
   session: ChangeSession,

@@ -1,6 +1,9 @@
 import type { GatewayDrainState } from "#core/doctor/index";
 
-/** The note for a result that is based only on the databases, which cannot show a blocked tunnel. */
+/**
+ * The note for a result that is based only on the databases. The databases do not show whether a tunnel is
+ * blocked.
+ */
 export const UNDERLAY_NOTE = "The underlay was not tested; run ovn-icctl gateway ping on a gateway.";
 
 /** The description of each drain state. Each text completes the sentence "The gateway is ...". */

@@ -1,4 +1,4 @@
-/** Lists the route aggregates that are in effect, and the routes that routers have within them. */
+/** Lists the route aggregates that are in effect, and each router's routes within those aggregates. */
 import type { Fix } from "#core/diagnostics/fixes";
 import { removeOptionFix, setOptionFix } from "#core/diagnostics/fixes";
 import type { LearnResult } from "#core/explain/index";

@@ -43,8 +43,9 @@ export function listGatewayDrains(fleet: FleetState, view: ZoneView): DrainedGat
 }
 
 /**
- * Checks whether a drained chassis has at least the priority of every undrained chassis of a port. Returns
- * false if the port has no undrained chassis, because no priorities could move such a port.
+ * Checks whether a drained chassis has a priority equal to or higher than that of every other chassis of the
+ * port that is not drained. Returns false if all of the port's chassis are drained, because no change of
+ * priorities could move such a port.
  */
 function isPreferredGateway(view: ZoneView, port: LogicalRouterPort, name: string): boolean {
   const gateways = listPortGateways(view, port);

@@ -1,4 +1,4 @@
-/** Follows the binding of a transit port into the zones that use the binding. */
+/** Looks up the binding of a transit port in the zones that use the binding. */
 import type { ZoneView } from "#core/model/index";
 import type { PortBinding } from "#core/schema/ic-sb";
 import type { FleetState, ZoneState } from "#core/state/fleet-state";

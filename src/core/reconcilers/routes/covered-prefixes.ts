@@ -3,7 +3,10 @@ import type { Aggregate, ZoneView } from "#core/model/index";
 import { isAggregateRoute, isLearnedRoute, joinKey, prefixKey } from "#core/model/index";
 import { clearHostBits, formatPrefix, parseRoutePrefix } from "#core/net/prefix";
 
-/** How a prefix relates to the aggregate that covers it. An equal prefix may have host bits. */
+/**
+ * How a prefix relates to the aggregate that covers it. A prefix can count as equal to the aggregate even if
+ * it has host bits set.
+ */
 export type Coverage = "more-specific" | "equal";
 
 /**

@@ -141,7 +141,7 @@ function listUnprotectedTables(view: ZoneView, router: LogicalRouter, network: s
   for (const route of getIndexes(view).aggregates.find(makeWorkKey(router._uuid, network))) {
     const routerPort = view.nb.Logical_Router_Port.get(route.external_ids.get("nb-id") ?? "");
     if (routerPort === undefined || !isOwnAggregate(view, route)) continue;
-    // Any zone can write to IC-SB, so a row alone must not make the router discard traffic.
+    // Any zone can write to IC-SB, so an IC-SB row must not be sufficient to make the router discard traffic.
     const aggregate = findCoveringAggregate({ router, routerPort }, prefix);
     if (aggregate?.text !== network) continue;
     for (const text of listCoveredPrefixes(view, aggregate, "equal"))

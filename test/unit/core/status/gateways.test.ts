@@ -161,7 +161,7 @@ test("a zone that is not configured is listed from IC-SB as unknown", () => {
   for (const mutate of [addChassis("gw3", "registered"), assign("gw1", "gw3")]) mutate(fixture);
   const fleet = new FleetState({ ...fixture.dumps, zones: fixture.dumps.zones.slice(0, 1) });
   expect(formatGatewayList(listGateways(fleet), listUnavailableDatabases(fleet), PLAIN_PALETTE)).toBe(`\
-Failover is unknown in az2: NB or SB was not read.
+Failover status is unknown in az2: NB or SB was not read.
 
 gw1 in zone az1
   host     host1

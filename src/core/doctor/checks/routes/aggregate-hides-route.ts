@@ -22,8 +22,8 @@ import { withMemoization } from "#core/state/fleet-state";
 type Router = Omit<AggregatePeer, "results">;
 
 /**
- * Reports the less specific routes that no longer apply to the unused part of an aggregate. The routes can be
- * on the advertising router or on a router that learned the aggregate.
+ * Reports the less specific routes that no longer apply to the unused addresses in an aggregate. The routes
+ * can be on the advertising router or on a router that learned the aggregate.
  */
 export const aggregateHidesRoute: FleetCheck = {
   code: "IC0634",
@@ -123,7 +123,10 @@ function isLearnedAggregate({ ic }: FleetState, { route }: ForwardingChoice): bo
   );
 }
 
-/** Finds a reroute policy of the aggregating router whose destination the discard route drops first. */
+/**
+ * Finds a reroute policy on the aggregating router whose traffic is dropped by the discard route before the
+ * policy applies.
+ */
 function findDiscardedPolicyTraffic({ view, port, aggregate }: ActiveAggregate, routed: readonly Prefix[]) {
   for (const { action, match, priority } of listPolicies(view, port.router)) {
     if (action !== "reroute") continue;
@@ -139,7 +142,7 @@ function findDiscardedPolicyTraffic({ view, port, aggregate }: ActiveAggregate, 
   return undefined;
 }
 
-/** Describes a NAT address or VIP that a router reaches only through the aggregate's discard route. */
+/** Describes a NAT address or VIP for which a router's only route is the aggregate's discard route. */
 function findDiscardedAddress(
   fleet: FleetState,
   active: ActiveAggregate,

@@ -29,7 +29,10 @@ interface Learner extends AggregatePeer {
   readonly table: string;
 }
 
-/** Reports the routers that would learn a suppressed route, but do not reach it through the aggregate. */
+/**
+ * Reports the routers that would learn a route if it were not suppressed, but cannot reach the route's
+ * network through the aggregate.
+ */
 export const aggregateNotUsed: FleetCheck = {
   code: "IC0636",
   name: "aggregate-not-used",
@@ -42,7 +45,7 @@ export const aggregateNotUsed: FleetCheck = {
       return listActiveAggregates(fleet).flatMap((active) => {
         let suppressed: readonly SuppressedRoute[] | undefined;
         return listPeers(fleet, active.route).flatMap((peer) => {
-          // A router that only waits for its controller is reported by the check `zone-out-of-date`.
+          // If a router is merely waiting for its controller, the `zone-out-of-date` check reports it.
           if (peer.results.some(({ checks }) => listFailedRules(checks)[0]?.rule === "controller")) return [];
           const lost = listRouteTables(active, peer).flatMap((table) => {
             const learner = { ...peer, table };
@@ -101,7 +104,10 @@ function findWrongRoute(
   return choices.find((choice) => !leadsToAggregator(fleet, view, choice, prefix, route));
 }
 
-/** Reports a router that would redistribute a suppressed connected route, but not the static aggregate. */
+/**
+ * Reports a router that would redistribute a suppressed connected route, but does not redistribute the
+ * aggregate, which is a static route.
+ */
 function reportLostRedistribution(active: ActiveAggregate, { zone, view, router }: AggregatePeer): Finding[] {
   if (!isTrue(router.options.get("dynamic-routing"))) return [];
   const listPorts = (origin: string) => getRedistributionByOrigin(view, router, origin).ports;
@@ -175,7 +181,13 @@ function reportLostRoutes(
       fix:
         stop?.fix === undefined
           ? []
-          : [{ zone, argv: stop.fix.command, condition: `the router may learn all of ${aggregate.text}` }],
+          : [
+              {
+                zone,
+                argv: stop.fix.command,
+                condition: `the router is allowed to learn all of ${aggregate.text}`,
+              },
+            ],
     },
   ];
 }
