@@ -2,7 +2,8 @@
 //
 //   sandbox.json      the layout; creating this file claims the directory
 //   processes.jsonl   one line per process, written as soon as it is spawned
-//   ic/, AZ/          run directories with OVN's standard file names, usable as OVN_RUNDIR
+//   ic/, AZ/          run directories with OVN's standard file names, usable as OVN_RUNDIR; with
+//                     RBAC, they also contain the keys and certificates
 //   config.toml       the zones, for commands such as `ovn-icctl status`
 //   az-bin/           in_AZ scripts, which run a command in a zone
 //   bin/, c-bin/      programs of a non-system OVN installation
@@ -35,6 +36,47 @@ export interface SandboxZone {
   readonly sb: string;
 }
 
+/** Paths of the PEM files with which a zone or a server authenticates itself and its peer. */
+export interface SandboxCredentials {
+  readonly privateKey: string;
+  readonly certificate: string;
+  readonly caCert: string;
+}
+
+/** Returns the credentials that a sandbox with RBAC keeps in the run directory `runDir`. */
+export function getCredentials(runDir: string, icDir: string): SandboxCredentials {
+  return {
+    privateKey: join(runDir, "key.pem"),
+    certificate: join(runDir, "cert.pem"),
+    caCert: join(icDir, "ca-cert.pem"),
+  };
+}
+
+/** The loopback ports on which the IC databases enforce RBAC. */
+export interface RestrictedPorts {
+  readonly icNb: number;
+  readonly icSb: number;
+}
+
+/** The remotes of the IC databases, and the credentials that the remotes require. */
+export interface IcAccess {
+  readonly icNb: string;
+  readonly icSb: string;
+  readonly tls?: SandboxCredentials;
+}
+
+/**
+ * Returns the restricted listeners and a zone's credentials.
+ *
+ * @throws SandboxError if the sandbox does not use RBAC.
+ */
+export function getRestrictedAccess(layout: SandboxLayout, zone: string): Required<IcAccess> {
+  const { restrictedPorts: ports, dir, icDir } = layout;
+  if (ports === undefined) throw new SandboxError(`${dir}: sandbox was started without --rbac`);
+  const tls = getCredentials(join(dir, zone), icDir);
+  return { icNb: `ssl:127.0.0.1:${ports.icNb}`, icSb: `ssl:127.0.0.1:${ports.icSb}`, tls };
+}
+
 /** Contents of sandbox.json. */
 export interface SandboxLayout {
   readonly dir: string;
@@ -43,6 +85,8 @@ export interface SandboxLayout {
   readonly icDir: string;
   readonly icNb: string;
   readonly icSb: string;
+  /** Undefined if the sandbox does not use RBAC. */
+  readonly restrictedPorts?: RestrictedPorts;
   readonly azs: readonly SandboxZone[];
   /** Directory of the `in_AZ` scripts, such as `in_az1`, each of which runs a command in one zone. */
   readonly azBin: string;
@@ -86,14 +130,19 @@ const LONGEST_SOCKET_NAME = "ovn-northd.4194304.ctl";
  *
  * @throws SandboxError if the directory is in use or not empty, or if its path is too long for unix sockets.
  */
-export function createSandboxDirectory(azs: readonly string[], dir?: string, hasBin = false): SandboxLayout {
+export function createSandboxDirectory(
+  azs: readonly string[],
+  dir?: string,
+  hasBin = false,
+  restrictedPorts?: RestrictedPorts,
+): SandboxLayout {
   const path = dir === undefined ? mkdtempSync(join(tmpdir(), "ovn-ic-")) : resolve(dir);
   const ownsDirectory = dir === undefined || !existsSync(path);
   try {
     checkPath(path, azs);
     if (!existsSync(path)) mkdirSync(path);
     assertOwnedByUser(path);
-    const layout = buildLayout(path, azs, ownsDirectory, hasBin);
+    const layout = { ...buildLayout(path, azs, ownsDirectory, hasBin), restrictedPorts };
     assertEmptyDirectory(path);
     // The "wx" flag fails if the file exists, so two sandboxes that start at the same time cannot both use
     // the directory.
@@ -179,7 +228,10 @@ export function readSandboxLayout(dir: string): SandboxLayout {
     throw new SandboxError(`${path}/sandbox.json: not a valid sandbox file; remove it if it is not needed`);
   }
   const names = azs.map((zone: unknown) => (isObject(zone) ? zone.name : undefined)).filter(isValidZoneName);
-  return buildLayout(path, names, value.ownsDirectory, existsSync(join(path, "bin")));
+  const layout = buildLayout(path, names, value.ownsDirectory, existsSync(join(path, "bin")));
+  const { icNb, icSb } = isObject(value.restrictedPorts) ? value.restrictedPorts : {};
+  if (typeof icNb !== "number" || typeof icSb !== "number") return layout;
+  return { ...layout, restrictedPorts: { icNb, icSb } };
 }
 
 /**

@@ -1,7 +1,7 @@
 // Environment variables and shell code for using a sandbox.
 
 import type { SandboxLayout, SandboxZone } from "./directory.ts";
-import { getSandboxConfigPath } from "./directory.ts";
+import { getRestrictedAccess, getSandboxConfigPath } from "./directory.ts";
 import { SandboxError } from "./error.ts";
 import { quoteForShell } from "./installation.ts";
 
@@ -50,13 +50,28 @@ const DAEMON_ENV_VARS = ["OVN_IC_NB_DAEMON", "OVN_IC_SB_DAEMON", "OVN_NB_DAEMON"
  */
 const UNSET_ZONE_ENV = { OVN_NB_DB: undefined, OVN_SB_DB: undefined, OVN_RUNDIR: undefined };
 
+/** Returns the variables that name the restricted listeners and each zone's credentials. */
+function getRbacEnv(layout: SandboxLayout): Record<string, string> {
+  const env: Record<string, string> = {};
+  if (layout.restrictedPorts === undefined) return env;
+  for (const { name } of layout.azs) {
+    const { icNb, icSb, tls } = getRestrictedAccess(layout, name);
+    env.OVN_IC_NB_DB_RESTRICTED = icNb;
+    env.OVN_IC_SB_DB_RESTRICTED = icSb;
+    env.OVN_IC_CA_CERT = tls.caCert;
+    env[`OVN_IC_PRIVATE_KEY_${toShellName(name)}`] = tls.privateKey;
+    env[`OVN_IC_CERTIFICATE_${toShellName(name)}`] = tls.certificate;
+  }
+  return env;
+}
+
 /**
  * Returns the environment variables for a sandbox. The caller must unset each variable whose value is
  * undefined.
  *
  * The result contains `OVN_IC_NB_DB`, `OVN_IC_SB_DB`, and per-zone variables such as `OVN_NB_DB_az1`,
  * `OVN_SB_DB_az1` and `OVN_RUNDIR_az1`. If there is only one zone, the per-zone variables are also set
- * without the zone suffix.
+ * without the zone suffix. A sandbox with RBAC adds the variables of `getRbacEnv`.
  *
  * The directory of the `in_AZ` scripts is prepended to PATH. If the sandbox does not use the system's OVN
  * installation, the directory of OVN's programs is prepended in front of that.
@@ -67,6 +82,7 @@ export function getSandboxEnv(layout: SandboxLayout): Record<string, string | un
     OVN_IC_CONFIG: getSandboxConfigPath(layout),
     OVN_IC_NB_DB: layout.icNb,
     OVN_IC_SB_DB: layout.icSb,
+    ...getRbacEnv(layout),
   };
   for (const zone of layout.azs) {
     for (const [name, value] of Object.entries(getZoneEnv(zone)).filter(([, value]) => value !== ""))

@@ -1,6 +1,13 @@
 // Sandbox API for tests, the demo, benchmarks and `ovn-icctl sandbox`.
 
-export { readRunningSandbox, recordProcess, type SandboxLayout, type SandboxZone } from "./directory.ts";
+export {
+  getRestrictedAccess,
+  type IcAccess,
+  readRunningSandbox,
+  recordProcess,
+  type SandboxLayout,
+  type SandboxZone,
+} from "./directory.ts";
 export { formatShellExports, getSandboxEnv, toShellName } from "./environment.ts";
 export { quoteForShell } from "./installation.ts";
 export type { ControllerKind, SandboxOptions } from "./options.ts";

@@ -38,6 +38,7 @@ const PROGRAM_PACKAGES = {
   "ovn-northd": "ovn-central",
   "ovn-ic": "ovn-ic",
   setpriv: "util-linux",
+  openssl: "openssl",
 } as const;
 
 const SCHEMA_PACKAGES = {

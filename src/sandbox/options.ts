@@ -19,6 +19,16 @@ export interface SandboxOptions {
   /** Whether to set `ic-route-adv` and `ic-route-learn` in every availability zone. Defaults to false. */
   routes?: boolean;
   /**
+   * Whether the IC databases enforce RBAC on additional TLS listeners. The sandbox then has its own CA and a
+   * certificate for each zone. The unix sockets remain unrestricted. Defaults to false.
+   */
+  rbac?: boolean;
+  /**
+   * The zones whose controllers use the unix sockets despite `rbac`. Only those controllers can write
+   * Datapath_Binding. OVN's controller always uses the unix sockets. Defaults to the first zone.
+   */
+  unrestrictedZones?: readonly string[];
+  /**
    * The location of an OVN installation to use instead of the system's installation. The location is either
    * an installation prefix or the root directory of a Debian system.
    */

@@ -3,12 +3,18 @@
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { JsonObject } from "ovsdb-client-ts";
+import type { JsonObject, OvsSchema } from "ovsdb-client-ts";
 import { onAbort } from "ovsdb-client-ts";
 import { formatDatabaseFile } from "ovsdb-client-ts/testing";
+import { extendSchema } from "#core/rbac/index";
 import { describeErrno } from "#core/util/system-error";
-import type { SandboxLayout, SandboxZone } from "./directory.ts";
-import { createSandboxDirectory, removeSandboxDirectory } from "./directory.ts";
+import type { IcAccess, SandboxLayout, SandboxZone } from "./directory.ts";
+import {
+  createSandboxDirectory,
+  getCredentials,
+  getRestrictedAccess,
+  removeSandboxDirectory,
+} from "./directory.ts";
 import { buildZoneScripts, getSandboxEnv, getZoneEnv } from "./environment.ts";
 import { SandboxError } from "./error.ts";
 import type { OvnInstallation, OvnProgram, OvnSchemaFile } from "./installation.ts";
@@ -17,6 +23,7 @@ import type { ControllerKind, SandboxOptions } from "./options.ts";
 import { listRequiredPrograms, validateSandboxOptions } from "./options.ts";
 import type { SandboxProcess } from "./processes.ts";
 import { ProcessGroup, runToCompletion } from "./processes.ts";
+import { buildRbacOperations, chooseRestrictedPorts, createCertificates, formatTlsArgs } from "./rbac.ts";
 
 /** A running sandbox. */
 export interface Sandbox {
@@ -30,6 +37,8 @@ export interface Sandbox {
   readonly layout: SandboxLayout;
   /** The processes, keyed by name: `ic-nb`, `ic-sb`, `az1/nb`, `az1/sb`, `az1/northd`, `az1/ovn-ic`. */
   readonly processes: ReadonlyMap<string, SandboxProcess>;
+  /** Returns the remotes and credentials with which a zone's builtin controller uses the IC databases. */
+  getIcAccess(az: string): IcAccess;
   /**
    * Starts a controller for a zone, in addition to any controllers that are already running. Resolves when
    * the zone is registered in IC-SB.
@@ -65,8 +74,11 @@ export async function startSandbox(options: SandboxOptions = {}): Promise<Sandbo
   const setpriv = findInstallation().programs.get("setpriv");
   if (setpriv === undefined)
     throw new SandboxError("setpriv not found in PATH\nhint: on Debian, run apt-get install util-linux");
+  if (options.rbac && !findInstallation().programs.has("openssl"))
+    throw new SandboxError("--rbac: openssl not found in PATH\nhint: on Debian, run apt-get install openssl");
+  const ports = options.rbac ? await chooseRestrictedPorts() : undefined;
   options.signal?.throwIfAborted();
-  const layout = createSandboxDirectory(azs, options.dir, installation.root !== undefined);
+  const layout = createSandboxDirectory(azs, options.dir, installation.root !== undefined, ports);
   const group = new ProcessGroup(layout.dir, setpriv, options.keep ?? false);
   group.onUnexpectedExit = (process) => options.onUnexpectedExit?.(process);
   const sandbox = new RunningSandbox(layout, group, installation, options);
@@ -141,10 +153,23 @@ class RunningSandbox implements Sandbox {
   }
 
   async #startIc(): Promise<void> {
-    const { icDir } = this.layout;
+    const { icDir, restrictedPorts: ports } = this.layout;
+    if (ports !== undefined) await createCertificates(this.layout, (args) => this.#runFile("openssl", args));
     await Promise.all([
-      this.#startDatabase("ic-nb", join(icDir, "ovn_ic_nb_db"), "ovn-ic-nb.ovsschema", { IC_NB_Global: {} }),
-      this.#startDatabase("ic-sb", join(icDir, "ovn_ic_sb_db"), "ovn-ic-sb.ovsschema", { IC_SB_Global: {} }),
+      this.#startDatabase(
+        "ic-nb",
+        join(icDir, "ovn_ic_nb_db"),
+        "ovn-ic-nb.ovsschema",
+        { IC_NB_Global: {} },
+        ports && { globalTable: "IC_NB_Global", port: ports.icNb },
+      ),
+      this.#startDatabase(
+        "ic-sb",
+        join(icDir, "ovn_ic_sb_db"),
+        "ovn-ic-sb.ovsschema",
+        { IC_SB_Global: {} },
+        ports && { globalTable: "IC_SB_Global", port: ports.icSb },
+      ),
     ]);
   }
 
@@ -170,21 +195,33 @@ class RunningSandbox implements Sandbox {
     base: string,
     schema: OvnSchemaFile,
     rows: Readonly<Record<string, JsonObject>>,
+    rbac?: { readonly globalTable: string; readonly port: number },
   ): Promise<void> {
     const file = `${base}.db`;
     const source = this.#installation.schemas.get(schema) ?? schema;
+    let text: string;
     try {
-      writeFileSync(file, formatDatabaseFile(readFileSync(source, "utf8"), rows), { mode: 0o640 });
+      text = readFileSync(source, "utf8");
+      if (rbac !== undefined) text = JSON.stringify(extendSchema(JSON.parse(text)));
+      writeFileSync(file, formatDatabaseFile(text, rows), { mode: 0o640 });
     } catch (error) {
       throw new SandboxError(`cannot create ${file} from ${source}: ${describeErrno(error)}`, {
         cause: error,
       });
     }
+    let rbacArgs: string[] = [];
+    if (rbac !== undefined) {
+      const extended: OvsSchema = JSON.parse(text);
+      const operations = buildRbacOperations(extended, rbac.globalTable, rbac.port);
+      await this.#run("ovsdb-tool", ["transact", file, JSON.stringify([extended.name, ...operations])]);
+      const tls = formatTlsArgs(getCredentials(this.layout.icDir, this.layout.icDir));
+      rbacArgs = [`--remote=db:${extended.name},${rbac.globalTable},connections`, ...tls];
+    }
     await this.#group.start({
       name,
       role: "server",
       file: this.#command("ovsdb-server"),
-      args: [`--remote=punix:${base}.sock`, `--unixctl=${base}.ctl`, ...daemonArgs(base), file],
+      args: [`--remote=punix:${base}.sock`, ...rbacArgs, `--unixctl=${base}.ctl`, ...daemonArgs(base), file],
       env: getCleanEnv(),
       log: `${base}.log`,
       socket: `${base}.sock`,
@@ -204,6 +241,12 @@ class RunningSandbox implements Sandbox {
     await northd.whileUp(this.#run("ovn-nbctl", [`--db=${zone.nb}`, "--wait=sb", "sync"]));
   }
 
+  getIcAccess(az: string): IcAccess {
+    const { rbac, unrestrictedZones = [this.layout.azs[0]?.name] } = this.#options;
+    if (rbac && !unrestrictedZones.includes(az)) return getRestrictedAccess(this.layout, this.#zone(az).name);
+    return { icNb: this.icNb, icSb: this.icSb };
+  }
+
   async startController(az: string, kind: ControllerKind): Promise<SandboxProcess> {
     const zone = this.#zone(az);
     let base = join(zone.dir, "ovn-ic");
@@ -214,8 +257,9 @@ class RunningSandbox implements Sandbox {
     }
     const [file = "", ...before] = this.#controllerCommand(kind);
     const databases = [`--ovnnb-db=${zone.nb}`, `--ovnsb-db=${zone.sb}`];
-    databases.push(`--ic-nb-db=${this.icNb}`, `--ic-sb-db=${this.icSb}`);
-    const args = [...before, ...databases, ...daemonArgs(base)];
+    const { icNb, icSb, tls }: IcAccess = kind === "c" ? this.layout : this.getIcAccess(az);
+    databases.push(`--ic-nb-db=${icNb}`, `--ic-sb-db=${icSb}`);
+    const args = [...before, ...databases, ...(tls ? formatTlsArgs(tls) : []), ...daemonArgs(base)];
     const log = `${base}.log`;
     const controller = await this.#group.start({
       name,
@@ -260,9 +304,13 @@ class RunningSandbox implements Sandbox {
   }
 
   async #run(program: OvnProgram, args: readonly string[]): Promise<string> {
+    return this.#runFile(this.#command(program), args);
+  }
+
+  async #runFile(file: string, args: readonly string[]): Promise<string> {
     const { signal } = this.#abortController;
     signal.throwIfAborted();
-    const run = runToCompletion(this.#command(program), args, getCleanEnv(), signal);
+    const run = runToCompletion(file, args, getCleanEnv(), signal);
     this.#running.add(run);
     try {
       return await run;

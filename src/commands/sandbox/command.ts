@@ -40,6 +40,7 @@ interface SandboxCommandOptions {
   zone?: string[];
   controller?: ControllerChoice[];
   routes?: boolean;
+  rbac?: boolean;
   example?: true | PlatformName;
   northd: boolean;
   ovnRoot?: string;
@@ -71,6 +72,7 @@ export function sandboxCommand(): Command {
       parseController,
     )
     .option("--routes", "Enable route advertisement and learning in every zone")
+    .option("--rbac", "Enforce RBAC in the IC databases, with a certificate for each zone")
     .addOption(
       new Option(
         "--example [PLATFORM]",
@@ -176,7 +178,7 @@ function buildSandboxOptions(
   const maxZones = options.example === true ? MAX_EXAMPLE_ZONES : MAX_LAYOUT_ZONES;
   if (example && azs.length > maxZones)
     throw new Error(`--example supports at most ${maxZones} zones, got ${azs.length}`);
-  const { dir, northd, ovnRoot, schemas, keep } = options;
+  const { dir, northd, ovnRoot, schemas, keep, rbac } = options;
   const routes = example || options.routes;
   const onUnexpectedEnd = (process: SandboxProcess) => {
     if (!signal.aborted) printNotice(`${process.name} (pid ${process.pid}) exited; see ${process.log}`);
@@ -189,6 +191,7 @@ function buildSandboxOptions(
     controllers,
     northd,
     routes,
+    rbac,
     ovnRoot,
     schemas,
     keep,

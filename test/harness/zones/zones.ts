@@ -94,7 +94,10 @@ export interface TestController extends Controller {
   readonly written: PlannedTransaction[];
 }
 
-/** Creates an in-process controller that stops when the test ends. */
+/**
+ * Creates an in-process controller that stops when the test ends. In a sandbox with RBAC, the controller
+ * uses the restricted listeners unless its zone is one of `unrestrictedZones`.
+ */
 export function createTestController(
   sandbox: Sandbox,
   zone: string,
@@ -106,9 +109,11 @@ export function createTestController(
     if (remote === undefined) throw new Error(`no database ${database}`);
     return remote;
   });
+  const { icNb, icSb, tls } = sandbox.getIcAccess(zone);
   const written: PlannedTransaction[] = [];
   const made = new SyncController({
-    remotes,
+    remotes: { ...remotes, icNb, icSb },
+    tls,
     rules: CONTROLLER_RULES,
     ...options,
     onCommitted: (transaction) => written.push(transaction),

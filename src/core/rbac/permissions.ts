@@ -1,0 +1,25 @@
+/** Derives the rows of RBAC_Permission from the policy. */
+import type { OvsSchema } from "ovsdb-client-ts";
+import { RBAC_POLICIES } from "./policy.ts";
+
+/** The columns of one RBAC_Permission row. */
+export interface PermissionRow {
+  readonly table: string;
+  readonly authorization: readonly string[];
+  readonly insert_delete: boolean;
+  readonly update: readonly string[];
+}
+
+/**
+ * Returns the permissions of the zone role for an IC database. Tables and columns that the schema lacks are
+ * omitted. A read-only table has no row, because the server refuses writes to a table without a permission.
+ */
+export function listPermissionRows({ name, tables }: OvsSchema): PermissionRow[] {
+  return Object.entries(RBAC_POLICIES[name] ?? {}).flatMap(([table, permission]) => {
+    const columns = tables[table]?.columns;
+    if (permission === null || columns === undefined) return [];
+    const { authorization, insertDelete } = permission;
+    const update = permission.update.filter((column) => column in columns);
+    return [{ table, authorization, insert_delete: insertDelete, update }];
+  });
+}
