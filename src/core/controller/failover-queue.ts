@@ -192,6 +192,7 @@ export class FailoverQueue {
       finding: null,
       tunnelKeys: new TunnelKeyAllocator(view),
       columnOf: view.schemas.columnOf,
+      owner: view.rowOwner,
     });
     this.#reconciler.plan(key, view, plan);
     return plan;

@@ -1,6 +1,6 @@
 /**
  * Table wrappers that count the rows read by the reconcilers. Tests use the counts to measure the cost of a
- * change.
+ * change. A wrapper can also hide rows.
  */
 import type {
   ColumnName,
@@ -30,25 +30,40 @@ export interface ReadCounter {
   rows: number;
 }
 
+/** A rule that hides rows from every lookup. The rule is evaluated on each read, so it may use other tables. */
+export interface RowFilter<R> {
+  /** Whether any row can be hidden. If not, lookups that return many rows skip the filter. */
+  readonly isActive: () => boolean;
+  readonly hides: (row: R) => boolean;
+}
+
+/** The row filters of one database, by table name. */
+export type RowFilters<S extends OvsSchema> = { readonly [T in TableName<S>]?: RowFilter<Row<S, T>> };
+
+const NO_FILTER: RowFilter<unknown> = { isActive: () => false, hides: () => false };
+
 /** Wraps each table of a database so that reads increment `reads`. */
 export function createCountedTables<S extends OvsSchema>(
   schema: S,
   source: RowSource<S>,
   reads: ReadCounter,
+  filters: RowFilters<S> = {},
 ): CountedTables<S> {
   const tables: Record<string, unknown> = {};
-  for (const name of Object.keys(schema.tables))
-    tables[name] = new CountedTable(source.table(name as TableName<S>), reads);
+  for (const name of Object.keys(schema.tables) as TableName<S>[])
+    tables[name] = new CountedTable(source.table(name), reads, filters[name] ?? NO_FILTER);
   return tables as CountedTables<S>; // The cast is safe because the loop above adds an entry for each table of the schema.
 }
 
 export class CountedTable<R extends { readonly _uuid: Uuid }, C extends string> implements Iterable<R> {
   readonly #table: ReplicaTable<R, C>;
   readonly #reads: ReadCounter;
+  readonly #filter: RowFilter<R>;
 
-  constructor(table: ReplicaTable<R, C>, reads: ReadCounter) {
+  constructor(table: ReplicaTable<R, C>, reads: ReadCounter, filter: RowFilter<R>) {
     this.#table = table;
     this.#reads = reads;
+    this.#filter = filter;
   }
 
   /** Whether the server has this table. */
@@ -56,6 +71,7 @@ export class CountedTable<R extends { readonly _uuid: Uuid }, C extends string> 
     return this.#table.exists;
   }
 
+  /** The number of rows, including hidden rows. */
   get size(): number {
     return this.#table.size;
   }
@@ -67,7 +83,8 @@ export class CountedTable<R extends { readonly _uuid: Uuid }, C extends string> 
 
   get(uuid: Uuid): R | undefined {
     this.#reads.rows++;
-    return this.#table.get(uuid);
+    const row = this.#table.get(uuid);
+    return row !== undefined && this.#filter.hides(row) ? undefined : row;
   }
 
   /** Returns the row of a single-row table. */
@@ -80,35 +97,37 @@ export class CountedTable<R extends { readonly _uuid: Uuid }, C extends string> 
   *[Symbol.iterator](): Generator<R, void, void> {
     for (const row of this.#table) {
       this.#reads.rows++;
-      yield row;
+      if (!this.#filter.hides(row)) yield row;
     }
   }
 
   index(...columns: readonly C[]): CountedIndex<R> {
-    return new CountedIndex(this.#table.index(columns), this.#reads);
+    return new CountedIndex(this.#table.index(columns), this.#reads, this.#filter);
   }
 
   indexBy(name: string, key: (row: R) => IndexKey | readonly IndexKey[] | undefined): CountedIndex<R> {
-    return new CountedIndex(this.#table.indexBy(name, key), this.#reads);
+    return new CountedIndex(this.#table.indexBy(name, key), this.#reads, this.#filter);
   }
 }
 
 export class CountedIndex<R> {
   readonly #index: Index<R>;
   readonly #reads: ReadCounter;
+  readonly #filter: RowFilter<R>;
 
-  constructor(index: Index<R>, reads: ReadCounter) {
+  constructor(index: Index<R>, reads: ReadCounter, filter: RowFilter<R>) {
     this.#index = index;
     this.#reads = reads;
+    this.#filter = filter;
   }
 
   get(...values: readonly IndexKey[]): R | undefined {
     this.#reads.rows++;
-    return this.#index.get(...values);
+    return this.#getVisible(values);
   }
 
   find(...values: readonly IndexKey[]): readonly R[] {
-    const found = this.#index.find(...values);
+    const found = this.#findVisible(values);
     this.#reads.rows += found.length;
     return found;
   }
@@ -117,7 +136,7 @@ export class CountedIndex<R> {
   *iterate(...values: readonly IndexKey[]): Generator<R, void, void> {
     for (const row of this.#index.find(...values)) {
       this.#reads.rows++;
-      yield row;
+      if (!this.#filter.hides(row)) yield row;
     }
   }
 
@@ -126,7 +145,7 @@ export class CountedIndex<R> {
    * counter of rows read.
    */
   has(...values: readonly IndexKey[]): boolean {
-    return this.#index.get(...values) !== undefined;
+    return this.#getVisible(values) !== undefined;
   }
 
   /**
@@ -134,10 +153,22 @@ export class CountedIndex<R> {
    * counter of rows read.
    */
   count(...values: readonly IndexKey[]): number {
-    return this.#index.count(...values);
+    return this.#filter.isActive() ? this.#findVisible(values).length : this.#index.count(...values);
   }
 
   keys(): Iterable<IndexKey> {
-    return this.#index.keys();
+    const keys = this.#index.keys();
+    return this.#filter.isActive() ? [...keys].filter((key) => this.has(key)) : keys;
+  }
+
+  #getVisible(values: readonly IndexKey[]): R | undefined {
+    const row = this.#index.get(...values);
+    return row !== undefined && this.#filter.hides(row) ? this.#findVisible(values)[0] : row;
+  }
+
+  #findVisible(values: readonly IndexKey[]): readonly R[] {
+    const found = this.#index.find(...values);
+    const { isActive, hides } = this.#filter;
+    return isActive() && found.some(hides) ? found.filter((row) => !hides(row)) : found;
   }
 }

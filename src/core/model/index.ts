@@ -107,6 +107,8 @@ export {
   oldAndNewRowsIfUpdated,
   symmetricDifference,
 } from "./row-changes.ts";
+export type { MisownedRow } from "./row-owners.ts";
+export { isMisowned, listMisownedRows } from "./row-owners.ts";
 export type { SchemaFeature } from "./schema-features.ts";
 export {
   findMissingFeatures,
@@ -170,5 +172,5 @@ export {
 } from "./zone-options.ts";
 export type { ZoneOwnedTable, ZoneOwnerColumn } from "./zone-owned-rows.ts";
 export { isOwnedByZone, ZONE_OWNED_TABLES } from "./zone-owned-rows.ts";
-export type { ReconcileContext, ZoneSources } from "./zone-view.ts";
+export type { IcSbAccess, ReconcileContext, ZoneSources } from "./zone-view.ts";
 export { defineIndexes, isTrue, ZoneView } from "./zone-view.ts";

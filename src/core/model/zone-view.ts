@@ -5,6 +5,7 @@
 import type { Uuid } from "ovsdb-client-ts";
 import type { PrefixList } from "../net/prefix-list.ts";
 import { parsePrefixList } from "../net/prefix-list.ts";
+import { OWNER_COLUMN, RBAC_RESTRICTED_OPTION } from "../rbac/index.ts";
 import { icNb } from "../schema/ic-nb.ts";
 import type { Gateway } from "../schema/ic-sb.ts";
 import { icSb } from "../schema/ic-sb.ts";
@@ -17,6 +18,7 @@ import { createIcNbIndexes, createIcSbIndexes, createNbIndexes, createSbIndexes 
 import { memoizeByRow, memoizePerPass, PassCache } from "./memoize.ts";
 import type { ZoneOwnedRow } from "./reassigned-rows.ts";
 import { ReassignedRowTracker } from "./reassigned-rows.ts";
+import { createOwnerFilters } from "./row-owners.ts";
 import type { SchemaFeature, ServerSchemas } from "./schema-features.ts";
 import { findUnmetRequirement } from "./schema-features.ts";
 import type { ZoneIdentity } from "./zone-identity.ts";
@@ -40,6 +42,16 @@ export interface ReconcileContext {
    * may be missing. Empty by default.
    */
   readonly pendingPorts?: ReadonlySet<string>;
+  /** The access of the controller's IC-SB connection. Undefined if the connection was not probed. */
+  readonly access?: IcSbAccess | undefined;
+}
+
+/** The access that the IC-SB server grants to a connection. */
+export interface IcSbAccess {
+  /** Whether the server applies an RBAC role to the connection. */
+  readonly restricted: boolean;
+  /** The common name (CN) in the client's certificate. Null unless the server reported the name. */
+  readonly clientName: string | null;
 }
 
 const NO_NAMES: ReadonlySet<string> = new Set();
@@ -58,7 +70,12 @@ export class ZoneView {
   readonly nb: CountedTables<Schemas["nb"]>;
   readonly sb: CountedTables<Schemas["sb"]>;
   readonly icNb: CountedTables<Schemas["icNb"]>;
+  /** The IC-SB tables without the misowned rows (see `row-owners.ts`). */
   readonly icSb: CountedTables<Schemas["icSb"]>;
+  /** The IC-SB tables with the misowned rows, which still occupy names and tunnel keys. */
+  readonly unfilteredIcSb: CountedTables<Schemas["icSb"]>;
+  /** The source of the IC-SB rows. Reads from the source are not counted. */
+  readonly icSbRows: ZoneSources["icSb"];
   readonly nbIndexes: ReturnType<typeof createNbIndexes>;
   readonly sbIndexes: ReturnType<typeof createSbIndexes>;
   readonly icNbIndexes: ReturnType<typeof createIcNbIndexes>;
@@ -96,7 +113,9 @@ export class ZoneView {
     this.nb = createCountedTables(nb, sources.nb, this.reads);
     this.sb = createCountedTables(sb, sources.sb, this.reads);
     this.icNb = createCountedTables(icNb, sources.icNb, this.reads);
-    this.icSb = createCountedTables(icSb, sources.icSb, this.reads);
+    this.icSb = createCountedTables(icSb, sources.icSb, this.reads, createOwnerFilters(sources.icSb));
+    this.unfilteredIcSb = createCountedTables(icSb, sources.icSb, this.reads);
+    this.icSbRows = sources.icSb;
     this.nbIndexes = createNbIndexes(this.nb);
     this.sbIndexes = createSbIndexes(this.sb);
     this.icNbIndexes = createIcNbIndexes(this.icNb);
@@ -119,11 +138,38 @@ export class ZoneView {
     return this.#context.pendingPorts ?? NO_NAMES;
   }
 
+  get access(): IcSbAccess | undefined {
+    return this.#context.access;
+  }
+
+  /** Whether the IC-SB schema has the RBAC extension. */
+  get hasRbac(): boolean {
+    return this.has("icSb", "Route", OWNER_COLUMN);
+  }
+
+  /**
+   * Whether RBAC restricts the writes of the zone's controller. Without a probed connection, for example in a
+   * simulation, this is the value that the controller last published.
+   */
+  get restricted(): boolean {
+    return this.hasRbac && (this.access?.restricted ?? isTrue(this.options.get(RBAC_RESTRICTED_OPTION)));
+  }
+
+  /**
+   * The owner of the rows that this zone inserts, or null without RBAC. During a rename this is already the
+   * new name, because the rename is committed before or together with those rows.
+   */
+  get rowOwner(): string | null {
+    if (!this.hasRbac) return null;
+    const { name } = this.#identity;
+    return name === "" || this.icSbIndexes.zoneByName.has(name) ? this.#rowName : name;
+  }
+
   /** Runs `work` with a temporarily modified context. */
   withContext<R>(changed: Partial<ReconcileContext>, work: () => R): R {
     const actual = this.#context;
-    const { leader, confirmedNbIcCfg, incompleteTables, pendingPorts } = this;
-    this.#context = { leader, confirmedNbIcCfg, incompleteTables, pendingPorts, ...changed };
+    const { leader, confirmedNbIcCfg, incompleteTables, pendingPorts, access } = this;
+    this.#context = { leader, confirmedNbIcCfg, incompleteTables, pendingPorts, access, ...changed };
     try {
       return work();
     } finally {

@@ -1,4 +1,10 @@
 /** Role-based access control (RBAC) for the IC databases, enforced by ovsdb-server. */
 export { extendSchema, reduceSchema } from "./extend-schema.ts";
 export type { DatabasePolicy, TablePermission } from "./policy.ts";
-export { OWNER_COLUMN, RBAC_ENABLED_OPTION, RBAC_POLICIES, ZONE_ROLE } from "./policy.ts";
+export {
+  OWNER_COLUMN,
+  RBAC_ENABLED_OPTION,
+  RBAC_POLICIES,
+  RBAC_RESTRICTED_OPTION,
+  ZONE_ROLE,
+} from "./policy.ts";

@@ -20,6 +20,12 @@ export const OWNER_COLUMN = "rbac_owner";
  */
 export const RBAC_ENABLED_OPTION = "ovn-ic-rbac";
 
+/**
+ * The key in a zone's `NB_Global.options` in which the controller publishes whether its IC-SB connection is
+ * restricted (`true` or `false`). The key exists only while IC-SB has RBAC.
+ */
+export const RBAC_RESTRICTED_OPTION = "ovn-ic-rbac-restricted";
+
 /** A zone's access to one table. The fields correspond to the columns of RBAC_Permission. */
 export interface TablePermission {
   /** The zone may write a row if any of these columns equals its name. An empty string matches every row. */

@@ -51,6 +51,7 @@ function planAll(
         finding: options.finding ?? null,
         tunnelKeys,
         columnOf: view.schemas.columnOf,
+        owner: view.rowOwner,
       });
       runWithObservers(options.observers ?? [], { reconciler, key }, () => reconciler.plan(key, view, plan));
       for (const database of DATABASE_NAMES) {

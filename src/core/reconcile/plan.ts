@@ -2,6 +2,7 @@
 import type { ColumnSchema, DatumInput, Insert, Uuid } from "ovsdb-client-ts";
 import type { DatabaseName, Diagnostic, RowOf, Schemas, TableOf } from "../model/index.ts";
 import { DATABASE_NAMES, SCHEMAS } from "../model/index.ts";
+import { OWNER_COLUMN } from "../rbac/index.ts";
 import type { ColumnValues, MapKeyChanges, ParentRef, PlannedOperation, UntypedRow } from "./operations.ts";
 import { createPlaceholder, getRowName, isPlaceholder } from "./operations.ts";
 import type { TunnelKeyAllocator } from "./tunnel-keys.ts";
@@ -19,6 +20,8 @@ export interface PlanOptions {
   readonly tunnelKeys: TunnelKeyAllocator;
   /** Returns a column's definition from the server's schema. */
   readonly columnOf: (database: DatabaseName, table: string, column: string) => ColumnSchema | undefined;
+  /** The owner of the IC-SB rows that the plan inserts (`ZoneView.rowOwner`). Null without RBAC. */
+  readonly owner: string | null;
 }
 
 type OperationLists = { readonly [D in DatabaseName]: PlannedOperation[] };
@@ -38,6 +41,7 @@ export class Plan {
   readonly finding: ((diagnostic: Diagnostic) => void) | null;
   readonly tunnelKeys: TunnelKeyAllocator;
   readonly #columnOf: PlanOptions["columnOf"];
+  readonly #owner: string | null;
   /** The UUID placeholders of new rows that failed validation. */
   readonly #invalidPlaceholders = new Set<string>();
   #inserted = 0;
@@ -49,6 +53,7 @@ export class Plan {
     this.finding = options.finding;
     this.tunnelKeys = options.tunnelKeys;
     this.#columnOf = options.columnOf;
+    this.#owner = options.owner;
   }
 
   /** Reports a rejected object by calling both `warn` and `explain`. */
@@ -91,7 +96,7 @@ export class Plan {
       kind: "insert",
       table,
       uuid,
-      columns: columns as ColumnValues,
+      columns: this.#addOwner(database, table, columns as ColumnValues),
       parent: metadata.parent ?? null,
       ...toOperationBase(metadata),
     });
@@ -109,11 +114,15 @@ export class Plan {
   ): void {
     const old = row as unknown as UntypedRow;
     if (!this.#validate(database, table, columns as ColumnValues, keys, metadata, old)) return;
+    // A row that moves to this zone also changes its owner.
+    const changesZone = "availability_zone" in columns || "source_availability_zone" in columns;
     this.operations[database].push({
       kind: "update",
       table,
       old,
-      columns: columns as ColumnValues,
+      columns: changesZone
+        ? this.#addOwner(database, table, columns as ColumnValues)
+        : (columns as ColumnValues),
       keys,
       ...toOperationBase(metadata),
     });
@@ -156,6 +165,12 @@ export class Plan {
       values: values as ColumnValues,
       ...toOperationBase(metadata),
     });
+  }
+
+  /** Adds the owner to a row's values if the server's table has an owner column. */
+  #addOwner(database: DatabaseName, table: string, columns: ColumnValues): ColumnValues {
+    if (this.#owner === null || this.#columnOf(database, table, OWNER_COLUMN) === undefined) return columns;
+    return { ...columns, [OWNER_COLUMN]: this.#owner };
   }
 
   /** Validates values against the server's schema and reports any violation. */

@@ -49,7 +49,8 @@ export class PlanningRound {
     const { warn = () => {}, explain = null, finding = null } = this.#options;
     const { columnOf } = this.#view.schemas;
     const plan =
-      this.#sparePlan ?? new Plan({ warn, explain, finding, columnOf, tunnelKeys: this.tunnelKeys });
+      this.#sparePlan ??
+      new Plan({ warn, explain, finding, columnOf, tunnelKeys: this.tunnelKeys, owner: this.#view.rowOwner });
     this.#sparePlan = null;
     return plan;
   }

@@ -1,8 +1,9 @@
 /** Reconciler inputs, written as plain rows and typed by the schemas. */
 import type { ChangeSet, ColumnName, Insert, OvsSchema, Uuid } from "ovsdb-client-ts";
-import type { DatabaseName, Schemas, TableKey, TableOf } from "#core/model/index";
+import type { DatabaseName, IcSbAccess, Schemas, TableKey, TableOf } from "#core/model/index";
 import { isSameIdentity, SCHEMAS, ZoneView } from "#core/model/index";
 import type { ZoneSources } from "#core/model/zone-view";
+import { reduceSchema } from "#core/rbac/index";
 import type { AnyColumns, AnyEdit } from "./fixture-database.ts";
 import { FixtureDatabase, labelToUuid } from "./fixture-database.ts";
 
@@ -28,6 +29,9 @@ type AnyTableKey = { [D in DatabaseName]: `${D}.${TableOf<D>}` }[DatabaseName];
 
 export interface MemoryZoneOptions {
   readonly leader?: boolean;
+  /** Whether IC-SB has the owner columns. Default: false. */
+  readonly rbac?: boolean;
+  readonly access?: IcSbAccess;
   readonly confirmed?: number | null;
   readonly incomplete?: readonly TableKey[];
   /** The tables and columns that are omitted to simulate an older release. */
@@ -75,6 +79,7 @@ export class MemoryZone {
     const { leader = true, confirmed = null, incomplete = [] } = options;
     this.view = new ZoneView(watch(this.databases), {
       leader,
+      access: options.access,
       confirmedNbIcCfg: confirmed,
       incompleteTables: new Set(incomplete),
     });
@@ -138,14 +143,16 @@ export function createZoneView(given: FixtureRows, options: MemoryZoneOptions = 
   return new MemoryZone(given, options).view;
 }
 
+const STOCK_IC_SB = reduceSchema(SCHEMAS.icSb);
+
 /** Builds a server schema. Parts of the schema can be omitted to simulate an older release. */
 function buildServerSchema(
   database: DatabaseName,
-  { without = [], enums = {} }: MemoryZoneOptions,
+  { without = [], enums = {}, rbac = false }: MemoryZoneOptions,
 ): OvsSchema {
-  if (without.length === 0 && Object.keys(enums).length === 0) return SCHEMAS[database];
+  const described: OvsSchema = database === "icSb" && !rbac ? STOCK_IC_SB : SCHEMAS[database];
+  if (without.length === 0 && Object.keys(enums).length === 0) return described;
   const lacks = (key: string) => without.some((one) => one === key);
-  const described: OvsSchema = SCHEMAS[database];
   const tables = Object.entries(described.tables).flatMap(([table, { columns, ...rest }]) => {
     if (lacks(`${database}.${table}`)) return [];
     const left = Object.entries(columns).flatMap(([name, column]) => {

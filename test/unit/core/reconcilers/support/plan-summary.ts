@@ -35,6 +35,7 @@ export function planItem(
   const createLogger = (level: Level) => (diagnostic: Diagnostic) =>
     void diagnostics.push({ level, diagnostic });
   const plan = new Plan({
+    owner: view.rowOwner,
     warn: createLogger("warn"),
     finding: createLogger("finding"),
     explain: explain ? createLogger("explain") : null,

@@ -1,0 +1,75 @@
+/**
+ * Row ownership under RBAC. The server checks that a client writes only rows that have the client's name in
+ * the owner column, but cannot check which zone such a row refers to. A row whose owner and zone differ is
+ * called misowned. `ZoneView` hides misowned rows, so that one zone cannot impersonate another.
+ */
+import type { Uuid } from "ovsdb-client-ts";
+import { OWNER_COLUMN } from "../rbac/index.ts";
+import type { Encap, Gateway } from "../schema/ic-sb.ts";
+import type { RowFilter, RowFilters, RowSource } from "./counted-tables.ts";
+import type { RowOf, Schemas } from "./databases.ts";
+import type { ZoneOwnedTable, ZoneOwnerColumn } from "./zone-owned-rows.ts";
+import { ZONE_OWNED_TABLES } from "./zone-owned-rows.ts";
+import type { ZoneView } from "./zone-view.ts";
+
+type IcSbRows = RowSource<Schemas["icSb"]>;
+
+/** A row that controllers ignore because of its owner. */
+export interface MisownedRow {
+  readonly table: ZoneOwnedTable;
+  readonly row: RowOf<"icSb", ZoneOwnedTable>;
+  /** The value of the owner column, which is the certificate name of the client that wrote the row. */
+  readonly owner: string;
+  /** The name of the zone that the row refers to. Equals `owner` if a gateway uses another zone's Encap. */
+  readonly zone: string;
+}
+
+/** Returns the IC-SB rows that controllers ignore. The Encap rows of an ignored gateway are not listed. */
+export function listMisownedRows({ unfilteredIcSb, icSbRows }: ZoneView): MisownedRow[] {
+  const found: MisownedRow[] = [];
+  for (const table of ZONE_OWNED_TABLES) {
+    if (!unfilteredIcSb[table].has(OWNER_COLUMN)) continue;
+    for (const row of unfilteredIcSb[table])
+      if (isMisowned(icSbRows, row))
+        found.push({ table, row, owner: row[OWNER_COLUMN], zone: getZoneName(icSbRows, row) });
+  }
+  return found;
+}
+
+/** Checks whether a row has an owner and refers to a zone or an Encap that does not belong to that owner. */
+export function isMisowned(icSb: IcSbRows, row: RowOf<"icSb", ZoneOwnedTable>): boolean {
+  const owner = row[OWNER_COLUMN];
+  if (owner === "") return false;
+  if (owner !== getZoneName(icSb, row)) return true;
+  return "encaps" in row && row.encaps.some((uuid) => isForeignEncap(icSb, row, uuid));
+}
+
+function getZoneName(icSb: IcSbRows, row: ZoneOwnerColumn): string {
+  if ("source_availability_zone" in row) return row.source_availability_zone;
+  return icSb.table("Availability_Zone").get(row.availability_zone)?.name ?? "";
+}
+
+function isForeignEncap(icSb: IcSbRows, gateway: Gateway, uuid: Uuid): boolean {
+  const encap = icSb.table("Encap").get(uuid);
+  if (encap === undefined) return false;
+  // OVN's controller replaces the Encap rows of its gateways, and the new rows have no owner.
+  if (encap[OWNER_COLUMN] === "") return encap.gateway_name !== gateway.name;
+  return encap[OWNER_COLUMN] !== gateway[OWNER_COLUMN];
+}
+
+/** Creates the filters that hide misowned rows, and the Encap rows that only misowned gateways refer to. */
+export function createOwnerFilters(icSb: IcSbRows): RowFilters<Schemas["icSb"]> {
+  const createFilter = <R>(table: ZoneOwnedTable | "Encap", hides: (row: R) => boolean): RowFilter<R> => {
+    const rows = icSb.table(table);
+    return { isActive: () => rows.has(OWNER_COLUMN), hides };
+  };
+  const hides = (row: RowOf<"icSb", ZoneOwnedTable>) => isMisowned(icSb, row);
+  return {
+    ...Object.fromEntries(ZONE_OWNED_TABLES.map((table) => [table, createFilter(table, hides)])),
+    Encap: createFilter(
+      "Encap",
+      (encap: Encap) =>
+        encap[OWNER_COLUMN] !== "" && icSb.table("Gateway").index(["encaps"]).find(encap._uuid).every(hides),
+    ),
+  };
+}
