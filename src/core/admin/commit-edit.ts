@@ -8,6 +8,8 @@ import { PreconditionError } from "./edit.ts";
 const MAX_ATTEMPTS = 100;
 /** How long to wait for the conflicting update before retrying. */
 const UPDATE_WAIT_MS = 500;
+const PERMISSION_HINT =
+  "a zone's credentials cannot make this change; connect to the unrestricted listeners, which `ovn-icctl rbac status` lists";
 
 /**
  * Commits an edit, retrying if the rows that it depends on change concurrently.
@@ -41,7 +43,9 @@ export async function commitEdit<D extends DatabaseName>(
       if (result.status === "committed" || result.status === "unchanged") return;
       if (result.status === "unknown" && (await result.resolve({ timeout })) === "applied") return;
       if (result.status === "error") {
-        const { message } = result.error;
+        const { message, error, details } = result.error;
+        if (error === "permission error")
+          throw new PreconditionError(`permission denied: ${details ?? message}\nhint: ${PERMISSION_HINT}`);
         if (message === lastError)
           throw new PreconditionError(`the server rejected the transaction: ${message}`);
         lastError = message;
