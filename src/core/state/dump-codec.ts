@@ -59,7 +59,9 @@ export function decodeDumpResult(json: JsonValue | undefined): DumpResult {
   const read = { database, remote, timestamp, schema, server, tables: Object.fromEntries(rows) };
   const controllerRunning = getJsonMember(json, "controllerRunning");
   const liveness = typeof controllerRunning === "boolean" ? { controllerRunning } : {};
-  return { ...read, ...known, ...liveness } satisfies DatabaseDump;
+  const hasZoneRole = getJsonMember(json, "hasZoneRole");
+  const role = typeof hasZoneRole === "boolean" ? { hasZoneRole } : {};
+  return { ...read, ...known, ...liveness, ...role } satisfies DatabaseDump;
 }
 
 /** Returns undefined if the report is missing or invalid. */

@@ -21,6 +21,8 @@ export interface RejectionGroup {
 /** A row change that the controller would make. */
 export interface PlannedRowChange extends Omit<RowDescription, "database"> {
   readonly database: DatabaseName;
+  /** Whether only the holder of the IC-SB lock makes the change. */
+  readonly needsLeader: boolean;
 }
 
 export interface ZoneDryRun {
@@ -53,11 +55,15 @@ export function dryRunZone(view: ZoneView): ZoneDryRun {
   // made only by the leader.
   const transactions = planFullPass(view, RECONCILERS, { warn: keep, finding: keep, explain, leader: true });
   const changes = transactions.flatMap((transaction) =>
-    describeRows([transaction]).map((row) => ({
-      ...row,
-      name: normalizeRouteName(row.name),
-      database: transaction.database,
-    })),
+    transaction.parts.flatMap((part) => {
+      const needsLeader = part.operations.some(({ leader }) => leader);
+      return describeRows([{ ...transaction, parts: [part] }]).map((row) => ({
+        ...row,
+        name: normalizeRouteName(row.name),
+        database: transaction.database,
+        needsLeader,
+      }));
+    }),
   );
   return {
     diagnostics: [...diagnostics.values()],

@@ -164,9 +164,9 @@ test.each(CASES)("%s: %#", (code, wrong, text, almost) => {
   expect(of(almost)).toEqual([]);
 });
 
-test("every server check has a case, except known-release-bug in checks.test.ts", () => {
+test("every server check has a case, except those in checks.test.ts and rbac.test.ts", () => {
   const codes = DOCTOR_CHECKS.map(({ code }) => code).filter((code) => code.startsWith("IC09"));
-  expect([...new Set(CASES.map(([code]) => code)), "IC0912"]).toEqual(codes);
+  expect([...new Set(CASES.map(([code]) => code)), "IC0912", "IC0913"]).toEqual(codes);
 });
 
 test("skips the server checks for a snapshot without server information", () => {

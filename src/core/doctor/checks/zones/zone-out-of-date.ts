@@ -3,6 +3,7 @@ import type { ZoneCheck } from "#core/doctor/framework/check";
 import { isStaleRowDeletion } from "#core/doctor/framework/stale-row-check";
 import type { PlannedRowChange } from "#core/doctor/framework/zone-dry-run";
 import { listUnregisteredGateways } from "#core/doctor/shared/gateways";
+import { isControllerRestricted } from "#core/doctor/shared/rbac";
 import { getControllerLag } from "#core/doctor/shared/zones";
 import { formatCountedNoun } from "#core/util/counted-noun";
 
@@ -20,7 +21,11 @@ export const zoneOutOfDate: ZoneCheck = {
     // the server rejects because of a duplicate encap IP (IC0103).
     const isTaken = diagnostics.some(({ reason }) => reason === "encap-ip-taken");
     const isRefused = ({ table }: PlannedRowChange) => isTaken && (table === "Encap" || table === "Gateway");
-    const pending = changes.filter(
+    // A restricted controller never holds the IC-SB lock.
+    const ownChanges = isControllerRestricted(zone.view)
+      ? changes.filter(({ needsLeader }) => !needsLeader)
+      : changes;
+    const pending = ownChanges.filter(
       (change) => isSignificantChange(change) && !isStaleRowDeletion(change) && !isRefused(change),
     );
     const [first] = pending;

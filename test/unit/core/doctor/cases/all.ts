@@ -3,6 +3,7 @@ import { AGGREGATE_CASES } from "./aggregates.ts";
 import { GATEWAY_PORT_CASES } from "./gateway-ports.ts";
 import type { CheckCase } from "./mutations.ts";
 import { PORT_CASES } from "./ports.ts";
+import { RBAC_CASES } from "./rbac.ts";
 import { ROUTE_CONFLICT_CASES } from "./route-conflicts.ts";
 import { ROUTE_CASES } from "./routes.ts";
 import { STALE_ROW_CASES } from "./stale-rows.ts";
@@ -18,4 +19,5 @@ export const CASES: readonly CheckCase[] = [
   ...AGGREGATE_CASES,
   ...STALE_ROW_CASES,
   ...TRAFFIC_LOSS_CASES,
+  ...RBAC_CASES,
 ];

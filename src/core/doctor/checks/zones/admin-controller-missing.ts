@@ -1,0 +1,70 @@
+import type { FleetCheck } from "#core/doctor/framework/check";
+import { isControllerRestricted } from "#core/doctor/shared/rbac";
+import type { FleetState } from "#core/state/fleet-state";
+import { getControllerRunning } from "#core/state/fleet-state";
+import { summarizeNames } from "#core/util/summarize-names";
+
+export const adminControllerMissing: FleetCheck = {
+  code: "IC0217",
+  name: "admin-controller-missing",
+  severity: "error",
+  title: "no controller can allocate tunnel keys, because all running controllers are restricted",
+  requires: ["icNb", "icSb"],
+  skipReason(fleet) {
+    const states = listControllerStates(fleet);
+    return states.has("restricted") && states.has("unknown") && !states.has("unrestricted")
+      ? "the state of some controllers is unknown, and the other controllers are restricted or stopped"
+      : null;
+  },
+  *find(fleet) {
+    const states = listControllerStates(fleet);
+    if (!states.has("restricted") || states.has("unrestricted")) return;
+    const { icNb, icSb, icSbIndexes } = fleet.ic;
+    const owners = new Set<string | null>([...icSb.Datapath_Binding].map((row) => row.nb_ic_uuid));
+    const switches = [...icNb.Transit_Switch].filter(({ name }) => !icSbIndexes.datapathBySwitch.has(name));
+    const routers = [...icNb.Transit_Router].filter(({ _uuid }) => !owners.has(_uuid));
+    const waiting = [
+      ...summarizeNames("transit switch", switches.map(({ name }) => name).sort(), "transit switches"),
+      ...summarizeNames("transit router", routers.map(({ name }) => name).sort()),
+    ];
+    const effect =
+      waiting.length === 0
+        ? "new transit switches will get no tunnel key"
+        : `no tunnel key is allocated for ${waiting.join(" and ")}`;
+    yield {
+      zone: null,
+      severity: waiting.length === 0 ? "warning" : "error",
+      text: `no controller can write Datapath_Binding, because all running controllers are restricted by RBAC: ${effect}`,
+      rows: [],
+      fix: [
+        {
+          zone: null,
+          argv: [
+            "/usr/share/ovn/scripts/ovn-ctl",
+            "--ovn-ic-nb-db=IC_NB",
+            "--ovn-ic-sb-db=IC_SB",
+            "restart_ic",
+          ],
+          placeholders: ["IC_NB", "IC_SB"],
+          condition: "IC_NB and IC_SB are unrestricted listeners",
+          host: "the ovn-ic host of a trusted zone",
+        },
+      ],
+    };
+  },
+};
+
+type ControllerState = "restricted" | "unrestricted" | "stopped" | "unknown";
+
+/** Returns the states that occur among the controllers of the registered zones. */
+function listControllerStates({ zones }: FleetState): ReadonlySet<ControllerState> {
+  const states = new Set<ControllerState>();
+  for (const zone of zones.values()) {
+    if (zone.row === undefined) continue;
+    const isRunning = getControllerRunning(zone);
+    if (isRunning === false) states.add("stopped");
+    else if (isRunning === null || zone.view === null) states.add("unknown");
+    else states.add(isControllerRestricted(zone.view) ? "restricted" : "unrestricted");
+  }
+  return states;
+}

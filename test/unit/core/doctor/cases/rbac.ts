@@ -1,0 +1,37 @@
+/** Cases for the checks of row owners and restricted controllers. */
+import { labelToUuid } from "#test/harness/memory/fixture-database";
+import type { FleetFixture } from "../fleet-fixture.ts";
+import type { CheckCase } from "./mutations.ts";
+
+/** Enables RBAC and adds a route for 10.0.9.0/24 to zone az1, with the given owner. */
+export const addOwnedRoute = (owner: string) => (fixture: FleetFixture) =>
+  fixture.enableRbac("az2").add("ic.sb", "Route", {
+    _uuid: "extra",
+    transit_switch: "ts1",
+    availability_zone: "az1",
+    ip_prefix: "10.0.9.0/24",
+    nexthop: "169.254.100.1",
+    origin: "static",
+    rbac_owner: owner,
+  });
+
+export const RBAC_CASES: readonly CheckCase[] = [
+  [
+    "IC0217",
+    (fixture) => fixture.enableRbac("az1", "az2"),
+    ["ic: /usr/share/ovn/scripts/ovn-ctl --ovn-ic-nb-db=IC_NB --ovn-ic-sb-db=IC_SB restart_ic ?"],
+    (fixture) => fixture.enableRbac("az2"),
+  ],
+  [
+    "IC0218",
+    addOwnedRoute("az2"),
+    [`ic: ovn-ic-sbctl --if-exists destroy Route ${labelToUuid("icSb", "Route", "extra")}`],
+    addOwnedRoute("az1"),
+  ],
+  [
+    "IC0219",
+    (fixture) => fixture.enableRbac("az2").set("ic.sb", "Encap", "gw2", { rbac_owner: "" }),
+    ["ic: ovn-icctl rbac enable --ic-nb-listen=NB_LISTENER --ic-sb-listen=SB_LISTENER --schema-dir=DIR ?"],
+    (fixture) => fixture.enableRbac("az2").set("ic.sb", "Route", "az1", { rbac_owner: "" }),
+  ],
+];
