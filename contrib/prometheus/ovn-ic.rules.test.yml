@@ -126,6 +126,26 @@ tests:
             exp_annotations:
               summary: "IC-NB appears to have been reset, so zone az1 has suspended writes: run ovn-icctl doctor"
       - { eval_time: 18m, alertname: OvnIcConfigErrors, exp_alerts: [] }
+  - name: lost RBAC tables and a wrong certificate name fire critical alerts
+    interval: 1m
+    input_series:
+      - { series: 'ovn_ic_rbac_lost{zone="az1", instance="a"}', values: "0x4 1x15" }
+      - { series: 'ovn_ic_findings{zone="az2", instance="b", reason="rbac-name-mismatch"}', values: "1x20" }
+    alert_rule_test:
+      - { eval_time: 3m, alertname: OvnIcRbacLost, exp_alerts: [] }
+      - eval_time: 7m
+        alertname: OvnIcRbacLost
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations:
+              summary: "an IC database has lost its RBAC tables, so zones are not isolated: run ovn-icctl rbac status"
+      - eval_time: 2m
+        alertname: OvnIcRbacNameMismatch
+        exp_alerts:
+          - exp_labels: { severity: critical, zone: az2 }
+            exp_annotations:
+              summary: "zone az2 has suspended writes because its name differs from its certificate or IC-SB row: see the ovn-ic log"
+      - { eval_time: 18m, alertname: OvnIcConfigErrors, exp_alerts: [] }
   - name: only persistent configuration errors fire an alert
     interval: 1m
     input_series:

@@ -56,6 +56,24 @@ groups:
         annotations:
           summary: "IC-NB appears to have been reset, so zone {{ $labels.zone }} has suspended writes: run ovn-icctl doctor"
 
+      # Traffic is unaffected, but every zone can change the rows of other zones.
+      - alert: OvnIcRbacLost
+        expr: max(ovn_ic_rbac_lost) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "an IC database has lost its RBAC tables, so zones are not isolated: run ovn-icctl rbac status"
+
+      # Existing traffic is unaffected, but changes are not propagated.
+      - alert: OvnIcRbacNameMismatch
+        expr: max by (zone) (ovn_ic_findings{reason="rbac-name-mismatch"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "zone {{ $labels.zone }} has suspended writes because its name differs from its certificate or IC-SB row: see the ovn-ic log"
+
       - alert: OvnIcPaused
         expr: ovn_ic_status == 2
         for: 1h
@@ -99,7 +117,7 @@ groups:
           summary: "database servers are rejecting transactions from ovn-ic on {{ $labels.instance }}"
 
       - alert: OvnIcConfigErrors
-        expr: max by (zone, reason) (ovn_ic_findings{reason!="ic-nb-recreated"}) > 0
+        expr: max by (zone, reason) (ovn_ic_findings{reason!~"ic-nb-recreated|rbac-name-mismatch"}) > 0
         for: 15m
         labels:
           severity: info

@@ -192,8 +192,22 @@ export function renameZone(name: string, next: string, options: WriteOptions): P
           text: "manifests that use the old name will no longer apply",
           hint: `change ${name} to ${next} under "zones" in each manifest`,
         });
+      // A restricted controller cannot rename its zone in IC-SB, and OVN's controller does not update owners.
+      const renameRows: DatabaseEdit<"icSb"> = {
+        database: "icSb",
+        zone: null,
+        fill: (txn) => adoptZoneRow(txn, name, next),
+      };
+      const renamesRows =
+        fleet.ic.hasRbac && [name, next].some((one) => fleet.ic.icSbIndexes.zoneByName.has(one));
+      if (fleet.zones.get(zone)?.view?.restricted === true)
+        warnings.push({
+          zone: name,
+          text: `the zone's controller suspends synchronization until its certificate has the name ${next}`,
+          hint: `restart the controller with a certificate whose common name (CN) is ${next}`,
+        });
       return {
-        edits: [edit, buildReservationMove(name, next)],
+        edits: [edit, ...(renamesRows ? [renameRows] : []), buildReservationMove(name, next)],
         warnings,
         findPendingReason: ({ ic: { icSbIndexes } }) =>
           icSbIndexes.zoneByName.has(next) && !icSbIndexes.zoneByName.has(name)

@@ -33,7 +33,14 @@ const LOCK_MESSAGES = {
 export type LoggingCallbacks = Required<
   Pick<
     ControllerOptions,
-    "warn" | "onProblem" | "onCommitted" | "onRejected" | "onLockChange" | "onFeaturesDisabled" | "log"
+    | "warn"
+    | "onProblem"
+    | "onCommitted"
+    | "onRejected"
+    | "onLockChange"
+    | "onFeaturesDisabled"
+    | "onRbacError"
+    | "log"
   >
 >;
 
@@ -77,6 +84,7 @@ export function createLoggingCallbacks(
     onFeaturesDisabled: (features) => {
       for (const feature of features) log.info("ovn_ic", feature);
     },
+    onRbacError: (text) => log.write("ERR", "ovn_ic", toPrintable(text)),
     log: clientLog,
   };
 }

@@ -1,5 +1,5 @@
 import type { Controller } from "#core/controller/index";
-import { DATABASE_NAMES, describeOrphans, SCHEMAS } from "#core/model/index";
+import { DATABASE_NAMES, describeNameMismatch, describeOrphans, SCHEMAS } from "#core/model/index";
 import { describeProblem } from "#core/reconcile/index";
 import { describeFormerZone, describeUnnamedZone, findFormerZone } from "#core/reconcilers/index";
 import type { SyncReport } from "./format.ts";
@@ -12,7 +12,7 @@ export type SyncOutcome = Pick<SyncReport, "status" | "message">;
  */
 export function checkZoneParticipation({ view }: Controller): SyncOutcome | null {
   if (view.identity.name === "") return { status: "error", message: describeUnnamedZone(view).text };
-  const held = describeOrphans(view);
+  const held = describeNameMismatch(view) ?? describeOrphans(view);
   if (held !== null) return { status: "error", message: held.text };
   const former = findFormerZone(view);
   return former === null ? null : { status: "error", message: describeFormerZone(view, former).text };

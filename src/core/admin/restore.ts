@@ -17,6 +17,7 @@ import type {
 } from "ovsdb-client-ts";
 import { isUuid, parseConstantSchema } from "ovsdb-client-ts";
 import { isOwnedByZone, SCHEMAS, SERVER_CONFIG_TABLES, ZONE_OWNED_TABLES } from "../model/index.ts";
+import { OWNER_COLUMN } from "../rbac/index.ts";
 import type { DatabaseEdit } from "./edit.ts";
 
 export interface RestoreSource {
@@ -79,6 +80,8 @@ class Restorer {
   /** Maps UUIDs in the snapshot to the UUIDs of the same rows in the database. */
   readonly #uuidMap = new Map<Uuid, Uuid>();
   readonly #usedTunnelKeys = new Set<string>();
+  /** The RBAC owner of restored rows that have no owner in the snapshot. */
+  #defaultOwner = "";
 
   constructor(txn: Transaction<OvsSchema>, source: RestoreSource) {
     this.#txn = txn;
@@ -107,6 +110,8 @@ class Restorer {
     const { rows } = this.#source;
     const { _uuid: uuid, name } = zone;
     if ([...this.#txn.rows(ZONE_TABLE)].some((one) => one._uuid === uuid || one["name"] === name)) return;
+    // The snapshot may be older than RBAC, and a restricted zone cannot change rows that have no owner.
+    this.#defaultOwner = String(name);
     const ownIn = (table: string): AnyRow[] =>
       [...rows.table(table)].filter((row) => isOwnedByZone(row, { _uuid: uuid, name: String(name) }));
     const gateways = ownIn("Gateway");
@@ -169,16 +174,19 @@ class Restorer {
     const now = uuid === undefined ? undefined : this.#txn.get(table, uuid);
     if (uuid === undefined || now === undefined) return;
     const served = this.#source.server?.tables.get(table)?.columns;
-    const columns = [...(this.#schema.tables.get(table)?.columns.values() ?? [])].flatMap(({ name, key }) => {
-      if (SERVER_CONFIG_TABLES.has(key.refTable ?? "") || served?.has(name) !== true) return [];
-      const value = this.#remapUuids(row[name] ?? null);
-      // Never decrease a sequence number, because clients wait for it to reach a given value. When nb_ic_cfg
-      // is restored, it is also incremented, so that the controllers treat it as a new request.
-      const isSequence = typeof value === "number" && name.endsWith("_ic_cfg");
-      if (isSequence && Number(now[name]) >= value) return [];
-      const isAsked = isSequence && table === "IC_NB_Global" && name === "nb_ic_cfg";
-      return [[name, isAsked ? value + 1 : value] as const];
-    });
+    const columns = [...(this.#schema.tables.get(table)?.columns.values() ?? [])].flatMap(
+      ({ name, key }): (readonly [string, Datum])[] => {
+        if (SERVER_CONFIG_TABLES.has(key.refTable ?? "") || served?.has(name) !== true) return [];
+        if (name === OWNER_COLUMN) return [[name, row[name] || this.#defaultOwner] as const];
+        const value = this.#remapUuids(row[name] ?? null);
+        // Never decrease a sequence number, because clients wait for it to reach a given value. When nb_ic_cfg
+        // is restored, it is also incremented, so that the controllers treat it as a new request.
+        const isSequence = typeof value === "number" && name.endsWith("_ic_cfg");
+        if (isSequence && Number(now[name]) >= value) return [];
+        const isAsked = isSequence && table === "IC_NB_Global" && name === "nb_ic_cfg";
+        return [[name, isAsked ? value + 1 : value] as const];
+      },
+    );
     this.#txn.update(table, uuid, Object.fromEntries(columns));
   }
 

@@ -1,5 +1,5 @@
 /** Transactions that drain, delete, rename and adopt a zone. */
-import type { Transaction } from "ovsdb-client-ts";
+import type { Transaction, Uuid } from "ovsdb-client-ts";
 import type { Schemas } from "../model/index.ts";
 import {
   DRAINED_OPTION,
@@ -9,6 +9,7 @@ import {
   listReservations,
   ZONE_OWNED_TABLES,
 } from "../model/index.ts";
+import { OWNER_COLUMN } from "../rbac/index.ts";
 import type { AvailabilityZone } from "../schema/ic-sb.ts";
 import { PreconditionError } from "./edit.ts";
 
@@ -64,7 +65,8 @@ export function adoptZoneRow(txn: IcSbTransaction, former: string, name: string)
   const [row] = txn.find("Availability_Zone", "name", former);
   const [now] = txn.find("Availability_Zone", "name", name);
   if (row === undefined) {
-    if (now !== undefined) return;
+    // OVN's controller renames the Availability_Zone row but does not update the owners.
+    if (now !== undefined) return renameOwners(txn, now._uuid, former, name);
     throw new PreconditionError(`neither zone ${former} nor zone ${name} is registered`);
   }
   // If a zone is already registered under the new name, delete that zone and its rows. The controller then
@@ -72,6 +74,21 @@ export function adoptZoneRow(txn: IcSbTransaction, former: string, name: string)
   deleteZoneRows(txn, name);
   txn.verify("Availability_Zone", row._uuid, ["name"]);
   txn.update("Availability_Zone", row._uuid, { name });
+  renameOwners(txn, row._uuid, former, name);
+}
+
+/** Updates the RBAC owner of a zone's rows. Without RBAC, every owner is empty and no row is changed. */
+function renameOwners(txn: IcSbTransaction, zone: Uuid, former: string, name: string): void {
+  const owner = { [OWNER_COLUMN]: name };
+  for (const table of ZONE_OWNED_TABLES)
+    for (const row of [...txn.rows(table)]) {
+      if (row[OWNER_COLUMN] !== former || !isOwnedByZone(row, { _uuid: zone, name: former })) continue;
+      if (table === "Service_Monitor")
+        txn.update(table, row._uuid, { ...owner, source_availability_zone: name });
+      else txn.update(table, row._uuid, owner);
+    }
+  for (const encap of [...txn.rows("Encap")])
+    if (encap[OWNER_COLUMN] === former) txn.update("Encap", encap._uuid, owner);
 }
 
 /**

@@ -1,5 +1,6 @@
 import { ConnectionError } from "ovsdb-client-ts";
 import { ZONE_LOCK } from "../model/index.ts";
+import { PERMISSION_ERROR } from "../rbac/index.ts";
 import type { CommitOutcome, PlannedTransaction } from "../reconcile/index.ts";
 import { applyOperations } from "../reconcile/index.ts";
 import type { DatabaseConnections } from "./connections.ts";
@@ -37,6 +38,7 @@ export async function commitPlanned(
     if (result.status === "error") {
       const { error, message: text } = result.error;
       if (error === READ_ONLY_ERROR) return { status: "unavailable", text, persistent: true };
+      if (error === PERMISSION_ERROR) return { status: "error", text, denied: true };
       if (UNAVAILABLE_ERRORS.has(error)) return { status: "unavailable", text };
     }
     if (result.status === "notLocked") return { status: "notLocked", text: "not owner" };

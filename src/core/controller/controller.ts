@@ -1,13 +1,25 @@
 import { onAbort } from "ovsdb-client-ts";
-import type { DatabaseName, Diagnostic, TableKey, ZoneSources, ZoneView } from "../model/index.ts";
+import type {
+  DatabaseName,
+  Diagnostic,
+  IcSbAccess,
+  TableKey,
+  ZoneSources,
+  ZoneView,
+} from "../model/index.ts";
 import {
+  changesMisownedRows,
   DATABASE_NAMES,
+  describeNameMismatch,
   describeOrphans,
   findMissingFeatures,
+  listDatabasesWithLostRbac,
+  SCHEMAS,
   SEQUENCE_NUMBERS_FEATURE,
 } from "../model/index.ts";
 import type { CommitOutcome, FailoverReconciler, PlannedTransaction } from "../reconcile/index.ts";
 import { Scheduler } from "../scheduler/index.ts";
+import { AccessProbe } from "./access-probe.ts";
 import { commitPlanned } from "./commit.ts";
 import { ConditionManager } from "./condition-manager.ts";
 import type { DatabaseConnections } from "./connections.ts";
@@ -60,11 +72,15 @@ export class Controller {
   readonly #probes: ProbeIntervalUpdater;
   readonly #conditions: ConditionManager;
   readonly #locks: ControllerLocks;
+  /** Null for a read-only controller, which sends no writes. */
+  readonly #accessProbe: AccessProbe | null;
   readonly #failoverQueues: readonly FailoverQueue[];
   readonly #listeners = new Set<() => void>();
   #phase: Phase = { name: "connecting" };
   /** The list that was last passed to `onFeaturesDisabled`, joined by commas. */
   #disabledFeatures = "";
+  /** The current RBAC problems, which were already passed to `onRbacError`. */
+  #rbacErrors: readonly string[] = [];
   #tickScheduled = false;
   #timer: NodeJS.Timeout | null = null;
   #northboundWaitOver = false;
@@ -110,6 +126,8 @@ export class Controller {
             ),
             this.#createFailoverQueue(failover.moves, () => this.#failoverRole()),
           ];
+    this.#accessProbe =
+      options.readOnly === true ? null : new AccessProbe(icSb, (access) => this.#setAccess(access));
     for (const name of DATABASE_NAMES) this.#watchDatabase(name);
   }
 
@@ -142,7 +160,7 @@ export class Controller {
    * recreated. Null if writes are not suspended.
    */
   get blockedReason(): Diagnostic | null {
-    return this.state === "active" ? describeOrphans(this.view) : null;
+    return this.state === "active" ? (describeNameMismatch(this.view) ?? describeOrphans(this.view)) : null;
   }
 
   /** Whether the controller is active and has no pending work. */
@@ -270,6 +288,7 @@ export class Controller {
       if (this.#tracksChanges) this.scheduler.handleChanges(name, changes, performance.now());
       for (const queue of this.#failoverQueues) queue.handleChanges(name, changes);
       this.#conditions.handleChanges(name, changes);
+      if (name === "icSb" && changesMisownedRows(this.view, changes)) this.#conditions.invalidateAll();
       if (changes.some(({ table }) => table === "NB_Global" || table === "IC_NB_Global"))
         this.#probes.update(this.view);
       this.#scheduleTick();
@@ -290,7 +309,28 @@ export class Controller {
     this.#locks.updateIcLock({
       canWrite: isRegistered && this.#areRowsComplete(),
       isActive: this.state === "active",
+      isRestricted: this.view.access?.restricted === true,
     });
+  }
+
+  #setAccess(access: IcSbAccess): void {
+    const before = this.view.access;
+    this.scheduler.setAccess(access);
+    if (before?.restricted !== access.restricted || before.clientName !== access.clientName) this.recompute();
+    this.#scheduleTick();
+  }
+
+  #reportRbacErrors(): void {
+    if (!this.#areRowsComplete()) return;
+    const errors = listDatabasesWithLostRbac(this.view).map(
+      (name) =>
+        `RBAC was enabled, but ${SCHEMAS[name].name} no longer has the RBAC tables, so every zone can change every row. ` +
+        "The database was probably converted to the stock schema at startup. To restore the protection: ovn-icctl rbac enable",
+    );
+    const mismatch = describeNameMismatch(this.view);
+    if (mismatch !== null) errors.push(mismatch.text);
+    for (const text of errors) if (!this.#rbacErrors.includes(text)) this.#options.onRbacError?.(text);
+    this.#rbacErrors = errors;
   }
 
   #updateState(): void {
@@ -331,8 +371,9 @@ export class Controller {
     if (disabled.length > 0) this.#options.onFeaturesDisabled?.(disabled);
   }
 
-  /** Checks whether every replica has received its initial dump. */
+  /** Checks whether every replica has received its initial dump, and the access to IC-SB is known. */
   #areRowsComplete(): boolean {
+    if (this.#accessProbe?.pending === true) return false;
     return DATABASE_NAMES.every((name) => this.connections[name].replica.complete);
   }
 
@@ -395,6 +436,7 @@ export class Controller {
       if (this.#isClosed) return;
       this.#refreshState();
       this.#runFailover();
+      this.#reportRbacErrors();
       this.#confirmSequenceNumber();
       this.#plan();
       this.#setTimer();
@@ -454,6 +496,7 @@ export class Controller {
       text === null
         ? await commitPlanned(this.connections, lease, planned, verifyRows)
         : { status: "error", text };
+    if (outcome.denied === true && !this.view.restricted) void this.#accessProbe?.run();
     this.#options.onOutcome?.(planned, outcome, performance.now() - began);
     if (outcome.status === "committed") this.#options.onCommitted?.(planned);
     else if (outcome.status !== "unchanged") this.#options.onRejected?.(planned, outcome);

@@ -5,7 +5,7 @@
  *
  * Both locks are requested at startup, so that the replies arrive before the initial dumps. A controller that
  * does not get the zone lock releases the IC-SB lock. If a standby kept the IC-SB lock, no controller would
- * write the global rows.
+ * write the global rows. For the same reason, a controller releases that lock if RBAC restricts its connection.
  */
 import type { Lock } from "ovsdb-client-ts";
 import { ZONE_LOCK } from "../model/index.ts";
@@ -87,13 +87,20 @@ export class ControllerLocks {
    * Requests or releases the IC-SB lock. All zones depend on the holder of the IC-SB lock, so a controller
    * requests this lock only if the controller holds the zone lock and can write. Otherwise the IC-SB lock is
    * released after a grace period. The grace period is skipped if another controller in this zone may be
-   * active.
+   * active, or if RBAC does not allow this controller to write the global rows.
    */
-  updateIcLock({ canWrite, isActive }: { canWrite: boolean; isActive: boolean }): void {
-    if (this.#zoneLock.held && canWrite) {
+  updateIcLock({
+    canWrite,
+    isActive,
+    isRestricted,
+  }: Record<"canWrite" | "isActive" | "isRestricted", boolean>): void {
+    if (this.#zoneLock.held && canWrite && !isRestricted) {
       this.cancelGracePeriod();
       this.#icLock.request();
-    } else if (!this.#zoneLock.held && (isActive || this.#connections.sb.replica.complete)) {
+    } else if (
+      isRestricted ||
+      (!this.#zoneLock.held && (isActive || this.#connections.sb.replica.complete))
+    ) {
       this.cancelGracePeriod();
       void this.#icLock.release();
     } else this.#graceTimer ??= setTimeout(() => void this.#icLock.release(), IC_LOCK_GRACE_MS).unref();

@@ -85,6 +85,11 @@ export interface ControllerOptions extends ControllerConnectOptions {
    */
   readonly onFeaturesDisabled?: (features: readonly string[]) => void;
   /**
+   * Called once when an RBAC problem appears: an IC database has lost its RBAC tables, or RBAC does not allow
+   * writes under the zone's name.
+   */
+  readonly onRbacError?: (text: string) => void;
+  /**
    * Called before each commit. Returns null to allow the transaction, or a reason for rejecting it. If this
    * option is set, each transaction also verifies that the rows to be written have not changed since
    * planning.

@@ -149,11 +149,11 @@ export class CountedIndex<R> {
   }
 
   /**
-   * Counts the rows that have the given values in the indexed columns. The call does not increment the
-   * counter of rows read.
+   * Counts the rows that have the given values in the indexed columns, including hidden rows. The call does
+   * not increment the counter of rows read.
    */
   count(...values: readonly IndexKey[]): number {
-    return this.#filter.isActive() ? this.#findVisible(values).length : this.#index.count(...values);
+    return this.#index.count(...values);
   }
 
   keys(): Iterable<IndexKey> {

@@ -75,6 +75,7 @@ export {
 } from "./load-balancers.ts";
 export { memoizeByRow, memoizePerPass } from "./memoize.ts";
 export { findRoutersByName, getNeutronPortName, getNeutronRouterName, isNeutronRouter } from "./neutron.ts";
+export { describeNameMismatch, listDatabasesWithLostRbac } from "./rbac-problems.ts";
 export type { ReasonCode } from "./reason-codes.ts";
 export { REASON_CODES } from "./reason-codes.ts";
 export type { ZoneOwnedRow } from "./reassigned-rows.ts";
@@ -108,7 +109,7 @@ export {
   symmetricDifference,
 } from "./row-changes.ts";
 export type { MisownedRow } from "./row-owners.ts";
-export { isMisowned, listMisownedRows } from "./row-owners.ts";
+export { changesMisownedRows, isMisowned, listMisownedRows } from "./row-owners.ts";
 export type { SchemaFeature } from "./schema-features.ts";
 export {
   findMissingFeatures,
@@ -170,7 +171,7 @@ export {
   STRICT_OPTION,
   zoneOptionRef,
 } from "./zone-options.ts";
-export type { ZoneOwnedTable, ZoneOwnerColumn } from "./zone-owned-rows.ts";
+export type { ZoneOwnedTable, ZoneOwnerColumn, ZoneTableRow } from "./zone-owned-rows.ts";
 export { isOwnedByZone, ZONE_OWNED_TABLES } from "./zone-owned-rows.ts";
 export type { IcSbAccess, ReconcileContext, ZoneSources } from "./zone-view.ts";
 export { defineIndexes, isTrue, ZoneView } from "./zone-view.ts";

@@ -90,7 +90,10 @@ export function createSbIndexes(tables: CountedTables<Schemas["sb"]>) {
   };
 }
 
-export function createIcSbIndexes(tables: CountedTables<Schemas["icSb"]>) {
+export function createIcSbIndexes(
+  tables: CountedTables<Schemas["icSb"]>,
+  unfiltered: CountedTables<Schemas["icSb"]>,
+) {
   return {
     zoneByName: tables.Availability_Zone.index("name"),
     gatewayByName: tables.Gateway.index("name"),
@@ -104,7 +107,8 @@ export function createIcSbIndexes(tables: CountedTables<Schemas["icSb"]>) {
     datapathByKey: tables.Datapath_Binding.index("tunnel_key"),
     portByName: tables.Port_Binding.index("logical_port"),
     portBySwitch: tables.Port_Binding.index("transit_switch"),
-    portBySwitchAndKey: tables.Port_Binding.index("transit_switch", "tunnel_key"),
+    /** This index includes misowned ports, because their tunnel keys are in use too. */
+    portBySwitchAndKey: unfiltered.Port_Binding.index("transit_switch", "tunnel_key"),
     portByZone: tables.Port_Binding.index("availability_zone"),
     portByAddress: tables.Port_Binding.indexBy("address", (row) => hostKeys([row.address])),
     portByRouter: tables.Port_Binding.indexBy("router-id", (row) => row.external_ids.get("router-id")),

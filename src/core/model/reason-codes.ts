@@ -13,6 +13,8 @@ export const REASON_CODES = {
   "no-zone-name": "NB_Global.name is empty; the zone's IC-SB rows are no longer updated.",
   "former-zone-owns-rows": "The zone's gateways or ports are still registered under its former name.",
   "row-reassigned": "Another client reassigned a row of this zone to another zone.",
+  "rbac-name-mismatch": "The zone's name differs between NB, IC-SB and the controller's certificate.",
+  "port-not-released": "The port moved to this zone, but its former zone still owns the IC-SB row.",
   "gateway-name-taken": "Another zone has a gateway of the same name.",
   "no-encap": "A chassis or a gateway has no encapsulation.",
   "encap-type-unknown": "The server's schema does not support this encapsulation type.",

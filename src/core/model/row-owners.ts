@@ -3,12 +3,12 @@
  * the owner column, but cannot check which zone such a row refers to. A row whose owner and zone differ is
  * called misowned. `ZoneView` hides misowned rows, so that one zone cannot impersonate another.
  */
-import type { Uuid } from "ovsdb-client-ts";
+import type { Change, ChangeSet, OvsSchema, Uuid } from "ovsdb-client-ts";
 import { OWNER_COLUMN } from "../rbac/index.ts";
 import type { Encap, Gateway } from "../schema/ic-sb.ts";
 import type { RowFilter, RowFilters, RowSource } from "./counted-tables.ts";
-import type { RowOf, Schemas } from "./databases.ts";
-import type { ZoneOwnedTable, ZoneOwnerColumn } from "./zone-owned-rows.ts";
+import type { Schemas } from "./databases.ts";
+import type { ZoneOwnedTable, ZoneOwnerColumn, ZoneTableRow } from "./zone-owned-rows.ts";
 import { ZONE_OWNED_TABLES } from "./zone-owned-rows.ts";
 import type { ZoneView } from "./zone-view.ts";
 
@@ -17,7 +17,7 @@ type IcSbRows = RowSource<Schemas["icSb"]>;
 /** A row that controllers ignore because of its owner. */
 export interface MisownedRow {
   readonly table: ZoneOwnedTable;
-  readonly row: RowOf<"icSb", ZoneOwnedTable>;
+  readonly row: ZoneTableRow;
   /** The value of the owner column, which is the certificate name of the client that wrote the row. */
   readonly owner: string;
   /** The name of the zone that the row refers to. Equals `owner` if a gateway uses another zone's Encap. */
@@ -37,11 +37,27 @@ export function listMisownedRows({ unfilteredIcSb, icSbRows }: ZoneView): Misown
 }
 
 /** Checks whether a row has an owner and refers to a zone or an Encap that does not belong to that owner. */
-export function isMisowned(icSb: IcSbRows, row: RowOf<"icSb", ZoneOwnedTable>): boolean {
+export function isMisowned(icSb: IcSbRows, row: ZoneTableRow): boolean {
   const owner = row[OWNER_COLUMN];
   if (owner === "") return false;
   if (owner !== getZoneName(icSb, row)) return true;
   return "encaps" in row && row.encaps.some((uuid) => isForeignEncap(icSb, row, uuid));
+}
+
+/**
+ * Checks whether a batch of IC-SB changes may hide or reveal existing rows. Only an unrestricted client can
+ * make such a change, by renaming a zone or changing an owner.
+ */
+export function changesMisownedRows<S extends OvsSchema>(view: ZoneView, changes: ChangeSet<S>): boolean {
+  if (!view.hasRbac) return false;
+  // The cast is safe, because the caller passes changes to IC-SB.
+  return (changes as unknown as readonly Change<Schemas["icSb"]>[]).some(({ old, new: now }) => {
+    if (old === null || now === null) return false;
+    if (!(OWNER_COLUMN in old && OWNER_COLUMN in now))
+      return "name" in old && "name" in now && old.name !== now.name;
+    if (old[OWNER_COLUMN] === now[OWNER_COLUMN]) return false;
+    return old[OWNER_COLUMN] !== "" || (!("gateway_name" in now) && isMisowned(view.icSbRows, now));
+  });
 }
 
 function getZoneName(icSb: IcSbRows, row: ZoneOwnerColumn): string {
@@ -63,7 +79,7 @@ export function createOwnerFilters(icSb: IcSbRows): RowFilters<Schemas["icSb"]> 
     const rows = icSb.table(table);
     return { isActive: () => rows.has(OWNER_COLUMN), hides };
   };
-  const hides = (row: RowOf<"icSb", ZoneOwnedTable>) => isMisowned(icSb, row);
+  const hides = (row: ZoneTableRow) => isMisowned(icSb, row);
   return {
     ...Object.fromEntries(ZONE_OWNED_TABLES.map((table) => [table, createFilter(table, hides)])),
     Encap: createFilter(

@@ -19,6 +19,9 @@ export type ZoneOwnedTable = {
   [T in TableOf<"icSb">]: RowOf<"icSb", T> extends ZoneOwnerColumn ? T : never;
 }[TableOf<"icSb">];
 
+/** A row of any table in which each row belongs to one zone. */
+export type ZoneTableRow = { [T in ZoneOwnedTable]: RowOf<"icSb", T> }[ZoneOwnedTable];
+
 /**
  * All tables whose rows belong to a zone, in schema order. Encap is not listed, because the server deletes an
  * Encap row when the row's gateway is deleted.

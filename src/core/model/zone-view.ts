@@ -119,11 +119,11 @@ export class ZoneView {
     this.nbIndexes = createNbIndexes(this.nb);
     this.sbIndexes = createSbIndexes(this.sb);
     this.icNbIndexes = createIcNbIndexes(this.icNb);
-    this.icSbIndexes = createIcSbIndexes(this.icSb);
+    this.icSbIndexes = createIcSbIndexes(this.icSb, this.unfilteredIcSb);
   }
 
   get leader(): boolean {
-    return this.#context.leader;
+    return this.#context.leader && this.access?.restricted !== true;
   }
 
   get confirmedNbIcCfg(): number | bigint | null {

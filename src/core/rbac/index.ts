@@ -3,6 +3,7 @@ export { extendSchema, reduceSchema } from "./extend-schema.ts";
 export type { DatabasePolicy, TablePermission } from "./policy.ts";
 export {
   OWNER_COLUMN,
+  PERMISSION_ERROR,
   RBAC_ENABLED_OPTION,
   RBAC_POLICIES,
   RBAC_RESTRICTED_OPTION,

@@ -26,6 +26,9 @@ export const RBAC_ENABLED_OPTION = "ovn-ic-rbac";
  */
 export const RBAC_RESTRICTED_OPTION = "ovn-ic-rbac-restricted";
 
+/** The error that the server returns for a write that the client's role does not allow. */
+export const PERMISSION_ERROR = "permission error";
+
 /** A zone's access to one table. The fields correspond to the columns of RBAC_Permission. */
 export interface TablePermission {
   /** The zone may write a row if any of these columns equals its name. An empty string matches every row. */

@@ -35,6 +35,8 @@ export interface CommitOutcome {
   readonly text?: string;
   /** Whether the server will remain unavailable until an administrator intervenes. */
   readonly persistent?: boolean;
+  /** Whether the error is a permission error, which means that RBAC does not allow one of the writes. */
+  readonly denied?: boolean;
 }
 
 /** A work item that has failed, either during planning or because the server rejected its operations. */

@@ -9,6 +9,8 @@ import { gatewayMoveReconciler, newGatewayReconciler } from "./ports/gateway-fai
 import { portBindingReconciler } from "./ports/port-bindings.ts";
 import { transitRouterPortReconciler } from "./ports/transit-router-ports.ts";
 import { transitSwitchPortReconciler } from "./ports/transit-switch-ports.ts";
+import { restrictedOptionReconciler } from "./rbac/restricted-option.ts";
+import { rowOwnerReconciler } from "./rbac/row-owners.ts";
 import { advertisedRouteReconciler } from "./routes/advertised-routes.ts";
 import { discardRouteReconciler } from "./routes/discard-routes.ts";
 import { learnedRouteReconciler } from "./routes/learned-routes.ts";
@@ -36,10 +38,16 @@ export const RECONCILERS: readonly Reconciler[] = [
 
 /**
  * This controller's reconcilers and monitor conditions. The reconcilers implement the behavior of OVN's
- * ovn-ic and also record the UUIDs of the IC databases.
+ * ovn-ic, support RBAC and record the UUIDs of the IC databases.
  */
 export const CONTROLLER_RULES: ControllerRules = {
-  reconcilers: [...RECONCILERS, icNbUuidReconciler, icSbUuidReconciler],
+  reconcilers: [
+    ...RECONCILERS,
+    rowOwnerReconciler,
+    restrictedOptionReconciler,
+    icNbUuidReconciler,
+    icSbUuidReconciler,
+  ],
   conditions: [...new Set(RECONCILERS.flatMap(({ conditions = [] }) => conditions))],
   failover: { moves: gatewayMoveReconciler, gateways: newGatewayReconciler },
 };

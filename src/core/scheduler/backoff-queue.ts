@@ -88,13 +88,18 @@ export class BackoffQueue {
     this.#quarantine(database, items.slice(half));
   }
 
+  /** Retries work items in a transaction of their own, no earlier than `until` if that time is given. */
+  retryTogether(database: DatabaseName, items: readonly WorkItemState[], until?: number): void {
+    this.#quarantine(database, items);
+    if (until !== undefined) for (const item of items) this.add(item, until);
+  }
+
   /**
    * Retries work items that failed because another zone allocated the same tunnel key first. These items are
    * retried in separate transactions and after a short delay, so that other items can proceed.
    */
   retryAfterKeyConflict(database: DatabaseName, items: readonly WorkItemState[], now: number): void {
-    this.#quarantine(database, items);
-    for (const item of items) this.add(item, now + INITIAL_BACKOFF_MS);
+    this.retryTogether(database, items, now + INITIAL_BACKOFF_MS);
   }
 
   /**

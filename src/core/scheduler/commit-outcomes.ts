@@ -1,5 +1,7 @@
 /** Handles commit outcomes: decides which work items are retried, when, and in which batches. */
 import type { DatabaseName, ZoneView } from "../model/index.ts";
+import { groupByKeys } from "../model/index.ts";
+import { OWNER_COLUMN } from "../rbac/index.ts";
 import type { CommitOutcome, PlannedOperation, PlannedTransaction } from "../reconcile/index.ts";
 import { hasTunnelKeyConflict } from "../reconcile/index.ts";
 import type { BackoffQueue } from "./backoff-queue.ts";
@@ -26,6 +28,9 @@ const UNAVAILABLE_RETRY_MS = 1000;
  * lock.
  */
 const PERSISTENT_LOCK_FAILURES = 3;
+
+/** The number of consecutive permission errors after which a work item counts as stalled. */
+const PERSISTENT_DENIALS = 3;
 
 /** Totals since the scheduler was created. */
 export interface SchedulerCounters {
@@ -57,6 +62,17 @@ function needsLock(database: DatabaseName, operations: readonly PlannedOperation
   return database === "sb" || operations.some(({ leader }) => leader);
 }
 
+/** Returns a key that is equal for work items whose writes need the same RBAC permissions. */
+function getPermissionKey({ operations }: TransactionPart): string {
+  const keys = operations.map((one) => [
+    one.kind,
+    one.table,
+    "old" in one ? one.old[OWNER_COLUMN] : "",
+    one.kind === "update" ? Object.keys({ ...one.columns, ...one.keys }) : "",
+  ]);
+  return [...new Set(keys.map(String))].join(" ");
+}
+
 export class CommitOutcomeHandler {
   readonly #options: CommitOutcomeHandlerOptions;
   readonly #backoff: BackoffQueue;
@@ -68,6 +84,8 @@ export class CommitOutcomeHandler {
    * outage once per item.
    */
   readonly #outageReporters = new Map<DatabaseName, WorkItemState>();
+  /** The number of consecutive permission errors for each work item. */
+  readonly #denials = new WeakMap<WorkItemState, number>();
 
   constructor(options: CommitOutcomeHandlerOptions) {
     this.#options = options;
@@ -88,6 +106,7 @@ export class CommitOutcomeHandler {
     if (status === "committed" || status === "unchanged") this.#handleCommitted(database, parts, now);
     else if (status === "notLocked") this.#handleNotLocked(database, parts, outcome, now);
     else if (status === "unavailable") this.#handleUnavailable(database, items, outcome, now);
+    else if (outcome.denied === true) this.#handleDenied(database, parts, outcome, now);
     else if (status !== "unknown") this.#handleRejected(database, parts, outcome, now);
     for (const item of items) this.#backoff.completeTransaction(item, transaction);
   }
@@ -161,6 +180,42 @@ export class CommitOutcomeHandler {
     if (reporter === undefined) return;
     this.#outageReporters.set(database, reporter);
     this.#options.problems.report([reporter], `${database}: ${outcome.text ?? outcome.status}`);
+  }
+
+  /**
+   * Handles a permission error. The error usually applies to every row of the same kind, so bisection would
+   * send one transaction per row. Instead, the work items are grouped by the permissions that they need, and a
+   * group that is denied backs off as a whole.
+   */
+  #handleDenied(
+    database: DatabaseName,
+    parts: readonly TransactionPart[],
+    outcome: CommitOutcome,
+    now: number,
+  ): void {
+    this.#counters.refused++;
+    const listItems = (group: readonly TransactionPart[]) => group.map(({ item }) => item);
+    const items = listItems(parts);
+    for (const item of items) recordRejected(item, database);
+    const groups = [...groupByKeys(parts, (part) => [getPermissionKey(part)]).values()];
+    if (groups.length > 1) {
+      // Deletions are retried last, so that a route is not withdrawn before its replacement is advertised.
+      const rank = ([part]: readonly TransactionPart[]) => Number(onlyDeletes(part?.operations ?? []));
+      for (const group of groups.sort((a, b) => rank(a) - rank(b)))
+        this.#backoff.retryTogether(database, listItems(group));
+      return;
+    }
+    const times = 1 + items.reduce((most, item) => Math.max(most, this.#denials.get(item) ?? 0), 0);
+    for (const item of items) {
+      this.#denials.set(item, times);
+      setPersistent(item, times >= PERSISTENT_DENIALS);
+    }
+    this.#backoff.retryTogether(database, items, now + computeBackoffMs(times));
+    const lacksOwner = parts[0]?.operations.some((one) => "old" in one && one.old[OWNER_COLUMN] === "");
+    const fix = lacksOwner
+      ? "the row has no owner; to assign owners, run: ovn-icctl rbac enable"
+      : "to check the role, run: ovn-icctl rbac status";
+    this.#options.problems.report(items, `${database}: ${outcome.text ?? outcome.status} (${fix})`);
   }
 
   /**

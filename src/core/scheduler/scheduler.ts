@@ -18,8 +18,22 @@
  *   insertions are stalled or dampened, or changes keep arriving faster than they are planned.
  */
 import type { ChangeSet, OvsSchema, Uuid } from "ovsdb-client-ts";
-import type { DatabaseName, Diagnostic, ReconcileContext, TableKey, ZoneSources } from "../model/index.ts";
-import { DATABASE_NAMES, findOrphans, isSameIdentity, ZoneView } from "../model/index.ts";
+import type {
+  DatabaseName,
+  Diagnostic,
+  IcSbAccess,
+  ReconcileContext,
+  TableKey,
+  ZoneSources,
+} from "../model/index.ts";
+import {
+  changesMisownedRows,
+  DATABASE_NAMES,
+  describeNameMismatch,
+  findOrphans,
+  isSameIdentity,
+  ZoneView,
+} from "../model/index.ts";
 import type {
   CommitOutcome,
   PlannedOperation,
@@ -208,6 +222,11 @@ export class Scheduler {
       if (reconciler.dependsOnLeader) this.#enqueueKeys(reconciler, ALL_KEYS);
   }
 
+  /** Sets the access of the IC-SB connection. The caller must start a full pass if the access has changed. */
+  setAccess(access: IcSbAccess): void {
+    this.#context.access = access;
+  }
+
   /** Starts a full pass over all work items. */
   enqueueAll(): void {
     this.counters.fullPasses++;
@@ -220,7 +239,10 @@ export class Scheduler {
   handleChanges<S extends OvsSchema>(database: DatabaseName, changes: ChangeSet<S>, now: number): void {
     this.#duplicateZoneDetector.handleChanges(database, changes, now);
     this.#view.reassignedRows.handleChanges(database, changes, this.#view.zone);
-    if (this.#identityChanged(database, changes, now)) {
+    if (
+      this.#identityChanged(database, changes, now) ||
+      (database === "icSb" && changesMisownedRows(this.#view, changes))
+    ) {
       this.enqueueAll();
       return;
     }
@@ -243,16 +265,16 @@ export class Scheduler {
   /** Plans and returns the next transactions to send. `now` is monotonic time in milliseconds. */
   planNext(now: number): PlannedTransaction[] {
     this.#interrupted = false;
-    if (!this.#enabled) return [];
+    if (!this.#enabled || describeNameMismatch(this.#view) !== null) return [];
     return this.#view.passCache.run(() => (this.#resetGuard.mayWrite(now) ? this.#planRounds(now) : []));
   }
 
   /**
    * Whether the scheduler is suspended because IC-NB was replaced and the new database lacks some of this
-   * zone's resources.
+   * zone's resources, or because RBAC does not allow writes under the zone's name.
    */
   get isBlocked(): boolean {
-    return findOrphans(this.#view) !== null;
+    return findOrphans(this.#view) !== null || describeNameMismatch(this.#view) !== null;
   }
 
   /** Whether `planNext` stopped early to yield to the event loop and must be called again. */
@@ -286,7 +308,8 @@ export class Scheduler {
    * suspended.
    */
   get deadline(): number | null {
-    return this.#enabled && !this.#resetGuard.isBlocked ? this.#backoff.deadline : null;
+    const isBlocked = this.#resetGuard.isBlocked || describeNameMismatch(this.#view) !== null;
+    return this.#enabled && !isBlocked ? this.#backoff.deadline : null;
   }
 
   /** Whether all tables are complete and no work is pending. */

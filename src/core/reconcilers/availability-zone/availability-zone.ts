@@ -5,9 +5,11 @@
  */
 import type { ZoneView } from "#core/model/index";
 import { isOwnedByZone, ZONE_OWNED_TABLES } from "#core/model/index";
+import { OWNER_COLUMN } from "#core/rbac/index";
 import type { Plan, Reconciler } from "#core/reconcile/index";
 import { ALL_KEYS, reconcileRows, updateRow } from "#core/reconcile/index";
 import type { AvailabilityZone } from "#core/schema/ic-sb";
+import { setRowOwner } from "../rbac/row-owners.ts";
 import { describeUnnamedZone, warnAboutFormerZone } from "./former-zone.ts";
 
 export const availabilityZoneReconciler: Reconciler = {
@@ -43,6 +45,9 @@ export const availabilityZoneReconciler: Reconciler = {
       if (row !== undefined) warnNameTaken(view, plan, row, nameOwner);
       return;
     }
+    const isRename = row !== undefined && row.name !== name;
+    // Only an administrator can rename a restricted zone; see `describeNameMismatch`.
+    if (isRename && view.restricted) return;
     if (row !== undefined && view.zoneRenamed) warnRenamed(plan, row, name);
     reconcileRows(view, plan, {
       database: "icSb",
@@ -54,8 +59,8 @@ export const availabilityZoneReconciler: Reconciler = {
     });
     // Update the zone name in service monitors only if NB_Global.name changed. If another client renamed the
     // Availability_Zone row instead, the service monitors still have the correct zone name.
-    if (row !== undefined && row.name !== name && !view.zoneRenamed)
-      renameMonitors(view, plan, row.name, name);
+    if (isRename && !view.zoneRenamed) renameMonitors(view, plan, row.name, name);
+    if (isRename && view.hasRbac) renameOwners(view, plan, row, name);
   },
 };
 
@@ -99,6 +104,15 @@ function renameMonitors(view: ZoneView, plan: Plan, before: string, name: string
     if (monitor.source_availability_zone === before)
       updateRow(view, plan, "icSb", "Service_Monitor", monitor, wanted);
   }
+}
+
+/** Updates the owner of the zone's rows in the same transaction as the name, so that no zone ignores the rows. */
+function renameOwners(view: ZoneView, plan: Plan, zone: AvailabilityZone, name: string): void {
+  const why = `availability-zone: ${zone.name} was renamed to ${name}`;
+  // `renameMonitors` updates the owner of a service monitor together with its source zone.
+  for (const table of ZONE_OWNED_TABLES.filter((one) => one !== "Service_Monitor"))
+    for (const row of view.icSb[table])
+      if (row[OWNER_COLUMN] === zone.name) setRowOwner(view, plan, table, row, name, why);
 }
 
 /** Deletes the zone and its rows in one transaction, to satisfy referential integrity. */

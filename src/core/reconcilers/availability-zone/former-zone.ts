@@ -72,9 +72,11 @@ export function findFormerZone(view: ZoneView): FormerZone | null {
 export const listFormerZonePorts = memoizePerPass(
   (view: ZoneView, router: LogicalRouter, transitSwitch: string): readonly TransitPort[] => {
     const bindings = view.icSbIndexes.portByRouterAndSwitch.find(joinKey(router._uuid, transitSwitch));
-    return bindings.flatMap((binding) =>
+    const ports = bindings.flatMap((binding) =>
       binding.availability_zone === view.zone ? [] : (resolveTransitPort(view, binding) ?? []),
     );
+    // Another zone may have written the binding, so its `router-id` must be checked against NB.
+    return ports.filter(({ routerPort }) => router.ports.includes(routerPort._uuid));
   },
 );
 
@@ -112,6 +114,12 @@ export function suggestFormerZoneFix(
         `Another zone uses the name ${name} (Availability_Zone ${nameOwner._uuid}). Give this zone a unique name, ` +
         "such as its former name",
       command: ["ovn-nbctl", "set", "NB_Global", ".", `name=${row.name}`],
+    };
+  // Renaming only the Availability_Zone row would make all of the zone's rows misowned.
+  if (view.hasRbac)
+    return {
+      advice: `If ${row.name} is this zone's former name, adopt its rows`,
+      command: ["ovn-icctl", "az", "adopt", row.name, name],
     };
   // A zone row cannot be destroyed while other rows refer to it.
   const emptied =

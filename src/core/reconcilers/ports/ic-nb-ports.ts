@@ -44,6 +44,18 @@ export function planIcPortBinding(
     });
     return;
   }
+  if (view.restricted && !owner.leader && binding !== undefined && binding.availability_zone !== view.zone) {
+    const former = view.icSb.Availability_Zone.get(binding.availability_zone)?.name;
+    plan.warn({
+      reason: "port-not-released",
+      text:
+        `${port.subject.table} ${name}: waiting for zone ${former} to delete its IC-SB Port_Binding; if that zone ` +
+        `is down or runs OVN's controller, run: ovn-ic-sbctl destroy Port_Binding ${binding._uuid}`,
+      subject: port.subject,
+      decidedBy: icPortRef(binding),
+    });
+    return;
+  }
   const isSameParent = binding?.transit_switch === port.on;
   const key = isSameParent ? null : plan.tunnelKeys.allocatePortKey(port.on, getLocalPortOptions(view, port));
   if (!isSameParent && key === null) {
@@ -81,6 +93,28 @@ export function planIcPortBinding(
     deletionReason: (row) => `${port.type}s: ${name} is no longer on ${row.transit_switch}`,
     leader: owner.leader,
   });
+}
+
+/**
+ * Deletes this zone's IC-SB row for a port that has moved to a chassis in another zone. This is needed only
+ * with RBAC, because a restricted zone cannot take over the row.
+ */
+export function releaseMovedPort(
+  view: ZoneView,
+  plan: Plan,
+  port: IcPortSpec,
+  chassis: string,
+  binding: PortBinding | undefined,
+): void {
+  if (
+    !view.hasRbac ||
+    binding?.availability_zone !== view.zone ||
+    isRouterPort(binding) !== isRouterPort(port)
+  )
+    return;
+  if (!isTrue(view.sbIndexes.chassisByName.get(chassis)?.other_config.get("is-remote"))) return;
+  const why = `${port.type}s: ${binding.logical_port} moved to chassis ${chassis} of another zone`;
+  plan.delete("icSb", "Port_Binding", binding, { why, verify: ["availability_zone"] });
 }
 
 /** Returns the options of the port's NB row, if it exists. */

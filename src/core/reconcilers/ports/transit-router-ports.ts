@@ -26,6 +26,7 @@ import {
   createPortParentWatch,
   getUsableBinding,
   planIcPortBinding,
+  releaseMovedPort,
 } from "./ic-nb-ports.ts";
 import { checkPortName, namesReservedBy } from "./port-guards.ts";
 import { getPortIndexes } from "./tables.ts";
@@ -92,6 +93,7 @@ export const transitRouterPortReconciler: Reconciler = {
     const port = toIcPortSpec(icNbPort, router);
     if (isLocalChassis(view, icNbPort.chassis))
       planIcPortBinding(view, plan, port, binding, { leader: false });
+    else releaseMovedPort(view, plan, port, icNbPort.chassis, binding);
     // As in OVN, the zone that owns the binding keeps the router port only while the port's chassis exists.
     const hasLostChassis =
       binding?.availability_zone === view.zone && !view.sbIndexes.chassisByName.has(icNbPort.chassis);

@@ -27,6 +27,7 @@ import {
   createPortParentWatch,
   getUsableBinding,
   planIcPortBinding,
+  releaseMovedPort,
 } from "./ic-nb-ports.ts";
 import { checkPortName, namesReservedBy } from "./port-guards.ts";
 import { getPortIndexes } from "./tables.ts";
@@ -89,7 +90,7 @@ export const transitSwitchPortReconciler: Reconciler = {
     const binding = view.icSbIndexes.portByName.get(name);
     if (requested.chassis === "" ? view.leader : isLocalChassis(view, requested.chassis)) {
       planIcPortBinding(view, plan, port, binding, { leader: requested.chassis === "" });
-    }
+    } else releaseMovedPort(view, plan, port, requested.chassis, binding);
     const usable = getUsableBinding(binding, port);
     planSwitchPort(view, plan, name, usable && { requested, transitSwitch, binding: usable });
   },

@@ -117,6 +117,7 @@ function findOrBuildIcRoute(view: ZoneView, candidate: RouteCandidate, text: str
   if (known !== undefined) return { route: known, written: true };
   const { options, external_ids } = mapKeys;
   const route: Route = {
+    rbac_owner: "",
     _uuid: "",
     ...columns,
     options: toMapWithoutNulls(options),

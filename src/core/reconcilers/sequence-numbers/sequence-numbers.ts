@@ -25,8 +25,8 @@ export const sequenceNumberReconciler: Reconciler = {
     const icSbGlobal = view.icSb.IC_SB_Global.first();
     const zone = view.icSb.Availability_Zone.get(view.zone);
     const missing = { why: "sequence-numbers: the global row is missing" };
-    if (icNbGlobal === undefined) plan.insert("icNb", "IC_NB_Global", {}, missing);
-    if (icSbGlobal === undefined) plan.insert("icSb", "IC_SB_Global", {}, missing);
+    if (icNbGlobal === undefined && !view.restricted) plan.insert("icNb", "IC_NB_Global", {}, missing);
+    if (icSbGlobal === undefined && !view.restricted) plan.insert("icSb", "IC_SB_Global", {}, missing);
     if (icNbGlobal === undefined || icSbGlobal === undefined || zone === undefined) return;
 
     const wanted = icNbGlobal.nb_ic_cfg;

@@ -213,9 +213,14 @@ function planPush(view: ZoneView, plan: Plan, target: string, key: string, mac: 
   const monitor = target === "" || target === name ? undefined : requests[0];
   const wanted = monitor !== undefined && checkMonitorSupported(plan, "sb", monitor) ? monitor : undefined;
   const desired: DesiredRow<"icSb", "Service_Monitor">[] = [];
+  const [icMonitor] = existing;
+  // A restricted zone can update only the status, so any other change replaces the row.
+  const getSettingsKey = ({ type, options }: Pick<ServiceMonitor, "type" | "options">, srcMac: string) =>
+    view.restricted ? JSON.stringify([type, srcMac, [...options].sort()]) : "";
   if (wanted !== undefined) {
     desired.push({
-      keys: [""],
+      keys: [getSettingsKey(getCommonColumns(wanted), mac)],
+      initial: () => (icMonitor === undefined ? {} : { status: icMonitor.status }),
       columns: {
         ...getCommonColumns(wanted),
         src_mac: mac,
@@ -229,16 +234,17 @@ function planPush(view: ZoneView, plan: Plan, target: string, key: string, mac: 
     database: "icSb",
     table: "Service_Monitor",
     existing,
-    matchKeys: () => [""],
+    matchKeys: (row) => [getSettingsKey(row, row.src_mac)],
     desired,
     deletionReason: ({ logical_port: port }) => {
       if (monitor === undefined)
         return `service-monitors: no SB Service_Monitor of ${port} for zone ${target}`;
+      if (wanted !== undefined && existing.length === 1)
+        return `service-monitors: the settings of the SB Service_Monitor of ${port} changed`;
       if (wanted !== undefined) return `service-monitors: duplicate IC-SB Service_Monitor of ${port}`;
       return `service-monitors: SB Service_Monitor of ${port} is ${describeRejection({ reason: "monitor-not-supported" })}`;
     },
   });
-  const [icMonitor] = existing;
   if (wanted === undefined || icMonitor === undefined) return;
   // northd treats an empty status as available. In strict mode, the SB status therefore stays "offline" until
   // the other zone reports the first health check result.
