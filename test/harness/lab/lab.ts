@@ -50,6 +50,8 @@ const CTL_PROGRAMS: Readonly<Record<DatabaseName, string>> = {
   icNb: "ovn-ic-nbctl",
   icSb: "ovn-ic-sbctl",
 };
+/** The tables that configure the restricted listeners. A reset keeps their rows. */
+const RBAC_TABLES = new Set(["Connection", "RBAC_Role", "RBAC_Permission"]);
 /** SB tables that northd does not populate. */
 const SB_TABLES = new Set([
   "Chassis",
@@ -187,8 +189,10 @@ export class Lab {
 
   #startController(zone: string): Controller {
     const written = (transaction: PlannedTransaction) => this.#written.push(...describePlan([transaction]));
+    const { icNb, icSb, tls } = this.sandbox.getIcAccess(zone);
     const controller = new Controller({
-      remotes: getZoneRemotes(zone, (database) => this.#databases.remote(database)),
+      remotes: { ...getZoneRemotes(zone, (database) => this.#databases.remote(database)), icNb, icSb },
+      tls,
       rules: CONTROLLER_RULES,
       onCommitted: written,
       onRejected: written,
@@ -400,7 +404,8 @@ export class Lab {
     for (const database of this.#listActiveDatabases()) {
       const name = toDatabaseName(database);
       const tables = (await this.#databases.listTables(database)).filter(
-        (table) => table !== GLOBAL_TABLES[name] && (name !== "sb" || SB_TABLES.has(table)),
+        (table) =>
+          table !== GLOBAL_TABLES[name] && !RBAC_TABLES.has(table) && (name !== "sb" || SB_TABLES.has(table)),
       );
       await this.#databases.transact(database, [
         ...tables.map((table) => ({ op: "delete", table, where: [] })),

@@ -10,6 +10,7 @@
  */
 import { isIPv4 } from "node:net";
 import { isDeepStrictEqual } from "node:util";
+import type { SandboxOptions } from "#sandbox/index";
 import { findInstallation } from "#sandbox/installation";
 import { DatabaseClients } from "../databases/database-clients.ts";
 import { getSandboxRemotes } from "../databases/names.ts";
@@ -110,9 +111,13 @@ export class PacketOracle {
   }
 
   /** Starts a lab in which each zone has the interconnection gateways `ZONE-gw1` and `ZONE-gw2`. */
-  static async start(release: OvnRelease, zones?: readonly string[]): Promise<PacketOracle> {
+  static async start(
+    release: OvnRelease,
+    zones?: readonly string[],
+    options?: SandboxOptions,
+  ): Promise<PacketOracle> {
     const installation = findInstallation(release === "23.03.1" ? undefined : (await ensureSidOvn()).root);
-    const oracle = new PacketOracle(await startLab(release, zones));
+    const oracle = new PacketOracle(await startLab(release, zones, options));
     const started = await Promise.allSettled(oracle.#allChassis.map((one) => one.start(installation)));
     const failure = started.find((result) => result.status === "rejected");
     if (failure === undefined) return oracle;
