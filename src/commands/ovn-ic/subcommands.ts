@@ -86,6 +86,10 @@ export const SUBCOMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, 
       description: "Manage the IP addresses of transit switches",
       load: async () => (await import("../ipam/command.ts")).ipamCommand(),
     },
+    rbac: {
+      description: "Restrict each zone to its own rows in the IC databases",
+      load: async () => (await import("../rbac/command.ts")).rbacCommand(),
+    },
     nbctl: {
       description: "Query and edit IC-NB (same as ovn-ic-nbctl)",
       loadProgram: async () => (await import("../nbctl/program.ts")).nbctl,

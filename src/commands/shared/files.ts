@@ -1,4 +1,4 @@
-// Reads and writes the files specified on the command line. Output files are created with mode 0600, because
+// Reads and writes the files specified on the command line. Output files have mode 0600 by default, because
 // they may contain database rows.
 
 import { existsSync, readFileSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
@@ -28,20 +28,20 @@ export function checkOverwrite(file: string, overwrite: boolean): void {
  *
  * @throws CommandError
  */
-export function writeFileAtomically(file: string, content: Buffer | string): void {
+export function writeFileAtomically(file: string, content: Buffer | string, mode = 0o600): void {
   try {
     const target = existsSync(file) ? realpathSync(file) : file;
     if (existsSync(target) && !statSync(target).isFile()) writeFileSync(target, content);
-    else replaceFile(target, content);
+    else replaceFile(target, content, mode);
   } catch (error) {
     throw new CommandError(`${file}: could not be written (${describeErrno(error)})`);
   }
 }
 
-function replaceFile(file: string, content: Buffer | string): void {
+function replaceFile(file: string, content: Buffer | string, mode: number): void {
   const temporary = `${file}.${process.pid}.tmp`;
   try {
-    writeFileSync(temporary, content, { mode: 0o600, flag: "wx", flush: true });
+    writeFileSync(temporary, content, { mode, flag: "wx", flush: true });
     renameSync(temporary, file);
   } catch (error) {
     rmSync(temporary, { force: true });

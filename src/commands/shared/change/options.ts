@@ -24,8 +24,13 @@ export interface WriteOptions extends QueryOptions {
 
 /** Adds the options of `WriteOptions`. */
 export function addWriteOptions(command: Command): Command {
+  return addConfirmOptions(addPlanOptions(command));
+}
+
+/** Adds `--dry-run`, `--yes` and the options of `QueryOptions`. */
+export function addConfirmOptions(command: Command): Command {
   return addQueryOptions(
-    addPlanOptions(command)
+    command
       .option("--dry-run", "Print the planned changes without writing; exit 2 if there are any")
       .option("-y, --yes", "Do not ask for confirmation"),
   );

@@ -1,0 +1,98 @@
+// `rbac disable`. The restricted listeners are removed first, because the conversion would drop their role
+// and leave them unrestricted. The option is removed next, so that the conversion is not reported as a loss.
+
+import type { JsonObject } from "ovsdb-client-ts";
+import type { ChangeProblem } from "#core/change/index";
+import { RBAC_ENABLED_OPTION, reduceSchema } from "#core/rbac/index";
+import type { WriteOptions } from "../shared/change/options.ts";
+import type { IcDatabase, Listener, RbacState } from "./database.ts";
+import { isStock } from "./drift.ts";
+import type { RbacStep } from "./run-steps.ts";
+import { runRbacChange } from "./run-steps.ts";
+import { readZoneAccess } from "./zones.ts";
+
+/** Removes the restricted listeners and restores the stock schemas. Returns the exit status. */
+export function disableRbac(options: WriteOptions): Promise<number> {
+  const plan = async (states: readonly RbacState[]) => ({
+    steps: [planListenerRemoval, planOptionRemoval, planConversion].flatMap((planStep) =>
+      states.flatMap(planStep),
+    ),
+    errors: await findConnectedZones(states, options),
+  });
+  const nextSteps = [
+    "Remove --db-ic-nb-schema and --db-ic-sb-schema from the ovn-ctl options of every server.",
+  ];
+  return runRbacChange({ command: "rbac disable", plan, nextSteps }, options);
+}
+
+/** Builds the transaction that removes listeners. The server deletes the rows that are no longer referenced. */
+export function buildListenerRemoval(
+  { globalTable }: IcDatabase,
+  listeners: readonly Listener[],
+): JsonObject[] {
+  const uuids = ["set", listeners.map(({ uuid }) => ["uuid", uuid])];
+  return [{ op: "mutate", table: globalTable, where: [], mutations: [["connections", "delete", uuids]] }];
+}
+
+const listZoneListeners = ({ listeners }: RbacState) =>
+  listeners.filter(({ role, isManaged }) => role !== "" || isManaged);
+
+function planListenerRemoval(state: RbacState): RbacStep[] {
+  const { database } = state;
+  return listZoneListeners(state).map((listener) => ({
+    database,
+    action: "listener",
+    description: `remove listener ${listener.target}`,
+    apply: () => database.commit(buildListenerRemoval(database, [listener])),
+  }));
+}
+
+function planOptionRemoval({ database, hasOption }: RbacState): RbacStep[] {
+  if (!hasOption) return [];
+  const table = database.globalTable;
+  const mutations = [["options", "delete", RBAC_ENABLED_OPTION]];
+  const apply = () => database.commit([{ op: "mutate", table, where: [], mutations }]);
+  return [
+    { database, action: "option", description: `remove ${table} options:${RBAC_ENABLED_OPTION}`, apply },
+  ];
+}
+
+function planConversion({ database, schema }: RbacState): RbacStep[] {
+  if (isStock(schema)) return [];
+  const description = `restore the stock schema ${schema.version}; all clients reload the database`;
+  return [{ database, action: "convert", description, apply: () => database.convert(reduceSchema(schema)) }];
+}
+
+/** Finds the clients that would lose their connection when the listeners are removed. */
+async function findConnectedZones(
+  states: readonly RbacState[],
+  options: WriteOptions,
+): Promise<ChangeProblem[]> {
+  const affected = states.filter((state) => listZoneListeners(state).length > 0);
+  if (affected.length === 0) return [];
+  const hint = "connect the controllers to an unrestricted listener first";
+  const connected = affected.flatMap((state) =>
+    listZoneListeners(state)
+      .filter(({ isConnected }) => isConnected)
+      .map(({ target }) => ({
+        zone: null,
+        text: `${state.database.label}: ${target} has clients, which would be disconnected`,
+        hint,
+      })),
+  );
+  const isClustered = affected.some((state) => state.isClustered);
+  const zones = await readZoneAccess(
+    states.flatMap((state) => state.zones),
+    options,
+  );
+  return [
+    ...connected,
+    ...zones.flatMap(({ name: zone, connection, reason }): ChangeProblem[] => {
+      if (connection === "restricted")
+        return [{ zone, text: "the controller uses a restricted listener and would be disconnected", hint }];
+      if (connection === "unrestricted" || !isClustered) return [];
+      const text = `the controller may use a restricted listener (${reason}), and clustered servers do not report their clients`;
+      return [{ zone, text, hint: "check the remotes of the zone's controller" }];
+    }),
+  ];
+}

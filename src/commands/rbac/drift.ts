@@ -1,0 +1,72 @@
+// Compares the RBAC configuration of a database with the policy.
+
+import { isDeepStrictEqual } from "node:util";
+import type { OvsSchema } from "ovsdb-client-ts";
+import { extendSchema, RBAC_POLICIES, reduceSchema, ZONE_ROLE } from "#core/rbac/index";
+import type { Listener, Permission, RbacState } from "./database.ts";
+
+const listColumns = ({ tables }: OvsSchema): string[] =>
+  Object.entries(tables).flatMap(([table, { columns }]) =>
+    Object.keys(columns).map((name) => `${table}.${name}`),
+  );
+
+/** Reports whether a schema has every table and column that RBAC needs. */
+export function isExtended(schema: OvsSchema): boolean {
+  const present = new Set(listColumns(schema));
+  return listColumns(extendSchema(schema)).every((column) => present.has(column));
+}
+
+/** Reports whether a schema has none of the tables and columns that RBAC adds. */
+export function isStock(schema: OvsSchema): boolean {
+  return listColumns(reduceSchema(schema)).length === listColumns(schema).length;
+}
+
+/** Returns the permissions of the policy, without the tables and columns that the schema lacks. */
+export function listPermissions({ name, tables }: OvsSchema): Permission[] {
+  return Object.entries(RBAC_POLICIES[name] ?? {}).flatMap(([table, permission]) => {
+    const columns = tables[table]?.columns;
+    if (permission === null || columns === undefined) return [];
+    const update = permission.update.filter((column) => column in columns).sort();
+    return [{ ...permission, table, authorization: [...permission.authorization].sort(), update }];
+  });
+}
+
+/** Reports whether the database has exactly one zone role, with the permissions of the policy. */
+export function hasCorrectRole({ schema, roles }: RbacState): boolean {
+  const byTable = (permissions: readonly Permission[]) => new Map(permissions.map((one) => [one.table, one]));
+  const installed = roles.map(({ permissions }) => byTable(permissions));
+  return isDeepStrictEqual(installed, [byTable(listPermissions(schema))]);
+}
+
+/** Reports whether `rbac enable` added a listener that no longer has the zone role. */
+export function hasLostRole({ isManaged, role }: Listener): boolean {
+  return isManaged && role !== ZONE_ROLE;
+}
+
+/** Reports whether the server applies the zone role to the clients of a listener. */
+export function isRestricted({ schema }: RbacState, { role }: Listener): boolean {
+  return role === ZONE_ROLE && "RBAC_Role" in schema.tables;
+}
+
+/** The state of RBAC in one database or in both. */
+export type RbacVerdict = "enabled" | "disabled" | "lost" | "drifted";
+
+/** Determines the state of RBAC in a database, and lists the differences from the policy. */
+export function assessDatabase(state: RbacState): { verdict: RbacVerdict; problems: string[] } {
+  const { schema, hasOption, listeners } = state;
+  const exposed = listeners
+    .filter(hasLostRole)
+    .map(({ target }) => `listener ${target} no longer has the role ${ZONE_ROLE}`);
+  if (!("RBAC_Role" in schema.tables)) {
+    if (!hasOption && exposed.length === 0) return { verdict: "disabled", problems: [] };
+    return { verdict: "lost", problems: ["the schema no longer has the RBAC tables", ...exposed] };
+  }
+  const problems = [
+    ...(isExtended(schema) ? [] : ["the schema lacks some of the RBAC columns"]),
+    ...(hasCorrectRole(state) ? [] : [`the role ${ZONE_ROLE} is missing or differs from the policy`]),
+    ...(hasOption ? [] : ["RBAC is not recorded as enabled, so its loss would not be detected"]),
+    ...(listeners.some(({ role }) => role === ZONE_ROLE) ? [] : ["no listener is restricted"]),
+    ...exposed,
+  ];
+  return { verdict: problems.length === 0 ? "enabled" : "drifted", problems };
+}

@@ -1,0 +1,247 @@
+// `rbac enable`. The restricted listeners are added last, so that a zone that connects to one finds its
+// permissions and can change its existing rows.
+
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
+import type { JsonObject, OvsSchema } from "ovsdb-client-ts";
+import type { ChangeProblem } from "#core/change/index";
+import { extendSchema, OWNER_COLUMN, RBAC_ENABLED_OPTION, ZONE_ROLE } from "#core/rbac/index";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import type { WriteOptions } from "../shared/change/options.ts";
+import { readInputFile, writeFileAtomically } from "../shared/files.ts";
+import { CommandError } from "../shared/index.ts";
+import type { IcDatabase, Listener, RbacState } from "./database.ts";
+import { decodeMap } from "./database.ts";
+import { buildListenerRemoval } from "./disable.ts";
+import { hasCorrectRole, hasLostRole, isExtended, listPermissions } from "./drift.ts";
+import { isOpenPort, listAddresses, parseListener, probeAddress, waitForAddress } from "./probe-listener.ts";
+import type { RbacPlan, RbacStep } from "./run-steps.ts";
+import { runRbacChange } from "./run-steps.ts";
+import { formatSchemaFile } from "./schema.ts";
+
+/** The maximum number of owners to set per transaction, so that the server keeps serving other clients. */
+const MAX_ROWS_PER_TRANSACTION = 5000;
+/** The servers may run as another user, and a schema contains no rows. */
+const SCHEMA_FILE_MODE = 0o644;
+
+/** The options of `rbac enable`. */
+export interface EnableOptions extends WriteOptions {
+  readonly icNbListen: string;
+  readonly icSbListen: string;
+  readonly schemaDir: string;
+}
+
+/** Enables RBAC, or repairs its configuration. Returns the exit status. */
+export function enableRbac(options: EnableOptions): Promise<number> {
+  const getTarget = ({ label }: IcDatabase) => (label === "IC-NB" ? options.icNbListen : options.icSbListen);
+  const getFile = (label: string) => resolve(options.schemaDir, `ovn-${label.toLowerCase()}-rbac.ovsschema`);
+  const plan = async (states: readonly RbacState[]): Promise<RbacPlan> => {
+    const listeners = await Promise.all(
+      states.map((state) => planListeners(state, getTarget(state.database))),
+    );
+    const addresses = states.flatMap(({ database }) => listAddresses(database, getTarget(database)));
+    if (new Set(addresses.map(({ host, port }) => `${host} ${port}`)).size < addresses.length)
+      throw new CommandError("--ic-nb-listen and --ic-sb-listen need different ports");
+    const steps = [
+      ...states.flatMap((state) => planSchemaFile(state, getFile(state.database.label))),
+      ...states.flatMap((state) => [...planConversion(state), ...planRole(state), ...planOwners(state)]),
+      ...listeners.flatMap(({ steps }) => steps),
+    ];
+    return { steps, errors: listeners.flatMap(({ errors }) => errors) };
+  };
+  const verify = async (states: readonly RbacState[]) =>
+    (await Promise.all(states.map(({ database }) => verifyListener(database, getTarget(database))))).flat();
+  const nextSteps = [
+    "Copy the schema files to every IC database server, and add these ovn-ctl options.",
+    "Without them, a restart or an upgrade can remove RBAC.",
+    `  --db-ic-nb-schema=${getFile("IC-NB")}`,
+    `  --db-ic-sb-schema=${getFile("IC-SB")}`,
+    "Then connect each zone to the restricted listeners, with a certificate whose CN is the zone name.",
+  ];
+  return runRbacChange({ command: "rbac enable", plan, verify, nextSteps }, options);
+}
+
+function planSchemaFile({ database, schema }: RbacState, file: string): RbacStep[] {
+  const text = formatSchemaFile(extendSchema(schema));
+  const exists = existsSync(file);
+  if (exists && readInputFile(file).toString() === text) return [];
+  const description = `${exists ? "replace" : "write"} ${file} (schema ${schema.version} with RBAC)`;
+  const apply = async () => writeFileAtomically(file, text, SCHEMA_FILE_MODE);
+  return [{ database, action: "write-schema", description, apply }];
+}
+
+function planConversion({ database, schema }: RbacState): RbacStep[] {
+  if (isExtended(schema)) return [];
+  const description = `add the RBAC tables to schema ${schema.version}; all clients reload the database`;
+  return [{ database, action: "convert", description, apply: () => database.convert(extendSchema(schema)) }];
+}
+
+function planRole(state: RbacState): RbacStep[] {
+  const { database, schema, roles, hasOption } = state;
+  const steps: RbacStep[] = [];
+  if (!hasCorrectRole(state)) {
+    const description = `${roles.length === 0 ? "add" : "repair"} the role ${ZONE_ROLE} and its permissions`;
+    const apply = () => database.commit(buildRoleReplacement(schema, roles));
+    steps.push({ database, action: "role", description, apply });
+  }
+  if (!hasOption) {
+    const table = database.globalTable;
+    const option = ["map", [[RBAC_ENABLED_OPTION, "true"]]];
+    // Zones cannot insert the global row. It is looked up again because a controller may have inserted it.
+    const apply = async () =>
+      database.commit([
+        ...(state.hasGlobalRow || (await database.read()).hasGlobalRow
+          ? []
+          : [{ op: "insert", table, row: {} }]),
+        { op: "mutate", table, where: [], mutations: [["options", "insert", option]] },
+      ]);
+    steps.push({
+      database,
+      action: "option",
+      description: `set ${table} options:${RBAC_ENABLED_OPTION}=true`,
+      apply,
+    });
+  }
+  return steps;
+}
+
+/** Builds one transaction that replaces the role, so that zones never lack their permissions. */
+function buildRoleReplacement(schema: OvsSchema, roles: RbacState["roles"]): JsonObject[] {
+  const permissions = listPermissions(schema);
+  const references = permissions.map(({ table }) => [table, ["named-uuid", table]]);
+  return [
+    { op: "delete", table: "RBAC_Role", where: [["name", "==", ZONE_ROLE]] },
+    ...roles
+      .flatMap(({ permissionUuids }) => permissionUuids)
+      .map((uuid) => ({ op: "delete", table: "RBAC_Permission", where: [["_uuid", "==", ["uuid", uuid]]] })),
+    ...permissions.map(({ table, authorization, insertDelete, update }) => ({
+      op: "insert",
+      table: "RBAC_Permission",
+      "uuid-name": table,
+      row: {
+        table,
+        authorization: ["set", [...authorization]],
+        insert_delete: insertDelete,
+        update: ["set", [...update]],
+      },
+    })),
+    { op: "insert", table: "RBAC_Role", row: { name: ZONE_ROLE, permissions: ["map", references] } },
+  ];
+}
+
+function planOwners({ database, unownedRows }: RbacState): RbacStep[] {
+  if (unownedRows.length === 0) return [];
+  const description = `set the owner of ${formatCountedNoun(unownedRows.length, "row")}`;
+  return [{ database, action: "owners", description, apply: () => setOwners(database) }];
+}
+
+/** Sets the owner of the rows that currently have none. An existing owner is never replaced. */
+async function setOwners(database: IcDatabase): Promise<void> {
+  const updates = (await database.read()).unownedRows.map(({ table, uuid, zone }) => ({
+    op: "update",
+    table,
+    where: [
+      ["_uuid", "==", ["uuid", uuid]],
+      [OWNER_COLUMN, "==", ""],
+    ],
+    row: { [OWNER_COLUMN]: zone },
+  }));
+  const batches: JsonObject[][] = [];
+  while (updates.length > 0) batches.push(updates.splice(0, MAX_ROWS_PER_TRANSACTION));
+  await database.commit(...batches);
+}
+
+async function planListeners(state: RbacState, target: string): Promise<RbacPlan> {
+  const { database, listeners } = state;
+  const { label } = database;
+  const port = parseListener(target)?.port;
+  const existing = listeners.find((listener) => listener.target === target);
+  const isForeign = existing !== undefined && !existing.isManaged && existing.role !== ZONE_ROLE;
+  const steps = listeners
+    .filter((listener) => hasLostRole(listener) || (isForeign && listener === existing))
+    .map((listener): RbacStep => {
+      const description = `restrict listener ${listener.target}; its clients are disconnected`;
+      return { database, action: "listener", description, apply: () => replaceListener(database, listener) };
+    });
+  if (isForeign) {
+    if (state.remote.startsWith("ssl:") && state.remote.endsWith(`:${port}`))
+      throw new CommandError(
+        `cannot restrict ${target}: this command uses it to connect to ${label}\nhint: choose another port`,
+      );
+    const text = `${label}: ${target} is an existing listener; administrators and OVN's controller could no longer write through it`;
+    return { steps, errors: [{ zone: null, text, hint: "choose another port" }] };
+  }
+  if (existing !== undefined) return { steps, errors: [] };
+  const probes = await Promise.all(listAddresses(database, target).map(probeAddress));
+  if (probes.some(isOpenPort))
+    throw new CommandError(
+      `cannot add ${target} to ${label}: port ${port} is already in use\nhint: choose another port`,
+    );
+  const apply = () => database.commit(buildListenerInsertion(database, target, {}));
+  const description = `add restricted listener ${target}`;
+  return { steps: [...steps, { database, action: "listener", description, apply }], errors: [] };
+}
+
+/** Closes a listener and opens it again with the zone role, so that all of its clients must reconnect. */
+async function replaceListener(database: IcDatabase, listener: Listener): Promise<void> {
+  const { target, row } = listener;
+  await database.commit(buildListenerRemoval(database, [listener]));
+  for (const address of listAddresses(database, target))
+    if (isOpenPort(await waitForAddress(address, (result) => !isOpenPort(result))))
+      throw new CommandError(
+        `cannot restrict ${target}: the port is still open after the listener was removed`,
+      );
+  // Rows may have been written without an owner until the listener closed.
+  await setOwners(database);
+  await database.commit(buildListenerInsertion(database, target, row));
+}
+
+/** @param previous the row whose settings are kept */
+function buildListenerInsertion(
+  { globalTable }: IcDatabase,
+  target: string,
+  previous: JsonObject,
+): JsonObject[] {
+  const settings = Object.entries(previous).filter(([column]) => !/^(_|status$|is_connected$)/.test(column));
+  const externalIds = decodeMap(previous["external_ids"]).set(RBAC_ENABLED_OPTION, "true");
+  const row = {
+    ...Object.fromEntries(settings),
+    target,
+    role: ZONE_ROLE,
+    external_ids: ["map", [...externalIds]],
+  };
+  const mutations = [["connections", "insert", ["named-uuid", "listener"]]];
+  return [
+    { op: "insert", table: "Connection", "uuid-name": "listener", row },
+    { op: "mutate", table: globalTable, where: [], mutations },
+  ];
+}
+
+async function verifyListener(database: IcDatabase, target: string): Promise<ChangeProblem[]> {
+  const { label, name, globalTable } = database;
+  const addresses = listAddresses(database, target);
+  const unreachable = [
+    "cannot be reached from this machine",
+    "run the command again on the database server",
+  ] as const;
+  const failures = {
+    closed: [
+      "is not open",
+      `start ovsdb-server with --remote=db:${name},${globalTable},connections, and check its log`,
+    ],
+    noTls: [
+      "does not complete a TLS handshake",
+      "give ovsdb-server a private key, a certificate and a CA certificate",
+    ],
+    unreachable,
+  } as const;
+  if (addresses.length === 0)
+    return [{ zone: null, text: `${label}: ${target} ${unreachable[0]}`, hint: unreachable[1] }];
+  const problems = addresses.map(async (address): Promise<ChangeProblem[]> => {
+    const result = await waitForAddress(address, (probed) => probed === "tls");
+    if (result === "tls") return [];
+    const [text, hint] = failures[result];
+    return [{ zone: null, text: `${label}: port ${address.port} on ${address.host} ${text}`, hint }];
+  });
+  return (await Promise.all(problems)).flat();
+}

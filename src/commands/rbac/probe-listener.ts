@@ -1,0 +1,90 @@
+// Tests a listener by connecting to it. Connection.status is not sufficient: clustered servers do not write
+// it, and a server without TLS keys reports a bound port but rejects every client.
+
+import { setTimeout as delay } from "node:timers/promises";
+import { connect } from "node:tls";
+import type { PassiveRemote } from "ovsdb-client-ts";
+import { ConnectionError, parseRemotes } from "ovsdb-client-ts";
+import type { IcDatabase } from "./database.ts";
+
+const PROBE_TIMEOUT_MS = 3000;
+/** How long a server may take to open or close a listener after the commit. */
+const RECONFIGURE_TIMEOUT_MS = 3000;
+const RETRY_INTERVAL_MS = 100;
+
+/** The result of a connection attempt. `noTls` means that the port is open but the handshake failed. */
+export type ProbeResult = "tls" | "noTls" | "closed" | "unreachable";
+
+/** An address at which a server is expected to listen. */
+export interface ListenAddress {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** Parses a `pssl:` or `ptcp:` target. Returns null for any other text. */
+export function parseListener(target: string): Extract<PassiveRemote, { port: number }> | null {
+  try {
+    const [remote, ...others] = parseRemotes(target);
+    return others.length === 0 && (remote?.method === "pssl" || remote?.method === "ptcp") ? remote : null;
+  } catch (error) {
+    if (error instanceof ConnectionError) return null;
+    throw error;
+  }
+}
+
+const isLoopback = (host: string): boolean => /^(127\.|::1$|localhost$)/.test(host);
+
+/**
+ * Lists the addresses of a listener on the configured servers. The list is empty if the listener is bound to
+ * the loopback address of another machine.
+ */
+export function listAddresses({ endpoint }: IcDatabase, target: string): ListenAddress[] {
+  const listener = parseListener(target);
+  if (listener === null) return [];
+  const { host, port } = listener;
+  const loopback = host === "::" ? "::1" : "127.0.0.1";
+  const servers = parseRemotes(endpoint.remotes).map((remote) =>
+    remote.method === "tcp" || remote.method === "ssl" ? remote.host : loopback,
+  );
+  if (host === null || host === "0.0.0.0" || host === "::")
+    return [...new Set(servers)].map((server) => ({ host: server, port }));
+  return isLoopback(host) && !servers.some(isLoopback) ? [] : [{ host, port }];
+}
+
+/** Starts a TLS handshake without a client certificate, and sends no data. */
+export function probeAddress(address: ListenAddress): Promise<ProbeResult> {
+  return new Promise((resolve) => {
+    const socket = connect({ ...address, rejectUnauthorized: false, timeout: PROBE_TIMEOUT_MS });
+    let isOpen = false;
+    const finish = (result: ProbeResult) => {
+      socket.destroy();
+      resolve(result);
+    };
+    socket.once("connect", () => {
+      isOpen = true;
+    });
+    socket.once("secureConnect", () => finish("tls"));
+    socket.once("timeout", () => finish(isOpen ? "noTls" : "unreachable"));
+    socket.on("error", ({ code, message }: NodeJS.ErrnoException) => {
+      // With TLS 1.2, a working server rejects the missing client certificate during the handshake.
+      if (isOpen) finish(/alert handshake failure/.test(message) ? "tls" : "noTls");
+      else finish(code === "ECONNREFUSED" ? "closed" : "unreachable");
+    });
+  });
+}
+
+/** Reports whether a probe found an open port. */
+export const isOpenPort = (result: ProbeResult): boolean => result === "tls" || result === "noTls";
+
+/** Probes an address until the result is accepted or the server has had enough time. Returns the last result. */
+export async function waitForAddress(
+  address: ListenAddress,
+  accept: (result: ProbeResult) => boolean,
+): Promise<ProbeResult> {
+  const deadline = performance.now() + RECONFIGURE_TIMEOUT_MS;
+  for (;;) {
+    const result = await probeAddress(address);
+    if (accept(result) || performance.now() > deadline) return result;
+    await delay(RETRY_INTERVAL_MS);
+  }
+}

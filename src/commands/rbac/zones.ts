@@ -1,0 +1,45 @@
+import { OvsdbError } from "ovsdb-client-ts";
+import type { QueryOptions } from "../shared/change/options.ts";
+import { withClients } from "../shared/databases/client-pool.ts";
+import { toTimeoutMs } from "../shared/seconds.ts";
+
+const RBAC_RESTRICTED_OPTION = "ovn-ic-rbac-restricted";
+
+/** The kind of IC-SB connection that a zone's controller last reported. */
+export interface ZoneAccess {
+  readonly name: string;
+  readonly connection: "restricted" | "unrestricted" | "unknown";
+  /** Why the connection is unknown. */
+  readonly reason?: string;
+}
+
+/** Reads from the NB of each named zone whether its controller uses a restricted listener. */
+export function readZoneAccess(names: readonly string[], options: QueryOptions): Promise<ZoneAccess[]> {
+  return withClients(options, async (clients, { zones }) => {
+    const reported = new Map<string, string | undefined>();
+    const timeout = toTimeoutMs(options.timeout);
+    await Promise.all(
+      zones.map(async ({ nb }) => {
+        try {
+          const rows =
+            nb === null ? [] : await clients.open("nb", nb, false).select("NB_Global", { timeout });
+          for (const row of rows) reported.set(row.name, row.options.get(RBAC_RESTRICTED_OPTION));
+        } catch (error) {
+          if (!(error instanceof OvsdbError)) throw error;
+        }
+      }),
+    );
+    return names.map((name): ZoneAccess => {
+      const value = reported.get(name);
+      if (value === "true") return { name, connection: "restricted" };
+      if (value === "false") return { name, connection: "unrestricted" };
+      const isConfigured = zones.some((zone) => zone.name === name && zone.nb !== null);
+      const unread = isConfigured ? "cannot read its NB" : "its NB is not configured";
+      return {
+        name,
+        connection: "unknown",
+        reason: reported.has(name) ? "not reported by its controller" : unread,
+      };
+    });
+  });
+}
