@@ -1,6 +1,6 @@
 import type { FleetCheck } from "#core/doctor/framework/check";
 import { ENABLE_RBAC_FIX } from "#core/doctor/shared/rbac";
-import { isTrue, SCHEMAS } from "#core/model/index";
+import { SCHEMAS } from "#core/model/index";
 import { RBAC_ENABLED_OPTION, ZONE_ROLE } from "#core/rbac/index";
 import { isDatabaseDump } from "#core/state/database-dump";
 
@@ -16,7 +16,7 @@ export const rbacNotEnforced: FleetCheck = {
       ["icSb", ic.icSb.IC_SB_Global.first()],
     ] as const;
     for (const [database, global] of globals) {
-      if (!isTrue(global?.options.get(RBAC_ENABLED_OPTION))) continue;
+      if (global?.options.has(RBAC_ENABLED_OPTION) !== true) continue;
       const dump = dumps[database];
       const hasTables = ic.schemas.has(database, "RBAC_Role");
       // A second conversion, back to the extended schema, restores the tables but not their rows.

@@ -1,0 +1,63 @@
+/** Tests doctor and the write commands against servers that enforce RBAC. */
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { reduceSchema } from "#core/rbac/index";
+import { getRestrictedAccess } from "#sandbox/index";
+import { formatTlsArgs } from "#sandbox/rbac";
+import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
+import { listLearnedRoutes, startTwoZones } from "#test/harness/zones/zones";
+
+const CHECK_RBAC = ["doctor", "--check=IC0217,IC0218,IC0219,IC0913"];
+
+test("reports a misowned route, a refused change and a conversion that removes RBAC", async () => {
+  const { sandbox, settled } = await startTwoZones({}, { rbac: true });
+  const run = (...args: string[]) => runOvnIc(sandbox, ...args);
+  const directory = createTempDirectory();
+  expect(await run(...CHECK_RBAC, "--fail-on=warning")).toMatchObject({ status: 0 });
+
+  const zone = await sandbox.run("ovn-ic-sbctl", ["get", "Availability_Zone", "az2", "_uuid"]);
+  const row = {
+    transit_switch: "ts1",
+    availability_zone: ["uuid", zone.trim()],
+    ip_prefix: "10.0.9.0/24",
+    nexthop: "169.254.100.2",
+    origin: "static",
+    rbac_owner: "az3",
+  };
+  const insert = JSON.stringify(["OVN_IC_Southbound", { op: "insert", table: "Route", row }]);
+  const reply = await sandbox.run("ovsdb-client", ["transact", sandbox.icSb, insert]);
+  const route: string = JSON.parse(reply)[0].uuid[1];
+  await settled();
+  expect(await listLearnedRoutes(sandbox, "az1")).toHaveLength(1);
+  expect((await run(...CHECK_RBAC)).stdout).toContain(`destroy Route ${route}`);
+  expect((await run("route", "list")).stdout).not.toContain("10.0.9.0/24");
+  expect((await run("route", "explain", "10.0.9.0/24")).stdout).not.toContain("169.254.100.2");
+  await sandbox.run("ovn-ic-sbctl", ["destroy", "Route", route]);
+
+  const { icNb, icSb, tls } = getRestrictedAccess(sandbox.layout, "az2");
+  const manifest = join(directory, "manifest.json");
+  writeFileSync(manifest, JSON.stringify({ version: 1, transit_switches: { ts2: {} } }));
+  const restricted = [`--ic-nb-db=${icNb}`, `--ic-sb-db=${icSb}`, ...formatTlsArgs(tls)];
+  expect((await run("apply", "--yes", ...restricted, manifest)).stderr).toMatch(
+    /permission denied: .*"az2".*"Transit_Switch".*\n.*\nhint: .*unrestricted listeners/,
+  );
+
+  const [extended, stock] = [join(directory, "extended.ovsschema"), join(directory, "stock.ovsschema")];
+  writeFileSync(extended, await sandbox.run("ovsdb-client", ["get-schema", sandbox.icNb]));
+  writeFileSync(stock, JSON.stringify(reduceSchema(JSON.parse(readFileSync(extended, "utf8")))));
+  const snapshot = join(directory, "snapshot");
+  for (const [schema, problem] of [
+    [stock, "the RBAC tables are missing"],
+    [extended, "role ovn-ic-zone is missing"],
+  ] as const) {
+    await sandbox.run("ovsdb-client", ["convert", sandbox.icNb, schema]);
+    const expected = {
+      status: 2,
+      stdout: expect.stringContaining(`OVN_IC_Northbound: RBAC was enabled, but ${problem}`),
+    };
+    expect(await run(...CHECK_RBAC)).toMatchObject(expected);
+    await run("snapshot", "save", "--overwrite", snapshot);
+    expect(await run(...CHECK_RBAC, "--from", snapshot)).toMatchObject(expected);
+  }
+});
