@@ -7,6 +7,7 @@ import {
   adoptZoneRow,
   deleteZoneRows,
   moveZoneReservations,
+  renameZoneRow,
   setZoneDrained,
   setZoneName,
 } from "#core/admin/index";
@@ -196,7 +197,7 @@ export function renameZone(name: string, next: string, options: WriteOptions): P
       const renameRows: DatabaseEdit<"icSb"> = {
         database: "icSb",
         zone: null,
-        fill: (txn) => adoptZoneRow(txn, name, next),
+        fill: (txn) => renameZoneRow(txn, name, next),
       };
       const renamesRows =
         fleet.ic.hasRbac && [name, next].some((one) => fleet.ic.icSbIndexes.zoneByName.has(one));

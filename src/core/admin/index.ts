@@ -29,6 +29,7 @@ export {
   adoptZoneRow,
   deleteZoneRows,
   moveZoneReservations,
+  renameZoneRow,
   setZoneDrained,
   setZoneName,
 } from "./zone-lifecycle.ts";

@@ -65,9 +65,11 @@ export function adoptZoneRow(txn: IcSbTransaction, former: string, name: string)
   const [row] = txn.find("Availability_Zone", "name", former);
   const [now] = txn.find("Availability_Zone", "name", name);
   if (row === undefined) {
+    if (now === undefined)
+      throw new PreconditionError(`neither zone ${former} nor zone ${name} is registered`);
     // OVN's controller renames the Availability_Zone row but does not update the owners.
-    if (now !== undefined) return renameOwners(txn, now._uuid, former, name);
-    throw new PreconditionError(`neither zone ${former} nor zone ${name} is registered`);
+    renameOwners(txn, now._uuid, former, name);
+    return;
   }
   // If a zone is already registered under the new name, delete that zone and its rows. The controller then
   // recreates those rows under the renamed Availability_Zone row.
@@ -77,14 +79,25 @@ export function adoptZoneRow(txn: IcSbTransaction, former: string, name: string)
   renameOwners(txn, row._uuid, former, name);
 }
 
+/**
+ * Renames a zone in IC-SB. Unlike `adoptZoneRow`, this function never deletes a zone that has the new name.
+ *
+ * @throws PreconditionError if both names are registered, or neither.
+ */
+export function renameZoneRow(txn: IcSbTransaction, former: string, name: string): void {
+  if ([former, name].every((one) => txn.find("Availability_Zone", "name", one).length > 0))
+    throw new PreconditionError(`zone name ${name} is already in use; see ovn-icctl az list`);
+  adoptZoneRow(txn, former, name);
+}
+
 /** Updates the RBAC owner of a zone's rows. Without RBAC, every owner is empty and no row is changed. */
 function renameOwners(txn: IcSbTransaction, zone: Uuid, former: string, name: string): void {
   const owner = { [OWNER_COLUMN]: name };
   for (const table of ZONE_OWNED_TABLES)
     for (const row of [...txn.rows(table)]) {
       if (row[OWNER_COLUMN] !== former || !isOwnedByZone(row, { _uuid: zone, name: former })) continue;
-      if (table === "Service_Monitor")
-        txn.update(table, row._uuid, { ...owner, source_availability_zone: name });
+      if ("source_availability_zone" in row)
+        txn.update("Service_Monitor", row._uuid as Uuid, { ...owner, source_availability_zone: name });
       else txn.update(table, row._uuid, owner);
     }
   for (const encap of [...txn.rows("Encap")])

@@ -223,3 +223,17 @@ it("skips an item whose reconciler throws until a watch enqueues it", () => {
   expect(runUntilIdle(new Set())).toEqual(["bad"]);
   expect(scheduler.settled).toBe(true);
 });
+
+it("retries 500 denied work items as one transaction with backoff, and reports them once", () => {
+  start(...Array.from({ length: 500 }, (_, i) => `gw${i}`));
+  let sent = 0;
+  for (let now = 0; now < 100_000; now += 100)
+    for (const transaction of scheduler.planNext(now)) {
+      sent++;
+      expect(transaction.parts).toHaveLength(500);
+      scheduler.handleOutcome(transaction, { status: "error", text: "permission error", denied: true }, now);
+    }
+  expect(sent).toBeLessThan(13);
+  expect(reported).toEqual(["gw0: icSb: permission error (to check the role, run: ovn-icctl rbac status)"]);
+  expect(scheduler.stuck).toBe(true);
+});

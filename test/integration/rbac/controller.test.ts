@@ -1,0 +1,139 @@
+/** Controllers on IC databases with RBAC. Zone az1 is unrestricted, and zone az2 uses its TLS certificate. */
+
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import type { Controller } from "#core/controller/index";
+import { listDatabasesWithLostRbac, listMisownedRows } from "#core/model/index";
+import { RBAC_RESTRICTED_OPTION, reduceSchema } from "#core/rbac/index";
+import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
+import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
+import {
+  listAdvertisedRoutes,
+  listLearnedRoutes,
+  selectRows,
+  startTwoZones,
+} from "#test/harness/zones/zones";
+
+const waitFor = (controller: Controller, condition: () => boolean) =>
+  controller.waitUntil(condition, AbortSignal.timeout(WAIT_TIMEOUT_MS));
+
+async function startRbacZones() {
+  const errors: string[] = [];
+  const problems: string[] = [];
+  const denied: string[] = [];
+  const zones = await startTwoZones(
+    {},
+    { rbac: true },
+    {
+      onRbacError: (text) => errors.push(text),
+      onProblem: ({ text }) => problems.push(text),
+      onRejected: (_, outcome) => outcome.denied && denied.push(outcome.text ?? ""),
+    },
+  );
+  const { sandbox } = zones;
+  const listOwners = async () => {
+    const tables = ["Gateway", "Encap", "Port_Binding", "Route"];
+    const rows = await Promise.all(tables.map((table) => selectRows(sandbox, "ic.sb", table, "rbac_owner")));
+    return rows.map((owners) => [...new Set(owners.flat())].join());
+  };
+  // OVN's ovn-ic-sbctl does not support the owner column.
+  const transact = (...operations: object[]) =>
+    sandbox.run("ovsdb-client", [
+      "transact",
+      sandbox.icSb,
+      JSON.stringify(["OVN_IC_Southbound", ...operations]),
+    ]);
+  return { ...zones, errors, problems, denied, listOwners, transact };
+}
+
+it("restricted and unrestricted controllers own their rows, until RBAC is lost", async () => {
+  const { sandbox, az1, az2, settled, nbctl, errors, problems, denied, listOwners, transact } =
+    await startRbacZones();
+  const getOption = ({ view }: Controller) => view.options.get(RBAC_RESTRICTED_OPTION);
+  expect(await listOwners()).toEqual(Array(4).fill("az1,az2"));
+  expect(await listLearnedRoutes(sandbox, "az1")).toEqual(["10.0.2.1/24 169.254.100.2"]);
+  expect([az1, az2].map(getOption)).toEqual(["false", "true"]);
+  expect(az2.view.access).toEqual({ restricted: true, clientName: "az2" });
+  expect([az1.view.leader, az2.view.leader]).toEqual([true, false]);
+  expect(denied).toEqual([]);
+
+  // A route that az3 owns is neither learned as a route of az1 nor deleted by az1.
+  const route = {
+    transit_switch: "ts1",
+    ip_prefix: "10.9.0.0/24",
+    nexthop: "169.254.100.1",
+    origin: "static",
+  };
+  await transact({
+    op: "insert",
+    table: "Route",
+    row: { ...route, availability_zone: ["uuid", az1.view.zone], rbac_owner: "az3" },
+  });
+  await settled();
+  expect(listMisownedRows(az2.view)).toMatchObject([{ table: "Route", owner: "az3", zone: "az1" }]);
+  expect(await listLearnedRoutes(sandbox, "az2")).toEqual(["10.0.1.1/24 169.254.100.1"]);
+  await transact({ op: "delete", table: "Route", where: [["rbac_owner", "==", "az3"]] });
+
+  // Only az1 can restore its owners. Zone az2 cannot withdraw its route, but can still advertise another route.
+  await transact({ op: "update", table: "Route", where: [], row: { rbac_owner: "" } });
+  await settled();
+  expect((await listOwners()).at(-1)).toBe(",az1");
+  await nbctl("az2", "set", "Logical_Router_Port", "lr1-ls1", 'networks="10.0.22.1/24"');
+  await waitFor(az2, () => az2.stuck);
+  expect(await listAdvertisedRoutes(sandbox, "az2")).toHaveLength(2);
+  expect(problems).toEqual([expect.stringMatching(/permission error.*ovn-icctl rbac enable/)]);
+  await transact({
+    op: "update",
+    table: "Route",
+    where: [["rbac_owner", "==", ""]],
+    row: { rbac_owner: "az2" },
+  });
+  await settled();
+  expect(await listLearnedRoutes(sandbox, "az1")).toEqual(["10.0.22.1/24 169.254.100.2"]);
+  expect(errors).toEqual([]);
+
+  const file = join(createTempDirectory(), "stock.ovsschema");
+  const schema = JSON.parse(await sandbox.run("ovsdb-client", ["get-schema", sandbox.icSb]));
+  writeFileSync(file, JSON.stringify(reduceSchema(schema)));
+  await sandbox.run("ovsdb-client", ["convert", sandbox.icSb, file]);
+  await waitFor(az2, () => errors.length > 0);
+  await nbctl("az2", "set", "Logical_Router_Port", "lr1-ls1", 'networks="10.0.23.1/24"');
+  await settled();
+  expect(errors).toEqual([expect.stringContaining("OVN_IC_Southbound no longer has the RBAC tables")]);
+  expect(listDatabasesWithLostRbac(az2.view)).toEqual(["icSb"]);
+  expect([az1, az2].map(getOption)).toEqual([undefined, undefined]);
+  expect(await listLearnedRoutes(sandbox, "az1")).toEqual(["10.0.23.1/24 169.254.100.2"]);
+});
+
+it("renaming a zone keeps its rows and owners, and a restricted zone can unregister", async () => {
+  const { sandbox, az2, settled, nbctl, errors, denied, listOwners } = await startRbacZones();
+  const listRoutes = () =>
+    Promise.all([
+      selectRows(sandbox, "ic.sb", "Route", "_uuid"),
+      selectRows(sandbox, "az1.nb", "Logical_Router_Static_Route", "_uuid"),
+      selectRows(sandbox, "az2.nb", "Logical_Router_Static_Route", "_uuid"),
+    ]);
+  const routes = await listRoutes();
+  await nbctl("az1", "set", "NB_Global", ".", "name=paris");
+  await settled();
+  expect(await listOwners()).toEqual(Array(4).fill("az2,paris"));
+
+  const rename = async (name: string, next: string) => {
+    const result = await runOvnIc(sandbox, "az", "rename", name, next, "--yes");
+    expect(result, result.stdout + result.stderr).toMatchObject({ status: 0 });
+  };
+  await rename("az2", "rome");
+  await waitFor(az2, () => az2.stuck);
+  expect(await listOwners()).toEqual(Array(4).fill("paris,rome"));
+  expect(errors).toEqual([expect.stringMatching(/named rome .* certificate is az2/)]);
+  expect(await listRoutes()).toEqual(routes);
+
+  await rename("rome", "az2");
+  await settled();
+  expect(await listRoutes()).toEqual(routes);
+  await nbctl("az2", "set", "NB_Global", ".", 'name=""');
+  await settled();
+  expect(await listOwners()).toEqual(Array(4).fill("paris"));
+  expect(denied).toEqual([]);
+});
