@@ -15,9 +15,9 @@ import type {
   Transaction,
   Uuid,
 } from "ovsdb-client-ts";
-import { isUuid, parseConstantSchema } from "ovsdb-client-ts";
+import { isUuid, makeMap, parseConstantSchema } from "ovsdb-client-ts";
 import { isOwnedByZone, SCHEMAS, SERVER_CONFIG_TABLES, ZONE_OWNED_TABLES } from "../model/index.ts";
-import { OWNER_COLUMN } from "../rbac/index.ts";
+import { OWNER_COLUMN, RBAC_ENABLED_OPTION } from "../rbac/index.ts";
 import type { DatabaseEdit } from "./edit.ts";
 
 export interface RestoreSource {
@@ -178,6 +178,8 @@ class Restorer {
       ({ name, key }): (readonly [string, Datum])[] => {
         if (SERVER_CONFIG_TABLES.has(key.refTable ?? "") || served?.has(name) !== true) return [];
         if (name === OWNER_COLUMN) return [[name, row[name] || this.#defaultOwner] as const];
+        if (name === "options" && table.endsWith("_Global"))
+          return [[name, keepRbacOption(row[name], now[name])]];
         const value = this.#remapUuids(row[name] ?? null);
         // Never decrease a sequence number, because clients wait for it to reach a given value. When nb_ic_cfg
         // is restored, it is also incremented, so that the controllers treat it as a new request.
@@ -196,6 +198,13 @@ class Restorer {
       typeof atom === "string" && isUuid(atom) ? (this.#uuidMap.get(atom) ?? atom) : atom;
     return Array.isArray(value) ? value.map((atom) => one(atom) as string) : one(value);
   }
+}
+
+/** Returns the snapshot's global options with the live RBAC marker, because a restore does not change RBAC. */
+function keepRbacOption(saved: Datum | undefined, live: Datum | undefined): Datum {
+  const listEntries = (options: Datum | undefined, isMarker: boolean) =>
+    options instanceof Map ? [...options].filter(([key]) => (key === RBAC_ENABLED_OPTION) === isMarker) : [];
+  return makeMap([...listEntries(saved, false), ...listEntries(live, true)]);
 }
 
 /**

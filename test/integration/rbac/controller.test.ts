@@ -1,11 +1,11 @@
 /** Controllers on IC databases with RBAC. Zone az1 is unrestricted, and zone az2 uses its TLS certificate. */
 
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import type { Controller } from "#core/controller/index";
 import { listDatabasesWithLostRbac, listMisownedRows } from "#core/model/index";
-import { RBAC_RESTRICTED_OPTION, reduceSchema } from "#core/rbac/index";
+import { RBAC_ENABLED_OPTION, RBAC_RESTRICTED_OPTION, reduceSchema } from "#core/rbac/index";
 import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import {
@@ -14,6 +14,8 @@ import {
   selectRows,
   startTwoZones,
 } from "#test/harness/zones/zones";
+
+const OWNED_TABLES = ["Gateway", "Encap", "Port_Binding", "Route"];
 
 const waitFor = (controller: Controller, condition: () => boolean) =>
   controller.waitUntil(condition, AbortSignal.timeout(WAIT_TIMEOUT_MS));
@@ -33,8 +35,9 @@ async function startRbacZones() {
   );
   const { sandbox } = zones;
   const listOwners = async () => {
-    const tables = ["Gateway", "Encap", "Port_Binding", "Route"];
-    const rows = await Promise.all(tables.map((table) => selectRows(sandbox, "ic.sb", table, "rbac_owner")));
+    const rows = await Promise.all(
+      OWNED_TABLES.map((table) => selectRows(sandbox, "ic.sb", table, "rbac_owner")),
+    );
     return rows.map((owners) => [...new Set(owners.flat())].join());
   };
   // OVN's ovn-ic-sbctl does not support the owner column.
@@ -106,8 +109,8 @@ it("restricted and unrestricted controllers own their rows, until RBAC is lost",
   expect(await listLearnedRoutes(sandbox, "az1")).toEqual(["10.0.23.1/24 169.254.100.2"]);
 });
 
-it("renaming a zone keeps its rows and owners, and a restricted zone can unregister", async () => {
-  const { sandbox, az2, settled, nbctl, errors, denied, listOwners } = await startRbacZones();
+it("renaming, unregistering and restoring a zone keep the owners correct", async () => {
+  const { sandbox, az2, settled, nbctl, errors, denied, listOwners, transact } = await startRbacZones();
   const listRoutes = () =>
     Promise.all([
       selectRows(sandbox, "ic.sb", "Route", "_uuid"),
@@ -122,6 +125,9 @@ it("renaming a zone keeps its rows and owners, and a restricted zone can unregis
   const rename = async (name: string, next: string) => {
     const result = await runOvnIc(sandbox, "az", "rename", name, next, "--yes");
     expect(result, result.stdout + result.stderr).toMatchObject({ status: 0 });
+    const config = sandbox.env.OVN_IC_CONFIG ?? "";
+    // Replace the zone's label, but not the name of its directory.
+    writeFileSync(config, readFileSync(config, "utf8").replace(new RegExp(`(?<!/)${name}(?!/)`), next));
   };
   await rename("az2", "rome");
   await waitFor(az2, () => az2.stuck);
@@ -132,8 +138,34 @@ it("renaming a zone keeps its rows and owners, and a restricted zone can unregis
   await rename("rome", "az2");
   await settled();
   expect(await listRoutes()).toEqual(routes);
+
+  // The snapshot lacks the owners of az2 and the RBAC marker, like a snapshot from before RBAC was enabled.
+  const snapshot = join(createTempDirectory(), "snapshot.json");
+  const setOwner = (from: string, to: string) =>
+    transact(
+      ...OWNED_TABLES.map((table) => ({
+        op: "update",
+        table,
+        where: [["rbac_owner", "==", from]],
+        row: { rbac_owner: to },
+      })),
+    );
+  await setOwner("az2", "");
+  await sandbox.run("ovn-ic-nbctl", ["remove", "IC_NB_Global", ".", "options", RBAC_ENABLED_OPTION]);
+  expect(await runOvnIc(sandbox, "snapshot", "save", snapshot)).toMatchObject({ status: 0 });
+  await setOwner("", "az2");
+  await sandbox.run("ovn-ic-nbctl", ["set", "IC_NB_Global", ".", `options:${RBAC_ENABLED_OPTION}=true`]);
+
   await nbctl("az2", "set", "NB_Global", ".", 'name=""');
   await settled();
   expect(await listOwners()).toEqual(Array(4).fill("paris"));
   expect(denied).toEqual([]);
+
+  await az2.close();
+  await nbctl("az2", "set", "NB_Global", ".", "name=az2");
+  const restored = await runOvnIc(sandbox, "snapshot", "restore", snapshot, "--yes");
+  expect(await listOwners(), restored.stdout + restored.stderr).toEqual(Array(4).fill("az2,paris"));
+  expect(await sandbox.run("ovn-ic-nbctl", ["get", "IC_NB_Global", ".", "options"])).toContain(
+    RBAC_ENABLED_OPTION,
+  );
 });
