@@ -91,7 +91,11 @@ export function buildRbacOperations(schema: OvsSchema, globalTable: string, port
       op: "insert",
       table: "Connection",
       "uuid-name": "listener",
-      row: { target: `pssl:${port}:127.0.0.1`, role: ZONE_ROLE },
+      row: {
+        target: `pssl:${port}:127.0.0.1`,
+        role: ZONE_ROLE,
+        external_ids: ["map", [[RBAC_ENABLED_OPTION, "true"]]],
+      },
     },
     {
       op: "update",

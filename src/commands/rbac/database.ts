@@ -4,6 +4,7 @@
 import type { JsonObject, JsonValue, OvsSchema } from "ovsdb-client-ts";
 import { isJsonObject, OvsdbClient, OvsdbError, parseSchema } from "ovsdb-client-ts";
 import { SCHEMAS } from "#core/model/index";
+import type { PermissionRow } from "#core/rbac/index";
 import { OWNER_COLUMN, RBAC_ENABLED_OPTION, RBAC_POLICIES, ZONE_ROLE } from "#core/rbac/index";
 import { toPrintable } from "#core/util/printable";
 import type { QueryOptions } from "../shared/change/options.ts";
@@ -26,14 +27,6 @@ export interface Listener {
   readonly row: JsonObject;
 }
 
-/** A row of RBAC_Permission, with its sets in sorted order. */
-export interface Permission {
-  readonly table: string;
-  readonly authorization: readonly string[];
-  readonly insertDelete: boolean;
-  readonly update: readonly string[];
-}
-
 /** An IC-SB row that belongs to a zone but has no owner. */
 export interface UnownedRow {
   readonly table: string;
@@ -52,7 +45,7 @@ export interface RbacState {
   /** Whether the global row has `RBAC_ENABLED_OPTION`. */
   readonly hasOption: boolean;
   /** The rows of RBAC_Role that are named `ZONE_ROLE`, with the UUIDs of their permissions. */
-  readonly roles: readonly { readonly permissions: Permission[]; readonly permissionUuids: string[] }[];
+  readonly roles: readonly { readonly permissions: PermissionRow[]; readonly permissionUuids: string[] }[];
   readonly listeners: readonly Listener[];
   /** The names of the registered zones. The list is empty for IC-NB. */
   readonly zones: readonly string[];
@@ -223,9 +216,9 @@ function decodeRoles(roles: JsonObject[], permissions: JsonObject[]): RbacState[
           const row = permissions.find((permission) => getUuid(permission) === uuid);
           return {
             table,
-            authorization: decodeSet(row?.["authorization"]).sort(),
-            insertDelete: row?.["insert_delete"] === true,
-            update: decodeSet(row?.["update"]).sort(),
+            authorization: decodeSet(row?.["authorization"]),
+            insert_delete: row?.["insert_delete"] === true,
+            update: decodeSet(row?.["update"]),
           };
         }),
       };

@@ -2,8 +2,9 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { OvsSchema } from "ovsdb-client-ts";
-import { extendSchema, RBAC_POLICIES, reduceSchema, ZONE_ROLE } from "#core/rbac/index";
-import type { Listener, Permission, RbacState } from "./database.ts";
+import type { PermissionRow } from "#core/rbac/index";
+import { extendSchema, listPermissionRows, reduceSchema, ZONE_ROLE } from "#core/rbac/index";
+import type { Listener, RbacState } from "./database.ts";
 
 const listColumns = ({ tables }: OvsSchema): string[] =>
   Object.entries(tables).flatMap(([table, { columns }]) =>
@@ -21,21 +22,14 @@ export function isStock(schema: OvsSchema): boolean {
   return listColumns(reduceSchema(schema)).length === listColumns(schema).length;
 }
 
-/** Returns the permissions of the policy, without the tables and columns that the schema lacks. */
-export function listPermissions({ name, tables }: OvsSchema): Permission[] {
-  return Object.entries(RBAC_POLICIES[name] ?? {}).flatMap(([table, permission]) => {
-    const columns = tables[table]?.columns;
-    if (permission === null || columns === undefined) return [];
-    const update = permission.update.filter((column) => column in columns).sort();
-    return [{ ...permission, table, authorization: [...permission.authorization].sort(), update }];
-  });
-}
-
 /** Reports whether the database has exactly one zone role, with the permissions of the policy. */
 export function hasCorrectRole({ schema, roles }: RbacState): boolean {
-  const byTable = (permissions: readonly Permission[]) => new Map(permissions.map((one) => [one.table, one]));
-  const installed = roles.map(({ permissions }) => byTable(permissions));
-  return isDeepStrictEqual(installed, [byTable(listPermissions(schema))]);
+  const normalize = (rows: readonly PermissionRow[]) =>
+    new Map(
+      rows.map((row) => [row.table, [new Set(row.authorization), row.insert_delete, new Set(row.update)]]),
+    );
+  const installed = roles.map(({ permissions }) => normalize(permissions));
+  return isDeepStrictEqual(installed, [normalize(listPermissionRows(schema))]);
 }
 
 /** Reports whether `rbac enable` added a listener that no longer has the zone role. */

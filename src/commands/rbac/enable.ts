@@ -5,7 +5,13 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import type { JsonObject, OvsSchema } from "ovsdb-client-ts";
 import type { ChangeProblem } from "#core/change/index";
-import { extendSchema, OWNER_COLUMN, RBAC_ENABLED_OPTION, ZONE_ROLE } from "#core/rbac/index";
+import {
+  extendSchema,
+  listPermissionRows,
+  OWNER_COLUMN,
+  RBAC_ENABLED_OPTION,
+  ZONE_ROLE,
+} from "#core/rbac/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { readInputFile, writeFileAtomically } from "../shared/files.ts";
@@ -13,7 +19,7 @@ import { CommandError } from "../shared/index.ts";
 import type { IcDatabase, Listener, RbacState } from "./database.ts";
 import { decodeMap } from "./database.ts";
 import { buildListenerRemoval } from "./disable.ts";
-import { hasCorrectRole, hasLostRole, isExtended, listPermissions } from "./drift.ts";
+import { hasCorrectRole, hasLostRole, isExtended } from "./drift.ts";
 import { isOpenPort, listAddresses, parseListener, probeAddress, waitForAddress } from "./probe-listener.ts";
 import type { RbacPlan, RbacStep } from "./run-steps.ts";
 import { runRbacChange } from "./run-steps.ts";
@@ -107,21 +113,21 @@ function planRole(state: RbacState): RbacStep[] {
 
 /** Builds one transaction that replaces the role, so that zones never lack their permissions. */
 function buildRoleReplacement(schema: OvsSchema, roles: RbacState["roles"]): JsonObject[] {
-  const permissions = listPermissions(schema);
+  const permissions = listPermissionRows(schema);
   const references = permissions.map(({ table }) => [table, ["named-uuid", table]]);
   return [
     { op: "delete", table: "RBAC_Role", where: [["name", "==", ZONE_ROLE]] },
     ...roles
       .flatMap(({ permissionUuids }) => permissionUuids)
       .map((uuid) => ({ op: "delete", table: "RBAC_Permission", where: [["_uuid", "==", ["uuid", uuid]]] })),
-    ...permissions.map(({ table, authorization, insertDelete, update }) => ({
+    ...permissions.map(({ table, authorization, insert_delete, update }) => ({
       op: "insert",
       table: "RBAC_Permission",
       "uuid-name": table,
       row: {
         table,
         authorization: ["set", [...authorization]],
-        insert_delete: insertDelete,
+        insert_delete,
         update: ["set", [...update]],
       },
     })),

@@ -1,9 +1,8 @@
 import { OvsdbError } from "ovsdb-client-ts";
+import { RBAC_RESTRICTED_OPTION } from "#core/rbac/index";
 import type { QueryOptions } from "../shared/change/options.ts";
 import { withClients } from "../shared/databases/client-pool.ts";
 import { toTimeoutMs } from "../shared/seconds.ts";
-
-const RBAC_RESTRICTED_OPTION = "ovn-ic-rbac-restricted";
 
 /** The kind of IC-SB connection that a zone's controller last reported. */
 export interface ZoneAccess {

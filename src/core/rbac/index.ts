@@ -1,6 +1,6 @@
 /** Role-based access control (RBAC) for the IC databases, enforced by ovsdb-server. */
 export { extendSchema, reduceSchema } from "./extend-schema.ts";
-export { listPermissionRows } from "./permissions.ts";
+export { listPermissionRows, type PermissionRow } from "./permissions.ts";
 export type { DatabasePolicy, TablePermission } from "./policy.ts";
 export {
   OWNER_COLUMN,

@@ -16,7 +16,8 @@ export const OWNER_COLUMN = "rbac_owner";
 
 /**
  * The key in `IC_NB_Global.options` and `IC_SB_Global.options` that records that RBAC was enabled. Unlike the
- * RBAC tables, the key survives a conversion to the stock schema.
+ * RBAC tables, the key survives a conversion to the stock schema. For the same reason, the key is also set in
+ * the `external_ids` of each restricted listener.
  */
 export const RBAC_ENABLED_OPTION = "ovn-ic-rbac";
 

@@ -1,0 +1,354 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { readFileSync, writeFileSync } from "node:fs";
+import { connect, createServer } from "node:net";
+import { join } from "node:path";
+import type { JsonValue, OvsSchema } from "ovsdb-client-ts";
+import { OvsdbClient, parseSchema } from "ovsdb-client-ts";
+import { makeCertificates, startCluster, startStandalone } from "ovsdb-client-ts/testing";
+import { expect, onTestFinished, test } from "vitest";
+import { OWNER_COLUMN, ZONE_ROLE } from "#core/rbac/index";
+import { getRestrictedAccess } from "#sandbox/index";
+import { chooseRestrictedPorts, formatTlsArgs } from "#sandbox/rbac";
+import { getDatabaseFile } from "#test/harness/databases/database-clients";
+import { getSelectedRows, insert, namedUuid, selectAll, transact } from "#test/harness/databases/transact";
+import { followTransactionLog } from "#test/harness/databases/transaction-log";
+import { parseJsonOutput } from "#test/harness/json-output";
+import {
+  createTempDirectory,
+  OVN_ICCTL_COMMAND,
+  ROOT,
+  runOvnIc,
+  runProgram,
+} from "#test/harness/programs/ic-daemon";
+import { ensureSidOvn } from "#test/harness/programs/ovn-sid";
+import { expectEventually } from "#test/harness/wait";
+import {
+  addRouter,
+  attachToSwitch,
+  createTestController,
+  listLearnedRoutes,
+  selectRows,
+  startTestSandbox,
+} from "#test/harness/zones/zones";
+
+/** `npm run test:long` tests every schema and both server releases. */
+const RUN_ALL = process.env.OVSDB_TEST_ALL_RBAC === "1";
+const OLDER_SCHEMAS = ["22.03.8", "23.03.1", "24.03.9", "25.03.3", "25.09.4", "26.03.2"];
+const NEWEST_SCHEMA = "26.09-dev";
+const VERIFIED = { status: 0, stderr: "", stdout: expect.stringContaining("Applied and verified.") };
+
+async function withClient<T>(remotes: string, database: string, work: (client: OvsdbClient) => Promise<T>) {
+  const client = await OvsdbClient.connect({ remotes, database });
+  try {
+    return await work(client);
+  } finally {
+    await client.close();
+  }
+}
+
+interface DeploymentOptions {
+  readonly release?: string;
+  readonly clustered?: boolean;
+  /** Whether IC-NB has no TLS keys and IC-SB ignores its Connection table. */
+  readonly misconfigured?: boolean;
+}
+
+/** Starts empty IC databases without zones. */
+async function startIcDatabases({
+  release = NEWEST_SCHEMA,
+  clustered,
+  misconfigured,
+}: DeploymentOptions = {}) {
+  const directory = createTempDirectory();
+  const tls = await makeCertificates(directory);
+  const schemas: Record<"icNb" | "icSb", OvsSchema> = JSON.parse(
+    readFileSync(join(ROOT, "test/harness/schemas", `${release}.json`), "utf8"),
+  );
+  const keys = formatTlsArgs({ privateKey: tls.serverKey, certificate: tls.serverCert, caCert: tls.ca });
+  const start = async (schema: OvsSchema, extraArgs: string[]) => {
+    const server = await (clustered ? startCluster : startStandalone)({ schema, extraArgs });
+    onTestFinished(() => server.stop());
+    // Followers come first, so that the command has to work through one.
+    const remote = "members" in server ? server.remotes.split(",").reverse().join() : server.remote;
+    const run = (...operations: JsonValue[]) =>
+      withClient(remote, schema.name, (client) => transact(client, operations));
+    return {
+      remote,
+      schema,
+      run,
+      select: async (table: string) => getSelectedRows((await run(selectAll(table)))[0]),
+      readSchema: () => withClient(remote, schema.name, async (client) => client.serverSchema),
+    };
+  };
+  const [nb, sb] = await Promise.all([
+    start(schemas.icNb, [
+      "--remote=db:OVN_IC_Northbound,IC_NB_Global,connections",
+      ...(misconfigured ? [] : keys),
+    ]),
+    start(
+      schemas.icSb,
+      misconfigured ? keys : ["--remote=db:OVN_IC_Southbound,IC_SB_Global,connections", ...keys],
+    ),
+  ]);
+  const ports = await chooseRestrictedPorts();
+  const enable = buildEnableArgs(ports, directory);
+  const env = {
+    PATH: process.env.PATH,
+    OVN_IC_NB_DB: nb.remote,
+    OVN_IC_SB_DB: sb.remote,
+    OVN_RUNDIR: directory,
+  };
+  const rbac = (...args: string[]) => runProgram([...OVN_ICCTL_COMMAND, "rbac", ...args], env);
+  /** Tries to register a zone through the restricted listener, with a certificate whose CN is "client". */
+  const registerZone = (name: string) =>
+    runProgram([
+      ...[
+        "ovsdb-client",
+        ...formatTlsArgs({ privateKey: tls.clientKey, certificate: tls.clientCert, caCert: tls.ca }),
+      ],
+      ...["--no-leader-only", "transact", `ssl:127.0.0.1:${ports.icSb}`],
+      JSON.stringify([sb.schema.name, insert("Availability_Zone", "zone", { name })]),
+    ]).then(({ stdout, stderr }) => /permission error|uuid/.exec(stdout)?.[0] ?? stderr);
+  return { nb, sb, ports, directory, enable, env, rbac, registerZone };
+}
+
+function buildEnableArgs({ icNb, icSb }: { icNb: number; icSb: number }, directory: string): string[] {
+  return [
+    "enable",
+    `--ic-nb-listen=pssl:${icNb}:127.0.0.1`,
+    `--ic-sb-listen=pssl:${icSb}:127.0.0.1`,
+    `--schema-dir=${directory}`,
+    "--yes",
+  ];
+}
+
+const ZONE_ROWS = [
+  insert("Availability_Zone", "az1", { name: "az1" }),
+  insert("Encap", "encap", { type: "geneve", ip: "192.0.2.1", gateway_name: "gw1" }),
+  insert("Gateway", "gateway", {
+    name: "gw1",
+    availability_zone: namedUuid("az1"),
+    encaps: namedUuid("encap"),
+  }),
+  insert("Route", "route", { availability_zone: namedUuid("az1"), origin: "static" }),
+];
+
+test.each(RUN_ALL ? ["23.03.1", "26.03.1"] : ["23.03.1"])(
+  "enable and disable withdraw nothing while both kinds of controller run (OVN %s)",
+  async (release) => {
+    const ovnRoot = release === "23.03.1" ? undefined : (await ensureSidOvn()).root;
+    // The sandbox is started with RBAC because its servers then have TLS keys.
+    const sandbox = await startTestSandbox({ rbac: true, ovnRoot });
+    const rbac = (...args: string[]) => runOvnIc(sandbox, "rbac", ...args);
+    expect(await rbac("disable", "--yes")).toMatchObject(VERIFIED);
+    createTestController(sandbox, "az1").start();
+    await sandbox.startController("az2", "c");
+    await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
+    for (const [index, zone] of ["az1", "az2"].entries()) {
+      await addRouter(sandbox, zone, index + 1);
+      await sandbox.run("ovn-nbctl", ["wait-until", "Logical_Switch", "ts1"], zone);
+      await attachToSwitch(sandbox, zone, index + 1);
+    }
+    let routes = 1;
+    const waitForRoutes = async () => {
+      for (const zone of ["az1", "az2"])
+        await expectEventually(async () => (await listLearnedRoutes(sandbox, zone)).length, routes);
+    };
+    /** Proves that both controllers have reloaded the databases. */
+    const exchangeRoutes = async () => {
+      for (const n of [1, 2])
+        await sandbox.run(
+          "ovn-nbctl",
+          ["lr-route-add", "lr1", `172.${n}.${routes}.0/24`, `10.0.${n}.9`],
+          `az${n}`,
+        );
+      routes++;
+      await waitForRoutes();
+    };
+    await waitForRoutes();
+    const listIcRows = async () =>
+      (
+        await Promise.all(
+          ["Route", "Port_Binding", "Gateway", "Encap"].map((table) =>
+            selectRows(sandbox, "ic.sb", table, "_uuid"),
+          ),
+        )
+      ).flat();
+    const icRows = await listIcRows();
+    const zoneLogs = [...sandbox.azs.values()].map(({ nb }) => followTransactionLog(nb));
+
+    const ports = await chooseRestrictedPorts();
+    expect(await rbac(...buildEnableArgs(ports, sandbox.dir))).toMatchObject(VERIFIED);
+    await exchangeRoutes();
+    expect(await selectRows(sandbox, "ic.sb", "Encap", OWNER_COLUMN)).toEqual([["az1"], ["az2"]]);
+    // This comparison decides whether ovn-ctl converts the database at startup.
+    const files = [getDatabaseFile(sandbox.icSb), join(sandbox.dir, "ovn-ic-sb-rbac.ovsschema")];
+    expect(await sandbox.run("ovsdb-tool", ["needs-conversion", ...files])).toBe("no\n");
+    expect(parseJsonOutput((await rbac("status", "--json")).stdout)).toMatchObject({
+      state: "enabled",
+      zones: [
+        { name: "az1", connection: "unrestricted", rowsWithoutOwner: 0 },
+        { name: "az2", connection: "unknown", rowsWithoutOwner: 1 },
+      ],
+    });
+
+    expect(await rbac("disable", "--yes")).toMatchObject(VERIFIED);
+    await exchangeRoutes();
+    expect(await listIcRows()).toEqual(expect.arrayContaining(icRows));
+    const changedRows = zoneLogs.flatMap((read) => read().flatMap(Object.values).flatMap(Object.values));
+    expect(changedRows).not.toContain(null);
+  },
+);
+
+test("disable refuses to disconnect a restricted zone, and to run on a restricted listener", async () => {
+  const sandbox = await startTestSandbox({ rbac: true, northd: false, unrestrictedZones: [], azs: ["az1"] });
+  createTestController(sandbox, "az1").start();
+  const rbac = (...args: string[]) => runOvnIc(sandbox, "rbac", ...args);
+  await expectEventually(
+    async () => (await rbac("status")).stdout.split("\n")[0],
+    "RBAC is enabled, with 1 of 1 zone known to be restricted.",
+  );
+  expect(await rbac("disable", "--yes")).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining("az1: the controller uses a restricted listener"),
+  });
+  const { icSb, tls } = getRestrictedAccess(sandbox.layout, "az1");
+  // Without its mark, the listener is recognized only by the server's response.
+  const [listener] = await selectRows(sandbox, "ic.sb", "Connection", "_uuid");
+  await sandbox.run("ovn-ic-sbctl", ["clear", "Connection", String(listener), "external_ids"]);
+  expect(
+    await rbac("disable", "--yes", "--force", `--ic-sb-db=${icSb}`, ...(tls ? formatTlsArgs(tls) : [])),
+  ).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining(`${icSb} is a restricted listener`),
+  });
+});
+
+test.each(RUN_ALL ? OLDER_SCHEMAS : [])(
+  "enable sets owners and disable restores schema %s",
+  async (release) => {
+    const { nb, sb, enable, rbac, registerZone } = await startIcDatabases({ release });
+    await sb.run(...ZONE_ROWS);
+    expect(await rbac(...enable)).toMatchObject(VERIFIED);
+    for (const table of ["Gateway", "Encap", "Route"])
+      expect(await sb.select(table)).toMatchObject([{ [OWNER_COLUMN]: "az1" }]);
+    expect([await registerZone("az2"), await registerZone("client")]).toEqual(["permission error", "uuid"]);
+    expect(await rbac("disable", "--yes", "--force")).toMatchObject(VERIFIED);
+    for (const { readSchema, schema } of [nb, sb]) expect(await readSchema()).toEqual(parseSchema(schema));
+  },
+);
+
+test("enable and disable work on a cluster, where unknown zones need --force", async () => {
+  const { sb, enable, rbac, registerZone } = await startIcDatabases({ clustered: true });
+  await sb.run(...ZONE_ROWS);
+  expect(await rbac(...enable)).toMatchObject(VERIFIED);
+  expect(await registerZone("az2")).toBe("permission error");
+  expect(await rbac("disable", "--yes")).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining("az1: the controller may use"),
+  });
+  expect(await rbac("disable", "--yes", "--force")).toMatchObject(VERIFIED);
+});
+
+test("enable repairs permissions, owners and a conversion to the stock schema", async () => {
+  const { sb, enable, rbac, registerZone } = await startIcDatabases();
+  const status = async () => {
+    const { stdout, status } = await rbac("status");
+    return `${status} ${stdout}`;
+  };
+  expect(await rbac(...enable)).toMatchObject(VERIFIED);
+  await sb.run(
+    ...ZONE_ROWS,
+    insert("Service_Monitor", "monitor", {
+      source_availability_zone: "az1",
+      target_availability_zone: "az2",
+    }),
+    { op: "update", table: "Route", where: [], row: { [OWNER_COLUMN]: "az2" } },
+    { op: "update", table: "RBAC_Permission", where: [], row: { update: "name" } },
+  );
+  expect(await status()).toMatch(/^2 RBAC has drifted.*\n {2}IC-SB: the role ovn-ic-zone/);
+  expect(parseJsonOutput((await rbac(...enable, "--json")).stdout)).toMatchObject({
+    status: "applied",
+    steps: [{ action: "role" }, { action: "owners" }],
+  });
+  for (const [table, owner] of Object.entries({ Encap: "az1", Service_Monitor: "az1", Route: "az2" }))
+    expect(await sb.select(table)).toMatchObject([{ [OWNER_COLUMN]: owner }]);
+
+  await withClient(sb.remote, sb.schema.name, ({ session }) =>
+    session.request("convert", [sb.schema.name, JSON.parse(JSON.stringify(sb.schema))]),
+  );
+  expect(await status()).toMatch(/^2 RBAC is lost.*IC-SB +pssl:\S+ +bypasses RBAC/s);
+  expect(await rbac(...enable)).toMatchObject(VERIFIED);
+  expect(await registerZone("az3")).toBe("permission error");
+  expect(await rbac(...enable)).toEqual({ status: 0, stdout: "No changes.\n", stderr: "" });
+});
+
+test("enable refuses unsuitable listeners, and fails if a server does not accept TLS connections", async () => {
+  const { sb, ports, enable, rbac } = await startIcDatabases({ misconfigured: true });
+  const failure = (status: number, pattern: RegExp) => ({ status, stderr: expect.stringMatching(pattern) });
+  expect(await rbac(...enable, "--ic-sb-listen=ptcp:6656")).toMatchObject(failure(1, /Expected pssl:/));
+  await sb.run(
+    insert("Connection", "listener", { target: `pssl:${ports.icSb}:127.0.0.1` }),
+    insert("IC_SB_Global", "global", { connections: namedUuid("listener") }),
+  );
+  expect(await rbac(...enable)).toMatchObject(failure(1, /is an existing listener.*Nothing was written/s));
+  expect(await rbac(...enable, "--force", "--dry-run")).toMatchObject({ status: 2 });
+  expect(await sb.readSchema()).toEqual(parseSchema(sb.schema));
+  expect(await rbac(...enable, "--force")).toMatchObject(
+    failure(2, /IC-NB: .* TLS handshake.*IC-SB: .* is not open/s),
+  );
+});
+
+test.runIf(RUN_ALL)("enable and disable finish although they are killed after every write", async () => {
+  const { nb, sb, directory, enable, env, rbac } = await startIcDatabases();
+  await sb.run(...ZONE_ROWS);
+  let kill = () => {};
+  const startProxy = async (remote: string, name: string) => {
+    const proxy = createServer((client) => {
+      const server = connect(remote.slice("unix:".length));
+      let hasWritten = false;
+      client.on("data", (data) => {
+        hasWritten ||= /"convert"|"comment"/.test(data.toString());
+        server.write(data);
+      });
+      server.on("data", (data) => (hasWritten ? kill() : client.write(data)));
+      client.on("error", () => {}).on("close", () => server.destroy());
+    }).listen(join(directory, name));
+    onTestFinished(() => void proxy.close());
+    await once(proxy, "listening");
+    return `unix:${join(directory, name)}`;
+  };
+  const proxied = {
+    ...env,
+    OVN_IC_NB_DB: await startProxy(nb.remote, "nb"),
+    OVN_IC_SB_DB: await startProxy(sb.remote, "sb"),
+  };
+  const countKills = async (args: readonly string[]) => {
+    for (let kills = 0; ; kills++) {
+      const [file = "", ...rest] = [...OVN_ICCTL_COMMAND, "rbac", ...args];
+      const child = spawn(file, rest, { env: proxied, stdio: "ignore" });
+      kill = () => void child.kill("SIGKILL");
+      const [status, signal] = await once(child, "exit");
+      if (signal === null) return { status, kills };
+      for (const { select } of [nb, sb])
+        for (const { role } of await select("Connection")) expect(role).toBe(ZONE_ROLE);
+      expect((await rbac("status")).stdout).toMatch(/^RBAC (is enabled|is disabled|has drifted)/);
+    }
+  };
+  expect(await countKills(enable)).toEqual({ status: 0, kills: 9 });
+  expect((await rbac("status")).stdout).toMatch(/^RBAC is enabled/);
+  expect(await countKills(["disable", "--yes"])).toEqual({ status: 0, kills: 6 });
+  for (const { readSchema, schema } of [nb, sb]) expect(await readSchema()).toEqual(parseSchema(schema));
+});
+
+test("schema extends an IC schema so that ovsdb-tool accepts it, and rejects another schema", async () => {
+  const extend = (file: string) =>
+    runProgram([...OVN_ICCTL_COMMAND, "rbac", "schema", `/usr/share/ovn/${file}`]);
+  const file = join(createTempDirectory(), "extended");
+  const { stdout } = await extend("ovn-ic-sb.ovsschema");
+  expect(stdout).toContain("RBAC_Role");
+  writeFileSync(file, stdout);
+  expect(await runProgram(["ovsdb-tool", "create", `${file}.db`, file])).toMatchObject({ status: 0 });
+  expect(await extend("ovn-sb.ovsschema")).toMatchObject({ status: 1, stdout: "" });
+});
