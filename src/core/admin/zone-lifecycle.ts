@@ -85,7 +85,7 @@ export function adoptZoneRow(txn: IcSbTransaction, former: string, name: string)
  * @throws PreconditionError if both names are registered, or neither.
  */
 export function renameZoneRow(txn: IcSbTransaction, former: string, name: string): void {
-  if ([former, name].every((one) => txn.find("Availability_Zone", "name", one).length > 0))
+  if ([former, name].every((one) => [...txn.find("Availability_Zone", "name", one)].length > 0))
     throw new PreconditionError(`zone name ${name} is already in use; see ovn-icctl az list`);
   adoptZoneRow(txn, former, name);
 }
@@ -97,7 +97,10 @@ function renameOwners(txn: IcSbTransaction, zone: Uuid, former: string, name: st
     for (const row of [...txn.rows(table)]) {
       if (row[OWNER_COLUMN] !== former || !isOwnedByZone(row, { _uuid: zone, name: former })) continue;
       if ("source_availability_zone" in row)
-        txn.update("Service_Monitor", row._uuid as Uuid, { ...owner, source_availability_zone: name });
+        txn.update("Service_Monitor", row._uuid as Uuid<"Service_Monitor">, {
+          ...owner,
+          source_availability_zone: name,
+        });
       else txn.update(table, row._uuid, owner);
     }
   for (const encap of [...txn.rows("Encap")])
