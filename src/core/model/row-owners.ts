@@ -6,13 +6,19 @@
 import type { Change, ChangeSet, OvsSchema, Uuid } from "ovsdb-client-ts";
 import { OWNER_COLUMN } from "../rbac/index.ts";
 import type { Encap, Gateway } from "../schema/ic-sb.ts";
-import type { RowFilter, RowFilters, RowSource } from "./counted-tables.ts";
+import type { CountedTables, RowFilter, RowFilters, RowSource } from "./counted-tables.ts";
 import type { Schemas } from "./databases.ts";
 import type { ZoneOwnedTable, ZoneOwnerColumn, ZoneTableRow } from "./zone-owned-rows.ts";
 import { ZONE_OWNED_TABLES } from "./zone-owned-rows.ts";
-import type { ZoneView } from "./zone-view.ts";
 
 type IcSbRows = RowSource<Schemas["icSb"]>;
+
+/** The members of `ZoneView` that this module reads. */
+interface OwnerView {
+  readonly hasRbac: boolean;
+  readonly icSbRows: IcSbRows;
+  readonly unfilteredIcSb: CountedTables<Schemas["icSb"]>;
+}
 
 /** A row that controllers ignore because of its owner. */
 export interface MisownedRow {
@@ -25,7 +31,7 @@ export interface MisownedRow {
 }
 
 /** Returns the IC-SB rows that controllers ignore. The Encap rows of an ignored gateway are not listed. */
-export function listMisownedRows({ unfilteredIcSb, icSbRows }: ZoneView): MisownedRow[] {
+export function listMisownedRows({ unfilteredIcSb, icSbRows }: OwnerView): MisownedRow[] {
   const found: MisownedRow[] = [];
   for (const table of ZONE_OWNED_TABLES) {
     if (!unfilteredIcSb[table].has(OWNER_COLUMN)) continue;
@@ -48,7 +54,7 @@ export function isMisowned(icSb: IcSbRows, row: ZoneTableRow): boolean {
  * Checks whether a batch of IC-SB changes may hide or reveal existing rows. Only an unrestricted client can
  * make such a change, by renaming a zone or changing an owner.
  */
-export function changesMisownedRows<S extends OvsSchema>(view: ZoneView, changes: ChangeSet<S>): boolean {
+export function changesMisownedRows<S extends OvsSchema>(view: OwnerView, changes: ChangeSet<S>): boolean {
   if (!view.hasRbac) return false;
   // The cast is safe, because the caller passes changes to IC-SB.
   return (changes as unknown as readonly Change<Schemas["icSb"]>[]).some(({ old, new: now }) => {

@@ -5,6 +5,13 @@
 import type { OvsSchema } from "ovsdb-client-ts";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
+import {
+  extendSchema,
+  RBAC_ENABLED_OPTION,
+  RBAC_POLICIES,
+  RBAC_RESTRICTED_OPTION,
+  reduceSchema,
+} from "#core/rbac/index";
 import type { DatabaseDump } from "#core/state/database-dump";
 import type { FleetDumps } from "#core/state/fleet-state";
 import type { DatabaseId } from "#test/harness/databases/names";
@@ -159,6 +166,8 @@ export class FleetFixture {
     ["az2", true],
   ]);
 
+  #hasRbac = false;
+
   constructor() {
     const { icNb, icSb } = buildIcTables();
     const [az1, az2] = [buildZoneTables(1, 2), buildZoneTables(2, 1)];
@@ -215,10 +224,26 @@ export class FleetFixture {
     });
   }
 
+  /** Enables RBAC, sets the owner of every row, and restricts the controllers of the given zones. */
+  enableRbac(...restricted: readonly ("az1" | "az2")[]): this {
+    this.#hasRbac = true;
+    const options = { [RBAC_ENABLED_OPTION]: "true" };
+    this.set("ic.nb", "IC_NB_Global", "", { options }).set("ic.sb", "IC_SB_Global", "", { options });
+    for (const n of [1, 2] as const) {
+      const zone = `az${n}` as const;
+      const rows = { Gateway: `gw${n}`, Encap: `gw${n}`, Port_Binding: `ts1-${zone}`, Route: zone };
+      for (const [table, name] of Object.entries(rows)) this.set("ic.sb", table, name, { rbac_owner: zone });
+      this.set(`${zone}.nb`, "NB_Global", zone, {
+        options: { [RBAC_RESTRICTED_OPTION]: String(restricted.includes(zone)) },
+      });
+    }
+    return this;
+  }
+
   /** The rows as database dumps. */
   get dumps(): FleetDumps {
     const read = (database: DatabaseId, name: DatabaseName) =>
-      buildDump(name, this.#tables.get(database) ?? {});
+      buildDump(name, this.#tables.get(database) ?? {}, this.#hasRbac);
     return {
       icNb: read("ic.nb", "icNb"),
       icSb: read("ic.sb", "icSb"),
@@ -257,8 +282,10 @@ const SERVER_STATE = {
 };
 
 /** Builds the dump that a server with the newest schema would return. */
-function buildDump(database: DatabaseName, given: Tables): DatabaseDump {
-  const schema: OvsSchema = SCHEMAS[database];
+function buildDump(database: DatabaseName, given: Tables, hasRbac: boolean): DatabaseDump {
+  const described: OvsSchema = SCHEMAS[database];
+  const isIc = described.name in RBAC_POLICIES;
+  const schema = isIc ? (hasRbac ? extendSchema : reduceSchema)(described) : described;
   const memory = new FixtureDatabase<OvsSchema>(database, schema);
   memory.edit(Object.entries(given).flatMap(([table, rows]) => rows.map((row) => ({ insert: table, row }))));
   const remote = `unix:${database}.sock`;
