@@ -2,7 +2,7 @@
 // server's own schema, because the schema changes while a command runs.
 
 import type { JsonObject, JsonValue, OvsSchema } from "ovsdb-client-ts";
-import { isJsonObject, OvsdbClient, OvsdbError, parseSchema } from "ovsdb-client-ts";
+import { isJsonObject, OvsdbClient, OvsdbError, parseRemotes, parseSchema } from "ovsdb-client-ts";
 import { SCHEMAS } from "#core/model/index";
 import type { PermissionRow } from "#core/rbac/index";
 import { OWNER_COLUMN, RBAC_ENABLED_OPTION, RBAC_POLICIES, ZONE_ROLE } from "#core/rbac/index";
@@ -130,7 +130,8 @@ export class IcDatabase {
       ...this.endpoint,
       ...(maxMessageSize === undefined ? {} : { maxMessageSize }),
       database: this.name,
-      leaderOnly: false,
+      // Successive connections must not reach a cluster member that has not applied the previous step yet.
+      leaderOnly: parseRemotes(this.endpoint.remotes).length > 1,
       retry: false,
       // The server does not answer probes while it converts a large database.
       probeInterval: 0,

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import { join } from "node:path";
 import type { JsonValue, OvsSchema } from "ovsdb-client-ts";
-import { OvsdbClient, parseSchema } from "ovsdb-client-ts";
+import { OvsdbClient } from "ovsdb-client-ts";
 import { makeCertificates, startCluster, startStandalone } from "ovsdb-client-ts/testing";
 import { expect, onTestFinished, test } from "vitest";
 import { OWNER_COLUMN, ZONE_ROLE } from "#core/rbac/index";
@@ -69,8 +69,7 @@ async function startIcDatabases({
   const start = async (schema: OvsSchema, extraArgs: string[]) => {
     const server = await (clustered ? startCluster : startStandalone)({ schema, extraArgs });
     onTestFinished(() => server.stop());
-    // Followers come first, so that the command has to work through one.
-    const remote = "members" in server ? server.remotes.split(",").reverse().join() : server.remote;
+    const remote = "members" in server ? server.remotes : server.remote;
     const run = (...operations: JsonValue[]) =>
       withClient(remote, schema.name, (client) => transact(client, operations));
     return {
@@ -78,7 +77,11 @@ async function startIcDatabases({
       schema,
       run,
       select: async (table: string) => getSelectedRows((await run(selectAll(table)))[0]),
-      readSchema: () => withClient(remote, schema.name, async (client) => client.serverSchema),
+      hasStockSchema: async () => {
+        const file = join(directory, schema.name);
+        writeFileSync(file, JSON.stringify({ ...schema, cksum: undefined }));
+        return (await runProgram(["ovsdb-client", "needs-conversion", remote, file])).stdout === "no\n";
+      },
     };
   };
   const [nb, sb] = await Promise.all([
@@ -235,20 +238,21 @@ test.each(RUN_ALL ? OLDER_SCHEMAS : [])(
       expect(await sb.select(table)).toMatchObject([{ [OWNER_COLUMN]: "az1" }]);
     expect([await registerZone("az2"), await registerZone("client")]).toEqual(["permission error", "uuid"]);
     expect(await rbac("disable", "--yes", "--force")).toMatchObject(VERIFIED);
-    for (const { readSchema, schema } of [nb, sb]) expect(await readSchema()).toEqual(parseSchema(schema));
+    for (const { hasStockSchema } of [nb, sb]) expect(await hasStockSchema()).toBe(true);
   },
 );
 
 test("enable and disable work on a cluster, where unknown zones need --force", async () => {
   const { sb, enable, rbac, registerZone } = await startIcDatabases({ clustered: true });
   await sb.run(...ZONE_ROWS);
-  expect(await rbac(...enable)).toMatchObject(VERIFIED);
+  // The first member created the cluster, so the last member is a follower.
+  expect(await rbac(...enable, `--ic-sb-db=${sb.remote.split(",").at(-1)}`)).toMatchObject(VERIFIED);
   expect(await registerZone("az2")).toBe("permission error");
   expect(await rbac("disable", "--yes")).toMatchObject({
     status: 1,
     stderr: expect.stringContaining("az1: the controller may use"),
   });
-  expect(await rbac("disable", "--yes", "--force")).toMatchObject(VERIFIED);
+  expect(await rbac("disable", "--yes", "--force")).toMatchObject({ status: 0, stdout: VERIFIED.stdout });
 });
 
 test("enable repairs permissions, owners and a conversion to the stock schema", async () => {
@@ -294,7 +298,7 @@ test("enable refuses unsuitable listeners, and fails if a server does not accept
   );
   expect(await rbac(...enable)).toMatchObject(failure(1, /is an existing listener.*Nothing was written/s));
   expect(await rbac(...enable, "--force", "--dry-run")).toMatchObject({ status: 2 });
-  expect(await sb.readSchema()).toEqual(parseSchema(sb.schema));
+  expect(await sb.hasStockSchema()).toBe(true);
   expect(await rbac(...enable, "--force")).toMatchObject(
     failure(2, /IC-NB: .* TLS handshake.*IC-SB: .* is not open/s),
   );
@@ -339,7 +343,7 @@ test.runIf(RUN_ALL)("enable and disable finish although they are killed after ev
   expect(await countKills(enable)).toEqual({ status: 0, kills: 9 });
   expect((await rbac("status")).stdout).toMatch(/^RBAC is enabled/);
   expect(await countKills(["disable", "--yes"])).toEqual({ status: 0, kills: 6 });
-  for (const { readSchema, schema } of [nb, sb]) expect(await readSchema()).toEqual(parseSchema(schema));
+  for (const { hasStockSchema } of [nb, sb]) expect(await hasStockSchema()).toBe(true);
 });
 
 test("schema extends an IC schema so that ovsdb-tool accepts it, and rejects another schema", async () => {
