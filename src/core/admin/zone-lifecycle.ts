@@ -1,5 +1,5 @@
 /** Transactions that drain, delete, rename and adopt a zone. */
-import type { Transaction } from "ovsdb-client-ts";
+import type { Transaction, Uuid } from "ovsdb-client-ts";
 import type { Schemas } from "../model/index.ts";
 import {
   DRAINED_OPTION,
@@ -9,6 +9,7 @@ import {
   listReservations,
   ZONE_OWNED_TABLES,
 } from "../model/index.ts";
+import { OWNER_COLUMN } from "../rbac/index.ts";
 import type { AvailabilityZone } from "../schema/ic-sb.ts";
 import { PreconditionError } from "./edit.ts";
 
@@ -64,14 +65,46 @@ export function adoptZoneRow(txn: IcSbTransaction, former: string, name: string)
   const [row] = txn.find("Availability_Zone", "name", former);
   const [now] = txn.find("Availability_Zone", "name", name);
   if (row === undefined) {
-    if (now !== undefined) return;
-    throw new PreconditionError(`neither zone ${former} nor zone ${name} is registered`);
+    if (now === undefined)
+      throw new PreconditionError(`neither zone ${former} nor zone ${name} is registered`);
+    // OVN's controller renames the Availability_Zone row but does not update the owners.
+    renameOwners(txn, now._uuid, former, name);
+    return;
   }
   // If a zone is already registered under the new name, delete that zone and its rows. The controller then
   // recreates those rows under the renamed Availability_Zone row.
   deleteZoneRows(txn, name);
   txn.verify("Availability_Zone", row._uuid, ["name"]);
   txn.update("Availability_Zone", row._uuid, { name });
+  renameOwners(txn, row._uuid, former, name);
+}
+
+/**
+ * Renames a zone in IC-SB. Unlike `adoptZoneRow`, this function never deletes a zone that has the new name.
+ *
+ * @throws PreconditionError if both names are registered, or neither.
+ */
+export function renameZoneRow(txn: IcSbTransaction, former: string, name: string): void {
+  if ([former, name].every((one) => [...txn.find("Availability_Zone", "name", one)].length > 0))
+    throw new PreconditionError(`zone name ${name} is already in use; see ovn-icctl az list`);
+  adoptZoneRow(txn, former, name);
+}
+
+/** Updates the RBAC owner of a zone's rows. Without RBAC, every owner is empty and no row is changed. */
+function renameOwners(txn: IcSbTransaction, zone: Uuid, former: string, name: string): void {
+  const owner = { [OWNER_COLUMN]: name };
+  for (const table of ZONE_OWNED_TABLES)
+    for (const row of [...txn.rows(table)]) {
+      if (row[OWNER_COLUMN] !== former || !isOwnedByZone(row, { _uuid: zone, name: former })) continue;
+      if ("source_availability_zone" in row)
+        txn.update("Service_Monitor", row._uuid as Uuid<"Service_Monitor">, {
+          ...owner,
+          source_availability_zone: name,
+        });
+      else txn.update(table, row._uuid, owner);
+    }
+  for (const encap of [...txn.rows("Encap")])
+    if (encap[OWNER_COLUMN] === former) txn.update("Encap", encap._uuid, owner);
 }
 
 /**

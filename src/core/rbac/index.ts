@@ -4,6 +4,7 @@ export { listPermissionRows, type PermissionRow } from "./permissions.ts";
 export type { DatabasePolicy, TablePermission } from "./policy.ts";
 export {
   OWNER_COLUMN,
+  PERMISSION_ERROR,
   RBAC_ENABLED_OPTION,
   RBAC_POLICIES,
   RBAC_RESTRICTED_OPTION,
