@@ -1,6 +1,7 @@
 import type { Replica } from "ovsdb-client-ts";
 import { TimeoutError } from "ovsdb-client-ts";
 import type { DatabaseName, Schemas } from "../model/index.ts";
+import { PERMISSION_ERROR } from "../rbac/index.ts";
 import type { DatabaseEdit } from "./edit.ts";
 import { PreconditionError } from "./edit.ts";
 
@@ -44,7 +45,7 @@ export async function commitEdit<D extends DatabaseName>(
       if (result.status === "unknown" && (await result.resolve({ timeout })) === "applied") return;
       if (result.status === "error") {
         const { message, error, details } = result.error;
-        if (error === "permission error")
+        if (error === PERMISSION_ERROR)
           throw new PreconditionError(`permission denied: ${details ?? message}\nhint: ${PERMISSION_HINT}`);
         if (message === lastError)
           throw new PreconditionError(`the server rejected the transaction: ${message}`);
