@@ -75,6 +75,7 @@ export {
 } from "./load-balancers.ts";
 export { memoizeByRow, memoizePerPass } from "./memoize.ts";
 export { findRoutersByName, getNeutronPortName, getNeutronRouterName, isNeutronRouter } from "./neutron.ts";
+export { describeNameMismatch, listDatabasesWithLostRbac } from "./rbac-problems.ts";
 export type { ReasonCode } from "./reason-codes.ts";
 export { REASON_CODES } from "./reason-codes.ts";
 export type { ZoneOwnedRow } from "./reassigned-rows.ts";
@@ -107,6 +108,8 @@ export {
   oldAndNewRowsIfUpdated,
   symmetricDifference,
 } from "./row-changes.ts";
+export type { MisownedRow } from "./row-owners.ts";
+export { changesMisownedRows, isMisowned, listMisownedRows } from "./row-owners.ts";
 export type { SchemaFeature } from "./schema-features.ts";
 export {
   findMissingFeatures,
@@ -168,7 +171,7 @@ export {
   STRICT_OPTION,
   zoneOptionRef,
 } from "./zone-options.ts";
-export type { ZoneOwnedTable, ZoneOwnerColumn } from "./zone-owned-rows.ts";
+export type { ZoneOwnedTable, ZoneOwnerColumn, ZoneTableRow } from "./zone-owned-rows.ts";
 export { isOwnedByZone, ZONE_OWNED_TABLES } from "./zone-owned-rows.ts";
-export type { ReconcileContext, ZoneSources } from "./zone-view.ts";
+export type { IcSbAccess, ReconcileContext, ZoneSources } from "./zone-view.ts";
 export { defineIndexes, isTrue, ZoneView } from "./zone-view.ts";
