@@ -32,7 +32,7 @@ import {
   startTestSandbox,
 } from "#test/harness/zones/zones";
 
-/** `npm run test:long` tests every schema and both server releases. */
+/** `npm run test:long` adds every schema, the newer server, a cluster and the SIGKILL test. */
 const RUN_ALL = process.env.OVSDB_TEST_ALL_RBAC === "1";
 const OLDER_SCHEMAS = ["22.03.8", "23.03.1", "24.03.9", "25.03.3", "25.09.4", "26.03.2"];
 const NEWEST_SCHEMA = "26.09-dev";
@@ -242,7 +242,7 @@ test.each(RUN_ALL ? OLDER_SCHEMAS : [])(
   },
 );
 
-test("enable and disable work on a cluster, where unknown zones need --force", async () => {
+test.runIf(RUN_ALL)("enable and disable work on a cluster, where unknown zones need --force", async () => {
   const { sb, enable, rbac, registerZone } = await startIcDatabases({ clustered: true });
   await sb.run(...ZONE_ROWS);
   // The first member created the cluster, so the last member is a follower.
