@@ -16,7 +16,7 @@ export function rbacCommand(): Command {
     .requiredOption("--ic-nb-listen <TARGET>", "Restricted listener of IC-NB, as pssl:PORT[:IP]", parseTarget)
     .requiredOption("--ic-sb-listen <TARGET>", "Restricted listener of IC-SB, as pssl:PORT[:IP]", parseTarget)
     .requiredOption("--schema-dir <DIR>", "Existing directory in which to write the schemas for ovn-ctl")
-    .option("--force", "Restrict an existing unrestricted listener");
+    .option("--force", "Restrict a listener even if it exists and is unrestricted");
   const status = new Command("status").description("Show which listeners and zones are restricted");
   const disable = new Command("disable")
     .description("Remove the restricted listeners and restore the stock schemas")
