@@ -108,7 +108,6 @@ export {
   oldAndNewRowsIfUpdated,
   symmetricDifference,
 } from "./row-changes.ts";
-export type { MisownedRow } from "./row-owners.ts";
 export { changesMisownedRows, isMisowned, listMisownedRows } from "./row-owners.ts";
 export type { SchemaFeature } from "./schema-features.ts";
 export {
