@@ -64,7 +64,7 @@ export async function runRbacChange(change: RbacChange, options: WriteOptions): 
   };
 
   if (!json && steps.length > 0) print(`Planned changes:\n${steps.map(formatStep).join("")}\n`);
-  printError(formatProblems("error", errors, palette));
+  printError(formatProblems(force ? "warning" : "error", errors, palette));
   if (errors.length > 0 && !force) {
     report("refused");
     throw new CommandError(
@@ -84,7 +84,7 @@ export async function runRbacChange(change: RbacChange, options: WriteOptions): 
     report("failed");
     throw new CommandError(
       `${error.message}\nCompleted ${applied} of ${formatCountedNoun(steps.length, "step")}.\n` +
-        "hint: run the command again to apply the remaining changes",
+        "hint: correct the cause, and run the command again to apply the remaining changes",
     );
   }
 

@@ -1,5 +1,6 @@
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
+import { summarizeNames } from "#core/util/summarize-names";
 import type { QueryOptions } from "../shared/change/options.ts";
 import { formatTextTable } from "../shared/format/table.ts";
 import { EXIT_STATUS, print, printJson } from "../shared/output.ts";
@@ -68,12 +69,23 @@ function buildStatus(states: readonly RbacState[], access: readonly ZoneAccess[]
   return { state, problems, listeners, zones };
 }
 
+/** Describes the access of the zones that have each kind of connection. */
+const ZONE_ACCESS: Readonly<Record<string, (zones: string) => string>> = {
+  restricted: (zones) => `  Limited to own rows: ${zones}`,
+  unrestricted: (zones) =>
+    `  Can change all rows: ${zones} (one such controller is needed to allocate tunnel keys)`,
+  unknown: (zones) => `  Access unknown: ${zones}`,
+};
+
 function formatStatus({ state, problems, listeners, zones }: RbacStatus): string {
   if (state === "disabled")
     return "RBAC is disabled: every client can change all rows in the IC databases.\n";
-  const restricted = zones.filter(({ connection }) => connection === "restricted").length;
+  const access = Object.entries(ZONE_ACCESS).flatMap(([kind, describe]) => {
+    const names = zones.filter(({ connection }) => connection === kind).map(({ name }) => name);
+    return summarizeNames("zone", names).map((subject) => toPrintable(describe(subject)));
+  });
   const verdicts = {
-    enabled: `RBAC is enabled, with ${restricted} of ${formatCountedNoun(zones.length, "zone")} known to be restricted.`,
+    enabled: ["RBAC is enabled.", ...access].join("\n"),
     lost: "RBAC is lost: it was enabled, but the server no longer enforces it.",
     drifted: "RBAC has drifted: the configuration is incomplete or was changed.",
   };

@@ -209,8 +209,8 @@ test("disable refuses to disconnect a restricted zone, and to run on a restricte
   createTestController(sandbox, "az1").start();
   const rbac = (...args: string[]) => runOvnIc(sandbox, "rbac", ...args);
   await expectEventually(
-    async () => (await rbac("status")).stdout.split("\n")[0],
-    "RBAC is enabled, with 1 of 1 zone known to be restricted.",
+    async () => (await rbac("status")).stdout.split("\n\n")[0],
+    "RBAC is enabled.\n  Limited to own rows: zone az1",
   );
   expect(await rbac("disable", "--yes")).toMatchObject({
     status: 1,
