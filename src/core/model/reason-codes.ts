@@ -30,7 +30,7 @@ export const REASON_CODES = {
   "no-free-tunnel-key": "All tunnel keys are in use.",
   "port-name-taken": "The port name is already in use.",
   "port-address-invalid": "The remote port has an invalid address.",
-  "port-address-taken": "The remote port has the same address as a local port.",
+  "port-address-taken": "The remote port has the same address as another port.",
   "too-many-ports": "The remote zone exceeds this zone's port limit.",
   "no-port-binding": "The port has no usable SB Port_Binding.",
   "no-router-port": "The transit switch port has no router-port option.",

@@ -3,6 +3,7 @@ import { RejectionCounter } from "#commands/daemon/rejection-counter";
 import type { Diagnostic } from "#core/model/diagnostic";
 import { icSb } from "#core/schema/ic-sb";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
+import { createFakeRemoteZone } from "#test/harness/zones/fake-remote-zone";
 import {
   createTestController,
   selectRows,
@@ -91,6 +92,23 @@ describe("addresses of ports of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, 
       'remote port ts1-az2 on ts1: invalid address "router"; using "unknown"',
     );
     expect(Math.max(...warnings("port-address-invalid").map((text) => text.length))).toBeLessThan(300);
+  });
+
+  it("that duplicate an existing remote port's address are rejected until the address is free", async () => {
+    const { sandbox, settled, say, remote, nbctl, warnings } = await startSingleController();
+    await nbctl("set", "NB_Global", ".", "options:ic-port-address-check=true");
+    const listPorts = async () => (await selectRows(sandbox, "az1.nb", "Logical_Switch_Port", "name")).flat();
+    const az9 = await createFakeRemoteZone(sandbox);
+    await az9.port("ts1-az9", 9, { address: '"aa:aa:aa:aa:aa:09 169.254.100.2/24"' });
+    await settled();
+    expect(await remote()).toBe(ADDRESS);
+    expect(await listPorts()).not.toContain("ts1-az9");
+    expect(warnings("port-address-taken").at(-1)).toBe(
+      "remote port ts1-az9 on ts1 has the same address (169.254.100.2) as remote port ts1-az2 and is ignored",
+    );
+    await say("aa:aa:aa:aa:aa:02 169.254.100.3/24");
+    await settled();
+    expect(await listPorts()).toEqual(expect.arrayContaining(["ts1-az2", "ts1-az9"]));
   });
 
   it("that duplicate a local port's address cause a warning and can be rejected", async () => {

@@ -1,6 +1,7 @@
-/** Validates the addresses of remote ports and detects conflicts with local ports. */
+/** Validates the addresses of remote ports and detects conflicts with other ports. */
 import type { RowChange, ZoneView } from "#core/model/index";
 import {
+  defineIndexes,
   icPortRef,
   isColumnChanged,
   isOptionChanged,
@@ -22,7 +23,7 @@ const MAX_LOGGED_ADDRESS_CHARS = 80;
 
 /**
  * The NB_Global option that makes the controller reject a remote port if its address conflicts with the
- * address of a local port.
+ * address of a local port, or of a remote port that had the address first.
  */
 export const ADDRESS_CHECK_OPTION = "ic-port-address-check";
 
@@ -46,6 +47,16 @@ export function sanitizeRemoteAddresses(view: ZoneView, plan: Plan, binding: IcP
   return ["unknown"];
 }
 
+/** An address of a remote port, and the switch port that already has the address. */
+interface AddressConflict {
+  readonly port: LogicalSwitchPort;
+  readonly address: string;
+}
+
+function isAddressCheckEnabled(view: ZoneView): boolean {
+  return isTrue(view.options.get(ADDRESS_CHECK_OPTION));
+}
+
 /** Checks another zone's port for an address conflict on a switch. Returns null if the port is allowed. */
 export function checkPortAddress(
   view: ZoneView,
@@ -53,14 +64,17 @@ export function checkPortAddress(
   binding: IcPortBinding,
   on: LogicalSwitch,
 ): Rejection | null {
-  const conflict = findAddressConflict(view, binding, on);
+  const shouldReject = isAddressCheckEnabled(view);
+  const conflict =
+    findAddressConflict(view, binding, on) ??
+    (shouldReject ? findRemoteAddressConflict(view, binding, on) : null);
   if (conflict === null) return null;
-  const shouldReject = isTrue(view.options.get(ADDRESS_CHECK_OPTION));
   const { port, address } = conflict;
+  const kind = port.type === "remote" ? "remote" : "local";
   const diagnostic = {
     reason: "port-address-taken",
     text:
-      `remote port ${binding.logical_port} on ${binding.transit_switch} has the same address (${address}) as local port ${port.name}` +
+      `remote port ${binding.logical_port} on ${binding.transit_switch} has the same address (${address}) as ${kind} port ${port.name}` +
       (shouldReject
         ? " and is ignored"
         : `: change one of them (NB_Global.options:${ADDRESS_CHECK_OPTION}=true rejects such ports)`),
@@ -91,9 +105,41 @@ function findAddressConflict(
   view: ZoneView,
   { address }: IcPortBinding,
   on: LogicalSwitch,
-): { readonly port: LogicalSwitchPort; readonly address: string } | null {
+): AddressConflict | null {
   for (const key of hostKeys([address])) {
     const port = indexAddressOwners(view, key).get(on._uuid);
+    if (port !== undefined) return { port, address: key };
+  }
+  return null;
+}
+
+/** Returns an index that is built only if the address check is enabled, because most ports are remote. */
+const getRemotePortIndexes = defineIndexes(({ nb }) => ({
+  byAddress: nb.Logical_Switch_Port.indexBy("address of a remote port", ({ type, addresses }) =>
+    type === "remote" ? hostKeys(addresses) : [],
+  ),
+}));
+
+/** For each switch, finds a remote port that has the address `key` in NB. */
+const indexRemoteAddressOwners = memoizePerPass((view: ZoneView, key: string) => {
+  const ports = getRemotePortIndexes(view).byAddress.find(key);
+  return new Map(ports.map((port) => [view.nbIndexes.switchByPort.get(port._uuid)?._uuid, port]));
+});
+
+/**
+ * Finds a remote port that already has one of the binding's addresses in NB. A port keeps every address that
+ * it has in NB, so a zone cannot displace another zone's port by copying the address.
+ */
+function findRemoteAddressConflict(
+  view: ZoneView,
+  binding: IcPortBinding,
+  on: LogicalSwitch,
+): AddressConflict | null {
+  const current = new Set(
+    hostKeys(view.nbIndexes.remotePortByName.get(binding.logical_port)?.addresses ?? []),
+  );
+  for (const key of hostKeys([binding.address])) {
+    const port = current.has(key) ? undefined : indexRemoteAddressOwners(view, key).get(on._uuid);
     if (port !== undefined) return { port, address: key };
   }
   return null;
@@ -117,7 +163,9 @@ export function findRemotePortsSharingAddress(view: ZoneView, ports: readonly Lo
     const name = port.type === "router" ? port.options.get("router-port") : undefined;
     const routerPort = name === undefined ? undefined : view.nbIndexes.routerPortByName.get(name);
     return [
-      ...listLocalPortAddresses(port),
+      ...(port.type === "remote" && isAddressCheckEnabled(view)
+        ? hostKeys(port.addresses)
+        : listLocalPortAddresses(port)),
       ...(routerPort === undefined ? [] : hostKeys([routerPort.mac, ...routerPort.networks])),
     ];
   });
