@@ -1,7 +1,7 @@
 /**
  * Compares the controller with OVN's ovn-ic, or with another checkout, on real databases.
  *
- *     npm run bench -- sync [--routes=N | --scenario=NAME | NAME]... [--against=PATH]... [--alone]
+ *     npm run bench -- sync [--routes=N | --scenario=NAME | NAME]... [--against=PATH]... [--alone] [--rbac]
  *       [--steps=NAME,...] [--runs=N] [--limit=SECONDS] [--profile=DIRECTORY] [--full] [--json]
  *
  * Runs are interleaved, and each run starts from fresh copies of the same four databases. The benchmark exits
@@ -10,12 +10,16 @@
  *
  * By default, only the small scenarios are run. Use `--full` to run all scenarios. PATH is either an ovn-ic
  * executable or the root directory of a built checkout. It defaults to the system's ovn-ic.
+ *
+ * With `--rbac`, the controller is compared with itself instead. Both variants connect to the IC databases
+ * over TLS, and only one of them is restricted by RBAC.
  */
 import { execFileSync } from "node:child_process";
 import { parseArgs } from "node:util";
 import type { ControllerVariant } from "./sync/controller-process.ts";
 import { findNativeVariants, nodeVariant, variantFromPath } from "./sync/controller-process.ts";
 import { DatabaseTemplate } from "./sync/databases.ts";
+import { createRbacVariants } from "./sync/rbac.ts";
 import type { MetricRow } from "./sync/report.ts";
 import { describeMachine, formatTable, summarize } from "./sync/report.ts";
 import type { SyncScenario } from "./sync/scenarios.ts";
@@ -31,6 +35,7 @@ const { values, positionals } = parseArgs({
     scenario: { type: "string", multiple: true, default: [] },
     against: { type: "string", multiple: true, default: ["/usr/bin/ovn-ic"] },
     alone: { type: "boolean", default: false },
+    rbac: { type: "boolean", default: false },
     runs: { type: "string" },
     steps: { type: "string" },
     limit: { type: "string", default: "300" },
@@ -133,11 +138,10 @@ function describeScenario({ name, dataset }: SyncScenario): string {
   return [`${name}: ${dataset.routes} routes on ${own}`, ...zones, ...unrelatedPorts].join("; ");
 }
 
-const variants = [
-  nodeVariant(undefined, undefined, values.profile),
-  ...findNativeVariants(),
-  ...(values.alone ? [] : values.against.map(variantFromPath)),
-];
+const ownVariant = nodeVariant(undefined, undefined, values.profile);
+const variants = values.rbac
+  ? await createRbacVariants(ownVariant)
+  : [ownVariant, ...findNativeVariants(), ...(values.alone ? [] : values.against.map(variantFromPath))];
 const names = variants.map(({ name }) => name);
 const results: ScenarioResult[] = [];
 for (const scenario of selectScenarios()) {

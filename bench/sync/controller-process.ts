@@ -7,6 +7,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { programAt } from "../upstream.ts";
 import { readCpuTimeMs } from "./cpu.ts";
 import type { Servers } from "./databases.ts";
+import type { Dataset } from "./dataset.ts";
 import { NATIVE_VARIANT_NAME, NODE_VARIANT_NAME } from "./report.ts";
 import { StepTimeoutError } from "./row-counter.ts";
 import { RuntimeProbe } from "./runtime-probe.ts";
@@ -32,6 +33,10 @@ export interface ControllerVariant {
   readonly quietCpu: number;
   /** The number of relays required. Defaults to 0. */
   readonly relays?: number;
+  /** Additional arguments for ovsdb-server. */
+  readonly serverArgs?: readonly string[];
+  /** Configures the servers before the controller starts. */
+  prepare?(servers: Servers, dataset: Dataset): Promise<void>;
   /** Returns the first line of `--version`. */
   version(): string;
   command(servers: Servers, directory: string): { program: string; args: string[]; env?: NodeJS.ProcessEnv };

@@ -46,19 +46,22 @@ export class DatabaseTemplate {
   }
 
   /** Starts servers on copies of the files. */
-  start(): Promise<Servers> {
-    return this.#start((name) => join(this.#directory, `${name}.db`));
+  start(extraArgs?: readonly string[]): Promise<Servers> {
+    return this.#start((name) => join(this.#directory, `${name}.db`), extraArgs);
   }
 
   remove(): void {
     rmSync(this.#directory, { recursive: true });
   }
 
-  async #start(original: (name: DatabaseName) => string | undefined): Promise<Servers> {
+  async #start(
+    original: (name: DatabaseName) => string | undefined,
+    extraArgs?: readonly string[],
+  ): Promise<Servers> {
     const started: [DatabaseName, Server][] = [];
     for (const name of DATABASE_NAMES) {
       const schema = join(this.#schemas, `${SCHEMA_FILES[name]}.ovsschema`);
-      const server = await startStandalone({ schema });
+      const server = await startStandalone({ schema, extraArgs });
       started.push([name, server]);
       const file = original(name);
       if (file === undefined) continue;

@@ -83,6 +83,13 @@ export function makeUuid(kind: (typeof ROW_KINDS)[number], n: number): string {
   return `${hex(spread)}-0000-4000-8000-${hex(code).slice(-4)}${hex(n)}`;
 }
 
+/** The name of the zone whose controller is measured. */
+export const LOCAL_ZONE_NAME = "here";
+
+export function remoteZoneName(n: number): string {
+  return `other${n}`;
+}
+
 export function switchName(n: number): string {
   return `ts${n}`;
 }
@@ -144,7 +151,7 @@ function* icRows(dataset: Dataset): Generator<RowInsert> {
     yield { database: icSb, table: "Datapath_Binding", uuid: makeUuid("dp", n), row };
   }
   for (const zone of range(dataset.otherZones)) {
-    const name = `other${zone}`;
+    const name = remoteZoneName(zone);
     const gateway = `gateway-${name}`;
     yield { database: icSb, table: "Availability_Zone", uuid: makeUuid("zone", zone), row: { name } };
     const encap = { gateway_name: gateway, type: "geneve", ip: `10.255.${zone >> 8}.${zone & 255}` };
@@ -186,7 +193,12 @@ function* remotePorts(dataset: Dataset): Generator<{ n: number; row: Record<stri
 function* nbRows(dataset: Dataset): Generator<RowInsert> {
   const database = "nb";
   const options = { "ic-route-learn": "true", "ic-route-adv": "true" };
-  yield { database, table: "NB_Global", uuid: makeUuid("global", 0), row: { name: "here", options } };
+  yield {
+    database,
+    table: "NB_Global",
+    uuid: makeUuid("global", 0),
+    row: { name: LOCAL_ZONE_NAME, options },
+  };
   for (const n of range(dataset.switches)) {
     const name = switchName(n);
     const attached = n < dataset.attached;

@@ -53,7 +53,8 @@ export async function runSession(
   steps: Readonly<Record<string, BenchStep>>,
   limit: number,
 ): Promise<SessionResult> {
-  const servers = await template.start();
+  const servers = await template.start(variant.serverArgs);
+  await variant.prepare?.(servers, dataset);
   const clients = await connectAll(servers);
   const samples: Sample[] = [];
   let running: ControllerProcess | null = null;

@@ -4,7 +4,7 @@ import { createServer } from "node:net";
 import { join } from "node:path";
 import type { JsonObject, OvsSchema } from "ovsdb-client-ts";
 import { listPermissionRows, RBAC_ENABLED_OPTION, ZONE_ROLE } from "#core/rbac/index";
-import type { RestrictedPorts, SandboxCredentials, SandboxLayout } from "./directory.ts";
+import type { RestrictedPorts, SandboxCredentials, SandboxZone } from "./directory.ts";
 import { getCredentials } from "./directory.ts";
 import { SandboxError } from "./error.ts";
 
@@ -43,7 +43,8 @@ function canListen(port: number): Promise<boolean> {
  * @param openssl runs openssl(1) with the given arguments
  */
 export async function createCertificates(
-  { icDir, azs }: SandboxLayout,
+  icDir: string,
+  azs: readonly Pick<SandboxZone, "name" | "dir">[],
   openssl: (args: readonly string[]) => Promise<unknown>,
 ): Promise<void> {
   const create = (name: string, files: SandboxCredentials, extra: readonly string[]) =>

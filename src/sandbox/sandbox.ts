@@ -153,8 +153,8 @@ class RunningSandbox implements Sandbox {
   }
 
   async #startIc(): Promise<void> {
-    const { icDir, restrictedPorts: ports } = this.layout;
-    if (ports !== undefined) await createCertificates(this.layout, (args) => this.#runFile("openssl", args));
+    const { icDir, azs, restrictedPorts: ports } = this.layout;
+    if (ports !== undefined) await createCertificates(icDir, azs, (args) => this.#runFile("openssl", args));
     await Promise.all([
       this.#startDatabase(
         "ic-nb",
