@@ -4,6 +4,7 @@
  */
 import type { JsonValue } from "ovsdb-client-ts";
 import type { DatabaseName } from "#core/model/databases";
+import { OWNER_COLUMN, RBAC_ENABLED_OPTION } from "#core/rbac/index";
 import type { DatabaseId } from "./names.ts";
 import { toDatabaseName } from "./names.ts";
 import type { JsonRow } from "./transact.ts";
@@ -55,10 +56,10 @@ const IGNORED_COLUMNS_BY_TABLE: {
 };
 
 /**
- * The map keys that are ignored in comparisons. One of these keys is written by OVN's ovn-ic only in 25.03
- * and later. The other keys hold internal UUIDs.
+ * The map keys that are ignored in comparisons. They hold internal UUIDs or record that RBAC is enabled.
  */
-const IGNORED_MAP_KEYS = new Set(["lr-id", "nb-id", "router-id"]);
+const IGNORED_MAP_KEYS = new Set(["lr-id", "nb-id", "router-id", RBAC_ENABLED_OPTION]);
+/** Map keys that OVN's ovn-ic writes only in 25.03 and later. */
 const NEWER_KEYS = new Set(["ic-vxlan_mode"]);
 /** Columns that OVN's ovn-ic writes only in 26.03 and later. */
 const NEWER_COLUMNS = new Set(["nb_ic_uuid", "type"]);
@@ -145,7 +146,8 @@ export function normalizeContents(contents: DatabaseContents, newer = true): str
 function createIgnoredColumnFilter(database: DatabaseId, table: string): (column: string) => boolean {
   const [first = "", ...rest] = getComparedTables(database)[table] ?? [];
   const listed = new Set([first, ...rest]);
-  return (column) => column === "_uuid" || column === "_version" || listed.has(column) !== listed.has("*");
+  return (column) =>
+    ["_uuid", "_version", OWNER_COLUMN].includes(column) || listed.has(column) !== listed.has("*");
 }
 
 /** Returns the tables to compare in a database, together with the columns to ignore in each table. */

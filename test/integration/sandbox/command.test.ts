@@ -376,3 +376,16 @@ test("invalid sandbox options exit 1 without a stack trace", async () => {
   }
   expect(readFileSync(file, "utf8")).toBe("[]");
 });
+
+test("--rbac runs the example, and the environment has credentials that cannot delete a transit switch", async () => {
+  const credentials = '-C "$OVN_IC_CA_CERT" -p "$OVN_IC_PRIVATE_KEY_az2" -c "$OVN_IC_CERTIFICATE_az2"';
+  const script = `
+    unset OVN_IC_NB_DB_RESTRICTED
+    eval "$(ovn-icctl sandbox --env "$OVN_IC_SANDBOX")"
+    ovsdb-client --format=csv --no-headings dump "$OVN_IC_SB_DB" Route rbac_owner
+    ovn-ic-nbctl --db="$OVN_IC_NB_DB_RESTRICTED" ${credentials} ts-del ts1`;
+  const { status, stdout, stderr } = await runSandbox("--rbac", "--example", "--", "sh", "-c", script);
+  expect(stderr).toMatch(/client \\"az2\\".*permission error/);
+  expect(stdout).toMatch(/^az2$/m);
+  expect(status).toBe(1);
+});

@@ -1,5 +1,6 @@
 /** Runs every scenario with this controller and with ovn-ic from one OVN release. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import type { SandboxOptions } from "#sandbox/index";
 import { startLab } from "#test/harness/lab/releases";
 import type { OvnRelease } from "#test/harness/programs/ovn-sid";
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
@@ -40,17 +41,28 @@ const SCENARIOS: readonly Scenario[] = [
   ...SERVICE_MONITOR_SCENARIOS,
 ];
 
-export function defineScenarioTests(release: OvnRelease): void {
+/**
+ * Defines a test for each scenario that the release supports and `isSelected` accepts.
+ *
+ * @param options the sandbox options of the lab that runs this project's controller
+ */
+export function defineScenarioTests(
+  release: OvnRelease,
+  options: SandboxOptions = {},
+  isSelected: (scenario: Scenario, index: number) => boolean = () => true,
+): void {
   let labs: LabPair;
 
   beforeAll(async () => {
-    const [ours, theirs] = await Promise.all([startLab(release), startLab(release)]);
+    const [ours, theirs] = await Promise.all([startLab(release, undefined, options), startLab(release)]);
     labs = { ours, upstream: theirs };
   }, INSTALL_TIMEOUT_MS);
 
   afterAll(() => Promise.all([labs?.ours.stop(), labs?.upstream.stop()]));
 
-  const mine = SCENARIOS.filter(({ releases }) => releases === undefined || releases.includes(release));
+  const mine = SCENARIOS.filter(
+    ({ releases }) => releases === undefined || releases.includes(release),
+  ).filter(isSelected);
   const rules = [...new Set(mine.map(({ rule }) => rule))];
   describe.each(rules)("%s", { timeout: 2 * WAIT_TIMEOUT_MS }, (rule) => {
     it.each(mine.filter((one) => one.rule === rule))("$name", async ({ steps, differs }) => {
