@@ -4,7 +4,7 @@ import type { OvnRelease } from "#test/harness/programs/ovn-sid";
 import type { Scenario } from "./scenario.ts";
 import { defineScenarioTests } from "./scenarios.ts";
 
-const RUNS_ALL = process.env.OVSDB_TEST_ALL_RBAC_SCENARIOS === "1";
+const RUNS_ALL = process.env.OVSDB_TEST_ALL_RBAC === "1";
 const RELEASES: readonly OvnRelease[] = RUNS_ALL ? ["23.03.1", "26.03.1"] : ["26.03.1"];
 const SAMPLE_INTERVAL = 30;
 
