@@ -13,6 +13,7 @@ import type { SimulatedEdit } from "#core/admin/index";
 import { isDefaultValue } from "#core/change/index";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
+import { OWNER_COLUMN } from "#core/rbac/index";
 import { datumToElements, formatAtom, formatDatum } from "../datum/index.ts";
 
 const CTL_PROGRAMS: Readonly<Record<DatabaseName, string>> = {
@@ -29,8 +30,10 @@ export function buildCtlCommandLine(database: DatabaseName, { changes, rows }: S
   if (first === undefined) return [];
   // Without "--", an option of the first command would be parsed as a global option.
   const beginning = first[0]?.startsWith("--") === true ? ["--"] : [];
+  // The ovn-ic-sbctl on the PATH can be OVN's program, which rejects the owner column.
+  const setsOwner = commands.flat().some((word) => word.startsWith(`${OWNER_COLUMN}=`));
   return [
-    CTL_PROGRAMS[database],
+    ...(setsOwner ? ["ovn-icctl", "sbctl"] : [CTL_PROGRAMS[database]]),
     ...beginning,
     ...commands.flatMap((command, i) => (i === 0 ? command : ["--", ...command])),
   ];
