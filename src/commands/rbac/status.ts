@@ -73,7 +73,7 @@ function formatStatus({ state, problems, listeners, zones }: RbacStatus): string
     return "RBAC is disabled: every client can change all rows in the IC databases.\n";
   const restricted = zones.filter(({ connection }) => connection === "restricted").length;
   const verdicts = {
-    enabled: `RBAC is enabled, with ${restricted} of ${formatCountedNoun(zones.length, "zone")} known to be restricted.`,
+    enabled: `RBAC is enabled, and ${restricted} of ${formatCountedNoun(zones.length, "zone")} last reported a restricted IC-SB connection.`,
     lost: "RBAC is lost: it was enabled, but the server no longer enforces it.",
     drifted: "RBAC has drifted: the configuration is incomplete or was changed.",
   };

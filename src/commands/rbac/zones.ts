@@ -1,7 +1,9 @@
 import { OvsdbError } from "ovsdb-client-ts";
+import { detectController } from "#core/model/index";
 import { RBAC_RESTRICTED_OPTION } from "#core/rbac/index";
 import type { QueryOptions } from "../shared/change/options.ts";
 import { withClients } from "../shared/databases/client-pool.ts";
+import { readFleet } from "../shared/databases/read-fleet.ts";
 import { toTimeoutMs } from "../shared/seconds.ts";
 
 /** The kind of IC-SB connection that a zone's controller last reported. */
@@ -13,7 +15,20 @@ export interface ZoneAccess {
 }
 
 /** Reads from the NB of each named zone whether its controller uses a restricted listener. */
-export function readZoneAccess(names: readonly string[], options: QueryOptions): Promise<ZoneAccess[]> {
+export async function readZoneAccess(names: readonly string[], options: QueryOptions): Promise<ZoneAccess[]> {
+  const reports = await readReportedAccess(names, options);
+  if (reports.every(({ connection }) => connection !== "restricted")) return reports;
+  // The report remains in NB after OVN's controller has taken over the zone.
+  const { zones } = await readFleet(options, process.env);
+  return reports.map((report) => {
+    const view = zones.get(report.name)?.view;
+    return view != null && detectController(view).kind === "ovn"
+      ? { name: report.name, connection: "unknown", reason: "it runs OVN's controller" }
+      : report;
+  });
+}
+
+function readReportedAccess(names: readonly string[], options: QueryOptions): Promise<ZoneAccess[]> {
   return withClients(options, async (clients, { zones }) => {
     const reported = new Map<string, string | undefined>();
     const timeout = toTimeoutMs(options.timeout);

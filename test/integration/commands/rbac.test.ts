@@ -210,7 +210,7 @@ test("disable refuses to disconnect a restricted zone, and to run on a restricte
   const rbac = (...args: string[]) => runOvnIc(sandbox, "rbac", ...args);
   await expectEventually(
     async () => (await rbac("status")).stdout.split("\n")[0],
-    "RBAC is enabled, with 1 of 1 zone known to be restricted.",
+    "RBAC is enabled, and 1 of 1 zone last reported a restricted IC-SB connection.",
   );
   expect(await rbac("disable", "--yes")).toMatchObject({
     status: 1,
