@@ -4,6 +4,7 @@ import type { Impact } from "#core/change/index";
 import { computeZoneImpact } from "#core/change/index";
 import type { ControllerOptions } from "#core/controller/index";
 import { Controller } from "#core/controller/index";
+import { summarizeMissingDatapaths } from "#core/model/index";
 import { describeProblem } from "#core/reconcile/index";
 import { CONTROLLER_RULES, SIMULATION_RULES } from "#core/reconcilers/index";
 import { simulate } from "#core/simulation/index";
@@ -110,10 +111,20 @@ async function syncOnce(
         };
       return (
         checkZoneParticipation(controller) ??
-        (controller.settled ? { status: "in-sync" } : buildFailureOutcome(controller))
+        (controller.settled ? buildSettledOutcome(controller) : buildFailureOutcome(controller))
       );
     },
   );
+}
+
+/** Reports a zone as in sync, unless RBAC prevents the run from allocating a missing tunnel key. */
+function buildSettledOutcome({ view }: Controller): Pick<SyncReport, "status" | "message"> {
+  const waiting = view.restricted ? summarizeMissingDatapaths(view) : null;
+  if (waiting === null) return { status: "in-sync" };
+  return {
+    status: "error",
+    message: `no tunnel key is allocated for ${waiting}, and RBAC restricts this connection; run a controller on the unrestricted listeners`,
+  };
 }
 
 /** Simulates reconciliation until no changes remain. Writes nothing. */

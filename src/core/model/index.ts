@@ -74,6 +74,7 @@ export {
   listLoadBalancerUuids,
 } from "./load-balancers.ts";
 export { memoizeByRow, memoizePerPass } from "./memoize.ts";
+export { summarizeMissingDatapaths } from "./missing-datapaths.ts";
 export { findRoutersByName, getNeutronPortName, getNeutronRouterName, isNeutronRouter } from "./neutron.ts";
 export { describeNameMismatch, listDatabasesWithLostRbac } from "./rbac-problems.ts";
 export type { ReasonCode } from "./reason-codes.ts";

@@ -1,8 +1,8 @@
 import type { FleetCheck } from "#core/doctor/framework/check";
 import { isControllerRestricted } from "#core/doctor/shared/rbac";
+import { summarizeMissingDatapaths } from "#core/model/index";
 import type { FleetState } from "#core/state/fleet-state";
 import { getControllerRunning } from "#core/state/fleet-state";
-import { summarizeNames } from "#core/util/summarize-names";
 
 export const adminControllerMissing: FleetCheck = {
   code: "IC0217",
@@ -19,21 +19,14 @@ export const adminControllerMissing: FleetCheck = {
   *find(fleet) {
     const states = listControllerStates(fleet);
     if (!states.has("restricted") || states.has("unrestricted")) return;
-    const { icNb, icSb, icSbIndexes } = fleet.ic;
-    const owners = new Set<string | null>([...icSb.Datapath_Binding].map((row) => row.nb_ic_uuid));
-    const switches = [...icNb.Transit_Switch].filter(({ name }) => !icSbIndexes.datapathBySwitch.has(name));
-    const routers = [...icNb.Transit_Router].filter(({ _uuid }) => !owners.has(_uuid));
-    const waiting = [
-      ...summarizeNames("transit switch", switches.map(({ name }) => name).sort(), "transit switches"),
-      ...summarizeNames("transit router", routers.map(({ name }) => name).sort()),
-    ];
+    const waiting = summarizeMissingDatapaths(fleet.ic);
     const effect =
-      waiting.length === 0
+      waiting === null
         ? "new transit switches will get no tunnel key"
-        : `no tunnel key is allocated for ${waiting.join(" and ")}`;
+        : `no tunnel key is allocated for ${waiting}`;
     yield {
       zone: null,
-      severity: waiting.length === 0 ? "warning" : "error",
+      severity: waiting === null ? "warning" : "error",
       text: `no controller can write Datapath_Binding, because all running controllers are restricted by RBAC: ${effect}`,
       rows: [],
       fix: [
