@@ -58,6 +58,7 @@ export function observeOutcome(live: FleetState, outcome: PredictedOutcome): Obs
     ...describePending(notAdded, "added"),
     ...describePending(notRemoved, "removed"),
     ...outdatedGateways,
+    ...findSwitchesWithoutKey(fleet, diff),
   ];
 
   const unclaimed = missing.filter(isGateway);
@@ -86,6 +87,22 @@ export function observeOutcome(live: FleetState, outcome: PredictedOutcome): Obs
       hint: `check that ovn-controller is running on ${location}`,
     })),
   };
+}
+
+/**
+ * Reports the new transit switches that have no tunnel key while RBAC restricts every readable zone. Restricted
+ * controllers create such a switch in their zones, but cannot allocate its key.
+ */
+function findSwitchesWithoutKey({ ic, zones }: FleetState, { added }: ForwardingDiff): ChangeProblem[] {
+  if (!ic.hasRbac || [...zones.values()].some(({ view }) => view?.restricted === false)) return [];
+  const names = new Set([...added.values()].flatMap(({ kind, name }) => (kind === "switch" ? name : [])));
+  return [...names]
+    .filter((name) => !ic.icSbIndexes.datapathBySwitch.has(name))
+    .map((name) => ({
+      zone: null,
+      text: `no tunnel key has been allocated for transit switch ${name}`,
+      hint: "connect the controller of a trusted zone to the unrestricted listeners",
+    }));
 }
 
 /** Reports the routes and NAT rules that disappeared unexpectedly. */

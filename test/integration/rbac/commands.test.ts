@@ -1,9 +1,12 @@
 /** Commands on IC databases with RBAC. Zone az1 is unrestricted, and zone az2 uses its TLS certificate. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { getRestrictedAccess } from "#sandbox/index";
 import { formatTlsArgs } from "#sandbox/rbac";
 import { runOvnIc } from "#test/harness/programs/ic-daemon";
-import { selectRows, startTwoZones } from "#test/harness/zones/zones";
+import { expectEventually } from "#test/harness/wait";
+import { createTestController, selectRows, startTestSandbox, startTwoZones } from "#test/harness/zones/zones";
 
 test("sync, --commands and rbac status account for the limits of RBAC and of OVN's programs", async () => {
   const { sandbox, az1, az2 } = await startTwoZones({}, { rbac: true });
@@ -32,4 +35,16 @@ test("sync, --commands and rbac status account for the limits of RBAC and of OVN
   for (const [uuid] of await selectRows(sandbox, "ic.sb", "Route", "_uuid"))
     await sandbox.run("ovn-ic-sbctl", ["remove", "Route", String(uuid), "external_ids", "lr-id"]);
   expect((await run("rbac", "status")).stdout).toMatch(/^az2 +unknown \(it runs OVN's controller\)/m);
+});
+
+test("apply does not verify a new transit switch while all controllers are restricted", async () => {
+  const sandbox = await startTestSandbox({ rbac: true, northd: false, unrestrictedZones: [], azs: ["az1"] });
+  const controller = createTestController(sandbox, "az1");
+  controller.start();
+  await expectEventually(async () => controller.view.options.get("ovn-ic-rbac-restricted"), "true");
+  const manifest = join(sandbox.dir, "manifest.json");
+  writeFileSync(manifest, JSON.stringify({ version: 1, transit_switches: { ts1: {} } }));
+  const { status, stdout, stderr } = await runOvnIc(sandbox, "apply", "--yes", "--timeout=3", manifest);
+  expect(stdout + stderr).toContain("no tunnel key has been allocated for transit switch ts1");
+  expect(status).toBe(4);
 });
