@@ -85,7 +85,7 @@ function formatStatus({ state, problems, listeners, zones }: RbacStatus): string
     return summarizeNames("zone", names).map((subject) => toPrintable(describe(subject)));
   });
   const verdicts = {
-    enabled: ["RBAC is enabled.", ...access].join("\n"),
+    enabled: ["RBAC is enabled. IC-SB access, as last reported by the controllers:", ...access].join("\n"),
     lost: "RBAC is lost: it was enabled, but the server no longer enforces it.",
     drifted: "RBAC has drifted: the configuration is incomplete or was changed.",
   };

@@ -210,7 +210,7 @@ test("disable refuses to disconnect a restricted zone, and to run on a restricte
   const rbac = (...args: string[]) => runOvnIc(sandbox, "rbac", ...args);
   await expectEventually(
     async () => (await rbac("status")).stdout.split("\n\n")[0],
-    "RBAC is enabled.\n  Limited to own rows: zone az1",
+    "RBAC is enabled. IC-SB access, as last reported by the controllers:\n  Limited to own rows: zone az1",
   );
   expect(await rbac("disable", "--yes")).toMatchObject({
     status: 1,
