@@ -2,7 +2,6 @@
 
 export {
   getRestrictedAccess,
-  type IcAccess,
   readRunningSandbox,
   recordProcess,
   type SandboxLayout,
