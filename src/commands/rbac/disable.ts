@@ -1,15 +1,21 @@
 // `rbac disable`. The restricted listeners are removed first, because the conversion would drop their role
 // and leave them unrestricted. The option is removed next, so that the conversion is not reported as a loss.
 
+import { setTimeout as sleep } from "node:timers/promises";
 import type { JsonObject } from "ovsdb-client-ts";
 import type { ChangeProblem } from "#core/change/index";
 import { RBAC_ENABLED_OPTION, reduceSchema } from "#core/rbac/index";
 import type { WriteOptions } from "../shared/change/options.ts";
+import { toTimeoutMs } from "../shared/seconds.ts";
 import type { IcDatabase, Listener, RbacState } from "./database.ts";
 import { isStock } from "./drift.ts";
 import type { RbacStep } from "./run-steps.ts";
 import { runRbacChange } from "./run-steps.ts";
 import { readZoneAccess } from "./zones.ts";
+
+/** Two of the intervals at which ovsdb-server updates `Connection.is_connected`. */
+const MAX_CLIENT_WAIT_MS = 10_000;
+const POLL_INTERVAL_MS = 250;
 
 /** Removes the restricted listeners and restores the stock schemas. Returns the exit status. */
 export function disableRbac(options: WriteOptions): Promise<number> {
@@ -17,7 +23,7 @@ export function disableRbac(options: WriteOptions): Promise<number> {
     steps: [planListenerRemoval, planOptionRemoval, planConversion].flatMap((planStep) =>
       states.flatMap(planStep),
     ),
-    errors: await findConnectedZones(states, options),
+    errors: await waitForClientsToLeave(states, options),
   });
   const nextSteps = [
     "Remove --db-ic-nb-schema and --db-ic-sb-schema from the ovn-ctl options of every server.",
@@ -61,6 +67,21 @@ function planConversion({ database, schema }: RbacState): RbacStep[] {
   if (isStock(schema)) return [];
   const description = `restore the stock schema ${schema.version}; all clients reload the database`;
   return [{ database, action: "convert", description, apply: () => database.convert(reduceSchema(schema)) }];
+}
+
+/** Returns the clients that remain after the servers and the controllers have had time to update their reports. */
+async function waitForClientsToLeave(
+  initial: readonly RbacState[],
+  options: WriteOptions,
+): Promise<ChangeProblem[]> {
+  const waitMs = options.force === true ? 0 : Math.min(toTimeoutMs(options.timeout), MAX_CLIENT_WAIT_MS);
+  const deadline = performance.now() + waitMs;
+  for (let states = initial; ; ) {
+    const problems = await findConnectedZones(states, options);
+    if (problems.length === 0 || performance.now() >= deadline) return problems;
+    await sleep(POLL_INTERVAL_MS);
+    states = await Promise.all(states.map(({ database }) => database.read()));
+  }
 }
 
 /** Finds the clients that would lose their connection when the listeners are removed. */

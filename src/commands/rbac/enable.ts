@@ -16,7 +16,7 @@ import { formatCountedNoun } from "#core/util/counted-noun";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { readInputFile, writeFileAtomically } from "../shared/files.ts";
 import { CommandError } from "../shared/index.ts";
-import type { IcDatabase, Listener, RbacState } from "./database.ts";
+import type { IcDatabase, Listener, RbacState, UnownedRow } from "./database.ts";
 import { decodeMap } from "./database.ts";
 import { buildListenerRemoval } from "./disable.ts";
 import { hasCorrectRole, hasLostRole, isExtended } from "./drift.ts";
@@ -24,6 +24,7 @@ import { isOpenPort, listAddresses, parseListener, probeAddress, waitForAddress 
 import type { RbacPlan, RbacStep } from "./run-steps.ts";
 import { runRbacChange } from "./run-steps.ts";
 import { formatSchemaFile } from "./schema.ts";
+import { readOwnerSupport } from "./zones.ts";
 
 /** The maximum number of owners to set per transaction, so that the server keeps serving other clients. */
 const MAX_ROWS_PER_TRANSACTION = 5000;
@@ -42,15 +43,20 @@ export function enableRbac(options: EnableOptions): Promise<number> {
   const getTarget = ({ label }: IcDatabase) => (label === "IC-NB" ? options.icNbListen : options.icSbListen);
   const getFile = (label: string) => resolve(options.schemaDir, `ovn-${label.toLowerCase()}-rbac.ovsschema`);
   const plan = async (states: readonly RbacState[]): Promise<RbacPlan> => {
+    const support = await readOwnerSupport(options);
     const listeners = await Promise.all(
-      states.map((state) => planListeners(state, getTarget(state.database))),
+      states.map((state) => planListeners(state, getTarget(state.database), support)),
     );
     const addresses = states.flatMap(({ database }) => listAddresses(database, getTarget(database)));
     if (new Set(addresses.map(({ host, port }) => `${host} ${port}`)).size < addresses.length)
       throw new CommandError("--ic-nb-listen and --ic-sb-listen need different ports");
     const steps = [
       ...states.flatMap((state) => planSchemaFile(state, getFile(state.database.label))),
-      ...states.flatMap((state) => [...planConversion(state), ...planRole(state), ...planOwners(state)]),
+      ...states.flatMap((state) => [
+        ...planConversion(state),
+        ...planRole(state),
+        ...planOwners(state, support),
+      ]),
       ...listeners.flatMap(({ steps }) => steps),
     ];
     return { steps, errors: listeners.flatMap(({ errors }) => errors) };
@@ -135,15 +141,32 @@ function buildRoleReplacement(schema: OvsSchema, roles: RbacState["roles"]): Jso
   ];
 }
 
-function planOwners({ database, unownedRows }: RbacState): RbacStep[] {
-  if (unownedRows.length === 0) return [];
-  const description = `set the owner of ${formatCountedNoun(unownedRows.length, "row")}`;
-  return [{ database, action: "owners", description, apply: () => setOwners(database) }];
+type OwnerFilter = (row: UnownedRow) => boolean;
+
+/**
+ * Selects the rows that get an owner. OVN's controller renames a zone without updating the owners, and other
+ * zones would then ignore the zone's rows. A zone whose controller is unknown therefore gets owners only if it
+ * may be about to become restricted, because it could then no longer set the owners itself.
+ *
+ * @param support the result of `readOwnerSupport`
+ * @param restrictsClients whether a listener that is already in use becomes restricted
+ */
+function createOwnerFilter(support: ReadonlyMap<string, boolean>, restrictsClients: boolean): OwnerFilter {
+  return ({ zone }) => support.get(zone) ?? restrictsClients;
 }
 
-/** Sets the owner of the rows that currently have none. An existing owner is never replaced. */
-async function setOwners(database: IcDatabase): Promise<void> {
-  const updates = (await database.read()).unownedRows.map(({ table, uuid, zone }) => ({
+function planOwners(state: RbacState, support: ReadonlyMap<string, boolean>): RbacStep[] {
+  const { database, unownedRows } = state;
+  const needsOwner = createOwnerFilter(support, state.listeners.some(hasLostRole));
+  const { length } = unownedRows.filter(needsOwner);
+  if (length === 0) return [];
+  const description = `set the owner of ${formatCountedNoun(length, "row")}`;
+  return [{ database, action: "owners", description, apply: () => setOwners(database, needsOwner) }];
+}
+
+/** Sets the owner of the selected rows that currently have none. An existing owner is never replaced. */
+async function setOwners(database: IcDatabase, needsOwner: OwnerFilter): Promise<void> {
+  const updates = (await database.read()).unownedRows.filter(needsOwner).map(({ table, uuid, zone }) => ({
     op: "update",
     table,
     where: [
@@ -157,7 +180,11 @@ async function setOwners(database: IcDatabase): Promise<void> {
   await database.commit(...batches);
 }
 
-async function planListeners(state: RbacState, target: string): Promise<RbacPlan> {
+async function planListeners(
+  state: RbacState,
+  target: string,
+  support: ReadonlyMap<string, boolean>,
+): Promise<RbacPlan> {
   const { database, listeners } = state;
   const { label } = database;
   const port = parseListener(target)?.port;
@@ -167,7 +194,8 @@ async function planListeners(state: RbacState, target: string): Promise<RbacPlan
     .filter((listener) => hasLostRole(listener) || (isForeign && listener === existing))
     .map((listener): RbacStep => {
       const description = `restrict listener ${listener.target}; its clients are disconnected`;
-      return { database, action: "listener", description, apply: () => replaceListener(database, listener) };
+      const apply = () => replaceListener(database, listener, createOwnerFilter(support, true));
+      return { database, action: "listener", description, apply };
     });
   if (isForeign) {
     if (state.remote.startsWith("ssl:") && state.remote.endsWith(`:${port}`))
@@ -189,7 +217,11 @@ async function planListeners(state: RbacState, target: string): Promise<RbacPlan
 }
 
 /** Closes a listener and opens it again with the zone role, so that all of its clients must reconnect. */
-async function replaceListener(database: IcDatabase, listener: Listener): Promise<void> {
+async function replaceListener(
+  database: IcDatabase,
+  listener: Listener,
+  needsOwner: OwnerFilter,
+): Promise<void> {
   const { target, row } = listener;
   await database.commit(buildListenerRemoval(database, [listener]));
   for (const address of listAddresses(database, target))
@@ -198,7 +230,7 @@ async function replaceListener(database: IcDatabase, listener: Listener): Promis
         `cannot restrict ${target}: the port is still open after the listener was removed`,
       );
   // Rows may have been written without an owner until the listener closed.
-  await setOwners(database);
+  await setOwners(database, needsOwner);
   await database.commit(buildListenerInsertion(database, target, row));
 }
 

@@ -1,4 +1,6 @@
 import { OvsdbError } from "ovsdb-client-ts";
+import type { RowOf } from "#core/model/index";
+import { IC_NB_UUID_KEY } from "#core/model/index";
 import { RBAC_RESTRICTED_OPTION } from "#core/rbac/index";
 import type { QueryOptions } from "../shared/change/options.ts";
 import { withClients } from "../shared/databases/client-pool.ts";
@@ -12,33 +14,48 @@ export interface ZoneAccess {
   readonly reason?: string;
 }
 
-/** Reads from the NB of each named zone whether its controller uses a restricted listener. */
-export function readZoneAccess(names: readonly string[], options: QueryOptions): Promise<ZoneAccess[]> {
+/** Reads the NB_Global row of each configured zone that is reachable, keyed by zone name. */
+function readZoneGlobals(options: QueryOptions) {
   return withClients(options, async (clients, { zones }) => {
-    const reported = new Map<string, string | undefined>();
+    const globals = new Map<string, RowOf<"nb", "NB_Global">>();
     const timeout = toTimeoutMs(options.timeout);
     await Promise.all(
       zones.map(async ({ nb }) => {
         try {
           const rows =
             nb === null ? [] : await clients.open("nb", nb, false).select("NB_Global", { timeout });
-          for (const row of rows) reported.set(row.name, row.options.get(RBAC_RESTRICTED_OPTION));
+          for (const row of rows) globals.set(row.name, row);
         } catch (error) {
           if (!(error instanceof OvsdbError)) throw error;
         }
       }),
     );
-    return names.map((name): ZoneAccess => {
-      const value = reported.get(name);
-      if (value === "true") return { name, connection: "restricted" };
-      if (value === "false") return { name, connection: "unrestricted" };
-      const isConfigured = zones.some((zone) => zone.name === name && zone.nb !== null);
-      const unread = isConfigured ? "cannot read its NB" : "its NB is not configured";
-      return {
-        name,
-        connection: "unknown",
-        reason: reported.has(name) ? "not reported by its controller" : unread,
-      };
-    });
+    return { globals, zones };
+  });
+}
+
+/**
+ * Reads whether this project's controller has run in each zone, keyed by zone name. A zone whose NB cannot be
+ * read has no entry.
+ */
+export async function readOwnerSupport(options: QueryOptions): Promise<ReadonlyMap<string, boolean>> {
+  const { globals } = await readZoneGlobals(options);
+  return new Map([...globals].map(([name, row]) => [name, row.external_ids.has(IC_NB_UUID_KEY)]));
+}
+
+/** Reads from the NB of each named zone whether its controller uses a restricted listener. */
+export async function readZoneAccess(names: readonly string[], options: QueryOptions): Promise<ZoneAccess[]> {
+  const { globals, zones } = await readZoneGlobals(options);
+  return names.map((name): ZoneAccess => {
+    const value = globals.get(name)?.options.get(RBAC_RESTRICTED_OPTION);
+    if (value === "true") return { name, connection: "restricted" };
+    if (value === "false") return { name, connection: "unrestricted" };
+    const isConfigured = zones.some((zone) => zone.name === name && zone.nb !== null);
+    const unread = isConfigured ? "cannot read its NB" : "its NB is not configured";
+    return {
+      name,
+      connection: "unknown",
+      reason: globals.has(name) ? "not reported by its controller" : unread,
+    };
   });
 }

@@ -7,7 +7,8 @@ import type { JsonValue, OvsSchema } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
 import { makeCertificates, startCluster, startStandalone } from "ovsdb-client-ts/testing";
 import { expect, onTestFinished, test } from "vitest";
-import { OWNER_COLUMN, ZONE_ROLE } from "#core/rbac/index";
+import { IC_NB_UUID_KEY } from "#core/model/index";
+import { OWNER_COLUMN, RBAC_RESTRICTED_OPTION, ZONE_ROLE } from "#core/rbac/index";
 import { getRestrictedAccess } from "#sandbox/index";
 import { chooseRestrictedPorts, formatTlsArgs } from "#sandbox/rbac";
 import { getDatabaseFile } from "#test/harness/databases/database-clients";
@@ -62,7 +63,7 @@ async function startIcDatabases({
 }: DeploymentOptions = {}) {
   const directory = createTempDirectory();
   const tls = await makeCertificates(directory);
-  const schemas: Record<"icNb" | "icSb", OvsSchema> = JSON.parse(
+  const schemas: Record<"nb" | "icNb" | "icSb", OvsSchema> = JSON.parse(
     readFileSync(join(ROOT, "test/harness/schemas", `${release}.json`), "utf8"),
   );
   const keys = formatTlsArgs({ privateKey: tls.serverKey, certificate: tls.serverCert, caCert: tls.ca });
@@ -113,7 +114,17 @@ async function startIcDatabases({
       ...["--no-leader-only", "transact", `ssl:127.0.0.1:${ports.icSb}`],
       JSON.stringify([sb.schema.name, insert("Availability_Zone", "zone", { name })]),
     ]).then(({ stdout, stderr }) => /permission error|uuid/.exec(stdout)?.[0] ?? stderr);
-  return { nb, sb, ports, directory, enable, env, rbac, registerZone };
+  /** Starts an NB for az1 with the marker of this project's controller, and returns the option that selects it. */
+  const startZone = async () => {
+    const { remote, run } = await start(schemas.nb, []);
+    await run(
+      insert("NB_Global", "global", { name: "az1", external_ids: ["map", [[IC_NB_UUID_KEY, "uuid"]]] }),
+    );
+    const config = join(directory, "zones.toml");
+    writeFileSync(config, `[zones]\naz1 = { nb = "${remote}" }\n`);
+    return `--config=${config}`;
+  };
+  return { nb, sb, ports, directory, enable, env, rbac, registerZone, startZone };
 }
 
 function buildEnableArgs({ icNb, icSb }: { icNb: number; icSb: number }, directory: string): string[] {
@@ -184,7 +195,7 @@ test.each(RUN_ALL ? ["23.03.1", "26.03.1"] : ["23.03.1"])(
     const ports = await chooseRestrictedPorts();
     expect(await rbac(...buildEnableArgs(ports, sandbox.dir))).toMatchObject(VERIFIED);
     await exchangeRoutes();
-    expect(await selectRows(sandbox, "ic.sb", "Encap", OWNER_COLUMN)).toEqual([["az1"], ["az2"]]);
+    expect(await selectRows(sandbox, "ic.sb", "Encap", OWNER_COLUMN)).toEqual([[""], ["az1"]]);
     // This comparison decides whether ovn-ctl converts the database at startup.
     const files = [getDatabaseFile(sandbox.icSb), join(sandbox.dir, "ovn-ic-sb-rbac.ovsschema")];
     expect(await sandbox.run("ovsdb-tool", ["needs-conversion", ...files])).toBe("no\n");
@@ -192,9 +203,20 @@ test.each(RUN_ALL ? ["23.03.1", "26.03.1"] : ["23.03.1"])(
       state: "enabled",
       zones: [
         { name: "az1", connection: "unrestricted", rowsWithoutOwner: 0 },
-        { name: "az2", connection: "unknown", rowsWithoutOwner: 1 },
+        { name: "az2", connection: "unknown", rowsWithoutOwner: 5 },
       ],
     });
+
+    // Newer releases of OVN's controller rename only the Availability_Zone row. Release 23.03 cannot rename it.
+    const rename = async (former: string, name: string) => {
+      await sandbox.run("ovn-appctl", ["-t", "ovn-ic", "pause"], "az2");
+      await sandbox.run("ovn-ic-sbctl", ["set", "Availability_Zone", former, `name=${name}`]);
+      await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", `name=${name}`], "az2");
+      await sandbox.run("ovn-appctl", ["-t", "ovn-ic", "resume"], "az2");
+    };
+    await rename("az2", "west");
+    await exchangeRoutes();
+    await rename("west", "az2");
 
     expect(await rbac("disable", "--yes")).toMatchObject(VERIFIED);
     await exchangeRoutes();
@@ -204,15 +226,16 @@ test.each(RUN_ALL ? ["23.03.1", "26.03.1"] : ["23.03.1"])(
   },
 );
 
-test("disable refuses to disconnect a restricted zone, and to run on a restricted listener", async () => {
+test("disable refuses a restricted zone or listener, and succeeds right after the zone has left", async () => {
   const sandbox = await startTestSandbox({ rbac: true, northd: false, unrestrictedZones: [], azs: ["az1"] });
-  createTestController(sandbox, "az1").start();
+  const controller = createTestController(sandbox, "az1");
+  controller.start();
   const rbac = (...args: string[]) => runOvnIc(sandbox, "rbac", ...args);
   await expectEventually(
     async () => (await rbac("status")).stdout.split("\n")[0],
     "RBAC is enabled, with 1 of 1 zone known to be restricted.",
   );
-  expect(await rbac("disable", "--yes")).toMatchObject({
+  expect(await rbac("disable", "--yes", "--timeout=2")).toMatchObject({
     status: 1,
     stderr: expect.stringContaining("az1: the controller uses a restricted listener"),
   });
@@ -226,14 +249,20 @@ test("disable refuses to disconnect a restricted zone, and to run on a restricte
     status: 1,
     stderr: expect.stringContaining(`${icSb} is a restricted listener`),
   });
+
+  // The server continues to report the client for up to five seconds.
+  await sandbox.run("ovn-ic-sbctl", ["wait-until", "Connection", String(listener), "is_connected=true"]);
+  await controller.close();
+  await sandbox.run("ovn-nbctl", ["remove", "NB_Global", ".", "options", RBAC_RESTRICTED_OPTION], "az1");
+  expect(await rbac("disable", "--yes")).toMatchObject(VERIFIED);
 });
 
 test.each(RUN_ALL ? OLDER_SCHEMAS : [])(
   "enable sets owners and disable restores schema %s",
   async (release) => {
-    const { nb, sb, enable, rbac, registerZone } = await startIcDatabases({ release });
+    const { nb, sb, enable, rbac, registerZone, startZone } = await startIcDatabases({ release });
     await sb.run(...ZONE_ROWS);
-    expect(await rbac(...enable)).toMatchObject(VERIFIED);
+    expect(await rbac(...enable, await startZone())).toMatchObject(VERIFIED);
     for (const table of ["Gateway", "Encap", "Route"])
       expect(await sb.select(table)).toMatchObject([{ [OWNER_COLUMN]: "az1" }]);
     expect([await registerZone("az2"), await registerZone("client")]).toEqual(["permission error", "uuid"]);
@@ -256,7 +285,7 @@ test.runIf(RUN_ALL)("enable and disable work on a cluster, where unknown zones n
 });
 
 test("enable repairs permissions, owners and a conversion to the stock schema", async () => {
-  const { sb, enable, rbac, registerZone } = await startIcDatabases();
+  const { sb, enable, rbac, registerZone, startZone } = await startIcDatabases();
   const status = async () => {
     const { stdout, status } = await rbac("status");
     return `${status} ${stdout}`;
@@ -272,7 +301,7 @@ test("enable repairs permissions, owners and a conversion to the stock schema", 
     { op: "update", table: "RBAC_Permission", where: [], row: { update: "name" } },
   );
   expect(await status()).toMatch(/^2 RBAC has drifted.*\n {2}IC-SB: the role ovn-ic-zone/);
-  expect(parseJsonOutput((await rbac(...enable, "--json")).stdout)).toMatchObject({
+  expect(parseJsonOutput((await rbac(...enable, "--json", await startZone())).stdout)).toMatchObject({
     status: "applied",
     steps: [{ action: "role" }, { action: "owners" }],
   });
@@ -285,6 +314,9 @@ test("enable repairs permissions, owners and a conversion to the stock schema", 
   expect(await status()).toMatch(/^2 RBAC is lost.*IC-SB +pssl:\S+ +bypasses RBAC/s);
   expect(await rbac(...enable)).toMatchObject(VERIFIED);
   expect(await registerZone("az3")).toBe("permission error");
+  // After a loss, a zone gets its owners even if its NB is not configured. Otherwise, such a zone gets none.
+  expect(await sb.select("Route")).toMatchObject([{ [OWNER_COLUMN]: "az1" }]);
+  await sb.run({ op: "update", table: "Route", where: [], row: { [OWNER_COLUMN]: "" } });
   expect(await rbac(...enable)).toEqual({ status: 0, stdout: "No changes.\n", stderr: "" });
 });
 
@@ -305,7 +337,7 @@ test("enable refuses unsuitable listeners, and fails if a server does not accept
 });
 
 test.runIf(RUN_ALL)("enable and disable finish although they are killed after every write", async () => {
-  const { nb, sb, directory, enable, env, rbac } = await startIcDatabases();
+  const { nb, sb, directory, enable, env, rbac, startZone } = await startIcDatabases();
   await sb.run(...ZONE_ROWS);
   let kill = () => {};
   const startProxy = async (remote: string, name: string) => {
@@ -340,7 +372,7 @@ test.runIf(RUN_ALL)("enable and disable finish although they are killed after ev
       expect((await rbac("status")).stdout).toMatch(/^RBAC (is enabled|is disabled|has drifted)/);
     }
   };
-  expect(await countKills(enable)).toEqual({ status: 0, kills: 9 });
+  expect(await countKills([...enable, await startZone()])).toEqual({ status: 0, kills: 9 });
   expect((await rbac("status")).stdout).toMatch(/^RBAC is enabled/);
   expect(await countKills(["disable", "--yes"])).toEqual({ status: 0, kills: 6 });
   for (const { hasStockSchema } of [nb, sb]) expect(await hasStockSchema()).toBe(true);
