@@ -138,7 +138,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical }
             exp_annotations:
-              summary: "an IC database has lost its RBAC tables, so zones are not isolated: run ovn-icctl rbac status"
+              summary: "an IC database no longer enforces RBAC, so zones are not isolated: run ovn-icctl rbac status"
       - eval_time: 2m
         alertname: OvnIcRbacNameMismatch
         exp_alerts:

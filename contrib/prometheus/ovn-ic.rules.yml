@@ -63,7 +63,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "an IC database has lost its RBAC tables, so zones are not isolated: run ovn-icctl rbac status"
+          summary: "an IC database no longer enforces RBAC, so zones are not isolated: run ovn-icctl rbac status"
 
       # Existing traffic is unaffected, but changes are not propagated.
       - alert: OvnIcRbacNameMismatch

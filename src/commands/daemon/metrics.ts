@@ -5,7 +5,6 @@ import {
   DATABASE_NAMES,
   groupByKeys,
   isAggregateRoute,
-  listDatabasesWithLostRbac,
   SCHEMAS,
   SEQUENCE_NUMBERS_FEATURE,
 } from "#core/model/index";
@@ -57,7 +56,7 @@ export const METRICS = {
   ovn_ic_series_left_out:
     "Number of series omitted, by metric. Each metric keeps the 1000 series with the highest values.",
   ovn_ic_problems: "Number of objects that repeatedly fail to reconcile. See the log for details.",
-  ovn_ic_rbac_lost: "Number of IC databases that have lost their RBAC tables since RBAC was enabled.",
+  ovn_ic_rbac_lost: "Number of IC databases that no longer enforce RBAC although it was enabled.",
   process_cpu_seconds_total: "User and system CPU time of this process, in seconds.",
   process_resident_memory_bytes: "Resident set size of this process, in bytes.",
   process_start_time_seconds: "Start time of this process, in seconds since the Unix epoch.",
@@ -127,7 +126,7 @@ function registerStateMetrics(series: MetricSeries, { controller }: MetricsConte
     return zone === "" ? [] : [[{ az: zone }, 1]];
   });
   series.gauge("ovn_ic_problems", [], () => [[{}, controller.status.problems.length]]);
-  series.gauge("ovn_ic_rbac_lost", [], () => [[{}, listDatabasesWithLostRbac(controller.view).length]]);
+  series.gauge("ovn_ic_rbac_lost", [], () => [[{}, controller.lostRbac.length]]);
   series.gauge("ovn_ic_az_config_lag", ["az"], () => listConfigLag(controller));
 }
 

@@ -10,10 +10,11 @@ import type {
 import {
   changesMisownedRows,
   DATABASE_NAMES,
+  describeLostRbac,
   describeNameMismatch,
   describeOrphans,
   findMissingFeatures,
-  listDatabasesWithLostRbac,
+  isRbacEnabled,
   SCHEMAS,
   SEQUENCE_NUMBERS_FEATURE,
 } from "../model/index.ts";
@@ -29,6 +30,7 @@ import { FailoverQueue } from "./failover-queue.ts";
 import { ControllerLocks } from "./locks.ts";
 import type { ControllerConfig, ControllerState, ControllerStatus } from "./options.ts";
 import { ProbeIntervalUpdater } from "./probe-intervals.ts";
+import { RoleProbe } from "./role-probe.ts";
 import { SequenceBarrier } from "./sequence-barrier.ts";
 import type { ZoneLockLease } from "./zone-lock-lease.ts";
 
@@ -74,6 +76,7 @@ export class Controller {
   readonly #locks: ControllerLocks;
   /** Null for a read-only controller, which sends no writes. */
   readonly #accessProbe: AccessProbe | null;
+  readonly #roleProbes: ReadonlyMap<"icNb" | "icSb", RoleProbe>;
   readonly #failoverQueues: readonly FailoverQueue[];
   readonly #listeners = new Set<() => void>();
   #phase: Phase = { name: "connecting" };
@@ -81,6 +84,7 @@ export class Controller {
   #disabledFeatures = "";
   /** The current RBAC problems, which were already passed to `onRbacError`. */
   #rbacErrors: readonly string[] = [];
+  #lostRbac: readonly string[] = [];
   #tickScheduled = false;
   #timer: NodeJS.Timeout | null = null;
   #northboundWaitOver = false;
@@ -126,6 +130,12 @@ export class Controller {
             ),
             this.#createFailoverQueue(failover.moves, () => this.#failoverRole()),
           ];
+    this.#roleProbes = new Map(
+      (["icNb", "icSb"] as const).map((name) => [
+        name,
+        new RoleProbe(this.connections[name].client.session, SCHEMAS[name].name, () => this.#scheduleTick()),
+      ]),
+    );
     this.#accessProbe =
       options.readOnly === true ? null : new AccessProbe(icSb, (access) => this.#setAccess(access));
     for (const name of DATABASE_NAMES) this.#watchDatabase(name);
@@ -161,6 +171,11 @@ export class Controller {
    */
   get blockedReason(): Diagnostic | null {
     return this.state === "active" ? (describeNameMismatch(this.view) ?? describeOrphans(this.view)) : null;
+  }
+
+  /** One message for each IC database that no longer enforces RBAC although RBAC was enabled. */
+  get lostRbac(): readonly string[] {
+    return this.#lostRbac;
   }
 
   /** Whether the controller is active and has no pending work. */
@@ -259,6 +274,7 @@ export class Controller {
   /** Closes the connections and thereby releases the locks. A closed controller cannot be restarted. */
   async close(): Promise<void> {
     this.#phase = { name: "closed", lastState: this.state };
+    for (const probe of this.#roleProbes.values()) probe.stop();
     this.scheduler.setEnabled(false);
     if (this.#timer !== null) clearTimeout(this.#timer);
     this.#locks.cancelGracePeriod();
@@ -322,10 +338,15 @@ export class Controller {
 
   #reportRbacErrors(): void {
     if (!this.#areRowsComplete()) return;
-    const errors = listDatabasesWithLostRbac(this.view).map(
-      (name) =>
-        `RBAC was enabled, but ${SCHEMAS[name].name} no longer has the RBAC tables, so every zone can change every row. ` +
-        "The database was probably converted to the stock schema at startup. To restore the protection: ovn-icctl rbac enable",
+    this.#lostRbac = [...this.#roleProbes].flatMap(([name, probe]) => {
+      if (isRbacEnabled(this.view, name)) probe.start();
+      else probe.stop();
+      return describeLostRbac(this.view, name, probe.hasZoneRole) ?? [];
+    });
+    const errors = this.#lostRbac.map(
+      (problem) =>
+        `${problem}. The database was probably converted to the stock schema at startup. ` +
+        "To restore the protection: ovn-icctl rbac enable",
     );
     const mismatch = describeNameMismatch(this.view);
     if (mismatch !== null) errors.push(mismatch.text);

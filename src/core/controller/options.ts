@@ -85,7 +85,7 @@ export interface ControllerOptions extends ControllerConnectOptions {
    */
   readonly onFeaturesDisabled?: (features: readonly string[]) => void;
   /**
-   * Called once when an RBAC problem appears: an IC database has lost its RBAC tables, or RBAC does not allow
+   * Called once when an RBAC problem appears: an IC database no longer enforces RBAC, or RBAC does not allow
    * writes under the zone's name.
    */
   readonly onRbacError?: (text: string) => void;

@@ -75,7 +75,7 @@ export {
 } from "./load-balancers.ts";
 export { memoizeByRow, memoizePerPass } from "./memoize.ts";
 export { findRoutersByName, getNeutronPortName, getNeutronRouterName, isNeutronRouter } from "./neutron.ts";
-export { describeNameMismatch, listDatabasesWithLostRbac } from "./rbac-problems.ts";
+export { describeLostRbac, describeNameMismatch, isRbacEnabled } from "./rbac-problems.ts";
 export type { ReasonCode } from "./reason-codes.ts";
 export { REASON_CODES } from "./reason-codes.ts";
 export type { ZoneOwnedRow } from "./reassigned-rows.ts";

@@ -1,7 +1,6 @@
 /** Role-based access control (RBAC) for the IC databases, enforced by ovsdb-server. */
 export { extendSchema, reduceSchema } from "./extend-schema.ts";
 export { listPermissionRows, type PermissionRow } from "./permissions.ts";
-export type { DatabasePolicy, TablePermission } from "./policy.ts";
 export {
   OWNER_COLUMN,
   PERMISSION_ERROR,
@@ -10,3 +9,4 @@ export {
   RBAC_RESTRICTED_OPTION,
   ZONE_ROLE,
 } from "./policy.ts";
+export { isZoneRoleInstalled, ZONE_ROLE_QUERY } from "./role-query.ts";

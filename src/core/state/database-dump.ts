@@ -9,7 +9,7 @@ import {
 } from "ovsdb-client-ts";
 import type { DatabaseName } from "../model/index.ts";
 import { SCHEMAS, SERVER_CONFIG_TABLES } from "../model/index.ts";
-import { RBAC_POLICIES, ZONE_ROLE } from "../rbac/index.ts";
+import { isZoneRoleInstalled, RBAC_POLICIES, ZONE_ROLE_QUERY } from "../rbac/index.ts";
 import { isControllerRunning } from "./controller-lock.ts";
 import type { ProbeReport, ServerState } from "./probe-servers.ts";
 import { probeServers } from "./probe-servers.ts";
@@ -31,7 +31,7 @@ export interface DatabaseDump {
   readonly probe?: ProbeReport;
   /** Whether a controller held the zone lock. Set only for an SB, and omitted if the state is unknown. */
   readonly controllerRunning?: boolean;
-  /** Whether the RBAC role for zones exists. Set only in a full dump of an IC database with RBAC tables. */
+  /** The result of `isZoneRoleInstalled`. Set only in a full dump of an IC database with RBAC tables. */
   readonly hasZoneRole?: boolean;
   /**
    * The rows in `select` format, keyed by table name. A table is included only if it is supported by both
@@ -164,9 +164,9 @@ async function fetchTables(
       buildSelects(name, description, served.get(name)?.columns, selection?.[name]),
     );
     const readsRole = selection === undefined && description.name in RBAC_POLICIES && served.has("RBAC_Role");
-    const operations = readsRole ? [...selects, SELECT_ZONE_ROLE] : selects;
+    const operations = readsRole ? [...selects, ...ZONE_ROLE_QUERY] : selects;
     const reply = await session.request("transact", [description.name, ...operations], { timeout });
-    const role = readsRole ? { hasZoneRole: extractRows(reply, selects.length, "RBAC_Role").length > 0 } : {};
+    const role = readsRole ? { hasZoneRole: isZoneRoleInstalled(reply) } : {};
     const tables: Record<string, readonly JsonValue[]> = Object.fromEntries(names.map((name) => [name, []]));
     for (const [i, { table }] of selects.entries())
       tables[table] = [...(tables[table] ?? []), ...extractRows(reply, i, table)];
@@ -182,13 +182,6 @@ async function fetchTables(
 interface SelectOperation extends JsonObject {
   readonly table: string;
 }
-
-const SELECT_ZONE_ROLE: SelectOperation = {
-  op: "select",
-  table: "RBAC_Role",
-  columns: ["name"],
-  where: [["name", "==", ZONE_ROLE]],
-};
 
 /** Builds one `select` per value, because the conditions of a `select` cannot express OR. */
 function buildSelects(

@@ -4,10 +4,10 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import type { Controller } from "#core/controller/index";
-import { listDatabasesWithLostRbac, listMisownedRows } from "#core/model/index";
-import { RBAC_ENABLED_OPTION, RBAC_RESTRICTED_OPTION, reduceSchema } from "#core/rbac/index";
+import { listMisownedRows } from "#core/model/index";
+import { RBAC_ENABLED_OPTION, RBAC_RESTRICTED_OPTION, reduceSchema, ZONE_ROLE } from "#core/rbac/index";
 import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
-import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
+import { expectEventually, WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import {
   listAdvertisedRoutes,
   listLearnedRoutes,
@@ -103,10 +103,22 @@ it("restricted and unrestricted controllers own their rows, until RBAC is lost",
   await waitFor(az2, () => errors.length > 0);
   await nbctl("az2", "set", "Logical_Router_Port", "lr1-ls1", 'networks="10.0.23.1/24"');
   await settled();
-  expect(errors).toEqual([expect.stringContaining("OVN_IC_Southbound no longer has the RBAC tables")]);
-  expect(listDatabasesWithLostRbac(az2.view)).toEqual(["icSb"]);
+  expect(errors).toEqual([
+    expect.stringContaining("OVN_IC_Southbound: RBAC was enabled, but the RBAC tables are missing"),
+  ]);
+  expect(az2.lostRbac).toHaveLength(1);
   expect([az1, az2].map(getOption)).toEqual([undefined, undefined]);
   expect(await listLearnedRoutes(sandbox, "az1")).toEqual(["10.0.23.1/24 169.254.100.2"]);
+
+  // Converting back restores neither the role nor the listener's reference to the role.
+  writeFileSync(file, JSON.stringify(schema));
+  await sandbox.run("ovsdb-client", ["convert", sandbox.icSb, file]);
+  await waitFor(az2, () => errors.length > 1);
+  expect(az2.lostRbac).toEqual([expect.stringContaining("role ovn-ic-zone is missing")]);
+  await transact({ op: "insert", table: "RBAC_Role", row: { name: ZONE_ROLE } });
+  expect(await runOvnIc(sandbox, "doctor", "--check=IC0913")).toMatchObject({ status: 2 });
+  await transact({ op: "update", table: "Connection", where: [], row: { role: ZONE_ROLE } });
+  await waitFor(az2, () => az2.lostRbac.length === 0);
 });
 
 it("renaming, unregistering and restoring a zone keep the owners correct", async () => {
@@ -168,4 +180,17 @@ it("renaming, unregistering and restoring a zone keep the owners correct", async
   expect(await sandbox.run("ovn-ic-nbctl", ["get", "IC_NB_Global", ".", "options"])).toContain(
     RBAC_ENABLED_OPTION,
   );
+});
+
+it("az adopt repairs the owners after only the Availability_Zone row was renamed", async () => {
+  const { sandbox, az1, az2, nbctl, listOwners } = await startRbacZones();
+  await az1.close();
+  await nbctl("az1", "set", "NB_Global", ".", "name=paris");
+  await sandbox.run("ovn-ic-sbctl", ["set", "Availability_Zone", "az1", "name=paris"]);
+  await waitFor(az2, () => listMisownedRows(az2.view).length > 0);
+  const config = sandbox.env.OVN_IC_CONFIG ?? "";
+  writeFileSync(config, readFileSync(config, "utf8").replace(/(?<!\/)az1(?!\/)/, "paris"));
+  const result = await runOvnIc(sandbox, "az", "adopt", "az1", "paris", "--yes");
+  expect(await listOwners(), result.stdout + result.stderr).toEqual(Array(4).fill("az2,paris"));
+  await expectEventually(() => listLearnedRoutes(sandbox, "az2"), ["10.0.1.1/24 169.254.100.1"]);
 });
