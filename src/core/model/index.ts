@@ -76,7 +76,7 @@ export {
 export { memoizeByRow, memoizePerPass } from "./memoize.ts";
 export { summarizeMissingDatapaths } from "./missing-datapaths.ts";
 export { findRoutersByName, getNeutronPortName, getNeutronRouterName, isNeutronRouter } from "./neutron.ts";
-export { describeNameMismatch, listDatabasesWithLostRbac } from "./rbac-problems.ts";
+export { describeLostRbac, describeNameMismatch, isRbacEnabled } from "./rbac-problems.ts";
 export type { ReasonCode } from "./reason-codes.ts";
 export { REASON_CODES } from "./reason-codes.ts";
 export type { ZoneOwnedRow } from "./reassigned-rows.ts";
