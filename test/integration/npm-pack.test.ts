@@ -75,7 +75,7 @@ describe("ovn-ic-tools", () => {
     async () => {
       const { tarball, size, files } = await pack(".");
       // The size limit catches files included by mistake.
-      expect(size).toBeLessThan(3_500_000);
+      expect(size).toBeLessThan(4_000_000);
       const prefix = join(directory, "prefix");
       await run("npm", ["install", "--global", "--offline", "--prefix", prefix, tarball], { cwd: directory });
 

@@ -12,6 +12,7 @@ import {
   SCHEMAS,
   ZONE_OWNED_TABLES,
 } from "../model/index.ts";
+import { OWNER_COLUMN } from "../rbac/index.ts";
 import type { AnyRowSource, FleetState, ZoneState } from "../state/fleet-state.ts";
 import { getTable } from "../state/fleet-state.ts";
 import type { TableSelection } from "../state/table-selection.ts";
@@ -161,7 +162,9 @@ const CUSTOM_OWNED_KINDS: readonly ResourceKind[] = [
 function defineDefaultKind(table: ZoneOwnedTable): ResourceKind {
   const { columns, indexes }: OvsSchema["tables"][string] = SCHEMAS.icSb.tables[table];
   const shown = Object.entries(columns).flatMap(([column, { type }]) =>
-    column === "source_availability_zone" || /"uuid"|"value"/.test(JSON.stringify(type)) ? [] : [column],
+    ["source_availability_zone", OWNER_COLUMN].includes(column) || /"uuid"|"value"/.test(JSON.stringify(type))
+      ? []
+      : [column],
   );
   const isKey = (column: string) => indexes?.[0]?.includes(column) ?? true;
   const [keyColumns, valueColumns] = [shown.filter(isKey), shown.filter((column) => !isKey(column))];

@@ -23,7 +23,8 @@ export function listUnregisteredGateways({ row, view }: LoadedZone): Chassis[] {
 }
 
 /** Changes the encap IP of a local or remote gateway. */
-export function changeEncapIpFix({ ic }: FleetState, zone: LoadedZone, { database, name }: RowRef): Fix {
+export function changeEncapIpFix(fleet: FleetState, zone: LoadedZone, { database, name }: RowRef): Fix {
+  const { ic } = fleet;
   const options = { placeholders: ["ADDRESS"] };
   const setting = "ovn-encap-ip=ADDRESS";
   const gateway = ic.icSbIndexes.gatewayByName.get(name);

@@ -9,7 +9,8 @@ export function findBoundChassis({ sb, sbIndexes }: ZoneView, port: string): str
 }
 
 /** Returns the zones that are attached to the transit switch of a port, including the port's own zone. */
-export function listAttachedZones({ ic, zones }: FleetState, port: PortBinding): ZoneState[] {
+export function listAttachedZones(fleet: FleetState, port: PortBinding): ZoneState[] {
+  const { ic, zones } = fleet;
   const attached = new Set(
     ic.icSbIndexes.portBySwitch.find(port.transit_switch).map(({ availability_zone }) => availability_zone),
   );
