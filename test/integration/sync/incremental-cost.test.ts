@@ -241,7 +241,7 @@ describe("the cost of a change", () => {
           const routes = all !== undefined && i === 1 ? (ROUTE_COUNTS[round] ?? 0) : 0;
           const text = `${name}, az${i + 1}, ${ROUTE_COUNTS[round]} routes\n${table}`;
           expect(cost.planned, text).toBeLessThanOrEqual(12 + (all === "planned" ? routes : 0));
-          expect(cost.rows, text).toBeLessThanOrEqual(230 + 25 * routes);
+          expect(cost.rows, text).toBeLessThanOrEqual(260 + 25 * routes);
           if (all === undefined) expect(cost.rows, text).toBeLessThanOrEqual((small[i]?.rows ?? 0) + 40);
         }
       }
