@@ -1,5 +1,6 @@
 /** Compares the live databases with the predicted result of a change. */
 import type { DoctorProblem } from "../doctor/index.ts";
+import { findBoundChassis } from "../doctor/index.ts";
 import { groupByKeys, joinKey } from "../model/index.ts";
 import { parsePrefix, prefixContains } from "../net/prefix.ts";
 import { FleetState } from "../state/fleet-state.ts";
@@ -127,8 +128,7 @@ function findOutdatedGateways(fleet: FleetState, { removed }: ForwardingDiff): C
     [...fleet.zones.values()].flatMap(({ name: zone, view }) => {
       if (view === null) return [];
       const routerPort = view.nbIndexes.switchPortByName.get(port)?.options.get("router-port");
-      const binding = view.sbIndexes.portByName.get(routerPort === undefined ? port : `cr-${routerPort}`);
-      const chassis = view.sb.Chassis.get(binding?.chassis ?? "")?.name;
+      const chassis = findBoundChassis(view, routerPort === undefined ? port : `cr-${routerPort}`);
       if (chassis === undefined || chassis === gateway) return [];
       if (routerPort !== undefined)
         return { zone, text: `gateway ${chassis} of port ${port} has not been published in IC-SB` };
