@@ -17,6 +17,24 @@ function layered(root, layers) {
   return [...rules, allow(`${root}/[^/]+$`, `${root}/`)];
 }
 
+/**
+ * Orders the directories inside a group that `layered` treats as one. Forbids imports from a later layer and
+ * from another directory of the same layer.
+ *
+ * @param {string} root
+ * @param {string[][]} layers
+ */
+function ordered(root, layers) {
+  return layers.flatMap((layer, index) =>
+    layer.map((name) => ({
+      name: "no-upward-import",
+      severity: "error",
+      from: { path: `^${root}/${name}/` },
+      to: { path: `^${root}/`, pathNot: `^${root}/(${[...layers.slice(0, index).flat(), name].join("|")})/` },
+    })),
+  );
+}
+
 /** @param {string} from @param {string[]} targets path prefixes, as regular expressions */
 function allow(from, ...targets) {
   return { from: { path: `^${from}` }, to: { path: targets.map((target) => `^${target}`) } };
@@ -48,17 +66,12 @@ export default {
     allow(`${CLIENT}/(generate|testing)/`, `${CLIENT}/`),
 
     ...layered("src/core", [
-      ["util", "net", "schema", "rbac"],
+      ["util", "net", "schema"],
       ["model"],
-      ["reconcile", "routing"],
-      ["reconcilers", "scheduler", "simulation", "state"],
-      ["controller", "admin"],
-      ["diagnostics"],
-      ["explain"],
-      ["trace", "events"],
-      ["doctor"],
-      ["status"],
-      ["topology", "change"],
+      ["deployment"],
+      ["sync"],
+      ["analysis"],
+      ["operations"],
     ]),
     allow("src/core/", CLIENT_API),
 
@@ -66,13 +79,13 @@ export default {
     allow("src/daemon/", "src/(daemon|platform|core/util)/"),
     allow(
       "src/sandbox/",
-      "src/(sandbox|platform|core/(util|rbac))/",
+      "src/(sandbox|platform|core/(util|model/rbac))/",
       CLIENT_API,
       `${CLIENT}/testing/index\\.ts`,
     ),
 
     ...layered("src/web", [["util", "model"], ["draw"], ["components"], ["views"]]),
-    allow("src/web/", "src/core/(topology|net|util)/", packages("cytoscape")),
+    allow("src/web/", "src/core/(analysis/topology|net|util)/", packages("cytoscape")),
 
     { from: { path: "^src/commands/([^/]+)/" }, to: { path: "^src/commands/($1|shared)/" } },
     allow("src/commands/(ovn-ic/|[^/]+$)", "src/commands/"),
@@ -91,6 +104,22 @@ export default {
     { from: { pathNot: "^src/web/" }, to: { dependencyTypes: ["core"] } },
   ],
   forbidden: [
+    ...ordered("src/core/deployment", [["state"]]),
+    ...ordered("src/core/sync", [["plan"], ["reconcilers", "scheduler", "simulation"], ["controller"]]),
+    ...ordered("src/core/analysis", [
+      ["routing", "fixes"],
+      ["explain"],
+      ["trace", "events"],
+      ["doctor"],
+      ["status"],
+      ["topology"],
+    ]),
+    ...ordered("src/core/operations", [
+      ["pipeline"],
+      ["ipam", "gateway", "zone", "snapshot", "rbac", "repair"],
+      ["attach"],
+      ["manifest"],
+    ]),
     { name: "no-module-cycle", severity: "error", from: {}, to: { circular: true } },
     { name: "no-directory-cycle", severity: "error", scope: "folder", from: {}, to: { circular: true } },
     { name: "no-unresolved-import", severity: "error", from: {}, to: { couldNotResolve: true } },

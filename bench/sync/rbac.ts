@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { OvsSchema } from "ovsdb-client-ts";
 import { ovsdbClient, runProgram, transact } from "#client/src/testing/programs";
-import { extendSchema, OWNER_COLUMN } from "#core/rbac/index";
+import { extendSchema, OWNER_COLUMN } from "#core/model/rbac/index";
 import { getCredentials } from "#sandbox/directory";
 import { buildRbacOperations, chooseRestrictedPorts, createCertificates, formatTlsArgs } from "#sandbox/rbac";
 import { GLOBAL_TABLES, SCHEMA_FILES } from "#test/harness/databases/names";

@@ -9,8 +9,8 @@ import { DAEMON_OPTIONS } from "#commands/daemon/options";
 import { nbctl } from "#commands/nbctl/program";
 import { loadCommanderSubcommands, SUBCOMMANDS } from "#commands/ovn-ic/subcommands";
 import { sbctl } from "#commands/sbctl/program";
-import { CHECK_GROUPS, DOCTOR_CHECKS } from "#core/doctor/index";
-import { RECONCILERS } from "#core/reconcilers/index";
+import { CHECK_GROUPS, DOCTOR_CHECKS } from "#core/analysis/doctor/index";
+import { RECONCILERS } from "#core/sync/reconcilers/index";
 
 /**
  * Returns the completion script.

@@ -6,7 +6,7 @@
  * - `@checks`: the checks of `ovn-icctl doctor`.
  */
 import type { Command } from "commander";
-import { DOCTOR_CHECKS } from "#core/doctor/index";
+import { DOCTOR_CHECKS } from "#core/analysis/doctor/index";
 import type { MdocTemplate } from "./blocks.ts";
 import {
   escapeText,

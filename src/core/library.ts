@@ -2,11 +2,11 @@
  * Public library functions that run the built-in reconcilers. The reconcilers themselves are not part of the
  * public API.
  */
-import type { ControllerConnectOptions, ControllerOptions } from "./controller/index.ts";
-import { Controller } from "./controller/index.ts";
-import { CONTROLLER_RULES, SIMULATION_RULES } from "./reconcilers/index.ts";
-import type { Simulation } from "./simulation/index.ts";
-import { simulate } from "./simulation/index.ts";
+import type { ControllerConnectOptions, ControllerOptions } from "./sync/controller/index.ts";
+import { Controller } from "./sync/controller/index.ts";
+import { CONTROLLER_RULES, SIMULATION_RULES } from "./sync/reconcilers/index.ts";
+import type { Simulation } from "./sync/simulation/index.ts";
+import { simulate } from "./sync/simulation/index.ts";
 
 /**
  * Creates the controller that the `ovn-ic` daemon runs. It does not connect until `start()` is called.

@@ -3,7 +3,7 @@
 import { createServer } from "node:net";
 import { join } from "node:path";
 import type { JsonObject, OvsSchema } from "ovsdb-client-ts";
-import { listPermissionRows, RBAC_ENABLED_OPTION, ZONE_ROLE } from "#core/rbac/index";
+import { listPermissionRows, RBAC_ENABLED_OPTION, ZONE_ROLE } from "#core/model/rbac/index";
 import type { RestrictedPorts, SandboxCredentials, SandboxZone } from "./directory.ts";
 import { getCredentials } from "./directory.ts";
 import { SandboxError } from "./error.ts";

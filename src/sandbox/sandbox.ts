@@ -6,7 +6,7 @@ import { join } from "node:path";
 import type { JsonObject, OvsSchema } from "ovsdb-client-ts";
 import { onAbort } from "ovsdb-client-ts";
 import { formatDatabaseFile } from "ovsdb-client-ts/testing";
-import { extendSchema } from "#core/rbac/index";
+import { extendSchema } from "#core/model/rbac/index";
 import { describeErrno } from "#core/util/system-error";
 import type { IcAccess, SandboxLayout, SandboxZone } from "./directory.ts";
 import {

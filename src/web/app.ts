@@ -3,7 +3,7 @@
  * topology can be replaced at any time.
  */
 
-import type { ActivityEntry, Topology } from "#core/topology/model";
+import type { ActivityEntry, Topology } from "#core/analysis/topology/model";
 import { EventLog } from "./components/event-log.ts";
 import { renderLink } from "./components/link.ts";
 import { SearchBox } from "./components/search-box.ts";

@@ -8,7 +8,7 @@ import { connect, createServer } from "node:net";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { MessageSplitter, makeTempDirectory } from "#client/test/fixtures/index";
-import type { Controller } from "#core/controller/controller";
+import type { Controller } from "#core/sync/controller/controller";
 import { InProcessInstance } from "../harness/faults/controller-instances.ts";
 import { DesiredState } from "../harness/faults/desired-state.ts";
 import { FakeCms } from "../harness/faults/fake-cms.ts";

@@ -1,10 +1,10 @@
 /** Helpers for in-process controllers. */
 
-import type { Controller } from "#core/controller/controller";
 import { DATABASE_NAMES } from "#core/model/databases";
-import { planFullPass } from "#core/reconcile/full-pass";
-import type { PlannedTransaction } from "#core/reconcile/work-item";
-import { RECONCILERS } from "#core/reconcilers/registry";
+import type { Controller } from "#core/sync/controller/controller";
+import { planFullPass } from "#core/sync/plan/full-pass";
+import type { PlannedTransaction } from "#core/sync/plan/work-item";
+import { RECONCILERS } from "#core/sync/reconcilers/registry";
 
 export function describePlan(plan: readonly PlannedTransaction[]): string[] {
   return plan.flatMap(({ database, parts }) =>

@@ -2,9 +2,9 @@
  * Collects the rule evaluations that the `route` subcommand reports for all routes in a fleet. Tests use
  * these evaluations to check that every route is either installed or rejected by a rule.
  */
-import type { FailedRule, RouteExplanation, RuleResult } from "#core/explain/index";
-import { explainRoute, findNextFailedRule, listFailedRules, listRoutes } from "#core/explain/index";
-import type { FleetState } from "#core/state/fleet-state";
+import type { FailedRule, RouteExplanation, RuleResult } from "#core/analysis/explain/index";
+import { explainRoute, findNextFailedRule, listFailedRules, listRoutes } from "#core/analysis/explain/index";
+import type { FleetState } from "#core/deployment/state/fleet-state";
 
 export interface RouteEvaluation {
   /** A readable, unique name. */

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { DOCTOR_CHECKS, getCheckGroup } from "#core/doctor/index";
+import { DOCTOR_CHECKS, getCheckGroup } from "#core/analysis/doctor/index";
 import { startSandbox } from "#sandbox/index";
 import { copyCheckout } from "../harness/programs/checkout.ts";
 
@@ -106,7 +106,7 @@ describe("ovn-ic-tools", () => {
       // The only files packed from src are the help pages for the doctor checks. They are included because
       // docs/troubleshooting.md links to them.
       const helpPages = DOCTOR_CHECKS.map(
-        ({ code, name }) => `src/core/doctor/checks/${getCheckGroup(code)}/${name}.md`,
+        ({ code, name }) => `src/core/analysis/doctor/checks/${getCheckGroup(code)}/${name}.md`,
       );
       expect(files.filter((path) => sources.test(path)).sort()).toEqual(helpPages.sort());
       const explained = await run(join(prefix, "bin/ovn-ic"), ["doctor", "--explain", "IC0101"]);

@@ -1,6 +1,8 @@
 import { Command } from "commander";
-import { suggestGateways } from "#core/admin/index";
-import type { Manifest, ZoneManifest, ZoneRequest } from "#core/admin/manifest/index";
+import type { ZoneView } from "#core/model/index";
+import { findTransitSwitchOfRouterPort, listRouterPorts } from "#core/model/index";
+import { suggestGateways } from "#core/operations/attach/gateways";
+import type { Manifest, ZoneManifest, ZoneRequest } from "#core/operations/manifest/index";
 import {
   getManifestName,
   listDesiredAttachments,
@@ -8,10 +10,8 @@ import {
   planIcApply,
   planIcPrune,
   planZoneApply,
-} from "#core/admin/manifest/index";
-import type { ChangeProblem, ChangeRequest } from "#core/change/index";
-import type { ZoneView } from "#core/model/index";
-import { findTransitSwitchOfRouterPort, listRouterPorts } from "#core/model/index";
+} from "#core/operations/manifest/index";
+import type { ChangeProblem, ChangeRequest } from "#core/operations/pipeline/index";
 import { findClosestMatch } from "#core/util/nearest";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { addWriteOptions } from "../shared/change/options.ts";

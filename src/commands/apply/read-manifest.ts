@@ -1,7 +1,7 @@
 import type { ErrorObject } from "ajv/dist/2020.js";
 import { Ajv2020 } from "ajv/dist/2020.js";
 import { isMap, isNode, isScalar, LineCounter, parseDocument, visit } from "yaml";
-import type { Manifest } from "#core/admin/manifest/index";
+import type { Manifest } from "#core/operations/manifest/index";
 import { findClosestMatch } from "#core/util/nearest";
 import schema from "../../../json-schema/interconnection.json" with { type: "json" };
 import { readInputFile } from "../shared/files.ts";

@@ -1,19 +1,19 @@
 // Finds errors in a manifest. This module covers only the errors that `doctor` cannot detect in the simulated
 // result.
 
-import type { KeyValues, Manifest, ZoneManifest, ZoneRequest } from "#core/admin/manifest/index";
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import type { ZoneView } from "#core/model/index";
+import { findTransitSwitchOfRouterPort, isDrained, listRouterPorts } from "#core/model/index";
+import { parsePrefix } from "#core/net/prefix";
+import type { KeyValues, Manifest, ZoneManifest, ZoneRequest } from "#core/operations/manifest/index";
 import {
   ADVERTISE_OPTION,
   isOwnedOption,
   listDesiredAttachments,
   listObsoleteIcObjects,
   listObsoleteZoneObjects,
-} from "#core/admin/manifest/index";
-import type { ChangeProblem } from "#core/change/index";
-import type { ZoneView } from "#core/model/index";
-import { findTransitSwitchOfRouterPort, isDrained, listRouterPorts } from "#core/model/index";
-import { parsePrefix } from "#core/net/prefix";
-import type { FleetState } from "#core/state/fleet-state";
+} from "#core/operations/manifest/index";
+import type { ChangeProblem } from "#core/operations/pipeline/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { findClosestMatch } from "#core/util/nearest";
 import { summarizeNames } from "#core/util/summarize-names";

@@ -1,6 +1,6 @@
-import type { AddressPool } from "#core/admin/index";
-import { PreconditionError } from "#core/admin/index";
+import { PreconditionError } from "#core/model/database-edit";
 import { formatPrefix, parsePrefix, prefixesOverlap } from "#core/net/prefix";
+import type { AddressPool } from "#core/operations/ipam/address-pool";
 import type { AttachmentContext } from "../shared/admin/attachment.ts";
 import { getReservationOwner } from "../shared/admin/attachment.ts";
 

@@ -1,9 +1,9 @@
 import { InvalidArgumentError } from "commander";
-import type { ChangeProblem } from "#core/change/index";
 import type { GatewayPriority } from "#core/model/index";
 import { AGGREGATE_OPTION, parseAggregates } from "#core/model/index";
 import { parsePrefix } from "#core/net/prefix";
 import { parsePrefixList } from "#core/net/prefix-list";
+import type { ChangeProblem } from "#core/operations/pipeline/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { shellQuote } from "#core/util/printable";
 import type { AttachmentContext, AttachmentOptions } from "../shared/admin/attachment.ts";

@@ -1,6 +1,6 @@
-import type { RouterSelector, RouteSummary } from "#core/explain/index";
-import { explainRoute, isPropagationPending, summarizeRoutes } from "#core/explain/index";
-import type { FleetState } from "#core/state/fleet-state";
+import type { RouterSelector, RouteSummary } from "#core/analysis/explain/index";
+import { explainRoute, isPropagationPending, summarizeRoutes } from "#core/analysis/explain/index";
+import type { FleetState } from "#core/deployment/state/fleet-state";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import type { AttachmentContext } from "../shared/admin/attachment.ts";

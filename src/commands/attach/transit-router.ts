@@ -1,16 +1,16 @@
-import type { DatabaseEdit } from "#core/admin/index";
+import type { DatabaseEdit } from "#core/model/database-edit";
+import { PreconditionError } from "#core/model/database-edit";
+import { findLowestFreeAddress } from "#core/net/address-allocation";
+import { clearHostBits, formatPrefix, isSameAddress, parsePrefix } from "#core/net/prefix";
+import { suggestGateways } from "#core/operations/attach/gateways";
+import { getDefaultPortNames } from "#core/operations/attach/port-names";
 import {
   addTransitRouterPort,
   connectRouter,
   connectSwitch,
   ensureLocalTransitRouterPort,
-  getDefaultPortNames,
-  PreconditionError,
-  suggestGateways,
-} from "#core/admin/index";
-import type { ChangeRequest } from "#core/change/index";
-import { findLowestFreeAddress } from "#core/net/address-allocation";
-import { clearHostBits, formatPrefix, isSameAddress, parsePrefix } from "#core/net/prefix";
+} from "#core/operations/attach/transit-router";
+import type { ChangeRequest } from "#core/operations/pipeline/index";
 import type { AttachmentContext } from "../shared/admin/attachment.ts";
 import {
   choosePeerPortName,

@@ -1,15 +1,13 @@
 import { datumEquals } from "ovsdb-client-ts";
-import type { AttachmentPorts, AttachmentSpec, DatabaseEdit } from "#core/admin/index";
-import {
-  applyGatewayDrains,
-  ensureAttachment,
-  ensureLocalSwitch,
-  getDefaultPortNames,
-  PreconditionError,
-  suggestGateways,
-} from "#core/admin/index";
-import type { ChangeRequest } from "#core/change/index";
+import type { DatabaseEdit } from "#core/model/database-edit";
+import { PreconditionError } from "#core/model/database-edit";
 import { AGGREGATE_OPTION } from "#core/model/index";
+import type { AttachmentPorts, AttachmentSpec } from "#core/operations/attach/attach";
+import { ensureAttachment, ensureLocalSwitch } from "#core/operations/attach/attach";
+import { suggestGateways } from "#core/operations/attach/gateways";
+import { getDefaultPortNames } from "#core/operations/attach/port-names";
+import { applyGatewayDrains } from "#core/operations/gateway/gateway-drain";
+import type { ChangeRequest } from "#core/operations/pipeline/index";
 import { shellQuote } from "#core/util/printable";
 import { requireAddressPool } from "../shared/admin/address-pool.ts";
 import type { AttachmentContext } from "../shared/admin/attachment.ts";

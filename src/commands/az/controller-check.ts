@@ -1,6 +1,6 @@
 import { OvsdbError } from "ovsdb-client-ts";
-import type { ChangeProblem } from "#core/change/index";
-import { pingControllers } from "#core/status/ping-controllers";
+import { pingControllers } from "#core/analysis/status/ping-controllers";
+import type { ChangeProblem } from "#core/operations/pipeline/index";
 import type { WriteOptions } from "../shared/change/options.ts";
 import type { ChangeSession } from "../shared/change/session.ts";
 import { withClients } from "../shared/databases/client-pool.ts";

@@ -1,8 +1,8 @@
-import { summarizeForwarding } from "#core/change/index";
-import { buildBackendZoneArgs } from "#core/diagnostics/fixes";
+import { buildBackendZoneArgs } from "#core/analysis/fixes/fixes";
+import type { FleetState } from "#core/deployment/state/fleet-state";
 import { getLearnedRouteSource } from "#core/model/index";
 import { hostKey } from "#core/net/port-addresses";
-import type { FleetState } from "#core/state/fleet-state";
+import { summarizeForwarding } from "#core/operations/pipeline/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { summarizeNames } from "#core/util/summarize-names";
 

@@ -2,7 +2,10 @@
 // expected to act on the change. They write to IC-SB if the controller is gone. When a zone is renamed, its
 // address reservations in IC-NB are updated.
 
-import type { DatabaseEdit } from "#core/admin/index";
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import type { DatabaseEdit } from "#core/model/database-edit";
+import { DRAINED_OPTION, isDrainReverted, isTrue } from "#core/model/index";
+import type { ChangeProblem, ChangeRequest } from "#core/operations/pipeline/index";
 import {
   adoptZoneRow,
   deleteZoneRows,
@@ -10,10 +13,7 @@ import {
   renameZoneRow,
   setZoneDrained,
   setZoneName,
-} from "#core/admin/index";
-import type { ChangeProblem, ChangeRequest } from "#core/change/index";
-import { DRAINED_OPTION, isDrainReverted, isTrue } from "#core/model/index";
-import type { FleetState } from "#core/state/fleet-state";
+} from "#core/operations/zone/zone-lifecycle";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { findClosestMatch } from "#core/util/nearest";
 import { shellQuote } from "#core/util/printable";

@@ -1,7 +1,7 @@
 // The read-only `az` subcommands.
 
+import type { FleetState } from "#core/deployment/state/fleet-state";
 import { isDrained, isDrainReverted } from "#core/model/index";
-import type { FleetState } from "#core/state/fleet-state";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import type { QueryOptions } from "../shared/change/options.ts";
 import { selectPalette } from "../shared/colours.ts";

@@ -1,9 +1,9 @@
 // `ovn-ic completion-names`: prints names from the databases, one per line, for the completion scripts.
 
 import { Command } from "commander";
+import { dumpDatabase, isDatabaseDump } from "#core/deployment/state/database-dump";
+import type { DatabaseSelection } from "#core/deployment/state/table-selection";
 import type { DatabaseName } from "#core/model/index";
-import { dumpDatabase, isDatabaseDump } from "#core/state/database-dump";
-import type { DatabaseSelection } from "#core/state/table-selection";
 import { toPrintable } from "#core/util/printable";
 import type { DatabaseEndpoint } from "../shared/databases/config-file.ts";
 import type { EndpointOptions, FleetEndpoints } from "../shared/databases/endpoints.ts";

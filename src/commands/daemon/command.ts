@@ -39,7 +39,7 @@ async function formatDaemonInfo(
   if (action === "help") return formatDaemonHelp(environment);
   if (action === "options") return formatDaemonOptionList();
   if (action === "version") return formatOvnIcVersion();
-  const { RECONCILERS } = await import("#core/reconcilers/index");
+  const { RECONCILERS } = await import("#core/sync/reconcilers/index");
   const { formatReconcilerGraph } = await import("./reconciler-graph.ts");
   return formatReconcilerGraph(RECONCILERS, graph);
 }

@@ -7,8 +7,8 @@
  * server, its recompute is counted in a later iteration.
  */
 
-import type { Controller, ControllerOptions } from "#core/controller/index";
-import type { CommitOutcome, PlanObserver, Reconciler, WorkItem } from "#core/reconcile/index";
+import type { Controller, ControllerOptions } from "#core/sync/controller/index";
+import type { CommitOutcome, PlanObserver, Reconciler, WorkItem } from "#core/sync/plan/index";
 
 /** Statistics for one reconciler. */
 export interface ReconcilerStats {

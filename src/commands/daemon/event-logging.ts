@@ -5,11 +5,11 @@
 import { subscribe } from "node:diagnostics_channel";
 import type { Log as ClientLog, TransactMessage } from "ovsdb-client-ts";
 import { stringifyJson } from "ovsdb-client-ts";
-import type { Controller, ControllerOptions } from "#core/controller/index";
 import { ZONE_LOCK } from "#core/model/index";
-import type { PlannedTransaction } from "#core/reconcile/index";
-import { describeProblem, IC_SB_LOCK } from "#core/reconcile/index";
-import { CONTROLLER_RULES } from "#core/reconcilers/index";
+import type { Controller, ControllerOptions } from "#core/sync/controller/index";
+import type { PlannedTransaction } from "#core/sync/plan/index";
+import { describeProblem, IC_SB_LOCK } from "#core/sync/plan/index";
+import { CONTROLLER_RULES } from "#core/sync/reconcilers/index";
 import { toPrintable } from "#core/util/printable";
 import { LogRateLimiter } from "#daemon/log-rate-limiter";
 import type { Logger } from "#daemon/logger";

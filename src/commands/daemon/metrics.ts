@@ -1,6 +1,5 @@
 /** Handlers for `/metrics`, `/healthz` and `/readyz`. Most values are collected at scrape time. */
 import { Histogram, Registry } from "prom-client";
-import type { Controller } from "#core/controller/index";
 import {
   DATABASE_NAMES,
   groupByKeys,
@@ -8,6 +7,7 @@ import {
   SCHEMAS,
   SEQUENCE_NUMBERS_FEATURE,
 } from "#core/model/index";
+import type { Controller } from "#core/sync/controller/index";
 import type { HttpRoutes } from "#daemon/http-server";
 import type { FindingTracker } from "../shared/finding-tracker.ts";
 import { BoundedMetrics } from "./bounded-metrics.ts";

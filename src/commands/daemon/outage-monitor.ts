@@ -3,9 +3,9 @@
  * server restart is not reported. A recovery is logged only if the outage was also logged.
  */
 
-import type { DatabaseConnections } from "#core/controller/index";
 import type { DatabaseName } from "#core/model/index";
 import { DATABASE_NAMES, SCHEMAS } from "#core/model/index";
+import type { DatabaseConnections } from "#core/sync/controller/index";
 import { toPrintable } from "#core/util/printable";
 
 /** Delay before each successive warning. The last delay repeats. */

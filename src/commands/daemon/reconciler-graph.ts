@@ -1,6 +1,6 @@
 import type { TableKey } from "#core/model/index";
-import type { Reconciler } from "#core/reconcile/index";
-import { getWatchedTables } from "#core/reconcile/index";
+import type { Reconciler } from "#core/sync/plan/index";
+import { getWatchedTables } from "#core/sync/plan/index";
 
 const DATABASE_PREFIXES = { nb: "NB", sb: "SB", icNb: "ICNB", icSb: "ICSB" } as const;
 

@@ -3,8 +3,8 @@
  * rejection reason.
  */
 
-import type { ControllerOptions } from "#core/controller/index";
-import type { PlanObserver, WorkItem } from "#core/reconcile/index";
+import type { ControllerOptions } from "#core/sync/controller/index";
+import type { PlanObserver, WorkItem } from "#core/sync/plan/index";
 
 export class RejectionCounter implements PlanObserver {
   /** Number of rejected candidates, by reason. */

@@ -1,8 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { ConnectionError } from "ovsdb-client-ts";
-import { Controller } from "#core/controller/index";
-import { CONTROLLER_RULES } from "#core/reconcilers/index";
+import { Controller } from "#core/sync/controller/index";
+import { CONTROLLER_RULES } from "#core/sync/reconcilers/index";
 import type { Environment } from "#core/util/default-remotes";
 import { getRunDirectory } from "#core/util/default-remotes";
 import { toPrintable } from "#core/util/printable";

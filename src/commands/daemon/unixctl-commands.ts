@@ -1,8 +1,8 @@
 /** The controller's commands on the control socket (ovn-ic(8), "Runtime Management Commands"). */
 import { performance } from "node:perf_hooks";
 import type { Session } from "ovsdb-client-ts";
-import type { Controller } from "#core/controller/index";
 import { DATABASE_NAMES, SCHEMAS } from "#core/model/index";
+import type { Controller } from "#core/sync/controller/index";
 import type { DatabaseName } from "#core/util/default-remotes";
 import { toPrintable } from "#core/util/printable";
 import { CoverageCounters } from "#daemon/coverage";

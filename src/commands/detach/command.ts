@@ -1,13 +1,13 @@
 import { Command } from "commander";
-import type { DatabaseEdit } from "#core/admin/index";
+import type { DatabaseEdit } from "#core/model/database-edit";
+import { PreconditionError } from "#core/model/database-edit";
+import { isLocalChassis } from "#core/model/index";
+import { removeAttachment } from "#core/operations/attach/attach";
 import {
   disconnectRouter,
   disconnectSwitch,
-  PreconditionError,
-  removeAttachment,
   removeTransitRouterPort,
-} from "#core/admin/index";
-import { isLocalChassis } from "#core/model/index";
+} from "#core/operations/attach/transit-router";
 import type { AttachmentContext, AttachmentOptions } from "../shared/admin/attachment.ts";
 import { buildReservationEdit, readAttachment, withRouter } from "../shared/admin/attachment.ts";
 import {

@@ -1,7 +1,7 @@
 import { Command } from "commander";
-import type { DoctorCheck, DoctorReport } from "#core/doctor/index";
-import { applyMutes, DOCTOR_CHECKS, getCheckGroup, runChecks } from "#core/doctor/index";
-import type { FleetState } from "#core/state/fleet-state";
+import type { DoctorCheck, DoctorReport } from "#core/analysis/doctor/index";
+import { applyMutes, DOCTOR_CHECKS, getCheckGroup, runChecks } from "#core/analysis/doctor/index";
+import type { FleetState } from "#core/deployment/state/fleet-state";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { addPlanOptions } from "../shared/change/options.ts";
 import { selectPalette } from "../shared/colours.ts";

@@ -1,12 +1,12 @@
 // `doctor --fix`: applies the automatic fixes through the change pipeline.
 
-import type { DatabaseEdit } from "#core/admin/index";
-import { PreconditionError } from "#core/admin/index";
-import type { ChangeProblem, ChangeRequest } from "#core/change/index";
-import { planChange } from "#core/change/index";
-import { listFixEdits } from "#core/diagnostics/automatic-fixes";
-import type { DoctorProblem } from "#core/doctor/index";
-import type { FleetState } from "#core/state/fleet-state";
+import type { DoctorProblem } from "#core/analysis/doctor/index";
+import { listFixEdits } from "#core/analysis/fixes/automatic-fixes";
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import type { DatabaseEdit } from "#core/model/database-edit";
+import { PreconditionError } from "#core/model/database-edit";
+import type { ChangeProblem, ChangeRequest } from "#core/operations/pipeline/index";
+import { planChange } from "#core/operations/pipeline/index";
 import { toPrintable } from "#core/util/printable";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { runChange } from "../shared/change/run-change.ts";

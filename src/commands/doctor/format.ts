@@ -1,7 +1,7 @@
-import { listFixEdits } from "#core/diagnostics/automatic-fixes";
-import type { Severity } from "#core/diagnostics/severity";
-import { SEVERITIES } from "#core/diagnostics/severity";
-import type { DoctorProblem, DoctorReport, MuteState, SkippedChecks } from "#core/doctor/index";
+import type { DoctorProblem, DoctorReport, MuteState, SkippedChecks } from "#core/analysis/doctor/index";
+import { listFixEdits } from "#core/analysis/fixes/automatic-fixes";
+import type { Severity } from "#core/analysis/fixes/severity";
+import { SEVERITIES } from "#core/analysis/fixes/severity";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { groupByKeys } from "#core/util/group-by";
 import { shellQuote, toPrintable } from "#core/util/printable";

@@ -1,6 +1,6 @@
 import { Command, InvalidArgumentError } from "commander";
-import type { DoctorCheck, Mute } from "#core/doctor/index";
-import { matchesMute, runChecks } from "#core/doctor/index";
+import type { DoctorCheck, Mute } from "#core/analysis/doctor/index";
+import { matchesMute, runChecks } from "#core/analysis/doctor/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import { loadConfig } from "../shared/databases/config-file.ts";

@@ -1,8 +1,8 @@
 // Parses the arguments that select which checks `doctor` runs. Each argument is a check code, a check name or
 // a group name.
 
-import type { DoctorCheck } from "#core/doctor/index";
-import { CHECK_GROUPS, DOCTOR_CHECKS, getCheckGroup } from "#core/doctor/index";
+import type { DoctorCheck } from "#core/analysis/doctor/index";
+import { CHECK_GROUPS, DOCTOR_CHECKS, getCheckGroup } from "#core/analysis/doctor/index";
 import { CommandError } from "../shared/index.ts";
 
 /**

@@ -1,5 +1,5 @@
-import { buildJoinChecklist } from "#core/doctor/index";
-import { UNNAMED_ZONE } from "#core/state/fleet-state";
+import { buildJoinChecklist } from "#core/analysis/doctor/index";
+import { UNNAMED_ZONE } from "#core/deployment/state/fleet-state";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";

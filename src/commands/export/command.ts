@@ -1,5 +1,5 @@
 import { Command } from "commander";
-import { exportManifest } from "#core/admin/manifest/index";
+import { exportManifest } from "#core/operations/manifest/index";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";

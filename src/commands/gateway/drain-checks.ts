@@ -1,10 +1,9 @@
 // The checks that `gateway drain` and `gateway undrain` run before and after their transaction.
 
-import { getConfiguredPriority, isPriorityOverwritten } from "#core/admin/index";
-import type { ChangeProblem } from "#core/change/index";
-import { listGatewayChassis } from "#core/diagnostics/fixes";
-import { addGatewayFix, translatesAddresses } from "#core/diagnostics/gateway-fixes";
-import { findBoundChassis } from "#core/doctor/index";
+import { findBoundChassis } from "#core/analysis/doctor/index";
+import { listGatewayChassis } from "#core/analysis/fixes/fixes";
+import { addGatewayFix, translatesAddresses } from "#core/analysis/fixes/gateway-fixes";
+import type { FleetState, LoadedZone } from "#core/deployment/state/fleet-state";
 import type { ZoneView } from "#core/model/index";
 import {
   findTransitSwitchOfRouterPort,
@@ -14,8 +13,9 @@ import {
   listPortGateways,
   listRouterPorts,
 } from "#core/model/index";
+import { getConfiguredPriority, isPriorityOverwritten } from "#core/operations/gateway/gateway-drain";
+import type { ChangeProblem } from "#core/operations/pipeline/index";
 import type { GatewayChassis, HAChassis, LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
-import type { FleetState, LoadedZone } from "#core/state/fleet-state";
 import { shellQuote } from "#core/util/printable";
 import { summarizeNames } from "#core/util/summarize-names";
 

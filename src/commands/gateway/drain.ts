@@ -1,13 +1,14 @@
 // `gateway drain` and `gateway undrain`. Each command is a single transaction in the NB of the gateway's zone.
 
 import { OvsdbError } from "ovsdb-client-ts";
-import type { DatabaseEdit } from "#core/admin/index";
-import { ConflictError, setGatewayDrained } from "#core/admin/index";
-import type { ChangeProblem, ChangeRequest } from "#core/change/index";
-import { listGatewayChassis } from "#core/diagnostics/fixes";
+import { listGatewayChassis } from "#core/analysis/fixes/fixes";
+import { findUnresponsiveChassis } from "#core/analysis/status/ping-chassis";
+import type { LoadedZone } from "#core/deployment/state/fleet-state";
+import type { DatabaseEdit } from "#core/model/database-edit";
+import { ConflictError } from "#core/model/database-edit";
 import { listDrainedGateways } from "#core/model/index";
-import type { LoadedZone } from "#core/state/fleet-state";
-import { findUnresponsiveChassis } from "#core/status/ping-chassis";
+import { setGatewayDrained } from "#core/operations/gateway/gateway-drain";
+import type { ChangeProblem, ChangeRequest } from "#core/operations/pipeline/index";
 import { findClosestMatch } from "#core/util/nearest";
 import { shellQuote } from "#core/util/printable";
 import type { WriteOptions } from "../shared/change/options.ts";

@@ -1,11 +1,11 @@
 import { Command } from "commander";
-import type { Severity } from "#core/diagnostics/severity";
-import { isControllerRunning } from "#core/state/controller-lock";
-import { describeUnreachable, isDatabaseDump } from "#core/state/database-dump";
-import type { FleetState } from "#core/state/fleet-state";
-import { listUnavailableDatabases } from "#core/state/fleet-state";
-import type { GatewayList } from "#core/status/gateways";
-import { GATEWAY_TABLES, listGateways } from "#core/status/gateways";
+import type { Severity } from "#core/analysis/fixes/severity";
+import type { GatewayList } from "#core/analysis/status/gateways";
+import { GATEWAY_TABLES, listGateways } from "#core/analysis/status/gateways";
+import { isControllerRunning } from "#core/deployment/state/controller-lock";
+import { describeUnreachable, isDatabaseDump } from "#core/deployment/state/database-dump";
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import { listUnavailableDatabases } from "#core/deployment/state/fleet-state";
 import { toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
 import { resolveFleetEndpoints } from "../shared/databases/endpoints.ts";

@@ -4,9 +4,9 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { Command } from "commander";
-import { DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
-import type { FleetDumps } from "#core/state/fleet-state";
-import { redactDumps } from "#core/state/redact";
+import { DOCTOR_CHECKS, runChecks } from "#core/analysis/doctor/index";
+import type { FleetDumps } from "#core/deployment/state/fleet-state";
+import { redactDumps } from "#core/deployment/state/redact";
 import { getRunDirectory } from "#core/util/default-remotes";
 import { callUnixctl } from "#daemon/unixctl-client";
 import { addFleetOptions, buildFleetState } from "../shared/databases/read-fleet.ts";

@@ -1,9 +1,11 @@
 import { randomUUID } from "node:crypto";
 import { Command } from "commander";
-import type { AddressPool, DatabaseEdit } from "#core/admin/index";
-import { deriveMac, PreconditionError } from "#core/admin/index";
+import type { DatabaseEdit } from "#core/model/database-edit";
+import { PreconditionError } from "#core/model/database-edit";
 import { formatReservationKey } from "#core/model/index";
 import { clearHostBits, compareAddresses, formatPrefix, parsePrefix } from "#core/net/prefix";
+import type { AddressPool } from "#core/operations/ipam/address-pool";
+import { deriveMac } from "#core/operations/ipam/address-pool";
 import { toPrintable } from "#core/util/printable";
 import { requireAddressPool } from "../shared/admin/address-pool.ts";
 import type { WriteOptions } from "../shared/change/options.ts";

@@ -4,8 +4,8 @@
 import type { JsonObject, JsonValue, OvsSchema } from "ovsdb-client-ts";
 import { isJsonObject, OvsdbClient, OvsdbError, parseRemotes, parseSchema } from "ovsdb-client-ts";
 import { SCHEMAS } from "#core/model/index";
-import type { PermissionRow } from "#core/rbac/index";
-import { OWNER_COLUMN, RBAC_ENABLED_OPTION, RBAC_POLICIES, ZONE_ROLE } from "#core/rbac/index";
+import type { PermissionRow } from "#core/model/rbac/index";
+import { OWNER_COLUMN, RBAC_ENABLED_OPTION, RBAC_POLICIES, ZONE_ROLE } from "#core/model/rbac/index";
 import { toPrintable } from "#core/util/printable";
 import type { QueryOptions } from "../shared/change/options.ts";
 import type { DatabaseEndpoint } from "../shared/databases/config-file.ts";

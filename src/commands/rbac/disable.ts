@@ -3,8 +3,8 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { JsonObject } from "ovsdb-client-ts";
-import type { ChangeProblem } from "#core/change/index";
-import { RBAC_ENABLED_OPTION, reduceSchema } from "#core/rbac/index";
+import { RBAC_ENABLED_OPTION, reduceSchema } from "#core/model/rbac/index";
+import type { ChangeProblem } from "#core/operations/pipeline/index";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { toTimeoutMs } from "../shared/seconds.ts";
 import type { IcDatabase, Listener, RbacState } from "./database.ts";

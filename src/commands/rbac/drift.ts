@@ -2,8 +2,8 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { OvsSchema } from "ovsdb-client-ts";
-import type { PermissionRow } from "#core/rbac/index";
-import { extendSchema, listPermissionRows, reduceSchema, ZONE_ROLE } from "#core/rbac/index";
+import type { PermissionRow } from "#core/model/rbac/index";
+import { extendSchema, listPermissionRows, reduceSchema, ZONE_ROLE } from "#core/model/rbac/index";
 import type { Listener, RbacState } from "./database.ts";
 
 const listColumns = ({ tables }: OvsSchema): string[] =>

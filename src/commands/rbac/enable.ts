@@ -4,14 +4,14 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import type { JsonObject, OvsSchema } from "ovsdb-client-ts";
-import type { ChangeProblem } from "#core/change/index";
 import {
   extendSchema,
   listPermissionRows,
   OWNER_COLUMN,
   RBAC_ENABLED_OPTION,
   ZONE_ROLE,
-} from "#core/rbac/index";
+} from "#core/model/rbac/index";
+import type { ChangeProblem } from "#core/operations/pipeline/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { readInputFile, writeFileAtomically } from "../shared/files.ts";

@@ -1,7 +1,7 @@
 // Shows, confirms, applies and verifies the plans of `rbac enable` and `rbac disable`. The flow and the exit
 // statuses are those of `runChange`, which cannot be used here because it simulates edits under a fixed schema.
 
-import type { ChangeProblem } from "#core/change/index";
+import type { ChangeProblem } from "#core/operations/pipeline/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import { formatProblems } from "../shared/change/format.ts";

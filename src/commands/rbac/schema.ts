@@ -1,6 +1,6 @@
 import type { OvsSchema } from "ovsdb-client-ts";
 import { SchemaError } from "ovsdb-client-ts";
-import { extendSchema, RBAC_POLICIES } from "#core/rbac/index";
+import { extendSchema, RBAC_POLICIES } from "#core/model/rbac/index";
 import { readInputFile } from "../shared/files.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
 import { EXIT_STATUS } from "../shared/output.ts";

@@ -1,7 +1,7 @@
 import { OvsdbError } from "ovsdb-client-ts";
 import type { RowOf } from "#core/model/index";
 import { detectController, IC_NB_UUID_KEY } from "#core/model/index";
-import { RBAC_RESTRICTED_OPTION } from "#core/rbac/index";
+import { RBAC_RESTRICTED_OPTION } from "#core/model/rbac/index";
 import type { QueryOptions } from "../shared/change/options.ts";
 import { withClients } from "../shared/databases/client-pool.ts";
 import { readFleet } from "../shared/databases/read-fleet.ts";

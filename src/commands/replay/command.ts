@@ -1,6 +1,6 @@
 import { Command } from "commander";
-import { buildChangeEvents, ChangeTracker, RecordingPlayer } from "#core/events/index";
-import type { Recording, RecordingEntry } from "#core/state/recording";
+import { buildChangeEvents, ChangeTracker, RecordingPlayer } from "#core/analysis/events/index";
+import type { Recording, RecordingEntry } from "#core/deployment/state/recording";
 import { selectPalette } from "../shared/colours.ts";
 import { openRecording, parseRecordingTime } from "../shared/databases/dump-files.ts";
 import type { EventPrinterOptions } from "../shared/events/event-printer.ts";

@@ -1,8 +1,8 @@
 import { Command, InvalidArgumentError } from "commander";
-import type { RouteExplanation, RouterSelector } from "#core/explain/index";
-import { explainRoute } from "#core/explain/index";
+import type { RouteExplanation, RouterSelector } from "#core/analysis/explain/index";
+import { explainRoute } from "#core/analysis/explain/index";
+import type { FleetState } from "#core/deployment/state/fleet-state";
 import { parsePrefix } from "#core/net/prefix";
-import type { FleetState } from "#core/state/fleet-state";
 import { toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";

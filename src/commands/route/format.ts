@@ -5,8 +5,8 @@ import type {
   RoutePath,
   RouterOutcome,
   RuleResult,
-} from "#core/explain/index";
-import { findNextFailedRule, listFailedRules } from "#core/explain/index";
+} from "#core/analysis/explain/index";
+import { findNextFailedRule, listFailedRules } from "#core/analysis/explain/index";
 import { networkKey, normalizeRouteName } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import type { TerminalPalette } from "../shared/colours.ts";

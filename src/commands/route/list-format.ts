@@ -1,5 +1,5 @@
-import type { ListedRoute } from "#core/explain/index";
-import { ROUTE_STATES } from "#core/explain/index";
+import type { ListedRoute } from "#core/analysis/explain/index";
+import { ROUTE_STATES } from "#core/analysis/explain/index";
 import type { Prefix } from "#core/net/prefix";
 import { clearHostBits, compareAddresses, formatPrefix, parsePrefix, prefixContains } from "#core/net/prefix";
 import { formatCountedNoun } from "#core/util/counted-noun";

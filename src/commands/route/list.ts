@@ -1,8 +1,8 @@
 import { Command, Option } from "commander";
-import type { RouteState } from "#core/explain/index";
-import { listRoutes, ROUTE_STATES, ROUTE_TABLES } from "#core/explain/index";
+import type { RouteState } from "#core/analysis/explain/index";
+import { listRoutes, ROUTE_STATES, ROUTE_TABLES } from "#core/analysis/explain/index";
+import { listUnavailableDatabases } from "#core/deployment/state/fleet-state";
 import type { Prefix } from "#core/net/prefix";
-import { listUnavailableDatabases } from "#core/state/fleet-state";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";

@@ -1,7 +1,7 @@
 import { Command } from "commander";
-import type { AggregateSuggestions } from "#core/explain/index";
-import { ROUTE_TABLES, suggestAggregates } from "#core/explain/index";
-import { listUnavailableDatabases } from "#core/state/fleet-state";
+import type { AggregateSuggestions } from "#core/analysis/explain/index";
+import { ROUTE_TABLES, suggestAggregates } from "#core/analysis/explain/index";
+import { listUnavailableDatabases } from "#core/deployment/state/fleet-state";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colours.ts";

@@ -8,7 +8,7 @@
  * still exists.
  */
 import type { Diagnostic } from "#core/model/index";
-import type { PlanObserver, Reconciler, WorkItem } from "#core/reconcile/index";
+import type { PlanObserver, Reconciler, WorkItem } from "#core/sync/plan/index";
 
 const REPORT_DELAY_MS = 5000;
 const RATE_LIMIT_WINDOW_MS = 60_000;

@@ -3,9 +3,9 @@
 
 import { mkdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { Mute } from "#core/doctor/index";
-import { applyMutes, DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
-import type { FleetState } from "#core/state/fleet-state";
+import type { Mute } from "#core/analysis/doctor/index";
+import { applyMutes, DOCTOR_CHECKS, runChecks } from "#core/analysis/doctor/index";
+import type { FleetState } from "#core/deployment/state/fleet-state";
 import type { Environment } from "#core/util/default-remotes";
 import { describeErrno } from "#core/util/system-error";
 import { getDefaultConfigPath } from "./databases/config-file.ts";

@@ -1,8 +1,8 @@
 // Translates between the names that OpenStack shows and the UUID-based names that Neutron uses in NB.
 
+import type { FleetState } from "#core/deployment/state/fleet-state";
 import { findRoutersByName, getNeutronPortName, getNeutronRouterName } from "#core/model/index";
 import type { LogicalRouter } from "#core/schema/nb";
-import type { FleetState } from "#core/state/fleet-state";
 import { toPrintable } from "#core/util/printable";
 import { CommandError } from "./index.ts";
 

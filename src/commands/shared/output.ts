@@ -1,8 +1,8 @@
 // The exit statuses, output functions and error reporting that subcommands use.
 
 import { Option } from "commander";
-import type { Severity } from "#core/diagnostics/severity";
-import { SEVERITIES } from "#core/diagnostics/severity";
+import type { Severity } from "#core/analysis/fixes/severity";
+import { SEVERITIES } from "#core/analysis/fixes/severity";
 import { writeStdio } from "#daemon/stdio";
 import { CommandError, writeEscaped } from "./index.ts";
 import { formatJsonOutput } from "./json-output.ts";

@@ -1,6 +1,6 @@
 import { Command } from "commander";
-import type { FleetComparison } from "#core/events/index";
-import { compareFleets } from "#core/events/index";
+import type { FleetComparison } from "#core/analysis/events/index";
+import { compareFleets } from "#core/analysis/events/index";
 import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colours.ts";
 import { selectPalette } from "../shared/colours.ts";

@@ -1,8 +1,8 @@
 // Compares a snapshot with the live deployment before the snapshot is restored.
 
-import type { ChangeProblem } from "#core/change/index";
+import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
 import { IC_NB_UUID_KEY } from "#core/model/index";
-import type { FleetState, ZoneState } from "#core/state/fleet-state";
+import type { ChangeProblem } from "#core/operations/pipeline/index";
 import { shellQuote } from "#core/util/printable";
 import { summarizeNames } from "#core/util/summarize-names";
 

@@ -1,11 +1,11 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { Command } from "commander";
-import type { Severity } from "#core/diagnostics/severity";
-import type { DoctorReport } from "#core/doctor/index";
-import { describeUnreachable } from "#core/state/database-dump";
-import type { FleetDumps } from "#core/state/fleet-state";
-import type { FleetStatus, HealthState } from "#core/status/status";
-import { deriveStatus } from "#core/status/status";
+import type { DoctorReport } from "#core/analysis/doctor/index";
+import type { Severity } from "#core/analysis/fixes/severity";
+import type { FleetStatus, HealthState } from "#core/analysis/status/status";
+import { deriveStatus } from "#core/analysis/status/status";
+import { describeUnreachable } from "#core/deployment/state/database-dump";
+import type { FleetDumps } from "#core/deployment/state/fleet-state";
 import { toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";

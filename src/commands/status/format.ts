@@ -1,6 +1,6 @@
-import type { Fix } from "#core/diagnostics/fixes";
-import type { FleetStatus, Health, HealthState, ZoneStatus } from "#core/status/status";
-import { HEALTH_STATES } from "#core/status/status";
+import type { Fix } from "#core/analysis/fixes/fixes";
+import type { FleetStatus, Health, HealthState, ZoneStatus } from "#core/analysis/status/status";
+import { HEALTH_STATES } from "#core/analysis/status/status";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import type { TerminalPalette, TextStyle } from "../shared/colours.ts";

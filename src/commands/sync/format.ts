@@ -1,11 +1,11 @@
 // The text and JSON output of `sync`. The version of the JSON format changes when a property is renamed or
 // removed, but not when a property is added.
 
-import type { Impact } from "#core/change/index";
 import type { DatabaseName, Diagnostic } from "#core/model/index";
 import { DATABASE_NAMES, SCHEMAS } from "#core/model/index";
-import type { RowCounts, RowDescription, WorkItemProblem } from "#core/reconcile/index";
-import { countRows } from "#core/reconcile/index";
+import type { Impact } from "#core/operations/pipeline/index";
+import type { RowCounts, RowDescription, WorkItemProblem } from "#core/sync/plan/index";
+import { countRows } from "#core/sync/plan/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colours.ts";

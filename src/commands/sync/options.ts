@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { Command, Option } from "commander";
-import type { ControllerConnectOptions } from "#core/controller/index";
+import type { ControllerConnectOptions } from "#core/sync/controller/index";
 import { getDefaultRemote } from "#core/util/default-remotes";
 import { extractTlsOptions } from "../shared/connection-options.ts";
 import type { DatabaseEndpoint } from "../shared/databases/config-file.ts";

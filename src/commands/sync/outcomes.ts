@@ -1,7 +1,7 @@
-import type { Controller } from "#core/controller/index";
 import { DATABASE_NAMES, describeNameMismatch, describeOrphans, SCHEMAS } from "#core/model/index";
-import { describeProblem } from "#core/reconcile/index";
-import { describeFormerZone, describeUnnamedZone, findFormerZone } from "#core/reconcilers/index";
+import type { Controller } from "#core/sync/controller/index";
+import { describeProblem } from "#core/sync/plan/index";
+import { describeFormerZone, describeUnnamedZone, findFormerZone } from "#core/sync/reconcilers/index";
 import type { SyncReport } from "./format.ts";
 
 export type SyncOutcome = Pick<SyncReport, "status" | "message">;

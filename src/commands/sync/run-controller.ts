@@ -1,12 +1,12 @@
 // Runs the controller for a single `ovn-icctl sync` and reports the progress and the result.
 
-import type { Controller } from "#core/controller/index";
 import type { Diagnostic } from "#core/model/index";
 import { IC_NB_RESET_REASON } from "#core/model/index";
-import type { PlannedTransaction } from "#core/reconcile/index";
-import { describeRows } from "#core/reconcile/index";
-import { FORMER_ZONE_REASON, UNNAMED_ZONE_REASON } from "#core/reconcilers/index";
-import type { Simulation } from "#core/simulation/index";
+import type { Controller } from "#core/sync/controller/index";
+import type { PlannedTransaction } from "#core/sync/plan/index";
+import { describeRows } from "#core/sync/plan/index";
+import { FORMER_ZONE_REASON, UNNAMED_ZONE_REASON } from "#core/sync/reconcilers/index";
+import type { Simulation } from "#core/sync/simulation/index";
 import { toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
 import { FindingTracker } from "../shared/finding-tracker.ts";

@@ -1,8 +1,14 @@
 // `sync --dry-run --out FILE` saves a plan, and `sync --plan FILE` applies it.
 
-import type { PlannedTransaction, RowDescription } from "#core/reconcile/index";
-import type { SavedPlan } from "#core/simulation/index";
-import { comparePlans, PlanAllowlist, PlanFileError, parsePlan, serializePlan } from "#core/simulation/index";
+import type { PlannedTransaction, RowDescription } from "#core/sync/plan/index";
+import type { SavedPlan } from "#core/sync/simulation/index";
+import {
+  comparePlans,
+  PlanAllowlist,
+  PlanFileError,
+  parsePlan,
+  serializePlan,
+} from "#core/sync/simulation/index";
 import { readInputFile, writeFileAtomically } from "../shared/files.ts";
 import { formatRowName } from "../shared/format/plan.ts";
 import { CommandError } from "../shared/index.ts";

@@ -1,8 +1,8 @@
-import type { ControllerState } from "#core/controller/index";
-import { Controller } from "#core/controller/index";
-import type { PlannedTransaction } from "#core/reconcile/index";
-import { describeProblem, describeRows } from "#core/reconcile/index";
-import { CONTROLLER_RULES } from "#core/reconcilers/index";
+import type { ControllerState } from "#core/sync/controller/index";
+import { Controller } from "#core/sync/controller/index";
+import type { PlannedTransaction } from "#core/sync/plan/index";
+import { describeProblem, describeRows } from "#core/sync/plan/index";
+import { CONTROLLER_RULES } from "#core/sync/reconcilers/index";
 import { toPrintable, toPrintableJson } from "#core/util/printable";
 import { LogRateLimiter } from "#daemon/log-rate-limiter";
 import { closeInspector } from "#platform/inspector";

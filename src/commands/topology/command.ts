@@ -1,8 +1,8 @@
 import { Command, Option } from "commander";
-import { compareFleets } from "#core/events/index";
-import type { FleetState } from "#core/state/fleet-state";
-import type { Topology } from "#core/topology/index";
-import { buildTopology, filterTopology, overlayTopologies } from "#core/topology/index";
+import { compareFleets } from "#core/analysis/events/index";
+import type { Topology } from "#core/analysis/topology/index";
+import { buildTopology, filterTopology, overlayTopologies } from "#core/analysis/topology/index";
+import type { FleetState } from "#core/deployment/state/fleet-state";
 import { toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";

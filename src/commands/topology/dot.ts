@@ -1,4 +1,4 @@
-import type { Topology } from "#core/topology/index";
+import type { Topology } from "#core/analysis/topology/index";
 import type { GraphEdge, GraphRouterNode, GraphTransitNode, GraphZoneNode, RenderGraph } from "./graph.ts";
 import { buildRenderGraph } from "./graph.ts";
 

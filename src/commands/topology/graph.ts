@@ -1,8 +1,8 @@
 // The graph from which the DOT and Mermaid output is rendered. Nodes are identified by generated IDs instead
 // of by name, because the names are untrusted.
 
-import type { Topology, TopologyPort, TransitDatapath } from "#core/topology/index";
-import { describeActiveGateway, describeStandbyGateways, isPortBound } from "#core/topology/index";
+import type { Topology, TopologyPort, TransitDatapath } from "#core/analysis/topology/index";
+import { describeActiveGateway, describeStandbyGateways, isPortBound } from "#core/analysis/topology/index";
 import { toPrintable } from "#core/util/printable";
 
 /** A router, or a port whose router is unknown. */

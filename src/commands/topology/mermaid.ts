@@ -1,4 +1,4 @@
-import type { Topology } from "#core/topology/index";
+import type { Topology } from "#core/analysis/topology/index";
 import { buildRenderGraph } from "./graph.ts";
 
 /** Renders a topology as a Mermaid flowchart. */

@@ -1,5 +1,5 @@
 import { Graphviz } from "@hpcc-js/wasm-graphviz";
-import type { Topology } from "#core/topology/index";
+import type { Topology } from "#core/analysis/topology/index";
 import { formatDot } from "./dot.ts";
 import type { GraphEdge, RenderGraph } from "./graph.ts";
 import { buildRenderGraph } from "./graph.ts";

@@ -1,5 +1,9 @@
-import type { Topology, TopologyPort, TransitDatapath } from "#core/topology/index";
-import { describeActiveGateway, describeStandbyGateways, NO_ACTIVE_GATEWAY } from "#core/topology/index";
+import type { Topology, TopologyPort, TransitDatapath } from "#core/analysis/topology/index";
+import {
+  describeActiveGateway,
+  describeStandbyGateways,
+  NO_ACTIVE_GATEWAY,
+} from "#core/analysis/topology/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colours.ts";

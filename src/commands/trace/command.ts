@@ -1,9 +1,9 @@
 import { Command, InvalidArgumentError } from "commander";
-import { isDatabaseDump } from "#core/state/database-dump";
-import type { FleetState } from "#core/state/fleet-state";
-import { listUnavailableDatabases } from "#core/state/fleet-state";
-import type { TraceEndpoint, TraceResult, TraceService } from "#core/trace/index";
-import { findTraceEndpoints, TRACE_TABLES, tracePacket } from "#core/trace/index";
+import type { TraceEndpoint, TraceResult, TraceService } from "#core/analysis/trace/index";
+import { findTraceEndpoints, TRACE_TABLES, tracePacket } from "#core/analysis/trace/index";
+import { isDatabaseDump } from "#core/deployment/state/database-dump";
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import { listUnavailableDatabases } from "#core/deployment/state/fleet-state";
 import { toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
 import { resolveFleetEndpoints } from "../shared/databases/endpoints.ts";

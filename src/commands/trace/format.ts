@@ -1,4 +1,10 @@
-import type { PacketPath, TraceDirection, TraceObstacle, TraceResult, TraceStep } from "#core/trace/index";
+import type {
+  PacketPath,
+  TraceDirection,
+  TraceObstacle,
+  TraceResult,
+  TraceStep,
+} from "#core/analysis/trace/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colours.ts";

@@ -2,7 +2,7 @@
 // ovn-northd(8).
 
 import { execFile } from "node:child_process";
-import type { TraceResult, ZoneSegment } from "#core/trace/index";
+import type { TraceResult, ZoneSegment } from "#core/analysis/trace/index";
 import type { DatabaseEndpoint } from "../shared/databases/config-file.ts";
 import { CommandError } from "../shared/index.ts";
 

@@ -1,15 +1,20 @@
 import { Command, Option } from "commander";
 import { OvsdbError } from "ovsdb-client-ts";
-import { explainRoute, findBlockingOption } from "#core/explain/index";
-import { parsePrefix } from "#core/net/prefix";
-import { isControllerRunning } from "#core/state/controller-lock";
-import type { ControllerLiveness, IcClients, WaitCondition, WaitResult } from "#core/status/wait-conditions";
+import { explainRoute, findBlockingOption } from "#core/analysis/explain/index";
+import type {
+  ControllerLiveness,
+  IcClients,
+  WaitCondition,
+  WaitResult,
+} from "#core/analysis/status/wait-conditions";
 import {
   portBoundCondition,
   routePresentCondition,
   zoneReadyCondition,
   zoneRemovedCondition,
-} from "#core/status/wait-conditions";
+} from "#core/analysis/status/wait-conditions";
+import { isControllerRunning } from "#core/deployment/state/controller-lock";
+import { parsePrefix } from "#core/net/prefix";
 import { toPrintable } from "#core/util/printable";
 import { ClientPool } from "../shared/databases/client-pool.ts";
 import type { DatabaseEndpoint } from "../shared/databases/config-file.ts";

@@ -1,8 +1,8 @@
 import { Command, InvalidArgumentError } from "commander";
-import type { ChangeEvent } from "#core/events/index";
-import { buildChangeEvents, CHANGE_TABLES, ChangeTracker, compareFleets } from "#core/events/index";
-import type { FleetMonitor } from "#core/state/fleet-monitor";
-import type { FleetState } from "#core/state/fleet-state";
+import type { ChangeEvent } from "#core/analysis/events/index";
+import { buildChangeEvents, CHANGE_TABLES, ChangeTracker, compareFleets } from "#core/analysis/events/index";
+import type { FleetMonitor } from "#core/deployment/state/fleet-monitor";
+import type { FleetState } from "#core/deployment/state/fleet-state";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { selectPalette } from "../shared/colours.ts";
 import { ClientPool } from "../shared/databases/client-pool.ts";

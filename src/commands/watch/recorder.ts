@@ -14,7 +14,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { gzipSync } from "node:zlib";
-import type { FleetMonitor } from "#core/state/fleet-monitor";
+import type { FleetMonitor } from "#core/deployment/state/fleet-monitor";
 import {
   encodeDumpEntry,
   encodeHeartbeatEntry,
@@ -22,7 +22,7 @@ import {
   encodeRowsEntry,
   HEADER_PROBE_BYTES,
   isRecording,
-} from "#core/state/recording";
+} from "#core/deployment/state/recording";
 import { describeErrno } from "#core/util/system-error";
 import type { FleetChangeBatch } from "../shared/databases/fleet-watcher.ts";
 import { CommandError } from "../shared/index.ts";

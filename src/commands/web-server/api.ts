@@ -1,14 +1,14 @@
 // The HTTP API. It serves the same JSON as the CLI commands, but computes the JSON from the monitored rows.
 
-import type { Mute } from "#core/doctor/index";
-import { applyMutes, DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
-import { explainRoute, listRoutes } from "#core/explain/index";
+import type { Mute } from "#core/analysis/doctor/index";
+import { applyMutes, DOCTOR_CHECKS, runChecks } from "#core/analysis/doctor/index";
+import { explainRoute, listRoutes } from "#core/analysis/explain/index";
+import { deriveStatus } from "#core/analysis/status/status";
+import type { Topology } from "#core/analysis/topology/index";
+import { buildTopology } from "#core/analysis/topology/index";
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import { listUnavailableDatabases } from "#core/deployment/state/fleet-state";
 import { parsePrefix } from "#core/net/prefix";
-import type { FleetState } from "#core/state/fleet-state";
-import { listUnavailableDatabases } from "#core/state/fleet-state";
-import { deriveStatus } from "#core/status/status";
-import type { Topology } from "#core/topology/index";
-import { buildTopology } from "#core/topology/index";
 import { toPrintable } from "#core/util/printable";
 import type { HttpResponse } from "#daemon/http-server";
 import { textResponse } from "#daemon/http-server";

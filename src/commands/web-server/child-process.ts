@@ -6,9 +6,9 @@
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
 import type { Socket } from "node:net";
-import type { ControllerConnectOptions } from "#core/controller/index";
-import type { PlannedTransaction } from "#core/reconcile/index";
-import type { ActivityEntry } from "#core/topology/model";
+import type { ActivityEntry } from "#core/analysis/topology/model";
+import type { ControllerConnectOptions } from "#core/sync/controller/index";
+import type { PlannedTransaction } from "#core/sync/plan/index";
 import type { HttpRequest } from "#daemon/http-request";
 import type { HttpResponse } from "#daemon/http-server";
 import { isLoopback, textResponse } from "#daemon/http-server";

@@ -1,10 +1,10 @@
 // Summarizes a committed transaction. The summary has one entry for each combination of operation kind, table
 // and reason.
 
+import type { ActivityEntry } from "#core/analysis/topology/model";
 import { SCHEMAS } from "#core/model/index";
-import type { PlannedTransaction } from "#core/reconcile/index";
-import { getRowName } from "#core/reconcile/index";
-import type { ActivityEntry } from "#core/topology/model";
+import type { PlannedTransaction } from "#core/sync/plan/index";
+import { getRowName } from "#core/sync/plan/index";
 import { formatTruncatedNames, MAX_LISTED_NAMES } from "../shared/format/route-explanation.ts";
 
 const OPERATION_LABELS = { insert: "added", update: "changed", delete: "removed" } as const;

@@ -4,10 +4,10 @@
 // An event ID has the form EPOCH-REVISION-ACTIVITY. The epoch identifies the server process. It is needed
 // because a patch is valid only if the client received the topology from the same process.
 
-import type { Topology } from "#core/topology/index";
-import type { PatchOperation } from "#core/topology/json-patch";
-import { createJsonPatch } from "#core/topology/json-patch";
-import type { ActivityEntry } from "#core/topology/model";
+import type { Topology } from "#core/analysis/topology/index";
+import type { PatchOperation } from "#core/analysis/topology/json-patch";
+import { createJsonPatch } from "#core/analysis/topology/json-patch";
+import type { ActivityEntry } from "#core/analysis/topology/model";
 import type { SseEvent } from "./sse-clients.ts";
 
 /** Maximum number of patches to keep. The same limit applies to activity entries. */

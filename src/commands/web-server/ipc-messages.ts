@@ -1,7 +1,7 @@
 // Messages between the controller and its web server process.
 
+import type { ActivityEntry } from "#core/analysis/topology/model";
 import type { DatabaseName } from "#core/model/index";
-import type { ActivityEntry } from "#core/topology/model";
 import type { HttpRequest } from "#daemon/http-request";
 import type { DatabaseEndpoint } from "../shared/databases/config-file.ts";
 

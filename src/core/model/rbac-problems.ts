@@ -1,8 +1,9 @@
 /** The RBAC problems that affect a whole controller. */
-import { RBAC_ENABLED_OPTION, ZONE_ROLE } from "../rbac/index.ts";
+
 import { shellQuote } from "../util/printable.ts";
 import { SCHEMAS } from "./databases.ts";
 import type { Diagnostic } from "./diagnostic.ts";
+import { RBAC_ENABLED_OPTION, ZONE_ROLE } from "./rbac/index.ts";
 import { nbGlobalRef } from "./zone-options.ts";
 import type { ZoneView } from "./zone-view.ts";
 

@@ -4,10 +4,10 @@
  * called misowned. `ZoneView` hides misowned rows, so that one zone cannot impersonate another.
  */
 import type { Change, ChangeSet, OvsSchema, Uuid } from "ovsdb-client-ts";
-import { OWNER_COLUMN } from "../rbac/index.ts";
 import type { Encap, Gateway } from "../schema/ic-sb.ts";
 import type { CountedTables, RowFilter, RowFilters, RowSource } from "./counted-tables.ts";
 import type { Schemas } from "./databases.ts";
+import { OWNER_COLUMN } from "./rbac/index.ts";
 import type { ZoneOwnedTable, ZoneOwnerColumn, ZoneTableRow } from "./zone-owned-rows.ts";
 import { ZONE_OWNED_TABLES } from "./zone-owned-rows.ts";
 

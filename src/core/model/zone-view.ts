@@ -5,7 +5,6 @@
 import type { Uuid } from "ovsdb-client-ts";
 import type { PrefixList } from "../net/prefix-list.ts";
 import { parsePrefixList } from "../net/prefix-list.ts";
-import { OWNER_COLUMN, RBAC_RESTRICTED_OPTION } from "../rbac/index.ts";
 import { icNb } from "../schema/ic-nb.ts";
 import type { Gateway } from "../schema/ic-sb.ts";
 import { icSb } from "../schema/ic-sb.ts";
@@ -16,6 +15,7 @@ import { createCountedTables } from "./counted-tables.ts";
 import type { DatabaseName, Schemas, TableKey, TableOf } from "./databases.ts";
 import { createIcNbIndexes, createIcSbIndexes, createNbIndexes, createSbIndexes } from "./indexes.ts";
 import { memoizeByRow, memoizePerPass, PassCache } from "./memoize.ts";
+import { OWNER_COLUMN, RBAC_RESTRICTED_OPTION } from "./rbac/index.ts";
 import type { ZoneOwnedRow } from "./reassigned-rows.ts";
 import { ReassignedRowTracker } from "./reassigned-rows.ts";
 import { createOwnerFilters } from "./row-owners.ts";

@@ -1,4 +1,8 @@
-import { describeActiveGateway, describeStandbyGateways, isPortBound } from "#core/topology/port-gateways";
+import {
+  describeActiveGateway,
+  describeStandbyGateways,
+  isPortBound,
+} from "#core/analysis/topology/port-gateways";
 import type { LinkStatus } from "../model/reachability.ts";
 import type { AttachedPort, TopologyIndex } from "../model/topology-index.ts";
 import { formatRouterName, getPortLocation, getTransitLocation } from "../model/topology-index.ts";

@@ -1,5 +1,5 @@
 /** Reads the data embedded in the HTML page. */
-import type { Topology } from "#core/topology/model";
+import type { Topology } from "#core/analysis/topology/model";
 
 /**
  * Returns the ID of a server-sent event, or null for a static page. A live page uses this ID to request all

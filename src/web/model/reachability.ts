@@ -1,7 +1,7 @@
 /** Determines which routers have a route to a network, and whether a return route exists. */
 
-import type { TransitRoute } from "#core/topology/model";
-import { isPortBound } from "#core/topology/port-gateways";
+import type { TransitRoute } from "#core/analysis/topology/model";
+import { isPortBound } from "#core/analysis/topology/port-gateways";
 import type { AttachedPort, TopologyIndex } from "./topology-index.ts";
 
 /** The result of checking whether a port's router can reach the selected network. */

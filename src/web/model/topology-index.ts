@@ -1,6 +1,5 @@
 /** Builds the lookup tables that the views use to query a topology. */
 
-import { clearHostBits, formatPrefix, parsePrefix } from "#core/net/prefix";
 import type {
   DoctorProblem,
   Topology,
@@ -10,7 +9,8 @@ import type {
   TopologyZone,
   TransitDatapath,
   TransitRoute,
-} from "#core/topology/model";
+} from "#core/analysis/topology/model";
+import { clearHostBits, formatPrefix, parsePrefix } from "#core/net/prefix";
 import type { ViewLocation } from "./view-location.ts";
 
 /** A port, together with its transit switch or transit router. */

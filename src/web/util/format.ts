@@ -1,4 +1,4 @@
-import type { TopologyChangeKind } from "#core/topology/model";
+import type { TopologyChangeKind } from "#core/analysis/topology/model";
 
 /**
  * Formats an ISO 8601 time as `18 December 2026, 06:12 UTC`. UTC is used because a page may be shared across

@@ -1,5 +1,5 @@
-import type { TransitRoute } from "#core/topology/model";
-import { NO_ACTIVE_GATEWAY } from "#core/topology/port-gateways";
+import type { TransitRoute } from "#core/analysis/topology/model";
+import { NO_ACTIVE_GATEWAY } from "#core/analysis/topology/port-gateways";
 import { renderChangeBadge, renderLink } from "../components/link.ts";
 import { renderOutgoingRoutes, renderRouteState } from "../components/route-table.ts";
 import { renderRuleEvaluation } from "../components/rule-evaluation.ts";

@@ -4,7 +4,7 @@
  */
 import type { JsonValue } from "ovsdb-client-ts";
 import type { DatabaseName } from "#core/model/databases";
-import { OWNER_COLUMN, RBAC_ENABLED_OPTION } from "#core/rbac/index";
+import { OWNER_COLUMN, RBAC_ENABLED_OPTION } from "#core/model/rbac/index";
 import type { DatabaseId } from "./names.ts";
 import { toDatabaseName } from "./names.ts";
 import type { JsonRow } from "./transact.ts";

@@ -3,9 +3,9 @@
  * --watch` and the daemon.
  */
 
-import { Controller } from "#core/controller/controller";
-import type { ControllerConnectOptions } from "#core/controller/options";
-import { CONTROLLER_RULES } from "#core/reconcilers/registry";
+import { Controller } from "#core/sync/controller/controller";
+import type { ControllerConnectOptions } from "#core/sync/controller/options";
+import { CONTROLLER_RULES } from "#core/sync/reconcilers/registry";
 import type { ZoneRemotes } from "../databases/names.ts";
 import { programCommand } from "../programs/built-programs.ts";
 import { ChildDaemon } from "../programs/process.ts";

@@ -1,7 +1,7 @@
 /** The databases and northd processes of a fault test, with direct connections for assertions. */
 import type { JsonValue } from "ovsdb-client-ts";
-import { Controller } from "#core/controller/controller";
-import { CONTROLLER_RULES } from "#core/reconcilers/registry";
+import { Controller } from "#core/sync/controller/controller";
+import { CONTROLLER_RULES } from "#core/sync/reconcilers/registry";
 import type { Sandbox, SandboxProcess } from "#sandbox/index";
 import { startSandbox } from "#sandbox/index";
 import { listPendingWrites } from "../controllers.ts";

@@ -2,8 +2,8 @@
 import type { JsonObject, OvsSchema } from "ovsdb-client-ts";
 import { parseJson } from "ovsdb-client-ts";
 import { encodeDatum } from "#client/src/wire/datum";
-import type { DatabaseDump } from "#core/state/database-dump";
-import { FleetState as Insight } from "#core/state/fleet-state";
+import type { DatabaseDump } from "#core/deployment/state/database-dump";
+import { FleetState as Insight } from "#core/deployment/state/fleet-state";
 import type { FixtureDatabase } from "./fixture-database.ts";
 import type { MemoryZone } from "./memory-zone.ts";
 

@@ -2,8 +2,8 @@
 import type { ChangeSet, ColumnName, Insert, OvsSchema, Uuid } from "ovsdb-client-ts";
 import type { DatabaseName, IcSbAccess, Schemas, TableKey, TableOf } from "#core/model/index";
 import { isSameIdentity, SCHEMAS, ZoneView } from "#core/model/index";
+import { reduceSchema } from "#core/model/rbac/index";
 import type { ZoneSources } from "#core/model/zone-view";
-import { reduceSchema } from "#core/rbac/index";
 import type { AnyColumns, AnyEdit } from "./fixture-database.ts";
 import { FixtureDatabase, labelToUuid } from "./fixture-database.ts";
 

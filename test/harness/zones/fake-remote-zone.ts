@@ -1,8 +1,8 @@
 /** A remote zone that exists only as IC-SB rows, so that tests can write arbitrary values. */
 import { expect } from "vitest";
 import type { Diagnostic } from "#core/model/diagnostic";
-import { planFullPass } from "#core/reconcile/full-pass";
-import { RECONCILERS } from "#core/reconcilers/registry";
+import { planFullPass } from "#core/sync/plan/full-pass";
+import { RECONCILERS } from "#core/sync/reconcilers/registry";
 import type { Sandbox } from "#sandbox/index";
 import { joinCtlCommands } from "../command-line.ts";
 import type { TestController } from "./zones.ts";

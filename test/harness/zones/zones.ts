@@ -6,11 +6,11 @@
 import type { OvsSchema, Replica, TableRequests, Transaction } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
 import { expect, onTestFinished } from "vitest";
-import type { Controller } from "#core/controller/controller";
-import { Controller as SyncController } from "#core/controller/controller";
-import type { ControllerConfig } from "#core/controller/options";
-import type { PlannedTransaction } from "#core/reconcile/work-item";
-import { CONTROLLER_RULES } from "#core/reconcilers/registry";
+import type { Controller } from "#core/sync/controller/controller";
+import { Controller as SyncController } from "#core/sync/controller/controller";
+import type { ControllerConfig } from "#core/sync/controller/options";
+import type { PlannedTransaction } from "#core/sync/plan/work-item";
+import { CONTROLLER_RULES } from "#core/sync/reconcilers/registry";
 import type { Sandbox, SandboxOptions } from "#sandbox/index";
 import { startSandbox } from "#sandbox/index";
 import { joinCtlCommands } from "../command-line.ts";

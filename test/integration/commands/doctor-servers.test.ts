@@ -10,9 +10,9 @@ import {
   startSlowLink,
   startStandalone,
 } from "#client/test/fixtures/index";
+import { dumpDatabase } from "#core/deployment/state/database-dump";
 import { icNb } from "#core/schema/ic-nb";
 import { icSb } from "#core/schema/ic-sb";
-import { dumpDatabase } from "#core/state/database-dump";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
 import { waitUntil } from "#test/harness/wait";

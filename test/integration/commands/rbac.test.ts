@@ -8,7 +8,7 @@ import { OvsdbClient } from "ovsdb-client-ts";
 import { makeCertificates, startCluster, startStandalone } from "ovsdb-client-ts/testing";
 import { expect, onTestFinished, test } from "vitest";
 import { IC_NB_UUID_KEY } from "#core/model/index";
-import { OWNER_COLUMN, RBAC_RESTRICTED_OPTION, ZONE_ROLE } from "#core/rbac/index";
+import { OWNER_COLUMN, RBAC_RESTRICTED_OPTION, ZONE_ROLE } from "#core/model/rbac/index";
 import { getRestrictedAccess } from "#sandbox/index";
 import { chooseRestrictedPorts, formatTlsArgs } from "#sandbox/rbac";
 import { getDatabaseFile } from "#test/harness/databases/database-clients";

@@ -3,9 +3,9 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import type { Controller } from "#core/controller/index";
 import { listMisownedRows } from "#core/model/index";
-import { RBAC_ENABLED_OPTION, RBAC_RESTRICTED_OPTION, reduceSchema, ZONE_ROLE } from "#core/rbac/index";
+import { RBAC_ENABLED_OPTION, RBAC_RESTRICTED_OPTION, reduceSchema, ZONE_ROLE } from "#core/model/rbac/index";
+import type { Controller } from "#core/sync/controller/index";
 import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
 import { expectEventually, WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import {

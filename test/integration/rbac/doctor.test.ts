@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { reduceSchema } from "#core/rbac/index";
+import { reduceSchema } from "#core/model/rbac/index";
 import { getRestrictedAccess } from "#sandbox/index";
 import { formatTlsArgs } from "#sandbox/rbac";
 import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";

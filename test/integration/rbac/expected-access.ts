@@ -1,6 +1,6 @@
 /**
  * The access that a zone must have to each table and column of the IC databases. This specification does not
- * use the policy in `src/core/rbac`, so that a mistake in the policy fails the tests.
+ * use the policy in `src/core/model/rbac`, so that a mistake in the policy fails the tests.
  */
 
 /** A table that zones can write. */

@@ -5,7 +5,7 @@ import type { OvsSchema, TlsOptions } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
 import { startCluster } from "ovsdb-client-ts/testing";
 import { beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { extendSchema } from "#core/rbac/index";
+import { extendSchema } from "#core/model/rbac/index";
 import { getCredentials } from "#sandbox/directory";
 import { getRestrictedAccess } from "#sandbox/index";
 import { buildRbacOperations, chooseRestrictedPorts, formatTlsArgs } from "#sandbox/rbac";

@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto";
 import type { JsonObject, JsonValue, OvsdbClient, OvsSchema, OvsTable } from "ovsdb-client-ts";
 import { isJsonObject } from "ovsdb-client-ts";
 import { expect } from "vitest";
-import { reduceSchema } from "#core/rbac/index";
+import { reduceSchema } from "#core/model/rbac/index";
 import { getRowUuid, getSelectedRows, selectAll, transact } from "#test/harness/databases/transact";
 import type { TableAccess } from "./expected-access.ts";
 import { EXPECTED_ACCESS } from "./expected-access.ts";

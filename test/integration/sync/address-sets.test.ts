@@ -1,10 +1,10 @@
 /** Tests address sets across zones. This feature needs the newest schemas. */
 import { describe, expect, it } from "vitest";
 import { RejectionCounter } from "#commands/daemon/rejection-counter";
-import type { ControllerOptions } from "#core/controller/options";
 import type { Diagnostic } from "#core/model/diagnostic";
 import { icSb } from "#core/schema/ic-sb";
 import { sb } from "#core/schema/sb";
+import type { ControllerOptions } from "#core/sync/controller/options";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import {

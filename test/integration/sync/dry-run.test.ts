@@ -2,9 +2,9 @@
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import type { PlannedTransaction, RowDescription } from "#core/reconcile/index";
-import { describeRows } from "#core/reconcile/index";
-import { PlanAllowlist } from "#core/simulation/index";
+import type { PlannedTransaction, RowDescription } from "#core/sync/plan/index";
+import { describeRows } from "#core/sync/plan/index";
+import { PlanAllowlist } from "#core/sync/simulation/index";
 import type { Sandbox } from "#sandbox/index";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { countTransactions } from "#test/harness/databases/transaction-log";

@@ -1,9 +1,9 @@
 /** When several local switches or routers map to one transit switch or router, CMS data must not be lost. */
 import { describe, expect, it } from "vitest";
 import type { Diagnostic } from "#core/model/diagnostic";
-import { planFullPass } from "#core/reconcile/full-pass";
-import { RECONCILERS } from "#core/reconcilers/registry";
 import { icNb } from "#core/schema/ic-nb";
+import { planFullPass } from "#core/sync/plan/full-pass";
+import { RECONCILERS } from "#core/sync/reconcilers/registry";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";

@@ -3,7 +3,7 @@
  * assumes that it owns the rows written by the other deployment.
  */
 import { describe, expect, it } from "vitest";
-import { CONTROLLER_RULES, RECONCILERS } from "#core/reconcilers/registry";
+import { CONTROLLER_RULES, RECONCILERS } from "#core/sync/reconcilers/registry";
 import type { Sandbox } from "#sandbox/index";
 import { DetachedDaemon } from "#test/harness/programs/ic-daemon";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { parseProbeInterval } from "#core/controller/probe-intervals";
+import { parseProbeInterval } from "#core/sync/controller/probe-intervals";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import { startTwoZones } from "#test/harness/zones/zones";
 

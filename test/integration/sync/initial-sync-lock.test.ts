@@ -2,8 +2,8 @@
 import { OvsdbClient } from "ovsdb-client-ts";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { startProxy, startRelay, startStandalone } from "#client/test/fixtures/index";
-import { INITIAL_SYNC_LOCK, InitialSyncLock } from "#core/controller/initial-sync-lock";
 import { icSb } from "#core/schema/ic-sb";
+import { INITIAL_SYNC_LOCK, InitialSyncLock } from "#core/sync/controller/initial-sync-lock";
 import type { Sandbox } from "#sandbox/index";
 import { getSandboxRemotes, getZoneRemotes } from "#test/harness/databases/names";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";

@@ -2,9 +2,9 @@
 import { execFileSync } from "node:child_process";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { startRelay } from "#client/test/fixtures/index";
-import type { PlannedTransaction, WorkItemProblem } from "#core/reconcile/index";
 import { icNb } from "#core/schema/ic-nb";
 import { icSb } from "#core/schema/ic-sb";
+import type { PlannedTransaction, WorkItemProblem } from "#core/sync/plan/index";
 import type { Sandbox } from "#sandbox/index";
 import type { LoggedTransaction } from "#test/harness/databases/transaction-log";
 import { followTransactionLog } from "#test/harness/databases/transaction-log";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Diagnostic } from "#core/model/diagnostic";
-import { planFullPass } from "#core/reconcile/full-pass";
-import { RECONCILERS } from "#core/reconcilers/registry";
+import { planFullPass } from "#core/sync/plan/full-pass";
+import { RECONCILERS } from "#core/sync/reconcilers/registry";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import {
   listAdvertisedRoutes,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { describeRows } from "#core/reconcile/index";
+import { describeRows } from "#core/sync/plan/index";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import { startTwoZones } from "#test/harness/zones/zones";

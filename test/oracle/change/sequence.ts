@@ -1,5 +1,5 @@
 /** Runs one random sequence of write commands, and checks the flows after each command. */
-import type { ChangeProblem, Impact } from "#core/change/index";
+import type { ChangeProblem, Impact } from "#core/operations/pipeline/index";
 import type { PlatformName } from "#sandbox/layouts/index";
 import { diffRows } from "#test/harness/databases/normalize";
 import { Choices } from "./choices.ts";

@@ -1,8 +1,8 @@
 /** Compares `tracePacket` with the packet oracle. */
 import { expect } from "vitest";
-import type { FleetState } from "#core/state/fleet-state";
-import type { PacketPath, TraceResult } from "#core/trace/index";
-import { findTraceEndpoints, TRACE_TABLES, tracePacket } from "#core/trace/index";
+import type { PacketPath, TraceResult } from "#core/analysis/trace/index";
+import { findTraceEndpoints, TRACE_TABLES, tracePacket } from "#core/analysis/trace/index";
+import type { FleetState } from "#core/deployment/state/fleet-state";
 import type { PacketHeader } from "#test/harness/packets/frames";
 import type {
   FlowOutcome,

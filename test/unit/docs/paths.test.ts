@@ -69,7 +69,7 @@ describe.each(PAGES)("%s", (page) => {
 
 test("detects missing paths", () => {
   const text =
-    "`src/core/nowhere.ts`, `nobody.ts`, `bin/no`, `reconcile/watches.ts`, `src/core/schema/*.ts`, [no](gone.md)";
+    "`src/core/nowhere.ts`, `nobody.ts`, `bin/no`, `plan/watches.ts`, `src/core/schema/*.ts`, [no](gone.md)";
   expect(findMissingPaths("docs/architecture.md", text)).toEqual([
     "src/core/nowhere.ts",
     "nobody.ts",

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
-import { FleetState } from "#core/state/fleet-state";
-import { buildTopology } from "#core/topology/index";
+import { DOCTOR_CHECKS, runChecks } from "#core/analysis/doctor/index";
+import { buildTopology } from "#core/analysis/topology/index";
+import { FleetState } from "#core/deployment/state/fleet-state";
 import { computeReachability } from "#web/model/reachability";
 import { TopologyIndex } from "#web/model/topology-index";
-import { FleetFixture } from "../core/doctor/fleet-fixture.ts";
+import { FleetFixture } from "../core/analysis/doctor/fleet-fixture.ts";
 
 test.each([
   ["no port", "yes"],

@@ -1,4 +1,5 @@
-import { AddressPool, PreconditionError } from "#core/admin/index";
+import { PreconditionError } from "#core/model/database-edit";
+import { AddressPool } from "#core/operations/ipam/address-pool";
 import type { TransitSwitch } from "#core/schema/ic-nb";
 import type { OpenDatabase } from "../change/session.ts";
 import { formatCreationHint } from "../names.ts";

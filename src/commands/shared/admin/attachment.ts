@@ -1,8 +1,10 @@
 // Database access and address reservations for `attach` and `detach`.
 
-import type { DatabaseEdit, RouterAttachment } from "#core/admin/index";
-import { ConflictError, ensureLocalSwitch, findAttachment, PreconditionError } from "#core/admin/index";
+import type { DatabaseEdit } from "#core/model/database-edit";
+import { ConflictError, PreconditionError } from "#core/model/database-edit";
 import { findRoutersByName, formatReservationKey } from "#core/model/index";
+import type { RouterAttachment } from "#core/operations/attach/attach";
+import { ensureLocalSwitch, findAttachment } from "#core/operations/attach/attach";
 import type { Environment } from "#core/util/default-remotes";
 import type { WriteOptions } from "../change/options.ts";
 import type { ChangeSession, OpenDatabase } from "../change/session.ts";

@@ -1,6 +1,6 @@
 // Finds the transit router port that is connected to a zone's router or switch.
 
-import { PreconditionError } from "#core/admin/index";
+import { PreconditionError } from "#core/model/database-edit";
 import type { TransitRouterPort } from "#core/schema/ic-nb";
 import type { AttachmentContext, AttachmentOptions } from "./attachment.ts";
 

@@ -1,11 +1,13 @@
 // Commits the steps of a plan. This is the only module of `ovn-icctl` that commits a `DatabaseEdit`.
 
 import { OvsdbError } from "ovsdb-client-ts";
-import type { DatabaseEdit } from "#core/admin/index";
-import { ConflictError, commitEdit, PreconditionError, simulateEdit } from "#core/admin/index";
-import type { PlanStep } from "#core/change/index";
-import { describeEdit, getRowSignature } from "#core/change/index";
+import type { DatabaseEdit } from "#core/model/database-edit";
+import { ConflictError, PreconditionError } from "#core/model/database-edit";
 import type { DatabaseName } from "#core/model/index";
+import { commitEdit } from "#core/operations/pipeline/commit-edit";
+import type { PlanStep } from "#core/operations/pipeline/index";
+import { describeEdit, getRowSignature } from "#core/operations/pipeline/index";
+import { simulateEdit } from "#core/operations/pipeline/simulate-edit";
 import type { ChangeSession, OpenDatabase } from "./session.ts";
 
 /**

@@ -9,11 +9,11 @@ import type {
   Uuid,
 } from "ovsdb-client-ts";
 import { datumEquals, isUuid, parseConstantSchema } from "ovsdb-client-ts";
-import type { SimulatedEdit } from "#core/admin/index";
-import { isDefaultValue } from "#core/change/index";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
-import { OWNER_COLUMN } from "#core/rbac/index";
+import { OWNER_COLUMN } from "#core/model/rbac/index";
+import { isDefaultValue } from "#core/operations/pipeline/index";
+import type { SimulatedEdit } from "#core/operations/pipeline/simulate-edit";
 import { datumToElements, formatAtom, formatDatum } from "../datum/index.ts";
 
 const CTL_PROGRAMS: Readonly<Record<DatabaseName, string>> = {

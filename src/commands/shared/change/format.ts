@@ -1,9 +1,9 @@
 // Text and JSON output for commands that modify databases.
 
-import { isOwnershipKey } from "#core/admin/manifest/index";
-import type { ChangePlan, ChangeProblem, PlanStep } from "#core/change/index";
 import { SCHEMAS } from "#core/model/index";
-import type { RowDescription } from "#core/reconcile/index";
+import { isOwnershipKey } from "#core/operations/manifest/index";
+import type { ChangePlan, ChangeProblem, PlanStep } from "#core/operations/pipeline/index";
+import type { RowDescription } from "#core/sync/plan/index";
 import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette, TextStyle } from "../colours.ts";
 import type { DatabaseDiff } from "../format/plan.ts";

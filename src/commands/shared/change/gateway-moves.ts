@@ -1,8 +1,8 @@
 // Validates gateway moves against the live controllers. The simulation assumes that every controller is running.
 
-import type { ChangePlan, ChangeProblem } from "#core/change/index";
-import { findBoundChassis, listAttachedZones } from "#core/doctor/index";
-import type { FleetState } from "#core/state/fleet-state";
+import { findBoundChassis, listAttachedZones } from "#core/analysis/doctor/index";
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import type { ChangePlan, ChangeProblem } from "#core/operations/pipeline/index";
 import type { ChangeSession } from "./session.ts";
 
 /**

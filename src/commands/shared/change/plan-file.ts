@@ -3,9 +3,9 @@
 
 import { createHash } from "node:crypto";
 import { isJsonObject, parseJson } from "ovsdb-client-ts";
-import type { ChangePlan } from "#core/change/index";
-import { getRowSignature } from "#core/change/index";
-import type { FleetState } from "#core/state/fleet-state";
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import type { ChangePlan } from "#core/operations/pipeline/index";
+import { getRowSignature } from "#core/operations/pipeline/index";
 import { readInputFile } from "../files.ts";
 import { CommandError } from "../index.ts";
 

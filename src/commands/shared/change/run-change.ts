@@ -3,9 +3,9 @@
 // interrupted command can therefore be run again.
 
 import { OvsdbError } from "ovsdb-client-ts";
-import { ConflictError, PreconditionError } from "#core/admin/index";
-import type { ChangePlan, ChangeRequest, PlanStep } from "#core/change/index";
-import { planChange } from "#core/change/index";
+import { ConflictError, PreconditionError } from "#core/model/database-edit";
+import type { ChangePlan, ChangeRequest, PlanStep } from "#core/operations/pipeline/index";
+import { planChange } from "#core/operations/pipeline/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { selectPalette } from "../colours.ts";
 import { promptConfirmation } from "../confirm.ts";

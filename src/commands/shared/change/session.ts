@@ -3,13 +3,13 @@
 
 import type { Replica } from "ovsdb-client-ts";
 import { OvsdbError } from "ovsdb-client-ts";
-import type { DatabaseEdit } from "#core/admin/index";
-import { PreconditionError } from "#core/admin/index";
+import { isControllerRunning } from "#core/deployment/state/controller-lock";
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import type { TableSelection } from "#core/deployment/state/table-selection";
+import type { DatabaseEdit } from "#core/model/database-edit";
+import { PreconditionError } from "#core/model/database-edit";
 import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
-import { isControllerRunning } from "#core/state/controller-lock";
-import type { FleetState } from "#core/state/fleet-state";
-import type { TableSelection } from "#core/state/table-selection";
 import { setUpV8 } from "#platform/v8-tuning";
 import { withClients } from "../databases/client-pool.ts";
 import type { FleetEndpoints, ZoneEndpoints } from "../databases/endpoints.ts";

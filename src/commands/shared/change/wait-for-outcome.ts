@@ -1,7 +1,13 @@
 // Waits until the live databases show the predicted result of a change.
 
-import type { ChangePlan, ChangeProblem, ChangeRequest, Impact, Observation } from "#core/change/index";
-import { observeOutcome } from "#core/change/index";
+import type {
+  ChangePlan,
+  ChangeProblem,
+  ChangeRequest,
+  Impact,
+  Observation,
+} from "#core/operations/pipeline/index";
+import { observeOutcome } from "#core/operations/pipeline/index";
 import { toPrintable } from "#core/util/printable";
 import { EXIT_STATUS } from "../output.ts";
 import { ProgressLine } from "../progress.ts";

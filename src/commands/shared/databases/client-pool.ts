@@ -1,8 +1,8 @@
 import { OvsdbClient } from "ovsdb-client-ts";
+import type { IcClients } from "#core/analysis/status/wait-conditions";
+import type { FleetClients } from "#core/deployment/state/fleet-monitor";
 import type { DatabaseName, Schemas } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
-import type { FleetClients } from "#core/state/fleet-monitor";
-import type { IcClients } from "#core/status/wait-conditions";
 import type { DatabaseEndpoint } from "./config-file.ts";
 import type { EndpointOptions, FleetEndpoints } from "./endpoints.ts";
 import { resolveFleetEndpoints } from "./endpoints.ts";

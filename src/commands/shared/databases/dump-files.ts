@@ -1,10 +1,10 @@
 import { existsSync } from "node:fs";
-import { SnapshotError } from "#core/state/dump-codec";
-import type { FleetDumps } from "#core/state/fleet-state";
-import type { IncrementalLoader } from "#core/state/incremental-loader";
-import type { Recording } from "#core/state/recording";
-import { isRecording, readRecording, reconstructDumpsAt } from "#core/state/recording";
-import { parseSnapshot } from "#core/state/snapshot";
+import { SnapshotError } from "#core/deployment/state/dump-codec";
+import type { FleetDumps } from "#core/deployment/state/fleet-state";
+import type { IncrementalLoader } from "#core/deployment/state/incremental-loader";
+import type { Recording } from "#core/deployment/state/recording";
+import { isRecording, readRecording, reconstructDumpsAt } from "#core/deployment/state/recording";
+import { parseSnapshot } from "#core/deployment/state/snapshot";
 import { readInputFile } from "../files.ts";
 import { CommandError } from "../index.ts";
 

@@ -1,7 +1,7 @@
-import type { ChangeEvent } from "#core/events/index";
+import type { ChangeEvent } from "#core/analysis/events/index";
+import type { MonitoredDatabase } from "#core/deployment/state/fleet-monitor";
+import type { FleetState } from "#core/deployment/state/fleet-state";
 import { SCHEMAS } from "#core/model/index";
-import type { MonitoredDatabase } from "#core/state/fleet-monitor";
-import type { FleetState } from "#core/state/fleet-state";
 
 /**
  * The minimum duration of an outage before it is reported. Shorter outages, such as those caused by a leader

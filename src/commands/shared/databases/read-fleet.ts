@@ -1,11 +1,11 @@
 import type { Command } from "commander";
+import type { DumpResult } from "#core/deployment/state/database-dump";
+import { dumpDatabase, isDatabaseDump } from "#core/deployment/state/database-dump";
+import type { FleetDumps, ZoneDumps } from "#core/deployment/state/fleet-state";
+import { FleetState, filterFleetDumps, loadFleetRows } from "#core/deployment/state/fleet-state";
+import { IncrementalLoader } from "#core/deployment/state/incremental-loader";
+import type { TableSelection } from "#core/deployment/state/table-selection";
 import type { DatabaseName } from "#core/model/index";
-import type { DumpResult } from "#core/state/database-dump";
-import { dumpDatabase, isDatabaseDump } from "#core/state/database-dump";
-import type { FleetDumps, ZoneDumps } from "#core/state/fleet-state";
-import { FleetState, filterFleetDumps, loadFleetRows } from "#core/state/fleet-state";
-import { IncrementalLoader } from "#core/state/incremental-loader";
-import type { TableSelection } from "#core/state/table-selection";
 import type { Environment } from "#core/util/default-remotes";
 import { setUpV8 } from "#platform/v8-tuning";
 import { CommandError } from "../index.ts";

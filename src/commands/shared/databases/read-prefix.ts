@@ -5,10 +5,10 @@ import {
   PREFIX_TABLES,
   ROUTE_TABLES,
   selectTablesForNetwork,
-} from "#core/explain/index";
-import type { FleetState } from "#core/state/fleet-state";
-import { filterFleetDumps } from "#core/state/fleet-state";
-import type { TableSelection } from "#core/state/table-selection";
+} from "#core/analysis/explain/index";
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import { filterFleetDumps } from "#core/deployment/state/fleet-state";
+import type { TableSelection } from "#core/deployment/state/table-selection";
 import type { FleetOptions } from "./read-fleet.ts";
 import { buildFleetState, readDatabases } from "./read-fleet.ts";
 

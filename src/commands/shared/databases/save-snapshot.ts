@@ -1,10 +1,10 @@
 import { existsSync, statSync } from "node:fs";
-import type { DumpResult } from "#core/state/database-dump";
-import { isDatabaseDump } from "#core/state/database-dump";
-import type { FleetDumps } from "#core/state/fleet-state";
-import { iterateDumps } from "#core/state/fleet-state";
-import type { SnapshotReports } from "#core/state/snapshot";
-import { writeSnapshot } from "#core/state/snapshot";
+import type { DumpResult } from "#core/deployment/state/database-dump";
+import { isDatabaseDump } from "#core/deployment/state/database-dump";
+import type { FleetDumps } from "#core/deployment/state/fleet-state";
+import { iterateDumps } from "#core/deployment/state/fleet-state";
+import type { SnapshotReports } from "#core/deployment/state/snapshot";
+import { writeSnapshot } from "#core/deployment/state/snapshot";
 import { toPrintable } from "#core/util/printable";
 import { checkOverwrite, writeFileAtomically } from "../files.ts";
 import { CommandError, writeEscaped } from "../index.ts";

@@ -1,5 +1,5 @@
-import { isDatabaseDump } from "#core/state/database-dump";
-import type { FleetDumps } from "#core/state/fleet-state";
+import { isDatabaseDump } from "#core/deployment/state/database-dump";
+import type { FleetDumps } from "#core/deployment/state/fleet-state";
 import { toPrintable } from "#core/util/printable";
 import { writeEscaped } from "../index.ts";
 import { EXIT_STATUS } from "../output.ts";

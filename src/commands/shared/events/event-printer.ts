@@ -1,6 +1,6 @@
 import type { Command } from "commander";
-import type { ChangeEvent, ExplainedChange } from "#core/events/index";
-import { FlapDampener } from "#core/events/index";
+import type { ChangeEvent, ExplainedChange } from "#core/analysis/events/index";
+import { FlapDampener } from "#core/analysis/events/index";
 import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../colours.ts";
 import { formatEventLines } from "../format/change-events.ts";

@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { InvalidArgumentError } from "commander";
-import type { ChangeEvent, ExplainedChange } from "#core/events/index";
-import { RESOURCE_KIND_NAMES } from "#core/events/index";
+import type { ChangeEvent, ExplainedChange } from "#core/analysis/events/index";
+import { RESOURCE_KIND_NAMES } from "#core/analysis/events/index";
 import type { Prefix } from "#core/net/prefix";
 import { parsePrefix, prefixContains } from "#core/net/prefix";
 

@@ -1,4 +1,4 @@
-import type { ChangeEvent } from "#core/events/index";
+import type { ChangeEvent } from "#core/analysis/events/index";
 import { formatChangedResource, formatDifference } from "./differences.ts";
 import { formatCause, formatTruncatedNames } from "./route-explanation.ts";
 

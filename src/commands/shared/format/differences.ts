@@ -1,4 +1,4 @@
-import type { ResourceDiff, ResourceKindName } from "#core/events/index";
+import type { ResourceDiff, ResourceKindName } from "#core/analysis/events/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette, TextStyle } from "../colours.ts";

@@ -1,4 +1,4 @@
-import type { GatewayDrainState } from "#core/doctor/index";
+import type { GatewayDrainState } from "#core/analysis/doctor/index";
 
 /**
  * The note for a result that is based only on the databases. The databases do not show whether a tunnel is

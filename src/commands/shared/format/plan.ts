@@ -1,7 +1,7 @@
 // The `+ ~ -` diff that all commands use for planned row changes.
 
-import type { Impact } from "#core/change/index";
-import type { ColumnChange, JsonColumn, RowDescription } from "#core/reconcile/index";
+import type { Impact } from "#core/operations/pipeline/index";
+import type { ColumnChange, JsonColumn, RowDescription } from "#core/sync/plan/index";
 import { groupByKeys } from "#core/util/group-by";
 import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../colours.ts";

@@ -1,9 +1,9 @@
 // Formats the verdicts, causes and suggested commands for a route. This module is shared by `route`, `trace`,
 // `wait` and other subcommands.
 
-import type { ChangeCause } from "#core/events/index";
-import type { RouteExplanation, RoutePath, RouterOutcome } from "#core/explain/index";
-import { listFailedRules, PARTICIPATION_RULES } from "#core/explain/index";
+import type { ChangeCause } from "#core/analysis/events/index";
+import type { RouteExplanation, RoutePath, RouterOutcome } from "#core/analysis/explain/index";
+import { listFailedRules, PARTICIPATION_RULES } from "#core/analysis/explain/index";
 import { networkKey } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote, toPrintable } from "#core/util/printable";

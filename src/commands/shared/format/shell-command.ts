@@ -1,4 +1,4 @@
-import type { Fix } from "#core/diagnostics/fixes";
+import type { Fix } from "#core/analysis/fixes/fixes";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../colours.ts";
 import { PLAIN_PALETTE } from "../colours.ts";

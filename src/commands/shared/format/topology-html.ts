@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
-import type { Topology } from "#core/topology/index";
+import type { Topology } from "#core/analysis/topology/index";
 
 /** The bundled contents of src/web. */
 interface WebUiAssets {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { formatDiagnosis } from "#commands/doctor/format";
 import { PLAIN_PALETTE, selectPalette } from "#commands/shared/colours";
-import type { DoctorProblem } from "#core/doctor/index";
+import type { DoctorProblem } from "#core/analysis/doctor/index";
 
 const PROBLEM: DoctorProblem = {
   id: "1",

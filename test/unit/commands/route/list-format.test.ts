@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { formatRouteList, sortRoutes } from "#commands/route/list-format";
 import { PLAIN_PALETTE } from "#commands/shared/colours";
-import type { ListedRoute } from "#core/explain/index";
+import type { ListedRoute } from "#core/analysis/explain/index";
 import { parsePrefixList } from "#core/net/prefix-list";
 
 const advertised = (prefix: string): ListedRoute => ({

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { FindingTracker } from "#commands/shared/finding-tracker";
-import type { Reconciler } from "#core/reconcile/reconciler";
+import type { Reconciler } from "#core/sync/plan/reconciler";
 
 let reported: string[];
 let found: string[];

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import type { OvsSchema } from "ovsdb-client-ts";
 import { expect, test } from "vitest";
+import { TRACE_TABLES } from "#core/analysis/trace/index";
 import { SCHEMAS } from "#core/model/databases";
 import { COLUMN_CLASSES, classifySetting, findUnsupportedSetting } from "#core/schema/forwarding-settings";
-import { TRACE_TABLES } from "#core/trace/index";
 
 const STORED_COLUMNS = readFileSync("test/harness/schemas/columns.txt", "utf8").split("\n");
 

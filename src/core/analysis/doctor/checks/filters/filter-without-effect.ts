@@ -1,0 +1,43 @@
+import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
+import {
+  createFilterFinding,
+  DENY_LIST_OPTIONS,
+  describeFilter,
+  isOptionSet,
+  listFilters,
+  ZONE_DENY_LIST_OPTIONS,
+} from "#core/analysis/doctor/shared/prefix-filters";
+import { removeOptionFix } from "#core/analysis/fixes/fixes";
+import { isTrue } from "#core/model/index";
+
+/**
+ * Reports filters that have no effect. The check runs only if both route advertising and route learning are
+ * enabled, because otherwise some deny lists are never evaluated.
+ */
+export const filterWithoutEffect: ZoneCheck = {
+  code: "IC0504",
+  name: "filter-without-effect",
+  severity: "info",
+  title: "a deny list matches no routes",
+  *findIn({ name, view }, { rejections }) {
+    if (!isTrue(view.options.get("ic-route-learn")) || !isTrue(view.options.get("ic-route-adv"))) return;
+    const others =
+      view.icSb.Route.size - (view.zone === null ? 0 : view.icSbIndexes.routeByZone.count(view.zone));
+    if (others === 0) return;
+    const hidden = isOptionSet(view, "ic-route-denylist") ? ["ic-route-blacklist"] : [];
+    for (const filter of listFilters(view, DENY_LIST_OPTIONS, ZONE_DENY_LIST_OPTIONS)) {
+      const { subject, option, list } = filter;
+      if (list.prefixes.length === 0 || hidden.includes(option)) continue;
+      const hits = rejections.some(
+        ({ reason, decidedBy }) =>
+          reason === "deny-list" && decidedBy?.uuid === subject.uuid && decidedBy.option === option,
+      );
+      if (hits) continue;
+      const remove = removeOptionFix({ name, view }, subject, option);
+      const text = `${describeFilter(filter)} currently matches no routes`;
+      yield createFilterFinding(name, filter, text, [
+        { ...remove, condition: "the deny list is no longer needed" },
+      ]);
+    }
+  },
+};

@@ -1,0 +1,13 @@
+import { defineDiagnosticCheck } from "#core/analysis/doctor/framework/diagnostic-check";
+import { removeOptionFix } from "#core/analysis/fixes/fixes";
+
+export const optionInvalid = defineDiagnosticCheck({
+  code: "IC0506",
+  name: "option-invalid",
+  severity: "warning",
+  title: "an option has an invalid value and is ignored",
+  reasons: ["invalid-option"],
+  getKey: ({ subject, decidedBy }) => `${subject.uuid} ${decidedBy?.option}`,
+  fix: ({ subject, decidedBy }, zone) =>
+    decidedBy?.option === undefined ? [] : [removeOptionFix(zone, subject, decidedBy.option)],
+});

@@ -1,0 +1,48 @@
+import type { FleetCheck } from "#core/analysis/doctor/framework/check";
+import { toRowRef } from "#core/analysis/doctor/framework/diagnostic-check";
+import { listIgnoredOptions } from "#core/analysis/explain/index";
+import type { Fix } from "#core/analysis/fixes/fixes";
+import { removeOptionFix, setOptionFix } from "#core/analysis/fixes/fixes";
+import type { LoadedZone } from "#core/deployment/state/fleet-state";
+import type { OptionRef } from "#core/model/index";
+import { describeController, detectController, getOptionRelease, hasOvnBehavior } from "#core/model/index";
+
+export const optionUnsupported: FleetCheck = {
+  code: "IC0511",
+  name: "option-unsupported",
+  severity: "warning",
+  title: "a zone's controller ignores an option that is set",
+  requires: ["icNb", "icSb"],
+  *find(fleet, rawFleet) {
+    for (const { name, view } of rawFleet.zones.values()) {
+      if (view === null || fleet.zones.get(name)?.view === null) continue;
+      for (const ignored of listIgnoredOptions(view)) {
+        const { table, uuid, option, value } = ignored;
+        // An empty or false value does not enable the option.
+        if (/^(false|)$/i.test(value)) continue;
+        const since = getOptionRelease(option, table);
+        yield {
+          zone: name,
+          text:
+            `${option}=${value} on ${table} ${ignored.name} has no effect: zone ${name} runs ` +
+            `${describeController(detectController(view))}, and the option requires ovn-ic-tools${since ? ` or OVN ${since}` : ""}`,
+          rows: [toRowRef(ignored)],
+          key: `${uuid} ${option}`,
+          fix: suggestFixes({ name, view }, ignored),
+        };
+      }
+    }
+  },
+};
+
+function suggestFixes(zone: Pick<LoadedZone, "name" | "view">, ignored: OptionRef): Fix[] {
+  const remove = removeOptionFix(zone, ignored, ignored.option);
+  // Before 24.03, OVN compares only the prefix length of an IPv6 entry, so the entry would block unrelated
+  // routes.
+  const isMisread = ignored.value.includes(":") && !hasOvnBehavior(detectController(zone.view), "24.03");
+  if (ignored.option !== "ic-route-denylist" || ignored.table !== "NB_Global" || isMisread)
+    return [{ ...remove, condition: "the option is not needed" }];
+  const entries = `${zone.view.options.get("ic-route-blacklist") ?? ""},${ignored.value}`.split(",");
+  const merged = new Set(entries.map((entry) => entry.trim()).filter((entry) => entry !== ""));
+  return [setOptionFix(zone, ignored, "ic-route-blacklist", [...merged].join()), remove];
+}

@@ -1,0 +1,16 @@
+import { defineDiagnosticCheck } from "#core/analysis/doctor/framework/diagnostic-check";
+import { getChassisHost } from "#core/analysis/doctor/shared/gateways";
+import { chassisSettingFix, sbctlFix } from "#core/analysis/fixes/fixes";
+
+export const duplicateGatewayName = defineDiagnosticCheck({
+  code: "IC0104",
+  name: "duplicate-gateway-name",
+  severity: "error",
+  title: "gateways in two zones have the same name",
+  reasons: ["gateway-name-taken"],
+  getKey: ({ subject }) => subject.name,
+  fix: ({ subject: { name } }, zone) => [
+    chassisSettingFix(zone.name, getChassisHost(zone, name), "system-id=NAME", { placeholders: ["NAME"] }),
+    sbctlFix(zone.name, "--if-exists", "chassis-del", name),
+  ],
+});

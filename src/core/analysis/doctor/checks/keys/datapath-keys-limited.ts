@@ -1,0 +1,49 @@
+import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
+import { getMaxDatapathKeys } from "#core/analysis/doctor/shared/tunnel-keys";
+import { removeKeyFix } from "#core/analysis/fixes/automatic-fixes";
+import { recomputeNorthdFix, uniqueNameOrUuid } from "#core/analysis/fixes/fixes";
+import { switchRef } from "#core/model/index";
+
+/** ovn-northd enables VXLAN mode if this key is set on any switch. The key's value is ignored. */
+const VXLAN_MODE_KEY = "ic-vxlan_mode";
+
+const VXLAN_DATAPATH_KEY_LIMIT = 4096;
+
+/**
+ * The threshold for reporting the limit on datapath tunnel keys, as a fraction of the available keys. If
+ * fewer keys are in use, the limit is reported only with `--verbose`.
+ */
+const REPORTED_USAGE = 0.75;
+
+export const datapathKeysLimited: ZoneCheck = {
+  code: "IC0801",
+  name: "datapath-keys-limited",
+  // The severity is low because few zones reach the limit on datapath tunnel keys, although the limit applies
+  // to every zone on OVN 25.03. Check IC0802 reports an error when the keys run out.
+  severity: "info",
+  title: "ovn-northd limits datapath tunnel keys although VXLAN is not in use",
+  *findIn({ name, view }) {
+    const keys = getMaxDatapathKeys(view);
+    if (keys === null || keys >= VXLAN_DATAPATH_KEY_LIMIT || view.vxlanMode) return;
+    const marked = [...view.nb.Logical_Switch].filter((row) => row.other_config.has(VXLAN_MODE_KEY));
+    // A lower limit on tunnel keys is expected if the zone uses VXLAN between its own chassis.
+    if (marked.length === 0 || [...view.sb.Encap].some(({ type }) => type === "vxlan")) return;
+    const used = view.sb.Datapath_Binding.size;
+    yield {
+      zone: name,
+      text:
+        `ovn-northd in zone ${name} is limited to ${keys} datapath tunnel keys (${used} in use) because transit switches have ` +
+        `other_config:${VXLAN_MODE_KEY} set (any value triggers the limit)`,
+      rows: marked.map(switchRef),
+      key: name,
+      verboseOnly: used < keys * REPORTED_USAGE,
+      fix: [
+        ...marked.map((row) => {
+          const record = uniqueNameOrUuid(row, view.nb.Logical_Switch);
+          return removeKeyFix(name, switchRef(row), VXLAN_MODE_KEY, record);
+        }),
+        ...(used < keys ? [] : [recomputeNorthdFix(name)]),
+      ],
+    };
+  },
+};

@@ -1,0 +1,21 @@
+import type { FleetCheck } from "#core/analysis/doctor/framework/check";
+import { getDatapathKeyUsage } from "#core/sync/plan/index";
+
+export const transitKeysLow: FleetCheck = {
+  code: "IC0807",
+  name: "transit-keys-low",
+  severity: "warning",
+  title: "tunnel keys for transit switches and routers are running low",
+  requires: ["icNb", "icSb"],
+  *find({ ic }) {
+    const { size, used } = getDatapathKeyUsage(ic);
+    if (used < size * 0.9 || used >= size) return;
+    yield {
+      zone: null,
+      text: `${used} of ${size} tunnel keys for transit switches and routers are in use`,
+      rows: [],
+      key: "",
+      fix: [],
+    };
+  },
+};

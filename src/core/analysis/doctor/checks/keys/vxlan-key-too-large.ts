@@ -1,0 +1,67 @@
+import type { FleetCheck } from "#core/analysis/doctor/framework/check";
+import { chassisSettingFix, icNbctlFix, syncOnceFix } from "#core/analysis/fixes/fixes";
+import type { ZoneView } from "#core/model/index";
+import type { Gateway } from "#core/schema/ic-sb";
+
+/** A VXLAN tunnel has 12 bits for the datapath key (ovn-architecture(7), "Tunnel Encapsulations"). */
+const MAX_VXLAN_DATAPATH_KEY = 4095;
+
+export const vxlanKeyTooLarge: FleetCheck = {
+  code: "IC0808",
+  name: "vxlan-key-too-large",
+  severity: "error",
+  title: "the tunnel key of a transit switch or router does not fit into a VXLAN header",
+  requires: ["icNb", "icSb"],
+  *find({ ic }) {
+    const zoneOf = (gateway: Gateway) =>
+      ic.icSb.Availability_Zone.get(gateway.availability_zone)?.name ?? "?";
+    for (const { _uuid: uuid, transit_switch: name, tunnel_key: key } of ic.icSb.Datapath_Binding) {
+      const pair = Number(key) > MAX_VXLAN_DATAPATH_KEY ? findVxlanPair(ic, name) : null;
+      if (pair === null) continue;
+      const ends = pair.map((gateway) => `${gateway.name} of zone ${zoneOf(gateway)}`).join(" and ");
+      const useGeneve = pair
+        .filter((gateway) => !listEncapTypes(ic, gateway).includes("geneve"))
+        .map((gateway) => ({
+          ...chassisSettingFix(zoneOf(gateway), gateway, "ovn-encap-type=geneve,vxlan"),
+          condition: "the network between the zones allows Geneve",
+        }));
+      const useVxlanMode = {
+        ...icNbctlFix("set", "IC_NB_Global", ".", "options:vxlan_mode=true"),
+        condition: "VXLAN is required and every zone's controller supports vxlan_mode",
+      };
+      yield {
+        zone: null,
+        text: `${name} has tunnel key ${key}, but gateways ${ends} have only VXLAN in common, which allows keys up to ${MAX_VXLAN_DATAPATH_KEY}: all traffic between them is lost`,
+        rows: [{ database: "icSb", table: "Datapath_Binding", uuid, name }],
+        key: name,
+        fix: ic.vxlanMode ? [syncOnceFix(zoneOf(pair[0]))] : [...useGeneve, useVxlanMode],
+      };
+    }
+  },
+};
+
+function listEncapTypes({ icSb }: ZoneView, { encaps }: Gateway): string[] {
+  return encaps.flatMap((uuid) => icSb.Encap.get(uuid)?.type ?? []);
+}
+
+/**
+ * Finds two active gateways that have only VXLAN encapsulation in common. The gateways must be on the same
+ * datapath but in different zones.
+ */
+function findVxlanPair(ic: ZoneView, datapath: string): readonly [Gateway, Gateway] | null {
+  const names = new Set(ic.icSbIndexes.portBySwitch.find(datapath).map(({ gateway }) => gateway));
+  const gateways = [...names]
+    .sort()
+    .flatMap((name) => ic.icSbIndexes.gatewayByName.get(name) ?? [])
+    .map((row) => ({ row, types: listEncapTypes(ic, row) }))
+    .filter(({ types }) => types.includes("vxlan"));
+  for (const one of gateways) {
+    const other = gateways.find(
+      ({ row, types }) =>
+        row.availability_zone !== one.row.availability_zone &&
+        types.every((type) => type === "vxlan" || !one.types.includes(type)),
+    );
+    if (other !== undefined) return [one.row, other.row];
+  }
+  return null;
+}

@@ -1,0 +1,33 @@
+import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
+import { listGatewayDrains } from "#core/analysis/doctor/shared/gateway-drains";
+import { nbGlobalRef } from "#core/model/index";
+
+export const gatewayDrainIncomplete: ZoneCheck = {
+  code: "IC0418",
+  name: "gateway-drain-incomplete",
+  severity: "warning",
+  title: "a drained gateway is still active, or has the highest priority again",
+  *findIn({ name: zone, view }, _planned, fleet) {
+    for (const { name, state, ports } of listGatewayDrains(fleet, view)) {
+      // Check IC0416 reports an outdated binding in IC-SB or in another zone.
+      if (state !== "reverted" && state !== "still-active") continue;
+      const fix = (verb: string, condition: string) => ({
+        zone: null,
+        argv: ["ovn-icctl", "gateway", verb, name],
+        condition,
+      });
+      const more = ports.length > 1 ? ` and ${ports.length - 1} more` : "";
+      const problem =
+        state === "reverted"
+          ? `drain reverted: gateway ${name} has the highest priority again`
+          : `drain incomplete: gateway ${name} is still active`;
+      yield {
+        zone,
+        text: `${problem} on port ${ports[0]}${more}; do not shut down ${name}`,
+        rows: [nbGlobalRef(view)],
+        key: name,
+        fix: [fix("drain", `${name} should stay drained`), fix("undrain", `${name} is back in service`)],
+      };
+    }
+  },
+};

@@ -1,0 +1,30 @@
+import { defineDiagnosticCheck } from "#core/analysis/doctor/framework/diagnostic-check";
+import type { Fix } from "#core/analysis/fixes/fixes";
+import { addGatewayFix, findUnassignedGateway } from "#core/analysis/fixes/gateway-fixes";
+import { listPortGateways } from "#core/model/index";
+
+export const portNotBound = defineDiagnosticCheck({
+  code: "IC0404",
+  name: "port-not-bound",
+  severity: "error",
+  title: "a transit switch port is not claimed by any gateway chassis",
+  reasons: ["gateway-not-bound"],
+  fix: ({ decidedBy }, zone): Fix[] => {
+    const { view, name } = zone;
+    const port = view.nb.Logical_Router_Port.get(decidedBy?.uuid ?? "");
+    if (port === undefined) return [];
+    const [assigned] = listPortGateways(view, port).flatMap(({ chassis }) =>
+      [...view.sb.Chassis].filter((row) => row.name === chassis),
+    );
+    if (assigned === undefined) return [addGatewayFix(zone, port)];
+    const start = {
+      zone: name,
+      argv: ["/usr/share/ovn/scripts/ovn-ctl", "start_controller"],
+      host: assigned.hostname || assigned.name,
+      condition: "ovn-controller is stopped",
+    };
+    return findUnassignedGateway(zone, port) === undefined
+      ? [start]
+      : [start, { ...addGatewayFix(zone, port), condition: `${assigned.name} cannot be recovered` }];
+  },
+});

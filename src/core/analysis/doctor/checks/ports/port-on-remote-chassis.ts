@@ -1,0 +1,66 @@
+import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
+import { listInterconnectionPorts } from "#core/analysis/doctor/shared/interconnection-ports";
+import { nbctlFix, uniqueNameOrUuid } from "#core/analysis/fixes/fixes";
+import { addGatewayFix, removeGatewayFix } from "#core/analysis/fixes/gateway-fixes";
+import {
+  isLocalChassis,
+  listPortGateways,
+  listRouterPorts,
+  routerPortRef,
+  routerRef,
+} from "#core/model/index";
+
+/** Other zones' gateways appear as chassis in this zone's SB, so a CMS can select them by mistake. */
+export const portOnRemoteChassis: ZoneCheck = {
+  code: "IC0417",
+  name: "port-on-remote-chassis",
+  severity: "error",
+  title: "a local router or router port is scheduled on a chassis of another zone",
+  *findIn(zone) {
+    const { name, view } = zone;
+    const isRemote = (chassis: string) =>
+      view.sbIndexes.chassisByName.has(chassis) && !isLocalChassis(view, chassis);
+    for (const router of view.nb.Logical_Router) {
+      const pinned = router.options.get("chassis");
+      if (pinned !== undefined && isRemote(pinned)) {
+        const record = uniqueNameOrUuid(router, view.nb.Logical_Router);
+        const argv = ["set", "Logical_Router", record, "options:chassis=CHASSIS"];
+        yield {
+          zone: name,
+          text: `gateway router ${router.name} is scheduled on chassis ${pinned}, which belongs to another zone`,
+          rows: [routerRef(router)],
+          fix: [nbctlFix(name, argv, { placeholders: ["CHASSIS"] })],
+        };
+      }
+      for (const port of listRouterPorts(view, router)) {
+        const gateways = listPortGateways(view, port).map(({ chassis }) => chassis);
+        const remote = gateways.filter(isRemote);
+        // Transit ports are reported by check IC0415.
+        if (remote.length === 0 || listInterconnectionPorts(view, router).includes(port)) continue;
+        const active = view.sb.Chassis.get(view.sbIndexes.portByName.get(`cr-${port.name}`)?.chassis ?? "");
+        const isClaimed = active !== undefined && isLocalChassis(view, active.name);
+        const hasLocal = gateways.some((chassis) => isLocalChassis(view, chassis));
+        const condition = "the CMS does not reschedule the port";
+        yield {
+          zone: name,
+          severity: isClaimed ? "warning" : "error",
+          text:
+            `port ${port.name} of router ${router.name} is scheduled on a chassis of another zone (${remote.join(", ")})` +
+            (isClaimed ? "" : ", and no local chassis has claimed it"),
+          rows: [routerPortRef(port)],
+          fix: [
+            ...(hasLocal
+              ? []
+              : [
+                  {
+                    ...addGatewayFix(zone, port),
+                    condition: "this chassis is connected to the port's network",
+                  },
+                ]),
+            ...remote.map((chassis) => removeGatewayFix(zone, port, chassis, condition)),
+          ],
+        };
+      }
+    }
+  },
+};

@@ -1,0 +1,61 @@
+import type { FleetCheck } from "#core/analysis/doctor/framework/check";
+import {
+  getAdvertisedNetworks,
+  getZoneName,
+  hasRouteFromZone,
+  MAX_FINDINGS,
+} from "#core/analysis/doctor/shared/advertised-networks";
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import { icRouteRef, isAggregateRoute } from "#core/model/index";
+import { hostKey } from "#core/net/port-addresses";
+import type { Route } from "#core/schema/ic-sb";
+
+export const duplicatePrefix: FleetCheck = {
+  code: "IC0608",
+  name: "duplicate-prefix",
+  severity: "warning",
+  title: "multiple zones advertise the same prefix",
+  requires: ["icSb"],
+  *find(fleet) {
+    let found = 0;
+    for (const [network, { routes }] of getAdvertisedNetworks(fleet)) {
+      // The check `aggregate-overlaps` reports identical aggregates.
+      if (routes.length < 2 || routes.every(isAggregateRoute)) continue;
+      const [first, ...others] = routes
+        .filter((route) => !leadsToAdvertiser(fleet, route, routes))
+        .sort((a, b) => (getZoneName(fleet, a) < getZoneName(fleet, b) ? -1 : 1));
+      if (first === undefined || others.length === 0 || ++found > MAX_FINDINGS) continue;
+      // If the routes have different origins, include the origins in the message. A static route to another
+      // zone's connected network is usually obsolete.
+      const differ = others.some(({ origin }) => origin !== first.origin);
+      const zones = [first, ...others].map(
+        (route) => `${getZoneName(fleet, route)}${differ ? ` (${route.origin})` : ""}`,
+      );
+      yield {
+        zone: null,
+        text: `zones ${zones.join(" and ")} advertise the same prefix ${network}: traffic may reach any of them`,
+        rows: [first, ...others].map(icRouteRef),
+        key: network,
+        fix: [],
+      };
+    }
+  },
+};
+
+/**
+ * Checks whether an IC-SB route only forwards traffic to another zone that advertises the same network. Such
+ * a route originates from a static route with a next hop in the other zone, so both paths lead to that zone.
+ */
+function leadsToAdvertiser(fleet: FleetState, route: Route, routes: readonly Route[]): boolean {
+  if (route.origin !== "static") return false;
+  const view = fleet.zones.get(getZoneName(fleet, route))?.view;
+  const source = view?.nb.Logical_Router_Static_Route.get(route.external_ids.get("nb-id") ?? "");
+  return (
+    source !== undefined &&
+    fleet.ic.icSbIndexes.portByAddress
+      .find(hostKey(source.nexthop) ?? "")
+      .some(
+        ({ availability_zone: zone }) => zone !== route.availability_zone && hasRouteFromZone(routes, zone),
+      )
+  );
+}

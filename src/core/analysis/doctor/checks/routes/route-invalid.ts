@@ -1,0 +1,12 @@
+import { defineDiagnosticCheck } from "#core/analysis/doctor/framework/diagnostic-check";
+import { removeRouteFixes } from "#core/analysis/fixes/fixes";
+
+export const routeInvalid = defineDiagnosticCheck({
+  code: "IC0607",
+  name: "route-invalid",
+  severity: "warning",
+  title: "a route has an invalid prefix or an unusable next hop",
+  reasons: ["invalid-prefix", "invalid-nexthop", "link-local-nexthop"],
+  getKey: ({ subject }) => subject.uuid,
+  fix: ({ subject }, { name, view }) => removeRouteFixes(name, view, subject.uuid),
+});

@@ -1,0 +1,115 @@
+import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
+import { denyRouteFixes } from "#core/analysis/fixes/fixes";
+import type { ForwardingChoice } from "#core/analysis/routing/route-lookup";
+import { lookupRoutes } from "#core/analysis/routing/route-lookup";
+import { decideForwarding, PROTOCOL_AND_SOURCE_FIELDS } from "#core/analysis/routing/router-decision";
+import {
+  buildProbePacket,
+  findNexthopBinding,
+  listProbeAddresses,
+  listTransitRoutes,
+} from "#core/analysis/routing/transit-routes";
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import type { ZoneView } from "#core/model/index";
+import { getLearnedRouteSource, isLearnedRoute } from "#core/model/index";
+import type { Address } from "#core/net/prefix";
+import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
+
+/** The route that a router selects for a packet from a transit switch. */
+interface Hop {
+  readonly zone: string;
+  readonly view: ZoneView;
+  readonly choice: ForwardingChoice;
+  readonly route: LogicalRouterStaticRoute;
+}
+
+/**
+ * Finds routing loops between two zones. In such a loop, a static route sends traffic to a router in another
+ * zone, and that router sends the traffic back through a learned or static route to the same network. A
+ * connected route, a more specific route or a policy can break the loop.
+ */
+export const routeLoop: ZoneCheck = {
+  code: "IC0619",
+  leadsTo: "IC0610",
+  name: "route-loop",
+  severity: "error",
+  title: "two zones form a routing loop",
+  *findIn({ name: zone, view }, _planned, fleet) {
+    for (const router of view.nb.Logical_Router)
+      for (const { route, prefix } of listTransitRoutes(view, router, "static")) {
+        const [back] = listProbeAddresses(prefix).flatMap((to) =>
+          listReturnHops(fleet, view, router, route, to),
+        );
+        if (back === undefined) continue;
+        const isLearned = isLearnedRoute(back.route);
+        const cause = isLearned
+          ? `and also advertises it, so zone ${back.zone} routes it back`
+          : `and zone ${back.zone} has a static route back`;
+        yield {
+          zone,
+          text: `routing loop for ${route.ip_prefix}: zone ${zone} routes it to zone ${back.zone} (via ${route.nexthop}) ${cause}`,
+          rows: [
+            {
+              database: "nb",
+              table: "Logical_Router_Static_Route",
+              uuid: route._uuid,
+              name: route.ip_prefix,
+            },
+          ],
+          key: (isLearned ? [route._uuid] : [route._uuid, back.route._uuid].sort()).join(" "),
+          fix: isLearned
+            ? denyRouteFixes("adv", zone, view, router, getLearnedRouteSource(back.route), route.ip_prefix)
+            : [],
+        };
+      }
+  },
+};
+
+/**
+ * Lists the routes on the next-hop router that send a packet back to the router where `route` is configured.
+ */
+function listReturnHops(
+  fleet: FleetState,
+  view: ZoneView,
+  router: LogicalRouter,
+  { _uuid: uuid, route_table: table }: LogicalRouterStaticRoute,
+  destination: Address,
+): Hop[] {
+  const choice = lookupRoutes(view, router, buildProbePacket(destination), table).find(
+    ({ route }) => route?.row.uuid === uuid,
+  );
+  if (choice === undefined) return [];
+  return listNextHops(fleet, view, choice, destination).filter(
+    (back) =>
+      back.choice.route?.network === choice.route?.network &&
+      listNextHops(fleet, back.view, back.choice, destination).some(({ route }) => route._uuid === uuid),
+  );
+}
+
+/**
+ * Lists the routes that are selected by the next-hop router on a transit switch. A route is omitted if a
+ * policy is certain to override it.
+ */
+function listNextHops(
+  { ic, zones }: FleetState,
+  from: ZoneView,
+  choice: ForwardingChoice,
+  to: Address,
+): Hop[] {
+  const binding = findNexthopBinding(from, choice);
+  const zone = ic.icSb.Availability_Zone.get(binding?.availability_zone ?? "")?.name ?? "";
+  const view = zones.get(zone)?.view ?? null;
+  if (binding === undefined || view === null || view === from) return [];
+  const { switchPortByName, routerPortByName, routerByPort } = view.nbIndexes;
+  const inport = routerPortByName.get(
+    switchPortByName.get(binding.logical_port)?.options.get("router-port") ?? "",
+  );
+  const router = inport && routerByPort.get(inport._uuid);
+  if (inport === undefined || router === undefined) return [];
+  const input = { inport, packet: buildProbePacket(to), unknownFields: PROTOCOL_AND_SOURCE_FIELDS };
+  const { blocker, choices } = decideForwarding(view, router, input);
+  return (blocker?.certain === true ? [] : choices).flatMap((next) => {
+    const route = view.nb.Logical_Router_Static_Route.get(next.route?.row.uuid ?? "");
+    return route === undefined ? [] : [{ zone, view, choice: next, route }];
+  });
+}

@@ -1,0 +1,53 @@
+import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
+import { selectBestRoute } from "#core/analysis/explain/index";
+import { denyRouteFixes } from "#core/analysis/fixes/fixes";
+import type { RowRef } from "#core/model/index";
+import {
+  getLearnedRouteSource,
+  isAggregateRoute,
+  listOwnStaticRoutes,
+  networkKey,
+  routerRef,
+} from "#core/model/index";
+import { hostKey } from "#core/net/port-addresses";
+
+/** ovn-northd ranks another zone's connected routes above static routes. */
+export const staticRouteShadowed: ZoneCheck = {
+  code: "IC0618",
+  name: "static-route-shadowed",
+  severity: "warning",
+  title: "a learned route overrides a static route",
+  *findIn({ name: zone, view }) {
+    for (const router of view.nb.Logical_Router) {
+      for (const own of listOwnStaticRoutes(view, router)) {
+        if (own.policy === "src-ip") continue;
+        // The check `duplicate-prefix` reports another zone's route to the prefix of an aggregate.
+        if (isAggregateRoute(own)) continue;
+        const network = networkKey(own.ip_prefix);
+        // Fast path: most networks have only one route.
+        if (view.nbIndexes.routeByNetwork.count(network) < 2) continue;
+        const { candidates, northd } = selectBestRoute(view, router, network);
+        const winner = candidates.find(({ kind, best }) => kind === "learned" && best);
+        const loses = candidates.some(({ row, best }) => row.uuid === own._uuid && !best);
+        const learned = view.nb.Logical_Router_Static_Route.get(winner?.row.uuid ?? "");
+        if (!northd.certain || !loses || learned === undefined) continue;
+        // If both routes lead to the same router, it does not matter which route is selected.
+        if (hostKey(own.nexthop) === hostKey(learned.nexthop)) continue;
+        const row: RowRef = {
+          database: "nb",
+          table: "Logical_Router_Static_Route",
+          uuid: own._uuid,
+          name: own.ip_prefix,
+        };
+        yield {
+          zone,
+          text:
+            `static route ${own.ip_prefix} via ${own.nexthop} on router ${router.name} ` +
+            `is overridden by learned route ${networkKey(learned.ip_prefix)} via ${learned.nexthop}`,
+          rows: [row, routerRef(router)],
+          fix: denyRouteFixes("learn", zone, view, router, getLearnedRouteSource(learned), learned.ip_prefix),
+        };
+      }
+    }
+  },
+};

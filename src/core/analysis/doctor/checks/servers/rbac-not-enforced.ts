@@ -1,0 +1,19 @@
+import type { FleetCheck } from "#core/analysis/doctor/framework/check";
+import { ENABLE_RBAC_FIX } from "#core/analysis/doctor/shared/rbac";
+import { isDatabaseDump } from "#core/deployment/state/database-dump";
+import { describeLostRbac } from "#core/model/index";
+
+export const rbacNotEnforced: FleetCheck = {
+  code: "IC0913",
+  name: "rbac-not-enforced",
+  severity: "error",
+  title: "RBAC was enabled, but an IC database no longer enforces it",
+  requires: [],
+  *find({ ic, dumps }) {
+    for (const database of ["icNb", "icSb"] as const) {
+      const dump = dumps[database];
+      const text = isDatabaseDump(dump) ? describeLostRbac(ic, database, dump.hasZoneRole) : null;
+      if (text !== null) yield { zone: null, text, rows: [], key: database, fix: [ENABLE_RBAC_FIX] };
+    }
+  },
+};

@@ -1,0 +1,40 @@
+import type { FleetCheck } from "#core/analysis/doctor/framework/check";
+import { createServerFinding, listDatabases, listServerStates } from "#core/analysis/doctor/shared/databases";
+import { isDatabaseDump } from "#core/deployment/state/database-dump";
+import type { DatabaseName } from "#core/model/index";
+
+const RESTART_COMMANDS: Readonly<Record<DatabaseName, string>> = {
+  nb: "restart_nb_ovsdb",
+  sb: "restart_sb_ovsdb",
+  icNb: "restart_ic_nb_ovsdb",
+  icSb: "restart_ic_sb_ovsdb",
+};
+
+/**
+ * After an online schema conversion, a standalone server keeps reporting the old schema to OVN's C clients
+ * until the server is restarted.
+ */
+export const staleReportedSchema: FleetCheck = {
+  code: "IC0910",
+  name: "stale-reported-schema",
+  severity: "warning",
+  title: "a server still reports its old schema to OVN's programs after a schema conversion",
+  requires: [],
+  *find(fleet) {
+    for (const database of listDatabases(fleet)) {
+      const { reading, zone } = database;
+      if (!isDatabaseDump(reading)) continue;
+      const { schema, remote } = reading;
+      const reported =
+        listServerStates(reading).find((one) => one.remote === remote)?.state.schemaVersion ?? null;
+      if (reported === null || reported === schema["version"]) continue;
+      const argv = ["/usr/share/ovn/scripts/ovn-ctl", RESTART_COMMANDS[reading.database]];
+      yield createServerFinding(
+        database,
+        [remote],
+        `has schema ${String(schema["version"])} but reports ${reported} to OVN's programs: they ignore new tables and columns until the server restarts`,
+        [{ zone, argv, host: "the database host" }],
+      );
+    }
+  },
+};

@@ -1,0 +1,63 @@
+import type { FleetCheck } from "#core/analysis/doctor/framework/check";
+import { isControllerRestricted } from "#core/analysis/doctor/shared/rbac";
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import { getControllerRunning } from "#core/deployment/state/fleet-state";
+import { summarizeMissingDatapaths } from "#core/model/index";
+
+export const adminControllerMissing: FleetCheck = {
+  code: "IC0217",
+  name: "admin-controller-missing",
+  severity: "error",
+  title: "no controller can allocate tunnel keys, because all running controllers are restricted",
+  requires: ["icNb", "icSb"],
+  skipReason(fleet) {
+    const states = listControllerStates(fleet);
+    return states.has("restricted") && states.has("unknown") && !states.has("unrestricted")
+      ? "the state of some controllers is unknown, and the other controllers are restricted or stopped"
+      : null;
+  },
+  *find(fleet) {
+    const states = listControllerStates(fleet);
+    if (!states.has("restricted") || states.has("unrestricted")) return;
+    const waiting = summarizeMissingDatapaths(fleet.ic);
+    const effect =
+      waiting === null
+        ? "new transit switches will get no tunnel key"
+        : `no tunnel key is allocated for ${waiting}`;
+    yield {
+      zone: null,
+      severity: waiting === null ? "warning" : "error",
+      text: `no controller can write Datapath_Binding, because all running controllers are restricted by RBAC: ${effect}`,
+      rows: [],
+      fix: [
+        {
+          zone: null,
+          argv: [
+            "/usr/share/ovn/scripts/ovn-ctl",
+            "--ovn-ic-nb-db=IC_NB",
+            "--ovn-ic-sb-db=IC_SB",
+            "restart_ic",
+          ],
+          placeholders: ["IC_NB", "IC_SB"],
+          condition: "IC_NB and IC_SB are unrestricted listeners",
+          host: "the ovn-ic host of a trusted zone",
+        },
+      ],
+    };
+  },
+};
+
+type ControllerState = "restricted" | "unrestricted" | "stopped" | "unknown";
+
+/** Returns the states that occur among the controllers of the registered zones. */
+function listControllerStates({ zones }: FleetState): ReadonlySet<ControllerState> {
+  const states = new Set<ControllerState>();
+  for (const zone of zones.values()) {
+    if (zone.row === undefined) continue;
+    const isRunning = getControllerRunning(zone);
+    if (isRunning === false) states.add("stopped");
+    else if (isRunning === null || zone.view === null) states.add("unknown");
+    else states.add(isControllerRestricted(zone.view) ? "restricted" : "unrestricted");
+  }
+  return states;
+}

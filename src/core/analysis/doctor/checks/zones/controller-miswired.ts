@@ -1,0 +1,28 @@
+import type { FleetCheck } from "#core/analysis/doctor/framework/check";
+import { detectMiswiredControllers } from "#core/analysis/doctor/shared/miswired-controllers";
+import { restartControllerFix } from "#core/analysis/fixes/fixes";
+
+export const controllerMiswired: FleetCheck = {
+  code: "IC0213",
+  leadsTo: "IC0101",
+  name: "controller-miswired",
+  severity: "error",
+  title: "a controller uses the NB of one zone and the SB of another",
+  requires: ["icSb"],
+  *find(_fleet, rawFleet) {
+    for (const { zone, other, gateway } of detectMiswiredControllers(rawFleet)) {
+      const row = zone.view.icSbIndexes.gatewayByName.get(gateway);
+      yield {
+        zone: zone.name,
+        text:
+          `gateway ${gateway} of zone ${zone.name} is registered under zone ${other.name}: ` +
+          `a controller (ovn-ic) uses the NB of ${other.name} and the SB of ${zone.name}`,
+        rows: [{ database: "icSb", table: "Gateway", uuid: row?._uuid ?? "", name: gateway }],
+        fix: [zone, other].map(({ name }) => ({
+          ...restartControllerFix(name),
+          condition: "--ovnnb-db and --ovnsb-db now point to this zone's databases",
+        })),
+      };
+    }
+  },
+};

@@ -1,0 +1,27 @@
+import type { FleetCheck } from "#core/analysis/doctor/framework/check";
+import { listDuplicateNamePairs, renameZoneFix } from "#core/analysis/doctor/shared/zones";
+
+export const duplicateZoneName: FleetCheck = {
+  code: "IC0202",
+  name: "duplicate-zone-name",
+  severity: "error",
+  title: "two OVN deployments have the same zone name",
+  requires: [],
+  *find(fleet) {
+    for (const [first, zone] of listDuplicateNamePairs(fleet)) {
+      const [nbGlobal, other] = [first, zone].map(({ view }) => view.nb.NB_Global.first());
+      if (nbGlobal === undefined || other === undefined) continue;
+      yield {
+        zone: zone.name,
+        text: `two deployments are named ${nbGlobal.name}: their controllers delete each other's rows in IC-SB`,
+        rows: [other, nbGlobal].map(({ _uuid: uuid, name }) => ({
+          database: "nb",
+          table: "NB_Global",
+          uuid,
+          name,
+        })),
+        fix: [renameZoneFix(zone, zone.dumps?.name ?? null)],
+      };
+    }
+  },
+};

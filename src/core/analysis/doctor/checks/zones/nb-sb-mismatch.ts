@@ -1,0 +1,33 @@
+import type { FleetCheck } from "#core/analysis/doctor/framework/check";
+import { detectDatabaseMismatches } from "#core/analysis/doctor/shared/mismatched-databases";
+import { restartNorthdFix } from "#core/analysis/fixes/fixes";
+import { isDatabaseDump } from "#core/deployment/state/database-dump";
+import { nbGlobalRef } from "#core/model/index";
+
+export const nbSbMismatch: FleetCheck = {
+  code: "IC0210",
+  leadsTo: "IC0101",
+  name: "nb-sb-mismatch",
+  severity: "error",
+  title: "the NB and SB configured for a zone do not belong together",
+  requires: [],
+  *find(_fleet, rawFleet) {
+    for (const { zone, owner } of detectDatabaseMismatches(rawFleet)) {
+      const { name, view, dumps } = zone;
+      const where = dumps !== null && isDatabaseDump(dumps.sb) ? ` (${dumps.sb.remote})` : "";
+      const whose =
+        owner === null
+          ? "the SB belongs to another zone, or ovn-northd has been down for a long time"
+          : `the SB belongs to zone ${owner}`;
+      yield {
+        zone: name,
+        text: `the SB configured for zone ${name}${where} does not match its NB: ${whose}`,
+        rows: [nbGlobalRef(view)],
+        fix:
+          owner === null
+            ? [{ ...restartNorthdFix(name), condition: "both databases belong to this zone" }]
+            : [],
+      };
+    }
+  },
+};

@@ -1,0 +1,26 @@
+import type { FleetCheck } from "#core/analysis/doctor/framework/check";
+import { icSbctlFix } from "#core/analysis/fixes/fixes";
+
+export const zoneEmpty: FleetCheck = {
+  code: "IC0207",
+  name: "zone-empty",
+  severity: "warning",
+  title: "a registered zone has no gateways, ports or routes",
+  requires: ["icSb"],
+  *find({ ic, zones }) {
+    for (const { name, row, view } of zones.values()) {
+      if (row === undefined || view !== null || ic.zoneOwnsRows(row._uuid)) continue;
+      yield {
+        zone: null,
+        text: `zone ${name} is registered but has no gateways, ports or routes; it may have been removed or renamed`,
+        rows: [{ database: "icSb", table: "Availability_Zone", uuid: row._uuid, name }],
+        fix: [
+          {
+            ...icSbctlFix("--if-exists", "destroy", "Availability_Zone", row._uuid),
+            condition: "the zone no longer exists",
+          },
+        ],
+      };
+    }
+  },
+};

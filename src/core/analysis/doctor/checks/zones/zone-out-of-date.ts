@@ -1,0 +1,49 @@
+import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
+import { isStaleRowDeletion } from "#core/analysis/doctor/framework/stale-row-check";
+import type { PlannedRowChange } from "#core/analysis/doctor/framework/zone-dry-run";
+import { listUnregisteredGateways } from "#core/analysis/doctor/shared/gateways";
+import { isControllerRestricted } from "#core/analysis/doctor/shared/rbac";
+import { getControllerLag } from "#core/analysis/doctor/shared/zones";
+import { syncOnceFix } from "#core/analysis/fixes/fixes";
+import { formatCountedNoun } from "#core/util/counted-noun";
+
+/** The nonessential columns that older releases of OVN's ovn-ic leave unset. */
+const OPTIONAL_COLUMNS = /^(external_ids:|type$|nb_ic_uuid$|encap$)/;
+
+export const zoneOutOfDate: ZoneCheck = {
+  code: "IC0206",
+  name: "zone-out-of-date",
+  severity: "warning",
+  title: "a zone has pending changes that its controller has not applied",
+  *findIn(zone, { changes, diagnostics }, fleet) {
+    const { name, row } = zone;
+    // Skip problems that are reported by other checks: stale rows, unresponsive controllers, and changes that
+    // the server rejects because of a duplicate encap IP (IC0103).
+    const isTaken = diagnostics.some(({ reason }) => reason === "encap-ip-taken");
+    const isRefused = ({ table }: PlannedRowChange) => isTaken && (table === "Encap" || table === "Gateway");
+    // A restricted controller never holds the IC-SB lock.
+    const ownChanges = isControllerRestricted(zone.view)
+      ? changes.filter(({ needsLeader }) => !needsLeader)
+      : changes;
+    const pending = ownChanges.filter(
+      (change) => isSignificantChange(change) && !isStaleRowDeletion(change) && !isRefused(change),
+    );
+    const [first] = pending;
+    if (row === undefined || first === undefined || getControllerLag(fleet, name) > 0) return;
+    // Skip a zone whose gateways are not registered, because check IC0107 already reports an error for such a
+    // zone.
+    if (listUnregisteredGateways(zone).length > 0) return;
+    const what = `${first.action} ${first.table} ${first.name} (${first.why})`;
+    const more = pending.length === 1 ? "" : `, and ${pending.length - 1} more`;
+    yield {
+      zone: name,
+      text: `the controller of zone ${name} has ${formatCountedNoun(pending.length, "pending change")}: ${what}${more}`,
+      rows: [{ database: "icSb", table: "Availability_Zone", uuid: row._uuid, name }],
+      fix: [syncOnceFix(name)],
+    };
+  },
+};
+
+function isSignificantChange({ action, columns }: PlannedRowChange): boolean {
+  return action !== "update" || Object.keys(columns).some((column) => !OPTIONAL_COLUMNS.test(column));
+}

@@ -1,0 +1,77 @@
+import type { Finding } from "#core/analysis/fixes/finding";
+import type { Severity } from "#core/analysis/fixes/severity";
+import type { FleetState, LoadedZone } from "#core/deployment/state/fleet-state";
+import type { ZoneDryRun } from "./zone-dry-run.ts";
+
+/**
+ * The groups of checks, in the order of their codes: `IC01xx` is `gateways`, `IC02xx` is `zones`, and so on.
+ */
+export const CHECK_GROUPS = [
+  "gateways",
+  "zones",
+  "switches",
+  "ports",
+  "filters",
+  "routes",
+  "stale",
+  "keys",
+  "servers",
+] as const;
+
+export type CheckGroup = (typeof CHECK_GROUPS)[number];
+
+export type CheckCode = `IC0${number}`;
+
+export function getCheckGroup(code: CheckCode): CheckGroup {
+  const group = CHECK_GROUPS[Number(code.slice(2, 4)) - 1];
+  if (group === undefined) throw new RangeError(`check code ${code} does not belong to a group`);
+  return group;
+}
+
+/** The description of a check. A check's code and name are public, so never change or reuse them. */
+export interface CheckMetadata {
+  readonly code: CheckCode;
+  readonly name: string;
+  /**
+   * The highest severity that the check reports; a finding can set a lower one. Unintended loss of traffic is
+   * always an error.
+   */
+  readonly severity: Severity;
+  /** One-line description of the problem. */
+  readonly title: string;
+  /**
+   * The code of a check that reports a possible symptom of this problem. If there are several such checks,
+   * use the lowest code. The report uses this field to list a cause before its symptom.
+   */
+  readonly leadsTo?: CheckCode;
+}
+
+/** A check that runs once, on the IC databases and all loaded zones. */
+export interface FleetCheck extends CheckMetadata {
+  /** IC databases that the check needs. The check is skipped if any of them is unreachable. */
+  readonly requires: readonly ("icNb" | "icSb")[];
+  /**
+   * Returns a reason to skip the check, or null if the check should run. Use this function for conditions
+   * that cannot be expressed in `requires`.
+   */
+  readonly skipReason?: (fleet: FleetState) => string | null;
+  /**
+   * Returns the check's findings. `fleet` omits the databases of inconsistent zones (see
+   * `findInconsistentZones`). It also omits the options that a zone's controller ignores. `rawFleet` includes
+   * those databases and options.
+   */
+  readonly find: (fleet: FleetState, rawFleet: FleetState) => Iterable<Finding>;
+}
+
+/** A check that runs once for each loaded zone. */
+export interface ZoneCheck extends CheckMetadata {
+  /** Returns a reason to skip the check in a zone, or null if the check should run. */
+  readonly skipReason?: (zone: LoadedZone) => string | null;
+  readonly findIn: (zone: LoadedZone, planned: ZoneDryRun, fleet: FleetState) => Iterable<Finding>;
+}
+
+export type DoctorCheck = FleetCheck | ZoneCheck;
+
+export function isFleetCheck(check: DoctorCheck): check is FleetCheck {
+  return "find" in check;
+}

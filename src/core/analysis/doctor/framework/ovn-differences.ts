@@ -1,0 +1,159 @@
+/**
+ * Filters out the planned changes that a zone's OVN release would not make. Such changes are made only by
+ * this project's controller or by a newer OVN release.
+ */
+import { isRejectionEnforced } from "#core/analysis/explain/index";
+import { isAggregateDiscardRow } from "#core/analysis/routing/aggregate-discards";
+import type { ZoneView } from "#core/model/index";
+import {
+  detectController,
+  findIcRoutesOnSwitch,
+  findRoutersByStaticRoute,
+  getLearnedRouteSource,
+  getZoneFilter,
+  hasOvnBehavior,
+  listTransitPorts,
+  networkKey,
+} from "#core/model/index";
+import { isLinkLocalNexthop, parseAddress, parsePrefix } from "#core/net/prefix";
+import type { RowDescription } from "#core/sync/plan/index";
+import { evaluateOffers } from "#core/sync/reconcilers/index";
+
+type Change = Omit<RowDescription, "database">;
+
+/**
+ * A kind of database change, together with the first OVN release that makes such changes. `since` is null if
+ * no OVN release makes them.
+ */
+interface Difference {
+  readonly since: string | null;
+  readonly matches: (change: Change, view: ZoneView) => boolean;
+}
+
+const isPlannedBy =
+  (reconciler: string) =>
+  ({ why }: Change) =>
+    why?.startsWith(`${reconciler}:`) === true;
+
+const DIFFERENCES: readonly Difference[] = [
+  { since: "25.09", matches: isPlannedBy("service-monitors") },
+  { since: "26.03", matches: isPlannedBy("transit-routers") },
+  { since: "26.03", matches: isPlannedBy("transit-router-ports") },
+  { since: "26.09", matches: isPlannedBy("transit-switch-ports") },
+  { since: "24.03", matches: isPlannedBy("sequence-numbers") },
+  { since: "24.03", matches: isBlockedByIpv6DenyList },
+  { since: "26.03", matches: isSecondAdvertisement },
+  { since: "26.03", matches: isDiscardAdvertisement },
+  {
+    since: "26.09",
+    matches: ({ table, action, columns }) =>
+      table === "Route" &&
+      action === "insert" &&
+      columns.origin?.new === "connected" &&
+      Boolean(columns.route_table?.new),
+  },
+  { since: null, matches: isMaintainedLearnedRoute },
+  { since: null, matches: isUnusableAdvertisement },
+  { since: null, matches: isAdvertisedAggregateDiscard },
+  { since: null, matches: ({ action, name }) => action === "insert" && name.startsWith("::ffff:") },
+  { since: null, matches: isUnmaintainedUpdate },
+  { since: null, matches: isPortWithoutRouterPort },
+];
+
+/** Returns the changes that the zone's own controller would also make. */
+export function omitOvnDifferences<C extends Change>(view: ZoneView, changes: readonly C[]): readonly C[] {
+  const controller = detectController(view);
+  const differences = DIFFERENCES.filter(({ since }) => !hasOvnBehavior(controller, since));
+  return changes.filter((change) => !differences.some(({ matches }) => matches(change, view)));
+}
+
+/**
+ * Matches the deletion of a learned route if the route is still advertised and is accepted by the zone's
+ * controller. Also matches the deletion of duplicates of such a route.
+ */
+function isMaintainedLearnedRoute({ table, action, uuid }: Change, view: ZoneView): boolean {
+  if (table !== "Logical_Router_Static_Route" || action !== "delete") return false;
+  const row = view.nb.Logical_Router_Static_Route.get(uuid ?? "");
+  const source = row && view.icSb.Route.get(getLearnedRouteSource(row) ?? "");
+  if (row === undefined || source?.ip_prefix !== row.ip_prefix || source.nexthop !== row.nexthop)
+    return false;
+  return findRoutersByStaticRoute(view, row)
+    .flatMap((router) => evaluateOffers(view, router, source))
+    .some(({ evaluations }) =>
+      evaluations.every(
+        ({ rejection }) => rejection === null || !isRejectionEnforced(view, rejection.reason),
+      ),
+    );
+}
+
+/**
+ * Matches the deletion of a route that OVN advertises with a link-local next hop or an invalid prefix. The
+ * check `route-invalid` reports these routes.
+ */
+function isUnusableAdvertisement({ table, action, uuid }: Change, view: ZoneView): boolean {
+  const route = table === "Route" && action === "delete" ? view.icSb.Route.get(uuid ?? "") : undefined;
+  if (route === undefined) return false;
+  const nexthop = parseAddress(route.nexthop);
+  return parsePrefix(route.ip_prefix) === null || (nexthop !== null && isLinkLocalNexthop(nexthop));
+}
+
+/** The columns that OVN's controller does not update in an existing row. */
+const UNMAINTAINED_COLUMNS =
+  /^(options:(override-connected|requested-encap-ip|ic-encap-ip)|other_config:ic-vxlan_mode|source_availability_zone)$/;
+
+function isUnmaintainedUpdate(change: Change): boolean {
+  const isRouterPort = isPlannedBy("transit-router-ports")(change);
+  return (
+    change.action === "update" &&
+    Object.keys(change.columns).every(
+      (column) => UNMAINTAINED_COLUMNS.test(column) || (isRouterPort && column === "address"),
+    )
+  );
+}
+
+/** Matches the registration of a router-type port without `options:router-port`. */
+function isPortWithoutRouterPort({ table, action, name }: Change, view: ZoneView): boolean {
+  if (table !== "Port_Binding" || action !== "insert") return false;
+  const port = view.nbIndexes.switchPortByName.get(name);
+  return port?.type === "router" && !port.options.has("router-port");
+}
+
+/**
+ * Matches a new IPv6 route if its prefix is at least as long as the prefix of an IPv6 deny list entry. Old
+ * OVN releases compare only the prefix lengths.
+ */
+function isBlockedByIpv6DenyList({ action, columns }: Change, view: ZoneView): boolean {
+  const prefix = action === "insert" ? parsePrefix(String(columns.ip_prefix?.new)) : null;
+  if (prefix?.family !== 6) return false;
+  const { prefixes } = getZoneFilter(view, "ic-route-blacklist").list;
+  return prefixes.some(({ family, length }) => family === 6 && length <= prefix.length);
+}
+
+/**
+ * Matches a duplicate advertisement: the router has several ports on one transit switch, and the route is
+ * already advertised on that switch.
+ */
+function isSecondAdvertisement({ table, action, columns }: Change, view: ZoneView): boolean {
+  if (table !== "Route" || action !== "insert") return false;
+  const [prefix, transitSwitch] = [String(columns.ip_prefix?.new), String(columns.transit_switch?.new)];
+  const router = view.nb.Logical_Router.get(getExternalId(columns, "lr-id"));
+  if (router === undefined || listTransitPorts(view, router, transitSwitch).length < 2) return false;
+  return findIcRoutesOnSwitch(view, transitSwitch, networkKey(prefix)).some((route) => view.isOwnRow(route));
+}
+
+function isDiscardAdvertisement({ table, action, columns }: Change, view: ZoneView): boolean {
+  if (table !== "Route" || action !== "insert") return false;
+  return view.nb.Logical_Router_Static_Route.get(getExternalId(columns, "nb-id"))?.nexthop === "discard";
+}
+
+/** Matches the deletion of a route that OVN advertises for the discard route of a former aggregate. */
+function isAdvertisedAggregateDiscard({ table, action, uuid }: Change, view: ZoneView): boolean {
+  const route = table === "Route" && action === "delete" ? view.icSb.Route.get(uuid ?? "") : undefined;
+  return isAggregateDiscardRow(view, { uuid: route?.external_ids.get("nb-id") ?? "" });
+}
+
+function getExternalId(columns: Change["columns"], key: string): string {
+  const ids = columns.external_ids?.new;
+  const pairs = typeof ids === "object" && ids !== null ? Object.entries(ids) : [];
+  return String(pairs.find(([name]) => name === key)?.[1] ?? "");
+}

@@ -1,0 +1,64 @@
+/**
+ * A framework for checks that report rejected routes. Such a check reports one finding for each row or option
+ * that rejects routes.
+ */
+
+import type { Fix } from "#core/analysis/fixes/fixes";
+import type { FleetState, LoadedZone } from "#core/deployment/state/fleet-state";
+import type { ReasonCode } from "#core/model/index";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import type { CheckMetadata, ZoneCheck } from "./check.ts";
+import { toRowRef } from "./diagnostic-check.ts";
+import type { RejectionGroup } from "./zone-dry-run.ts";
+
+interface RejectedRouteCheckSpec extends CheckMetadata {
+  /** The rejection reasons that are reported by this check. */
+  readonly reasons: readonly ReasonCode[];
+  /**
+   * Restricts the check to routes that were rejected by this option. Set this field if several options
+   * produce the same reason code.
+   */
+  readonly option?: string;
+  /** Returns whether the check applies to a zone. Default: always. */
+  readonly appliesTo?: (zone: LoadedZone, fleet: FleetState) => boolean;
+  /**
+   * Returns true if the rejection is caused by a misconfiguration, and false if it is only temporary. By
+   * default, every rejection counts as a misconfiguration.
+   */
+  readonly isPersistent?: (dropped: RejectionGroup, zone: LoadedZone) => boolean;
+  /**
+   * Returns text that explains why the routes were rejected. The text is appended to the finding's message.
+   */
+  readonly because: (dropped: RejectionGroup, zone: LoadedZone) => string;
+  readonly fix: (dropped: RejectionGroup, zone: LoadedZone) => readonly Fix[];
+}
+
+export function defineRejectedRouteCheck({
+  reasons,
+  option,
+  appliesTo,
+  isPersistent,
+  because,
+  fix,
+  ...about
+}: RejectedRouteCheckSpec): ZoneCheck {
+  return {
+    ...about,
+    *findIn(zone, { rejections: dropped }, fleet) {
+      if (appliesTo?.(zone, fleet) === false) return;
+      for (const one of dropped) {
+        const { reason, decidedBy, example, count: all } = one;
+        if (!reasons.includes(reason) || (option !== undefined && decidedBy?.option !== option)) continue;
+        if (isPersistent?.(one, zone) === false) continue;
+        const more = all === 1 ? "" : ` (and ${formatCountedNoun(all - 1, "more route", "more routes")})`;
+        const row = toRowRef(decidedBy ?? example.subject);
+        yield {
+          zone: zone.name,
+          text: `${example.text}${more}: ${because(one, zone)}`,
+          rows: [row],
+          fix: fix(one, zone),
+        };
+      }
+    },
+  };
+}

@@ -1,0 +1,82 @@
+import type { Fix } from "#core/analysis/fixes/fixes";
+import { syncOnceFix } from "#core/analysis/fixes/fixes";
+import type { FleetState, LoadedZone } from "#core/deployment/state/fleet-state";
+import type { DatabaseName, RowRef } from "#core/model/index";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import type { CheckMetadata, ZoneCheck } from "./check.ts";
+import type { PlannedRowChange } from "./zone-dry-run.ts";
+
+/** The tables that are checked for stale rows, and the database that contains each table. */
+const STALE_ROW_TABLES = {
+  Logical_Router: "nb",
+  Logical_Router_Static_Route: "nb",
+  Logical_Switch: "nb",
+  Chassis: "sb",
+  Datapath_Binding: "icSb",
+  Gateway: "icSb",
+  Port_Binding: "icSb",
+  Route: "icSb",
+} as const satisfies Record<string, DatabaseName>;
+
+interface StaleRowCheckSpec extends CheckMetadata {
+  readonly table: keyof typeof STALE_ROW_TABLES;
+  /** Singular noun for a row, e.g. `learned route`. */
+  readonly what: string;
+  /**
+   * A phrase that explains why the row is stale. In the message, the phrase follows the noun given in `what`.
+   * The phrase must be grammatical whether that noun is singular or plural.
+   */
+  readonly why: string;
+  /**
+   * True if the rows do not belong to any zone. Such rows are deleted by the controller that holds the IC-SB
+   * lock.
+   */
+  readonly isShared?: boolean;
+  /** Selects the rows to report. Default: all. */
+  readonly filterRows?: (rows: readonly RowRef[], zone: LoadedZone, fleet: FleetState) => RowRef[];
+  /** Returns the commands that delete a row. */
+  readonly remove: (row: RowRef, zone: LoadedZone, fleet: FleetState) => readonly Fix[];
+}
+
+/** Returns whether a change deletes a row that one of the stale-row checks already reports. */
+export function isStaleRowDeletion({ database, table, action }: PlannedRowChange): boolean {
+  const databases: Readonly<Record<string, DatabaseName>> = STALE_ROW_TABLES;
+  return action === "delete" && databases[table] === database;
+}
+
+/**
+ * If more rows than this are stale, the suggested fix is a single `sync --once` instead of one command per
+ * row.
+ */
+const MAX_LISTED_ROWS = 20;
+
+/** Creates a check for stale rows in one table. A row is stale if the zone's controller would delete it. */
+export function defineStaleRowCheck(spec: StaleRowCheckSpec): ZoneCheck {
+  const { table, what, why, isShared = false, filterRows, remove, ...about } = spec;
+  const database = STALE_ROW_TABLES[table];
+  return {
+    ...about,
+    *findIn(zone, { changes }, fleet) {
+      const all = changes.flatMap((change): RowRef[] =>
+        change.action === "delete" && change.database === database && change.table === table
+          ? [{ database, table, uuid: change.uuid ?? "", name: change.name }]
+          : [],
+      );
+      const rows = all.length > 0 && filterRows !== undefined ? filterRows(all, zone, fleet) : all;
+      if (rows.length === 0) return;
+      const names = rows.slice(0, 3).map(({ name }) => name);
+      const more = rows.length > names.length ? ` and ${rows.length - names.length} more` : "";
+      const several = what.endsWith("switch") ? `${what}es` : what === "chassis" ? what : `${what}s`;
+      yield {
+        zone: isShared ? null : zone.name,
+        text: `${isShared ? "IC-SB" : `zone ${zone.name}`} has ${formatCountedNoun(rows.length, what, several)} ${why}: ${names.join(", ")}${more}`,
+        rows: rows.slice(0, MAX_LISTED_ROWS),
+        key: isShared ? "" : zone.name,
+        fix:
+          rows.length > MAX_LISTED_ROWS
+            ? [syncOnceFix(zone.name)]
+            : rows.flatMap((row) => remove(row, zone, fleet)),
+      };
+    },
+  };
+}

@@ -1,0 +1,27 @@
+import type { Fix } from "#core/analysis/fixes/fixes";
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import { detectController, getNorthdVersion, getOptionRelease, supportsOption } from "#core/model/index";
+
+/**
+ * Omits a fix if it sets an option that the zone's controller ignores. Adds a condition to the fix if it is
+ * uncertain whether the controller supports the option.
+ */
+export function selectSupportedFixes({ zones }: FleetState, fixes: readonly Fix[]): Fix[] {
+  return fixes.flatMap((fix) => {
+    const view = zones.get(fix.zone ?? "")?.view ?? null;
+    const [, verb, table = "", , setting = ""] = fix.argv;
+    const option = /^options:([^=]+)=/.exec(setting)?.[1];
+    if (view === null || verb !== "set" || option === undefined) return fix;
+    const controller = detectController(view);
+    const isSupported = supportsOption(controller, option, table);
+    if (isSupported === false) return [];
+    const since = getOptionRelease(option, table);
+    // OVN's controller may have taken over a zone without changing any row.
+    const mayBeIgnored =
+      typeof since === "string" &&
+      supportsOption({ kind: "ovn", release: getNorthdVersion(view) }, option, table) === false;
+    if (isSupported && !mayBeIgnored) return fix;
+    const required = `the zone's controller is ovn-ic-tools${since ? ` or OVN ${since} or later` : ""}`;
+    return { ...fix, condition: fix.condition === undefined ? required : `${fix.condition} and ${required}` };
+  });
+}

@@ -1,0 +1,14 @@
+export type { Fix } from "../fixes/fixes.ts";
+export type { DoctorCheck } from "./framework/check.ts";
+export { CHECK_GROUPS, getCheckGroup } from "./framework/check.ts";
+export { findInconsistentZones } from "./inconsistent-zones.ts";
+export { buildJoinChecklist } from "./join-checklist.ts";
+export type { Mute, MuteState } from "./mutes.ts";
+export { applyMutes, matchesMute } from "./mutes.ts";
+export type { DoctorProblem, DoctorReport, SkippedChecks } from "./run-checks.ts";
+export { DOCTOR_CHECKS, runChecks } from "./run-checks.ts";
+export type { DrainedGateway, GatewayDrainState } from "./shared/gateway-drains.ts";
+export { listGatewayDrains } from "./shared/gateway-drains.ts";
+export { describeUnusableChassis, findActiveChassis } from "./shared/gateways.ts";
+export { listInterconnectionPorts } from "./shared/interconnection-ports.ts";
+export { findBoundChassis, listAttachedZones } from "./shared/port-bindings.ts";

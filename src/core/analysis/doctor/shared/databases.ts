@@ -1,0 +1,67 @@
+import type { Finding } from "#core/analysis/fixes/finding";
+import type { Fix } from "#core/analysis/fixes/fixes";
+import type { DumpResult } from "#core/deployment/state/database-dump";
+import { isDatabaseDump } from "#core/deployment/state/database-dump";
+import type { AnyRowSource, FleetState } from "#core/deployment/state/fleet-state";
+import type { ProbeReport, ServerState } from "#core/deployment/state/probe-servers";
+import { SCHEMAS } from "#core/model/index";
+
+export interface ConfiguredDatabase {
+  /** Owning zone; null for an IC database. */
+  readonly zone: string | null;
+  readonly reading: DumpResult;
+  readonly rows: AnyRowSource;
+}
+
+/** Yields every configured database. */
+export function* listDatabases({ dumps, rows, zones }: FleetState): Generator<ConfiguredDatabase> {
+  for (const name of ["icNb", "icSb"] as const) yield { zone: null, reading: dumps[name], rows: rows[name] };
+  for (const { name: zone, dumps: own, rows: found } of zones.values())
+    if (own !== null && found !== null)
+      for (const name of ["nb", "sb"] as const) yield { zone, reading: own[name], rows: found[name] };
+}
+
+/** Yields the databases whose servers were probed. */
+export function* listProbedDatabases(
+  fleet: FleetState,
+): Generator<ConfiguredDatabase & { readonly probe: ProbeReport }> {
+  for (const database of listDatabases(fleet)) {
+    const { probe } = database.reading;
+    if (probe !== undefined) yield { ...database, probe };
+  }
+}
+
+/** Returns a reason to skip a check if no database server was probed. Otherwise returns null. */
+export function skipUnlessProbed(fleet: FleetState): string | null {
+  return listProbedDatabases(fleet).next().done === true ? "no server information was collected" : null;
+}
+
+/** Returns the address and reported state of each of a database's servers. */
+export function listServerStates(
+  dumpResult: DumpResult,
+): { readonly remote: string; readonly state: ServerState }[] {
+  const { probe } = dumpResult;
+  if (probe !== undefined)
+    return probe.servers.flatMap(({ remote, state }) => (state === null ? [] : [{ remote, state }]));
+  // Older snapshots record only the server that was dumped.
+  return isDatabaseDump(dumpResult) && dumpResult.server !== null
+    ? [{ remote: dumpResult.remote, state: dumpResult.server }]
+    : [];
+}
+
+/** Creates a finding of the form `DATABASE: REMOTES TEXT`. */
+export function createServerFinding(
+  { zone, reading: { database } }: Pick<ConfiguredDatabase, "zone" | "reading">,
+  remotes: readonly string[],
+  text: string,
+  fix: readonly Fix[] = [],
+): Finding {
+  const { name } = SCHEMAS[database];
+  return {
+    zone,
+    text: `${name}: ${remotes.join(", ")} ${text}`,
+    rows: [],
+    key: `${zone ?? ""} ${name}`,
+    fix,
+  };
+}

@@ -1,0 +1,43 @@
+/** Detects zones that use static routes instead of advertising and learning routes. */
+
+import { isOnPortNetwork } from "#core/analysis/routing/output-port";
+import { listPolicyNexthops } from "#core/analysis/routing/router-decision";
+import { isOnTransitSwitch, listTransitRoutes } from "#core/analysis/routing/transit-routes";
+import type { FleetState, LoadedZone } from "#core/deployment/state/fleet-state";
+import type { ZoneView } from "#core/model/index";
+import { listAttachedTransitSwitches } from "#core/model/index";
+import { parseAddress } from "#core/net/prefix";
+import type { LogicalRouter } from "#core/schema/nb";
+
+/** Checks whether a zone has a manually added route or a reroute policy whose next hop is on a transit switch. */
+export function hasStaticTransitRoute(view: ZoneView): boolean {
+  return [...view.nb.Logical_Router].some(
+    (router) =>
+      listTransitRoutes(view, router, "static").next().done !== true || hasTransitReroutePolicy(view, router),
+  );
+}
+
+function hasTransitReroutePolicy(view: ZoneView, router: LogicalRouter): boolean {
+  const ports = router.ports
+    .flatMap((uuid) => view.nb.Logical_Router_Port.get(uuid) ?? [])
+    .filter((port) => isOnTransitSwitch(view, port));
+  return router.policies
+    .flatMap((uuid) => view.nb.Logical_Router_Policy.get(uuid) ?? [])
+    .flatMap((policy) => (policy.action === "reroute" ? listPolicyNexthops(policy) : []))
+    .flatMap((nexthop) => parseAddress(nexthop) ?? [])
+    .some((address) => ports.some((port) => isOnPortNetwork(port, address)));
+}
+
+/**
+ * Checks whether all neighbors of `zone` use static routes. A neighbor is a readable zone that shares a
+ * transit switch with `zone`. If there are no neighbors, checks whether `zone` itself uses static routes.
+ */
+export function isReachedByStaticRoutes(zone: LoadedZone, { zones }: FleetState): boolean {
+  const listSwitches = (view: ZoneView) =>
+    [...view.nb.Logical_Router].flatMap(({ _uuid }) => listAttachedTransitSwitches(view, _uuid));
+  const own = new Set(listSwitches(zone.view));
+  const peers = [...zones.values()]
+    .flatMap(({ name, view }) => (view === null || name === zone.name ? [] : [view]))
+    .filter((view) => listSwitches(view).some((name) => own.has(name)));
+  return (peers.length > 0 ? peers : [zone.view]).every(hasStaticTransitRoute);
+}

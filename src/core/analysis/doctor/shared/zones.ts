@@ -1,0 +1,46 @@
+import type { Fix } from "#core/analysis/fixes/fixes";
+import { nbctlFix, quoteCtlValue } from "#core/analysis/fixes/fixes";
+import type { FleetState, LoadedZone } from "#core/deployment/state/fleet-state";
+import { configLag, SEQUENCE_NUMBERS_FEATURE } from "#core/model/index";
+import { findFormerZone } from "#core/sync/reconcilers/index";
+
+/**
+ * Builds a command that sets `NB_Global.name` to `name`. If `name` is null or belongs to another zone, the
+ * command contains a placeholder instead.
+ */
+export function renameZoneFix({ name: zone, view }: LoadedZone, name: string | null): Fix {
+  const owner = name === null ? undefined : view.icSbIndexes.zoneByName.get(name);
+  const isFree = owner === undefined || view.listOwnGatewaysByZone().has(owner._uuid);
+  return name !== null && isFree
+    ? nbctlFix(zone, ["set", "NB_Global", ".", `name=${quoteCtlValue(name)}`])
+    : nbctlFix(zone, ["set", "NB_Global", ".", "name=NAME"], { placeholders: ["NAME"] });
+}
+
+/** Yields pairs of deployments that have the same zone name. */
+export function* listDuplicateNamePairs({ zones }: FleetState): Generator<readonly [LoadedZone, LoadedZone]> {
+  const zonesByName = new Map<string, LoadedZone>();
+  for (const zone of zones.values()) {
+    const { view } = zone;
+    const nbGlobal = view?.nb.NB_Global.first();
+    if (view === null || nbGlobal === undefined || nbGlobal.name === "") continue;
+    const first = zonesByName.get(nbGlobal.name);
+    if (first === undefined) {
+      zonesByName.set(nbGlobal.name, { ...zone, view });
+      continue;
+    }
+    // Skip the pair if both zones use the same NB database through different remotes.
+    if (first.view.nb.NB_Global.first()?._uuid === nbGlobal._uuid) continue;
+    // Skip the pair if either zone was renamed, because check IC0203 reports the rename.
+    if ([view, first.view].some((one) => findFormerZone(one) !== null)) continue;
+    yield [first, { ...zone, view }];
+  }
+}
+
+/** Returns how far a zone's `nb_ic_cfg` is behind the requested value; 0 if unknown. */
+export function getControllerLag({ ic }: FleetState, zone: string): number {
+  if (!ic.supports(SEQUENCE_NUMBERS_FEATURE)) return 0;
+  const asked = Number(ic.icNb.IC_NB_Global.first()?.nb_ic_cfg ?? 0);
+  const answered = Number(ic.icSb.IC_SB_Global.first()?.nb_ic_cfg ?? 0);
+  const seen = Number(ic.icSbIndexes.zoneByName.get(zone)?.nb_ic_cfg ?? asked);
+  return configLag({ requested: asked, ackedByAll: answered, ackedByZone: seen });
+}

@@ -1,0 +1,43 @@
+/** Traces, router by router, the path of traffic to a network that is within an aggregate. */
+
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import type { ZoneView } from "#core/model/index";
+import { resolveTransitPort } from "#core/model/index";
+import type { Prefix } from "#core/net/prefix";
+import type { Route } from "#core/schema/ic-sb";
+import type { ForwardingChoice } from "../routing/route-lookup.ts";
+import { lookupCoveringRoutes } from "../routing/route-lookup.ts";
+import { findNexthopBinding } from "../routing/transit-routes.ts";
+
+/**
+ * The maximum number of transit switches that `leadsToAggregator` crosses. The limit ensures that the search
+ * ends if there is a routing loop.
+ */
+const MAX_TRANSIT_HOPS = 4;
+
+/**
+ * Checks whether a route delivers the traffic for `network` to the router that advertises `aggregate`, either
+ * directly or through routers in other readable zones.
+ */
+export function leadsToAggregator(
+  fleet: FleetState,
+  view: ZoneView,
+  choice: ForwardingChoice,
+  network: Prefix,
+  aggregate: Route,
+  hops = MAX_TRANSIT_HOPS,
+): boolean {
+  const binding = findNexthopBinding(view, choice);
+  if (binding === undefined || hops === 0) return false;
+  if (binding.external_ids.get("router-id") === aggregate.external_ids.get("lr-id")) return true;
+  const zone = fleet.ic.icSb.Availability_Zone.get(binding.availability_zone)?.name ?? "";
+  const nextView = fleet.zones.get(zone)?.view ?? null;
+  const port = nextView === null ? undefined : resolveTransitPort(nextView, binding);
+  if (nextView === null || port === undefined) return false;
+  const table = port.routerPort.options.get("route_table") ?? "";
+  const choices = lookupCoveringRoutes(nextView, port.router, network, table);
+  return (
+    choices.length > 0 &&
+    choices.every((next) => leadsToAggregator(fleet, nextView, next, network, aggregate, hops - 1))
+  );
+}

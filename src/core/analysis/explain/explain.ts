@@ -1,0 +1,325 @@
+/**
+ * Explains how a route propagates. The explanation starts at the route's source row and covers the
+ * advertising rules, followed by the learning rules of each router that could learn the route.
+ */
+
+import type { FleetState, UnavailableDatabase } from "#core/deployment/state/fleet-state";
+import { listUnavailableDatabases, withMemoization } from "#core/deployment/state/fleet-state";
+import {
+  findRoutersByStaticRoute,
+  groupByKeys,
+  isLearnedRoute,
+  joinKey,
+  networkKey,
+  STATIC_ROUTES_BY_NETWORK,
+} from "#core/model/index";
+import { parseAddress } from "#core/net/prefix";
+import type { BestRouteSelection } from "../routing/best-route.ts";
+import { selectBestRoute } from "../routing/best-route.ts";
+import { findOutputPort } from "../routing/output-port.ts";
+import { isOnTransitSwitch } from "../routing/transit-routes.ts";
+import type { AdvertisedCandidate, AdvertiseResult } from "./advertise-results.ts";
+import { evaluateAdvertising } from "./advertise-results.ts";
+import type { RelatedAggregate } from "./aggregates.ts";
+import { checkLongestMatch, evaluateSuppressingAggregates, findRelatedAggregate } from "./aggregates.ts";
+import { omitIgnoredOptions } from "./ignored-options.ts";
+import type { LearnResult, LearnState, RouterSelector } from "./learn-results.ts";
+import { evaluateLearning, matchesSelector } from "./learn-results.ts";
+import type { NearbyPrefix } from "./prefix-lookup.ts";
+import {
+  createLazyNetworks,
+  findNearbyPrefixes,
+  listRoutePrefixes,
+  resolveQueryNetwork,
+} from "./prefix-lookup.ts";
+import type { Redistribution } from "./redistribution.ts";
+import { findRedistribution } from "./redistribution.ts";
+import type { RouteOverride } from "./route-overrides.ts";
+import { findRouteOverrides, findSubnets } from "./route-overrides.ts";
+import type { StaticPath } from "./static-paths.ts";
+import { listStaticPaths } from "./static-paths.ts";
+
+/**
+ * The overall result of explaining a route.
+ *
+ * - `learned`: every eligible router in the available zones learned the route, or uses the aggregate that
+ *   suppresses the route.
+ * - `static`: the route is not exchanged, but every router that lacks it has a static route instead.
+ * - `advertised`: the route is advertised, but no other router is eligible to learn it.
+ * - `not-found`: no zone has the route, or only the discard route of an aggregate matches.
+ * - `unknown`: a required database is unavailable.
+ */
+export type RouteVerdict = "learned" | "static" | "advertised" | "rejected" | "not-found" | "unknown";
+
+/**
+ * The prefix to explain. The query can also specify the advertising routers (`from`) and the learning routers
+ * (`to`).
+ */
+export interface RouteQuery {
+  /** A prefix or an address. */
+  readonly text: string;
+  readonly from: RouterSelector | null;
+  readonly to: RouterSelector | null;
+  /** Restricts the query to one transit switch. */
+  readonly over?: string;
+}
+
+/** The propagation of a route from one source row over one transit switch. */
+export interface RoutePath extends AdvertiseResult {
+  readonly learnResults: readonly LearnResult[];
+}
+
+/** The result of `explainRoute`. */
+export interface RouteExplanation {
+  readonly query: string;
+  /** The network that is being explained; null if no network contains the queried address. */
+  readonly prefix: string | null;
+  readonly verdict: RouteVerdict;
+  /** The paths of the route, followed by the paths of the aggregates that suppress the route. */
+  readonly paths: readonly RoutePath[];
+  /** null if no aggregate affects the result. */
+  readonly aggregate: RelatedAggregate | null;
+  /**
+   * One outcome for each router. If the route can reach a router over several paths, the most successful
+   * result is used.
+   */
+  readonly routers: readonly RouterOutcome[];
+  /** The routers that reach the network through a static route over a transit switch. */
+  readonly staticPaths: readonly StaticPath[];
+  /**
+   * Known prefixes that overlap the queried prefix. They are listed only if no zone has the queried prefix
+   * itself.
+   */
+  readonly nearby: readonly NearbyPrefix[];
+  /** The databases that are unavailable. If there are any, the explanation may be incomplete. */
+  readonly unavailable: readonly UnavailableDatabase[];
+}
+
+/** Whether a router learns a prefix, and which route the router uses for that prefix. */
+export interface RouterOutcome {
+  readonly zone: string;
+  readonly router: string | null;
+  readonly state: LearnState;
+  /** The router's route selection for the network; null if the zone's databases are unavailable. */
+  readonly bestRoute: BestRouteSelection | null;
+  /** The routes and policies that divert traffic from the learned route. */
+  readonly overrides: readonly RouteOverride[];
+  /** null if the router does not use dynamic routing. */
+  readonly redistribution: Redistribution | null;
+}
+
+/**
+ * Explains how a prefix is advertised and learned, and which rules reject the prefix. This is the equivalent
+ * of `ovn-icctl route explain`.
+ *
+ * @param written the prefixes of all routes, if `rawFleet` contains only the rows for this query
+ * @example explainRoute(fleet, { text: "10.0.1.0/24", from: null, to: null }).verdict; // "learned"
+ */
+export function explainRoute(
+  rawFleet: FleetState,
+  query: RouteQuery,
+  written?: ReadonlySet<string>,
+): RouteExplanation {
+  const { text, from } = query;
+  const fleet = omitIgnoredOptions(rawFleet);
+  return withMemoization(fleet, () => {
+    const networks = createLazyNetworks(fleet, written);
+    const network = resolveQueryNetwork(networks, text);
+    // The rules would reject every route if they were evaluated against an IC database that was not read.
+    const hasIc = fleet.isAvailable("icNb") && fleet.isAvailable("icSb");
+    const zones = [...fleet.zones.values()].filter(({ view }) => hasIc || view === null);
+    const offers = network === null ? [] : zones.flatMap((zone) => evaluateAdvertising(fleet, zone, network));
+    const ownPaths = buildRoutePaths(fleet, offers, query);
+    const paths =
+      network === null ? [] : [...ownPaths, ...buildAggregatePaths(fleet, ownPaths, network, query)];
+    // Skip the search for more specific routes if the query is an address, because an address already
+    // resolves to its longest matching prefix.
+    const parts =
+      network === null || parseAddress(text) !== null
+        ? new Set<string>()
+        : findSubnets(written ?? listRoutePrefixes(fleet), network);
+    const results =
+      offers.length === 0 && network !== null
+        ? listLeftoverLearners(fleet, network, query.to)
+        : selectBestLearnResults(paths);
+    const routers = network === null ? [] : buildRouterOutcomes(fleet, network, results, parts);
+    const unavailable = listUnavailableDatabases(fleet);
+    const verdict = computeVerdict(
+      paths,
+      unavailable.some(({ zone }) => zone === null || matchesSelector(from, zone, null)),
+    );
+    const owners = paths.filter((path) => !isTransitRoute(fleet, path));
+    const staticPaths =
+      network === null
+        ? []
+        : listStaticPaths(fleet, network, new Set(owners.map(({ zone }) => zone)), query.to, parts);
+    // If `from` selects only the static route, the user is asking why the static route is not advertised.
+    const isStatic =
+      verdict === "rejected" &&
+      staticPaths.length > 0 &&
+      (from === null || owners.length > 0) &&
+      routers.every(
+        ({ zone, router, state }) =>
+          state === "learned" ||
+          [...owners, ...staticPaths].some((one) => one.zone === zone && one.router === router),
+      );
+    const nearby = paths.length > 0 || network === null ? [] : findNearbyPrefixes(networks, network);
+    const hasSubnets = nearby.some(({ relation }) => relation === "more-specific");
+    // If `from` excludes every zone that has the network, no aggregate is relevant.
+    const isExcluded = ownPaths.length === 0 && offers.length > 0;
+    const aggregate = isExcluded ? null : findRelatedAggregate(fleet, text, ownPaths, hasSubnets);
+    const isDiscarded = aggregate?.relation === "unused" && verdict !== "unknown";
+    return {
+      query: text,
+      prefix: network,
+      verdict: isDiscarded ? "not-found" : isStatic ? "static" : verdict,
+      paths,
+      aggregate,
+      // The overrides apply to other parts of the aggregate, not to the unused addresses.
+      routers: isDiscarded ? routers.map((router) => ({ ...router, overrides: [] })) : routers,
+      staticPaths,
+      nearby,
+      unavailable,
+    };
+  });
+}
+
+/** Checks whether a path starts at a static route that leads to another zone. */
+function isTransitRoute({ zones }: FleetState, { zone, source }: RoutePath): boolean {
+  const view = zones.get(zone)?.view ?? null;
+  const route = view?.nb.Logical_Router_Static_Route.get(source.uuid);
+  if (view === null || route === undefined) return false;
+  return findRoutersByStaticRoute(view, route).some((router) =>
+    isOnTransitSwitch(view, findOutputPort(view, router, route)),
+  );
+}
+
+/** An explanation without the per-router outcomes. */
+export type RouteSummary = Pick<RouteExplanation, "query" | "verdict" | "paths">;
+
+/**
+ * Summarizes the propagation of all networks that a router could advertise on one transit switch. Calling
+ * `explainRoute` for each network would take quadratic time, so use this function instead.
+ */
+export function summarizeRoutes(rawFleet: FleetState, from: RouterSelector, over: string): RouteSummary[] {
+  const fleet = omitIgnoredOptions(rawFleet);
+  const zone = fleet.zones.get(from.zone);
+  if (zone === undefined) return [];
+  return withMemoization(fleet, () => {
+    const own = evaluateAdvertising(fleet, zone, null).filter(
+      ({ advertisement }) => advertisement.router === from.router,
+    );
+    const networks = groupByKeys(buildRoutePaths(fleet, own, { from, to: null, over }), ({ prefix }) => [
+      networkKey(prefix),
+    ]);
+    return [...networks].map(([query, paths]) => ({ query, paths, verdict: computeVerdict(paths, false) }));
+  });
+}
+
+function buildRoutePaths(
+  fleet: FleetState,
+  offers: readonly AdvertisedCandidate[],
+  { from, to, over }: Omit<RouteQuery, "text">,
+): RoutePath[] {
+  return offers
+    .filter(
+      ({ advertisement: { zone, router, transitSwitch } }) =>
+        matchesSelector(from, zone, router) && (over === undefined || transitSwitch === over),
+    )
+    .map(({ advertisement, route }) => ({
+      ...advertisement,
+      learnResults:
+        route === null || advertisement.suppressedBy !== undefined
+          ? []
+          : [...fleet.zones.values()].flatMap((zone) =>
+              evaluateLearning(fleet, zone, route, advertisement.advertised !== null, to),
+            ),
+    }));
+}
+
+/** Builds the paths of the aggregates that carry the traffic for `network` instead of the suppressed paths. */
+function buildAggregatePaths(
+  fleet: FleetState,
+  paths: readonly RoutePath[],
+  network: string,
+  query: RouteQuery,
+): RoutePath[] {
+  return evaluateSuppressingAggregates(fleet, paths).flatMap((offer) => {
+    const { route } = offer;
+    return buildRoutePaths(fleet, [offer], query).map((path) => ({
+      ...path,
+      learnResults:
+        route === null ? [] : path.learnResults.map((one) => checkLongestMatch(fleet, one, network, route)),
+    }));
+  });
+}
+
+const LEARN_STATE_ORDER: readonly LearnState[] = ["learned", "unknown", "rejected", "not-reached"];
+
+/** Returns the best result for each router. */
+function selectBestLearnResults(paths: readonly RoutePath[]): LearnResult[] {
+  const best = new Map<string, LearnResult>();
+  for (const learnResult of paths.flatMap(({ learnResults }) => learnResults)) {
+    const key = joinKey(learnResult.zone, learnResult.router ?? "");
+    const known = best.get(key);
+    if (
+      known === undefined ||
+      LEARN_STATE_ORDER.indexOf(learnResult.state) < LEARN_STATE_ORDER.indexOf(known.state)
+    )
+      best.set(key, learnResult);
+  }
+  return [...best.values()];
+}
+
+type RouterState = Pick<LearnResult, "zone" | "router" | "state" | "learned">;
+
+/**
+ * Lists the routers that still have a learned route to a network even though no zone advertises the network.
+ */
+function listLeftoverLearners(
+  { zones }: FleetState,
+  network: string,
+  to: RouterSelector | null,
+): RouterState[] {
+  return [...zones.values()].flatMap(({ name: zone, view }) =>
+    view === null
+      ? []
+      : [...view.nb.Logical_Router]
+          .filter((router) => matchesSelector(to, zone, router.name))
+          .filter((router) => STATIC_ROUTES_BY_NETWORK.find(view, router, network).some(isLearnedRoute))
+          .map(({ name }): RouterState => ({ zone, router: name, state: "not-reached", learned: null })),
+  );
+}
+
+function buildRouterOutcomes(
+  { zones }: FleetState,
+  network: string,
+  results: readonly RouterState[],
+  parts: ReadonlySet<string>,
+): RouterOutcome[] {
+  return results.map(({ zone, router: name, state, learned }): RouterOutcome => {
+    // If the router learned an aggregate, the route's prefix is less specific than the network.
+    const routed = learned === null ? network : networkKey(learned.name);
+    const view = zones.get(zone)?.view ?? null;
+    const router = [...(view?.nb.Logical_Router ?? [])].find((one) => one.name === name);
+    const isKnown = view !== null && router !== undefined;
+    return {
+      zone,
+      router: name,
+      state,
+      bestRoute: isKnown ? selectBestRoute(view, router, routed) : null,
+      overrides:
+        isKnown && state === "learned" ? findRouteOverrides(view, router, network, parts, routed) : [],
+      redistribution: isKnown ? findRedistribution(view, router, routed) : null,
+    };
+  });
+}
+
+function computeVerdict(paths: readonly RoutePath[], isPartlyUnavailable: boolean): RouteVerdict {
+  if (paths.length === 0) return isPartlyUnavailable ? "unknown" : "not-found";
+  const states = new Set(selectBestLearnResults(paths).map(({ state }) => state));
+  if (states.has("rejected") || states.has("not-reached")) return "rejected";
+  if (states.has("learned")) return "learned";
+  if (states.has("unknown")) return "unknown";
+  return paths.some(({ advertised }) => advertised !== null) ? "advertised" : "rejected";
+}

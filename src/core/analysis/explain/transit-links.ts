@@ -1,0 +1,63 @@
+/**
+ * Checks that a router has a transit switch port that is registered in IC-SB. This is a precondition of all
+ * route rules.
+ */
+import type { ZoneView } from "#core/model/index";
+import {
+  icPortRef,
+  listAttachedTransitSwitches,
+  listTransitPorts,
+  routerRef,
+  switchPortRef,
+  switchRef,
+} from "#core/model/index";
+import type { LogicalRouter, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import type { Rejection } from "#core/sync/reconcilers/index";
+
+export interface TransitLink {
+  /** null if the router is not attached to any transit switch. */
+  readonly transitSwitch: string | null;
+  /** Why the link is unusable; null if it is usable. */
+  readonly drop: Rejection | null;
+}
+
+/** Lists a router's working and broken links to transit switches. Returns at least one entry. */
+export function listTransitLinks(view: ZoneView, router: LogicalRouter): TransitLink[] {
+  const found = new Map<string, Rejection | null>();
+  for (const uuid of router.ports) {
+    const name = view.nb.Logical_Router_Port.get(uuid)?.name ?? "";
+    for (const port of view.nbIndexes.switchPortByRouterPort.find(name)) {
+      const ls = view.nbIndexes.switchByPort.get(port._uuid);
+      const transitSwitch = ls?.other_config.get("interconn-ts");
+      if (ls === undefined || transitSwitch === undefined || found.get(transitSwitch) === null) continue;
+      found.set(transitSwitch, checkTransitLink(view, router, ls, port, transitSwitch));
+    }
+  }
+  for (const transitSwitch of listAttachedTransitSwitches(view, router._uuid)) {
+    const isThere = view.icNbIndexes.transitSwitchByName.has(transitSwitch);
+    if (isThere && listTransitPorts(view, router, transitSwitch).length > 0) found.set(transitSwitch, null);
+  }
+  if (found.size === 0)
+    return [{ transitSwitch: null, drop: { reason: "no-transit-port", decidedBy: routerRef(router) } }];
+  return [...found].map(([transitSwitch, rejection]) => ({ transitSwitch, drop: rejection }));
+}
+
+function checkTransitLink(
+  view: ZoneView,
+  router: LogicalRouter,
+  ls: LogicalSwitch,
+  port: LogicalSwitchPort,
+  transitSwitch: string,
+): Rejection | null {
+  if (!view.icNbIndexes.transitSwitchByName.has(transitSwitch))
+    return { reason: "transit-switch-missing", decidedBy: switchRef(ls) };
+  if (listTransitPorts(view, router, transitSwitch).length > 0) return null;
+  const binding = view.icSbIndexes.portByName.get(port.name);
+  if (binding !== undefined) return { reason: "port-without-router", decidedBy: icPortRef(binding) };
+  // The controller registers a port only after ovn-northd has created its SB Port_Binding.
+  const isBound = view.sbIndexes.portByName.has(port.name);
+  return {
+    reason: isBound ? "port-not-registered" : "port-not-in-southbound",
+    decidedBy: switchPortRef(port),
+  };
+}

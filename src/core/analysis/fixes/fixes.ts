@@ -1,0 +1,274 @@
+/** Builders for the commands in suggested fixes. */
+
+import { isUuid } from "ovsdb-client-ts";
+import type { LoadedZone } from "#core/deployment/state/fleet-state";
+import type { RowRef, ZoneView } from "#core/model/index";
+import {
+  detectController,
+  findRoutersByStaticRoute,
+  hasOvnBehavior,
+  listTransitPorts,
+  nbGlobalRef,
+  networkKey,
+  routerPortRef,
+  supportsOption,
+} from "#core/model/index";
+import { isDefaultRoute, parseRoutePrefix, prefixContains } from "#core/net/prefix";
+import type { LogicalRouter } from "#core/schema/nb";
+import type { Chassis, ServiceMonitor } from "#core/schema/sb";
+
+/** One command of a suggested fix. */
+export interface Fix {
+  /** Zone whose databases the command changes; null for the IC databases. */
+  readonly zone: string | null;
+  readonly argv: readonly string[];
+  /** Upper-case words in `argv` that the administrator must replace. */
+  readonly placeholders?: readonly string[];
+  /**
+   * A precondition that the administrator must confirm before running the command. The text is printed after
+   * the word "if".
+   */
+  readonly condition?: string;
+  /**
+   * The host where the command must be run, if the command cannot be run remotely. The text is printed after
+   * the word "on".
+   */
+  readonly host?: string;
+}
+
+type FixOptions = Pick<Fix, "placeholders">;
+
+type FixZone = Pick<LoadedZone, "name" | "view">;
+
+/** Builds an `ovn-nbctl` command for a zone. */
+export function nbctlFix(zone: string, argv: readonly string[], options: FixOptions = {}): Fix {
+  return { zone, argv: ["ovn-nbctl", ...argv], ...options };
+}
+
+/** Builds an `ovn-sbctl` command for a zone. */
+export function sbctlFix(zone: string, ...argv: readonly string[]): Fix {
+  return { zone, argv: ["ovn-sbctl", ...argv] };
+}
+
+export function icNbctlFix(...argv: readonly string[]): Fix {
+  return { zone: null, argv: ["ovn-ic-nbctl", ...argv] };
+}
+
+export function icSbctlFix(...argv: readonly string[]): Fix {
+  return { zone: null, argv: ["ovn-ic-sbctl", ...argv] };
+}
+
+/**
+ * Builds a command that sets a key in the Open vSwitch `external_ids` column on a chassis. The command must
+ * be run on that chassis.
+ */
+export function chassisSettingFix(
+  zone: string,
+  { name, hostname }: Pick<Chassis, "name" | "hostname">,
+  setting: string,
+  options: FixOptions = {},
+): Fix {
+  const argv = ["ovs-vsctl", "set", "Open_vSwitch", ".", `external_ids:${setting}`];
+  return { zone, argv, host: hostname || name || "the gateway", ...options };
+}
+
+const NORTHD_HOST = "the ovn-northd host";
+
+export function startNorthdFix(zone: string): Fix {
+  return { zone, argv: ["/usr/share/ovn/scripts/ovn-ctl", "start_northd"], host: NORTHD_HOST };
+}
+
+/**
+ * Builds a command that restarts ovn-northd. Unlike `ovn-ctl start_northd`, a restart also replaces a hung
+ * process. The option `--ovn-manage-ovsdb=no` prevents `ovn-ctl` from stopping the zone's databases.
+ */
+export function restartNorthdFix(zone: string): Fix {
+  const argv = ["/usr/share/ovn/scripts/ovn-ctl", "--ovn-manage-ovsdb=no", "restart_northd"];
+  return { zone, argv, host: NORTHD_HOST };
+}
+
+/** Forces a full recompute in ovn-northd. */
+export function recomputeNorthdFix(zone: string): Fix {
+  return { zone, argv: ["ovn-appctl", "-t", "ovn-northd", "inc-engine/recompute"], host: NORTHD_HOST };
+}
+
+/**
+ * Builds a command that restarts a zone's controller. `ovn-ctl` uses the name `ovn-ic` for both this
+ * project's controller and the upstream OVN daemon.
+ */
+export function restartControllerFix(zone: string): Fix {
+  const argv = ["/usr/share/ovn/scripts/ovn-ctl", "restart_ic"];
+  return { zone, argv, host: "the ovn-ic host" };
+}
+
+/** Reconciles a zone once. */
+export function syncOnceFix(zone: string): Fix {
+  return { zone, argv: ["ovn-icctl", "sync", "--once"] };
+}
+
+/** Resumes route advertisement in a drained zone. */
+export function undrainFix(zone: string): Fix {
+  return { zone: null, argv: ["ovn-icctl", "az", "undrain", zone] };
+}
+
+/** Sets an option of a row in a zone's northbound database. */
+export function setOptionFix(zone: FixZone, row: RowRef, option: string, value: string): Fix {
+  return nbctlFix(zone.name, [
+    "set",
+    ...formatRecordArgs(zone, row),
+    `options:${option}=${quoteCtlValue(value)}`,
+  ]);
+}
+
+export function removeOptionFix(zone: FixZone, row: RowRef, option: string): Fix {
+  return nbctlFix(zone.name, ["remove", ...formatRecordArgs(zone, row), "options", option]);
+}
+
+/**
+ * Returns the table and record arguments that identify a row in an `ovn-nbctl` command. A port can always be
+ * identified by its name, but several routers can have the same name.
+ */
+function formatRecordArgs({ view }: FixZone, { table, uuid, name }: RowRef): string[] {
+  if (table === "NB_Global") return [table, "."];
+  if (table === "Logical_Router")
+    return [table, uniqueNameOrUuid({ _uuid: uuid, name }, view.nb.Logical_Router)];
+  return [table, isPlainName(name) ? name : uuid];
+}
+
+/** Returns the name of a router or switch if it is unambiguous, otherwise its UUID. */
+export function uniqueNameOrUuid(
+  { _uuid: uuid, name }: { readonly _uuid: string; readonly name: string },
+  all: Iterable<{ readonly name: string }>,
+): string {
+  let matches = 0;
+  for (const one of all) if (one.name === name) matches++;
+  return matches === 1 && isPlainName(name) ? name : uuid;
+}
+
+/**
+ * Returns true if a name is safe to use as an argument, because it looks like neither a UUID nor a
+ * command-line option.
+ */
+function isPlainName(name: string): boolean {
+  return /^[A-Za-z_][\w.:-]*$/.test(name) && !isUuid(name);
+}
+
+/**
+ * Builds the command that removes a static route from its router. Returns an empty list if several routers
+ * share the route.
+ */
+export function removeRouteFixes(
+  zone: string,
+  view: ZoneView,
+  uuid: string,
+  options: Pick<Fix, "condition"> = {},
+): Fix[] {
+  const [router, ...others] = findRoutersByStaticRoute(view, { _uuid: uuid });
+  if (router === undefined || others.length > 0) return [];
+  const record = uniqueNameOrUuid(router, view.nb.Logical_Router);
+  return [{ ...nbctlFix(zone, ["remove", "Logical_Router", record, "static_routes", uuid]), ...options }];
+}
+
+/**
+ * Builds the commands that block an IC-SB route. The commands add the route's prefix to the deny list of each
+ * router port on the route's transit switch. If the controller does not support per-port lists, the commands
+ * use the zone's deny list.
+ * A deny list entry also blocks all longer prefixes within it. A default route is therefore blocked with a
+ * dedicated option. For any other route, no command is returned if the entry would also block a more specific
+ * route in the same direction (advertised or learned).
+ */
+export function denyRouteFixes(
+  direction: "adv" | "learn",
+  zone: string,
+  view: ZoneView,
+  router: LogicalRouter,
+  icRoute: string | undefined,
+  prefix: string,
+): Fix[] {
+  const transitSwitch = view.icSb.Route.get(icRoute ?? "")?.transit_switch;
+  if (transitSwitch === undefined) return [];
+  const network = parseRoutePrefix(prefix);
+  if (network === null) return [];
+  if (isDefaultRoute(network)) {
+    const fix = setOptionFix(
+      { name: zone, view },
+      nbGlobalRef(view),
+      `ic-route-${direction}-default`,
+      "false",
+    );
+    const verb = direction === "adv" ? "advertise" : "learn";
+    return [{ ...fix, condition: `no router in the zone needs to ${verb} a default route` }];
+  }
+  const blocksOtherRoute = [...view.icSb.Route].some((route) => {
+    const isOwn = route.availability_zone === view.zone;
+    if (route.transit_switch !== transitSwitch || isOwn !== (direction === "adv")) return false;
+    const other = parseRoutePrefix(route.ip_prefix);
+    return other !== null && other.length > network.length && prefixContains(network, other);
+  });
+  if (blocksOtherRoute) return [];
+  const option = `ic-route-deny-${direction}`;
+  if (supportsOption(detectController(view), option, "Logical_Router_Port") === false)
+    return denyInZoneFixes({ name: zone, view }, networkKey(prefix));
+  return listTransitPorts(view, router, transitSwitch).map(({ routerPort }) => {
+    const denied = routerPort.options.get(option);
+    const all = denied ? `${denied},${networkKey(prefix)}` : networkKey(prefix);
+    return setOptionFix({ name: zone, view }, routerPortRef(routerPort), option, all);
+  });
+}
+
+/** Builds the command that stops a zone from both advertising and learning a network and its subnets. */
+function denyInZoneFixes(zone: FixZone, network: string): Fix[] {
+  const { view } = zone;
+  // Before 24.03, OVN compares only the prefix length of an IPv6 deny list entry, so the entry would block
+  // unrelated routes.
+  if (network.includes(":") && !hasOvnBehavior(detectController(view), "24.03")) return [];
+  const option = view.options.get("ic-route-denylist") ? "ic-route-denylist" : "ic-route-blacklist";
+  const denied = view.options.get(option);
+  const fix = setOptionFix(zone, nbGlobalRef(view), option, denied ? `${denied},${network}` : network);
+  return [{ ...fix, condition: `the zone does not need to advertise or learn routes within ${network}` }];
+}
+
+/**
+ * Quotes a value for OVN utilities such as `ovn-nbctl`. A plain word is left unquoted. This function does not
+ * apply shell quoting.
+ */
+export function quoteCtlValue(value: string): string {
+  return /^[\w./-]+$/.test(value) ? value : JSON.stringify(value);
+}
+
+/**
+ * Builds a command that changes the next hop of a static route. The command contains a placeholder for the
+ * new address.
+ */
+export function changeNexthopFix(zone: string, route: string): Fix {
+  return nbctlFix(zone, ["set", "Logical_Router_Static_Route", route, "nexthop=ADDRESS"], {
+    placeholders: ["ADDRESS"],
+  });
+}
+
+/** Returns a zone's interconnection gateways, sorted by name. */
+export function listGatewayChassis({ view }: Pick<LoadedZone, "view">): Chassis[] {
+  const isOn = (chassis: Chassis, key: string) => chassis.other_config.get(key)?.toLowerCase() === "true";
+  return [...view.sb.Chassis]
+    .filter((chassis) => isOn(chassis, "is-interconn") && !isOn(chassis, "is-remote"))
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+/**
+ * Builds the `ovn-nbctl` arguments that map a load balancer backend to a zone.
+ *
+ * @returns null if no load balancer has the backend
+ */
+export function buildBackendZoneArgs(
+  { nb }: ZoneView,
+  monitor: ServiceMonitor,
+  zone: string,
+): string[] | null {
+  const { ip, port, logical_port: logicalPort, src_ip: source } = monitor;
+  const loadBalancer = [...nb.Load_Balancer].find(({ vips }) =>
+    [...vips.values()].some((backends) => backends.split(",").includes(`${ip}:${port}`)),
+  );
+  if (loadBalancer === undefined) return null;
+  const mapping = `ip_port_mappings:${quoteCtlValue(ip)}=${quoteCtlValue(`${logicalPort}:${source}:${zone}`)}`;
+  return ["set", "Load_Balancer", loadBalancer._uuid, mapping];
+}

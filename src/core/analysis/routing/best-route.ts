@@ -1,0 +1,157 @@
+/**
+ * Models how ovn-northd selects among a router's routes to one network. The priority of a route's flow
+ * depends first on the prefix length and then on the kind of route. The order of the kinds varies between OVN
+ * releases.
+ */
+
+import type { RowRef, ZoneView } from "#core/model/index";
+import {
+  isLearnedRoute,
+  isTrue,
+  listDynamicRoutes,
+  listRouterPorts,
+  networkKey,
+  routerPortRef,
+  STATIC_ROUTES_BY_NETWORK,
+} from "#core/model/index";
+import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
+import type { NorthdRelease } from "./northd-release.ts";
+import { detectNorthdRelease } from "./northd-release.ts";
+import { findOutputPort } from "./output-port.ts";
+
+/** One of a router's routes to a prefix. */
+export interface CompetingRoute {
+  /** A `learned` route comes from another zone. A `dynamic` route comes from a routing protocol. */
+  readonly kind: "connected" | "static" | "learned" | "dynamic";
+  readonly row: RowRef;
+  readonly nexthop: string | null;
+  /** The output port. If null, ovn-northd ignores the route unless it is a discard route. */
+  readonly port: string | null;
+  /** null if the route applies to all route tables. */
+  readonly routeTable: string | null;
+  /**
+   * True if no other route takes precedence over this route. If several routes are best, OVN either picks one
+   * of them or uses ECMP.
+   */
+  readonly best: boolean;
+}
+
+/** A router's routes to a prefix, and which of them ovn-northd selects. */
+export interface BestRouteSelection {
+  readonly northd: NorthdRelease;
+  readonly candidates: readonly CompetingRoute[];
+}
+
+interface RankedRoute extends Omit<CompetingRoute, "best"> {
+  readonly rank: number;
+}
+
+/**
+ * Lists a router's routes to a network and determines which of them ovn-northd selects.
+ * @param table the route table to search; defaults to all tables
+ */
+export function selectBestRoute(
+  view: ZoneView,
+  router: LogicalRouter,
+  network: string,
+  table?: string,
+): BestRouteSelection {
+  const northd = detectNorthdRelease(view);
+  const all = [
+    ...rankConnectedRoutes(view, router, network),
+    ...rankStaticRoutes(view, router, network, northd.release),
+    ...rankDynamicRoutes(view, router, network),
+  ].filter(({ routeTable }) => table === undefined || routeTable === null || routeTable === table);
+  const sharesRouteTable = (a: RankedRoute, b: RankedRoute) =>
+    a.routeTable === null || b.routeTable === null || a.routeTable === b.routeTable;
+  const candidates = all.map(({ rank, ...one }): CompetingRoute => {
+    const isBeaten = all.some(
+      (other) => isInstalled(other) && other.rank > rank && sharesRouteTable(other, { rank, ...one }),
+    );
+    const best = isInstalled(one) && !isBeaten;
+    return { ...one, best };
+  });
+  return { northd, candidates };
+}
+
+/** The next hop of a static route that drops packets. */
+export const DISCARD_NEXTHOP = "discard";
+
+/** Whether ovn-northd installs a flow for the route. */
+function isInstalled({ port, nexthop }: Pick<CompetingRoute, "port" | "nexthop">): boolean {
+  return port !== null || nexthop === DISCARD_NEXTHOP;
+}
+
+function rankConnectedRoutes(view: ZoneView, router: LogicalRouter, network: string): RankedRoute[] {
+  const ports = listRouterPorts(view, router);
+  return ports
+    .filter((port) => port.networks.some((text) => networkKey(text) === network))
+    .map((port) => ({
+      kind: "connected",
+      row: routerPortRef(port),
+      nexthop: null,
+      port: port.name,
+      routeTable: null,
+      rank: RANK_CONNECTED,
+    }));
+}
+
+/** The rank of each kind of route; a higher rank wins. Releases before 25.03 have no dynamic routes. */
+const [RANK_CONNECTED, RANK_STATIC, RANK_DYNAMIC] = [6, 4, 2];
+/** The ranks of routes that have options:override-connected. This option was added in OVN 26.09. */
+const [RANK_OVERRIDING_STATIC, RANK_OVERRIDING_CONNECTED] = [10, 8];
+
+function rankStaticRoutes(
+  view: ZoneView,
+  router: LogicalRouter,
+  network: string,
+  release: string,
+): RankedRoute[] {
+  return findStaticRoutes(view, router, network).map((route) => {
+    const rank = getOriginRank(route, release);
+    return {
+      kind: isLearnedRoute(route) ? "learned" : "static",
+      row: {
+        database: "nb",
+        table: "Logical_Router_Static_Route",
+        uuid: route._uuid,
+        name: route.ip_prefix,
+      },
+      nexthop: route.nexthop,
+      port: findOutputPort(view, router, route)?.name ?? null,
+      // A route with origin `connected` applies to all route tables, unless the route specifies a table.
+      routeTable: rank === RANK_CONNECTED && route.route_table === "" ? null : route.route_table,
+      rank,
+    };
+  });
+}
+
+function findStaticRoutes(
+  view: ZoneView,
+  router: LogicalRouter,
+  network: string,
+): LogicalRouterStaticRoute[] {
+  return STATIC_ROUTES_BY_NETWORK.find(view, router, network).filter((route) => route.policy !== "src-ip");
+}
+
+/** Returns the rank that ovn-northd gives to a static route. The route with the highest rank is preferred. */
+function getOriginRank({ options }: LogicalRouterStaticRoute, release: string): number {
+  const origin = options.get("origin");
+  const overrides = release >= "26.09" && isTrue(options.get("override-connected"));
+  const isConnected = origin === "connected" || (origin === "connected-dynamic" && release >= "26.09");
+  if (isConnected) return overrides ? RANK_OVERRIDING_CONNECTED : RANK_CONNECTED;
+  return overrides ? RANK_OVERRIDING_STATIC : RANK_STATIC;
+}
+
+function rankDynamicRoutes(view: ZoneView, router: LogicalRouter, network: string): RankedRoute[] {
+  return listDynamicRoutes(view, router)
+    .filter((route) => networkKey(route.ip_prefix) === network)
+    .map((route) => ({
+      kind: "dynamic",
+      row: { database: "sb", table: "Learned_Route", uuid: route._uuid, name: route.ip_prefix },
+      nexthop: route.nexthop,
+      port: view.sb.Port_Binding.get(route.logical_port)?.logical_port ?? null,
+      routeTable: null,
+      rank: RANK_DYNAMIC,
+    }));
+}

@@ -1,0 +1,52 @@
+/**
+ * Evaluates ACLs and router policies by applying the first rule that matches. If several rules of the same
+ * priority match, it is undefined which one applies (ovn-nb(5), `priority` of ACL and Logical_Router_Policy).
+ */
+import type { DecidingRow } from "#core/model/index";
+import type { MatchContext } from "./match-expression.ts";
+import { evaluateMatch } from "./match-expression.ts";
+
+export interface MatchRule {
+  readonly match: string;
+  readonly action: string;
+  /** The rule's position in the evaluation order. Rules with lower values are evaluated first. */
+  readonly place: number;
+  /** The row that defines the rule. */
+  readonly row: DecidingRow;
+}
+
+export interface MatchRuleOutcome<R extends MatchRule> {
+  /** The first matching rule; null if none matches. */
+  readonly matched: R | null;
+  /** The rule that blocks, or may block, the packet. */
+  readonly blocker: { readonly rule: R; readonly certain: boolean } | null;
+}
+
+const DROP_ACTIONS: readonly string[] = ["drop", "reject"];
+const isDropRule = ({ action }: MatchRule) => DROP_ACTIONS.includes(action);
+const isAllowRule = ({ action }: MatchRule) => action.startsWith("allow") || action === "pass";
+
+export function evaluateMatchRules<R extends MatchRule>(
+  rules: readonly R[],
+  context: MatchContext,
+): MatchRuleOutcome<R> {
+  // The rules that may match the packet but cannot be fully evaluated.
+  const uncertain: R[] = [];
+  let matched: R | null = null;
+  for (const rule of rules.toSorted((a, b) => a.place - b.place)) {
+    if (matched !== null && rule.place > matched.place) break;
+    const truth = evaluateMatch(rule.match, context);
+    if (truth === true && matched === null) matched = rule;
+    else if (truth !== false) uncertain.push(rule);
+  }
+  // A reroute is uncertain if an allow rule may take precedence over it.
+  if (matched?.action === "reroute" && uncertain.some(isAllowRule))
+    return { matched, blocker: { rule: matched, certain: false } };
+  if (matched === null || !isDropRule(matched)) return { matched, blocker: findPossibleBlocker(uncertain) };
+  return { matched, blocker: { rule: matched, certain: uncertain.every(isDropRule) } };
+}
+
+function findPossibleBlocker<R extends MatchRule>(uncertain: readonly R[]): MatchRuleOutcome<R>["blocker"] {
+  const rule = uncertain.find((one) => !isAllowRule(one));
+  return rule === undefined ? null : { rule, certain: false };
+}

@@ -1,0 +1,100 @@
+/** Looks up routes with the same precedence rules as ovn-northd. */
+
+import type { ZoneView } from "#core/model/index";
+import { networkKey, STATIC_ROUTES_BY_NETWORK } from "#core/model/index";
+import type { Address, Prefix } from "#core/net/prefix";
+import { clearHostBits, formatPrefix, parseNexthop } from "#core/net/prefix";
+import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
+import type { CompetingRoute } from "./best-route.ts";
+import { DISCARD_NEXTHOP, selectBestRoute } from "./best-route.ts";
+import { detectNorthdRelease } from "./northd-release.ts";
+import { findOutputPort } from "./output-port.ts";
+import type { TracePacket } from "./packet.ts";
+
+/** One way in which a router can forward a packet. */
+export interface ForwardingChoice {
+  /** null for a discard route. */
+  readonly port: LogicalRouterPort | null;
+  readonly nexthop: Address;
+  /** null if a policy chose the next hop. */
+  readonly route: (Pick<CompetingRoute, "kind" | "row"> & { readonly network: string }) | null;
+}
+
+/** Looks up the best routes for a packet. Returns several for ECMP, and none if no route matches. */
+export function lookupRoutes(
+  view: ZoneView,
+  router: LogicalRouter,
+  { source, destination }: TracePacket,
+  table: string,
+): ForwardingChoice[] {
+  for (let length = destination.family === 4 ? 32 : 128; length >= 0; length--) {
+    const chosen = lookupExactRoutes(view, router, destination, length, table);
+    if (chosen.length > 0) return chosen;
+    // At the same prefix length, src-ip routes have lower priority than dst-ip routes.
+    const bySource = lookupSourceRoutes(
+      view,
+      router,
+      formatPrefix(clearHostBits({ ...source, length })),
+      destination,
+      table,
+    );
+    if (bySource.length > 0) return bySource;
+  }
+  return [];
+}
+
+/** Looks up the best of the routes that contain all of `prefix`. Ignores src-ip routes. */
+export function lookupCoveringRoutes(
+  view: ZoneView,
+  router: LogicalRouter,
+  prefix: Prefix,
+  table: string,
+): ForwardingChoice[] {
+  for (let { length } = prefix; length >= 0; length--) {
+    const chosen = lookupExactRoutes(view, router, prefix, length, table);
+    if (chosen.length > 0) return chosen;
+  }
+  return [];
+}
+
+/** Looks up the best of the routes to `destination` that have the given prefix length. */
+function lookupExactRoutes(
+  view: ZoneView,
+  router: LogicalRouter,
+  destination: Address,
+  length: number,
+  table: string,
+): ForwardingChoice[] {
+  const network = formatPrefix(clearHostBits({ ...destination, length }));
+  return selectBestRoute(view, router, network, table)
+    .candidates.filter(({ best }) => best)
+    .map(({ kind, row, nexthop, port }) => ({
+      port: port === null ? null : (view.nbIndexes.routerPortByName.get(port) ?? null),
+      nexthop: (nexthop === null ? null : parseNexthop(nexthop)) ?? destination,
+      route: { kind, row, network },
+    }));
+}
+
+function lookupSourceRoutes(
+  view: ZoneView,
+  router: LogicalRouter,
+  network: string,
+  destination: Address,
+  table: string,
+): ForwardingChoice[] {
+  // Before OVN 25.03, a src-ip route that does not specify a route table applies to all tables.
+  const isInTable = (name: string) =>
+    name === table || (name === "" && detectNorthdRelease(view).release < "25.03");
+  return STATIC_ROUTES_BY_NETWORK.find(view, router, network)
+    .filter((route) => route.policy === "src-ip" && isInTable(route.route_table))
+    .flatMap((route) => {
+      const [port, nexthop] =
+        route.nexthop === DISCARD_NEXTHOP
+          ? [null, destination]
+          : [findOutputPort(view, router, route), parseNexthop(route.nexthop)];
+      if (port === undefined || nexthop === null) return [];
+      const { _uuid: uuid, ip_prefix: name } = route;
+      const row = { database: "nb", table: "Logical_Router_Static_Route", uuid, name } as const;
+      return [{ port, nexthop, route: { kind: "static", row, network: networkKey(name) } }];
+    });
+}

@@ -1,0 +1,114 @@
+/** A router's forwarding decision: the route lookup, followed by the router's policies. */
+import type { RowRef, ZoneView } from "#core/model/index";
+import { memoizeByRow } from "#core/model/index";
+import { parseNexthop } from "#core/net/prefix";
+import type { LogicalRouter, LogicalRouterPolicy, LogicalRouterPort } from "#core/schema/nb";
+import type { MatchRule, MatchRuleOutcome } from "./match-rules.ts";
+import { evaluateMatchRules } from "./match-rules.ts";
+import { isOnPortNetwork } from "./output-port.ts";
+import type { TracePacket } from "./packet.ts";
+import { buildMatchContext } from "./packet.ts";
+import type { ForwardingChoice } from "./route-lookup.ts";
+import { lookupRoutes } from "./route-lookup.ts";
+
+/** A router policy in the form that `evaluateMatchRules` accepts. */
+export type PolicyRule = LogicalRouterPolicy & MatchRule & { readonly row: RowRef };
+
+/** A packet that enters a router. */
+export interface RouterInput {
+  /** null if the router itself sends the packet, or if `unknownFields` includes the ingress port. */
+  readonly inport: LogicalRouterPort | null;
+  readonly packet: TracePacket;
+  /** The match fields to treat as unknown. The decision then covers every value of these fields. */
+  readonly unknownFields?: RegExp;
+}
+
+/** The match fields that depend on the protocol, for `RouterInput.unknownFields`. */
+export const PROTOCOL_FIELDS = /^(?:ip\.proto|icmp|tcp|udp|sctp)/;
+
+/** The match fields that depend on the protocol or the source address. */
+export const PROTOCOL_AND_SOURCE_FIELDS = new RegExp(`${PROTOCOL_FIELDS.source}|^ip[46]\\.src|^inport`);
+
+/** The effect of a router's policies on a packet. */
+interface PolicyDecision extends MatchRuleOutcome<PolicyRule> {
+  /** The router forwards the packet to these next hops unless `blocker` applies. */
+  readonly choices: readonly ForwardingChoice[];
+}
+
+/** The result of `decideForwarding`. */
+export interface RouterDecision extends PolicyDecision {
+  /** The result of the route lookup, before policies. */
+  readonly routes: readonly ForwardingChoice[];
+}
+
+/** Looks up a packet's routes in the route table of the ingress port, and then applies the policies. */
+export function decideForwarding(view: ZoneView, router: LogicalRouter, input: RouterInput): RouterDecision {
+  const routes = lookupRoutes(view, router, input.packet, getRouteTable(input.inport));
+  // If a packet has no route or matches a discard route, the route lookup drops the packet, so no policy
+  // applies.
+  return routes.some(({ port }) => port !== null)
+    ? { routes, ...evaluatePolicies(view, router, input, routes) }
+    : { routes, choices: routes, matched: null, blocker: null };
+}
+
+/** Returns the name of the route table for packets that enter through a port. */
+export function getRouteTable(port: LogicalRouterPort | null): string {
+  return port?.options.get("route_table") ?? "";
+}
+
+/** Applies a router's policies (ovn-nb(5), Logical_Router_Policy) to the result of the route lookup. */
+export function evaluatePolicies(
+  view: ZoneView,
+  router: LogicalRouter,
+  { inport, packet, unknownFields }: RouterInput,
+  routes: readonly ForwardingChoice[],
+): PolicyDecision {
+  const outport = routes.length === 1 ? routes[0]?.port?.name : undefined;
+  const context = buildMatchContext(view, packet, {
+    // A packet sent by the router itself does not match any port name.
+    inport: inport?.name ?? "",
+    ...(outport === undefined ? {} : { outport }),
+  });
+  const fields = new Map([...context.fields].filter(([name]) => unknownFields?.test(name) !== true));
+  const { matched, blocker } = evaluateMatchRules(listPolicies(view, router), { ...context, fields });
+  if (blocker === null && matched?.action === "jump")
+    return { matched, blocker: { rule: matched, certain: false }, choices: routes };
+  const rerouted = matched?.action === "reroute" ? resolveRerouteNexthops(view, router, matched) : [];
+  return { matched, blocker, choices: rerouted.length > 0 ? rerouted : routes };
+}
+
+/** Lists a router's policies, except those in a chain. A chain applies only after a jump. */
+export function listPolicies({ nb }: ZoneView, router: LogicalRouter): PolicyRule[] {
+  return router.policies
+    .flatMap((uuid) => nb.Logical_Router_Policy.get(uuid) ?? [])
+    .filter(({ chain }) => (chain ?? "") === "")
+    .map(toPolicyRule);
+}
+
+const toPolicyRule = memoizeByRow((policy: LogicalRouterPolicy): PolicyRule => {
+  const { _uuid: uuid, priority, match } = policy;
+  const row: RowRef = { database: "nb", table: "Logical_Router_Policy", uuid, name: `${priority} ${match}` };
+  return { ...policy, place: -Number(priority), row };
+});
+
+/** Lists the next hops of a reroute policy, as stored. */
+export function listPolicyNexthops({ nexthop, nexthops }: LogicalRouterPolicy): readonly string[] {
+  return nexthops.length > 0 || nexthop === null ? nexthops : [nexthop];
+}
+
+/**
+ * Lists the policy next hops that are on one of the router's networks. ovn-northd ignores a policy that has
+ * no such next hop.
+ */
+export function resolveRerouteNexthops(
+  { nb }: ZoneView,
+  router: LogicalRouter,
+  policy: LogicalRouterPolicy,
+): ForwardingChoice[] {
+  const ports = router.ports.flatMap((uuid) => nb.Logical_Router_Port.get(uuid) ?? []);
+  return listPolicyNexthops(policy).flatMap((text) => {
+    const address = parseNexthop(text);
+    const port = address === null ? undefined : ports.find((one) => isOnPortNetwork(one, address));
+    return address === null || port === undefined ? [] : [{ port, nexthop: address, route: null }];
+  });
+}

@@ -1,0 +1,36 @@
+/** Distinguishes a deployment that uses static routes from a deployment that lacks a route option. */
+
+import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
+import { isDrained, isLearnedRoute } from "#core/model/index";
+import { hostKey, hostKeys } from "#core/net/port-addresses";
+import type { DoctorProblem } from "../doctor/index.ts";
+
+/** Counts a zone's manually configured routes that use another zone's transit port as the next hop. */
+export function countStaticTransitRoutes({ view }: ZoneState): number {
+  if (view === null) return 0;
+  const routes = [...view.nb.Logical_Router_Static_Route].filter((route) => !isLearnedRoute(route));
+  if (routes.length === 0) return 0;
+  const remotePorts = [...view.icSb.Port_Binding].filter((port) => port.availability_zone !== view.zone);
+  const addresses = new Set(hostKeys(remotePorts.map(({ address }) => address)));
+  return routes.filter(({ nexthop }) => addresses.has(hostKey(nexthop) ?? "")).length;
+}
+
+/**
+ * Checks whether a finding shows that necessary routes are not being exchanged. This is the case if
+ * advertising or learning is disabled, other zones are attached, and no static route replaces the missing
+ * routes. `doctor` reports such a finding only as a note, but the zone is not healthy.
+ */
+export function isMissingRouteExchange(fleet: FleetState, { name, zone: owner }: DoctorProblem): boolean {
+  if (name !== "advertising-off" && name !== "learning-off") return false;
+  const zone = fleet.zones.get(owner ?? "");
+  if (zone?.view == null) return false;
+  const peers = [...fleet.zones.values()].filter(
+    (peer) => peer !== zone && fleet.ic.icSbIndexes.portByZone.has(peer.row?._uuid ?? ""),
+  );
+  if (peers.length === 0) return false;
+  if (name === "learning-off") return countStaticTransitRoutes(zone) === 0;
+  return (
+    !isDrained(zone.view.options) &&
+    peers.some((peer) => peer.view !== null && countStaticTransitRoutes(peer) === 0)
+  );
+}

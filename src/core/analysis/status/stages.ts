@@ -1,0 +1,99 @@
+/** Assigns each `doctor` check to a `status` stage, and describes the stages that have no problems. */
+
+import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
+import { getControllerRunning } from "#core/deployment/state/fleet-state";
+import { isAggregateRoute, isDrained, isLearnedRoute } from "#core/model/index";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import { DOCTOR_CHECKS, getCheckGroup } from "../doctor/index.ts";
+import { countStaticTransitRoutes } from "./route-exchange.ts";
+
+export const STATUS_STAGES = ["databases", "controller", "gateways", "ports", "routes"] as const;
+
+/** A part of a zone for which health is reported separately. */
+export type StatusStage = "databases" | "controller" | "gateways" | "ports" | "routes";
+
+/** Whether a zone is meant to carry traffic between zones. A drained or unattached zone can be healthy. */
+export type ZoneMode = "active" | "drained" | "unattached";
+
+const STAGE_BY_GROUP: Readonly<Record<ReturnType<typeof getCheckGroup>, StatusStage>> = {
+  servers: "databases",
+  zones: "controller",
+  stale: "controller",
+  gateways: "gateways",
+  switches: "ports",
+  ports: "ports",
+  keys: "ports",
+  filters: "routes",
+  routes: "routes",
+};
+
+/** The checks whose stage differs from the stage of their group. */
+const STAGE_BY_CHECK: Readonly<Record<string, StatusStage>> = {
+  "northd-behind": "databases",
+  "nb-sb-mismatch": "databases",
+  "foreign-ic-database": "databases",
+  "transit-switch-missing": "databases",
+  "zone-label-mismatch": "databases",
+  "drain-reverted": "routes",
+  "gateway-drain-incomplete": "gateways",
+};
+
+const STAGE_BY_CODE = new Map<string, StatusStage>(
+  DOCTOR_CHECKS.map(({ code, name }) => [code, STAGE_BY_CHECK[name] ?? STAGE_BY_GROUP[getCheckGroup(code)]]),
+);
+
+/** Returns the stage under which a check's findings are shown. */
+export function getStageOfCheck(code: string): StatusStage | undefined {
+  return STAGE_BY_CODE.get(code);
+}
+
+/** Returns a zone's mode. The mode is `active` if the zone's databases were not read. */
+export function getZoneMode(fleet: FleetState, zone: ZoneState): ZoneMode {
+  const [{ ic }, { row, view }] = [fleet, zone];
+  if (view === null || row === undefined) return "active";
+  if (isDrained(view.options)) return "drained";
+  return ic.icSbIndexes.portByZone.has(row._uuid) ? "active" : "unattached";
+}
+
+/** Describes a stage in which all checks ran and found no problem. */
+export function describeStage(fleet: FleetState, zone: ZoneState, stage: StatusStage): string {
+  const { gatewayByZone, portByZone, routeByZone } = fleet.ic.icSbIndexes;
+  const uuid = zone.row?._uuid ?? "";
+  switch (stage) {
+    case "databases":
+      return "NB and SB reachable";
+    case "controller":
+      return getControllerRunning(zone) === true ? "running" : "not running (muted)";
+    case "gateways":
+      return formatCountedNoun(gatewayByZone.count(uuid), "gateway");
+    case "ports":
+      return formatCountedNoun(portByZone.count(uuid), "port");
+    case "routes": {
+      const learned = [...(zone.view?.nb.Logical_Router_Static_Route ?? [])].filter(isLearnedRoute).length;
+      const [advertised, manual] = [routeByZone.count(uuid), countStaticTransitRoutes(zone)];
+      if (manual > 0 && advertised + learned === 0) return formatCountedNoun(manual, "static route");
+      const aggregates = routeByZone.find(uuid).filter(isAggregateRoute).length;
+      const including = aggregates === 0 ? "" : ` (${formatCountedNoun(aggregates, "aggregate")})`;
+      const exchanged = `${formatCountedNoun(advertised, "route")} advertised${including}, ${learned} learned`;
+      return manual === 0 ? exchanged : `${exchanged}, ${manual} static`;
+    }
+  }
+}
+
+/**
+ * Returns a description of a port that has no gateway in IC-SB, or null if there is no such port. This
+ * function examines only zones whose databases were not read, because `doctor` checks the ports of all other
+ * zones.
+ */
+export function findUnboundPort(fleet: FleetState, zone: ZoneState): string | null {
+  const [{ ic }, { row, view }] = [fleet, zone];
+  if (view !== null || row === undefined) return null;
+  // A transit router port has no gateway, because the port's chassis is configured in IC-NB.
+  const switches = new Set([...ic.icNb.Transit_Switch].map(({ name }) => name));
+  const port = ic.icSbIndexes.portByZone
+    .find(row._uuid)
+    .find(({ gateway, transit_switch: transit }) => gateway === "" && switches.has(transit));
+  return port === undefined
+    ? null
+    : `port ${port.logical_port} on ${port.transit_switch} is not bound to a gateway`;
+}

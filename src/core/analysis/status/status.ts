@@ -1,0 +1,181 @@
+/**
+ * Derives each zone's status from the `doctor` findings, so that a zone never appears healthier than the
+ * findings indicate.
+ */
+
+import type { UnreachableDatabase } from "#core/deployment/state/database-dump";
+import { describeUnreachable, isDatabaseDump } from "#core/deployment/state/database-dump";
+import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
+import { SEQUENCE_NUMBERS_FEATURE } from "#core/model/index";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import type { DoctorProblem, DoctorReport, DrainedGateway } from "../doctor/index.ts";
+import { DOCTOR_CHECKS, listGatewayDrains, runChecks } from "../doctor/index.ts";
+import type { Fix } from "../fixes/fixes.ts";
+import { isMissingRouteExchange } from "./route-exchange.ts";
+import type { StatusStage, ZoneMode } from "./stages.ts";
+import { describeStage, findUnboundPort, getStageOfCheck, getZoneMode, STATUS_STAGES } from "./stages.ts";
+import type { ZoneVersions } from "./versions.ts";
+import { detectVersions } from "./versions.ts";
+
+/**
+ * `failed` means that `doctor` reports an error, and `degraded` means that it reports a warning. `unknown`
+ * means that no error was found, but some checks could not run.
+ */
+export type HealthState = "healthy" | "degraded" | "failed" | "unknown";
+
+/** A health state and the main reason for it. */
+export interface Health {
+  readonly state: HealthState;
+  /** Describes the first problem, or summarizes the configuration if there is no problem. */
+  readonly text: string;
+  /** The code of the `doctor` check that found the problem. */
+  readonly code?: string;
+  /** The commands that fix the problem. */
+  readonly fix?: readonly Fix[];
+}
+
+/** The health of one part of a zone. */
+export interface StageResult extends Health {
+  readonly stage: StatusStage;
+}
+
+/** The health of one zone. It equals the health of the zone's worst stage. */
+export interface ZoneStatus extends Health {
+  readonly zone: string;
+  readonly mode: ZoneMode;
+  /** The value is null if the zone's databases were not read. */
+  readonly drainedGateways: readonly DrainedGateway[] | null;
+  readonly steps: readonly StageResult[];
+  readonly versions: ZoneVersions;
+}
+
+/** The problems that belong to no zone, and a summary of the IC databases. */
+export interface IcStatus extends Health {
+  readonly transitSwitches: number;
+  readonly transitRouters: number;
+  readonly routes: number;
+  /** The sequence number that zones must acknowledge, or null if the schemas have no sequence number. */
+  readonly nbIcCfg: number | null;
+}
+
+/** The result of `computeStatus`. */
+export interface FleetStatus {
+  readonly zones: readonly ZoneStatus[];
+  readonly ic: IcStatus;
+  /** The IC databases that could not be read. */
+  readonly unreachable: readonly UnreachableDatabase[];
+}
+
+/**
+ * Runs all checks of `ovn-icctl doctor` and summarizes them for each zone, like `ovn-icctl status`. No
+ * findings are muted.
+ * @example for (const { zone, state } of computeStatus(fleet).zones) console.log(zone, state);
+ */
+export function computeStatus(fleet: FleetState): FleetStatus {
+  return deriveStatus(fleet, runChecks(fleet, DOCTOR_CHECKS));
+}
+
+/** @internal Summarizes a report, which must come from running all checks on `fleet`. */
+export function deriveStatus(fleet: FleetState, { problems, skipped }: DoctorReport): FleetStatus {
+  const { icNb, icSb } = fleet.ic;
+  const findings = new Map<string | null, Health[]>();
+  for (const problem of problems) {
+    if (problem.severity === "info" && !isMissingRouteExchange(fleet, problem)) continue;
+    const owner = problem.zone !== null && fleet.zones.has(problem.zone) ? problem.zone : null;
+    const list = findings.get(owner) ?? [];
+    findings.set(owner, list);
+    list.push(toHealth(problem));
+  }
+  const unreachable = [fleet.dumps.icNb, fleet.dumps.icSb].flatMap((dump) =>
+    isDatabaseDump(dump) ? [] : [dump],
+  );
+  const transits = [
+    formatCountedNoun(icNb.Transit_Switch.size, "transit switch", "transit switches"),
+    formatCountedNoun(icNb.Transit_Router.size, "transit router"),
+    formatCountedNoun(icSb.Route.size, "route"),
+  ];
+  const icResults = [
+    ...(findings.get(null) ?? []),
+    ...unreachable.map((dump) => unknown(describeUnreachable(dump))),
+  ];
+  return {
+    zones: [...fleet.zones.values()].map((zone) =>
+      deriveZoneStatus(fleet, zone, findings.get(zone.name) ?? [], skipped),
+    ),
+    ic: {
+      ...(findWorst(icResults) ?? { state: "healthy", text: transits.join(", ") }),
+      transitSwitches: icNb.Transit_Switch.size,
+      transitRouters: icNb.Transit_Router.size,
+      routes: icSb.Route.size,
+      nbIcCfg: fleet.ic.supports(SEQUENCE_NUMBERS_FEATURE)
+        ? Number(icNb.IC_NB_Global.first()?.nb_ic_cfg ?? 0)
+        : null,
+    },
+    unreachable,
+  };
+}
+
+/**
+ * All states, from worst to best. A zone whose state is unknown may have failed, so `unknown` is worse than
+ * `degraded`.
+ */
+export const HEALTH_STATES: readonly HealthState[] = ["failed", "unknown", "degraded", "healthy"];
+
+const MODE_TEXTS: Readonly<Record<ZoneMode, string | null>> = {
+  active: null,
+  drained: "drained: advertises no routes until it is undrained",
+  unattached: "not attached to a transit switch",
+};
+
+function deriveZoneStatus(
+  fleet: FleetState,
+  zone: ZoneState,
+  findings: readonly Health[],
+  skipped: DoctorReport["skipped"],
+): ZoneStatus {
+  const gaps = skipped.filter((one) => one.zone === zone.name || (one.zone === null && one.failed));
+  const steps = STATUS_STAGES.map((stage): StageResult => {
+    const isInStage = (code: string | undefined) => code !== undefined && getStageOfCheck(code) === stage;
+    const unbound = stage === "ports" ? findUnboundPort(fleet, zone) : null;
+    const results: Health[] = [
+      ...findings.filter(({ code }) => isInStage(code)),
+      ...(unbound === null ? [] : [{ state: "failed", text: unbound } as const]),
+      ...gaps.filter(({ checks }) => checks.some(isInStage)).map(({ reason }) => unknown(reason)),
+    ];
+    if (zone.row === undefined && stage !== "databases") results.push(unknown("the zone is not registered"));
+    return {
+      stage,
+      ...(findWorst(results) ?? { state: "healthy", text: describeStage(fleet, zone, stage) }),
+    };
+  });
+  const mode = getZoneMode(fleet, zone);
+  const summary = steps.filter(({ stage }) => stage !== "databases" && stage !== "controller");
+  // The findings come first, because `doctor` lists a cause before its effects.
+  const health = findWorst([
+    ...findings,
+    ...steps.flatMap(({ state, text, code }) =>
+      state === "healthy" || code !== undefined ? [] : [{ state, text }],
+    ),
+  ]) ?? { state: "healthy", text: MODE_TEXTS[mode] ?? summary.map(({ text }) => text).join(", ") };
+  const drainedGateways = zone.view === null ? null : listGatewayDrains(fleet, zone.view);
+  return { zone: zone.name, ...health, mode, drainedGateways, steps, versions: detectVersions(zone) };
+}
+
+/**
+ * Returns the result with the worst state. If several results have that state, the first one is returned. The
+ * number of other findings is appended to the result's text.
+ */
+function findWorst(results: readonly Health[]): Health | undefined {
+  const [worst] = HEALTH_STATES.flatMap((state) => results.find((one) => one.state === state) ?? []);
+  const others = results.filter((one) => one !== worst && one.code !== undefined).length;
+  if (worst === undefined || others === 0) return worst;
+  return { ...worst, text: `${worst.text} (and ${formatCountedNoun(others, "more problem")})` };
+}
+
+function toHealth({ severity, text, code, fix }: DoctorProblem): Health {
+  return { state: severity === "error" ? "failed" : "degraded", text, code, fix };
+}
+
+function unknown(text: string): Health {
+  return { state: "unknown", text };
+}

@@ -1,0 +1,111 @@
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import { iterateDumps, listUnavailableDatabases } from "#core/deployment/state/fleet-state";
+import { hasGatewayDrainRecord } from "#core/model/index";
+import { compareNatural } from "#core/util/natural-order";
+import type { DoctorReport } from "../doctor/index.ts";
+import type { ZoneStatus } from "../status/status.ts";
+import { deriveStatus } from "../status/status.ts";
+import { summarizeStatus } from "../status/verdict.ts";
+import { orderMatrix } from "./matrix-order.ts";
+import type { Topology, TopologyGateway, TopologyZone, TransitDatapath, TransitRoute } from "./model.ts";
+import { ProblemIndex } from "./problem-index.ts";
+import { buildTransitRoutes } from "./routes.ts";
+import { buildTransits } from "./transits.ts";
+
+/** Builds the topology of a fleet. `report` must come from `runChecks` on the same fleet state. */
+export function buildTopology(fleet: FleetState, report: DoctorReport): Topology {
+  const { problems } = report;
+  const problemIndex = new ProblemIndex(problems);
+  const status = deriveStatus(fleet, report);
+  const zones = status.zones.map((zone) => buildZone(fleet, zone, problemIndex));
+  const transits = buildTransits(fleet, problemIndex);
+  const { routes, ruleChains } = buildTransitRoutes(fleet, transits);
+  const timestamps = [...iterateDumps(fleet.dumps)].map(([, dump]) => dump.timestamp).sort();
+  return {
+    timestamp: timestamps.at(-1) ?? null,
+    verdict: summarizeStatus(status),
+    ...arrangeTopology(zones, transits),
+    ruleChains,
+    routes: routes.toSorted(byPrefix),
+    problems,
+    unavailable: listUnavailableDatabases(fleet),
+  };
+}
+
+function buildZone(
+  fleet: FleetState,
+  { zone: name, state, steps }: ZoneStatus,
+  problemIndex: ProblemIndex,
+): TopologyZone {
+  const { icSb, icSbIndexes } = fleet.ic;
+  const { row, view } = fleet.zones.get(name) ?? {};
+  const rows = row === undefined ? [] : [...icSbIndexes.gatewayByZone.find(row._uuid)];
+  const gateways = rows.map(({ name, hostname, encaps }): TopologyGateway => {
+    const tunnels = encaps.flatMap((uuid) => icSb.Encap.get(uuid) ?? []);
+    return {
+      name,
+      hostname,
+      tunnels: tunnels.map(({ type, ip }) => `${type} ${ip}`).sort(),
+      drained: view == null ? null : hasGatewayDrainRecord(view, name),
+    };
+  });
+  return {
+    name,
+    loaded: view != null,
+    state,
+    steps,
+    gateways: gateways.sort((a, b) => byName(a, b)),
+    problems: problemIndex.forZone(name, row?._uuid, ...rows.map(({ _uuid }) => _uuid)),
+  };
+}
+
+function byName(a: { readonly name: string }, b: { readonly name: string }): number {
+  return compareNatural(a.name, b.name);
+}
+
+/** Gives routes a stable order. Rows arrive in UUID order, which differs between databases. */
+function byPrefix(a: TransitRoute, b: TransitRoute): number {
+  return (
+    compareNatural(a.prefix, b.prefix) ||
+    compareNatural(a.zone, b.zone) ||
+    compareNatural(a.transitSwitch, b.transitSwitch)
+  );
+}
+
+/**
+ * Sorts zones, transit switches and transit routers by name, and then reorders them so that connected
+ * elements are next to each other.
+ */
+function arrangeTopology(
+  zones: readonly TopologyZone[],
+  transits: readonly TransitDatapath[],
+): Pick<Topology, "zones" | "transits"> {
+  const columns = zones.toSorted(byName);
+  const rows = transits.toSorted(byName);
+  const positions = new Map(columns.map(({ name }, position) => [name, position]));
+  const marks = rows.flatMap(({ ports }, row) =>
+    [...new Set(ports.map(({ zone }) => positions.get(zone)))].flatMap((column) =>
+      column === undefined ? [] : [[row, column] as const],
+    ),
+  );
+  const order = orderMatrix(rows.length, columns.length, marks);
+  return {
+    zones: order.columns.flatMap((position) => columns[position] ?? []),
+    transits: order.rows.flatMap((position) => {
+      const transit = rows[position];
+      return transit === undefined
+        ? []
+        : [{ ...transit, ports: sortPortsByZone(transit, order.columns, positions) }];
+    }),
+  };
+}
+
+function sortPortsByZone(
+  { ports }: TransitDatapath,
+  order: readonly number[],
+  positions: ReadonlyMap<string, number>,
+): TransitDatapath["ports"] {
+  const ranks = new Map(order.map((column, rank) => [column, rank]));
+  const rankOf = (zone: string) => ranks.get(positions.get(zone) ?? -1) ?? order.length;
+  return ports.toSorted((a, b) => rankOf(a.zone) - rankOf(b.zone) || byName(a, b));
+}

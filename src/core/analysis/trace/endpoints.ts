@@ -1,0 +1,107 @@
+/** Resolves port names, router names and addresses to trace endpoints. */
+
+import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
+import type { RowRef, ZoneView } from "#core/model/index";
+import {
+  findRoutersByName,
+  getNeutronPortName,
+  listRouterPorts,
+  routerPortRef,
+  routerRef,
+  switchPortRef,
+} from "#core/model/index";
+import { hostKeys } from "#core/net/port-addresses";
+import type { Address } from "#core/net/prefix";
+import { formatAddress, parseAddress } from "#core/net/prefix";
+import type { LogicalRouter, LogicalRouterPort, LogicalSwitchPort } from "#core/schema/nb";
+import {
+  findPeerRouterPort,
+  findPortsByAddressKey,
+  isOnTransitSwitch,
+  listPortAddresses,
+} from "./port-lookup.ts";
+
+/** The source or destination of a trace. */
+export interface TraceEndpoint {
+  /** null if no known port has the address. */
+  readonly at: { readonly zone: string; readonly row: RowRef } | null;
+  /** The endpoint's addresses, in order of preference. */
+  readonly addresses: readonly Address[];
+}
+
+/**
+ * Finds all endpoints that match `[ZONE/]NAME` or `[ZONE/]ADDRESS`. If no port has the address, the result is
+ * an endpoint without a location. NAME can also be the Neutron name of a router or port.
+ */
+export function findTraceEndpoints(fleet: FleetState, text: string): TraceEndpoint[] {
+  const zones = [...fleet.zones.values()];
+  const named = zones.filter(({ name }) => text.startsWith(`${name}/`));
+  const found = [
+    ...named.flatMap((zone) => findEndpointsInZone(zone, text.slice(zone.name.length + 1))),
+    ...zones.flatMap((zone) => findEndpointsInZone(zone, text)),
+  ];
+  const address = parseAddress(text);
+  return found.length > 0 || address === null ? found : [{ at: null, addresses: [address] }];
+}
+
+function findEndpointsInZone({ name: zone, view }: ZoneState, text: string): TraceEndpoint[] {
+  if (view === null) return [];
+  const address = parseAddress(text);
+  const endpoint = (row: RowRef, addresses: readonly Address[]): TraceEndpoint => ({
+    at: { zone, row },
+    addresses,
+  });
+  if (address !== null) {
+    const key = formatAddress(address);
+    return [
+      ...findVmPorts(view, key).map((port) => endpoint(switchPortRef(port), [address])),
+      ...view.nbIndexes.routerPortByAddress.find(key).map((port) => endpoint(routerPortRef(port), [address])),
+    ];
+  }
+  const routerPort = view.nbIndexes.routerPortByName.get(text);
+  const switchPorts = findSwitchPortsByName(view, text).filter(({ type }) => type !== "remote");
+  // A switch port of type `router` resolves to its peer router port.
+  const routerPorts = new Set([routerPort, ...switchPorts.map((port) => findPeerRouterPort(view, port))]);
+  return [
+    ...findRoutersByName(view.nb.Logical_Router, text).map((router) =>
+      endpoint(routerRef(router), listRouterAddresses(view, router)),
+    ),
+    ...[...routerPorts].flatMap((port) =>
+      port ? endpoint(routerPortRef(port), listRouterPortAddresses(port)) : [],
+    ),
+    ...switchPorts
+      .filter((port) => findPeerRouterPort(view, port) === undefined)
+      .map((port) => endpoint(switchPortRef(port), toAddresses(listPortAddresses(port)))),
+  ];
+}
+
+/** Finds switch ports by name. An NB name takes precedence over a Neutron name. */
+function findSwitchPortsByName({ nb, nbIndexes }: ZoneView, name: string): LogicalSwitchPort[] {
+  const exact = nbIndexes.switchPortByName.get(name);
+  if (exact !== undefined) return [exact];
+  // Neutron stores an empty name for an unnamed port.
+  return name === "" ? [] : [...nb.Logical_Switch_Port].filter((port) => getNeutronPortName(port) === name);
+}
+
+function findVmPorts(view: ZoneView, key: string): readonly LogicalSwitchPort[] {
+  return findPortsByAddressKey(view, key).filter(({ type }) => type !== "remote" && type !== "router");
+}
+
+/**
+ * Lists a router's addresses. The addresses of transit ports come last, because transit networks are not
+ * advertised.
+ */
+function listRouterAddresses(view: ZoneView, router: LogicalRouter): Address[] {
+  const ports = listRouterPorts(view, router);
+  const isBetween = (port: LogicalRouterPort) => Number(isOnTransitSwitch(view, port));
+  return ports.sort((a, b) => isBetween(a) - isBetween(b)).flatMap(listRouterPortAddresses);
+}
+
+function listRouterPortAddresses({ networks }: LogicalRouterPort): Address[] {
+  return toAddresses(hostKeys(networks));
+}
+
+/** Parses IP addresses and skips MACs. */
+function toAddresses(keys: readonly string[]): Address[] {
+  return keys.flatMap((key) => parseAddress(key) ?? []);
+}

@@ -1,0 +1,105 @@
+/** Matches packets against load balancer VIPs and sends them to the backends. */
+
+import type { RowRef } from "#core/model/index";
+import { isSameAddress } from "#core/net/prefix";
+import { parseVip, parseVipPort } from "#core/net/vips";
+import type { LoadBalancer } from "#core/schema/nb";
+import type { TracePacket } from "../routing/packet.ts";
+import { commitConnection } from "./connections.ts";
+import type { TraceState } from "./trace-state.ts";
+import { addObstacle } from "./trace-state.ts";
+import { checkSettings } from "./unsupported-settings.ts";
+
+/** A load balancer with a VIP that matches a packet. */
+export interface VipMatch {
+  readonly loadBalancer: LoadBalancer;
+  readonly row: RowRef;
+  /** Each backend is `ADDRESS` or `ADDRESS:PORT`. */
+  readonly backends: readonly string[];
+}
+
+/**
+ * Finds the VIP that matches a request's destination. A VIP with a port takes precedence over a VIP without a
+ * port.
+ */
+export function findMatchingVip(
+  loadBalancers: readonly LoadBalancer[],
+  { destination, service, isReply }: TracePacket,
+): VipMatch | null {
+  if (isReply) return null;
+  let found: VipMatch | null = null;
+  for (const loadBalancer of loadBalancers)
+    for (const [vip, backends] of loadBalancer.vips) {
+      if (!matchesEndpoint(loadBalancer, vip, destination, service)) continue;
+      found = { loadBalancer, row: loadBalancerRef(loadBalancer), backends: splitBackends(backends) };
+      if (parseVipPort(vip) !== null) return found;
+    }
+  return found;
+}
+
+/** Whether a packet is a reply from a backend of one of the load balancers. */
+export function isFromBackend(loadBalancers: readonly LoadBalancer[], packet: TracePacket): boolean {
+  return (
+    packet.isReply &&
+    loadBalancers.some((loadBalancer) =>
+      [...loadBalancer.vips.values()]
+        .flatMap(splitBackends)
+        .some((backend) => matchesEndpoint(loadBalancer, backend, packet.source, packet.service)),
+    )
+  );
+}
+
+/** Reports a load balancer whose VIPs are templates, because a template can match any destination. */
+export function checkTemplates(trail: TraceState, loadBalancers: readonly LoadBalancer[]): TraceState {
+  const template = loadBalancers.find(({ vips }) => [...vips.keys()].some((vip) => vip.includes("^")));
+  return template === undefined ? trail : checkSettings(trail, loadBalancerRef(template), template);
+}
+
+/**
+ * Returns one trace state for each backend of a VIP.
+ * @param table the connection tracking table that stores the selected backend
+ */
+export function selectBackends(
+  before: TraceState,
+  table: string,
+  { loadBalancer, row, backends }: VipMatch,
+): TraceState[] {
+  const trail = checkSettings(before, row, loadBalancer);
+  const { packet } = trail;
+  const states = backends.flatMap((backend) => {
+    const destination = parseVip(backend);
+    if (destination?.family !== packet.destination.family) return [];
+    const service = packet.service && {
+      ...packet.service,
+      port: parseVipPort(backend) ?? packet.service.port,
+    };
+    return [commitConnection(trail, table, { row, packet: { ...packet, destination, service } })];
+  });
+  if (states.length > 0) return states;
+  return [
+    addObstacle(trail, { cause: "no-backend", text: `load balancer ${row.name} has no backends`, row }),
+  ];
+}
+
+function loadBalancerRef({ _uuid: uuid, name }: LoadBalancer): RowRef {
+  return { database: "nb", table: "Load_Balancer", uuid, name };
+}
+
+function splitBackends(text: string): string[] {
+  return text.split(",").map((backend) => backend.trim());
+}
+
+/**
+ * Whether a VIP or backend matches an address and a service. The VIP or backend is given as `ADDRESS` or
+ * `ADDRESS:PORT`.
+ */
+function matchesEndpoint(
+  { protocol }: LoadBalancer,
+  text: string,
+  address: TracePacket["source"],
+  service: TracePacket["service"],
+): boolean {
+  const [own, port] = [parseVip(text), parseVipPort(text)];
+  if (own === null || !isSameAddress(own, address)) return false;
+  return port === null || (service?.port === port && service.protocol === (protocol ?? "tcp"));
+}

@@ -1,0 +1,123 @@
+/**
+ * Explains why a packet for another zone is not sent to a transit switch. A router with a default route never
+ * reports a missing route. It sends the packet to its uplink instead.
+ */
+
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import type { ZoneView } from "#core/model/index";
+import { memoizeByRow } from "#core/model/index";
+import { formatAddress, isSameAddress, parsePrefix } from "#core/net/prefix";
+import type { LogicalRouter } from "#core/schema/nb";
+import type { RouteExplanation } from "../explain/index.ts";
+import { explainRoute } from "../explain/index.ts";
+import { lookupRoutes } from "../routing/route-lookup.ts";
+import type { TraceEndpoint } from "./endpoints.ts";
+import { findPortSwitch, isOnTransitSwitch, listSwitchPorts } from "./port-lookup.ts";
+import type { TraceObstacle, TraceStep } from "./steps.ts";
+import type { TraceState } from "./trace-state.ts";
+
+type RouterStep = Extract<TraceStep, { kind: "router" }>;
+
+/**
+ * Returns the problems found on a completed path. If a less specific route or a policy diverted a packet that
+ * was addressed to another zone, the result also includes this diversion as a problem.
+ */
+export function addMissedRoute(fleet: FleetState, trail: TraceState, to: TraceEndpoint): TraceObstacle[] {
+  const missed = trail.deliveredTo === null ? findMissedRoute(fleet, trail, to) : null;
+  if (missed === null) return [...trail.obstacles];
+  return [missed, ...trail.obstacles].sort((a, b) => a.after - b.after);
+}
+
+function findMissedRoute(fleet: FleetState, trail: TraceState, to: TraceEndpoint): TraceObstacle | null {
+  const { steps, packet } = trail;
+  const { name: zone, view } = trail.zone;
+  const step = findDivertingStep(trail);
+  const router = step && view.nb.Logical_Router.get(step.row.uuid);
+  if (step === undefined || router === undefined) return null;
+  const target = to.addresses.some((address) => isSameAddress(address, packet.destination)) ? to.at : null;
+  if (target?.zone === zone) return null;
+  const destination = formatAddress(packet.destination);
+  const explanation = explainMissingRoute(fleet, zone, router.name, destination);
+  const { prefix, paths } = explanation;
+  const owner = target?.zone ?? paths.find((path) => path.zone !== zone)?.zone;
+  if (prefix === null || owner === undefined) return null;
+
+  const table = view.nbIndexes.routerPortByName.get(step.from ?? "")?.options.get("route_table") ?? "";
+  const [best] = lookupRoutes(view, router, packet, table);
+  if (best?.route == null) return null;
+  const index = steps.indexOf(step);
+  const certain = target !== null && !isOnPhysicalNetwork(fleet, target, destination);
+  const common = { zone, after: index + 1, certain, explanation };
+  const policy = step.route === null ? steps[index - 1]?.row : undefined;
+  const usesAggregate = best.route.kind === "learned" && best.route.network === explanation.aggregate?.prefix;
+  if (!usesAggregate && getPrefixLength(best.route.network) < getPrefixLength(prefix)) {
+    const rule = policy === undefined ? `route ${best.route.network}` : "a reroute policy";
+    const where = table === "" ? "" : ` in route table ${table}`;
+    const text = `router ${router.name} has no route to ${prefix} of zone ${owner}${where}, so ${rule} sends the packet to ${step.nexthop}`;
+    return { ...common, cause: "no-route", text, row: step.row };
+  }
+  if (policy === undefined || best.port === null || !isOnTransitSwitch(view, best.port)) return null;
+  const text = `a policy on router ${router.name} overrides the route to ${prefix} of zone ${owner} and sends the packet to ${step.nexthop}: ${policy.name}`;
+  return { ...common, cause: "policy", text, row: policy };
+}
+
+/**
+ * Finds the router that should have sent the packet to a transit switch. Only routers in the path's last zone
+ * are considered. The result is the last router that has a transit port. If no router has a transit port, the
+ * result is the last router on the path. Returns undefined if the packet was sent to a transit switch, or if
+ * a router dropped the packet because it had no route.
+ */
+function findDivertingStep({ steps, obstacles, zone: { view } }: TraceState): RouterStep | undefined {
+  const routed = steps
+    .slice(steps.findLastIndex(({ kind }) => kind === "transit") + 1)
+    .filter((step) => step.kind === "router");
+  const last = routed.at(-1);
+  const port = view.nbIndexes.routerPortByName.get(last?.port ?? "");
+  if (port === undefined || isOnTransitSwitch(view, port)) return undefined;
+  if (obstacles.some(({ cause }) => cause === "no-route")) return undefined;
+  return routed.findLast(({ row }) => hasTransitPort(view, view.nb.Logical_Router.get(row.uuid))) ?? last;
+}
+
+function hasTransitPort(view: ZoneView, router: LogicalRouter | undefined): boolean {
+  const ports = router?.ports.flatMap((uuid) => view.nb.Logical_Router_Port.get(uuid) ?? []) ?? [];
+  return ports.some((port) => isOnTransitSwitch(view, port));
+}
+
+/** Whether an endpoint is on a switch with a localnet port, and may therefore be reachable through an uplink. */
+function isOnPhysicalNetwork(
+  fleet: FleetState,
+  { zone, row }: NonNullable<TraceEndpoint["at"]>,
+  address: string,
+): boolean {
+  const view = fleet.zones.get(zone)?.view;
+  if (view == null) return false;
+  const routerPorts = view.nbIndexes.routerPortByAddress.find(address);
+  const own = view.nb.Logical_Switch_Port.get(row.uuid);
+  const ports = own
+    ? [own]
+    : routerPorts.flatMap(({ name }) => view.nbIndexes.switchPortByRouterPort.find(name));
+  return ports
+    .flatMap((port) => findPortSwitch(view, port) ?? [])
+    .some((ls) => listSwitchPorts(view, ls).some(({ type }) => type === "localnet"));
+}
+
+function getPrefixLength(network: string): number {
+  return parsePrefix(network)?.length ?? 0;
+}
+
+/** Caches route explanations, because many packet paths can fail due to the same missing route. */
+const explanationCache = memoizeByRow((_: FleetState) => new Map<string, RouteExplanation>());
+
+/** Explains why a router has not learned a route to an address. */
+export function explainMissingRoute(
+  fleet: FleetState,
+  zone: string,
+  router: string,
+  text: string,
+): RouteExplanation {
+  const key = `${zone} ${router} ${text}`;
+  const known =
+    explanationCache(fleet).get(key) ?? explainRoute(fleet, { text, from: null, to: { zone, router } });
+  explanationCache(fleet).set(key, known);
+  return known;
+}

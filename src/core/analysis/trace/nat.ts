@@ -1,0 +1,237 @@
+/**
+ * Simulates a router's NAT and load balancer stages. The functions follow the logical flows of ovn-northd
+ * 23.03 and 26.03. The comments use the stage names that `ovn-sbctl lflow-list` prints.
+ */
+
+import type { RowRef, ZoneView } from "#core/model/index";
+import { hasGatewayChassis, listLoadBalancers, listRouterPorts } from "#core/model/index";
+import { isSameAddress, prefixContains } from "#core/net/prefix";
+import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
+import { detectNorthdRelease } from "../routing/northd-release.ts";
+import {
+  applyConnection,
+  commitConnection,
+  findConnection,
+  getConnectionTable,
+  isTrackedReply,
+  translatePacket,
+} from "./connections.ts";
+import type { VipMatch } from "./load-balancers.ts";
+import { checkTemplates, findMatchingVip, isFromBackend, selectBackends } from "./load-balancers.ts";
+import type { NatRule } from "./nat-rules.ts";
+import { listNatRules, selectNatRule } from "./nat-rules.ts";
+import type { TraceState } from "./trace-state.ts";
+import { findGatewayChassis } from "./trace-state.ts";
+import { reportUnsupported } from "./unsupported-settings.ts";
+
+/**
+ * The two releases whose logical flows are simulated. If they give different results, the result for any
+ * intermediate release is unknown.
+ */
+const OLD_RELEASE = "23.03";
+const NEW_RELEASE = "26.03";
+
+/**
+ * Translates a packet that enters a router (lr_in_unsnat, lr_in_dnat). Returns one state per backend if a
+ * load balancer applies.
+ * @param isHairpin whether the router sent the packet back to itself
+ */
+export function translateOnIngress(
+  before: TraceState,
+  router: LogicalRouter,
+  port: LogicalRouterPort,
+  isHairpin: boolean,
+): TraceState[] {
+  const { view } = before.zone;
+  const rules = listNatRules(view, router, port);
+  const isSnatAddress = rules.some(
+    (rule) => hasStatefulSnat(rule) && isSameAddress(rule.external, before.packet.destination),
+  );
+  const snatKind = sharesConnectionTable(view, router) && !isHairpin ? "dnat" : "snat";
+  const loadBalancers = listLoadBalancers(view, router);
+  const restored = checkTemplates(
+    isSnatAddress ? applyConnection(before, getConnectionTable(before, router._uuid, snatKind)) : before,
+    loadBalancers,
+  );
+  const table = getConnectionTable(restored, router._uuid, "dnat");
+  const vip = findMatchingVip(loadBalancers, restored.packet);
+  if (vip !== null && hostsLoadBalancers(restored, router))
+    return selectBackends(checkGatewayPortCount(restored, router, vip), table, vip);
+  const candidates = rules.filter(
+    ({ nat, external }) => nat.type !== "snat" && isSameAddress(external, restored.packet.destination),
+  );
+  // ovn-trace(8) does not take the packet's chassis into account, so it would apply a load balancer that the
+  // real packet bypasses.
+  const unbalanced = vip === null ? restored : { ...restored, openSegment: null };
+  const { trail, rule } = selectNatRule(unbalanced, candidates, "destination", { inport: port.name });
+  if (rule === undefined) return [trail];
+  const translation = { row: rule.row, packet: { ...trail.packet, destination: rule.logical } };
+  return [
+    rule.isStateless ? translatePacket(trail, translation) : commitConnection(trail, table, translation),
+  ];
+}
+
+/**
+ * Translates a packet that leaves a router, after routing and policies (lr_out_undnat, lr_out_snat).
+ * @param from the ingress port; null if the router is the source
+ */
+export function translateOnEgress(
+  before: TraceState,
+  router: LogicalRouter,
+  from: LogicalRouterPort | null,
+  port: LogicalRouterPort,
+): TraceState {
+  const { view } = before.zone;
+  const rules = listNatRules(view, router, port);
+  const dnatTable = getConnectionTable(before, router._uuid, "dnat");
+  const snatTable = getConnectionTable(before, router._uuid, "snat");
+  const restored = reverseDnat(before, router, from, port, rules);
+  const candidates = rules.filter(
+    ({ nat, logical }) => nat.type !== "dnat" && prefixContains(logical, restored.packet.source),
+  );
+  const ports = { outport: port.name, ...(from === null ? {} : { inport: from.name }) };
+  const { trail, rule } = selectNatRule(restored, candidates, "source", ports);
+  if (rule === undefined) return trackInboundConnection(trail, router, from);
+  const translation = { row: rule.row, packet: { ...trail.packet, source: rule.external } };
+  if (rule.isStateless) return translatePacket(trail, translation);
+  if (sharesConnectionTable(view, router)) {
+    // If a packet also undergoes DNAT in this router, it uses the separate SNAT table
+    // (lr_out_chk_dnat_local).
+    const isBalanced =
+      !trail.packet.isReply && findConnection(trail, dnatTable)?.row?.table === "Load_Balancer";
+    const isSeparate = isBalanced || hasNatAddress(trail, router, port);
+    return commitConnection(trail, isSeparate ? snatTable : dnatTable, translation);
+  }
+  const replyTable = [dnatTable, snatTable].find((table) => isTrackedReply(trail, table));
+  if (replyTable === undefined) return commitConnection(trail, snatTable, translation);
+  // Only newer releases track an untranslated connection on a distributed router. An ICMP echo reply is not
+  // translated in any release.
+  const dependsOnRelease =
+    !isGatewayRouter(router) &&
+    trail.packet.service !== null &&
+    findConnection(trail, replyTable)?.row === null;
+  return dependsOnRelease
+    ? requireNewRelease(trail, rule.row, `NAT rule ${rule.row.name} may translate the reply`)
+    : trail;
+}
+
+/** Whether the packet's destination matches a NAT rule on a distributed gateway port. */
+export function hasNatAddress(
+  { zone, packet }: TraceState,
+  router: LogicalRouter,
+  port: LogicalRouterPort | null,
+): boolean {
+  return (
+    !isGatewayRouter(router) &&
+    listNatRules(zone.view, router, port).some(({ external }) => isSameAddress(external, packet.destination))
+  );
+}
+
+/** Restores the source address of a reply whose request underwent DNAT or load balancing (lr_out_undnat). */
+function reverseDnat(
+  trail: TraceState,
+  router: LogicalRouter,
+  from: LogicalRouterPort | null,
+  port: LogicalRouterPort,
+  rules: readonly NatRule[],
+): TraceState {
+  const { packet, zone } = trail;
+  const table = getConnectionTable(trail, router._uuid, "dnat");
+  // A gateway router tracks every connection, so that it can exempt replies from SNAT.
+  if (isGatewayRouter(router)) return commitConnection(trail, table);
+  const isBackend = isFromBackend(listLoadBalancers(zone.view, router), packet);
+  const isDnatTarget = rules.some(
+    ({ nat, logical, isStateless }) =>
+      nat.type !== "snat" && !isStateless && isSameAddress(logical, packet.source),
+  );
+  if (isDnatTarget || (isBackend && servesLoadBalancers(zone.view, router, port)))
+    return applyConnection(trail, table);
+  const row = findConnection(trail, table)?.row;
+  if (!row || !isBackend || from === null || !hasGatewayChassis(from) || isOldRelease(zone.view))
+    return trail;
+  const text = `load balancer ${row.name} may not translate a reply that enters through ${from.name}`;
+  return applyConnection(requireNewRelease(trail, row, text), table);
+}
+
+/**
+ * Tracks a connection that enters through a distributed gateway port, if its destination is an SNAT rule's
+ * logical address. The connection tracking entry exempts the replies from SNAT (lr_out_post_snat).
+ */
+function trackInboundConnection(
+  trail: TraceState,
+  router: LogicalRouter,
+  from: LogicalRouterPort | null,
+): TraceState {
+  const { zone, packet } = trail;
+  if (isGatewayRouter(router) || isOldRelease(zone.view)) return trail;
+  const rules = listNatRules(zone.view, router, from).filter(
+    (rule) => hasStatefulSnat(rule) && prefixContains(rule.logical, packet.destination),
+  );
+  if (rules.length === 0) return trail;
+  const kind = rules.some(({ nat }) => nat.type === "dnat_and_snat") ? "dnat" : "snat";
+  return commitConnection(trail, getConnectionTable(trail, router._uuid, kind));
+}
+
+/**
+ * Whether the router's load balancers apply on the packet's current chassis, regardless of the ingress port.
+ */
+function hostsLoadBalancers({ zone: { view }, chassis }: TraceState, router: LogicalRouter): boolean {
+  return (
+    isGatewayRouter(router) ||
+    listLoadBalancerPorts(view, router).some(
+      (port) => chassis === null || findGatewayChassis(view, port)?.name === chassis.name,
+    )
+  );
+}
+
+/** Reports that a load balancer may work at only one gateway port in releases between 23.03 and 26.03. */
+function checkGatewayPortCount(trail: TraceState, router: LogicalRouter, { row }: VipMatch): TraceState {
+  const names = listLoadBalancerPorts(trail.zone.view, router).map(({ name }) => name);
+  if (isGatewayRouter(router) || names.length < 2) return trail;
+  const text = `load balancer ${row.name} may work on only one of the gateway ports ${names.sort().join(", ")}`;
+  return requireNewRelease(trail, row, text);
+}
+
+/**
+ * Marks the trace result as unknown, unless the zone's OVN release is known to generate the newer logical
+ * flows.
+ */
+function requireNewRelease(trail: TraceState, row: RowRef, text: string): TraceState {
+  const { release, certain } = detectNorthdRelease(trail.zone.view);
+  if (release >= NEW_RELEASE) return trail;
+  return reportUnsupported(
+    trail,
+    row,
+    `${text} with ${certain ? `ovn-northd ${release}` : "this ovn-northd"}`,
+  );
+}
+
+/**
+ * Lists the gateway ports at which a router's load balancers apply. ovn-northd 23.03 uses only the port with
+ * the lowest UUID.
+ */
+export function listLoadBalancerPorts(view: ZoneView, router: LogicalRouter): LogicalRouterPort[] {
+  const ports = listRouterPorts(view, router).filter(hasGatewayChassis);
+  return isOldRelease(view) ? ports.sort((a, b) => (a._uuid < b._uuid ? -1 : 1)).slice(0, 1) : ports;
+}
+
+function servesLoadBalancers(view: ZoneView, router: LogicalRouter, port: LogicalRouterPort): boolean {
+  return listLoadBalancerPorts(view, router).some(({ _uuid }) => _uuid === port._uuid);
+}
+
+/** Whether SNAT normally stores its connections in the router's DNAT table. */
+function sharesConnectionTable(view: ZoneView, router: LogicalRouter): boolean {
+  return !isGatewayRouter(router) && isOldRelease(view);
+}
+
+function isOldRelease(view: ZoneView): boolean {
+  return detectNorthdRelease(view).release <= OLD_RELEASE;
+}
+
+function isGatewayRouter({ options }: LogicalRouter): boolean {
+  return options.has("chassis");
+}
+
+function hasStatefulSnat({ nat, isStateless }: NatRule): boolean {
+  return nat.type !== "dnat" && !isStateless;
+}

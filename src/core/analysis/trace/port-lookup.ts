@@ -1,0 +1,118 @@
+/** Looks up switch ports, their peers and their addresses. */
+import type { Uuid } from "ovsdb-client-ts";
+import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
+import type { ZoneView } from "#core/model/index";
+import { listLoadBalancers } from "#core/model/index";
+import { hostKeys } from "#core/net/port-addresses";
+import type { Address } from "#core/net/prefix";
+import { formatAddress } from "#core/net/prefix";
+import { listVipPrefixes } from "#core/net/vips";
+import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+
+export function findPortSwitch({ nb }: ZoneView, { _uuid }: LogicalSwitchPort): LogicalSwitch | undefined {
+  return nb.Logical_Switch.index("ports").get(_uuid);
+}
+
+export function findPeerRouterPort(
+  { nbIndexes }: ZoneView,
+  { type, options }: LogicalSwitchPort,
+): LogicalRouterPort | undefined {
+  return type === "router" ? nbIndexes.routerPortByName.get(options.get("router-port") ?? "") : undefined;
+}
+
+/** Finds a zone by the UUID of its Availability_Zone row. */
+export function findZoneByUuid({ zones }: FleetState, uuid: Uuid | undefined): ZoneState | undefined {
+  return uuid === undefined ? undefined : [...zones.values()].find(({ row }) => row?._uuid === uuid);
+}
+
+/** Whether NB connects a router port to a transit switch. The port need not be registered in IC-SB. */
+export function isOnTransitSwitch(view: ZoneView, { name }: LogicalRouterPort): boolean {
+  return view.nbIndexes.switchPortByRouterPort.find(name).some((port) => isTransitSwitchPort(view, port));
+}
+
+function isTransitSwitchPort(view: ZoneView, port: LogicalSwitchPort): boolean {
+  return findPortSwitch(view, port)?.other_config.has("interconn-ts") === true;
+}
+
+/** Whether a zone's NB has the local end of a transit switch port or transit router port. */
+function hasLocalTransitPort(view: ZoneView, name: string): boolean {
+  const { switchPortByName, routerPortByName, switchPortByRouterPort } = view.nbIndexes;
+  if (routerPortByName.get(name)?.options.has("interconn-tr")) return switchPortByRouterPort.has(name);
+  const port = switchPortByName.get(name);
+  return port !== undefined && port.type !== "remote" && isTransitSwitchPort(view, port);
+}
+
+/** Finds the zone that owns a remote port. If IC-SB is unavailable, searches the NB of each zone instead. */
+export function findPortOwner(fleet: FleetState, name: string): ZoneState | undefined {
+  if (!fleet.isAvailable("icSb")) {
+    const owners = [...fleet.zones.values()].filter(({ view }) => view && hasLocalTransitPort(view, name));
+    return owners.length === 1 ? owners[0] : undefined;
+  }
+  return findZoneByUuid(fleet, fleet.ic.icSbIndexes.portByName.get(name)?.availability_zone);
+}
+
+/** Lists the static and dynamic addresses of a non-router port. */
+export function listPortAddresses({ addresses, dynamic_addresses: dynamic }: LogicalSwitchPort): string[] {
+  return hostKeys(dynamic === null ? addresses : [...addresses, dynamic]);
+}
+
+/** Finds the port that has the given address on a switch. */
+export function findPortByAddress(
+  fleet: FleetState,
+  view: ZoneView,
+  ls: LogicalSwitch,
+  address: Address,
+): LogicalSwitchPort | undefined {
+  const key = formatAddress(address);
+  const routerPorts = view.nbIndexes.routerPortByAddress.find(key);
+  const known = [
+    ...findPortsByAddressKey(view, key),
+    ...routerPorts
+      .flatMap(({ name }) => view.nbIndexes.switchPortByRouterPort.find(name))
+      .filter(({ type }) => type === "router"),
+  ];
+  const isHere = (port: LogicalSwitchPort) => findPortSwitch(view, port)?._uuid === ls._uuid;
+  return (
+    known.find(isHere) ??
+    listSwitchPorts(view, ls).find((port) => listNatAndVipAddresses(fleet, view, port).includes(key))
+  );
+}
+
+/** Finds the ports that have the given address, searching all switches. */
+export function findPortsByAddressKey({ nb }: ZoneView, key: string): readonly LogicalSwitchPort[] {
+  return nb.Logical_Switch_Port.indexBy("address", listPortAddresses).find(key);
+}
+
+export function listSwitchPorts({ nb }: ZoneView, { ports }: LogicalSwitch): LogicalSwitchPort[] {
+  return ports.flatMap((uuid) => nb.Logical_Switch_Port.get(uuid) ?? []);
+}
+
+/** Lists the NAT addresses and VIPs of the router that is connected to a switch port. */
+function listNatAndVipAddresses(fleet: FleetState, view: ZoneView, port: LogicalSwitchPort): string[] {
+  if (port.type === "remote") {
+    const owner = findPortOwner(fleet, port.name)?.view ?? null;
+    const own = owner?.nbIndexes.switchPortByName.get(port.name);
+    return owner === null || own === undefined || own.type === "remote"
+      ? []
+      : listNatAndVipAddresses(fleet, owner, own);
+  }
+  const routerPort = findPeerRouterPort(view, port);
+  const router = routerPort && view.nbIndexes.routerByPort.get(routerPort._uuid);
+  if (router === undefined) return [];
+  return hostKeys([
+    ...router.nat.flatMap((uuid) => view.nb.NAT.get(uuid)?.external_ip ?? []),
+    ...listLoadBalancers(view, router).flatMap(listVipPrefixes),
+  ]);
+}
+
+/** Finds a switch port that may use addresses that are not recorded in the databases. */
+export function findPortWithUnknownAddresses(
+  fleet: FleetState,
+  view: ZoneView,
+  ls: LogicalSwitch,
+): LogicalSwitchPort | undefined {
+  return listSwitchPorts(view, ls).find(({ name, type, addresses }) => {
+    if (type === "remote") return (findPortOwner(fleet, name)?.view ?? null) === null;
+    return type === "" ? addresses.includes("unknown") : type !== "router";
+  });
+}

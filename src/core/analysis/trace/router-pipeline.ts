@@ -1,0 +1,321 @@
+/** Simulates the logical router pipeline. */
+
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import type { ZoneView } from "#core/model/index";
+import { listLoadBalancers, listRouterPorts, routerPortRef, routerRef } from "#core/model/index";
+import { hostKeys } from "#core/net/port-addresses";
+import type { Address } from "#core/net/prefix";
+import { formatAddress, isSameAddress, parsePrefix, prefixContains } from "#core/net/prefix";
+import type { LogicalRouter, LogicalRouterPort, LogicalRouterStaticRoute } from "#core/schema/nb";
+import { nbctlFix, uniqueNameOrUuid } from "../fixes/fixes.ts";
+import { isAggregateDiscard } from "../routing/aggregate-discards.ts";
+import { detectNorthdRelease } from "../routing/northd-release.ts";
+import type { ForwardingChoice } from "../routing/route-lookup.ts";
+import { lookupRoutes } from "../routing/route-lookup.ts";
+import { findMatchingVip } from "./load-balancers.ts";
+import { explainMissingRoute } from "./missed-routes.ts";
+import { hasNatAddress, listLoadBalancerPorts, translateOnEgress, translateOnIngress } from "./nat.ts";
+import { findPortSwitch, findPortsByAddressKey } from "./port-lookup.ts";
+import { applyPolicies } from "./router-policies.ts";
+import type { NextStage, TraceState } from "./trace-state.ts";
+import {
+  addObstacle,
+  addSteps,
+  checkPortGateway,
+  endTrace,
+  findGatewayChassis,
+  moveToChassis,
+} from "./trace-state.ts";
+import { checkSettings } from "./unsupported-settings.ts";
+import { crossTransitRouter, isPortOwnerUnavailable, reportUnavailableOwner } from "./zone-crossing.ts";
+
+/** The number of routers that a packet can traverse with the usual TTL of 64. */
+const MAX_ROUTER_HOPS = 63;
+
+export function traverseRouter(
+  fleet: FleetState,
+  { trail, port, isHairpin = false }: Extract<NextStage, { to: "router" }>,
+): NextStage[] {
+  const { view } = trail.zone;
+  const router = view.nbIndexes.routerByPort.get(port._uuid);
+  if (router === undefined)
+    return endTrace(
+      addObstacle(trail, { cause: "no-router", text: `port ${port.name} does not belong to a router` }),
+    );
+  const home = view.sbIndexes.chassisByName.get(router.options.get("chassis") ?? "");
+  const entered = checkRouterPort(checkRouter(trail, router), port);
+  const chassis = home ?? findGatewayChassis(view, port);
+  const here = chassis === undefined ? entered : moveToChassis(entered, chassis, undefined);
+  if (!isHairpin && isRouterAddress(view, router, here.packet.source) && !hasVisited(here, router))
+    return endTrace(reportOwnSource(here, router));
+  // When a router is pinged at its own address, it replies without first applying NAT to the ICMP echo
+  // request.
+  const isPing = isEchoRequest(here) && isRouterAddress(view, router, here.packet.destination);
+  return (isPing ? [here] : translateOnIngress(here, router, port, isHairpin)).flatMap((one) =>
+    routePacket(fleet, one, router, port),
+  );
+}
+
+/**
+ * Simulates how a logical router processes a packet, and returns the possible next stages of the trace.
+ * @param port the ingress port; null if the router itself sends the packet
+ */
+export function routePacket(
+  fleet: FleetState,
+  trail: TraceState,
+  router: LogicalRouter,
+  port: LogicalRouterPort | null,
+): NextStage[] {
+  const { packet, zone } = trail;
+  const { view, name } = zone;
+  const row = routerRef(router);
+  const destination = formatAddress(packet.destination);
+  if (isForRouter(trail, router, port)) {
+    if (packet.service !== null && !packet.isReply) {
+      const text = `${destination} is an address of router ${router.name}, which does not accept ${packet.service.protocol.toUpperCase()}`;
+      return endTrace(addObstacle(trail, { cause: "no-service", text, row }));
+    }
+    const step = { kind: "delivery", zone: name, row, chassis: trail.chassis?.name ?? null } as const;
+    return endTrace({ ...addSteps(trail, step), deliveredTo: row, requestPort: port });
+  }
+  const visitKey = `${router._uuid} ${port?._uuid} ${destination}`;
+  if (trail.visited.includes(visitKey))
+    return endTrace(
+      addObstacle(trail, {
+        cause: "loop",
+        text: `routing loop at router ${router.name}`,
+        row,
+      }),
+    );
+  if (trail.visited.length === MAX_ROUTER_HOPS)
+    return endTrace(
+      addObstacle(trail, { cause: "hop-limit", text: `TTL exceeded after ${MAX_ROUTER_HOPS} routers`, row }),
+    );
+  const now: TraceState = { ...trail, visited: [...trail.visited, visitKey] };
+  const table = port?.options.get("route_table") ?? "";
+  const choices = lookupRoutes(view, router, packet, table);
+  if (choices.length === 0) {
+    const skipped = reportSkippedLoadBalancer(now, router);
+    if (skipped !== null) return endTrace(skipped);
+    const bfdDown = findBfdDownRoute(view, router, packet.destination);
+    if (bfdDown !== undefined)
+      return endTrace(addObstacle(now, createBfdDownObstacle(name, router, bfdDown)));
+    if (table !== "" && lookupRoutes(view, router, packet, "").length > 0)
+      return endTrace(
+        addObstacle(now, {
+          cause: "no-route",
+          text: `router ${router.name} has no route to ${destination} in route table ${table}, which port ${port?.name} uses`,
+          row,
+          fix: { zone: null, argv: ["ovn-icctl", "doctor"] },
+        }),
+      );
+    const explanation = explainMissingRoute(fleet, name, router.name, destination);
+    const text = `router ${router.name} has no route to ${destination}`;
+    return endTrace(addObstacle(now, { cause: "no-route", text, row, explanation }));
+  }
+  const { trail: afterPolicies, legs: chosen } = applyPolicies(now, router, port, choices);
+  return chosen.flatMap((choice) => forwardToNexthop(fleet, afterPolicies, router, port, choice));
+}
+
+/** Finds a matching static route that ovn-northd ignores because its BFD session is down. */
+function findBfdDownRoute(
+  { nb }: ZoneView,
+  { static_routes: uuids }: LogicalRouter,
+  destination: Address,
+): LogicalRouterStaticRoute | undefined {
+  return uuids
+    .flatMap((uuid) => nb.Logical_Router_Static_Route.get(uuid) ?? [])
+    .find(({ bfd, ip_prefix: text }) => {
+      const prefix = bfd !== null && nb.BFD.get(bfd)?.status === "down" ? parsePrefix(text) : null;
+      return prefix !== null && prefixContains(prefix, destination);
+    });
+}
+
+function createBfdDownObstacle(
+  zone: string,
+  router: LogicalRouter,
+  { _uuid: uuid, ip_prefix: name, nexthop }: LogicalRouterStaticRoute,
+): Parameters<typeof addObstacle>[1] {
+  return {
+    cause: "no-route",
+    text: `router ${router.name} ignores its route to ${name}: the BFD session with ${nexthop} is down`,
+    row: { database: "nb", table: "Logical_Router_Static_Route", uuid, name },
+    fix: {
+      ...nbctlFix(zone, ["clear", "Logical_Router_Static_Route", uuid, "bfd"]),
+      condition: "the next hop does not run BFD",
+    },
+  };
+}
+
+function forwardToNexthop(
+  fleet: FleetState,
+  trail: TraceState,
+  router: LogicalRouter,
+  from: LogicalRouterPort | null,
+  choice: ForwardingChoice,
+): NextStage[] {
+  const { port, nexthop, route: taken } = choice;
+  const { view, name: zone } = trail.zone;
+  const row = routerRef(router);
+  if (port === null) {
+    const text = isAggregateDiscard(view, choice)
+      ? `dropped by the discard route of aggregate ${taken?.network}: router ${router.name} has no more specific route to ${formatAddress(trail.packet.destination)}`
+      : `dropped by discard route ${taken?.network} on router ${router.name}`;
+    return endTrace(addObstacle(trail, { cause: "discard-route", text, row: taken?.row ?? row }));
+  }
+  const mtu = Number(port.options.get("gateway_mtu")) || null;
+  const sent = addSteps(checkRouteSettings(trail, taken), {
+    kind: "router",
+    zone,
+    row,
+    from: from?.name ?? null,
+    route: taken,
+    nexthop: formatAddress(nexthop),
+    port: port.name,
+    mtu,
+  });
+  const there = redirectToGateway(checkRouterPort(sent, port), port);
+  const skipped = isSameAddress(nexthop, there.packet.destination)
+    ? reportSkippedLoadBalancer(sent, router)
+    : null;
+  if (skipped !== null && findPortsByAddressKey(view, formatAddress(nexthop)).length === 0)
+    return endTrace(skipped);
+  const isHairpin = hasNatAddress(there, router, port);
+  if (isHairpin && from?._uuid === port._uuid) {
+    const text = `router ${router.name} has no NAT rule or connection that translates this packet to ${formatAddress(there.packet.destination)}`;
+    return endTrace(addObstacle({ ...there, openSegment: null }, { cause: "not-translated", text, row }));
+  }
+  const translated = translateOnEgress(there, router, from, port);
+  // If a packet is addressed to one of the egress port's NAT addresses, the packet re-enters the router
+  // through that port.
+  if (isHairpin) return [{ to: "router", trail: translated, port, isHairpin }];
+  const isReturnedWithNat = from?._uuid === port._uuid && translated.steps.length > there.steps.length;
+  const checked = isReturnedWithNat ? reportNatOnIngressPort(translated, router, port) : translated;
+  return leaveRouterPort(fleet, checked, router, port, nexthop);
+}
+
+/**
+ * Makes the verdict unknown for a packet that is translated as it leaves through its ingress port. With OVN
+ * 26.03.1, identical deployments sometimes delivered such a packet and sometimes lost it. The cause is not known.
+ */
+function reportNatOnIngressPort(
+  trail: TraceState,
+  router: LogicalRouter,
+  port: LogicalRouterPort,
+): TraceState {
+  if (detectNorthdRelease(trail.zone.view).release <= "23.03") return trail;
+  const text = `router ${router.name} translates the packet and returns it through port ${port.name}, which may lose it`;
+  return addObstacle(trail, { cause: "unsupported", text, row: routerRef(router), certain: false });
+}
+
+/** Checks the settings of the route and of the policy that determined the next hop. */
+function checkRouteSettings(trail: TraceState, route: ForwardingChoice["route"]): TraceState {
+  const { nb } = trail.zone.view;
+  const last = trail.steps.at(-1);
+  const checked =
+    last?.kind === "policy"
+      ? checkSettings(trail, last.row, nb.Logical_Router_Policy.get(last.row.uuid))
+      : trail;
+  return route === null
+    ? checked
+    : checkSettings(checked, route.row, nb.Logical_Router_Static_Route.get(route.row.uuid));
+}
+
+function leaveRouterPort(
+  fleet: FleetState,
+  trail: TraceState,
+  router: LogicalRouter,
+  port: LogicalRouterPort,
+  nexthop: Address,
+): NextStage[] {
+  const { view } = trail.zone;
+  const peer = view.nbIndexes.routerPortByName.get(port.peer ?? "");
+  if (peer !== undefined) return [{ to: "router", trail, port: peer }];
+  for (const switchPort of view.nbIndexes.switchPortByRouterPort.find(port.name)) {
+    const ls = switchPort.type === "router" ? findPortSwitch(view, switchPort) : undefined;
+    if (ls !== undefined) return [{ to: "switch", trail, ls, port: switchPort, nexthop }];
+  }
+  const crossed = crossTransitRouter(fleet, trail, router, port);
+  if (crossed !== null) return leaveRouterPort(fleet, crossed.trail, router, crossed.port, nexthop);
+  if (port.options.has("interconn-tr") && isPortOwnerUnavailable(fleet, port.name))
+    return endTrace(reportUnavailableOwner(trail, routerPortRef(port)));
+  const text = `port ${port.name} of router ${router.name} is not connected to a switch`;
+  return endTrace(addObstacle(trail, { cause: "no-switch-port", text, row: routerPortRef(port) }));
+}
+
+/** Moves the packet to the gateway chassis if it leaves through a distributed gateway port. */
+function redirectToGateway(trail: TraceState, port: LogicalRouterPort): TraceState {
+  const { view } = trail.zone;
+  const binding = view.sbIndexes.portByName.get(`cr-${port.name}`);
+  if (binding === undefined) return trail;
+  const chassis = findGatewayChassis(view, port);
+  return chassis === undefined
+    ? { ...checkPortGateway(trail, trail.zone, port), chassis: null }
+    : moveToChassis(trail, chassis, binding);
+}
+
+function isRouterAddress(view: ZoneView, router: LogicalRouter, address: Address): boolean {
+  const networks = listRouterPorts(view, router).flatMap(({ networks }) => networks);
+  return hostKeys(networks).includes(formatAddress(address));
+}
+
+function isEchoRequest({ packet }: TraceState): boolean {
+  return packet.service === null && !packet.isReply;
+}
+
+function hasVisited({ visited }: TraceState, router: LogicalRouter): boolean {
+  return visited.some((key) => key.startsWith(router._uuid));
+}
+
+/**
+ * Whether a router accepts a packet as the final recipient. If the destination is also a NAT address of
+ * another port, the router forwards the packet to that port for translation.
+ */
+function isForRouter(trail: TraceState, router: LogicalRouter, port: LogicalRouterPort | null): boolean {
+  const { view } = trail.zone;
+  if (!isRouterAddress(view, router, trail.packet.destination)) return false;
+  if (port === null || isEchoRequest(trail) || hasNatAddress(trail, router, port)) return true;
+  return !listRouterPorts(view, router).some((other) => hasNatAddress(trail, router, other));
+}
+
+function reportOwnSource(trail: TraceState, router: LogicalRouter): TraceState {
+  const text = `router ${router.name} drops packets from its own address ${formatAddress(trail.packet.source)}`;
+  return addObstacle(trail, { cause: "duplicate-address", text, row: routerRef(router) });
+}
+
+/**
+ * Explains why a request to one of the router's VIPs has not been translated. Returns null if the packet is
+ * not a request to a VIP.
+ */
+function reportSkippedLoadBalancer(trail: TraceState, router: LogicalRouter): TraceState | null {
+  const vip = findMatchingVip(listLoadBalancers(trail.zone.view, router), trail.packet);
+  if (vip === null || trail.connections.some(({ row }) => row?.uuid === vip.row.uuid)) return null;
+  const ports = listLoadBalancerPorts(trail.zone.view, router).map(({ name }) => name);
+  const place = ports.length === 1 ? `the gateway chassis of port ${ports[0]}` : "a gateway chassis";
+  const text =
+    `load balancer ${vip.row.name} applies only on ${place} of router ${router.name}, ` +
+    `but the packet enters the router on ${trail.chassis?.name ?? "another chassis"}`;
+  return addObstacle(trail, { cause: "not-translated", text, row: vip.row });
+}
+
+function checkRouter(trail: TraceState, router: LogicalRouter): TraceState {
+  const { view, name } = trail.zone;
+  if (router.enabled !== false) return checkSettings(trail, routerRef(router), router);
+  const record = uniqueNameOrUuid(router, view.nb.Logical_Router);
+  return addObstacle(trail, {
+    cause: "router-disabled",
+    text: `router ${router.name} is disabled`,
+    row: routerRef(router),
+    fix: nbctlFix(name, ["set", "Logical_Router", record, "enabled=true"]),
+  });
+}
+
+function checkRouterPort(trail: TraceState, port: LogicalRouterPort): TraceState {
+  if (port.enabled !== false) return checkSettings(trail, routerPortRef(port), port);
+  return addObstacle(trail, {
+    cause: "router-port-disabled",
+    text: `router port ${port.name} is disabled`,
+    row: routerPortRef(port),
+    fix: nbctlFix(trail.zone.name, ["lrp-set-enabled", port.name, "enabled"]),
+  });
+}

@@ -1,0 +1,31 @@
+/** Records the effect of router policies in a trace. */
+
+import type { LogicalRouter, LogicalRouterPolicy, LogicalRouterPort } from "#core/schema/nb";
+import type { ForwardingChoice } from "../routing/route-lookup.ts";
+import { evaluatePolicies } from "../routing/router-decision.ts";
+import type { TraceState } from "./trace-state.ts";
+import { addObstacle, addSteps } from "./trace-state.ts";
+
+/** Applies a router's policies to the result of the route lookup, and adds the outcome to the trace. */
+export function applyPolicies(
+  trail: TraceState,
+  router: LogicalRouter,
+  port: LogicalRouterPort | null,
+  legs: readonly ForwardingChoice[],
+): { readonly trail: TraceState; readonly legs: readonly ForwardingChoice[] } {
+  const { name: zone, view } = trail.zone;
+  const input = { inport: port, packet: trail.packet };
+  const { matched, blocker, choices } = evaluatePolicies(view, router, input, legs);
+  if (blocker !== null) {
+    const { rule, certain } = blocker;
+    const text = `${certain ? "" : "may be "}${describePolicyVerb(rule)} by a policy on router ${router.name}: ${rule.match}`;
+    return { trail: addObstacle(trail, { cause: "policy", text, row: rule.row, certain }), legs };
+  }
+  if (matched === null) return { trail, legs };
+  const step = { kind: "policy", zone, row: matched.row, action: matched.action } as const;
+  return { trail: addSteps(trail, step), legs: choices };
+}
+
+function describePolicyVerb({ action }: Pick<LogicalRouterPolicy, "action">): string {
+  return action === "drop" ? "dropped" : action === "jump" ? "sent to another chain" : "rerouted";
+}

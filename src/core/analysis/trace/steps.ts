@@ -1,0 +1,126 @@
+/** The steps of a packet trace, and the problems that can prevent delivery of the packet. */
+
+import type { DecidingRow, RowRef } from "#core/model/index";
+import type { RouteExplanation } from "../explain/index.ts";
+import type { Fix } from "../fixes/fixes.ts";
+import type { ForwardingChoice } from "../routing/route-lookup.ts";
+
+/** One end of a tunnel. */
+export interface TunnelEnd {
+  readonly chassis: string;
+  readonly address: string;
+}
+
+type StepDetails = {
+  /** The packet enters from a switch port. */
+  readonly port: { readonly switch: string; readonly chassis: string | null };
+  /** A router forwards the packet. */
+  readonly router: {
+    /** The ingress port; null if the router is the source. */
+    readonly from: string | null;
+    readonly route: ForwardingChoice["route"];
+    readonly nexthop: string;
+    readonly port: string;
+    /** The egress port's options:gateway_mtu, if set. */
+    readonly mtu: number | null;
+  };
+  /** The packet crosses a transit switch or transit router to another zone. */
+  readonly transit: { readonly from: string; readonly port: string; readonly to: string };
+  /** The packet is tunneled between two chassis. */
+  readonly tunnel: {
+    readonly type: string;
+    readonly from: TunnelEnd;
+    readonly to: TunnelEnd;
+    /** The tunnel keys of the logical datapath and egress port. */
+    readonly datapathKey: number | null;
+    readonly portKey: number | null;
+    /** Encapsulation overhead, in bytes. */
+    readonly overhead: number;
+  };
+  /** NAT rewrites an address. */
+  readonly nat: { readonly side: "source" | "destination"; readonly from: string; readonly to: string };
+  readonly "load-balancer": { readonly from: string; readonly to: string };
+  /** An ACL matches the packet. */
+  readonly acl: { readonly action: string };
+  readonly policy: { readonly action: string };
+  /** The packet is delivered to a port or router. */
+  readonly delivery: { readonly chassis: string | null };
+};
+
+export type TraceStepKind = keyof StepDetails;
+
+/** One step of a packet's path, together with the corresponding database row. */
+export type TraceStep = {
+  readonly [K in TraceStepKind]: {
+    readonly kind: K;
+    readonly zone: string;
+    readonly row: RowRef;
+  } & StepDetails[K];
+}[TraceStepKind];
+
+/**
+ * All values of `ObstacleCause`. Gateway-related causes have the same names as the reason codes in the
+ * controller's diagnostics.
+ */
+export const OBSTACLE_CAUSES = [
+  "port-disabled",
+  "port-not-bound",
+  "router-disabled",
+  "router-port-disabled",
+  "no-router",
+  "no-route",
+  "discard-route",
+  "no-neighbour",
+  "neighbour-unknown",
+  "no-switch-port",
+  "no-localnet-port",
+  "no-service",
+  "no-backend",
+  "not-translated",
+  "reply-mismatch",
+  "unsupported",
+  "acl",
+  "arp-dropped",
+  "port-security",
+  "policy",
+  "loop",
+  "hop-limit",
+  "too-many-paths",
+  "no-southbound-port-binding",
+  "gateway-router",
+  "no-gateway-chassis",
+  "gateway-not-bound",
+  "gateway-not-interconn",
+  "gateway-mismatch",
+  "no-tunnel",
+  "vxlan-key-range",
+  "tunnel-key-mismatch",
+  "mac-mismatch",
+  "duplicate-mac",
+  "remote-port-missing",
+  "zone-unavailable",
+  "leaves-ovn",
+  "duplicate-address",
+  "address-unknown",
+] as const;
+export type ObstacleCause = (typeof OBSTACLE_CAUSES)[number];
+
+export interface TraceObstacle {
+  readonly cause: ObstacleCause;
+  /**
+   * True if the problem definitely affects the traced packet. False if the databases do not contain enough
+   * information to decide.
+   */
+  readonly certain: boolean;
+  /** null if the problem is not specific to a zone. */
+  readonly zone: string | null;
+  /** The number of trace steps that were completed before the problem occurred. */
+  readonly after: number;
+  /** A description that starts in lower case and has no final period. */
+  readonly text: string;
+  /** The row that causes the problem. */
+  readonly row?: DecidingRow;
+  readonly fix?: Fix;
+  /** If the problem is a missing route, this field explains why the route was not learned. */
+  readonly explanation?: RouteExplanation;
+}

@@ -1,0 +1,309 @@
+/** Simulates the logical switch pipeline. */
+
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import { listLoadBalancers, nbGlobalRef, switchPortRef, switchRef } from "#core/model/index";
+import { hostKey, parsePortAddresses } from "#core/net/port-addresses";
+import type { Address, Prefix } from "#core/net/prefix";
+import { clearHostBits, formatAddress, formatPrefix, isSameAddress, prefixContains } from "#core/net/prefix";
+import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import type { Fix } from "../fixes/fixes.ts";
+import { changeNexthopFix, nbctlFix, restartNorthdFix } from "../fixes/fixes.ts";
+import { detectNorthdRelease } from "../routing/northd-release.ts";
+import type { AclStage } from "./acls.ts";
+import { evaluateAcls, isStateless, tracksConnections } from "./acls.ts";
+import { applyConnection, commitConnection, getConnectionTable, isTrackedReply } from "./connections.ts";
+import type { VipMatch } from "./load-balancers.ts";
+import { checkTemplates, findMatchingVip, selectBackends } from "./load-balancers.ts";
+import {
+  findPeerRouterPort,
+  findPortByAddress,
+  findPortSwitch,
+  findPortWithUnknownAddresses,
+  listPortAddresses,
+  listSwitchPorts,
+} from "./port-lookup.ts";
+import type { NextStage, TraceState } from "./trace-state.ts";
+import { addObstacle, addSteps, endTrace, findGatewayChassis, moveToChassis } from "./trace-state.ts";
+import { findBoundChassis } from "./tunnels.ts";
+import { checkSettings } from "./unsupported-settings.ts";
+import { crossTransitSwitch } from "./zone-crossing.ts";
+
+/** Processes a packet that enters a switch through `port` and is addressed to `nexthop`. */
+export function traverseSwitch(
+  fleet: FleetState,
+  { trail, ls, port, nexthop }: Extract<NextStage, { to: "switch" }>,
+): NextStage[] {
+  const { view } = trail.zone;
+  const entered = applyPortFilters(checkSwitchPort(trail, ls, port), ls, "from-lport", port);
+  const isTracked = port.type === "" && !isStateless(view, ls, "from-lport", port, trail.packet);
+  const loadBalancers = isTracked ? listLoadBalancers(view, ls) : [];
+  const vip = findMatchingVip(loadBalancers, entered.packet);
+  const balanced =
+    vip === null
+      ? [checkTemplates(entered, loadBalancers)]
+      : selectBackends(entered, getConnectionTable(entered, port._uuid, "dnat"), vip);
+  return balanced.flatMap((one) => {
+    const allowed = applyPortFilters(one, ls, "after-lb", port);
+    const returned = translateHairpin(allowed, port, vip, entered.packet.destination);
+    return returned === null
+      ? forwardOnSwitch(fleet, allowed, ls, port, nexthop)
+      : leaveSwitchPort(returned, ls, port, returned.packet.destination, port);
+  });
+}
+
+/**
+ * Translates a hairpin packet, which travels between a backend and the backend's own VIP (ls_in_nat_hairpin).
+ * The switch sends such a packet back to the sender, and changes a request's source address to the VIP.
+ * Returns null if the packet is not a hairpin packet.
+ */
+function translateHairpin(
+  before: TraceState,
+  port: LogicalSwitchPort,
+  vip: VipMatch | null,
+  vipAddress: Address,
+): TraceState | null {
+  const { packet } = before;
+  const table = getConnectionTable(before, port._uuid, "snat");
+  // ovn-trace(8) does not detect these packets.
+  const trail = { ...before, openSegment: null };
+  if (isTrackedReply(trail, table)) return applyConnection(trail, table);
+  if (vip === null || !isSameAddress(packet.source, packet.destination)) return null;
+  return commitConnection(trail, table, { row: vip.row, packet: { ...packet, source: vipAddress } });
+}
+
+/** Forwards the packet to the port that has the next hop address. */
+function forwardOnSwitch(
+  fleet: FleetState,
+  entered: TraceState,
+  ls: LogicalSwitch,
+  port: LogicalSwitchPort,
+  nexthop: Address,
+): NextStage[] {
+  const { view } = entered.zone;
+  const out = findPortByAddress(fleet, view, ls, nexthop);
+  if (out === undefined) return endTrace(reportUnknownNeighbor(fleet, entered, ls, nexthop));
+  if (out.type === "router" && out._uuid === port._uuid)
+    return endTrace(reportOwnNexthop(entered, ls, nexthop));
+  if (out.type !== "remote") return leaveSwitchPort(entered, ls, out, nexthop, port);
+  // If this zone's copy of the remote port does not list the next hop address, the address must be resolved
+  // with ARP. ovn-trace(8) does not simulate ARP. Therefore, do not record this zone's part of the path for
+  // comparison with ovn-trace.
+  const isKnown = listPortAddresses(out).includes(formatAddress(nexthop));
+  const known = isKnown ? entered : { ...entered, openSegment: null };
+  const { trail: crossed, port: there } = crossTransitSwitch(fleet, known, ls, port, out);
+  const other = there === null ? undefined : findPortSwitch(crossed.zone.view, there);
+  // The egress pipeline runs in the zone that owns the port.
+  return there === null || other === undefined
+    ? endTrace(crossed)
+    : leaveSwitchPort(crossed, other, there, nexthop);
+}
+
+function leaveSwitchPort(
+  trail: TraceState,
+  ls: LogicalSwitch,
+  port: LogicalSwitchPort,
+  nexthop: Address,
+  from?: LogicalSwitchPort,
+): NextStage[] {
+  const { view, name: zone } = trail.zone;
+  const left = applyPortFilters(checkSwitchPort(trail, ls, port), ls, "to-lport", port, from);
+  const routerPort = findPeerRouterPort(view, port);
+  if (routerPort !== undefined) {
+    const checked = from?.type === "" ? checkGatewayAccess(left, ls, port, routerPort) : left;
+    return [{ to: "router", trail: checked, port: routerPort }];
+  }
+  const row = switchPortRef(port);
+  if (port.type === "router")
+    return endTrace(
+      addObstacle(left, { cause: "no-router", text: `port ${port.name} is not connected to a router`, row }),
+    );
+  if (port.type !== "" || !isSameAddress(nexthop, left.packet.destination))
+    return endTrace(
+      addObstacle(left, {
+        cause: "leaves-ovn",
+        text: `leaves OVN through port ${port.name} on ${ls.name}, so delivery depends on the device behind it`,
+        row,
+        certain: false,
+      }),
+    );
+  const binding = view.sbIndexes.portByName.get(port.name);
+  const chassis = findBoundChassis(view, binding);
+  const moved = chassis === undefined ? reportUnboundPort(left, port) : moveToChassis(left, chassis, binding);
+  const there = isStateless(view, ls, "to-lport", port, moved.packet)
+    ? moved
+    : applyConnection(moved, getConnectionTable(moved, port._uuid, "dnat"));
+  const arrived = addSteps(checkRecirculation(there, ls), {
+    kind: "delivery",
+    zone,
+    row,
+    chassis: chassis?.name ?? null,
+  });
+  return endTrace({ ...arrived, deliveredTo: row });
+}
+
+/**
+ * Checks that a VM can reach a distributed gateway port. Such a port accepts packets only on its gateway
+ * chassis. A packet from another chassis needs either a localnet port or a chassis redirect port on the
+ * switch.
+ */
+function checkGatewayAccess(
+  trail: TraceState,
+  ls: LogicalSwitch,
+  port: LogicalSwitchPort,
+  routerPort: LogicalRouterPort,
+): TraceState {
+  const { chassis, zone } = trail;
+  const gateway = findGatewayChassis(zone.view, routerPort);
+  if (chassis === null || gateway === undefined || gateway._uuid === chassis._uuid) return trail;
+  const hasLocalnet = listSwitchPorts(zone.view, ls).some(({ type }) => type === "localnet");
+  if (hasLocalnet || zone.view.sbIndexes.portByName.has(`cr-${port.name}`)) return trail;
+  const text =
+    `router port ${routerPort.name} accepts packets only on chassis ${gateway.name}, ` +
+    `and switch ${ls.name} has no localnet port to reach that chassis from ${chassis.name}`;
+  // ovn-trace(8) does not take the packet's chassis into account, so it would report the packet as delivered.
+  return addObstacle(
+    { ...trail, openSegment: null },
+    { cause: "no-localnet-port", text, row: switchRef(ls) },
+  );
+}
+
+/**
+ * Reports that a userspace datapath may drop the packet. Each connection tracking lookup recirculates the
+ * packet, and the userspace datapath limits the number of recirculations. In releases after 23.03, a packet
+ * can exceed the limit if a single chassis applies SNAT, DNAT and stateful ACLs to the packet.
+ */
+function checkRecirculation(trail: TraceState, ls: LogicalSwitch): TraceState {
+  const { chassis, steps, zone } = trail;
+  const isAtRisk =
+    chassis !== null &&
+    ["netdev", "dummy"].includes(chassis.other_config.get("datapath-type") ?? "") &&
+    steps.filter(({ kind }) => kind === "nat").length > 1 &&
+    !steps.some(({ kind }) => kind === "tunnel") &&
+    tracksConnections(zone.view, ls) &&
+    detectNorthdRelease(zone.view).release > "23.03";
+  if (!isAtRisk) return trail;
+  const text = `NAT and connection tracking on ${ls.name} may exceed the recirculation limit of the userspace datapath on chassis ${chassis.name}`;
+  return addObstacle(trail, { cause: "unsupported", text, row: switchRef(ls), certain: false });
+}
+
+/** Records in the trace that a VM port is not bound to a chassis. */
+export function reportUnboundPort(trail: TraceState, port: LogicalSwitchPort): TraceState {
+  const { view, name: zone } = trail.zone;
+  if (!view.sbIndexes.portByName.has(port.name))
+    return addObstacle(trail, {
+      cause: "no-southbound-port-binding",
+      text: `port ${port.name} has no Port_Binding in SB: check that ovn-northd is running`,
+      row: switchPortRef(port),
+      fix: restartNorthdFix(zone),
+    });
+  const text = `port ${port.name} is not bound to a chassis`;
+  return addObstacle(trail, { cause: "port-not-bound", text, row: switchPortRef(port) });
+}
+
+function checkSwitchPort(trail: TraceState, ls: LogicalSwitch, port: LogicalSwitchPort): TraceState {
+  if (port.enabled !== false) {
+    const { view } = trail.zone;
+    const inZone = checkSettings(trail, nbGlobalRef(view), { options: view.options });
+    return checkSettings(checkSettings(inZone, switchRef(ls), ls), switchPortRef(port), port);
+  }
+  return addObstacle(trail, {
+    cause: "port-disabled",
+    text: `port ${port.name} is disabled`,
+    row: switchPortRef(port),
+    fix: nbctlFix(trail.zone.name, ["lsp-set-enabled", port.name, "enabled"]),
+  });
+}
+
+/** Applies port security and ACLs. */
+export function applyPortFilters(
+  trail: TraceState,
+  ls: LogicalSwitch,
+  side: AclStage,
+  port: LogicalSwitchPort,
+  from?: LogicalSwitchPort,
+): TraceState {
+  const { packet, zone } = trail;
+  const own = side === "to-lport" ? packet.destination : packet.source;
+  const secured = isAllowedByPortSecurity(port, own) ? trail : reportPortSecurityDrop(trail, port, own);
+  const { matched, blocker } = evaluateAcls(zone.view, ls, side, port, packet, from);
+  if (blocker !== null) {
+    const { rule, certain } = blocker;
+    const subject = packet.isArp === true ? `ARP of port ${port.name} ` : "";
+    const verb = certain ? "dropped" : "may be dropped";
+    const text =
+      rule.row.table === "ACL"
+        ? `${subject}${verb} by an ACL on ${ls.name}: ${rule.match}`
+        : `${subject}${verb} by default_acl_drop in zone ${zone.name}: ` +
+          `no ${side === "after-lb" ? "apply-after-lb " : ""}ACL on ${ls.name} allows it`;
+    const cause = packet.isArp === true ? "arp-dropped" : "acl";
+    return addObstacle(secured, { cause, text, row: rule.row, certain });
+  }
+  if (matched === null || packet.isArp === true) return secured;
+  const checked = checkSettings(secured, matched.row, zone.view.nb.ACL.get(matched.row.uuid));
+  return addSteps(checked, { kind: "acl", zone: zone.name, row: matched.row, action: matched.action });
+}
+
+function reportPortSecurityDrop(trail: TraceState, port: LogicalSwitchPort, address: Address): TraceState {
+  const option = { option: "port_security", value: port.port_security.join(", ") };
+  const row = { ...switchPortRef(port), ...option };
+  const text = `port security on ${port.name} does not allow ${formatAddress(address)} (allowed: ${option.value})`;
+  return addObstacle(trail, { cause: "port-security", text, row });
+}
+
+/** Records in the trace that the next hop address does not belong to any known port on the switch. */
+function reportUnknownNeighbor(
+  fleet: FleetState,
+  trail: TraceState,
+  ls: LogicalSwitch,
+  nexthop: Address,
+): TraceState {
+  const open = findPortWithUnknownAddresses(fleet, trail.zone.view, ls);
+  const fact = `no port on switch ${ls.name} has address ${formatAddress(nexthop)}`;
+  const row = switchRef(ls);
+  if (open === undefined) {
+    const fix = suggestNexthopFix(trail, nexthop);
+    return addObstacle(trail, { cause: "no-neighbour", text: fact, row, ...(fix && { fix }) });
+  }
+  const text = `${fact}, but it may be reachable through port ${open.name}`;
+  return addObstacle(trail, { cause: "neighbour-unknown", text, row, certain: false });
+}
+
+/**
+ * Records that a router sent a packet to one of its own addresses. A switch never sends such a packet back to
+ * the router.
+ */
+function reportOwnNexthop(trail: TraceState, ls: LogicalSwitch, nexthop: Address): TraceState {
+  const text = `next hop ${formatAddress(nexthop)} on switch ${ls.name} is an address of the sending router`;
+  const fix = suggestNexthopFix(trail, nexthop);
+  return addObstacle(trail, { cause: "no-neighbour", text, row: switchRef(ls), ...(fix && { fix }) });
+}
+
+/** Suggests changing the next hop, if it came from a static route. */
+function suggestNexthopFix({ steps, zone }: TraceState, nexthop: Address): Fix | undefined {
+  const sent = steps.findLast((step) => step.kind === "router");
+  if (sent?.route?.kind !== "static" || sent.nexthop !== formatAddress(nexthop)) return undefined;
+  return changeNexthopFix(zone.name, sent.route.row.uuid);
+}
+
+/** Whether a port's security settings allow an address. See ovn-nb(5), Logical_Switch_Port.port_security. */
+function isAllowedByPortSecurity({ addresses, port_security }: LogicalSwitchPort, address: Address): boolean {
+  const [own, allowed] = [addresses, port_security].map((texts) =>
+    texts.flatMap((text) => parsePortAddresses(text) ?? []),
+  );
+  if (allowed === undefined || allowed.length === 0) return true;
+  const macs = (own ?? []).map(({ mac }) => hostKey(mac));
+  return allowed.some(({ mac, ipv4, ipv6 }) => {
+    const all = [...ipv4, ...ipv6];
+    const isOwn = macs.length === 0 || macs.includes(hostKey(mac));
+    return isOwn && (all.length === 0 || all.some((prefix) => entryCoversAddress(prefix, address)));
+  });
+}
+
+/**
+ * Whether a port security entry allows an address. An entry without host bits allows its whole subnet, and an
+ * entry with host bits allows only its own address.
+ */
+function entryCoversAddress(prefix: Prefix, address: Address): boolean {
+  const isNetwork = formatPrefix(clearHostBits(prefix)) === formatPrefix(prefix);
+  return isNetwork ? prefixContains(prefix, address) : isSameAddress(prefix, address);
+}

@@ -1,0 +1,223 @@
+/**
+ * The state of a packet along one path. The state is immutable, so that several paths can continue from the
+ * same state.
+ */
+
+import type { LoadedZone } from "#core/deployment/state/fleet-state";
+import type { RowRef, ZoneView } from "#core/model/index";
+import { routerPortRef } from "#core/model/index";
+import type { Address } from "#core/net/prefix";
+import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import type { Chassis, PortBinding } from "#core/schema/sb";
+import { findGatewayMisconfiguration } from "#core/sync/reconcilers/index";
+import { chassisSettingFix } from "../fixes/fixes.ts";
+import { addGatewayFix } from "../fixes/gateway-fixes.ts";
+import type { TracePacket } from "../routing/packet.ts";
+import type { TraceObstacle, TraceStep } from "./steps.ts";
+import {
+  findBoundChassis,
+  findTunnel,
+  getTunnelKeys,
+  MAX_VXLAN_DATAPATH_KEY,
+  sharesTransportZone,
+} from "./tunnels.ts";
+import type { OpenZoneSegment, ZoneSegment } from "./zone-segments.ts";
+import { buildMicroflow, closeSegment } from "./zone-segments.ts";
+
+/** An entry in a connection tracking table. */
+export interface TrackedConnection {
+  readonly table: string;
+  /** The packet that created the entry, before and after translation. */
+  readonly original: TracePacket;
+  readonly translated: TracePacket;
+  /** The NAT rule or load balancer; null if the connection is not translated. */
+  readonly row: RowRef | null;
+}
+
+export interface TraceState {
+  readonly zone: LoadedZone;
+  readonly packet: TracePacket;
+  /** The current chassis; null if unknown. */
+  readonly chassis: Chassis | null;
+  readonly steps: readonly TraceStep[];
+  readonly obstacles: readonly TraceObstacle[];
+  /**
+   * The connections that this packet created. For a reply, the list also includes the connections that the
+   * request created.
+   */
+  readonly connections: readonly TrackedConnection[];
+  /**
+   * False for a TCP SYN-ACK and an ICMP echo reply. Connection tracking does not create an entry for these
+   * packets, so stateful NAT leaves them unchanged unless an entry exists.
+   */
+  readonly canCreateConnection: boolean;
+  /** Whether the path so far depends on a setting that the simulation does not cover. */
+  readonly isGuess: boolean;
+  /** The completed per-zone segments of the path. */
+  readonly segments: readonly ZoneSegment[];
+  readonly openSegment: OpenZoneSegment | null;
+  /** The routers visited so far, for loop detection. */
+  readonly visited: readonly string[];
+  /** The port or router that received the packet. */
+  readonly deliveredTo: RowRef | null;
+  /**
+   * The ingress port of a request packet whose destination is the router itself. The router converts the
+   * request into the reply, so policies and route tables also treat this port as the ingress port of the
+   * reply.
+   */
+  readonly requestPort: LogicalRouterPort | null;
+}
+
+/** Where a packet goes next. */
+export type NextStage =
+  | {
+      readonly to: "switch";
+      readonly trail: TraceState;
+      readonly ls: LogicalSwitch;
+      /** The ingress port. */
+      readonly port: LogicalSwitchPort;
+      readonly nexthop: Address;
+    }
+  | {
+      readonly to: "router";
+      readonly trail: TraceState;
+      readonly port: LogicalRouterPort;
+      /** Whether the router sent the packet back to itself. */
+      readonly isHairpin?: boolean;
+    }
+  | { readonly to: "end"; readonly trail: TraceState };
+
+export function endTrace(trail: TraceState): NextStage[] {
+  return [{ to: "end", trail }];
+}
+
+export function addSteps(trail: TraceState, ...steps: readonly TraceStep[]): TraceState {
+  return { ...trail, steps: [...trail.steps, ...steps] };
+}
+
+/** Lists the steps in which NAT or a load balancer changed an address. */
+export function listTranslationSteps({ steps }: TraceState): TraceStep[] {
+  return steps.filter(({ kind }) => kind === "nat" || kind === "load-balancer");
+}
+
+/**
+ * Records a problem that may prevent delivery of the packet. By default, the problem is attributed to the
+ * current zone. Recording a problem does not end the trace.
+ */
+export function addObstacle(
+  trail: TraceState,
+  {
+    certain = true,
+    ...obstacle
+  }: Omit<TraceObstacle, "certain" | "zone" | "after"> & { readonly certain?: boolean },
+  zone: string | null = trail.zone.name,
+): TraceState {
+  const { openSegment, obstacles, steps } = trail;
+  const met = { ...obstacle, zone, after: steps.length, certain: certain && !trail.isGuess };
+  const isKnown = obstacles.some(({ cause, row }) => cause === met.cause && row?.uuid === met.row?.uuid);
+  return {
+    ...trail,
+    obstacles: isKnown ? obstacles : [...obstacles, met],
+    openSegment: openSegment && { ...openSegment, obstacles: [...openSegment.obstacles, met] },
+  };
+}
+
+/**
+ * Starts recording the packet's path through one zone. The recording begins at a switch port.
+ * @param from the source MAC address, if it is known
+ */
+export function enterZone(
+  trail: TraceState,
+  port: string,
+  from: string | undefined,
+  to: string | undefined,
+): TraceState {
+  const { zone, packet } = trail;
+  const microflow = buildMicroflow(packet, port, from, to);
+  if (microflow === null) return trail;
+  const begun = { zone: zone.name, microflow, isReply: packet.isReply, obstacles: [] };
+  return { ...trail, openSegment: { ...begun, rewritten: listTranslationSteps(trail).length } };
+}
+
+/**
+ * Stops recording the part of the path that lies within the current zone.
+ * @param port the egress port; null if the packet does not reach an egress port
+ */
+export function leaveZone(trail: TraceState, port: string | null): TraceState {
+  const { openSegment, segments } = trail;
+  if (openSegment === null) return trail;
+  const ended = closeSegment(openSegment, listTranslationSteps(trail).length, port);
+  return { ...trail, openSegment: null, segments: [...segments, ended] };
+}
+
+/** Moves the packet to a chassis. Adds a tunnel step if the packet is currently on a different chassis. */
+export function moveToChassis(
+  trail: TraceState,
+  chassis: Chassis,
+  binding: PortBinding | undefined,
+): TraceState {
+  const { zone, chassis: from } = trail;
+  const there = { ...trail, chassis };
+  if (from === null || from._uuid === chassis._uuid) return there;
+  const row: RowRef = { database: "sb", table: "Chassis", uuid: chassis._uuid, name: chassis.name };
+  const tunnel = findTunnel(zone.view, from, chassis);
+  if (tunnel === null)
+    return addObstacle(there, {
+      cause: "no-tunnel",
+      text: `chassis ${from.name} and ${chassis.name} have no encapsulation type in common`,
+      row,
+    });
+  if (!sharesTransportZone(from, chassis))
+    return addObstacle(there, {
+      cause: "no-tunnel",
+      text: `chassis ${from.name} and ${chassis.name} have no transport zone in common`,
+      row,
+    });
+  const keys = getTunnelKeys(zone.view, binding);
+  const sent = addSteps(there, {
+    kind: "tunnel",
+    zone: zone.name,
+    row,
+    type: tunnel.type,
+    from: { chassis: from.name, address: tunnel.from },
+    to: { chassis: chassis.name, address: tunnel.to },
+    overhead: tunnel.overhead,
+    ...keys,
+  });
+  if (tunnel.type !== "vxlan" || (keys.datapathKey ?? 0) <= MAX_VXLAN_DATAPATH_KEY) return sent;
+  return addObstacle(sent, {
+    cause: "vxlan-key-range",
+    text: `chassis ${from.name} and ${chassis.name} use VXLAN, which cannot carry tunnel key ${keys.datapathKey} (maximum ${MAX_VXLAN_DATAPATH_KEY})`,
+    row,
+    fix: { zone: null, argv: ["ovn-icctl", "doctor"] },
+  });
+}
+
+/** Records a problem in the trace if a transit router port has a misconfigured gateway. */
+export function checkPortGateway(
+  trail: TraceState,
+  zone: LoadedZone,
+  port: LogicalRouterPort,
+  bound = true,
+): TraceState {
+  const { view, name } = zone;
+  const mistake = findGatewayMisconfiguration(view, port, bound);
+  if (mistake === null) return trail;
+  const row = routerPortRef(port);
+  const chassis = findGatewayChassis(view, port);
+  const fix =
+    mistake.reason === "gateway-not-interconn" && chassis !== undefined
+      ? { fix: chassisSettingFix(name, chassis, "ovn-is-interconn=true") }
+      : mistake.reason === "no-gateway-chassis"
+        ? { fix: addGatewayFix(zone, port) }
+        : mistake.reason === "gateway-not-bound"
+          ? { fix: { zone: null, argv: ["ovn-icctl", "doctor", "--explain", "IC0404"] } }
+          : {};
+  const text = `router port ${port.name}: ${mistake.text}`;
+  return addObstacle(trail, { cause: mistake.reason, text, row, ...fix }, name);
+}
+
+/** Finds the active gateway chassis of a distributed gateway port. */
+export function findGatewayChassis(view: ZoneView, { name }: LogicalRouterPort): Chassis | undefined {
+  return findBoundChassis(view, view.sbIndexes.portByName.get(`cr-${name}`));
+}

@@ -1,0 +1,266 @@
+/** Simulates a request and its reply, using the database contents of all zones. No packets are sent. */
+
+import type { FleetState, UnavailableDatabase } from "#core/deployment/state/fleet-state";
+import { listUnavailableDatabases } from "#core/deployment/state/fleet-state";
+import type { DatabaseSelection } from "#core/deployment/state/table-selection";
+import type { DatabaseName, RowRef } from "#core/model/index";
+import type { Address } from "#core/net/prefix";
+import { formatAddress } from "#core/net/prefix";
+import { ROUTE_TABLES } from "../explain/index.ts";
+import type { TracePacket, TraceService } from "../routing/packet.ts";
+import { reversePacket } from "../routing/packet.ts";
+import type { TraceEndpoint } from "./endpoints.ts";
+import { addMissedRoute } from "./missed-routes.ts";
+import { checkReplyAddresses } from "./replies.ts";
+import type { TraceObstacle, TraceStep } from "./steps.ts";
+import type { TraceState } from "./trace-state.ts";
+import { walkPaths } from "./walk.ts";
+import type { ZoneSegment } from "./zone-segments.ts";
+
+/**
+ * The possible results of a trace. `ambiguous` means that only some paths reach the destination. `unknown`
+ * means that the required information is unavailable or is not stored in the databases.
+ */
+export const TRACE_VERDICTS = ["reachable", "unreachable", "ambiguous", "unknown"] as const;
+export type TraceVerdict = (typeof TRACE_VERDICTS)[number];
+
+/** One path that a packet can take. With ECMP or load balancers, a packet can have several paths. */
+export interface PacketPath {
+  readonly verdict: Exclude<TraceVerdict, "ambiguous">;
+  readonly steps: readonly TraceStep[];
+  /**
+   * The problems on the path, in the order in which the packet encounters them. A later problem matters only
+   * after the earlier problems are fixed.
+   */
+  readonly obstacles: readonly TraceObstacle[];
+  /** The per-zone results, for cross-checking with ovn-trace(8). */
+  readonly segments: readonly ZoneSegment[];
+}
+
+export interface TraceDirection {
+  readonly verdict: TraceVerdict;
+  readonly source: string;
+  readonly destination: string;
+  readonly paths: readonly PacketPath[];
+}
+
+export interface TraceResult {
+  /** The worse of two verdicts: the request's verdict and the reply's verdict. */
+  readonly verdict: TraceVerdict;
+  readonly from: RowRef | null;
+  readonly to: RowRef | null;
+  readonly forward: TraceDirection;
+  /** The trace of the reply. The reply is traced even if the request is not delivered. */
+  readonly return: TraceDirection;
+  readonly unavailable: readonly UnavailableDatabase[];
+}
+
+/** Traces a request and its reply. Returns null if the endpoints have no address family in common. */
+export function tracePacket(
+  fleet: FleetState,
+  from: TraceEndpoint,
+  to: TraceEndpoint,
+  service: TraceService | null,
+): TraceResult | null {
+  const pair = pickAddressPair(from.addresses, to.addresses);
+  if (pair === null) return null;
+  const [source, destination] = pair;
+  const packet: TracePacket = { source, destination, service, isReply: false };
+  const there = traceFrom(fleet, from, { packet, canCreateConnection: true });
+  const deliveries = listDistinctDeliveries(there);
+  const replies = deliveries.map((trail) => reversePacket(trail.packet));
+  const back =
+    deliveries.length === 0
+      ? traceFrom(fleet, to, { packet: reversePacket(packet), isGuess: there.some(({ isGuess }) => isGuess) })
+      : deliveries.flatMap((request) => traceReplies(fleet, request, reversePacket(packet)));
+  const forward = summarizeDirection(packet, buildPacketPaths(fleet, there, from, to));
+  const backward = summarizeDirection(
+    replies[0] ?? reversePacket(packet),
+    buildPacketPaths(fleet, back, deliveries.length > 0 ? null : to, from),
+  );
+  return {
+    verdict: worstVerdict(forward.verdict, backward.verdict),
+    from: from.at?.row ?? null,
+    to: to.at?.row ?? null,
+    forward,
+    return: backward,
+    unavailable: listUnavailableDatabases(fleet),
+  };
+}
+
+/** Picks the first source and destination addresses of the same family. */
+function pickAddressPair(from: readonly Address[], to: readonly Address[]): [Address, Address] | null {
+  for (const source of from) {
+    const destination = to.find(({ family }) => family === source.family);
+    if (destination !== undefined) return [source, destination];
+  }
+  return null;
+}
+
+/**
+ * Traces the replies to a delivered request. A TCP server sends a SYN-ACK and then data. The data is traced
+ * separately, because stateful NAT can translate the data packets even when the SYN-ACK is not translated.
+ * @param expected the reply that the client accepts
+ */
+function traceReplies(fleet: FleetState, request: TraceState, expected: TracePacket): TraceState[] {
+  const { zone, deliveredTo: row, chassis, connections, isGuess, requestPort } = request;
+  const packet = reversePacket(request.packet);
+  const send = (canCreateConnection: boolean) =>
+    traceFrom(fleet, row && { at: { zone: zone.name, row } }, {
+      packet,
+      chassis,
+      connections,
+      isGuess,
+      requestPort,
+      canCreateConnection,
+    }).map((reply) => checkReplyAddresses(reply, expected, request));
+  const first = send(packet.service?.protocol === "udp");
+  if (packet.service?.protocol !== "tcp") return first;
+  const data = send(true);
+  const countDropped = (trails: readonly TraceState[]) =>
+    trails.filter(({ obstacles }) => obstacles.some(({ certain }) => certain)).length;
+  const countDoubtful = (trails: readonly TraceState[]) =>
+    trails.filter(({ obstacles }) => obstacles.length > 0).length;
+  const isDataWorse =
+    (countDropped(data) - countDropped(first) || countDoubtful(data) - countDoubtful(first)) > 0;
+  return isDataWorse ? data : first;
+}
+
+function traceFrom(
+  fleet: FleetState,
+  from: Pick<TraceEndpoint, "at"> | null,
+  start: Pick<TraceState, "packet"> & Partial<TraceState>,
+): TraceState[] {
+  const zone = fleet.zones.get(from?.at?.zone ?? "");
+  if (from === null || from.at === null || zone === undefined || zone.view === null) return [];
+  const trail: TraceState = {
+    zone: { ...zone, view: zone.view },
+    chassis: null,
+    steps: [],
+    obstacles: [],
+    connections: [],
+    canCreateConnection: false,
+    isGuess: false,
+    segments: [],
+    openSegment: null,
+    visited: [],
+    deliveredTo: null,
+    requestPort: null,
+    ...start,
+  };
+  return walkPaths(fleet, trail, from.at.row);
+}
+
+/**
+ * Lists the paths on which the request was delivered. If several paths would produce the same reply, only the
+ * first is kept.
+ */
+function listDistinctDeliveries(trails: readonly TraceState[]): TraceState[] {
+  const found = new Map<string, TraceState>();
+  for (const trail of trails) {
+    const { deliveredTo, packet, connections, isGuess } = trail;
+    if (deliveredTo === null) continue;
+    const key = [
+      deliveredTo.uuid,
+      trail.requestPort?.name,
+      formatAddress(packet.source),
+      formatAddress(packet.destination),
+      packet.service?.port,
+      isGuess,
+      ...connections.map(({ table }) => table),
+    ].join();
+    if (!found.has(key)) found.set(key, trail);
+  }
+  return [...found.values()];
+}
+
+/**
+ * Converts the final trace states to packet paths.
+ * @param from the source endpoint; null for the paths of a reply, which start where the request was delivered
+ */
+function buildPacketPaths(
+  fleet: FleetState,
+  trails: readonly TraceState[],
+  from: TraceEndpoint | null,
+  to: TraceEndpoint,
+): PacketPath[] {
+  if (from !== null && from.at === null) {
+    const text = "no known port has the source address";
+    return [
+      toPacketPath({ steps: [], segments: [] }, [
+        { cause: "address-unknown", certain: false, zone: null, after: 0, text },
+      ]),
+    ];
+  }
+  return trails.map((trail) => {
+    const { steps, obstacles, deliveredTo } = trail;
+    const isMismatch = obstacles.some(({ cause }) => cause === "reply-mismatch");
+    if (deliveredTo === null || isMismatch || isDeliveredTo(trail, to))
+      return toPacketPath(trail, addMissedRoute(fleet, trail, to));
+    const text = `delivered to ${deliveredTo.name} in zone ${trail.zone.name}, which has the same address as the destination`;
+    const other = {
+      cause: "duplicate-address",
+      certain: !trail.isGuess,
+      zone: trail.zone.name,
+      after: steps.length,
+      text,
+      row: deliveredTo,
+    } as const;
+    return toPacketPath(trail, [...obstacles, other]);
+  });
+}
+
+/** Whether the packet reached the endpoint. Delivery to a router counts as delivery to any of its ports. */
+function isDeliveredTo({ zone, deliveredTo }: TraceState, { at }: TraceEndpoint): boolean {
+  if (at === null || deliveredTo === null) return true;
+  const ports: readonly string[] = zone.view.nb.Logical_Router.get(deliveredTo.uuid)?.ports ?? [];
+  return at.zone === zone.name && [deliveredTo.uuid, ...ports].includes(at.row.uuid);
+}
+
+function toPacketPath(
+  { steps, segments }: Pick<PacketPath, "steps" | "segments">,
+  obstacles: readonly TraceObstacle[],
+): PacketPath {
+  const isCertain = obstacles.some(({ certain }) => certain);
+  const verdict = isCertain ? "unreachable" : obstacles.length > 0 ? "unknown" : "reachable";
+  return { verdict, steps, obstacles, segments };
+}
+
+function summarizeDirection(
+  { source, destination }: TracePacket,
+  paths: readonly PacketPath[],
+): TraceDirection {
+  const verdicts = new Set(paths.map(({ verdict }) => verdict));
+  const [only = "unknown"] = verdicts;
+  const verdict =
+    verdicts.size <= 1
+      ? only
+      : verdicts.has("reachable") && verdicts.has("unreachable")
+        ? "ambiguous"
+        : "unknown";
+  return { verdict, source: formatAddress(source), destination: formatAddress(destination), paths };
+}
+
+const VERDICTS_WORST_FIRST: readonly TraceVerdict[] = ["unreachable", "ambiguous", "unknown", "reachable"];
+
+function worstVerdict(...verdicts: readonly TraceVerdict[]): TraceVerdict {
+  return VERDICTS_WORST_FIRST.find((verdict) => verdicts.includes(verdict)) ?? "unknown";
+}
+
+/**
+ * The tables that `tracePacket` needs. These are the tables for routes, plus the tables that configure packet
+ * filtering and rewriting.
+ */
+export const TRACE_TABLES: Readonly<Record<DatabaseName, DatabaseSelection>> = {
+  ...ROUTE_TABLES,
+  nb: {
+    ...ROUTE_TABLES.nb,
+    Logical_Switch_Port: true,
+    Logical_Router_Policy: true,
+    NAT: true,
+    Address_Set: ["name"],
+    ACL: true,
+    Port_Group: true,
+  },
+  sb: { ...ROUTE_TABLES.sb, Port_Binding: true },
+};

@@ -1,0 +1,115 @@
+/** Follows a packet through switches and routers along every possible path. */
+
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import type { RowRef } from "#core/model/index";
+import { switchPortRef } from "#core/model/index";
+import type { Address } from "#core/net/prefix";
+import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import { findPortAddressFor, isOnPortNetwork } from "../routing/output-port.ts";
+import { reversePacket } from "../routing/packet.ts";
+import { findPeerRouterPort, findPortByAddress, findPortSwitch, listSwitchPorts } from "./port-lookup.ts";
+import { routePacket, traverseRouter } from "./router-pipeline.ts";
+import { applyPortFilters, reportUnboundPort, traverseSwitch } from "./switch-pipeline.ts";
+import type { NextStage, TraceState } from "./trace-state.ts";
+import { addObstacle, addSteps, endTrace, enterZone, leaveZone } from "./trace-state.ts";
+import { findBoundChassis } from "./tunnels.ts";
+import { getPortMac } from "./zone-segments.ts";
+
+/**
+ * The maximum number of paths to trace. A limit is needed because each router with ECMP routes multiplies the
+ * number of paths.
+ */
+const MAX_PATHS = 500;
+
+/**
+ * Follows a packet along every possible path, and returns the final state of each path.
+ * @param row the source port or router, which must be in `trail.zone`
+ */
+export function walkPaths(fleet: FleetState, trail: TraceState, row: RowRef): TraceState[] {
+  const ended: TraceState[] = [];
+  const open = startWalk(fleet, trail, row).reverse();
+  for (let one = open.pop(); one !== undefined; one = open.pop()) {
+    if (one.to === "end") ended.push(leaveZone(one.trail, getDeliveryPort(one.trail)));
+    else if (ended.length === MAX_PATHS) {
+      const text = `more than ${MAX_PATHS} paths: the rest were not traced`;
+      return [...ended, addObstacle(one.trail, { cause: "too-many-paths", text, certain: false })];
+    } else {
+      const stages = one.to === "switch" ? traverseSwitch(fleet, one) : traverseRouter(fleet, one);
+      for (const stage of stages.reverse()) open.push(stage);
+    }
+  }
+  return ended;
+}
+
+/**
+ * Returns the switch port that received the packet. Returns null if a router received the packet. In that
+ * case, ovn-trace(8) goes on to trace the router's reply, so the output port from ovn-trace cannot be used
+ * for comparison.
+ */
+function getDeliveryPort({ deliveredTo }: TraceState): string | null {
+  return deliveredTo?.table === "Logical_Switch_Port" ? deliveredTo.name : null;
+}
+
+function startWalk(fleet: FleetState, trail: TraceState, { table, uuid }: RowRef): NextStage[] {
+  const { nb, nbIndexes, sbIndexes } = trail.zone.view;
+  const port = table === "Logical_Switch_Port" ? nb.Logical_Switch_Port.get(uuid) : undefined;
+  if (port !== undefined) return startFromVm(fleet, trail, port);
+  const router = nb.Logical_Router.get(uuid) ?? nbIndexes.routerByPort.get(uuid);
+  if (router === undefined) return [];
+  const home = sbIndexes.chassisByName.get(router.options.get("chassis") ?? "");
+  return routePacket(fleet, { ...trail, chassis: home ?? trail.chassis }, router, trail.requestPort);
+}
+
+function startFromVm(fleet: FleetState, trail: TraceState, port: LogicalSwitchPort): NextStage[] {
+  const { view, name: zone } = trail.zone;
+  const ls = findPortSwitch(view, port);
+  if (ls === undefined) return [];
+  const chassis = findBoundChassis(view, view.sbIndexes.portByName.get(port.name)) ?? null;
+  const row = switchPortRef(port);
+  const step = { kind: "port", zone, row, switch: ls.name, chassis: chassis?.name ?? null } as const;
+  const begun = addSteps({ ...trail, chassis }, step);
+  const ready = chassis === null ? reportUnboundPort(begun, port) : begun;
+  const hops = findFirstHops(fleet, ready, ls);
+  if (hops.length > 0)
+    return hops.map((nexthop) => {
+      const receiver = findPortByAddress(fleet, view, ls, nexthop);
+      const mac = receiver && getPortMac(view, receiver);
+      const entered = enterZone(ready, port.name, getPortMac(view, port), mac);
+      return { to: "switch", trail: checkArp(entered, ls, port), ls, port, nexthop };
+    });
+  const text = `no router on switch ${ls.name} has a port in the subnet of ${port.name}`;
+  return endTrace(addObstacle(ready, { cause: "no-router", text, row }));
+}
+
+/** Checks that ACLs allow the ARP request and reply. IPv6 neighbor discovery is always allowed. */
+function checkArp(trail: TraceState, ls: LogicalSwitch, port: LogicalSwitchPort): TraceState {
+  const { packet } = trail;
+  if (packet.source.family === 6) return trail;
+  const arpRequest = { ...packet, isArp: true };
+  const afterRequest = applyPortFilters({ ...trail, packet: arpRequest }, ls, "from-lport", port);
+  const afterReply = applyPortFilters(
+    { ...afterRequest, packet: reversePacket(arpRequest) },
+    ls,
+    "to-lport",
+    port,
+  );
+  return { ...afterReply, packet };
+}
+
+/**
+ * Finds the first hops for a packet that a host sends. If the destination is on-link, the first hop is the
+ * destination itself. Otherwise, the first hops are the routers in the host's subnet.
+ */
+function findFirstHops(
+  fleet: FleetState,
+  { zone: { view }, packet }: TraceState,
+  ls: LogicalSwitch,
+): Address[] {
+  const { source, destination } = packet;
+  const near = listSwitchPorts(view, ls)
+    .flatMap((port) => findPeerRouterPort(view, port) ?? [])
+    .filter((port) => isOnPortNetwork(port, source));
+  const isNear = near.length === 0 ? findPortByAddress(fleet, view, ls, destination) !== undefined : false;
+  if (isNear || near.some((port) => isOnPortNetwork(port, destination))) return [destination];
+  return near.flatMap((port) => findPortAddressFor(port, source) ?? []);
+}

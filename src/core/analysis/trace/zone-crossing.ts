@@ -1,0 +1,245 @@
+/** Forwards a packet to another zone over a transit switch or transit router. */
+
+import type { FleetState, LoadedZone, ZoneState } from "#core/deployment/state/fleet-state";
+import { listUnavailableDatabases } from "#core/deployment/state/fleet-state";
+import type { RowRef } from "#core/model/index";
+import { icPortRef, routerRef, switchPortRef, switchRef } from "#core/model/index";
+import { hostKey, hostKeys, isMacKey } from "#core/net/port-addresses";
+import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import type { Fix } from "../fixes/fixes.ts";
+import { findPeerRouterPort, findPortOwner } from "./port-lookup.ts";
+import type { TraceState } from "./trace-state.ts";
+import {
+  addObstacle,
+  addSteps,
+  checkPortGateway,
+  enterZone,
+  findGatewayChassis,
+  leaveZone,
+  moveToChassis,
+} from "./trace-state.ts";
+import { findBoundChassis, getTunnelKeys, isIcGateway } from "./tunnels.ts";
+import { getPortMac } from "./zone-segments.ts";
+
+/**
+ * The trace state after the packet is sent to another zone, and the ingress port in that zone. The port is
+ * null if the packet did not arrive.
+ */
+export interface ZoneCrossing {
+  readonly trail: TraceState;
+  readonly port: LogicalSwitchPort | null;
+}
+
+/**
+ * Forwards a packet over a transit switch to the zone that owns a remote port.
+ * @param port the remote port in the sending zone's NB
+ */
+export function crossTransitSwitch(
+  fleet: FleetState,
+  before: TraceState,
+  ls: LogicalSwitch,
+  from: LogicalSwitchPort,
+  port: LogicalSwitchPort,
+): ZoneCrossing {
+  const trail = leaveZone(checkDuplicateMac(before, from, port), port.name);
+  const { name: zone, view } = trail.zone;
+  const { name } = port;
+  const owner = findPortOwner(fleet, name);
+  const lost = (now: TraceState): ZoneCrossing => ({ trail: now, port: null });
+  if (owner === undefined && !fleet.isAvailable("icSb"))
+    return lost(reportUnavailableOwner(trail, switchPortRef(port)));
+  if (owner === undefined)
+    return lost(
+      addObstacle(trail, {
+        cause: "remote-port-missing",
+        text: `remote port ${name} on ${ls.name} no longer belongs to any zone`,
+        row: switchPortRef(port),
+        fix: showStatusFix(zone),
+      }),
+    );
+  const row = switchRef(ls);
+  const entered = addSteps(trail, {
+    kind: "transit",
+    zone,
+    row,
+    from: from.name,
+    port: name,
+    to: owner.name,
+  });
+  const routerPort = findPeerRouterPort(view, from);
+  const ready =
+    routerPort === undefined || (trail.chassis !== null && isIcGateway(trail.chassis))
+      ? entered
+      : checkPortGateway(entered, trail.zone, routerPort);
+  const binding = view.sbIndexes.portByName.get(name);
+  const gateway = findBoundChassis(view, binding);
+  const sent = gateway === undefined ? ready : moveToChassis(ready, gateway, binding);
+  if (!isLoaded(owner)) {
+    const known = gateway === undefined ? reportUnboundRemotePort(fleet, sent, owner, port) : sent;
+    const reason = listUnavailableDatabases(fleet).find((one) => one.zone === owner.name)?.reason ?? "";
+    const text = `cannot read the databases of zone ${owner.name}: ${reason}`;
+    return lost(addObstacle(known, { cause: "zone-unavailable", text, certain: false }, owner.name));
+  }
+  const there = owner.view.nbIndexes.switchPortByName.get(name);
+  if (there === undefined || there.type === "remote")
+    return lost(
+      addObstacle(sent, {
+        cause: "remote-port-missing",
+        text: `zone ${zone} still sends traffic to port ${name}, which no longer exists in zone ${owner.name}`,
+        row: switchPortRef(port),
+        fix: showStatusFix(zone),
+      }),
+    );
+  const arrived =
+    gateway === undefined
+      ? reportUnboundRemotePort(fleet, sent, owner, port, there)
+      : checkRemoteBinding(sent, owner, port, there, gateway.name);
+  const chassis = gateway && owner.view.sbIndexes.chassisByName.get(gateway.name);
+  const moved = { ...arrived, zone: owner, chassis: chassis ?? null };
+  const come = enterZone(moved, from.name, getPortMac(view, from), getPortMac(view, port));
+  return { trail: checkDestinationMac(come, zone, port, there), port: there };
+}
+
+/**
+ * Moves the packet to the zone that owns a transit router port.
+ * @returns null if the port belongs to the current zone, or if the port cannot be found in another zone's
+ * databases.
+ */
+export function crossTransitRouter(
+  fleet: FleetState,
+  trail: TraceState,
+  router: LogicalRouter,
+  { name, options }: LogicalRouterPort,
+): { readonly trail: TraceState; readonly port: LogicalRouterPort } | null {
+  const { name: zone, view } = trail.zone;
+  const owner = options.has("interconn-tr") ? findPortOwner(fleet, name) : undefined;
+  if (owner === undefined || !isLoaded(owner) || owner.name === zone) return null;
+  const port = owner.view.nbIndexes.routerPortByName.get(name);
+  if (port === undefined) return null;
+  const row = routerRef(router);
+  const entered = addSteps(trail, { kind: "transit", zone, row, from: name, port: name, to: owner.name });
+  const binding = view.sbIndexes.portByName.get(name);
+  const gateway = findBoundChassis(view, binding);
+  const text = `zone ${zone} has no chassis for port ${name} of zone ${owner.name}`;
+  const sent =
+    gateway === undefined
+      ? addObstacle(entered, { cause: "port-not-bound", text, row, certain: false })
+      : moveToChassis(entered, gateway, binding);
+  const chassis = gateway && owner.view.sbIndexes.chassisByName.get(gateway.name);
+  // Do not record the path within the new zone for comparison with ovn-trace(8), because ovn-trace cannot
+  // start a trace inside a router.
+  return { trail: { ...sent, zone: owner, chassis: chassis ?? null, openSegment: null }, port };
+}
+
+/** Whether a port may belong to a zone whose databases were not read. */
+export function isPortOwnerUnavailable(fleet: FleetState, name: string): boolean {
+  const owner = findPortOwner(fleet, name);
+  return owner === undefined ? !fleet.isAvailable("icSb") : !isLoaded(owner);
+}
+
+/** Records in the trace that the path continues in a zone that could not be identified or read. */
+export function reportUnavailableOwner(trail: TraceState, row: RowRef): TraceState {
+  const text = `cannot find the other end of port ${row.name} in the readable databases`;
+  return addObstacle(trail, { cause: "zone-unavailable", text, row, certain: false });
+}
+
+/**
+ * Suggests a command that shows a zone's status. The status helps to diagnose problems with remote ports,
+ * because the zone's controller keeps those ports in sync.
+ */
+function showStatusFix(zone: string): Fix {
+  return { zone: null, argv: ["ovn-icctl", "status", zone] };
+}
+
+function isLoaded(zone: ZoneState): zone is LoadedZone {
+  return zone.view !== null;
+}
+
+/**
+ * Records in the trace that a remote port is not bound to a chassis. The cause is included if it can be
+ * determined from the databases of the port's own zone.
+ */
+function reportUnboundRemotePort(
+  fleet: FleetState,
+  trail: TraceState,
+  owner: ZoneState,
+  port: LogicalSwitchPort,
+  there?: LogicalSwitchPort,
+): TraceState {
+  const routerPort = there && owner.view ? findPeerRouterPort(owner.view, there) : undefined;
+  const checked =
+    routerPort === undefined || !isLoaded(owner)
+      ? trail
+      : checkPortGateway(trail, owner, routerPort, owner.view.sbIndexes.portByName.has(port.name));
+  if (checked !== trail) return checked;
+  const known = fleet.ic.icSbIndexes.portByName.get(port.name);
+  const row: RowRef = known === undefined ? switchPortRef(port) : icPortRef(known);
+  const text = `zone ${trail.zone.name} has no gateway for port ${port.name} of zone ${owner.name}`;
+  return addObstacle(trail, { cause: "port-not-bound", text, row });
+}
+
+/** Checks that both zones agree on the tunnel keys and the gateway of a port. */
+function checkRemoteBinding(
+  trail: TraceState,
+  owner: LoadedZone,
+  port: LogicalSwitchPort,
+  there: LogicalSwitchPort,
+  gateway: string,
+): TraceState {
+  const { name, view } = trail.zone;
+  const row = switchPortRef(port);
+  let agreed = trail;
+  const [localKeys, remoteKeys] = [view, owner.view].map((one) =>
+    getTunnelKeys(one, one.sbIndexes.portByName.get(port.name)),
+  );
+  if (localKeys?.datapathKey !== remoteKeys?.datapathKey || localKeys?.portKey !== remoteKeys?.portKey) {
+    const text =
+      `tunnel key mismatch for port ${port.name}: zone ${name} uses datapath ${localKeys?.datapathKey}, port ${localKeys?.portKey}; ` +
+      `zone ${owner.name} uses datapath ${remoteKeys?.datapathKey}, port ${remoteKeys?.portKey}`;
+    agreed = addObstacle(agreed, { cause: "tunnel-key-mismatch", text, row, fix: showStatusFix(name) });
+  }
+  const routerPort = findPeerRouterPort(owner.view, there);
+  if (routerPort === undefined) return agreed;
+  const actual = findGatewayChassis(owner.view, routerPort);
+  if (actual === undefined || actual.name === gateway) return agreed;
+  const text = `port ${port.name} of zone ${owner.name} has moved to ${actual.name}, but zone ${name} still sends traffic to gateway ${gateway}`;
+  return addObstacle(agreed, { cause: "gateway-mismatch", text, row, fix: showStatusFix(owner.name) });
+}
+
+/**
+ * Checks whether two ports share a MAC address. If they do, the switch may deliver the packet to either port,
+ * so the packet may even return to the sender.
+ */
+function checkDuplicateMac(trail: TraceState, from: LogicalSwitchPort, port: LogicalSwitchPort): TraceState {
+  const { view } = trail.zone;
+  const mac = getPortMac(view, from);
+  if (mac === undefined || mac !== getPortMac(view, port)) return trail;
+  return addObstacle(trail, {
+    cause: "duplicate-mac",
+    text: `ports ${from.name} and ${port.name} have the same MAC ${mac}: either may receive the packet`,
+    row: switchPortRef(port),
+    certain: false,
+    fix: { zone: null, argv: ["ovn-icctl", "doctor"] },
+  });
+}
+
+/**
+ * Checks that the packet is addressed to the MAC of the receiving router port.
+ *
+ * @param from the sending zone
+ * @param port the remote port in the sending zone's NB
+ */
+function checkDestinationMac(
+  trail: TraceState,
+  from: string,
+  port: LogicalSwitchPort,
+  there: LogicalSwitchPort,
+): TraceState {
+  const { name, view } = trail.zone;
+  const routerPort = findPeerRouterPort(view, there);
+  const mac = hostKeys(port.addresses).find(isMacKey);
+  if (routerPort === undefined || mac === undefined || mac === hostKey(routerPort.mac)) return trail;
+  const text = `zone ${from} sends to MAC ${mac}, but port ${routerPort.name} of zone ${name} has MAC ${routerPort.mac}`;
+  const row = switchPortRef(port);
+  return addObstacle(trail, { cause: "mac-mismatch", text, row, fix: showStatusFix(from) }, from);
+}

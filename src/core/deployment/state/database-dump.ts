@@ -1,0 +1,243 @@
+import type { JsonObject, JsonValue, OvsSchema, TlsOptions } from "ovsdb-client-ts";
+import {
+  isJsonObject,
+  MemoryDatabase,
+  OvsdbError,
+  ProtocolError,
+  parseConstantSchema,
+  Session,
+} from "ovsdb-client-ts";
+import type { DatabaseName } from "#core/model/index";
+import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
+import { isZoneRoleInstalled, RBAC_POLICIES, ZONE_ROLE_QUERY } from "#core/model/rbac/index";
+import { isControllerRunning } from "./controller-lock.ts";
+import type { ProbeReport, ServerState } from "./probe-servers.ts";
+import { probeServers } from "./probe-servers.ts";
+import type { DatabaseSelection } from "./table-selection.ts";
+import { applyRowSelection, toRowSelection } from "./table-selection.ts";
+
+/** The contents of one database, read in a single transaction. */
+export interface DatabaseDump {
+  readonly database: DatabaseName;
+  /** The remote that served the dump. */
+  readonly remote: string;
+  /** Time of the dump: ISO 8601, UTC. */
+  readonly timestamp: string;
+  /** The server's schema (RFC 7047 §3.2). */
+  readonly schema: JsonObject;
+  /** The server's status, or null if the server was not probed or does not report a status. */
+  readonly server: ServerState | null;
+  /** The status of all servers of the database, if they were probed. */
+  readonly probe?: ProbeReport;
+  /** Whether a controller held the zone lock. Set only for an SB, and omitted if the state is unknown. */
+  readonly controllerRunning?: boolean;
+  /** The result of `isZoneRoleInstalled`. Set only in a full dump of an IC database with RBAC tables. */
+  readonly hasZoneRole?: boolean;
+  /**
+   * The rows in `select` format, keyed by table name. A table is included only if it is supported by both
+   * this package and the server.
+   */
+  readonly tables: Readonly<Record<string, readonly JsonValue[]>>;
+}
+
+/** Why a database could not be read. */
+export interface UnreachableDatabase {
+  readonly database: DatabaseName;
+  /** null if no remote is configured. */
+  readonly remote: string | null;
+  readonly reason: string;
+  readonly probe?: ProbeReport;
+}
+
+/** A database's contents, or the reason why it could not be read. */
+export type DumpResult = DatabaseDump | UnreachableDatabase;
+
+/**
+ * Whether the database was read.
+ *
+ * @example if (!isDatabaseDump(result)) console.error(result.reason);
+ */
+export function isDatabaseDump(dumpResult: DumpResult): dumpResult is DatabaseDump {
+  return "tables" in dumpResult;
+}
+
+/** Formats the database name, the remote and the error for display. */
+export function describeUnreachable({ database, remote, reason }: UnreachableDatabase): string {
+  const name = { nb: "NB", sb: "SB", icNb: "IC-NB", icSb: "IC-SB" }[database];
+  return remote === null || reason.startsWith(remote)
+    ? `${name}: ${reason}`
+    : `${name}: ${remote}: ${reason}`;
+}
+
+/** Options of `dumpDatabase`. */
+export interface DumpOptions {
+  /** Credentials for `ssl:` remotes. */
+  readonly tls?: TlsOptions;
+  /** Timeout of each request, in milliseconds. Default 30,000. */
+  readonly timeout?: number;
+  /**
+   * The tables and columns to read. By default, all tables used by this package are read. The default also
+   * includes probing the status of each server and of the zone's controller.
+   */
+  readonly selection?: DatabaseSelection;
+  /** Maximum size of a reply, in bytes. Default 128 MiB. */
+  readonly maxMessageSize?: number;
+}
+
+const REQUEST_TIMEOUT_MS = 30_000;
+/**
+ * The timeout for connecting to and probing one server. The timeout prevents a hung server from delaying the
+ * dump. The OVSDB client's default of one second is too short for a TLS handshake with a busy server, so this
+ * value is higher.
+ */
+const PROBE_TIMEOUT_MS = 5000;
+/** The default limit on the size of a reply. The limit is large enough for a table of 400,000 routes. */
+const MAX_MESSAGE_BYTES = 128 * 1024 * 1024;
+
+/**
+ * Reads a database in one transaction. Connection and server errors are returned as an `UnreachableDatabase`,
+ * not thrown.
+ *
+ * @param remotes comma-separated remotes, as in ovsdb(7), "Connection Methods"
+ * @example const result = await dumpDatabase("icSb", "tcp:192.0.2.1:6646", { timeout: 5000 });
+ */
+export async function dumpDatabase(
+  database: DatabaseName,
+  remotes: string,
+  options: DumpOptions = {},
+): Promise<DumpResult> {
+  const { tls = {}, timeout = REQUEST_TIMEOUT_MS, selection } = options;
+  const probeOptions = { tls, timeout: Math.min(timeout, PROBE_TIMEOUT_MS) };
+  const isFullDump = selection === undefined;
+  const hasSeveral = remotes.includes(",");
+  const pendingProbe =
+    isFullDump || hasSeveral ? probeServers(SCHEMAS[database].name, remotes, probeOptions) : undefined;
+  // Skip unresponsive servers, which would otherwise block the dump until the request timeout.
+  const reachable = hasSeveral
+    ? (await pendingProbe)?.servers.flatMap(({ remote, reason }) => (reason === null ? remote : []))
+    : undefined;
+  const [dumpResult, probe] = await Promise.all([
+    fetchTables(database, reachable?.join(",") || remotes, options),
+    pendingProbe,
+  ]);
+  if (probe === undefined || !isFullDump) return dumpResult;
+  if (!isDatabaseDump(dumpResult)) return { ...dumpResult, probe };
+  const server = probe.servers.find(({ remote }) => remote === dumpResult.remote)?.state ?? null;
+  const controllerRunning =
+    database === "sb"
+      ? await isControllerRunning({ remotes: reachable?.join(",") || remotes, tls, timeout })
+      : null;
+  return { ...dumpResult, server, probe, ...(controllerRunning === null ? {} : { controllerRunning }) };
+}
+
+async function fetchTables(
+  database: DatabaseName,
+  remotes: string,
+  options: DumpOptions,
+): Promise<DumpResult> {
+  const { tls, timeout = REQUEST_TIMEOUT_MS, selection, maxMessageSize = MAX_MESSAGE_BYTES } = options;
+  const description: OvsSchema = SCHEMAS[database];
+  const session = new Session({
+    remotes,
+    database: description.name,
+    // Followers and relays can serve reads.
+    leaderOnly: false,
+    retry: false,
+    connectTimeout: Math.min(timeout, PROBE_TIMEOUT_MS),
+    maxMessageSize,
+    ...(tls === undefined ? {} : { tls }),
+  });
+  try {
+    session.start();
+    await session.whenUp({ timeout });
+    const timestamp = new Date().toISOString();
+    const schema = await session.request("get_schema", [description.name], { timeout });
+    if (!isJsonObject(schema)) throw new ProtocolError("get_schema: the reply is not a schema");
+    const served = parseConstantSchema(schema).tables;
+    const names = Object.keys(description.tables).filter(
+      (name) =>
+        served.has(name) &&
+        !SERVER_CONFIG_TABLES.has(name) &&
+        (selection === undefined || Object.hasOwn(selection, name)),
+    );
+    const selects = names.flatMap((name) =>
+      buildSelects(name, description, served.get(name)?.columns, selection?.[name]),
+    );
+    const readsRole = selection === undefined && description.name in RBAC_POLICIES && served.has("RBAC_Role");
+    const operations = readsRole ? [...selects, ...ZONE_ROLE_QUERY] : selects;
+    const reply = await session.request("transact", [description.name, ...operations], { timeout });
+    const role = readsRole ? { hasZoneRole: isZoneRoleInstalled(reply) } : {};
+    const tables: Record<string, readonly JsonValue[]> = Object.fromEntries(names.map((name) => [name, []]));
+    for (const [i, { table }] of selects.entries())
+      tables[table] = [...(tables[table] ?? []), ...extractRows(reply, i, table)];
+    return { database, remote: session.remote ?? remotes, timestamp, schema, server: null, ...role, tables };
+  } catch (error) {
+    if (!(error instanceof OvsdbError)) throw error;
+    return { database, remote: remotes, reason: error.message };
+  } finally {
+    await session.close();
+  }
+}
+
+interface SelectOperation extends JsonObject {
+  readonly table: string;
+}
+
+/** Builds one `select` per value, because the conditions of a `select` cannot express OR. */
+function buildSelects(
+  table: string,
+  schema: OvsSchema,
+  has: ReadonlyMap<string, unknown> | undefined,
+  wanted: DatabaseSelection[string] = true,
+): SelectOperation[] {
+  const { columns, where, distinct } = toRowSelection(wanted);
+  const described = Object.keys(schema.tables[table]?.columns ?? {});
+  const known = described.filter((name) => has?.has(name) && (columns === true || columns.includes(name)));
+  const select = { op: "select", table, columns: distinct === true ? known : ["_uuid", ...known] };
+  if (where === undefined) return [{ ...select, where: [] }];
+  return where.values.map((value) => ({ ...select, where: [[where.column, "==", value]] }));
+}
+
+function extractRows(reply: JsonValue, index: number, table: string): readonly JsonValue[] {
+  const result = Array.isArray(reply) ? reply[index] : undefined;
+  if (isJsonObject(result) && Array.isArray(result.rows)) return result.rows;
+  const details = isJsonObject(result) ? `: ${String(result.error)} ${String(result.details ?? "")}` : "";
+  throw new ProtocolError(`cannot read table ${table}${details}`);
+}
+
+/**
+ * Adds a placeholder UUID to a row that has no UUID. The results of a `distinct` selection have no UUIDs, but
+ * a row cannot be loaded without a UUID.
+ */
+function withSyntheticUuid(row: JsonValue, index: number): JsonValue {
+  if (!isJsonObject(row) || Object.hasOwn(row, "_uuid")) return row;
+  return { _uuid: ["uuid", `00000000-0000-0000-0000-${String(index).padStart(12, "0")}`], ...row };
+}
+
+/** Filters a dump so that it contains only the data that the server would have returned for `selection`. */
+export function filterDump(dump: DumpResult, selection: DatabaseSelection): DumpResult {
+  if (!isDatabaseDump(dump)) return dump;
+  const kept = Object.entries(dump.tables).flatMap(([table, rows]) => {
+    const wanted = selection[table];
+    return wanted === undefined
+      ? []
+      : [[table, wanted === true ? rows : applyRowSelection(rows, wanted)] as const];
+  });
+  return { ...dump, tables: Object.fromEntries(kept) };
+}
+
+/**
+ * Loads a dump into an in-memory database.
+ *
+ * @param database the database that receives the rows; default: a new database
+ * @throws ProtocolError or SchemaError if the dump does not match the schema.
+ */
+export function loadDump<S extends OvsSchema>(
+  description: S,
+  { schema, tables }: DatabaseDump,
+  database = new MemoryDatabase(description, parseConstantSchema(schema)),
+): MemoryDatabase<S> {
+  for (const [table, rows] of Object.entries(tables))
+    if (Object.hasOwn(description.tables, table)) database.load(table, rows.map(withSyntheticUuid));
+  return database;
+}

@@ -1,0 +1,138 @@
+/** JSON encoding of database dumps, shared by snapshots and recordings. */
+import type { JsonObject, JsonValue } from "ovsdb-client-ts";
+import { isJsonObject } from "ovsdb-client-ts";
+import { DATABASE_NAMES } from "#core/model/index";
+import type { DatabaseDump, DumpResult } from "./database-dump.ts";
+import { isDatabaseDump } from "./database-dump.ts";
+import type {
+  CertificateFile,
+  CertificateInfo,
+  ProbedServer,
+  ProbeReport,
+  ServerState,
+} from "./probe-servers.ts";
+
+/**
+ * Thrown when a snapshot or recording file is invalid or cannot be read.
+ * @example if (error instanceof SnapshotError) console.error(error.message);
+ */
+export class SnapshotError extends Error {}
+
+/**
+ * Converts a database dump to a JSON object. The object is stored as one line in a snapshot or recording
+ * file.
+ */
+export function encodeDumpResult(dumpResult: DumpResult): JsonObject {
+  if (!isDatabaseDump(dumpResult)) return { ...dumpResult };
+  const { server, tables, ...rest } = dumpResult;
+  return { ...rest, server: server === null ? null : { ...server }, tables: { ...tables } };
+}
+
+/** Decodes the result of `encodeDumpResult`. @throws SnapshotError if it is invalid. */
+export function decodeDumpResult(json: JsonValue | undefined): DumpResult {
+  const name = getJsonMember(json, "database");
+  const database = DATABASE_NAMES.find((one) => one === name);
+  if (database === undefined) throw new SnapshotError(`invalid snapshot: unknown database ${String(name)}`);
+  const [remote, reason, timestamp] = [
+    getJsonMember(json, "remote"),
+    getJsonMember(json, "reason"),
+    getJsonMember(json, "timestamp"),
+  ];
+  const probe = decodeProbeReport(getJsonMember(json, "probe"));
+  const known = probe === undefined ? {} : { probe };
+  if (typeof reason === "string")
+    return { database, reason, remote: typeof remote === "string" ? remote : null, ...known };
+  const [schema, tables] = [getJsonMember(json, "schema"), getJsonMember(json, "tables")];
+  if (
+    typeof remote !== "string" ||
+    typeof timestamp !== "string" ||
+    !isJsonObject(schema) ||
+    !isJsonObject(tables)
+  )
+    throw new SnapshotError(`invalid snapshot: the dump of ${database} is incomplete`);
+  const rows = Object.entries(tables).map(([table, list]): [string, readonly JsonValue[]] => {
+    if (!Array.isArray(list))
+      throw new SnapshotError(`invalid snapshot: expected a list of rows for ${database} table ${table}`);
+    return [table, list];
+  });
+  const server = decodeServerState(getJsonMember(json, "server"));
+  const read = { database, remote, timestamp, schema, server, tables: Object.fromEntries(rows) };
+  const controllerRunning = getJsonMember(json, "controllerRunning");
+  const liveness = typeof controllerRunning === "boolean" ? { controllerRunning } : {};
+  const hasZoneRole = getJsonMember(json, "hasZoneRole");
+  const role = typeof hasZoneRole === "boolean" ? { hasZoneRole } : {};
+  return { ...read, ...known, ...liveness, ...role } satisfies DatabaseDump;
+}
+
+/** Returns undefined if the report is missing or invalid. */
+function decodeProbeReport(json: JsonValue | undefined): ProbeReport | undefined {
+  const timestamp = getString(json, "timestamp");
+  if (timestamp === null || Number.isNaN(Date.parse(timestamp))) return undefined;
+  return {
+    timestamp,
+    servers: getArray(json, "servers").flatMap(decodeProbedServer),
+    index: getNumber(json, "index"),
+    files: getArray(json, "files").flatMap(decodeCertificateFile),
+    unverified: getJsonMember(json, "unverified") === true,
+  };
+}
+
+function decodeServerState(json: JsonValue | undefined): ServerState | null {
+  if (!isJsonObject(json)) return null;
+  return {
+    model: getString(json, "model") ?? "",
+    leader: json.leader === true,
+    connected: json.connected === true,
+    cid: getString(json, "cid"),
+    sid: getString(json, "sid"),
+    index: getNumber(json, "index"),
+    schemaVersion: getString(json, "schemaVersion"),
+  };
+}
+
+function decodeProbedServer(json: JsonValue): ProbedServer[] {
+  const remote = getString(json, "remote");
+  if (remote === null) return [];
+  const state = decodeServerState(getJsonMember(json, "state"));
+  return [{ remote, state, reason: getString(json, "reason"), certificates: decodeCertificates(json) }];
+}
+
+function decodeCertificateFile(json: JsonValue): CertificateFile[] {
+  const [file, option] = [getString(json, "file"), getString(json, "option")];
+  if (file === null || (option !== "certificate" && option !== "ca-cert")) return [];
+  return [{ option, file, certificates: decodeCertificates(json) }];
+}
+
+function decodeCertificates(json: JsonValue): CertificateInfo[] {
+  return getArray(json, "certificates").flatMap((one) => {
+    const [subject, from, until] = [
+      getString(one, "subject"),
+      getString(one, "from"),
+      getString(one, "until"),
+    ];
+    return subject === null || from === null || until === null ? [] : [{ subject, from, until }];
+  });
+}
+
+/**
+ * Returns the value of an object's own property. Returns undefined if the property is missing or `json` is
+ * not an object.
+ */
+export function getJsonMember(json: JsonValue | undefined, name: string): JsonValue | undefined {
+  return isJsonObject(json) && Object.hasOwn(json, name) ? json[name] : undefined;
+}
+
+function getString(json: JsonValue | undefined, name: string): string | null {
+  const value = getJsonMember(json, name);
+  return typeof value === "string" ? value : null;
+}
+
+function getNumber(json: JsonValue | undefined, name: string): number | null {
+  const value = getJsonMember(json, name);
+  return typeof value === "number" ? value : null;
+}
+
+function getArray(json: JsonValue | undefined, name: string): readonly JsonValue[] {
+  const value = getJsonMember(json, name);
+  return Array.isArray(value) ? value : [];
+}

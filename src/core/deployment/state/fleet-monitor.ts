@@ -1,0 +1,289 @@
+/**
+ * Monitors all databases, provides the current `FleetState` and reports changed rows. While a database is
+ * disconnected, the monitor keeps the last known rows. After reconnecting, the monitor reports the
+ * differences.
+ */
+import type {
+  JsonObject,
+  OvsdbClient,
+  OvsSchema,
+  Replica,
+  TableRequest,
+  TableRequests,
+  Uuid,
+} from "ovsdb-client-ts";
+import { isJsonObject, OvsdbError, ProtocolError } from "ovsdb-client-ts";
+import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
+import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
+import { isControllerRunning } from "./controller-lock.ts";
+import type { DumpResult } from "./database-dump.ts";
+import { isDatabaseDump } from "./database-dump.ts";
+import type { FleetDumps, FleetRows } from "./fleet-state.ts";
+import { createEmptyRowSource, FleetState } from "./fleet-state.ts";
+import type { ProbeOptions, ProbeReport } from "./probe-servers.ts";
+import { probeServers } from "./probe-servers.ts";
+import type { DatabaseSelection, TableSelection } from "./table-selection.ts";
+
+/** Identifies a monitored database. */
+export interface DatabaseId {
+  readonly database: DatabaseName;
+  /** Index into the list of configured zones; null for an IC database. */
+  readonly zone: number | null;
+}
+
+/** UUIDs of the inserted, updated and deleted rows of one database, by table. */
+export type ChangedRowIds = ReadonlyMap<string, ReadonlySet<Uuid>>;
+
+type Client<D extends DatabaseName> = OvsdbClient<Schemas[D]>;
+
+/** The OVSDB clients that the monitor uses. The caller connects and closes them. */
+export interface FleetClients {
+  readonly icNb: Client<"icNb">;
+  readonly icSb: Client<"icSb">;
+  /** A client is null if its database is not configured. */
+  readonly zones: readonly {
+    readonly name: string | null;
+    readonly nb: Client<"nb"> | null;
+    readonly sb: Client<"sb"> | null;
+  }[];
+}
+
+export interface FleetMonitorListener {
+  /** Called when a row is inserted, updated or deleted. */
+  rowChanged(database: MonitoredDatabase, table: string, uuid: Uuid): void;
+  /**
+   * Called once when the initial contents of a database arrive. `rowChanged` is not called for the initial
+   * rows.
+   */
+  loaded(database: MonitoredDatabase): void;
+  /** Called when a database disconnects or reconnects. */
+  stateChanged(database: MonitoredDatabase): void;
+}
+
+export class FleetMonitor {
+  readonly databases: readonly MonitoredDatabase[];
+  /** The configured name of each zone. A null entry means that the zone's name comes from NB_Global.name. */
+  readonly zones: readonly (string | null)[];
+
+  /**
+   * Creates a monitor for the databases of the given clients.
+   * @param selection the tables to monitor; defaults to all supported tables
+   */
+  constructor(
+    { icNb, icSb, zones }: FleetClients,
+    listener: FleetMonitorListener,
+    selection?: TableSelection,
+  ) {
+    const monitor = <D extends DatabaseName>(
+      database: D,
+      client: Client<D> | null,
+      zone: number | null = null,
+    ) =>
+      new MonitoredDatabase(
+        { database, zone },
+        client as OvsdbClient | null,
+        listener,
+        selection?.[database],
+      );
+    this.zones = zones.map(({ name }) => name);
+    this.databases = [
+      monitor("icNb", icNb),
+      monitor("icSb", icSb),
+      ...zones.flatMap(({ nb, sb }, i) => [monitor("nb", nb, i), monitor("sb", sb, i)]),
+    ];
+  }
+
+  /** @param zone an index into `zones`; null for an IC database */
+  find(database: DatabaseName, zone: number | null): MonitoredDatabase {
+    const found = this.databases.find((one) => one.database === database && one.zone === zone);
+    if (found === undefined) throw new Error(`database ${database} is not monitored`);
+    return found;
+  }
+
+  /** Returns the current state, which is valid until the next batch of changes. */
+  fleet(): FleetState {
+    const find = (database: DatabaseName, zone: number | null = null) => this.find(database, zone);
+    const dumps: FleetDumps = {
+      icNb: find("icNb").dumpResult,
+      icSb: find("icSb").dumpResult,
+      zones: this.zones.map((name, i) => ({
+        name,
+        nb: find("nb", i).dumpResult,
+        sb: find("sb", i).dumpResult,
+      })),
+    };
+    const rows: FleetRows = {
+      icNb: find("icNb").rows("icNb"),
+      icSb: find("icSb").rows("icSb"),
+      zones: this.zones.map((_, i) => ({ nb: find("nb", i).rows("nb"), sb: find("sb", i).rows("sb") })),
+    };
+    return new FleetState(dumps, rows);
+  }
+}
+
+export class MonitoredDatabase implements DatabaseId {
+  readonly database: DatabaseName;
+  readonly zone: number | null;
+  readonly #client: OvsdbClient | null;
+  readonly #replica: Replica | null;
+  #wasLoaded = false;
+  #schema: JsonObject | null = null;
+  #probe: ProbeReport | null = null;
+  #controllerRunning: boolean | null = null;
+
+  constructor(
+    where: DatabaseId,
+    client: OvsdbClient | null,
+    listener: FleetMonitorListener,
+    selection?: DatabaseSelection,
+  ) {
+    this.database = where.database;
+    this.zone = where.zone;
+    this.#client = client;
+    this.#replica = client?.replica(buildTableRequests(SCHEMAS[where.database], selection)) ?? null;
+    this.#replica?.subscribe((changes) => {
+      if (changes.initial) listener.loaded(this);
+      else for (const { table, uuid } of changes) listener.rowChanged(this, table, uuid);
+    });
+    this.#replica?.onStateChange((complete) => {
+      this.#wasLoaded ||= complete;
+      listener.stateChanged(this);
+    });
+  }
+
+  /**
+   * Waits for the initial contents, and then enables automatic reconnection. Returns without an error if the
+   * database is unreachable; see `unavailableReason`.
+   */
+  async load(timeoutMs: number): Promise<void> {
+    try {
+      await this.#replica?.synced({ timeout: timeoutMs });
+      this.#client?.session.setRetry(true);
+    } catch (error) {
+      if (!(error instanceof OvsdbError)) throw error;
+    }
+  }
+
+  /**
+   * Returns the replica so that the caller can run transactions. Returns null if the database has never been
+   * loaded.
+   */
+  getReplica<D extends DatabaseName>(_database: D): Replica<Schemas[D]> | null {
+    // The cast is safe because the replica was created from this database's schema.
+    return this.#wasLoaded ? (this.#replica as unknown as Replica<Schemas[D]>) : null;
+  }
+
+  /** The message of the most recent connection failure, or null. */
+  get connectionError(): string | null {
+    return this.#client?.session.lastError?.message ?? null;
+  }
+
+  get isConfigured(): boolean {
+    return this.#client !== null;
+  }
+
+  /** Why the database is unavailable; null if it is in sync. */
+  get unavailableReason(): string | null {
+    if (this.#replica === null) return "no remote configured";
+    if (this.#replica.complete) return null;
+    return this.connectionError ?? "no response yet";
+  }
+
+  /** The database's dump, without any rows. Use `rows` to get the contents. */
+  get dumpResult(): DumpResult {
+    const { database, unavailableReason: trouble } = this;
+    const remote = this.#client?.session.remote ?? (this.#client === null ? null : "");
+    const probeField = this.#probe === null ? {} : { probe: this.#probe };
+    if (!this.#wasLoaded) return { database, remote, reason: trouble ?? "no response yet", ...probeField };
+    return {
+      database,
+      remote: remote ?? "",
+      timestamp: new Date().toISOString(),
+      schema: this.#schema ?? {},
+      server: this.#probe?.servers.find((server) => server.remote === remote)?.state ?? null,
+      ...probeField,
+      ...(this.#controllerRunning === null ? {} : { controllerRunning: this.#controllerRunning }),
+      tables: {},
+    };
+  }
+
+  /**
+   * Probes all of the database's servers. For an SB database, also probes the zone's controller. `doctor`
+   * uses the results.
+   */
+  async refreshProbe(remotes: string, options: ProbeOptions): Promise<void> {
+    this.#probe = await probeServers(SCHEMAS[this.database].name, remotes, options);
+    if (this.database !== "sb") return;
+    this.#controllerRunning = await isControllerRunning({
+      remotes,
+      tls: options.tls ?? {},
+      timeout: options.timeout,
+    });
+  }
+
+  rows<D extends DatabaseName>(database: D): RowSource<Schemas[D]> {
+    const [client, replica] = [this.#client, this.#replica];
+    if (client === null || replica === null || !this.#wasLoaded) return createEmptyRowSource(database);
+    return {
+      // The cast is safe because the replica was created from this database's schema.
+      table: (name) => (replica as unknown as RowSource<Schemas[D]>).table(name),
+      get serverSchema() {
+        return client.serverSchema;
+      },
+    };
+  }
+
+  /**
+   * Fetches the server's schema, which is needed for recordings and checks.
+   * @throws OvsdbError
+   */
+  async readSchema(): Promise<void> {
+    if (this.#client === null || !this.#wasLoaded) return;
+    const schema = await this.#client.session.request("get_schema", [this.#client.database]);
+    if (!isJsonObject(schema)) throw new ProtocolError("get_schema: the reply is not a schema");
+    this.#schema = schema;
+  }
+
+  /** Dumps the replica. Call `readSchema` first. */
+  dump(): DumpResult {
+    const [{ dumpResult: reading }, replica, schema] = [this, this.#replica, this.#schema];
+    if (!isDatabaseDump(reading) || replica === null || schema === null) return reading;
+    const tables = listDataTables(SCHEMAS[this.database]).flatMap((name) => {
+      const table = replica.table(name);
+      return table.exists ? [[name, [...table].map((row) => table.encode(row))] as const] : [];
+    });
+    return { ...reading, schema, tables: Object.fromEntries(tables) };
+  }
+
+  /** Encodes a row in `select` format; returns null if it does not exist. */
+  encode(table: string, uuid: Uuid): JsonObject | null {
+    const rows = this.#replica?.table(table);
+    const row = rows?.get(uuid);
+    return rows === undefined || row === undefined ? null : rows.encode(row);
+  }
+}
+
+function listDataTables(schema: OvsSchema): string[] {
+  return Object.keys(schema.tables).filter((name) => !SERVER_CONFIG_TABLES.has(name));
+}
+
+/**
+ * Builds the monitor requests for the tables of a database. A table that is not selected gets an empty
+ * request instead of being omitted, because reconcilers expect every table to exist in the replica.
+ */
+export function buildTableRequests<S extends OvsSchema>(
+  schema: S,
+  selection: DatabaseSelection | undefined,
+): TableRequests<S> {
+  const requests = Object.keys(schema.tables).map((name): [string, TableRequest] => {
+    if (SERVER_CONFIG_TABLES.has(name)) return [name, EMPTY_TABLE_REQUEST];
+    const wanted = selection === undefined ? true : selection[name];
+    if (wanted === undefined) return [name, EMPTY_TABLE_REQUEST];
+    const columns = wanted === true || !("columns" in wanted) ? wanted : wanted.columns;
+    return [name, columns === true ? {} : { columns }];
+  });
+  // The cast is safe because the table and column names come from `schema`.
+  return Object.fromEntries(requests) as TableRequests<S>;
+}
+
+const EMPTY_TABLE_REQUEST: TableRequest = { columns: [], where: false };

@@ -1,9 +1,0 @@
-import { defineDiversionCheck } from "#core/doctor/framework/diversion-check";
-
-export const kubeOvnPolicyMissing = defineDiversionCheck({
-  code: "IC0632",
-  name: "kube-ovn-policy-missing",
-  severity: "error",
-  title: "kube-ovn has not added the allow policy for a learned route",
-  reports: "kube-ovn",
-});

@@ -1,9 +1,0 @@
-import { defineDiversionCheck } from "#core/doctor/framework/diversion-check";
-
-export const policyOverridesRoute = defineDiversionCheck({
-  code: "IC0616",
-  name: "policy-overrides-route",
-  severity: "error",
-  title: "a router policy overrides a route to another zone",
-  reports: "policy",
-});

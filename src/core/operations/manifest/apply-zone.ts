@@ -1,0 +1,273 @@
+/** Plans the NB edits for a zone of a manifest: options, HA chassis groups and router attachments. */
+import type { Transaction, Uuid } from "ovsdb-client-ts";
+import type { DatabaseEdit } from "#core/model/database-edit";
+import { PreconditionError } from "#core/model/database-edit";
+import type { GatewayPriority, Schemas } from "#core/model/index";
+import { ensureAttachment, ensureLocalSwitch, findAttachment, removeAttachment } from "../attach/attach.ts";
+import { diffGateways } from "../attach/gateways.ts";
+import { pinNatRules } from "../attach/nat-rules.ts";
+import { getDefaultPortNames } from "../attach/port-names.ts";
+import { applyGatewayDrains, setConfiguredPriority } from "../gateway/gateway-drain.ts";
+import type { AttachmentManifest, ChassisPriorities, ZoneManifest } from "./manifest.ts";
+import type { AnyTransaction, DeclaredKeys } from "./ownership.ts";
+import { applyKeys, CREATOR_KEY } from "./ownership.ts";
+
+type NbTransaction = Transaction<Schemas["nb"]>;
+
+/** The part of a manifest that concerns one zone. */
+export interface ZoneRequest {
+  readonly zone: string;
+  /** The manifest's name. */
+  readonly owner: string;
+  /** Empty if the manifest omits the zone. */
+  readonly spec: ZoneManifest;
+  /** Whether to delete attachments that were created by the manifest but are no longer listed in it. */
+  readonly prune: boolean;
+  /** The zone's interconnection gateways, in order of preference. */
+  readonly defaultGateways: readonly GatewayPriority[];
+}
+
+/** A router's attachment to a transit switch, as declared in the manifest. */
+export interface DesiredAttachment {
+  readonly router: string;
+  readonly transitSwitch: string;
+  readonly spec: AttachmentManifest;
+}
+
+/** Returns the attachments of all routers of a zone. */
+export function listDesiredAttachments(zone: ZoneManifest): DesiredAttachment[] {
+  return Object.entries(zone.routers ?? {}).flatMap(([router, declared]) =>
+    Object.entries(declared?.transit_switches ?? {}).flatMap(([transitSwitch, specs]) =>
+      [specs].flat().map((spec) => ({ router, transitSwitch, spec: spec ?? {} })),
+    ),
+  );
+}
+
+/** Plans everything in a zone except the deletion of HA chassis groups. */
+export function planZoneApply(request: ZoneRequest): DatabaseEdit<"nb"> {
+  const attachments = listDesiredAttachments(request.spec);
+  return {
+    database: "nb",
+    zone: request.zone,
+    prerequisite: (txn) => {
+      for (const { transitSwitch } of attachments) ensureLocalSwitch(txn, transitSwitch);
+    },
+    fill: (txn) => applyZone(txn, request, attachments),
+  };
+}
+
+function applyZone(
+  txn: NbTransaction,
+  request: ZoneRequest,
+  attachments: readonly DesiredAttachment[],
+): void {
+  const { zone, owner, spec, prune } = request;
+  const declared = new Map<Uuid, DeclaredKeys>();
+  if (Object.keys(spec).length > 0)
+    for (const { _uuid } of txn.rows("NB_Global")) declared.set(_uuid, { options: spec.options });
+  for (const [name, routerSpec] of Object.entries(spec.routers ?? {})) {
+    const [router, duplicate] = txn.find("Logical_Router", "name", name);
+    if (router === undefined) throw new PreconditionError(`router ${name} not found in zone ${zone}`);
+    if (duplicate !== undefined)
+      throw new PreconditionError(`more than one router in zone ${zone} is named ${name}`);
+    declared.set(router._uuid, { options: routerSpec?.options });
+  }
+  for (const [name, priorities] of Object.entries(spec.ha_chassis_groups ?? {}))
+    applyChassisGroup(txn, owner, name, priorities ?? {});
+
+  // An attachment that is omitted from the manifest keeps its filters until the attachment is pruned. The
+  // same applies to the attachment's router and zone if the manifest omits them too. Without these filters,
+  // the attachment would start to exchange routes that are currently blocked.
+  const retained = new Set<Uuid>();
+  for (const { router, transitSwitch, port } of listObsoleteAttachments(txn, owner, attachments))
+    if (prune) removeAttachment(txn, router.name, transitSwitch, port.name);
+    else for (const { _uuid } of [port, router, ...txn.rows("NB_Global")]) retained.add(_uuid);
+
+  for (const [index, desired] of attachments.entries()) {
+    const port = applyAttachment(txn, request, desired, attachments, index);
+    declared.set(port, { options: desired.spec.options });
+  }
+  if (prune) pruneOrphanedSwitchPorts(txn, owner);
+  applyGatewayDrains(txn);
+  for (const table of ["NB_Global", "Logical_Router", "Logical_Router_Port"] as const)
+    for (const { _uuid: uuid } of [...txn.rows(table)])
+      if (declared.has(uuid) || !retained.has(uuid)) {
+        const row = { table, uuid, location: `zone ${zone}` };
+        applyKeys(txn as unknown as AnyTransaction, row, owner, declared.get(uuid) ?? {});
+      }
+}
+
+/**
+ * Creates or updates an attachment, but does not set its options. `index` is the attachment's position in
+ * `attachments`.
+ */
+function applyAttachment(
+  txn: NbTransaction,
+  { zone, owner, defaultGateways }: ZoneRequest,
+  { router, transitSwitch, spec }: DesiredAttachment,
+  attachments: readonly DesiredAttachment[],
+  index: number,
+): Uuid<"Logical_Router_Port"> {
+  const { router_port: name, gateway_chassis: priorities, ha_chassis_group: groupName } = spec;
+  const { router: routerRow, ports } = findAttachment(txn, router, transitSwitch);
+  const unlisted = ports.find((port) => !isDeclared(attachments, router, transitSwitch, port.router.name));
+  if (unlisted !== undefined && !ports.some((port) => port.router.name === name))
+    throw new PreconditionError(
+      `router ${router} is already attached to ${transitSwitch} through port ${unlisted.router.name}, but the manifest expects port ${name}; run ovn-icctl detach first`,
+    );
+  const switchPorts = ports.flatMap((port) =>
+    port.router.name === (name ?? port.router.name) ? port.switch.name : [],
+  );
+  if (spec.switch_port !== undefined && switchPorts.length > 0 && !switchPorts.includes(spec.switch_port))
+    throw new PreconditionError(
+      `router ${router} is already attached to ${transitSwitch} through switch port ${switchPorts[0]}, but the manifest expects switch port ${spec.switch_port}; run ovn-icctl detach first`,
+    );
+  const defaults = getDefaultPortNames(zone, routerRow, transitSwitch);
+  const result = ensureAttachment(txn, {
+    router,
+    transitSwitch,
+    routerPort: name ?? defaults.routerPort,
+    isNamed: name !== undefined,
+    switchPort: spec.switch_port ?? defaults.switchPort,
+    networks: spec.networks ?? null,
+    mac: spec.mac ?? null,
+    gateways: priorities === undefined ? null : toGateways(priorities),
+    suggested: groupName === undefined ? rotateGateways(defaultGateways, index) : [],
+    options: new Map(),
+    routes: false,
+  });
+  if (result.isNew) txn.setKey("Logical_Switch_Port", result.switchPort, "external_ids", CREATOR_KEY, owner);
+  if (groupName !== undefined) {
+    const [group] = txn.find("HA_Chassis_Group", "name", groupName);
+    if (group === undefined)
+      throw new PreconditionError(
+        `ha_chassis_group ${groupName} not found in the manifest or in zone ${zone}`,
+      );
+    pinNatRules(txn, result.router, result.routerPort);
+    txn.update("Logical_Router_Port", result.routerPort, { ha_chassis_group: group._uuid });
+  }
+  return result.routerPort;
+}
+
+/**
+ * Rotates the chassis order by `offset` positions, so that consecutive ports are active on different chassis.
+ */
+function rotateGateways(gateways: readonly GatewayPriority[], offset: number): GatewayPriority[] {
+  return gateways.map(({ chassis, priority }, i) => ({
+    chassis: gateways[(i + offset) % gateways.length]?.chassis ?? chassis,
+    priority,
+  }));
+}
+
+function toGateways(priorities: ChassisPriorities): GatewayPriority[] {
+  return Object.entries(priorities).map(([chassis, priority]) => ({ chassis, priority }));
+}
+
+/** Checks whether the manifest lists a router port. An attachment without `router_port` matches any port. */
+function isDeclared(
+  attachments: readonly DesiredAttachment[],
+  router: string,
+  transitSwitch: string,
+  port: string,
+): boolean {
+  return attachments.some(
+    (desired) =>
+      desired.router === router &&
+      desired.transitSwitch === transitSwitch &&
+      (desired.spec.router_port ?? port) === port,
+  );
+}
+
+/** Returns the attachments that were created by the manifest named `owner` but are no longer listed in it. */
+function listObsoleteAttachments(txn: NbTransaction, owner: string, desired: readonly DesiredAttachment[]) {
+  const routerByPort = new Map(
+    [...txn.rows("Logical_Router")].flatMap((router) => router.ports.map((uuid) => [uuid, router])),
+  );
+  return [...txn.rows("Logical_Switch")].flatMap(({ other_config, ports }) => {
+    const transitSwitch = other_config.get("interconn-ts");
+    if (transitSwitch === undefined) return [];
+    return ports.flatMap((uuid) => {
+      const switchPort = txn.get("Logical_Switch_Port", uuid);
+      if (switchPort?.external_ids.get(CREATOR_KEY) !== owner) return [];
+      const [port] = txn.find("Logical_Router_Port", "name", switchPort.options.get("router-port") ?? "");
+      const router = port && routerByPort.get(port._uuid);
+      if (port === undefined || router === undefined) return [];
+      return isDeclared(desired, router.name, transitSwitch, port.name)
+        ? []
+        : { router, transitSwitch, port };
+    });
+  });
+}
+
+/**
+ * Deletes the switch ports whose router port no longer exists. Only ports that were created by the manifest
+ * named `owner` are deleted.
+ */
+function pruneOrphanedSwitchPorts(txn: NbTransaction, owner: string): void {
+  for (const { _uuid, other_config, ports } of [...txn.rows("Logical_Switch")]) {
+    if (!other_config.has("interconn-ts")) continue;
+    const orphans = ports.filter((uuid) => {
+      const port = txn.get("Logical_Switch_Port", uuid);
+      if (port?.external_ids.get(CREATOR_KEY) !== owner) return false;
+      const [routerPort] = txn.find("Logical_Router_Port", "name", port.options.get("router-port") ?? "");
+      return routerPort === undefined;
+    });
+    if (orphans.length > 0) txn.mutate("Logical_Switch", _uuid, "ports", "delete", orphans);
+  }
+}
+
+function applyChassisGroup(
+  txn: NbTransaction,
+  owner: string,
+  name: string,
+  priorities: ChassisPriorities,
+): void {
+  const [existing] = txn.find("HA_Chassis_Group", "name", name);
+  const uuid =
+    existing?._uuid ?? txn.insert("HA_Chassis_Group", { name, external_ids: { [CREATOR_KEY]: owner } });
+  const members = (existing?.ha_chassis ?? []).flatMap((member) => txn.get("HA_Chassis", member) ?? []);
+  const { left: obsolete, kept, missing } = diffGateways(members, toGateways(priorities));
+  if (obsolete.length > 0) txn.mutate("HA_Chassis_Group", uuid, "ha_chassis", "delete", obsolete);
+  for (const [member, priority] of kept) setConfiguredPriority(txn, "HA_Chassis", member, priority);
+  for (const { chassis: chassis_name, priority } of missing) {
+    const member = txn.insert("HA_Chassis", { chassis_name, priority });
+    txn.mutate("HA_Chassis_Group", uuid, "ha_chassis", "insert", [member]);
+  }
+}
+
+/**
+ * Plans the deletion of unused HA chassis groups that were created by the manifest but are no longer listed
+ * in it. The deletion needs a separate transaction, because the server refuses to delete a group together
+ * with the last port that uses the group.
+ */
+export function planChassisGroupPrune(request: ZoneRequest): DatabaseEdit<"nb"> {
+  const fill = (txn: NbTransaction): void => {
+    for (const { _uuid } of listObsoleteChassisGroups(txn, request)) txn.delete("HA_Chassis_Group", _uuid);
+  };
+  return { database: "nb", zone: request.zone, fill };
+}
+
+function listObsoleteChassisGroups(txn: NbTransaction, { owner, spec }: ZoneRequest) {
+  const used = new Set([...txn.rows("Logical_Router_Port")].map((port) => port.ha_chassis_group));
+  return [...txn.rows("HA_Chassis_Group")].filter(
+    ({ _uuid, name, external_ids }) =>
+      external_ids.get(CREATOR_KEY) === owner &&
+      !used.has(_uuid) &&
+      !Object.hasOwn(spec.ha_chassis_groups ?? {}, name),
+  );
+}
+
+/**
+ * Returns the names of router ports and unused HA chassis groups that were created by the manifest but are no
+ * longer listed in it.
+ */
+export function listObsoleteZoneObjects(
+  txn: NbTransaction,
+  request: ZoneRequest,
+): { ports: string[]; chassisGroups: string[] } {
+  const attachments = listObsoleteAttachments(txn, request.owner, listDesiredAttachments(request.spec));
+  return {
+    ports: attachments.map(({ port }) => port.name),
+    chassisGroups: listObsoleteChassisGroups(txn, request).map(({ name }) => name),
+  };
+}

@@ -1,0 +1,139 @@
+/** Validates the ports and addresses that a change adds to transit switches. */
+
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import type { ZoneView } from "#core/model/index";
+import {
+  findTransitSwitchOfRouterPort,
+  formatReservationKey,
+  isNeutronRouter,
+  listIncusAllocations,
+  listReservations,
+  listRouterPorts,
+  memoizeByRow,
+} from "#core/model/index";
+import { hostKey } from "#core/net/port-addresses";
+import { parsePrefix, prefixesOverlap } from "#core/net/prefix";
+import type { TransitSwitch } from "#core/schema/ic-nb";
+import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
+import { groupByKeys } from "#core/util/group-by";
+import { shellQuote } from "#core/util/printable";
+import type { ChangeProblem } from "./problem.ts";
+
+/**
+ * A router port that is newly attached to a transit switch, or that is already attached and gets a new MAC or
+ * IP address.
+ */
+interface ChangedPort {
+  readonly zone: string;
+  readonly view: ZoneView;
+  readonly router: LogicalRouter;
+  readonly port: LogicalRouterPort;
+  readonly transitSwitch: string;
+  readonly isNew: boolean;
+  /** The addresses that the port did not have on the transit switch before the change. */
+  readonly addresses: readonly string[];
+}
+
+/**
+ * Reports new addresses that are reserved for another owner or that overlap another network on the same
+ * router. Also warns about new ports on Neutron routers. Doctor does not check for these conditions, because
+ * they can be intentional. For example, an operator may reserve an address under any name with `ipam next`,
+ * and then assign the address to a manually created port.
+ * This function also reports multicast MAC addresses.
+ *
+ * @param edited the state after the edits, before the controllers react
+ */
+export function findAttachmentProblems(
+  before: FleetState,
+  edited: FleetState,
+): { readonly errors: ChangeProblem[]; readonly warnings: ChangeProblem[] } {
+  const ports = [...listChangedPorts(before, edited)];
+  return {
+    errors: ports.flatMap((port) => [
+      ...findReservedAddresses(edited, port),
+      ...findOverlaps(port),
+      ...findMulticastMac(port),
+    ]),
+    warnings: ports.filter(({ isNew, router }) => isNew && isNeutronRouter(router)).map(createNeutronWarning),
+  };
+}
+
+function* listChangedPorts(before: FleetState, edited: FleetState): Generator<ChangedPort> {
+  // A change can rename a zone, so zones are matched by their position in the configuration.
+  const oldViews = new Map([...before.zones].map(([name, { view }]) => [before.getConfigIndex(name), view]));
+  for (const { name: zone, view } of edited.zones.values()) {
+    const oldView = oldViews.get(edited.getConfigIndex(zone)) ?? null;
+    if (view === null || oldView === null) continue;
+    for (const router of view.nb.Logical_Router)
+      for (const port of listRouterPorts(view, router)) {
+        const transitSwitch = findTransitSwitchOfRouterPort(view, port);
+        if (transitSwitch === undefined) continue;
+        const old = oldView.nbIndexes.routerPortByName.get(port.name);
+        const isNew = old === undefined || findTransitSwitchOfRouterPort(oldView, old) !== transitSwitch;
+        const addresses = port.networks.filter((address) => isNew || !old.networks.includes(address));
+        if (addresses.length > 0 || port.mac !== old?.mac)
+          yield { zone, view, router, port, transitSwitch, isNew, addresses };
+      }
+  }
+}
+
+/** Returns the address reservations and Incus allocations of a transit switch, keyed by `hostKey`. */
+const getReservationsByHost = memoizeByRow((ts: TransitSwitch) =>
+  groupByKeys([...listReservations(ts.external_ids), ...listIncusAllocations(ts)], ({ address }) =>
+    [hostKey(address) ?? []].flat(),
+  ),
+);
+
+function findReservedAddresses({ ic }: FleetState, changed: ChangedPort): ChangeProblem[] {
+  const { zone, view, router, port, transitSwitch, addresses } = changed;
+  const ts = ic.icNbIndexes.transitSwitchByName.get(transitSwitch);
+  if (ts === undefined) return [];
+  const switchPorts = view.nbIndexes.switchPortByRouterPort.find(port.name).map(({ name }) => name);
+  const ownNames = [`${zone}/${router.name}`, ...switchPorts];
+  return addresses.flatMap((address) => {
+    const reservations = getReservationsByHost(ts).get(hostKey(address) ?? "") ?? [];
+    const other = reservations.find(({ owner }) => !ownNames.includes(owner));
+    if (other === undefined) return [];
+    const text = `address ${address} of port ${port.name} is already allocated to ${other.owner}`;
+    const list = shellQuote(["ovn-icctl", "ipam", "list", transitSwitch]);
+    const free = shellQuote(["ovn-icctl", "ipam", "free", transitSwitch, other.address]);
+    // `ipam free` cannot release an Incus allocation.
+    const canFree = ts.external_ids.has(formatReservationKey(other.address));
+    return [{ zone, text, hint: canFree ? `run ${list}; if the reservation is stale, run ${free}` : list }];
+  });
+}
+
+function findOverlaps({ zone, view, router, port, transitSwitch, addresses }: ChangedPort): ChangeProblem[] {
+  // Ports on the same transit switch share a network by design.
+  const others = listRouterPorts(view, router).filter(
+    (other) => findTransitSwitchOfRouterPort(view, other) !== transitSwitch,
+  );
+  return addresses.flatMap((address) => {
+    const prefix = parsePrefix(address);
+    const other = others.find(({ networks }) =>
+      networks
+        .flatMap((network) => parsePrefix(network) ?? [])
+        .some((network) => prefix !== null && prefixesOverlap(network, prefix)),
+    );
+    if (other === undefined) return [];
+    const text = `address ${address} of port ${port.name} overlaps the network of port ${other.name} on ${router.name}`;
+    return [{ zone, text }];
+  });
+}
+
+function findMulticastMac({ zone, port }: ChangedPort): ChangeProblem[] {
+  if ((Number.parseInt(port.mac, 16) & 1) === 0) return [];
+  const text = `MAC address ${port.mac} of port ${port.name} is a multicast address, so OVN would drop the port's packets`;
+  return [{ zone, text, hint: "choose an address whose first byte is even" }];
+}
+
+function createNeutronWarning({ zone, router, port }: ChangedPort): ChangeProblem {
+  const effect = port.name.startsWith("lrp-")
+    ? `deletes port ${port.name} and the learned routes`
+    : `aborts at port ${port.name}`;
+  return {
+    zone,
+    text: `router ${router.name} is managed by Neutron; in repair mode, an old neutron-ovn-db-sync-util ${effect}`,
+    hint: "do not use repair mode with Neutron 21; Neutron 29 is not affected",
+  };
+}

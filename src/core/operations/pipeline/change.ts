@@ -1,0 +1,60 @@
+/** The input and output types of the planner. All write commands use the same planner. */
+
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import type { DatabaseEdit } from "#core/model/database-edit";
+import type { RowDescription } from "#core/sync/plan/index";
+import type { Impact } from "./impact.ts";
+import type { ChangeProblem } from "./problem.ts";
+import type { SimulatedEdit } from "./simulate-edit.ts";
+import type { PredictedOutcome } from "./verify.ts";
+
+/** The change that a command requests. */
+export interface ChangeRequest {
+  /** The transactions, in the order in which they are committed. */
+  readonly edits: readonly DatabaseEdit[];
+  /** Command-specific reasons to refuse the change. `--force` overrides them. */
+  readonly errors?: readonly ChangeProblem[];
+  readonly warnings?: readonly ChangeProblem[];
+  /** Problems that remain after the change and that the operator must correct. They cause exit status 2. */
+  readonly manualSteps?: readonly ChangeProblem[];
+  /**
+   * The zones whose controllers remain stopped. These controllers are not simulated, and the zones' databases
+   * do not have to be readable.
+   */
+  readonly retiredZones?: readonly string[];
+  /**
+   * Returns the reason why the command's goal has not been reached yet, or null if the goal has been reached.
+   * This function is called even if nothing is written, because an earlier run may have been interrupted
+   * while waiting.
+   */
+  readonly findPendingReason?: (fleet: FleetState) => string | null;
+  /**
+   * Returns a problem if another client has overwritten the change. If this function is set, verification
+   * runs for longer, so that it can detect a client that rewrites the settings once per second.
+   */
+  readonly findRevert?: (fleet: FleetState) => ChangeProblem | null;
+}
+
+/** One transaction of a plan. */
+export interface PlanStep {
+  readonly edit: DatabaseEdit;
+  /** The changed rows, sorted by table and name. Never empty. */
+  readonly rows: readonly RowDescription[];
+  readonly simulated: SimulatedEdit;
+}
+
+/** A validated change and its predicted effects. */
+export interface ChangePlan {
+  /** Edits that change nothing are omitted. */
+  readonly steps: readonly PlanStep[];
+  readonly impact: readonly Impact[];
+  /**
+   * The zones that the change can affect but that could not be read. The impact on these zones is unknown.
+   */
+  readonly unknownZones: readonly string[];
+  /** Reasons to refuse the change unless it is forced. */
+  readonly errors: readonly ChangeProblem[];
+  readonly warnings: readonly ChangeProblem[];
+  /** Null if there are no steps. */
+  readonly outcome: PredictedOutcome | null;
+}

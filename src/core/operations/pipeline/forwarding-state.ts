@@ -1,0 +1,248 @@
+/**
+ * Summarizes the databases as a set of entries that determine where traffic goes. The impact of a change is
+ * the difference between the summaries before and after the change. Verification waits until this difference
+ * appears in the live databases.
+ */
+
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import type { ZoneView } from "#core/model/index";
+import {
+  addressKey,
+  findTransitSwitchOfRouterPort,
+  getLearnedRouteSource,
+  isLearnedRoute,
+  joinKey,
+  listNatPorts,
+  listRouterPorts,
+  networkKey,
+} from "#core/model/index";
+import { hostKeys } from "#core/net/port-addresses";
+import { parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
+import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
+import type { AggregateContents, FindContents } from "./aggregate-contents.ts";
+import { createContentsFinder } from "./aggregate-contents.ts";
+
+/**
+ * The kind of an entry:
+ * - `learned-route`, `static-route`, `policy`: a router sends traffic to a port on a transit switch
+ * - `connected-route`: a zone's copy of a transit router has a network
+ * - `advertisement`: IC-SB has a route
+ * - `nat`: a NAT rule applies at a router port
+ * - `gateway`: a transit port is bound to a gateway
+ * - `port`, `zone`: IC-SB has a transit port or a zone
+ * - `switch`, `remote-port`: a zone's NB has a transit switch, or a port of another zone
+ */
+export type ForwardingKind =
+  | "learned-route"
+  | "connected-route"
+  | "static-route"
+  | "policy"
+  | "advertisement"
+  | "nat"
+  | "gateway"
+  | "port"
+  | "zone"
+  | "switch"
+  | "remote-port";
+
+/** One route, rule or binding that influences forwarding. */
+export interface ForwardingEntry {
+  readonly kind: ForwardingKind;
+  readonly zone: string;
+  /** The prefix of a route, the match of a policy, the description of a NAT rule, or the name of a row. */
+  readonly name: string;
+  readonly router?: string;
+  /** The name of the transit switch or transit router. */
+  readonly transitSwitch?: string | undefined;
+  /** The router port of a NAT rule, or the gateway of a port. */
+  readonly location?: string;
+  /** The UUID of the static route, policy or NAT rule. */
+  readonly uuid?: string;
+  /** The IC-SB port whose address is the next hop of the route or policy. */
+  readonly nexthopPort?: string | undefined;
+  /** The next hop of a route. It is the last part of the entry's key. */
+  readonly nexthop?: string;
+  readonly routeTable?: string;
+  /** The other route tables to which a learned connected route applies. */
+  readonly otherTables?: readonly string[];
+  /** Defined only if the advertised or learned route is an aggregate. */
+  readonly contents?: AggregateContents | undefined;
+}
+
+/** A map of forwarding entries. The keys do not depend on zone names or on controller-generated UUIDs. */
+export type ForwardingState = ReadonlyMap<string, ForwardingEntry>;
+
+/** The entries that exist in only one of two states, indexed by entry key. */
+export interface ForwardingDiff {
+  readonly added: ForwardingState;
+  readonly removed: ForwardingState;
+}
+
+type AddEntry = (entry: ForwardingEntry, ...identity: readonly string[]) => void;
+
+/** Returns the name of the transit port that has the given address. */
+type FindPort = (transitSwitch: string, address: string) => string | undefined;
+
+/** Lists the entries of the IC databases and of all zones that were read. */
+export function summarizeForwarding(fleet: FleetState): ForwardingState {
+  const zones = [...fleet.zones.values()].flatMap(({ name, view }) =>
+    view === null ? [] : { name, id: fleet.getConfigIndex(name), view },
+  );
+  return summarizeViews(fleet.ic, zones);
+}
+
+/** Lists the entries of the IC databases and of one zone. */
+export function summarizeZoneForwarding(view: ZoneView): ForwardingState {
+  return summarizeViews(view, [{ name: view.identity.name, id: 0, view }]);
+}
+
+/** @param zones each `id` identifies a zone even if the zone is renamed */
+function summarizeViews(
+  { icSb }: ZoneView,
+  zones: readonly { readonly name: string; readonly id: number; readonly view: ZoneView }[],
+): ForwardingState {
+  const entries = new Map<string, ForwardingEntry>();
+  const add: AddEntry = (entry, ...identity) =>
+    entries.set(
+      joinKey(entry.kind, entry.name, entry.transitSwitch ?? "", ...identity, entry.nexthop ?? ""),
+      entry,
+    );
+  const getZoneName = (uuid: string) => icSb.Availability_Zone.get(uuid)?.name ?? "";
+  const portsByAddress = new Map<string, string>();
+  const findPort: FindPort = (transitSwitch, address) =>
+    portsByAddress.get(joinKey(transitSwitch, addressKey(address)));
+  const findContents = createContentsFinder(zones.map(({ view }) => view));
+
+  for (const { name } of icSb.Availability_Zone) add({ kind: "zone", zone: name, name });
+  // If two ports have the same address, the order determines which port is used. The order must therefore be
+  // the same in a simulation and in a replica.
+  for (const binding of [...icSb.Port_Binding].sort((a, b) => (a.logical_port < b.logical_port ? -1 : 1))) {
+    const { logical_port: name, transit_switch: transitSwitch, address, gateway } = binding;
+    const port = { zone: getZoneName(binding.availability_zone), name, transitSwitch };
+    const addresses = hostKeys([address]).sort();
+    // OVN 26.03 leaves the binding of a deleted transit router port in IC-SB, where it has no effect.
+    if (binding.type !== "transit-router-port") add({ kind: "port", ...port }, ...addresses);
+    if (gateway !== "") add({ kind: "gateway", ...port, location: gateway }, gateway);
+    for (const key of addresses) portsByAddress.set(joinKey(transitSwitch, key), name);
+  }
+  for (const route of icSb.Route) {
+    const { transit_switch: transitSwitch, nexthop, route_table: routeTable } = route;
+    const [zone, name] = [getZoneName(route.availability_zone), networkKey(route.ip_prefix)];
+    const path = { transitSwitch, nexthop, nexthopPort: findPort(transitSwitch, nexthop), routeTable };
+    add({ kind: "advertisement", zone, name, ...path, contents: findContents(route) }, routeTable);
+  }
+  for (const { name: zone, id, view } of zones) {
+    const addInZone: AddEntry = (entry, ...identity) => add(entry, String(id), ...identity);
+    addTransitSwitches(zone, view, addInZone);
+    for (const router of view.nb.Logical_Router)
+      addRouter(zone, view, router, { findPort, findContents }, addInZone);
+  }
+  return entries;
+}
+
+function addTransitSwitches(zone: string, { nb }: ZoneView, add: AddEntry): void {
+  for (const { other_config, ports } of nb.Logical_Switch) {
+    const transitSwitch = other_config.get("interconn-ts");
+    if (transitSwitch === undefined) continue;
+    add({ kind: "switch", zone, name: transitSwitch });
+    for (const { name, type, addresses } of ports.flatMap((uuid) => nb.Logical_Switch_Port.get(uuid) ?? []))
+      if (type === "remote")
+        add({ kind: "remote-port", zone, name, transitSwitch }, ...hostKeys(addresses).sort());
+  }
+}
+
+function addRouter(
+  zone: string,
+  view: ZoneView,
+  router: LogicalRouter,
+  { findPort, findContents }: { readonly findPort: FindPort; readonly findContents: FindContents },
+  add: AddEntry,
+) {
+  if (router.enabled === false) return;
+  const location = { zone, router: router.name };
+  const ports = listRouterPorts(view, router).sort((a, b) => (a.name < b.name ? -1 : 1));
+  for (const rule of router.nat.flatMap((uuid) => view.nb.NAT.get(uuid) ?? [])) {
+    const name = `${rule.type} ${rule.external_ip} for ${rule.logical_ip}`;
+    for (const port of listNatPorts(router, ports, rule)) {
+      const transitSwitch = findTransitSwitchOfRouterPort(view, port);
+      const entry = { ...location, name, transitSwitch, location: port.name, uuid: rule._uuid };
+      add({ kind: "nat", ...entry }, router._uuid, port.name);
+    }
+  }
+
+  const links = ports.flatMap((port) => {
+    const transitRouter = findTransitRouterOfLink(view, port);
+    const transitSwitch = transitRouter ?? findTransitSwitchOfRouterPort(view, port);
+    if (transitSwitch === undefined || port.enabled === false) return [];
+    const networks = port.networks.flatMap((network) => parsePrefix(network) ?? []);
+    return [{ port, transitSwitch, networks, isPointToPoint: transitRouter !== undefined }];
+  });
+  if (router.options.has("interconn-tr"))
+    for (const { port, transitSwitch } of links)
+      for (const network of port.networks)
+        add({ kind: "connected-route", ...location, name: networkKey(network), transitSwitch }, port.name);
+  if (links.length === 0) return;
+  /** Returns the transit switch and the remote port of a next hop, or null if the router cannot reach it. */
+  const resolveNexthop = (nexthop: string, outputPort: string | null) => {
+    const address = parseAddress(nexthop);
+    const link = links.find(({ port, networks }) =>
+      outputPort === null
+        ? address !== null && networks.some((network) => prefixContains(network, address))
+        : port.name === outputPort,
+    );
+    const peer = link?.isPointToPoint ? link.port.name : link && findPort(link.transitSwitch, nexthop);
+    return link === undefined || peer === undefined ? null : { transitSwitch: link.transitSwitch, peer };
+  };
+  const portTables = [...new Set(ports.flatMap(({ options }) => options.get("route_table") || []))];
+  for (const route of router.static_routes.flatMap(
+    (uuid) => view.nb.Logical_Router_Static_Route.get(uuid) ?? [],
+  )) {
+    const path = resolveNexthop(route.nexthop, route.output_port);
+    if (path === null) continue;
+    const kind = isLearnedRoute(route) ? "learned-route" : "static-route";
+    // The controller updates the next hop of a learned route, but a static route keeps its next hop.
+    const nexthop = kind === "learned-route" ? route.nexthop : "";
+    const entry = {
+      ...location,
+      name: networkKey(route.ip_prefix),
+      transitSwitch: path.transitSwitch,
+      otherTables: route.route_table === "" && route.options.get("origin") === "connected" ? portTables : [],
+      contents: findContents(view.icSb.Route.get(getLearnedRouteSource(route) ?? ""), router),
+    };
+    add(
+      { kind, ...entry, uuid: route._uuid, nexthopPort: path.peer, nexthop, routeTable: route.route_table },
+      router._uuid,
+      route.route_table,
+      route.policy ?? "",
+      path.peer,
+    );
+  }
+  for (const policy of router.policies.flatMap((uuid) => view.nb.Logical_Router_Policy.get(uuid) ?? [])) {
+    if (policy.action !== "reroute") continue;
+    for (const nexthop of policy.nexthops.length > 0 ? policy.nexthops : [policy.nexthop ?? ""]) {
+      const path = resolveNexthop(nexthop, null);
+      if (path === null) continue;
+      const entry = {
+        ...location,
+        name: policy.match,
+        transitSwitch: path.transitSwitch,
+        uuid: policy._uuid,
+        nexthopPort: path.peer,
+      };
+      add({ kind: "policy", ...entry }, policy._uuid, path.peer);
+    }
+  }
+}
+
+/** Returns the name of the transit router that owns the given port or the port's peer. */
+function findTransitRouterOfLink({ nbIndexes }: ZoneView, port: LogicalRouterPort): string | undefined {
+  return [port, nbIndexes.routerPortByName.get(port.peer ?? "")]
+    .map((end) => end && nbIndexes.routerByPort.get(end._uuid)?.options.get("interconn-tr"))
+    .find((name) => name !== undefined);
+}
+
+/** Returns the entries that were added and removed between two states. */
+export function diffForwarding(before: ForwardingState, after: ForwardingState): ForwardingDiff {
+  const subtract = (a: ForwardingState, b: ForwardingState) => new Map([...a].filter(([key]) => !b.has(key)));
+  return { added: subtract(after, before), removed: subtract(before, after) };
+}

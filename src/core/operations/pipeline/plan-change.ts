@@ -1,0 +1,144 @@
+import type { DoctorProblem } from "#core/analysis/doctor/index";
+import { findInconsistentZones } from "#core/analysis/doctor/index";
+import { FleetState } from "#core/deployment/state/fleet-state";
+import { findAttachmentProblems } from "./attachment-problems.ts";
+import type { ChangePlan, ChangeRequest, PlanStep } from "./change.ts";
+import { describeEdit } from "./describe-edit.ts";
+import { diffForwarding, summarizeForwarding } from "./forwarding-state.ts";
+import { listEntriesAtRisk, summarizeImpact } from "./impact.ts";
+import { findProblems, isBlocking, subtractProblems, toChangeProblem } from "./new-problems.ts";
+import type { ChangeProblem } from "./problem.ts";
+import { SimulatedFleet } from "./simulated-fleet.ts";
+import {
+  createUnreadableZoneError,
+  findDeletedInUseErrors,
+  findDependencyErrors,
+  findDrainedGatewayUses,
+  findMismatchErrors,
+  findOtherIcNbErrors,
+  listAffectedZones,
+} from "./validate.ts";
+
+const NOT_CONVERGING: ChangeProblem = {
+  zone: null,
+  text: "the effect of the change is unknown, because the simulated controllers do not converge",
+  hint: "ovn-icctl doctor",
+};
+
+/**
+ * Simulates a change in all zones and validates the result.
+ *
+ * The result is compared with a baseline: the state that the controllers would reach without the change. Work
+ * that a stopped controller has not done yet is therefore not attributed to the change.
+ *
+ * The function performs no I/O, so live replicas cannot change while it runs.
+ *
+ * @throws PreconditionError if an edit cannot be applied
+ */
+export async function planChange(fleet: FleetState, request: ChangeRequest): Promise<ChangePlan> {
+  const { edits, errors = [], warnings = [], retiredZones = [] } = request;
+  const simulation = new SimulatedFleet(fleet, retiredZones);
+  const steps: PlanStep[] = [];
+  for (const edit of edits) {
+    const simulated = await simulation.apply(edit);
+    const rows = describeEdit(edit.database, simulated);
+    if (rows.length > 0) steps.push({ edit, rows, simulated });
+  }
+  if (steps.length === 0) return { steps, impact: [], unknownZones: [], errors: [], warnings, outcome: null };
+
+  const edited = simulation.getState();
+  const editErrors = [
+    ...findOtherIcNbErrors(fleet, retiredZones),
+    ...findMismatchErrors(edited),
+    ...findDeletedInUseErrors(edited, steps),
+  ];
+  // The simulated states omit the databases of retired zones. The rows in those databases must not be counted
+  // as removed.
+  const remaining =
+    retiredZones.length === 0 ? fleet : new FleetState(fleet.dumps, fleet.rows, new Set(retiredZones));
+  const current = { forwarding: summarizeForwarding(remaining), problems: findProblems(fleet) };
+  const attachments = findAttachmentProblems(fleet, edited);
+  const directDiff = diffForwarding(current.forwarding, summarizeForwarding(edited));
+
+  const { converged } = await simulation.converge();
+  const after = simulation.getState();
+  const forwarding = summarizeForwarding(after);
+  const problems = findProblems(after);
+  const baseline = (await simulateBaseline(fleet, retiredZones)) ?? current;
+
+  const { added, removed } = diffForwarding(baseline.forwarding, forwarding);
+  // The baseline does not include stale entries, but those entries may carry traffic until the change deletes
+  // them.
+  const deletedDirectly = [...directDiff.removed].filter(([key]) => !forwarding.has(key));
+  const diff = { added, removed: new Map([...removed, ...deletedDirectly]) };
+  const newProblems = subtractProblems(problems, [...baseline.problems, ...current.problems]);
+  // Most checks cannot see a zone that is disconnected from the IC databases. Restoring the IC databases
+  // reveals the zone's existing problems, which must not prevent the recovery.
+  const isIcOnly = steps.every(({ edit }) => edit.zone === null);
+  const recovering = isIcOnly ? listDisconnectedZones(fleet) : [];
+  const isError = (problem: DoctorProblem) => isBlocking(problem) && !recovering.includes(problem.zone ?? "");
+  const blocking = newProblems.filter(isError);
+  const isWarning = ({ severity }: DoctorProblem) => severity === "warning";
+  // A rejected aggregate affects only its own routes, which the impact already lists as lost.
+  const isFault = (problem: DoctorProblem) => !isWarning(problem) && problem.name !== "aggregate-not-used";
+  const faults = [...attachments.errors, ...blocking.filter(isFault)];
+  const faultyZones = new Set(faults.map(({ zone }) => zone));
+  const unknown = listAffectedZones(fleet, steps, diff).filter(
+    ({ name, view }) => view === null && !retiredZones.includes(name),
+  );
+  // A drained gateway must not prevent the recovery of the IC databases either.
+  const drainedUses = findDrainedGatewayUses(fleet, after, diff);
+  return {
+    steps,
+    impact: summarizeImpact(diff, forwarding, listEntriesAtRisk(current.forwarding, forwarding, faultyZones)),
+    unknownZones: unknown.map(({ name }) => name),
+    errors: [
+      ...errors,
+      ...editErrors,
+      ...attachments.errors,
+      ...(converged ? [] : [NOT_CONVERGING]),
+      ...findDependencyErrors(after, forwarding, diff),
+      ...(isIcOnly ? [] : drainedUses),
+      // Errors are usually caused by invalid values, but doctor lists invalid values last because it reports
+      // them only as warnings.
+      ...[...blocking.filter(isWarning), ...blocking.filter((problem) => !isWarning(problem))].map(
+        toChangeProblem,
+      ),
+      ...unknown.map(createUnreadableZoneError),
+    ],
+    warnings: [
+      ...warnings,
+      ...attachments.warnings,
+      ...(isIcOnly ? drainedUses : []),
+      ...newProblems.filter((problem) => !isError(problem)).map(toChangeProblem),
+    ],
+    outcome: {
+      before: current.forwarding,
+      after: forwarding,
+      diff,
+      knownProblems: [...current.problems, ...problems],
+      retiredZones,
+    },
+  };
+}
+
+/** Returns the zones that have no port in IC-SB, or whose rows do not match the IC databases. */
+function listDisconnectedZones(fleet: FleetState): string[] {
+  const inconsistent = findInconsistentZones(fleet);
+  return [...fleet.zones.values()].flatMap(({ name, row }) =>
+    row === undefined || !fleet.ic.icSbIndexes.portByZone.has(row._uuid) || inconsistent.has(name)
+      ? name
+      : [],
+  );
+}
+
+/**
+ * Predicts the state that the controllers would reach without the change. Returns null if the predicted state
+ * is the same as the current state.
+ */
+async function simulateBaseline(fleet: FleetState, retiredZones: readonly string[]) {
+  const simulation = new SimulatedFleet(fleet, retiredZones);
+  if (!(await simulation.converge()).changed && retiredZones.length === 0) return null;
+  const state = simulation.getState();
+  return { forwarding: summarizeForwarding(state), problems: findProblems(state) };
+}

@@ -1,0 +1,95 @@
+import { findInconsistentZones } from "#core/analysis/doctor/index";
+import type { FleetRows } from "#core/deployment/state/fleet-state";
+import { FleetState } from "#core/deployment/state/fleet-state";
+import type { DatabaseEdit } from "#core/model/database-edit";
+import { PreconditionError } from "#core/model/database-edit";
+import type { DatabaseName, ZoneView } from "#core/model/index";
+import { RECONCILERS } from "#core/sync/reconcilers/index";
+import type { MemoryDatabases } from "#core/sync/simulation/index";
+import {
+  bindChangedTransitPorts,
+  copyDatabase,
+  SimulatedZone,
+  simulateInPlace,
+} from "#core/sync/simulation/index";
+import type { SimulatedEdit } from "./simulate-edit.ts";
+import { applyEdit } from "./simulate-edit.ts";
+
+/**
+ * The maximum number of rounds in which all zones are reconciled. A route propagates across one transit
+ * switch per round.
+ */
+const MAX_ROUNDS = 20;
+
+/**
+ * In-memory copies of all databases, used to simulate edits and every zone's controller. The copies share
+ * unchanged rows with the original databases, so the originals must not change while the copies are in use.
+ */
+export class SimulatedFleet {
+  readonly #original: FleetState;
+  readonly #ic: Pick<MemoryDatabases, "icNb" | "icSb">;
+  /** In the order of `FleetState.rows.zones`. */
+  readonly #zoneDatabases: readonly Pick<MemoryDatabases, "nb" | "sb">[];
+  /** The zones whose controllers are simulated. */
+  readonly #controllers: readonly { index: number; zone: SimulatedZone; original: ZoneView }[];
+  readonly #retiredZones: ReadonlySet<string>;
+
+  /** @param retiredZones the zones whose controllers are not simulated */
+  constructor(original: FleetState, retiredZones: readonly string[] = []) {
+    const { icNb, icSb, zones } = original.rows;
+    this.#original = original;
+    this.#retiredZones = new Set(retiredZones);
+    this.#ic = { icNb: copyDatabase("icNb", icNb), icSb: copyDatabase("icSb", icSb) };
+    this.#zoneDatabases = zones.map(({ nb, sb }) => ({
+      nb: copyDatabase("nb", nb),
+      sb: copyDatabase("sb", sb),
+    }));
+    this.#controllers = [...original.zones.values()].flatMap(({ name, view }) => {
+      const index = original.getConfigIndex(name);
+      const databases = this.#zoneDatabases[index];
+      if (view === null || databases === undefined || this.#retiredZones.has(name)) return [];
+      return [{ index, zone: new SimulatedZone({ ...this.#ic, ...databases }), original: view }];
+    });
+  }
+
+  /** Returns a view of the current rows, without the databases of retired zones. */
+  getState(): FleetState {
+    const rows: FleetRows = { ...this.#ic, zones: this.#zoneDatabases };
+    return new FleetState(this.#original.dumps, rows, this.#retiredZones);
+  }
+
+  /** Applies an edit to the copy of its database. @throws PreconditionError if the edit cannot be applied */
+  apply<D extends DatabaseName>(edit: DatabaseEdit<D>): Promise<SimulatedEdit> {
+    const zone = this.#zoneDatabases[this.#original.getConfigIndex(edit.zone ?? "")];
+    const databases: Partial<MemoryDatabases> = { ...this.#ic, ...zone };
+    const database: MemoryDatabases[D] | undefined = databases[edit.database];
+    if (database === undefined) throw new PreconditionError(`zone ${edit.zone} is not configured`);
+    return applyEdit(edit, database);
+  }
+
+  /**
+   * Runs the controllers until none of them has anything left to write. If a zone's databases are
+   * inconsistent with each other, the zone's controller is skipped, because its real behavior cannot be
+   * predicted.
+   *
+   * @returns whether any controller wrote to a database, and whether the controllers converged
+   */
+  async converge(): Promise<{ readonly changed: boolean; readonly converged: boolean }> {
+    const state = this.getState();
+    const skipped = new Set(
+      [...findInconsistentZones(state).keys()].map((name) => state.getConfigIndex(name)),
+    );
+    const controllers = this.#controllers.filter(({ index }) => !skipped.has(index));
+    for (const { zone, original } of controllers) await bindChangedTransitPorts(zone, original);
+    for (let round = 0; round < MAX_ROUNDS; round++) {
+      let written = 0;
+      for (const { zone } of controllers) {
+        const { transactions, unfinished } = await simulateInPlace(zone, RECONCILERS);
+        if (unfinished !== null) return { changed: true, converged: false };
+        written += transactions.length;
+      }
+      if (written === 0) return { changed: round > 0, converged: true };
+    }
+    return { changed: true, converged: false };
+  }
+}

@@ -1,0 +1,198 @@
+/** Compares the live databases with the predicted result of a change. */
+import type { DoctorProblem } from "#core/analysis/doctor/index";
+import { findBoundChassis } from "#core/analysis/doctor/index";
+import { FleetState } from "#core/deployment/state/fleet-state";
+import { groupByKeys, joinKey } from "#core/model/index";
+import { parsePrefix, prefixContains } from "#core/net/prefix";
+import type { ForwardingDiff, ForwardingEntry, ForwardingState } from "./forwarding-state.ts";
+import { diffForwarding, summarizeForwarding } from "./forwarding-state.ts";
+import type { Impact } from "./impact.ts";
+import { affectsTraffic, summarizeImpact } from "./impact.ts";
+import type { KeyedProblem } from "./new-problems.ts";
+import { findProblems, subtractProblems, toChangeProblem } from "./new-problems.ts";
+import type { ChangeProblem } from "./problem.ts";
+
+/** The predicted result of a plan. */
+export interface PredictedOutcome {
+  /** The state before the change. */
+  readonly before: ForwardingState;
+  readonly after: ForwardingState;
+  readonly diff: ForwardingDiff;
+  /** The problems that existed before the change or that the plan reported. */
+  readonly knownProblems: readonly KeyedProblem[];
+  readonly retiredZones: readonly string[];
+}
+
+/** The state of the live databases, relative to a predicted outcome. */
+export interface Observation {
+  /** The changes that are visible, whether or not they were predicted. */
+  readonly impact: readonly Impact[];
+  /** The predicted changes that the controllers have not made yet. */
+  readonly pending: readonly ChangeProblem[];
+  /** Whether any of the pending changes alters the path of traffic. */
+  readonly isTrafficPending: boolean;
+  /** Errors and losses that were neither present before the change nor predicted. */
+  readonly errors: readonly ChangeProblem[];
+  /**
+   * The ports that have not been claimed by the predicted gateway. A port is listed only if no existing
+   * traffic is lost as a result.
+   */
+  readonly unclaimed: readonly ChangeProblem[];
+}
+
+/** Determines which parts of a predicted outcome are visible in the live databases. */
+export function observeOutcome(live: FleetState, outcome: PredictedOutcome): Observation {
+  const { before, diff, knownProblems, retiredZones } = outcome;
+  const fleet = new FleetState(live.dumps, live.rows, new Set(retiredZones));
+  const state = summarizeForwarding(fleet);
+  const missing = [...diff.added].flatMap(([key, entry]) => (state.has(key) ? [] : entry));
+  const remaining = [...diff.removed].flatMap(([key, entry]) => (state.has(key) ? entry : []));
+  // ovn-controller binds each port to a gateway, and selects a standby gateway if the preferred chassis is
+  // down.
+  const isGateway = ({ kind }: ForwardingEntry) => kind === "gateway";
+  const [notAdded, notRemoved] = [
+    missing.filter((e) => !isGateway(e)),
+    remaining.filter((e) => !isGateway(e)),
+  ];
+  const outdatedGateways = findOutdatedGateways(fleet, diff);
+  const pending = [
+    ...describePending(notAdded, "added"),
+    ...describePending(notRemoved, "removed"),
+    ...outdatedGateways,
+    ...findSwitchesWithoutKey(fleet, diff),
+  ];
+
+  const unclaimed = missing.filter(isGateway);
+  const newErrors = pending.length > 0 ? [] : subtractProblems(findProblems(fleet), knownProblems);
+  const harmlessPorts = new Set(
+    unclaimed.filter((port) => !carriesExistingTraffic(port, outcome)).map(({ name }) => name),
+  );
+  const isHarmless = ({ name, rows }: DoctorProblem) =>
+    name === "port-not-bound" && rows.some((row) => harmlessPorts.has(row.name));
+  return {
+    impact: summarizeImpact(diffForwarding(before, state), state),
+    pending,
+    isTrafficPending:
+      [...notAdded, ...notRemoved].some(affectsTraffic) ||
+      hasOutdatedPort(notAdded, diff) ||
+      outdatedGateways.length > 0,
+    errors: [
+      ...newErrors
+        .filter((problem) => problem.severity === "error" && !isHarmless(problem))
+        .map(toChangeProblem),
+      ...findUnplannedLosses(state, outcome),
+    ],
+    unclaimed: unclaimed.map(({ zone, name, location }) => ({
+      zone,
+      text: `gateway ${location} has not claimed port ${name}`,
+      hint: `check that ovn-controller is running on ${location}`,
+    })),
+  };
+}
+
+/**
+ * Reports the new transit switches that have no tunnel key while RBAC restricts every readable zone. Restricted
+ * controllers create such a switch in their zones, but cannot allocate its key.
+ */
+function findSwitchesWithoutKey({ ic, zones }: FleetState, { added }: ForwardingDiff): ChangeProblem[] {
+  if (!ic.hasRbac || [...zones.values()].some(({ view }) => view?.restricted === false)) return [];
+  const names = new Set([...added.values()].flatMap(({ kind, name }) => (kind === "switch" ? name : [])));
+  return [...names]
+    .filter((name) => !ic.icSbIndexes.datapathBySwitch.has(name))
+    .map((name) => ({
+      zone: null,
+      text: `no tunnel key has been allocated for transit switch ${name}`,
+      hint: "connect the controller of a trusted zone to the unrestricted listeners",
+    }));
+}
+
+/** Reports the routes and NAT rules that disappeared unexpectedly. */
+function findUnplannedLosses(state: ForwardingState, { before, after }: PredictedOutcome): ChangeProblem[] {
+  const removed = new Map(
+    [...before].filter(([key, { router }]) => router !== undefined && after.has(key) && !state.has(key)),
+  );
+  const losses = summarizeImpact({ added: new Map(), removed }, state).filter(
+    ({ effect }) => effect === "removed",
+  );
+  return losses.map(({ text }) => ({ zone: null, text: `${text}, which was not planned` }));
+}
+
+/**
+ * Reports the zones whose controllers have not yet propagated a port's new gateway. The zone that owns the
+ * port copies the gateway from its SB to IC-SB. Every other zone copies the gateway from IC-SB to its own SB.
+ */
+function findOutdatedGateways(fleet: FleetState, { removed }: ForwardingDiff): ChangeProblem[] {
+  const moved = new Set([...removed.values()].flatMap(({ kind, name }) => (kind === "gateway" ? name : [])));
+  const bindings = [...fleet.ic.icSb.Port_Binding].filter(({ logical_port }) => moved.has(logical_port));
+  return bindings.flatMap(({ logical_port: port, gateway }) =>
+    [...fleet.zones.values()].flatMap(({ name: zone, view }) => {
+      if (view === null) return [];
+      const routerPort = view.nbIndexes.switchPortByName.get(port)?.options.get("router-port");
+      const chassis = findBoundChassis(view, routerPort === undefined ? port : `cr-${routerPort}`);
+      if (chassis === undefined || chassis === gateway) return [];
+      if (routerPort !== undefined)
+        return { zone, text: `gateway ${chassis} of port ${port} has not been published in IC-SB` };
+      return gateway === ""
+        ? []
+        : { zone, text: `port ${port} is still bound to its old gateway ${chassis}` };
+    }),
+  );
+}
+
+/**
+ * Checks whether a port is still published with its old MAC or IP addresses after they have changed. In that
+ * case, other zones send traffic to an address that no longer exists.
+ */
+function hasOutdatedPort(notAdded: readonly ForwardingEntry[], { removed }: ForwardingDiff): boolean {
+  const isPort = ({ kind }: ForwardingEntry) => kind === "port" || kind === "remote-port";
+  const replaced = new Set([...removed.values()].filter(isPort).map(({ name }) => name));
+  return notAdded.some((entry) => isPort(entry) && replaced.has(entry.name));
+}
+
+/**
+ * Checks whether any existing traffic depends on a port. This is true in two cases:
+ * - The port was bound before the change.
+ * - The port's transit switch has a new route, and the route's prefix is equal to or more specific than the
+ * prefix of an existing route between zones.
+ */
+function carriesExistingTraffic(port: ForwardingEntry, { before, diff }: PredictedOutcome): boolean {
+  const entries = [...before.values()];
+  if (entries.some(({ kind, name }) => kind === "gateway" && name === port.name)) return true;
+  const added = listRoutes([...diff.added.values()].filter((e) => e.transitSwitch === port.transitSwitch));
+  const existing = groupByKeys(listRoutes(entries), ({ router }) => [router]);
+  return added.some(({ router, prefix }) =>
+    existing.get(router)?.some((route) => prefixContains(route.prefix, prefix)),
+  );
+}
+
+/** Returns the prefix of each learned or static route, with a key that identifies the route's router. */
+function listRoutes(entries: readonly ForwardingEntry[]) {
+  return entries.flatMap(({ kind, zone, router = "", name }) => {
+    const prefix = kind === "learned-route" || kind === "static-route" ? parsePrefix(name) : null;
+    return prefix === null ? [] : { router: joinKey(zone, router), prefix };
+  });
+}
+
+const PENDING_NOUNS: Readonly<Record<ForwardingEntry["kind"], string>> = {
+  "learned-route": "the learned route",
+  "connected-route": "the transit router network",
+  "static-route": "the next hop of static route",
+  policy: "the next hop of policy",
+  advertisement: "the advertised route",
+  nat: "NAT rule",
+  gateway: "the gateway of port",
+  port: "the IC-SB binding of port",
+  zone: "the registration of zone",
+  switch: "transit switch",
+  "remote-port": "remote port",
+};
+
+/** Describes the first pending entry of each zone. */
+function describePending(entries: readonly ForwardingEntry[], effect: Impact["effect"]): ChangeProblem[] {
+  return [...new Set(entries.map(({ zone }) => zone))].sort().flatMap((zone) => {
+    const [first, ...others] = entries.filter((entry) => entry.zone === zone);
+    if (first === undefined) return [];
+    const more = others.length === 0 ? "" : ` (and ${others.length} more)`;
+    return [{ zone, text: `${PENDING_NOUNS[first.kind]} ${first.name} has not been ${effect}${more}` }];
+  });
+}

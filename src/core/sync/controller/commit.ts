@@ -1,0 +1,55 @@
+import { ConnectionError } from "ovsdb-client-ts";
+import { ZONE_LOCK } from "#core/model/index";
+import { PERMISSION_ERROR } from "#core/model/rbac/index";
+import type { CommitOutcome, PlannedTransaction } from "../plan/index.ts";
+import { applyOperations } from "../plan/index.ts";
+import type { DatabaseConnections } from "./connections.ts";
+import type { ZoneLockLease } from "./zone-lock-lease.ts";
+
+/**
+ * Server errors that are not caused by the contents of the transaction, such as a full disk or a cluster
+ * without quorum.
+ */
+const UNAVAILABLE_ERRORS: ReadonlySet<string> = new Set(["I/O error", "cluster error"]);
+/** The error that a backup server or a read-only remote returns for a write. */
+const READ_ONLY_ERROR = "not allowed";
+
+/**
+ * Commits a transaction while this instance holds the zone lock. Never throws.
+ *
+ * @param lease null for a standby's failover write, which does not require the lock
+ * @param verifyRows whether the written rows must be unchanged since planning; always true with relays
+ */
+export async function commitPlanned(
+  connections: DatabaseConnections,
+  lease: ZoneLockLease | null,
+  planned: PlannedTransaction,
+  verifyRows: boolean,
+): Promise<CommitOutcome> {
+  try {
+    const connection = connections[planned.database];
+    const transaction = connection.transaction();
+    if (lease !== null && planned.database === "sb") transaction.assertLock(ZONE_LOCK);
+    transaction.comment("ovn-ic");
+    applyOperations(transaction, planned.parts, verifyRows || connection.relayed);
+    if (lease !== null && planned.database !== "sb" && !(await lease.isHeld()))
+      return { status: "notLocked" };
+    const result = await transaction.commit();
+    if (result.status === "error") {
+      const { error, message: text } = result.error;
+      if (error === READ_ONLY_ERROR) return { status: "unavailable", text, persistent: true };
+      if (error === PERMISSION_ERROR) return { status: "error", text, denied: true };
+      if (UNAVAILABLE_ERRORS.has(error)) return { status: "unavailable", text };
+    }
+    if (result.status === "notLocked") return { status: "notLocked", text: "not owner" };
+    if (result.status !== "error" && result.status !== "tryAgain") return { status: result.status };
+    // Wait until the relay has delivered the conflicting change, so that the next plan includes that change.
+    if (connection.relayed) await connection.client.sync().catch(() => undefined);
+    return { status: result.status, text: result.status === "error" ? result.error.message : result.reason };
+  } catch (error) {
+    // A connection error here means that the controller is being closed.
+    if (error instanceof ConnectionError) return { status: "tryAgain", text: error.message };
+    // The client checks values against the server's schema and does not send invalid values.
+    return { status: "error", text: error instanceof Error ? error.message : String(error) };
+  }
+}

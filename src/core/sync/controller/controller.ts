@@ -1,0 +1,526 @@
+import { onAbort } from "ovsdb-client-ts";
+import type {
+  DatabaseName,
+  Diagnostic,
+  IcSbAccess,
+  TableKey,
+  ZoneSources,
+  ZoneView,
+} from "#core/model/index";
+import {
+  changesMisownedRows,
+  DATABASE_NAMES,
+  describeLostRbac,
+  describeNameMismatch,
+  describeOrphans,
+  findMissingFeatures,
+  isRbacEnabled,
+  SCHEMAS,
+  SEQUENCE_NUMBERS_FEATURE,
+} from "#core/model/index";
+import type { CommitOutcome, FailoverReconciler, PlannedTransaction } from "../plan/index.ts";
+import { Scheduler } from "../scheduler/index.ts";
+import { AccessProbe } from "./access-probe.ts";
+import { commitPlanned } from "./commit.ts";
+import { ConditionManager } from "./condition-manager.ts";
+import type { DatabaseConnections } from "./connections.ts";
+import { createConnections } from "./connections.ts";
+import type { FailoverRole } from "./failover-queue.ts";
+import { FailoverQueue } from "./failover-queue.ts";
+import { ControllerLocks } from "./locks.ts";
+import type { ControllerConfig, ControllerState, ControllerStatus } from "./options.ts";
+import { ProbeIntervalUpdater } from "./probe-intervals.ts";
+import { RoleProbe } from "./role-probe.ts";
+import { SequenceBarrier } from "./sequence-barrier.ts";
+import type { ZoneLockLease } from "./zone-lock-lease.ts";
+
+/**
+ * How long the controller waits for NB and IC-NB at startup. After this timeout, the controller requests the
+ * rows that are needed for gateway failover. If the controller requested these rows earlier, the server would
+ * perform an extra scan of its Port_Binding table during every normal startup.
+ */
+const NORTHBOUND_WAIT_MS = 1000;
+
+/**
+ * The phases of the controller's lifecycle. In the `reconnecting` phase, an active controller has lost a
+ * connection but still holds the zone lock; its public state is `connecting`. The scheduler keeps tracking
+ * changes in this phase, so the controller can become active again without a full reconciliation pass.
+ */
+type Phase =
+  | { readonly name: ControllerState | "reconnecting" }
+  | { readonly name: "closed"; readonly lastState: ControllerState };
+
+/**
+ * The interconnection controller of one availability zone. It keeps the zone's NB and SB in sync with the IC
+ * databases. Several instances can run for a zone: the holder of the zone lock is active.
+ *
+ * @example
+ * const controller = createController({ remotes: { nb, sb, icNb, icSb } });
+ * controller.start();
+ * await controller.waitUntil(() => controller.settled, AbortSignal.timeout(30_000));
+ * await controller.close();
+ */
+export class Controller {
+  /** @internal */
+  readonly connections: DatabaseConnections;
+  /** @internal */
+  readonly sources: ZoneSources;
+  /** @internal */
+  readonly view: ZoneView;
+  /** @internal */
+  readonly scheduler: Scheduler;
+  readonly #options: ControllerConfig;
+  readonly #sequenceBarrier: SequenceBarrier;
+  readonly #probes: ProbeIntervalUpdater;
+  readonly #conditions: ConditionManager;
+  readonly #locks: ControllerLocks;
+  /** Null for a read-only controller, which sends no writes. */
+  readonly #accessProbe: AccessProbe | null;
+  readonly #roleProbes: ReadonlyMap<"icNb" | "icSb", RoleProbe>;
+  readonly #failoverQueues: readonly FailoverQueue[];
+  readonly #listeners = new Set<() => void>();
+  #phase: Phase = { name: "connecting" };
+  /** The list that was last passed to `onFeaturesDisabled`, joined by commas. */
+  #disabledFeatures = "";
+  /** The current RBAC problems, which were already passed to `onRbacError`. */
+  #rbacErrors: readonly string[] = [];
+  #lostRbac: readonly string[] = [];
+  #tickScheduled = false;
+  #timer: NodeJS.Timeout | null = null;
+  #northboundWaitOver = false;
+
+  /** @internal */
+  constructor(options: ControllerConfig) {
+    this.#options = options;
+    this.connections = createConnections(options, options.rules.conditions);
+    const { nb, sb, icNb, icSb } = this.connections;
+    this.sources = { nb: nb.source, sb: sb.source, icNb: icNb.source, icSb: icSb.source };
+    this.scheduler = new Scheduler({
+      ...options,
+      sources: this.sources,
+      reconcilers: options.rules.reconcilers,
+    });
+    this.view = this.scheduler.view;
+    this.#sequenceBarrier = new SequenceBarrier(this.connections, (value) => {
+      this.scheduler.setConfirmed(value);
+      this.#scheduleTick();
+    });
+    this.#probes = new ProbeIntervalUpdater(this.connections);
+    this.#conditions = new ConditionManager(this.connections, options.rules.conditions, this.view, () =>
+      this.#updateState(),
+    );
+    this.#locks = new ControllerLocks(this.connections, {
+      onLockChange: (lock, held) => options.onLockChange?.(lock, held),
+      onZoneOwnerChange: () => {
+        this.#updateIcLock();
+        this.#updateState();
+      },
+      onLeaderChange: (isLeader) => {
+        this.scheduler.setLeader(isLeader);
+        this.#scheduleTick();
+      },
+    });
+    const failover = options.readOnly === true ? undefined : options.rules.failover;
+    this.#failoverQueues =
+      failover === undefined
+        ? []
+        : [
+            this.#createFailoverQueue(failover.gateways, () =>
+              this.#failoverRole() === "active" && !this.#areRowsComplete() ? "active" : "off",
+            ),
+            this.#createFailoverQueue(failover.moves, () => this.#failoverRole()),
+          ];
+    this.#roleProbes = new Map(
+      (["icNb", "icSb"] as const).map((name) => [
+        name,
+        new RoleProbe(this.connections[name].client.session, SCHEMAS[name].name, () => this.#scheduleTick()),
+      ]),
+    );
+    this.#accessProbe =
+      options.readOnly === true ? null : new AccessProbe(icSb, (access) => this.#setAccess(access));
+    for (const name of DATABASE_NAMES) this.#watchDatabase(name);
+  }
+
+  /** The current state and pending work. */
+  get status(): ControllerStatus {
+    const { scheduler } = this;
+    return {
+      state: this.state,
+      zone: this.view.identity.name,
+      locked: this.#locks.holdsZoneLock,
+      queueLength: scheduler.queueLength,
+      get problems() {
+        return scheduler.problems;
+      },
+    };
+  }
+
+  /**
+   * The current state. After `close()` is called, this property keeps the value that it had at the time of
+   * the call.
+   */
+  get state(): ControllerState {
+    const phase = this.#phase;
+    if (phase.name === "closed") return phase.lastState;
+    return phase.name === "reconnecting" ? "connecting" : phase.name;
+  }
+
+  /**
+   * The reason why an active controller has suspended all writes, for example because an IC database was
+   * recreated. Null if writes are not suspended.
+   */
+  get blockedReason(): Diagnostic | null {
+    return this.state === "active" ? (describeNameMismatch(this.view) ?? describeOrphans(this.view)) : null;
+  }
+
+  /** One message for each IC database that no longer enforces RBAC although RBAC was enabled. */
+  get lostRbac(): readonly string[] {
+    return this.#lostRbac;
+  }
+
+  /** Whether the controller is active and has no pending work. */
+  get settled(): boolean {
+    return this.state === "active" && !this.#tickScheduled && this.caughtUp && this.scheduler.settled;
+  }
+
+  /** Whether the controller is active and all remaining work items keep failing. */
+  get stuck(): boolean {
+    return this.state === "active" && !this.#tickScheduled && this.scheduler.stuck;
+  }
+
+  /**
+   * Whether the replicas contain every write that was committed before IC_NB_Global.nb_ic_cfg was set to its
+   * current value.
+   */
+  get caughtUp(): boolean {
+    return this.#sequenceNumber === this.view.confirmedNbIcCfg;
+  }
+
+  get #sequenceNumber(): number | bigint | null {
+    if (!this.view.supports(SEQUENCE_NUMBERS_FEATURE)) return null;
+    return this.view.icNb.IC_NB_Global.first()?.nb_ic_cfg ?? null;
+  }
+
+  /** Starts connecting and requests the locks. Connection errors go to `log`; they are not thrown. */
+  start(): void {
+    this.#requestLocks();
+    for (const name of DATABASE_NAMES) this.connections[name].client.start();
+    setTimeout(() => {
+      this.#northboundWaitOver = true;
+      this.#scheduleTick();
+    }, NORTHBOUND_WAIT_MS).unref();
+  }
+
+  /** Releases both locks and stops writing. Transactions in flight are not cancelled. */
+  pause(): void {
+    if (this.#isStopped) return;
+    const previous = this.state;
+    this.#phase = { name: "paused" };
+    // Report the state first, so that listeners can distinguish a released lock from a lost one.
+    this.#refreshState(previous);
+    this.#locks.release();
+    this.#scheduleTick();
+  }
+
+  /** Requests the locks again after `pause()`. Does nothing unless the controller is paused. */
+  resume(): void {
+    if (this.#phase.name !== "paused") return;
+    this.#phase = { name: "connecting" };
+    this.#requestLocks();
+    this.#refreshState("paused");
+    this.#scheduleTick();
+  }
+
+  /** Whether the state is `paused`. */
+  get paused(): boolean {
+    return this.state === "paused";
+  }
+
+  /** Queues every work item for a full reconciliation pass. */
+  recompute(): void {
+    if (this.#tracksChanges) this.scheduler.enqueueAll();
+    this.#scheduleTick();
+  }
+
+  /**
+   * Resolves when `condition` returns true. The controller calls `condition` immediately, and again after
+   * each batch of updates, commits and state changes.
+   *
+   * @param signal cancels the wait; if omitted, the wait has no timeout
+   * @throws `signal.reason` if the signal is aborted.
+   */
+  async waitUntil(condition: () => boolean, signal?: AbortSignal): Promise<void> {
+    signal?.throwIfAborted();
+    if (condition()) return;
+    await new Promise<void>((resolve, reject) => {
+      const check = () => {
+        if (!condition()) return;
+        end();
+        resolve();
+      };
+      const abort = () => {
+        end();
+        reject(signal?.reason);
+      };
+      const end = () => {
+        this.#listeners.delete(check);
+        leave();
+      };
+      this.#listeners.add(check);
+      const leave = onAbort(signal, abort);
+    });
+  }
+
+  /** Closes the connections and thereby releases the locks. A closed controller cannot be restarted. */
+  async close(): Promise<void> {
+    this.#phase = { name: "closed", lastState: this.state };
+    for (const probe of this.#roleProbes.values()) probe.stop();
+    this.scheduler.setEnabled(false);
+    if (this.#timer !== null) clearTimeout(this.#timer);
+    this.#locks.cancelGracePeriod();
+    await Promise.all(DATABASE_NAMES.map((name) => this.connections[name].client.close()));
+  }
+
+  get #isClosed(): boolean {
+    return this.#phase.name === "closed";
+  }
+
+  get #isStopped(): boolean {
+    return this.#phase.name === "paused" || this.#isClosed;
+  }
+
+  /** Whether the scheduler has queued a full pass and has received every change since then. */
+  get #tracksChanges(): boolean {
+    return this.#phase.name === "active" || this.#phase.name === "reconnecting";
+  }
+
+  #requestLocks(): void {
+    if (this.#options.readOnly !== true && !this.#isStopped) this.#locks.request();
+  }
+
+  #watchDatabase<D extends DatabaseName>(name: D): void {
+    const { replica, client } = this.connections[name];
+    this.connections[name].onChanges((changes) => {
+      if (this.#tracksChanges) this.scheduler.handleChanges(name, changes, performance.now());
+      for (const queue of this.#failoverQueues) queue.handleChanges(name, changes);
+      this.#conditions.handleChanges(name, changes);
+      if (name === "icSb" && changesMisownedRows(this.view, changes)) this.#conditions.invalidateAll();
+      if (changes.some(({ table }) => table === "NB_Global" || table === "IC_NB_Global"))
+        this.#probes.update(this.view);
+      this.#scheduleTick();
+    });
+    replica.onStateChange((complete) => {
+      this.#conditions.invalidateAll();
+      // If the schema changed while the connection was down, a full reconciliation pass is required.
+      if (complete && this.connections[name].schemaChanged() && this.#phase.name === "reconnecting")
+        this.#phase = { name: "connecting" };
+      this.#updateState();
+    });
+    void client.session.closed.then(() => this.#notify());
+  }
+
+  #updateIcLock(): void {
+    if (this.#options.readOnly === true || this.#isStopped) return;
+    const isRegistered = this.view.zone !== null && !this.scheduler.isBlocked;
+    this.#locks.updateIcLock({
+      canWrite: isRegistered && this.#areRowsComplete(),
+      isActive: this.state === "active",
+      isRestricted: this.view.access?.restricted === true,
+    });
+  }
+
+  #setAccess(access: IcSbAccess): void {
+    const before = this.view.access;
+    this.scheduler.setAccess(access);
+    if (before?.restricted !== access.restricted || before.clientName !== access.clientName) this.recompute();
+    this.#scheduleTick();
+  }
+
+  #reportRbacErrors(): void {
+    if (!this.#areRowsComplete()) return;
+    this.#lostRbac = [...this.#roleProbes].flatMap(([name, probe]) => {
+      if (isRbacEnabled(this.view, name)) probe.start();
+      else probe.stop();
+      return describeLostRbac(this.view, name, probe.hasZoneRole) ?? [];
+    });
+    const errors = this.#lostRbac.map(
+      (problem) =>
+        `${problem}. The database was probably converted to the stock schema at startup. ` +
+        "To restore the protection: ovn-icctl rbac enable",
+    );
+    const mismatch = describeNameMismatch(this.view);
+    if (mismatch !== null) errors.push(mismatch.text);
+    for (const text of errors) if (!this.#rbacErrors.includes(text)) this.#options.onRbacError?.(text);
+    this.#rbacErrors = errors;
+  }
+
+  #updateState(): void {
+    if (this.#isClosed) return;
+    this.#refreshState();
+    this.#scheduleTick();
+  }
+
+  /** @param previous the state that was last reported, if the caller has already changed the phase */
+  #refreshState(previous?: ControllerState): void {
+    const complete = this.#areRowsComplete() && this.#requestRows();
+    this.#updateIcLock();
+    const before = previous ?? this.state;
+    const trackedChanges = this.#tracksChanges;
+    this.#phase = this.#computePhase(complete);
+    const isActive = this.#phase.name === "active";
+    if (isActive && !trackedChanges) this.scheduler.enqueueAll();
+    this.scheduler.setEnabled(isActive);
+    if (this.state === before) return;
+    this.#options.onStateChange?.(this.state);
+    if (before === "connecting") this.#reportDisabledFeatures();
+  }
+
+  #computePhase(complete: boolean): Phase {
+    if (this.#isStopped) return this.#phase;
+    if (complete) return { name: this.#locks.ownsZone ? "active" : "standby" };
+    // After the zone lock is lost, another controller may write to the databases, so this controller needs a
+    // full reconciliation pass when it becomes active again.
+    return { name: this.#tracksChanges && this.#locks.holdsZoneLock ? "reconnecting" : "connecting" };
+  }
+
+  #reportDisabledFeatures(): void {
+    const disabled = findMissingFeatures(this.view.schemas, this.#options.rules.reconcilers).map(
+      ({ text }) => text,
+    );
+    if (disabled.join() === this.#disabledFeatures) return;
+    this.#disabledFeatures = disabled.join();
+    if (disabled.length > 0) this.#options.onFeaturesDisabled?.(disabled);
+  }
+
+  /** Checks whether every replica has received its initial dump, and the access to IC-SB is known. */
+  #areRowsComplete(): boolean {
+    if (this.#accessProbe?.pending === true) return false;
+    return DATABASE_NAMES.every((name) => this.connections[name].replica.complete);
+  }
+
+  /**
+   * Updates the monitor conditions and returns whether work can start. Once work has started, missing rows
+   * delay only the reconcilers that read them.
+   */
+  #requestRows(): boolean {
+    if (!this.#tracksChanges) this.view.refreshIdentity();
+    this.#conditions.update();
+    const { incompleteTables, pendingPorts } = this.#conditions;
+    this.#setIncomplete(incompleteTables, pendingPorts);
+    const began = this.state === "active" || this.state === "standby";
+    // The controller that holds the zone lock starts work before all tables are complete. A controller
+    // without the lock waits for all rows, so that callers that read its replicas see complete data.
+    if (!this.#locks.holdsZoneLock) return began || incompleteTables.size + pendingPorts.size === 0;
+    return began || [...incompleteTables].every((table) => this.scheduler.acceptsPartialTable(table));
+  }
+
+  /**
+   * Passes two lists to the scheduler: the incomplete tables, and the ports whose rows are missing. The
+   * second list also includes the ports that a failover queue is processing, so that the scheduler does not
+   * plan changes to those ports at the same time.
+   */
+  #setIncomplete(tables: ReadonlySet<TableKey>, ports: ReadonlySet<string>): void {
+    const busy = this.#failoverQueues.flatMap((queue) => [...queue.busy]);
+    this.scheduler.setIncomplete(tables, busy.length === 0 ? ports : new Set([...ports, ...busy]));
+  }
+
+  #createFailoverQueue(reconciler: FailoverReconciler, role: () => FailoverRole): FailoverQueue {
+    return new FailoverQueue(reconciler, {
+      view: this.view,
+      role,
+      sync: (database) => this.connections[database].client.sync(),
+      commit: (planned, role) => this.#commit(planned, role === "active" ? this.#locks.lease : null, true),
+      wake: () => this.#scheduleTick(),
+    });
+  }
+
+  #failoverRole(): FailoverRole {
+    const { sb, icSb } = this.connections;
+    if (this.#isStopped || !sb.replica.complete || !icSb.replica.complete) return "off";
+    return this.#locks.ownsZone ? "active" : "standby";
+  }
+
+  #runFailover(): void {
+    if (this.#failoverQueues.length === 0) return;
+    if (this.#northboundWaitOver && this.#failoverRole() !== "off" && !this.#areRowsComplete())
+      this.#requestRows();
+    for (const queue of this.#failoverQueues) queue.run();
+    this.#setIncomplete(this.view.incompleteTables, this.view.pendingPorts);
+  }
+
+  /** Batches all changes that arrive in one turn of the event loop. */
+  #scheduleTick(): void {
+    if (this.#tickScheduled || this.#isClosed) return;
+    this.#tickScheduled = true;
+    setImmediate(() => {
+      this.#tickScheduled = false;
+      if (this.#isClosed) return;
+      this.#refreshState();
+      this.#runFailover();
+      this.#reportRbacErrors();
+      this.#confirmSequenceNumber();
+      this.#plan();
+      this.#setTimer();
+      this.#notify();
+    });
+  }
+
+  #plan(): void {
+    const began = performance.now();
+    const { planned } = this.scheduler.counters;
+    const transactions = this.scheduler.planNext(began);
+    if (this.scheduler.counters.planned > planned) this.#options.onPlanned?.(performance.now() - began);
+    for (const transaction of transactions) void this.#commitScheduled(transaction);
+    // More work items may become ready before these transactions complete. Plan those items in the next turn
+    // of the event loop, so that incoming messages are processed first.
+    if (transactions.length > 0 || this.scheduler.interrupted) this.#scheduleTick();
+  }
+
+  #confirmSequenceNumber(): void {
+    const wanted = this.#sequenceNumber;
+    if (this.state !== "connecting" && wanted !== null && wanted !== this.view.confirmedNbIcCfg)
+      void this.#sequenceBarrier.confirm(wanted);
+  }
+
+  #setTimer(): void {
+    if (this.#timer !== null) clearTimeout(this.#timer);
+    const { deadline } = this.scheduler;
+    this.#timer =
+      deadline === null
+        ? null
+        : setTimeout(() => this.#scheduleTick(), Math.max(1, deadline - performance.now()));
+  }
+
+  #notify(): void {
+    for (const listener of [...this.#listeners]) listener();
+  }
+
+  async #commitScheduled(planned: PlannedTransaction): Promise<void> {
+    const outcome = await this.#commit(
+      planned,
+      this.#locks.lease,
+      this.#options.vetoTransaction !== undefined,
+    );
+    this.scheduler.handleOutcome(planned, outcome, performance.now());
+    this.#scheduleTick();
+  }
+
+  /** Commits a transaction and reports its outcome. The parameters are those of `commitPlanned`. */
+  async #commit(
+    planned: PlannedTransaction,
+    lease: ZoneLockLease | null,
+    verifyRows: boolean,
+  ): Promise<CommitOutcome> {
+    const began = performance.now();
+    const text = this.#options.vetoTransaction?.(planned) ?? null;
+    const outcome: CommitOutcome =
+      text === null
+        ? await commitPlanned(this.connections, lease, planned, verifyRows)
+        : { status: "error", text };
+    if (outcome.denied === true && !this.view.restricted) void this.#accessProbe?.run();
+    this.#options.onOutcome?.(planned, outcome, performance.now() - began);
+    if (outcome.status === "committed") this.#options.onCommitted?.(planned);
+    else if (outcome.status !== "unchanged") this.#options.onRejected?.(planned, outcome);
+    return outcome;
+  }
+}

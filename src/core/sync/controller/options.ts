@@ -1,0 +1,117 @@
+/** Types for the controller's options and state. */
+import type { Log, TlsOptions } from "ovsdb-client-ts";
+import type { DatabaseName, Diagnostic } from "#core/model/index";
+import type {
+  CommitOutcome,
+  ControllerRules,
+  PlannedTransaction,
+  PlanObserver,
+  WorkItemProblem,
+} from "../plan/index.ts";
+
+/**
+ * The state of a controller. Gateway failover is handled in every state except `paused`.
+ *
+ * - `connecting`: a database is disconnected, or its replica lacks required rows.
+ * - `standby`: the replicas are complete, and this controller does not hold the zone lock.
+ * - `active`: this controller holds the zone lock and reconciles the databases.
+ * - `paused`: both locks are released. The replicas stay current and nothing is written.
+ */
+export type ControllerState = "connecting" | "standby" | "active" | "paused";
+
+/** How to connect to a zone's NB and SB and to the IC databases. */
+export interface ControllerConnectOptions {
+  /** Comma-separated remotes of each database, as in ovsdb(7), "Connection Methods". */
+  readonly remotes: { readonly [D in DatabaseName]: string };
+  /**
+   * The relays from which each database is read. Lock requests and transactions are still sent to `remotes`.
+   */
+  readonly readFrom?: { readonly [D in DatabaseName]?: string };
+  /** Credentials for `ssl:` remotes. */
+  readonly tls?: TlsOptions;
+  /** Whether to reconnect. If false, each remote is tried once. Default true. */
+  readonly retry?: boolean;
+  /** Receives the log messages of the four OVSDB clients. */
+  readonly log?: Log;
+  /**
+   * The maximum size of a message from a server, in bytes. The default is 128 MiB, which is enough for
+   * 400,000 routes.
+   */
+  readonly maxMessageSize?: number;
+  /** If true, the controller requests no lock and writes nothing. Default false. */
+  readonly readOnly?: boolean;
+}
+
+/** Options of a controller. The callbacks run synchronously and must not throw. */
+export interface ControllerOptions extends ControllerConnectOptions {
+  /**
+   * Called for invalid data, each time the affected object is reconciled. The callback must do its own rate
+   * limiting.
+   */
+  readonly warn?: (diagnostic: Diagnostic) => void;
+  /**
+   * Called for each route, port or other object that a rule rejects. Setting this callback slows
+   * reconciliation. While route learning is disabled, most advertised routes are not evaluated or reported.
+   */
+  readonly explain?: (diagnostic: Diagnostic) => void;
+  /** Called for configuration that is valid but probably a mistake. */
+  readonly finding?: (diagnostic: Diagnostic) => void;
+  /** @internal */
+  readonly observers?: readonly PlanObserver[];
+  /** Called when a work item starts to fail. */
+  readonly onProblem?: (problem: WorkItemProblem) => void;
+  /** Called for each committed transaction. */
+  readonly onCommitted?: (transaction: PlannedTransaction) => void;
+  /** Called for each transaction whose status is neither `committed` nor `unchanged`. */
+  readonly onRejected?: (transaction: PlannedTransaction, outcome: CommitOutcome) => void;
+  /** Called for each transaction. The callback receives the duration of the commit. */
+  readonly onOutcome?: (
+    transaction: PlannedTransaction,
+    outcome: CommitOutcome,
+    milliseconds: number,
+  ) => void;
+  /**
+   * Called after each turn of the event loop in which work items were planned. The callback receives the time
+   * spent on planning.
+   */
+  readonly onPlanned?: (milliseconds: number) => void;
+  /** Called with the new state after each state change. */
+  readonly onStateChange?: (state: ControllerState) => void;
+  /** Called when the zone lock (`ovn_ic`) or the IC-SB lock (`ovn_ic_sb`) is acquired or lost. */
+  readonly onLockChange?: (lock: "ovn_ic" | "ovn_ic_sb", held: boolean) => void;
+  /**
+   * Called whenever the list of disabled features changes. The callback receives one line of text for each
+   * feature that the servers' schemas do not support.
+   */
+  readonly onFeaturesDisabled?: (features: readonly string[]) => void;
+  /**
+   * Called once when an RBAC problem appears: an IC database no longer enforces RBAC, or RBAC does not allow
+   * writes under the zone's name.
+   */
+  readonly onRbacError?: (text: string) => void;
+  /**
+   * Called before each commit. Returns null to allow the transaction, or a reason for rejecting it. If this
+   * option is set, each transaction also verifies that the rows to be written have not changed since
+   * planning.
+   */
+  readonly vetoTransaction?: (transaction: PlannedTransaction) => string | null;
+}
+
+/** The controller's options, together with the rules to apply. */
+export interface ControllerConfig extends ControllerOptions {
+  readonly rules: ControllerRules;
+}
+
+/** The state and the pending work of a controller. */
+export interface ControllerStatus {
+  /** The current state. */
+  readonly state: ControllerState;
+  /** The zone's name (NB_Global.name), or "" if it has none. */
+  readonly zone: string;
+  /** Whether this instance holds the zone lock. It can hold the lock while it is still `connecting`. */
+  readonly locked: boolean;
+  /** The number of work items that are not yet reconciled. */
+  readonly queueLength: number;
+  /** The work items that keep failing. Each access to this property scans the work queue. */
+  readonly problems: readonly WorkItemProblem[];
+}

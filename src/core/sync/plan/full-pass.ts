@@ -1,0 +1,67 @@
+/** A full reconciliation pass without a scheduler, for dry runs and convergence checks. */
+import type { Diagnostic, ZoneView } from "#core/model/index";
+import { DATABASE_NAMES, findOrphans } from "#core/model/index";
+import { Plan } from "./plan.ts";
+import type { Reconciler } from "./reconciler.ts";
+import { listAllKeys } from "./reconciler.ts";
+import { TunnelKeyAllocator } from "./tunnel-keys.ts";
+import type { PlannedTransaction, PlanObserver, WorkItemOperations } from "./work-item.ts";
+import { runWithObservers } from "./work-item.ts";
+
+export interface FullPassOptions {
+  readonly warn?: (diagnostic: Diagnostic) => void;
+  readonly explain?: (diagnostic: Diagnostic) => void;
+  readonly finding?: (diagnostic: Diagnostic) => void;
+  readonly observers?: readonly PlanObserver[];
+  /** Whether to plan as the leader, which is the holder of the IC-SB lock. Default: `view.leader`. */
+  readonly leader?: boolean;
+}
+
+/**
+ * Plans every work item once. The result omits follow-up changes, which can be planned only after the first
+ * writes are committed. For example, a follow-up change may depend on a new UUID, a new tunnel key or a row
+ * created by northd.
+ *
+ * @returns one transaction for each database that has changes.
+ */
+export function planFullPass(
+  view: ZoneView,
+  reconcilers: readonly Reconciler[],
+  options: FullPassOptions = {},
+): PlannedTransaction[] {
+  const { leader = view.leader } = options;
+  return view.withContext({ leader }, () => view.passCache.run(() => planAll(view, reconcilers, options)));
+}
+
+function planAll(
+  view: ZoneView,
+  reconcilers: readonly Reconciler[],
+  options: FullPassOptions,
+): PlannedTransaction[] {
+  const tunnelKeys = new TunnelKeyAllocator(view);
+  const parts = new Map<string, WorkItemOperations[]>(DATABASE_NAMES.map((database) => [database, []]));
+  view.refreshIdentity();
+  if (findOrphans(view) !== null) return [];
+  for (const reconciler of reconcilers) {
+    if (reconciler.runsLast === true && [...parts.values()].some((list) => list.length > 0)) continue;
+    for (const key of listAllKeys(reconciler, view, options.explain !== undefined)) {
+      const plan = new Plan({
+        warn: options.warn ?? (() => {}),
+        explain: options.explain ?? null,
+        finding: options.finding ?? null,
+        tunnelKeys,
+        columnOf: view.schemas.columnOf,
+        owner: view.rowOwner,
+      });
+      runWithObservers(options.observers ?? [], { reconciler, key }, () => reconciler.plan(key, view, plan));
+      for (const database of DATABASE_NAMES) {
+        const operations = plan.operations[database];
+        if (operations.length > 0) parts.get(database)?.push({ item: { reconciler, key }, operations });
+      }
+    }
+  }
+  return DATABASE_NAMES.flatMap((database) => {
+    const list = parts.get(database) ?? [];
+    return list.length === 0 ? [] : [{ database, parts: list }];
+  });
+}

@@ -1,0 +1,228 @@
+/**
+ * Allocates tunnel keys for datapaths and ports.
+ *
+ * The allocator prefers the NB row's current key if that key is free, so that traffic continues after IC-SB
+ * is recreated. Otherwise it allocates the lowest free key. As a result, racing controllers choose the same
+ * key, and the server accepts only one of their transactions. Each allocator must be used to plan only one
+ * set of transactions.
+ */
+import type { ZoneView } from "#core/model/index";
+import { sortByTunnelKey } from "#core/model/index";
+import type { DatapathBinding } from "#core/schema/ic-sb";
+import type { PlannedOperation } from "./operations.ts";
+
+interface KeyRange {
+  readonly min: number;
+  readonly max: number;
+  /** The key at which the search for a free key starts. After `max`, the search wraps around to `min`. */
+  readonly start: number;
+}
+
+const DATAPATH_KEY_RANGE: KeyRange = { min: 16711681, max: 16777215, start: 16711682 };
+const VXLAN_DATAPATH_KEY_RANGE: KeyRange = { min: 1024, max: 4095, start: 1025 };
+const PORT_KEY_RANGE: KeyRange = { min: 1, max: 32767, start: 1 };
+
+/** The NB option that stores the current tunnel key of a switch, router or port. */
+const REQUESTED_KEY_OPTION = "requested-tnl-key";
+
+/** The options of the NB switch, router or port; undefined if the row does not exist. */
+type RowOptions = ReadonlyMap<string, string> | undefined;
+
+export class TunnelKeyAllocator {
+  readonly #view: ZoneView;
+  readonly #allocated = new Map<string, Set<number>>();
+  readonly #nextKey = new Map<string, number>();
+  #failedAllocations = 0;
+
+  constructor(view: ZoneView) {
+    this.#view = view;
+  }
+
+  /** Allocates a datapath key. Returns null if all keys are in use. */
+  allocateDatapathKey(vxlanMode: boolean, options: RowOptions): number | null {
+    const range = vxlanMode ? VXLAN_DATAPATH_KEY_RANGE : DATAPATH_KEY_RANGE;
+    const used = (key: number) => this.#view.icSbIndexes.datapathByKey.has(key);
+    return this.#allocate(`datapath ${range.min}`, range, used, options);
+  }
+
+  /**
+   * Allocates a port tunnel key that is not used by any zone on the transit switch. Returns null if all keys
+   * are in use.
+   */
+  allocatePortKey(transitSwitch: string, options: RowOptions): number | null {
+    const { portBySwitchAndKey } = this.#view.icSbIndexes;
+    const used = (key: number) => portBySwitchAndKey.has(transitSwitch, key);
+    return this.#allocate(`port ${transitSwitch}`, PORT_KEY_RANGE, used, options);
+  }
+
+  #allocate(
+    scope: string,
+    range: KeyRange,
+    used: (key: number) => boolean,
+    options: RowOptions,
+  ): number | null {
+    const allocated = this.#allocated.get(scope) ?? new Set();
+    this.#allocated.set(scope, allocated);
+    const free = (key: number) => !allocated.has(key) && !used(key);
+    const inUse = Number(options?.get(REQUESTED_KEY_OPTION));
+    if (Number.isInteger(inUse) && inUse >= range.min && inUse <= range.max && free(inUse)) {
+      allocated.add(inUse);
+      return inUse;
+    }
+    const from = this.#nextKey.get(scope) ?? range.start;
+    let found: number | null = null;
+    for (let key = from; key <= range.max && found === null; key++) if (free(key)) found = key;
+    this.#nextKey.set(scope, found ?? range.max + 1);
+    for (let key = range.min; key < range.start && found === null; key++) if (free(key)) found = key;
+    if (found === null) this.#failedAllocations++;
+    else allocated.add(found);
+    return found;
+  }
+
+  /** The number of allocations that found no free key. */
+  get failedAllocations(): number {
+    return this.#failedAllocations;
+  }
+}
+
+/** Checks whether an operation inserts a port with a tunnel key that is no longer free. */
+export function hasTunnelKeyConflict(view: ZoneView, operation: PlannedOperation): boolean {
+  if (operation.kind !== "insert" || operation.table !== "Port_Binding") return false;
+  const { transit_switch: name, tunnel_key: key } = operation.columns;
+  if (typeof name !== "string" || typeof key !== "number") return false;
+  return view.icSbIndexes.portBySwitchAndKey.has(name, key);
+}
+
+/**
+ * Selects a datapath's tunnel key. The current key is kept unless it is out of range or is a duplicate.
+ * Duplicates can occur if a controller ignores the IC-SB lock. Returns null if a new key is needed and none
+ * is free.
+ */
+export function selectDatapathKey(
+  view: ZoneView,
+  keys: TunnelKeyAllocator,
+  current: DatapathBinding | undefined,
+  vxlanMode: boolean,
+  options: RowOptions,
+): number | null {
+  const key = current === undefined ? undefined : Number(current.tunnel_key);
+  const canKeep = key !== undefined && isDatapathKey(key, vxlanMode) && !losesKeyConflict(view, current);
+  // If an existing datapath needs a new tunnel key, ignore the NB option `requested-tnl-key`, because that
+  // option still holds the old key.
+  return canKeep ? key : keys.allocateDatapathKey(vxlanMode, current === undefined ? options : undefined);
+}
+
+/**
+ * Checks whether the tunnel key of a recreated transit router is still used by a datapath that is about to be
+ * deleted.
+ */
+export function isKeyPendingRelease(view: ZoneView, options: RowOptions): boolean {
+  const holders = [...view.icSbIndexes.datapathByKey.find(Number(options?.get(REQUESTED_KEY_OPTION)))];
+  return (
+    holders.length > 0 && holders.every((row) => row.type === "transit-router" && !hasTransitOwner(view, row))
+  );
+}
+
+/**
+ * Checks whether a datapath tunnel key is in the valid range, which depends on whether VXLAN mode is enabled.
+ */
+function isDatapathKey(key: number, vxlanMode: boolean): boolean {
+  const range = vxlanMode ? VXLAN_DATAPATH_KEY_RANGE : DATAPATH_KEY_RANGE;
+  return key >= range.min && key <= range.max;
+}
+
+/**
+ * Returns the number of valid datapath tunnel keys and the number of keys in use. The number of valid keys
+ * depends on whether VXLAN mode is enabled.
+ */
+export function getDatapathKeyUsage({ icSb, vxlanMode }: ZoneView): {
+  readonly size: number;
+  readonly used: number;
+} {
+  const { min, max } = vxlanMode ? VXLAN_DATAPATH_KEY_RANGE : DATAPATH_KEY_RANGE;
+  let used = 0;
+  for (const { tunnel_key: key } of icSb.Datapath_Binding) if (isDatapathKey(Number(key), vxlanMode)) used++;
+  return { size: max - min + 1, used };
+}
+
+/**
+ * Sorts the datapaths of one transit switch or router. The first datapath in the result is the one to keep.
+ * Any zone can insert a duplicate datapath, so the sort prefers a datapath whose tunnel key is already used
+ * by this zone.
+ *
+ * @param options returns the options of the NB row; called only if there are duplicates
+ */
+export function sortDatapathsByPreference(
+  datapaths: readonly DatapathBinding[],
+  options: () => RowOptions,
+): DatapathBinding[] {
+  if (datapaths.length < 2) return [...datapaths];
+  const inUse = options()?.get(REQUESTED_KEY_OPTION);
+  return sortByTunnelKey(datapaths, ({ tunnel_key: key }) => (String(key) === inUse ? -1 : key));
+}
+
+/**
+ * Checks whether another datapath with a lower UUID has the same tunnel key. Orphaned and duplicate datapaths
+ * are ignored, because they will soon be deleted or modified. If such a datapath is modified, this check runs
+ * again.
+ */
+function losesKeyConflict(view: ZoneView, datapath: DatapathBinding | undefined): boolean {
+  if (datapath === undefined) return false;
+  return [...view.icSbIndexes.datapathByKey.find(datapath.tunnel_key)].some(
+    (row) => row._uuid < datapath._uuid && isSoleDatapath(view, row),
+  );
+}
+
+function isSoleDatapath(view: ZoneView, datapath: DatapathBinding): boolean {
+  return hasTransitOwner(view, datapath) && listSiblingDatapaths(view, datapath).length === 1;
+}
+
+function hasTransitOwner(
+  view: ZoneView,
+  { type, transit_switch: name, nb_ic_uuid: uuid }: DatapathBinding,
+): boolean {
+  return type === "transit-router"
+    ? uuid !== null && view.icNb.Transit_Router.get(uuid) !== undefined
+    : view.icNbIndexes.transitSwitchByName.has(name);
+}
+
+/** Returns the given datapath and all other datapaths that belong to the same transit switch or router. */
+function listSiblingDatapaths(
+  view: ZoneView,
+  { type, transit_switch: name, nb_ic_uuid: uuid }: DatapathBinding,
+) {
+  return type === "transit-router"
+    ? view.icSbIndexes.datapathByTransitRouter.find(uuid ?? "")
+    : listSwitchDatapaths(view, name);
+}
+
+/** Returns the IC-SB datapaths of a transit switch; normally one. */
+export function listSwitchDatapaths(view: ZoneView, name: string): DatapathBinding[] {
+  return view.icSbIndexes.datapathBySwitch.find(name).filter((row) => row.type !== "transit-router");
+}
+
+/**
+ * Returns the given datapaths and the other datapaths of the same transit switches or routers. The result
+ * also includes every datapath that shares a tunnel key with one of these datapaths.
+ */
+export function findDatapathsSharingKeys(
+  view: ZoneView,
+  datapaths: readonly DatapathBinding[],
+): DatapathBinding[] {
+  const found = new Set([...datapaths, ...datapaths.flatMap((one) => listSiblingDatapaths(view, one))]);
+  for (const datapath of [...found])
+    for (const other of view.icSbIndexes.datapathByKey.find(datapath.tunnel_key)) found.add(other);
+  return [...found];
+}
+
+/** Like `findDatapathsSharingKeys`, for the datapaths of added or deleted transit switches or routers. */
+export function findDatapathsSharingKeysByOwner(
+  view: ZoneView,
+  holders: readonly { readonly _uuid: string; readonly name: string }[],
+): DatapathBinding[] {
+  const own = holders.flatMap(({ _uuid: uuid, name }) => [
+    ...listSwitchDatapaths(view, name),
+    ...view.icSbIndexes.datapathByTransitRouter.find(uuid),
+  ]);
+  return findDatapathsSharingKeys(view, own);
+}

@@ -1,0 +1,88 @@
+/** Maps row changes to work keys. */
+import type { ChangeSet, OvsSchema } from "ovsdb-client-ts";
+import type {
+  ChangeBatchContext,
+  DatabaseName,
+  RowChange,
+  RowOf,
+  TableOf,
+  ZoneView,
+} from "#core/model/index";
+import type { UntypedRow } from "./operations.ts";
+import type { Reconciler, Watch } from "./reconciler.ts";
+import { ALL_KEYS } from "./reconciler.ts";
+
+/**
+ * Returns the work keys affected by a batch of changes, or `ALL_KEYS`. The result may contain duplicates.
+ * Nested lists are iterated lazily.
+ */
+export function collectAffectedKeys<S extends OvsSchema>(
+  reconciler: Reconciler,
+  view: ZoneView,
+  batch: ChangeBatch<S>,
+): Iterable<string> | typeof ALL_KEYS {
+  const keys = new Set<string>();
+  const lists = new Set<Iterable<string>>();
+  for (const [table, watch] of Object.entries(reconciler.watches[batch.database] ?? {})) {
+    for (const change of batch.getChanges(table)) {
+      // The cast is safe, because the watch and the change belong to the same table.
+      const affected = (watch as Watch<unknown>)(change, view, batch);
+      if (affected === ALL_KEYS) return ALL_KEYS;
+      for (const one of affected) {
+        if (typeof one === "string") keys.add(one);
+        else lists.add(one);
+      }
+    }
+  }
+  // Row updates arrive in no particular order. Sorting the work keys keeps the routes of one router together
+  // in the same transaction. Each transaction then makes the server rewrite and broadcast only a few router
+  // rows instead of hundreds.
+  return concatIterables([reconciler.independent === true ? [...keys].sort() : keys, ...lists]);
+}
+
+function* concatIterables(lists: readonly Iterable<string>[]): Generator<string, void, void> {
+  for (const list of lists) yield* list;
+}
+
+/** A batch of changes, indexed by table and by UUID. */
+export class ChangeBatch<S extends OvsSchema> implements ChangeBatchContext {
+  readonly database: DatabaseName;
+  readonly #changes: ChangeSet<S>;
+  readonly #tables = new Map<string, RowChange<unknown>[]>();
+  #rows: Map<string, UntypedRow | undefined> | null = null;
+
+  constructor(database: DatabaseName, changes: ChangeSet<S>) {
+    this.database = database;
+    this.#changes = changes;
+    for (const change of changes) {
+      const known = this.#tables.get(change.table);
+      if (known === undefined) this.#tables.set(change.table, [change]);
+      else known.push(change);
+    }
+  }
+
+  get size(): number {
+    return this.#changes.length;
+  }
+
+  getChanges(table: string): readonly RowChange<unknown>[] {
+    return this.#tables.get(table) ?? [];
+  }
+
+  getOldRow<D extends DatabaseName, T extends TableOf<D>>(
+    database: D,
+    _table: T,
+    uuid: string,
+  ): RowOf<D, T> | undefined {
+    if (database !== this.database) return undefined;
+    // UUIDs are unique across tables, so the row has the requested type.
+    return this.#index().get(uuid) as RowOf<D, T> | undefined;
+  }
+
+  #index(): Map<string, UntypedRow | undefined> {
+    this.#rows ??= new Map(
+      this.#changes.map((change) => [change.uuid, (change.old ?? undefined) as UntypedRow | undefined]),
+    );
+    return this.#rows;
+  }
+}

@@ -1,0 +1,388 @@
+/**
+ * Registers ports in IC-SB when the CMS creates them on transit switches, and creates `remote` switch ports
+ * for the ports of other zones. Work keys are port names, which are unique in each database.
+ */
+import type { ChangeBatchContext, ReasonCode, RowChange, RowRef, ZoneView } from "#core/model/index";
+import {
+  findContendedTransitSwitch,
+  findLocalRouterIds,
+  findTransitSwitchOfPort,
+  icPortRef,
+  isColumnChanged,
+  isIcNbManagedPort,
+  isOptionChanged,
+  oldAndNewRows,
+  STRICT_OPTION,
+  switchPortRef,
+  symmetricDifference,
+} from "#core/model/index";
+import { hostKeys } from "#core/net/port-addresses";
+import type { PortBinding as IcPortBinding } from "#core/schema/ic-sb";
+import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import type { PortBinding } from "#core/schema/sb";
+import type { DesiredRow, Plan, Reconciler } from "#core/sync/plan/index";
+import { ALL_KEYS, reconcileRows, updateRow } from "#core/sync/plan/index";
+import { reportReclaimedRow } from "../shared/diagnostics.ts";
+import { createKeyListMapper } from "../shared/quota.ts";
+import {
+  findPeerRouterId,
+  getGatewayColumns,
+  listPortsAffectedByBinding,
+  listPortsOnGateway,
+  stripRedirectPrefix,
+} from "./gateway-failover.ts";
+import { namesReservedBy, PORT_QUOTA } from "./port-guards.ts";
+import { reportPortMisconfiguration } from "./port-misconfiguration.ts";
+import {
+  ADDRESS_CHECK_OPTION,
+  findRemotePortsByAddress,
+  findRemotePortsSharingAddress,
+  mayAffectAddresses,
+} from "./remote-port-addresses.ts";
+import { planRemotePort, warnPortNameTaken } from "./remote-ports.ts";
+import { getPortIndexes, PORT_CONDITIONS, PORT_ENCAPS_FEATURE } from "./tables.ts";
+
+const LOCAL_PORT_TYPES = new Set(["router", "switch"]);
+
+export const portBindingReconciler: Reconciler = {
+  name: "port-bindings",
+  features: [PORT_ENCAPS_FEATURE],
+  conditions: PORT_CONDITIONS,
+  writes: ["icSb", "nb", "sb"],
+  dependsOnLeader: false,
+  watches: {
+    nb: {
+      NB_Global: (change) =>
+        [STRICT_OPTION, ADDRESS_CHECK_OPTION, PORT_QUOTA.option].some((key) => isOptionChanged(change, key))
+          ? ALL_KEYS
+          : [],
+      Logical_Router_Port: (change, view) => [
+        ...(isColumnChanged(change, "mac") ||
+        isColumnChanged(change, "networks") ||
+        isColumnChanged(change, "name")
+          ? findRemotePortsByAddress(
+              view,
+              hostKeys(
+                oldAndNewRows(change)
+                  .filter(({ name }) => isOnTransitSwitch(view, name))
+                  .flatMap(({ mac, networks }) => [mac, ...networks]),
+              ),
+            )
+          : []),
+        ...(change.old?.name === change.new?.name
+          ? []
+          : oldAndNewRows(change).flatMap(({ name }) => [
+              ...namesReservedBy(name).filter((reserved) => view.icSbIndexes.portByName.has(reserved)),
+              ...keysForRouterPort(view, name),
+            ])),
+      ],
+      Logical_Switch_Port: (change, view, batch) => [
+        ...oldAndNewRows(change).map((port) => port.name),
+        ...keysForPorts(view, ...findQuotaCompetitors(view, change, batch)),
+        ...(mayAffectAddresses(change) ? findRemotePortsSharingAddress(view, oldAndNewRows(change)) : []),
+        ...findContendedTransitSwitch(view, change).flatMap((name) => keysForTransitSwitch(view, name)),
+      ],
+      Logical_Switch: keysForChangedSwitch,
+      // Adding or deleting a router affects its ports, because the router identifies ports that are still
+      // registered under this zone's former name. Disabling a router also affects its ports, because
+      // configuration mistakes are not reported for the ports of a disabled router.
+      Logical_Router: (change, view) =>
+        change.old === null || change.new === null || isColumnChanged(change, "enabled")
+          ? oldAndNewRows(change).flatMap(({ _uuid }) =>
+              view.icSbIndexes.portByRouter.find(_uuid).map((port) => port.logical_port),
+            )
+          : [],
+    },
+    sb: {
+      Encap: (change, view) =>
+        oldAndNewRows(change).flatMap((encap) => [
+          ...listPortsOnGateway(view, encap.chassis_name),
+          ...getPortIndexes(view)
+            .sbPortByEncap.find(encap._uuid)
+            .flatMap((port) => keysForSbBinding(view, port)),
+        ]),
+      Port_Binding: (change, view) => oldAndNewRows(change).flatMap((port) => keysForSbBinding(view, port)),
+      Datapath_Binding: (change, view) =>
+        oldAndNewRows(change).flatMap((datapath) =>
+          [...view.sbIndexes.portByDatapath.find(datapath._uuid)].flatMap((port) =>
+            keysForSbBinding(view, port),
+          ),
+        ),
+      Chassis: (change, view) => {
+        // The chassis's `other_config` column is needed to detect misconfigured ports.
+        if (!isColumnChanged(change, "name") && !isColumnChanged(change, "other_config")) return [];
+        return oldAndNewRows(change).flatMap((chassis) => [
+          ...listPortsOnGateway(view, chassis.name),
+          ...view.sbIndexes.portByChassis.find(chassis._uuid).flatMap((port) => keysForSbBinding(view, port)),
+        ]);
+      },
+    },
+    icNb: {
+      Transit_Switch: (change, view) => {
+        if (change.old?.name === change.new?.name) return [];
+        return oldAndNewRows(change).flatMap(({ name }) => keysForTransitSwitch(view, name));
+      },
+      // A port that is declared in IC-NB does not count toward the quota.
+      Transit_Switch_Port: (change, view, batch) =>
+        oldAndNewRows(change).flatMap(({ name }) => {
+          const binding = view.icSbIndexes.portByName.get(name);
+          return [name, ...keysForPorts(view, PORT_QUOTA.findReplacements(view, binding, batch))];
+        }),
+    },
+    icSb: {
+      // Find the gateway both by name and by reference. Another zone writes `Encap.gateway_name`, so the name
+      // may not match the gateway that references the encap.
+      Encap: (change, view) =>
+        oldAndNewRows(change).flatMap((encap) => [
+          ...listPortsOnGateway(view, encap.gateway_name),
+          ...view.icSbIndexes.gatewayByEncap
+            .find(encap._uuid)
+            .flatMap(({ name }) => listPortsOnGateway(view, name)),
+          ...getPortIndexes(view)
+            .icSbPortByEncap.find(encap._uuid)
+            .map((port) => port.logical_port),
+        ]),
+      // The gateway must be in the same zone as the port, and the encap must belong to that gateway.
+      Gateway: (change, view) =>
+        (["name", "availability_zone", "encaps"] as const).some((column) => isColumnChanged(change, column))
+          ? oldAndNewRows(change).flatMap(({ name }) => listPortsOnGateway(view, name))
+          : [],
+      Port_Binding: (change, view, batch) => [
+        ...oldAndNewRows(change).map((port) => port.logical_port),
+        ...keysForPorts(view, ...PORT_QUOTA.findRowsAffectedByChange(view, change, batch)),
+      ],
+    },
+  },
+  *keys(view) {
+    for (const port of view.icSb.Port_Binding) yield port.logical_port;
+    for (const name of view.nbIndexes.switchByTransitSwitch.keys())
+      yield* listLocalPortNames(view, String(name));
+  },
+  plan(name, view, plan) {
+    if (view.zone === null) return;
+    if (view.pendingPorts.has(name)) return plan.waitForRows();
+    const port = view.nbIndexes.switchPortByName.get(name);
+    const binding = view.icSbIndexes.portByName.get(name);
+    if (isIcNbManagedPort(view, name, binding)) return;
+    if (port?.options.has("interconn-tsp")) {
+      // The port was deleted from IC-NB. Delete only the IC-SB binding here, because the transit-switch-ports
+      // reconciler deletes the NB switch port.
+      if (binding?.availability_zone === view.zone)
+        deleteBinding(plan, binding, `port-bindings: no IC-NB Transit_Switch_Port ${name}`);
+      return;
+    }
+    const transitSwitch = port && findTransitSwitchOfPort(view, port);
+    if (port !== undefined && transitSwitch !== undefined && LOCAL_PORT_TYPES.has(port.type)) {
+      planLocalPort(view, plan, port, transitSwitch, binding);
+      return;
+    }
+    const foreign = binding !== undefined && binding.availability_zone !== view.zone;
+    if (!foreign)
+      deleteBinding(plan, binding, `port-bindings: no local port ${name} on ${binding?.transit_switch}`);
+    planRemotePort(view, plan, { port, transitSwitch }, foreign ? binding : undefined);
+  },
+};
+
+const keysForPorts = createKeyListMapper((_, port: IcPortBinding) => [port.logical_port]);
+
+/**
+ * Returns lists of the IC-SB ports to recheck against the `ic-max-ports` limit after a switch port changes.
+ */
+function findQuotaCompetitors(
+  view: ZoneView,
+  change: RowChange<LogicalSwitchPort>,
+  batch: ChangeBatchContext,
+): (readonly IcPortBinding[])[] {
+  if (!PORT_QUOTA.isSet(view)) return [];
+  const [before, after] = [change.old, change.new].map((port) =>
+    port?.type === "remote" ? view.icSbIndexes.portByName.get(port.name) : undefined,
+  );
+  if (before === after) return [];
+  return [
+    PORT_QUOTA.findReplacements(view, before, batch),
+    ...PORT_QUOTA.findRowsAffectedByImport(view, after, batch),
+  ];
+}
+
+/**
+ * Returns the ports that were added to or removed from a logical switch. If the logical switch may now
+ * represent a different transit switch, returns all ports of the logical switch.
+ */
+function keysForChangedSwitch(
+  change: RowChange<LogicalSwitch>,
+  view: ZoneView,
+  batch: ChangeBatchContext,
+): string[] {
+  const names = new Set(oldAndNewRows(change).flatMap((row) => row.other_config.get("interconn-ts") ?? []));
+  if (names.size === 0) return [];
+  const [name = ""] = names;
+  const isSameTransitSwitch = [change.old, change.new].every(
+    (row) => row?.other_config.get("interconn-ts") === name,
+  );
+  const same = isSameTransitSwitch && view.nbIndexes.switchByTransitSwitch.find(name).length === 1;
+  const uuids = same
+    ? symmetricDifference(change.old?.ports, change.new?.ports)
+    : oldAndNewRows(change).flatMap((row) => [...row.ports]);
+  const rows = uuids.flatMap(
+    (uuid) =>
+      view.nb.Logical_Switch_Port.get(uuid) ?? batch.getOldRow("nb", "Logical_Switch_Port", uuid) ?? [],
+  );
+  const ports = [...rows.map((port) => port.name), ...findRemotePortsSharingAddress(view, rows)];
+  return same ? ports : [...ports, ...[...names].flatMap((one) => keysForTransitSwitch(view, one))];
+}
+
+/**
+ * Returns the switch ports that an SB binding affects. The binding may belong to the switch port itself, to
+ * its peer, or to the peer's chassisredirect port.
+ */
+function keysForSbBinding(view: ZoneView, port: PortBinding): string[] {
+  return [...listPortsAffectedByBinding(view, port), ...keysForRouterPort(view, stripRedirectPrefix(port))];
+}
+
+/**
+ * Returns the switch ports that are peers of a router port. The peers are read from NB, because northd may
+ * not have updated SB yet.
+ */
+function keysForRouterPort(view: ZoneView, routerPort: string): string[] {
+  return view.nbIndexes.switchPortByRouterPort.find(routerPort).map(({ name }) => name);
+}
+
+/**
+ * Checks whether a router port is attached to a transit switch. Only an attached router port can have an
+ * address conflict with a remote port. Unattached router ports are skipped, because many of them may share an
+ * address.
+ */
+function isOnTransitSwitch(view: ZoneView, routerPort: string): boolean {
+  return view.nbIndexes.switchPortByRouterPort
+    .find(routerPort)
+    .some((port) => findTransitSwitchOfPort(view, port) !== undefined);
+}
+
+function listLocalPortNames(view: ZoneView, transitSwitch: string): string[] {
+  const switches = [...view.nbIndexes.switchByTransitSwitch.find(transitSwitch)];
+  return switches.flatMap((row) =>
+    row.ports.flatMap((uuid) => view.nb.Logical_Switch_Port.get(uuid)?.name ?? []),
+  );
+}
+
+function keysForTransitSwitch(view: ZoneView, transitSwitch: string): string[] {
+  const bindings = [...view.icSbIndexes.portBySwitch.find(transitSwitch)].map(
+    (binding) => binding.logical_port,
+  );
+  return [...listLocalPortNames(view, transitSwitch), ...bindings];
+}
+
+function planLocalPort(
+  view: ZoneView,
+  plan: Plan,
+  port: LogicalSwitchPort,
+  transitSwitch: string,
+  binding: IcPortBinding | undefined,
+): void {
+  if (binding !== undefined && !view.isOwnRow(binding)) {
+    // The port is registered under this zone's former name. The availability zone reconciler reports that
+    // problem.
+    if (findLocalRouterIds(view, binding).length > 0) return;
+    warnPortNameTaken(
+      plan,
+      switchPortRef(port),
+      `port ${port.name} exists in this zone and in another zone: rename one of them`,
+    );
+    return;
+  }
+  if (binding !== undefined && view.isReassigned(binding)) {
+    reportReclaimedRow(
+      view,
+      plan,
+      icPortRef(binding),
+      binding,
+      `the port is on ${transitSwitch} in this zone`,
+    );
+  }
+  const southbound = view.sbIndexes.portByName.get(port.name);
+  reportPortMisconfiguration(view, plan, port, transitSwitch, southbound);
+  const unusable = checkSbBinding(view, port, southbound);
+  if (southbound === undefined || unusable !== null) {
+    plan.explain?.({
+      reason: unusable ?? "no-port-binding",
+      text: `port ${port.name} is not registered in IC-SB`,
+      subject: switchPortRef(port),
+    });
+    deleteBinding(plan, binding, `port-bindings: ${port.name}: ${unusable}`);
+    return;
+  }
+  const keptBinding = binding?.transit_switch === transitSwitch ? binding : undefined;
+  const columns = buildLocalColumns(view, port, southbound, transitSwitch);
+  const why = `port-bindings: Logical_Switch_Port ${port.name} on ${transitSwitch}`;
+  const routerId = findPeerRouterId(view, southbound);
+  const desired: DesiredRow<"icSb", "Port_Binding"> = {
+    keys: [transitSwitch],
+    columns,
+    ...(routerId === undefined ? {} : { mapKeys: { external_ids: { "router-id": routerId } } }),
+    why,
+  };
+  // Inserting a port does not need a `requireAbsent` assertion. Unlike datapaths, ports have unique indexes
+  // in every schema version, so the server rejects duplicates.
+  const key = keptBinding === undefined ? plan.tunnelKeys.allocatePortKey(transitSwitch, port.options) : null;
+  if (keptBinding === undefined && key === null) {
+    warnNoKey(plan, switchPortRef(port), transitSwitch);
+    return;
+  }
+  reconcileRows(view, plan, {
+    database: "icSb",
+    table: "Port_Binding",
+    existing: binding === undefined ? [] : [binding],
+    matchKeys: (row) => [row.transit_switch],
+    desired: [{ ...desired, initial: () => (key === null ? {} : { tunnel_key: key }) }],
+    deletionReason: (row) => `port-bindings: ${port.name} is no longer on ${row.transit_switch}`,
+  });
+  if (keptBinding !== undefined) {
+    const mapKeys = { options: { "requested-tnl-key": String(keptBinding.tunnel_key) } };
+    updateRow(view, plan, "nb", "Logical_Switch_Port", port, { columns: {}, mapKeys, why });
+  }
+}
+
+function checkSbBinding(
+  view: ZoneView,
+  port: LogicalSwitchPort,
+  southbound: PortBinding | undefined,
+): ReasonCode | null {
+  if (southbound === undefined) return "no-southbound-port-binding";
+  const needsRouterPort = port.type === "router" && !view.has("icSb", "Port_Binding", "type");
+  return needsRouterPort && !port.options.has("router-port") ? "no-router-port" : null;
+}
+
+function buildLocalColumns(
+  view: ZoneView,
+  port: LogicalSwitchPort,
+  southbound: PortBinding,
+  transitSwitch: string,
+) {
+  const isRouter = port.type === "router";
+  const peerName = southbound.options.get("peer");
+  const peer = peerName === undefined ? undefined : view.sbIndexes.portByName.get(peerName);
+  const bound = isRouter
+    ? view.sbIndexes.portByName.get(`cr-${peerName ?? port.options.get("router-port")}`)
+    : southbound;
+  return {
+    logical_port: port.name,
+    transit_switch: transitSwitch,
+    availability_zone: view.zone ?? "",
+    address: isRouter ? (peer?.mac[0] ?? "") : "unknown",
+    ...getGatewayColumns(view, bound),
+    type: "transit-switch-port",
+    nb_ic_uuid: view.icNbIndexes.transitSwitchByName.get(transitSwitch)?._uuid ?? null,
+  } as const;
+}
+
+function deleteBinding(plan: Plan, binding: IcPortBinding | undefined, why: string): void {
+  if (binding !== undefined) plan.delete("icSb", "Port_Binding", binding, { why });
+}
+
+function warnNoKey(plan: Plan, subject: RowRef, transitSwitch: string): void {
+  plan.warn({
+    reason: "no-free-tunnel-key",
+    text: `port ${subject.name}: no free tunnel key on ${transitSwitch}`,
+    subject,
+  });
+}

@@ -1,0 +1,178 @@
+/** Creates switch ports of type `remote` for the transit switch ports of other zones. */
+import type { RowRef, ZoneView } from "#core/model/index";
+import { findSwitchForTransitSwitch, icPortRef, switchPortRef } from "#core/model/index";
+import type { PortBinding as IcPortBinding } from "#core/schema/ic-sb";
+import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import type { DesiredRow, Plan } from "#core/sync/plan/index";
+import { reconcileRows, updateRow } from "#core/sync/plan/index";
+import type { Rejection } from "../shared/rejection.ts";
+import { describeRejection } from "../shared/rejection.ts";
+import { findRemoteChassis } from "./gateway-failover.ts";
+import { checkPortName, PORT_QUOTA } from "./port-guards.ts";
+import { checkPortAddress, sanitizeRemoteAddresses } from "./remote-port-addresses.ts";
+import { PORT_ENCAPS_FEATURE } from "./tables.ts";
+
+/** A switch port and its transit switch. */
+export interface SwitchPortLocation {
+  readonly port: LogicalSwitchPort | undefined;
+  readonly transitSwitch: string | undefined;
+}
+
+/** Plans the local switch port for a remote port. Deletes the switch port if `binding` is undefined. */
+export function planRemotePort(
+  view: ZoneView,
+  plan: Plan,
+  location: SwitchPortLocation,
+  binding: IcPortBinding | undefined,
+): void {
+  const { port, transitSwitch } = location;
+  // Several logical switches may be marked as the same transit switch, but only one is selected to represent
+  // it. If the port is on one of the other logical switches, move the port to the selected switch.
+  const claimed = port !== undefined && view.nbIndexes.switchByPort.has(port._uuid);
+  const remote = claimed && port.type === "remote" ? port : undefined;
+  const logicalSwitch =
+    binding === undefined || !view.icNbIndexes.transitSwitchByName.has(binding.transit_switch)
+      ? undefined
+      : findSwitchForTransitSwitch(view, binding.transit_switch);
+  const requested = logicalSwitch === undefined ? undefined : binding;
+  if (requested !== undefined && port !== undefined && remote === undefined) {
+    warnPortNameTaken(
+      plan,
+      switchPortRef(port),
+      `cannot create remote port ${port.name} on ${requested.transit_switch}: a port with this name already exists`,
+    );
+    return;
+  }
+  const rejection =
+    requested === undefined
+      ? null
+      : checkRemotePort(view, plan, requested, logicalSwitch, remote !== undefined);
+  const wanted = rejection === null ? requested : undefined;
+  const encap = getEncapMapKeys(view, remote, binding);
+  const desired: DesiredRow<"nb", "Logical_Switch_Port">[] = [];
+  if (wanted !== undefined && (remote === undefined || wanted.transit_switch === transitSwitch)) {
+    desired.push({
+      keys: [""],
+      columns: { addresses: sanitizeRemoteAddresses(view, plan, wanted) },
+      mapKeys: {
+        options: { "requested-tnl-key": String(wanted.tunnel_key), ...encap.options },
+        external_ids: encap.external_ids,
+      },
+      initial: () => ({ name: wanted.logical_port, type: "remote", up: true }),
+      why: `port-bindings: IC-SB Port_Binding ${wanted.logical_port} on ${wanted.transit_switch} of another zone`,
+    });
+  }
+  const parentSwitch = remote === undefined ? logicalSwitch : view.nbIndexes.switchByPort.get(remote._uuid);
+  reconcileRows(view, plan, {
+    database: "nb",
+    table: "Logical_Switch_Port",
+    existing: remote === undefined ? [] : [remote],
+    matchKeys: () => [""],
+    desired,
+    deletionReason: (row) => `port-bindings: ${describeRemoval(view, row, binding, rejection)}`,
+    parent: () =>
+      parentSwitch === undefined
+        ? null
+        : { table: "Logical_Switch", uuid: parentSwitch._uuid, column: "ports" },
+  });
+  if (remote !== undefined && desired.length > 0 && wanted !== undefined)
+    planChassis(view, plan, remote, wanted);
+}
+
+/** Explains why a remote port is removed from its switch. */
+function describeRemoval(
+  view: ZoneView,
+  port: LogicalSwitchPort,
+  binding: IcPortBinding | undefined,
+  rejection: Rejection | null,
+): string {
+  if (binding === undefined) return `no other zone has a port ${port.name}`;
+  const { transit_switch: transitSwitch } = binding;
+  if (!view.icNbIndexes.transitSwitchByName.has(transitSwitch))
+    return `no IC-NB Transit_Switch ${transitSwitch}`;
+  const verdict = rejection === null ? "on a different logical switch" : describeRejection(rejection);
+  return `IC-SB Port_Binding ${port.name} on ${transitSwitch} is ${verdict}`;
+}
+
+/**
+ * Checks another zone's port for name conflicts and address conflicts, and applies the port quota. Returns
+ * null if the port is allowed.
+ */
+function checkRemotePort(
+  view: ZoneView,
+  plan: Plan,
+  binding: IcPortBinding,
+  logicalSwitch: LogicalSwitch | undefined,
+  exists: boolean,
+): Rejection | null {
+  const { logical_port: name, transit_switch: transitSwitch } = binding;
+  const description = `remote port ${name} on ${transitSwitch}`;
+  const conflict =
+    checkPortName(view, plan, { name, table: "Logical_Switch_Port", exists, description }) ??
+    (logicalSwitch === undefined ? null : checkPortAddress(view, plan, binding, logicalSwitch));
+  if (conflict !== null) return conflict;
+  const rejection = PORT_QUOTA.check(view, plan, binding);
+  if (rejection !== null)
+    plan.explain?.({ ...rejection, text: `${description} is ignored`, subject: icPortRef(binding) });
+  return rejection;
+}
+
+const REQUESTED_ENCAP_OPTION = "requested-encap-ip";
+/**
+ * The key of a marker that records who set a port's `requested-encap-ip` option. If the marker is present,
+ * the option was set by this controller rather than by the CMS.
+ */
+const ENCAP_MARKER_KEY = "ic-encap-ip";
+
+/**
+ * Returns the map keys that select the tunnel address of a remote port, unless the CMS has already selected
+ * an address.
+ */
+function getEncapMapKeys(
+  view: ZoneView,
+  port: LogicalSwitchPort | undefined,
+  binding: IcPortBinding | undefined,
+): { readonly options: Record<string, string | null>; readonly external_ids: Record<string, string | null> } {
+  const mark = port?.external_ids.get(ENCAP_MARKER_KEY) ?? null;
+  const ip = binding?.encap == null ? null : (view.icSb.Encap.get(binding.encap)?.ip ?? null);
+  const requested = port?.options.get(REQUESTED_ENCAP_OPTION) ?? null;
+  if (!view.supports(PORT_ENCAPS_FEATURE) || (mark === null && ip === null))
+    return { options: {}, external_ids: {} };
+  if (requested !== null && requested !== mark)
+    return { options: {}, external_ids: { [ENCAP_MARKER_KEY]: null } };
+  return { options: { [REQUESTED_ENCAP_OPTION]: ip }, external_ids: { [ENCAP_MARKER_KEY]: ip } };
+}
+
+/** Binds a remote port to its gateway's chassis, unless the CMS has set `requested-chassis`. */
+function planChassis(view: ZoneView, plan: Plan, port: LogicalSwitchPort, binding: IcPortBinding): void {
+  const southbound = view.sbIndexes.portByName.get(port.name);
+  // An SB binding with this name belongs to a different port until northd sets the binding's type to
+  // `remote`.
+  if (southbound?.type !== "remote" || port.options.has("requested-chassis")) return;
+  const chassis = findRemoteChassis(view, binding);
+  if (!chassis && binding.gateway !== "") reportMissingGateway(plan, binding, chassis === null);
+  if (chassis === undefined) return;
+  const why = `port-bindings: IC-SB Port_Binding ${port.name} has gateway ${binding.gateway}`;
+  updateRow(view, plan, "sb", "Port_Binding", southbound, {
+    columns: { chassis: chassis?._uuid ?? null },
+    why,
+  });
+}
+
+function reportMissingGateway(plan: Plan, binding: IcPortBinding, isForeign: boolean): void {
+  const { gateway: name, logical_port: port } = binding;
+  const subject = icPortRef(binding);
+  if (!isForeign) {
+    plan.explain?.({ reason: "gateway-unknown", text: `no chassis ${name} for port ${port}`, subject });
+    return;
+  }
+  plan.reject({
+    reason: "gateway-zone-mismatch",
+    text: `remote port ${port}: ignoring gateway ${name}: it does not belong to the port's zone`,
+    subject,
+  });
+}
+
+export function warnPortNameTaken(plan: Plan, subject: RowRef, text: string): void {
+  plan.reject({ reason: "port-name-taken", text, subject });
+}

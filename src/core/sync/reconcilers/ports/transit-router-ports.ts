@@ -1,0 +1,205 @@
+/**
+ * Reconciles IC-NB Transit_Router_Port rows. The zone that contains the port's chassis registers the port in
+ * IC-SB, and every zone then creates a router port. Work keys are port names.
+ */
+import type { RowChange, ZoneView } from "#core/model/index";
+import {
+  findContendedTransitRouter,
+  findRouterForTransitRouter,
+  isColumnChanged,
+  isLocalChassis,
+  joinKey,
+  oldAndNewRows,
+  routerPortRef,
+  symmetricDifference,
+  TRANSIT_ROUTERS_FEATURE,
+} from "#core/model/index";
+import type { TransitRouter, TransitRouterPort } from "#core/schema/ic-nb";
+import type { PortBinding } from "#core/schema/ic-sb";
+import type { LogicalRouter } from "#core/schema/nb";
+import type { DesiredRow, Plan, Reconciler } from "#core/sync/plan/index";
+import { reconcileRows } from "#core/sync/plan/index";
+import { describeRejection } from "../shared/rejection.ts";
+import type { IcPortSpec } from "./ic-nb-ports.ts";
+import {
+  createChassisWatch,
+  createPortParentWatch,
+  getUsableBinding,
+  planIcPortBinding,
+  releaseMovedPort,
+} from "./ic-nb-ports.ts";
+import { checkPortName, namesReservedBy } from "./port-guards.ts";
+import { getPortIndexes } from "./tables.ts";
+
+export const transitRouterPortReconciler: Reconciler = {
+  name: "transit-router-ports",
+  features: [TRANSIT_ROUTERS_FEATURE],
+  writes: ["icSb", "nb"],
+  dependsOnLeader: false,
+  watches: {
+    icNb: {
+      Transit_Router_Port: (change) => oldAndNewRows(change).map((port) => port.name),
+      Transit_Router: createPortParentWatch("Transit_Router_Port"),
+    },
+    icSb: {
+      Port_Binding: (change, view) =>
+        oldAndNewRows(change).flatMap(({ logical_port: name, type }) =>
+          type === "transit-router-port" || view.icNbIndexes.transitRouterPortByName.has(name) ? [name] : [],
+        ),
+    },
+    sb: {
+      Chassis: createChassisWatch(listPortsOnChassis),
+      Port_Binding: (change, view) =>
+        filterRequestedNames(
+          view,
+          oldAndNewRows(change).map((row) => row.logical_port),
+        ),
+    },
+    nb: {
+      Logical_Switch_Port: (change, view) =>
+        filterRequestedNames(
+          view,
+          oldAndNewRows(change).map((row) => row.name),
+        ),
+      Logical_Router_Port: (change, view) => [
+        ...oldAndNewRows(change).flatMap(({ name, options }) => [
+          ...(options.has("interconn-tr") ? [options.get("interconn-tr") ?? ""] : []),
+          ...filterRequestedNames(view, namesReservedBy(name)),
+        ]),
+        ...findContendedTransitRouter(view, change).flatMap((name) => listRequestedPorts(view, name)),
+      ],
+      Logical_Router: keysForChangedRouter,
+    },
+  },
+  *keys(view) {
+    for (const port of view.icNb.Transit_Router_Port) yield port.name;
+    for (const name of view.nbIndexes.routerPortByTransitRouterPort.keys()) yield String(name);
+    for (const binding of view.icSb.Port_Binding)
+      if (binding.type === "transit-router-port") yield binding.logical_port;
+  },
+  plan(name, view, plan) {
+    if (view.zone === null || !view.supports(TRANSIT_ROUTERS_FEATURE)) return;
+    if (view.pendingPorts.has(name)) return plan.waitForRows();
+    const icNbPort = view.icNbIndexes.transitRouterPortByName.get(name);
+    const router = icNbPort && view.icNbIndexes.transitRouterByPort.get(icNbPort._uuid);
+    const binding = view.icSbIndexes.portByName.get(name);
+    if (icNbPort === undefined || router === undefined) {
+      const isOwn = binding?.type === "transit-router-port" && binding.availability_zone === view.zone;
+      const why = `transit-router-ports: no IC-NB Transit_Router_Port ${name}`;
+      if (isOwn) plan.delete("icSb", "Port_Binding", binding, { why });
+      planRouterPort(view, plan, name, undefined);
+      return;
+    }
+    const port = toIcPortSpec(icNbPort, router);
+    if (isLocalChassis(view, icNbPort.chassis))
+      planIcPortBinding(view, plan, port, binding, { leader: false });
+    else releaseMovedPort(view, plan, port, icNbPort.chassis, binding);
+    // As in OVN, the zone that owns the binding keeps the router port only while the port's chassis exists.
+    const hasLostChassis =
+      binding?.availability_zone === view.zone && !view.sbIndexes.chassisByName.has(icNbPort.chassis);
+    const usable = hasLostChassis ? undefined : getUsableBinding(binding, port);
+    planRouterPort(view, plan, name, usable && { icNbPort, router, binding: usable });
+  },
+};
+
+function filterRequestedNames(view: ZoneView, names: readonly string[]): string[] {
+  return names.filter((name) => view.icNbIndexes.transitRouterPortByName.has(name));
+}
+
+function* listPortsOnChassis(view: ZoneView, chassis: string): Generator<string, void, void> {
+  for (const port of getPortIndexes(view).icNbTransitRouterPortByChassis.find(chassis)) yield port.name;
+}
+
+/**
+ * Returns the ports that were added to or removed from a logical router. If a transit router may now be
+ * represented by a different logical router, also returns all ports of the transit router.
+ */
+function keysForChangedRouter(change: RowChange<LogicalRouter>, view: ZoneView): string[] {
+  const names = oldAndNewRows(change).flatMap((row) => row.options.get("interconn-tr") ?? []);
+  const moved = symmetricDifference(change.old?.ports, change.new?.ports).flatMap(
+    (uuid) => view.nb.Logical_Router_Port.get(uuid)?.options.get("interconn-tr") ?? [],
+  );
+  const affectsAllPorts = (name: string) =>
+    isColumnChanged(change, "options") || view.nbIndexes.routerByTransitRouter.find(name).length > 1;
+  return [...moved, ...names.filter(affectsAllPorts).flatMap((name) => listRequestedPorts(view, name))];
+}
+
+function listRequestedPorts(view: ZoneView, transitRouter: string): string[] {
+  const uuids = view.icNbIndexes.transitRouterByName.get(transitRouter)?.ports ?? [];
+  return uuids.flatMap((uuid) => view.icNb.Transit_Router_Port.get(uuid)?.name ?? []);
+}
+
+function toIcPortSpec(icNbPort: TransitRouterPort, router: TransitRouter): IcPortSpec {
+  return {
+    type: "transit-router-port",
+    subject: { database: "icNb", table: "Transit_Router_Port", uuid: icNbPort._uuid, name: icNbPort.name },
+    on: router.name,
+    onUuid: router._uuid,
+    address: icNbPort.mac,
+  };
+}
+
+interface ResolvedPort {
+  readonly icNbPort: TransitRouterPort;
+  readonly router: TransitRouter;
+  readonly binding: PortBinding;
+}
+
+/** Plans the local router port. Deletes it if `requested` is undefined. */
+function planRouterPort(view: ZoneView, plan: Plan, name: string, requested: ResolvedPort | undefined): void {
+  const existing = [...view.nbIndexes.routerPortByTransitRouterPort.find(name)];
+  const portRequest = {
+    name,
+    table: "Logical_Router_Port",
+    exists: existing.length > 0,
+    description: `Transit_Router_Port ${name}`,
+  } as const;
+  const rejection = requested === undefined ? null : checkPortName(view, plan, portRequest);
+  const wanted = rejection === null ? requested : undefined;
+  const logicalRouter = wanted && findRouterForTransitRouter(view, wanted.router.name);
+  const sameNamePort = view.nbIndexes.routerPortByName.get(name);
+  if (wanted !== undefined && sameNamePort !== undefined && !existing.includes(sameNamePort)) {
+    plan.reject({
+      reason: "port-name-taken",
+      text: `cannot create Transit_Router_Port ${name} on ${wanted.router.name}: a port with this name already exists`,
+      subject: routerPortRef(sameNamePort),
+    });
+    return;
+  }
+  const findParentUuid = (uuid: string) => view.nbIndexes.routerByPort.get(uuid)?._uuid;
+  const desired: DesiredRow<"nb", "Logical_Router_Port">[] = [];
+  if (wanted !== undefined && logicalRouter !== undefined) {
+    const { icNbPort, binding, router } = wanted;
+    desired.push({
+      keys: [joinKey(logicalRouter._uuid, name)],
+      columns: { mac: icNbPort.mac, networks: icNbPort.networks },
+      initial: () => ({ name }),
+      mapKeys: {
+        options: {
+          "interconn-tr": name,
+          "requested-chassis": icNbPort.chassis === "" ? null : icNbPort.chassis,
+          "requested-tnl-key": String(binding.tunnel_key),
+        },
+      },
+      why: `transit-router-ports: IC-NB Transit_Router_Port ${name} on ${router.name}`,
+    });
+  }
+  reconcileRows(view, plan, {
+    database: "nb",
+    table: "Logical_Router_Port",
+    existing,
+    matchKeys: (row) => [joinKey(findParentUuid(row._uuid) ?? "", row.name)],
+    desired,
+    deletionReason: () => {
+      if (rejection !== null)
+        return `transit-router-ports: IC-NB Transit_Router_Port ${name} is ${describeRejection(rejection)}`;
+      return wanted === undefined
+        ? `transit-router-ports: port ${name} is missing from IC-NB or IC-SB`
+        : `transit-router-ports: ${name} is no longer on this router`;
+    },
+    parent: (row) => {
+      const uuid = row === null ? logicalRouter?._uuid : findParentUuid(row._uuid);
+      return uuid === undefined ? null : { table: "Logical_Router", uuid, column: "ports" };
+    },
+  });
+}

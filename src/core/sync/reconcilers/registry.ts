@@ -1,0 +1,59 @@
+/** The list of reconcilers. Each one declares its own watches, monitor conditions and schema features. */
+
+import type { ControllerRules, Reconciler } from "../plan/index.ts";
+import { addressSetReconciler } from "./address-sets/address-sets.ts";
+import { availabilityZoneReconciler } from "./availability-zone/availability-zone.ts";
+import { gatewayReconciler } from "./gateways/gateways.ts";
+import { icNbUuidReconciler, icSbUuidReconciler } from "./interconnection/ic-database-uuids.ts";
+import { gatewayMoveReconciler, newGatewayReconciler } from "./ports/gateway-failover.ts";
+import { portBindingReconciler } from "./ports/port-bindings.ts";
+import { transitRouterPortReconciler } from "./ports/transit-router-ports.ts";
+import { transitSwitchPortReconciler } from "./ports/transit-switch-ports.ts";
+import { restrictedOptionReconciler } from "./rbac/restricted-option.ts";
+import { rowOwnerReconciler } from "./rbac/row-owners.ts";
+import { advertisedRouteReconciler } from "./routes/advertised-routes.ts";
+import { discardRouteReconciler } from "./routes/discard-routes.ts";
+import { learnedRouteReconciler } from "./routes/learned-routes.ts";
+import { sequenceNumberReconciler } from "./sequence-numbers/sequence-numbers.ts";
+import { serviceMonitorReconciler } from "./service-monitors/service-monitors.ts";
+import { transitRouterReconciler } from "./transit-routers/transit-routers.ts";
+import { transitSwitchReconciler } from "./transit-switches/transit-switches.ts";
+
+/** The reconcilers that implement the behavior of OVN's ovn-ic, and route aggregation. */
+export const RECONCILERS: readonly Reconciler[] = [
+  availabilityZoneReconciler,
+  gatewayReconciler,
+  transitSwitchReconciler,
+  transitRouterReconciler,
+  portBindingReconciler,
+  transitSwitchPortReconciler,
+  transitRouterPortReconciler,
+  advertisedRouteReconciler,
+  learnedRouteReconciler,
+  discardRouteReconciler,
+  serviceMonitorReconciler,
+  addressSetReconciler,
+  sequenceNumberReconciler,
+];
+
+/**
+ * This controller's reconcilers and monitor conditions. The reconcilers implement the behavior of OVN's
+ * ovn-ic, support RBAC and record the UUIDs of the IC databases.
+ */
+export const CONTROLLER_RULES: ControllerRules = {
+  reconcilers: [
+    ...RECONCILERS,
+    rowOwnerReconciler,
+    restrictedOptionReconciler,
+    icNbUuidReconciler,
+    icSbUuidReconciler,
+  ],
+  conditions: [...new Set(RECONCILERS.flatMap(({ conditions = [] }) => conditions))],
+  failover: { moves: gatewayMoveReconciler, gateways: newGatewayReconciler },
+};
+
+/**
+ * The reconcilers for a dry run. A dry run uses no monitor conditions, because simulated writes can make any
+ * row relevant.
+ */
+export const SIMULATION_RULES: ControllerRules = { ...CONTROLLER_RULES, conditions: [] };

@@ -1,0 +1,269 @@
+/**
+ * The work keys and watches of the reconciler for learned routes. While learning is disabled, the only work is
+ * to remove existing learned routes, so advertised routes produce no work keys.
+ */
+import type { Uuid } from "ovsdb-client-ts";
+import type { ChangeBatchContext, RowChange, ZoneView } from "#core/model/index";
+import {
+  affectsRoutes,
+  diffVips,
+  findChangedLoadBalancers,
+  findLoadBalancersOfChangedGroups,
+  findLocalRouterIds,
+  findOldAndNewRouterIds,
+  findRouterIdsByRouterPort,
+  findRoutersAffectedByPort,
+  findRoutersAffectedBySwitch,
+  findRoutersByChangedGroup,
+  findRoutersByLoadBalancer,
+  findRoutersByStaticRoute,
+  findRoutesAffectedByDatapath,
+  getLearnedRouteSource,
+  hasRegisteredPeer,
+  isColumnChanged,
+  joinKey,
+  listAttachedRouters,
+  listAttachedTransitSwitches,
+  listCoveringPrefixes,
+  memoizePerPass,
+  networkKey,
+  oldAndNewRows,
+  oldAndNewRowsIfUpdated,
+  symmetricDifference,
+} from "#core/model/index";
+import type { PortBinding, Route } from "#core/schema/ic-sb";
+import type { LogicalRouter, LogicalRouterStaticRoute, NBGlobal } from "#core/schema/nb";
+import type { Reconciler, WorkKeys } from "#core/sync/plan/index";
+import { ALL_KEYS, lazyKeys } from "#core/sync/plan/index";
+import { createKeyListMapper } from "../shared/quota.ts";
+import { isLearningEnabled } from "./learning-rules.ts";
+import { keysForChangedOptions } from "./option-changes.ts";
+import { hasRouteGuard, ROUTE_QUOTA } from "./route-guards.ts";
+import { getRouteIndexes } from "./tables.ts";
+
+export const LEARNED_ROUTE_WATCHES: Reconciler["watches"] = {
+  nb: {
+    NB_Global: keysForChangedZoneOptions,
+    Logical_Router: keysForChangedRouter,
+    Logical_Router_Port: (change, view) =>
+      oldAndNewRows(change).flatMap((port) => {
+        const router = view.nbIndexes.routerByPort.get(port._uuid);
+        // The port's IC-SB binding may still refer to a different router, so requeue that router's routes
+        // too.
+        const peerKeys = findRouterIdsByRouterPort(view, port).map((uuid) => keysForRouter(view, uuid));
+        if (router === undefined) return peerKeys;
+        const affectsAllRoutes = hasRegisteredPeer(view, port) || hasRouteGuard(view, router, "connected");
+        return affectsAllRoutes ? [...peerKeys, keysForRouter(view, router._uuid)] : peerKeys;
+      }),
+    Logical_Router_Static_Route: (change, view, batch) => [
+      ...oldAndNewRowsIfUpdated(change).flatMap((route) =>
+        findRoutersByStaticRoute(view, route).map((router) => makeWorkKey(router._uuid, route.ip_prefix)),
+      ),
+      ...keysForIcRoutes(view, ...findQuotaCompetitors(view, change, batch)),
+    ],
+    Load_Balancer: (change, view) =>
+      diffVips(change).flatMap((loadBalancer) => {
+        const prefixes = listCoveringPrefixes(loadBalancer);
+        return findRoutersByLoadBalancer(view, loadBalancer).flatMap((router) =>
+          keysForAdvertisedPrefixes(view, router._uuid, prefixes),
+        );
+      }),
+    Load_Balancer_Group: (change, view, batch) => {
+      const prefixes = findChangedLoadBalancers(change, view, batch).flatMap(listCoveringPrefixes);
+      return findRoutersByChangedGroup(view, change).flatMap((router) =>
+        keysForAdvertisedPrefixes(view, router._uuid, prefixes),
+      );
+    },
+    Logical_Switch: (change, view, batch) =>
+      findRoutersAffectedBySwitch(view, change, batch).map((uuid) => keysForRouter(view, uuid)),
+    Logical_Switch_Port: (change, view) =>
+      findRoutersAffectedByPort(view, change).map((uuid) => keysForRouter(view, uuid)),
+  },
+  icSb: {
+    Port_Binding: (change, view) =>
+      (affectsRoutes(change) ? oldAndNewRows(change) : []).flatMap((row) =>
+        findLocalRouterIds(view, row)
+          .flatMap((uuid) => [
+            keysForRouter(view, uuid),
+            ...keysForDetachedSwitch(view, uuid, row.transit_switch),
+          ])
+          .concat(
+            affectsNexthopCheck(change)
+              ? findRoutersCheckingNexthops(view, row).map((uuid) => keysForRouter(view, uuid))
+              : [],
+          ),
+      ),
+    Route: (change, view, batch) => [
+      ...oldAndNewRows(change).flatMap((route) => keysForIcRoute(view, route)),
+      ...keysForIcRoutes(view, ...ROUTE_QUOTA.findRowsAffectedByChange(view, change, batch)),
+    ],
+  },
+  sb: {
+    Learned_Route: (change, view, batch) =>
+      oldAndNewRows(change).flatMap((route) =>
+        findOldAndNewRouterIds(view, batch, route.datapath).map((uuid) => makeWorkKey(uuid, route.ip_prefix)),
+      ),
+    Datapath_Binding: (change, view) =>
+      findRoutesAffectedByDatapath(view, change).map(({ router, prefix }) => makeWorkKey(router, prefix)),
+  },
+};
+
+function makeWorkKey(router: Uuid, prefix: string): string {
+  return joinKey(router, networkKey(prefix));
+}
+
+function keysForChangedZoneOptions(change: RowChange<NBGlobal>, view: ZoneView): WorkKeys {
+  // Once learning is disabled, a full pass omits the advertised routes. Replan them one last time to clear
+  // their findings and rejection counts.
+  if (change.old !== null && isLearningEnabled(change.old) && !isLearningEnabled(view)) {
+    const learned = [...view.nb.Logical_Router].map((router) => keysForRouter(view, router._uuid));
+    return [...learned, lazyKeys(() => keysForAllOffers(view))];
+  }
+  return keysForChangedOptions(change, (isAffected) => {
+    // If a route quota is set, requeue all routes, because rejecting one route can bring another route
+    // within the quota.
+    if (ROUTE_QUOTA.isSet(view)) return ALL_KEYS;
+    const routes = [...view.icSb.Route].filter((route) => isAffected(route.ip_prefix));
+    return routes.flatMap((route) => keysForIcRoute(view, route));
+  });
+}
+
+function keysForIcRoute(view: ZoneView, route: Route): string[] {
+  if (!isLearningEnabled(view)) return [];
+  return listAttachedRouters(view, route.transit_switch).map((uuid) => makeWorkKey(uuid, route.ip_prefix));
+}
+
+const keysForIcRoutes = createKeyListMapper(keysForIcRoute);
+
+/**
+ * Returns lists of the IC-SB routes to recheck against the `ic-max-routes` limit after a static route
+ * changes.
+ */
+function findQuotaCompetitors(
+  view: ZoneView,
+  change: RowChange<LogicalRouterStaticRoute>,
+  batch: ChangeBatchContext,
+): (readonly Route[])[] {
+  if (!ROUTE_QUOTA.isSet(view)) return [];
+  const [before, after] = [change.old, change.new].map((row) => {
+    const uuid = row === null ? undefined : getLearnedRouteSource(row);
+    return uuid === undefined ? undefined : view.icSb.Route.get(uuid);
+  });
+  if (before === after && !isColumnChanged(change, "ip_prefix")) return [];
+  return [
+    ROUTE_QUOTA.findReplacements(view, before, batch),
+    ...ROUTE_QUOTA.findRowsAffectedByImport(view, after, batch),
+  ];
+}
+
+/** Returns the work keys of all routes that a router has learned or could learn. */
+const keysForRouter = memoizePerPass((view: ZoneView, uuid: Uuid) =>
+  lazyKeys(function* () {
+    if (isLearningEnabled(view)) yield* keysForOfferedRoutes(view, uuid);
+    for (const key of keysForOrphanRoutes(view, uuid)) if (key !== null) yield key;
+  }),
+);
+
+/** Yields a work key for each combination of a router and a route on the router's transit switches. */
+export function* keysForAllOffers(view: ZoneView): Generator<string, void, void> {
+  for (const router of view.nb.Logical_Router) yield* keysForOfferedRoutes(view, router._uuid);
+}
+
+/** Yields the work keys of the routes on a router's transit switches. */
+function* keysForOfferedRoutes(view: ZoneView, uuid: Uuid): Generator<string, void, void> {
+  for (const name of listAttachedTransitSwitches(view, uuid)) yield* keysForSwitch(view, uuid, name);
+}
+
+/**
+ * Yields the work key of each learned route that is no longer advertised to the router. Yields null for every
+ * other learned route. If learning is disabled, yields the work keys of all learned routes.
+ */
+export function* keysForOrphanRoutes(view: ZoneView, uuid: Uuid): Generator<string | null, void, void> {
+  const switches = new Set(isLearningEnabled(view) ? listAttachedTransitSwitches(view, uuid) : []);
+  for (const one of view.nb.Logical_Router.get(uuid)?.static_routes ?? []) {
+    const route = view.nb.Logical_Router_Static_Route.get(one);
+    const from = route && getLearnedRouteSource(route);
+    if (route === undefined || from === undefined) continue;
+    const source = view.icSb.Route.get(from);
+    const isOffered = source?.ip_prefix === route.ip_prefix && switches.has(source.transit_switch);
+    yield isOffered ? null : makeWorkKey(uuid, route.ip_prefix);
+  }
+}
+
+/**
+ * Checks whether a change to an IC-SB port can affect next hop validation (the `ic-route-learn-check-nexthop`
+ * option).
+ */
+function affectsNexthopCheck(change: RowChange<PortBinding>): boolean {
+  return (["address", "transit_switch", "availability_zone"] as const).some((column) =>
+    isColumnChanged(change, column),
+  );
+}
+
+/**
+ * Returns the local routers that are attached to a port's transit switch and have
+ * `ic-route-learn-check-nexthop` enabled. The port may belong to this zone, because routers in the same zone
+ * also learn routes from each other.
+ */
+function findRoutersCheckingNexthops(view: ZoneView, binding: PortBinding): string[] {
+  return listAttachedRouters(view, binding.transit_switch).filter((uuid) => {
+    const router = view.nb.Logical_Router.get(uuid);
+    return router !== undefined && hasRouteGuard(view, router, "nexthop");
+  });
+}
+
+const keysForSwitch = memoizePerPass((view: ZoneView, uuid: Uuid, transitSwitch: string) =>
+  lazyKeys(function* () {
+    for (const route of getRouteIndexes(view).icSbRouteBySwitch.find(transitSwitch))
+      yield makeWorkKey(uuid, route.ip_prefix);
+  }),
+);
+
+/**
+ * Returns the work keys of the routes on a transit switch if the router is no longer attached to that switch.
+ * `keysForRouter` omits these keys.
+ */
+function keysForDetachedSwitch(view: ZoneView, uuid: Uuid, transitSwitch: string): Iterable<string>[] {
+  const isOn = view.icSbIndexes.portByRouterAndSwitch.has(joinKey(uuid, transitSwitch));
+  return isOn || !isLearningEnabled(view) ? [] : [keysForSwitch(view, uuid, transitSwitch)];
+}
+
+function keysForChangedRouter(
+  change: RowChange<LogicalRouter>,
+  view: ZoneView,
+  batch: ChangeBatchContext,
+): WorkKeys {
+  const { old, new: now } = change;
+  if (now === null) return [];
+  if (old === null || isColumnChanged(change, "options") || isColumnChanged(change, "enabled"))
+    return [keysForRouter(view, now._uuid)];
+  const ports = symmetricDifference(old.ports, now.ports);
+  const transit = ports.some((uuid) => {
+    const port = view.nb.Logical_Router_Port.get(uuid) ?? batch.getOldRow("nb", "Logical_Router_Port", uuid);
+    return port !== undefined && hasRegisteredPeer(view, port);
+  });
+  if (transit || (ports.length > 0 && hasRouteGuard(view, now, "connected")))
+    return [keysForRouter(view, now._uuid)];
+  const loadBalancers = [
+    ...findChangedLoadBalancers(change, view, batch),
+    ...findLoadBalancersOfChangedGroups(change, view, batch),
+  ];
+  const routes = symmetricDifference(old.static_routes, now.static_routes).flatMap((uuid) => {
+    const route =
+      view.nb.Logical_Router_Static_Route.get(uuid) ??
+      batch.getOldRow("nb", "Logical_Router_Static_Route", uuid);
+    return route === undefined ? [] : makeWorkKey(now._uuid, route.ip_prefix);
+  });
+  if (loadBalancers.length === 0) return routes;
+  return [
+    ...routes,
+    ...keysForAdvertisedPrefixes(view, now._uuid, loadBalancers.flatMap(listCoveringPrefixes)),
+  ];
+}
+
+/** Returns the work keys of the prefixes that any zone advertises. */
+function keysForAdvertisedPrefixes(view: ZoneView, uuid: Uuid, prefixes: readonly string[]): string[] {
+  return prefixes
+    .filter((prefix) => view.icSbIndexes.routeByNetwork.has(prefix))
+    .map((prefix) => joinKey(uuid, prefix));
+}

@@ -1,0 +1,305 @@
+/**
+ * Copies the routes that are advertised on a transit switch to the static routes of the attached routers. A
+ * work key consists of a router and a network address without host bits. All routes to the same network share
+ * a work item, because they affect each other.
+ */
+import type { ReasonCode, TransitPort, ZoneView } from "#core/model/index";
+import {
+  findIcRoutesForRouter,
+  findRoutersByStaticRoute,
+  getLearnedRouteSource,
+  icRouteRef,
+  isLearnedRoute,
+  joinKey,
+  listTransitPorts,
+  networkKey,
+  routerPortRef,
+  STATIC_ROUTES_BY_NETWORK,
+  splitKey,
+} from "#core/model/index";
+import { parseNexthop, unmapIpv4 } from "#core/net/prefix";
+import type { Route } from "#core/schema/ic-sb";
+import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
+import type { DesiredRow, Plan, Reconciler } from "#core/sync/plan/index";
+import { reconcileRows } from "#core/sync/plan/index";
+import { listFormerZonePorts } from "../availability-zone/former-zone.ts";
+import { prefixWithZone } from "../shared/diagnostics.ts";
+import type { Rejection } from "../shared/rejection.ts";
+import { DISCARD_WARNINGS, describeRejection } from "../shared/rejection.ts";
+import { keysForAllOffers, keysForOrphanRoutes, LEARNED_ROUTE_WATCHES } from "./learned-route-watches.ts";
+import { findLearnRejection, isLearningEnabled } from "./learning-rules.ts";
+import { checkNexthopNotOwn, overridesConnected, ROUTE_QUOTA } from "./route-guards.ts";
+import { ROUTE_CONDITIONS } from "./tables.ts";
+
+export const learnedRouteReconciler: Reconciler = {
+  name: "learned-routes",
+  conditions: ROUTE_CONDITIONS,
+  writes: ["nb"],
+  dependsOnLeader: false,
+  independent: true,
+  // Replicating 100,000 routes takes seconds, so start learning routes before all rows have arrived.
+  partialTables: ["icSb.Route"],
+  watches: LEARNED_ROUTE_WATCHES,
+  formatKey(key, view) {
+    const [uuid = "", text = ""] = splitKey(key);
+    return `${text} of router ${view.nb.Logical_Router.get(uuid)?.name ?? uuid}`;
+  },
+  keys: (view) => (isLearningEnabled(view) ? keysForAllOffers(view) : []),
+  explanationKeys: (view) => (isLearningEnabled(view) ? [] : keysForAllOffers(view)),
+  *orphanKeys(view) {
+    for (const router of view.nb.Logical_Router) yield* keysForOrphanRoutes(view, router._uuid);
+  },
+  plan(key, view, plan) {
+    if (view.zone === null) return;
+    const [uuid = "", network = ""] = splitKey(key);
+    const router = view.nb.Logical_Router.get(uuid);
+    if (router === undefined) return;
+    // The route quota is applied by ranking all of a zone's routes, so wait until the Route table is fully
+    // replicated.
+    if (ROUTE_QUOTA.isSet(view) && view.incompleteTables.has("icSb.Route")) {
+      plan.waitForRows();
+      return;
+    }
+    const { learned, own } = findStaticRoutesTo(view, router, network);
+    const accepted = selectAcceptedRoutes(view, plan, router, network, own);
+    if (isUpToDate(view, learned, accepted)) return;
+    // Do not change a learned route yet, because the corresponding IC-SB route may not have been replicated.
+    if (learned.length > 0 && view.incompleteTables.has("icSb.Route")) {
+      plan.waitForRows();
+      return;
+    }
+    reconcileRows(view, plan, {
+      database: "nb",
+      table: "Logical_Router_Static_Route",
+      existing: learned,
+      // If only the UUID of the IC-SB route changed, update the learned route in place. An in-place update
+      // does not disturb the data plane.
+      matchKeys: (route) => getLearnedRouteMatchKeys(view, route, accepted),
+      desired: accepted.map(({ port, route }) => buildDesiredRoute(view, port, route)),
+      deletionReason: (row) => `learned-routes: ${describeRemoval(view, router, row, own)}`,
+      parent: () => ({ table: "Logical_Router", uuid: router._uuid, column: "static_routes" }),
+    });
+  },
+};
+
+/** Explains why a learned route is removed from a router. */
+function describeRemoval(
+  view: ZoneView,
+  router: LogicalRouter,
+  row: LogicalRouterStaticRoute,
+  own: readonly LogicalRouterStaticRoute[],
+): string {
+  const name = `IC-SB Route ${row.ip_prefix} via ${row.nexthop}`;
+  const offers = findIcRoutesForRouter(view, router, networkKey(row.ip_prefix))
+    .filter(
+      ({ ip_prefix, nexthop, route_table }) =>
+        ip_prefix === row.ip_prefix && nexthop === row.nexthop && route_table === row.route_table,
+    )
+    .flatMap((route) => listLearningPorts(view, router, route).map((port) => ({ port, route })));
+  const offer = offers.find(({ route }) => route._uuid === getLearnedRouteSource(row)) ?? offers[0];
+  if (offer === undefined) {
+    const table = row.route_table === "" ? "" : ` in route table ${row.route_table}`;
+    return `no ${name}${table} on a transit switch that router ${router.name} is attached to`;
+  }
+  const rejection = findLearnRejection({ view, plan: DISCARD_WARNINGS, ...offer, own });
+  const verdict =
+    rejection === null ? "already learned as another static route" : describeRejection(rejection);
+  return `${name} on ${offer.route.transit_switch} for router ${router.name} is ${verdict}`;
+}
+
+/** Returns a router's learned and local static routes to a network. */
+export function findStaticRoutesTo(view: ZoneView, router: LogicalRouter, network: string) {
+  const learned: LogicalRouterStaticRoute[] = [];
+  const own: LogicalRouterStaticRoute[] = [];
+  for (const route of STATIC_ROUTES_BY_NETWORK.find(view, router, network)) {
+    if (isLearnedRoute(route)) learned.push(route);
+    // If a static route's `ic-learned-route` value is not a UUID, the route is advertised but does not
+    // prevent other routes from being learned.
+    else if (!route.external_ids.has("ic-learned-route")) own.push(route);
+  }
+  return { learned, own };
+}
+
+/**
+ * Returns the keys that are used to pair a static route with an advertised route. As in OVN, the static route
+ * is replaced if the route's origin changes.
+ */
+function buildMatchKeys(
+  route: { readonly ip_prefix: string; readonly nexthop: string; readonly route_table: string },
+  origin: string,
+  icRoute: string,
+): string[] {
+  const key = joinKey(route.ip_prefix, route.nexthop, route.route_table, origin);
+  return [joinKey(key, icRoute), key];
+}
+
+/** A route to learn, and the port through which it is reached. */
+interface AcceptedRoute {
+  readonly port: TransitPort;
+  readonly route: Route;
+}
+
+function selectAcceptedRoutes(
+  view: ZoneView,
+  plan: Plan,
+  router: LogicalRouter,
+  network: string,
+  own: readonly LogicalRouterStaticRoute[],
+): AcceptedRoute[] {
+  const accepted: AcceptedRoute[] = [];
+  if (!isLearningEnabled(view) && plan.explain === null) return accepted;
+  for (const route of findIcRoutesForRouter(view, router, network)) {
+    let misconfiguration: { readonly port: TransitPort; readonly reason: ReasonCode } | null = null;
+    for (const port of listLearningPorts(view, router, route)) {
+      const rejection = findLearnRejection({ view, plan, port, route, own });
+      if (rejection !== null) {
+        explainRejection(plan, port, route, rejection);
+        if (MISCONFIGURATION_MESSAGES.has(rejection.reason))
+          misconfiguration ??= { port, reason: rejection.reason };
+        continue;
+      }
+      accepted.push({ port, route });
+      misconfiguration = null;
+      warnOfOwnNexthop(view, plan, port, route);
+      break;
+    }
+    if (misconfiguration !== null)
+      reportMisconfiguration(view, plan, misconfiguration.port, misconfiguration.reason, route);
+  }
+  if (accepted.length > 1) accepted.sort((a, b) => (a.route._uuid < b.route._uuid ? -1 : 1));
+  return accepted;
+}
+
+/** Returns the ports through which a router could learn a route. */
+export function listLearningPorts(
+  view: ZoneView,
+  router: LogicalRouter,
+  route: Route,
+): readonly TransitPort[] {
+  const ports = listTransitPorts(view, router, route.transit_switch);
+  if (ports.length > 0) return ports;
+  const zone = route.availability_zone;
+  return listFormerZonePorts(view, router, route.transit_switch).filter(
+    ({ binding }) => binding.availability_zone !== zone,
+  );
+}
+
+/**
+ * Checks for the common case: there is at most one learned route, and it is already correct. This check takes
+ * half as long as calling `reconcileRows`.
+ */
+function isUpToDate(
+  view: ZoneView,
+  learned: readonly LogicalRouterStaticRoute[],
+  accepted: readonly AcceptedRoute[],
+): boolean {
+  const [row, first] = [learned[0], accepted[0]];
+  if (learned.length > 1 || accepted.length > 1 || row === undefined || first === undefined)
+    return learned.length + accepted.length === 0;
+  return matchesAcceptedRoute(view, row, first);
+}
+
+/**
+ * Returns the keys that are used to pair a learned route with an advertised route. If several routers share
+ * the learned route's row, the row is replaced instead of updated.
+ */
+function getLearnedRouteMatchKeys(
+  view: ZoneView,
+  row: LogicalRouterStaticRoute,
+  accepted: readonly AcceptedRoute[],
+): string[] {
+  const keys = buildMatchKeys(row, row.options.get("origin") ?? "", getLearnedRouteSource(row) ?? "");
+  if (findRoutersByStaticRoute(view, row).length === 1) return keys;
+  return accepted.some((one) => matchesAcceptedRoute(view, row, one)) ? keys.slice(0, 1) : [];
+}
+
+function matchesAcceptedRoute(
+  view: ZoneView,
+  row: LogicalRouterStaticRoute,
+  { port, route: wanted }: AcceptedRoute,
+): boolean {
+  const override = overridesConnected(view, port, wanted) ? "true" : undefined;
+  return (
+    row.external_ids.get("ic-learned-route") === wanted._uuid &&
+    row.ip_prefix === wanted.ip_prefix &&
+    row.nexthop === wanted.nexthop &&
+    row.route_table === wanted.route_table &&
+    row.options.get("origin") === wanted.origin &&
+    row.options.get("override-connected") === override
+  );
+}
+
+function buildDesiredRoute(
+  view: ZoneView,
+  port: TransitPort,
+  route: Route,
+): DesiredRow<"nb", "Logical_Router_Static_Route"> {
+  const zone = view.icSb.Availability_Zone.get(route.availability_zone)?.name ?? "?";
+  return {
+    keys: buildMatchKeys(route, route.origin, route._uuid),
+    columns: { ip_prefix: route.ip_prefix, nexthop: route.nexthop, route_table: route.route_table },
+    mapKeys: {
+      external_ids: { "ic-learned-route": route._uuid },
+      options: {
+        origin: route.origin,
+        "override-connected": overridesConnected(view, port, route) ? "true" : null,
+      },
+    },
+    why: `learned-routes: IC-SB Route ${route.ip_prefix} via ${route.nexthop} from ${zone} on ${port.transitSwitch}`,
+  };
+}
+
+/** Messages for the rejections that indicate a misconfiguration. */
+const MISCONFIGURATION_MESSAGES: ReadonlyMap<string, (port: TransitPort, nexthop: string) => string> =
+  new Map([
+    [
+      "nexthop-not-on-network",
+      ({ routerPort }, nexthop) =>
+        `next hop ${nexthop} is not in any network of port ${routerPort.name} (${routerPort.networks.join(" ")})`,
+    ],
+    [
+      "nexthop-is-own-address",
+      ({ routerPort }, nexthop) =>
+        `next hop ${nexthop} is this router's own address (port ${routerPort.name}): each port on a transit switch needs a unique address`,
+    ],
+  ]);
+
+function reportMisconfiguration(
+  view: ZoneView,
+  plan: Plan,
+  port: TransitPort,
+  reason: ReasonCode,
+  route: Route,
+  outcome: "learns" | "does not learn" = "does not learn",
+): void {
+  const zone = view.icSb.Availability_Zone.get(route.availability_zone)?.name ?? "?";
+  const where = `router ${port.router.name} ${outcome} ${networkKey(route.ip_prefix)} of zone ${zone} on ${port.transitSwitch}`;
+  plan.finding?.(
+    prefixWithZone(view, {
+      reason,
+      text: `${where}: ${MISCONFIGURATION_MESSAGES.get(reason)?.(port, route.nexthop)}`,
+      subject: icRouteRef(route),
+      decidedBy: routerPortRef(port.routerPort),
+    }),
+  );
+}
+
+/**
+ * Reports a learned route whose next hop is the router's own address. As in OVN, the router learns the route
+ * anyway.
+ */
+function warnOfOwnNexthop(view: ZoneView, plan: Plan, port: TransitPort, route: Route): void {
+  const nexthop = plan.finding === null ? null : parseNexthop(route.nexthop);
+  const rejection = nexthop && checkNexthopNotOwn(view, port, unmapIpv4(nexthop));
+  if (rejection !== null) reportMisconfiguration(view, plan, port, rejection.reason, route, "learns");
+}
+
+function explainRejection(plan: Plan, port: TransitPort, route: Route, rejection: Rejection): void {
+  const subject = icRouteRef(route);
+  plan.explain?.({
+    decidedBy: subject,
+    ...rejection,
+    text: `${route.ip_prefix} via ${route.nexthop} on ${route.transit_switch} is not learned by router ${port.router.name}`,
+    subject,
+  });
+}

@@ -1,0 +1,60 @@
+/**
+ * Finds the routes that are affected when NB_Global.options changes. Changing a deny list affects the routes
+ * that match the added or removed entries. Changing any other `ic-` option affects all routes. The remaining
+ * options affect no routes.
+ */
+import type { RowChange } from "#core/model/index";
+import { isOptionChanged, symmetricDifference } from "#core/model/index";
+import { parseRoutePrefix } from "#core/net/prefix";
+import { parsePrefixList, prefixListMatches } from "#core/net/prefix-list";
+import type { NBGlobal } from "#core/schema/nb";
+import type { WorkKeys } from "#core/sync/plan/index";
+import { ALL_KEYS } from "#core/sync/plan/index";
+import { DENY_LEARN_OPTION, getDenyListOptionName } from "./route-filters.ts";
+
+type ZoneOptions = NBGlobal["options"];
+
+const IC_OPTION_PATTERN = /^ic-/;
+const DENY_LIST_OPTIONS = new Set(["ic-route-denylist", "ic-route-blacklist", DENY_LEARN_OPTION]);
+
+/**
+ * Returns the work keys that are affected when the options change.
+ *
+ * @param getKeys returns the work keys of the routes whose `ip_prefix` satisfies `isAffected`
+ */
+export function keysForChangedOptions(
+  change: RowChange<NBGlobal>,
+  getKeys: (isAffected: (prefix: string) => boolean) => WorkKeys,
+): WorkKeys {
+  const { old, new: now } = change;
+  if (old === null || now === null) return ALL_KEYS;
+  const names = new Set([...old.options.keys(), ...now.options.keys()]);
+  const changed = [...names].filter((name) => IC_OPTION_PATTERN.test(name) && isOptionChanged(change, name));
+  if (changed.length === 0) return [];
+  if (!changed.every((name) => DENY_LIST_OPTIONS.has(name))) return ALL_KEYS;
+  const entries = parsePrefixList(diffDenyListEntries(old.options, now.options).join());
+  // Requeue all routes if a deny list entry is invalid, because the warning about the entry is reported only
+  // while a route is being planned.
+  if (entries.invalid.length > 0) return ALL_KEYS;
+  return getKeys((text) => {
+    const prefix = parseRoutePrefix(text);
+    return prefix !== null && prefixListMatches(entries, prefix);
+  });
+}
+
+/** Returns the added and removed deny list entries. */
+function diffDenyListEntries(old: ZoneOptions, now: ZoneOptions): string[] {
+  const entries = (options: ZoneOptions, name: string) => (options.get(name) ?? "").split(",").sort();
+  const [before, after] = [
+    entries(old, getDenyListOptionName(old)),
+    entries(now, getDenyListOptionName(now)),
+  ];
+  return [
+    // The deny list option has an old and a new name. If the list moved from one name to the other, treat
+    // every entry as changed, because diagnostics include the option's name.
+    ...(getDenyListOptionName(old) === getDenyListOptionName(now)
+      ? symmetricDifference<string>(before, after)
+      : [...before, ...after]),
+    ...symmetricDifference<string>(entries(old, DENY_LEARN_OPTION), entries(now, DENY_LEARN_OPTION)),
+  ];
+}

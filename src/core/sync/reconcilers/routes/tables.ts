@@ -1,0 +1,165 @@
+/** Indexes and monitor conditions of the route reconcilers. */
+import type { RowChange, RowOf, ZoneView } from "#core/model/index";
+import {
+  AGGREGATE_OPTION,
+  defineIndexes,
+  getLearnedRouteSource,
+  isColumnChanged,
+  listLoadBalancerUuids,
+} from "#core/model/index";
+import type { MonitorCondition } from "#core/sync/plan/index";
+import {
+  identityWatches,
+  isRelevantPortChange,
+  isTransitSwitchChanged,
+  listLocalTransitPorts,
+  listOwnZoneUuids,
+  matchAnyOf,
+} from "../shared/monitor-conditions.ts";
+
+/** Returns the indexes that are used only by the code in this directory. */
+export const getRouteIndexes = defineIndexes(({ nb, icSb }) => ({
+  /**
+   * Indexes router ports by their enabled route safety checks. Few ports have a check enabled, but each check
+   * affects all routes of the port's router.
+   */
+  nbRouterPortByGuard: nb.Logical_Router_Port.indexBy("guard", (row) =>
+    [...row.options.keys()].filter((key) => key.startsWith("ic-route-learn-")),
+  ),
+  nbRouteBySource: nb.Logical_Router_Static_Route.indexBy("ic-learned-route", getLearnedRouteSource),
+  nbRouterByAggregation: nb.Logical_Router.indexBy(AGGREGATE_OPTION, getAggregationKey),
+  nbRouterPortByAggregation: nb.Logical_Router_Port.indexBy(AGGREGATE_OPTION, getAggregationKey),
+  icSbRouteBySwitch: icSb.Route.index("transit_switch"),
+}));
+
+function getAggregationKey(row: { readonly options: ReadonlyMap<string, string> }): string | undefined {
+  return row.options.has(AGGREGATE_OPTION) ? AGGREGATE_OPTION : undefined;
+}
+
+/** Checks whether any router or router port of the zone has `ic-route-aggregate`. Reads no rows. */
+export function usesAggregation(view: ZoneView): boolean {
+  const { nbRouterByAggregation, nbRouterPortByAggregation } = getRouteIndexes(view);
+  return nbRouterByAggregation.has(AGGREGATE_OPTION) || nbRouterPortByAggregation.has(AGGREGATE_OPTION);
+}
+
+/**
+ * Selects all static routes, but only after the initial NB dump has arrived. The monitor condition for IC-SB
+ * routes cannot be computed without that dump, and omitting the static routes keeps the dump small.
+ * Afterwards, the NB and IC-SB servers can send their routes (up to 100,000 each) in parallel.
+ */
+const nbStaticRouteCondition: MonitorCondition = {
+  database: "nb",
+  table: "Logical_Router_Static_Route",
+  watches: {},
+  where: () => true,
+};
+
+const icRouteCondition: MonitorCondition = {
+  database: "icSb",
+  table: "Route",
+  needsSyncLock: true,
+  watches: {
+    nb: {
+      Logical_Switch: isTransitSwitchChanged,
+      Logical_Switch_Port: isRelevantPortChange,
+      ...identityWatches.nb,
+    },
+    icSb: {
+      Port_Binding: (change, view) =>
+        [change.old, change.new].some((row) => row?.availability_zone === view.zone) &&
+        (isColumnChanged(change, "availability_zone") || isColumnChanged(change, "transit_switch")),
+      ...identityWatches.icSb,
+    },
+  },
+  where: (view) =>
+    listOwnZoneUuids(view).length > 0 && [
+      ...matchAnyOf("availability_zone", listOwnZoneUuids(view)),
+      ...matchAnyOf("transit_switch", listAttachedSwitchNames(view)),
+    ],
+};
+
+/**
+ * Returns the transit switches that have a local router attached. A switch is included even if the router's
+ * port is not yet registered in IC-SB. This avoids another change to the monitor condition after the port is
+ * registered.
+ */
+function* listAttachedSwitchNames(view: ZoneView): Generator<string, void, void> {
+  if (view.zone === null) return;
+  for (const binding of view.icSbIndexes.portByZone.find(view.zone)) yield binding.transit_switch;
+  for (const { transitSwitch, row } of listLocalTransitPorts(view))
+    if (row?.type === "router") yield transitSwitch;
+}
+
+/**
+ * The maximum number of clauses in the monitor condition for load balancers. If more would be needed, all
+ * load balancers are monitored instead, because the server checks each row against each clause.
+ */
+const MAX_LOAD_BALANCER_CLAUSES = 500;
+
+const nbLoadBalancerCondition: MonitorCondition = {
+  database: "nb",
+  table: "Load_Balancer",
+  byUuid: true,
+  watches: {
+    nb: {
+      Logical_Router: (change) =>
+        isColumnChanged(change, "load_balancer") || isColumnChanged(change, "load_balancer_group"),
+      Load_Balancer_Group: (change) => isColumnChanged(change, "load_balancer"),
+      ...identityWatches.nb,
+    },
+    icSb: { Port_Binding: isAttachedRouterChanged, ...identityWatches.icSb },
+  },
+  where: (view) => {
+    if (view.nb.Load_Balancer.size > MAX_LOAD_BALANCER_CLAUSES) return true;
+    const routers = listAttachedRouterIds(view).flatMap((uuid) => view.nb.Logical_Router.get(uuid) ?? []);
+    const uuids = new Set(routers.flatMap((router) => listLoadBalancerUuids(view, router)));
+    return uuids.size > MAX_LOAD_BALANCER_CLAUSES || matchAnyOf("_uuid", uuids);
+  },
+};
+
+const sbLearnedRouteCondition: MonitorCondition = {
+  database: "sb",
+  table: "Learned_Route",
+  watches: {
+    sb: {
+      Datapath_Binding: (change) =>
+        isColumnChanged(change, "nb_uuid") || isColumnChanged(change, "external_ids"),
+    },
+    nb: { ...identityWatches.nb },
+    icSb: { Port_Binding: isAttachedRouterChanged, ...identityWatches.icSb },
+  },
+  where: (view) => {
+    const datapaths = listAttachedRouterIds(view).flatMap((uuid) => [
+      ...view.sbIndexes.datapathByRouter.find(uuid),
+    ]);
+    return matchAnyOf(
+      "datapath",
+      datapaths.map((row) => row._uuid),
+    );
+  },
+};
+
+function isAttachedRouterChanged(change: RowChange<RowOf<"icSb", "Port_Binding">>, view: ZoneView): boolean {
+  if (![change.old, change.new].some((row) => row?.availability_zone === view.zone)) return false;
+  return isColumnChanged(change, "availability_zone") || isColumnChanged(change, "external_ids");
+}
+
+/** Returns the UUIDs of the local routers that have a port on a transit switch. */
+function listAttachedRouterIds(view: ZoneView): string[] {
+  const reassigned = [...view.reassignedRows.list(view.zone)].flatMap(
+    (uuid) => view.icSb.Port_Binding.get(uuid) ?? [],
+  );
+  const bindings = view.zone === null ? [] : [...view.icSbIndexes.portByZone.find(view.zone), ...reassigned];
+  return [...new Set(bindings.flatMap((row) => row.external_ids.get("router-id") ?? []))];
+}
+
+/**
+ * Selects the routes and load balancers that are needed for advertising and learning routes on the attached
+ * routers.
+ */
+export const ROUTE_CONDITIONS: readonly MonitorCondition[] = [
+  nbStaticRouteCondition,
+  icRouteCondition,
+  nbLoadBalancerCondition,
+  sbLearnedRouteCondition,
+];

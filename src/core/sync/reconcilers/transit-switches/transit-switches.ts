@@ -1,0 +1,205 @@
+/**
+ * Reconciles transit switches. Each transit switch has a logical switch in NB and a datapath in IC-SB. The
+ * controller that holds the IC-SB lock creates the datapath. Work keys are transit switch names. The empty
+ * key covers orphaned datapaths.
+ */
+import type { ZoneView } from "#core/model/index";
+import {
+  describeDuplicateTransitMarker,
+  findContendedTransitSwitch,
+  findSwitchForTransitSwitch,
+  isOptionChanged,
+  isTrue,
+  oldAndNewRows,
+  resolveSwitchClaims,
+  switchRef,
+} from "#core/model/index";
+import type { TransitSwitch } from "#core/schema/ic-nb";
+import type { DatapathBinding } from "#core/schema/ic-sb";
+import type { DesiredRow, Plan, Reconciler } from "#core/sync/plan/index";
+import {
+  ALL_KEYS,
+  findDatapathsSharingKeys,
+  findDatapathsSharingKeysByOwner,
+  listSwitchDatapaths,
+  reconcileRows,
+  selectDatapathKey,
+  sortDatapathsByPreference,
+} from "#core/sync/plan/index";
+
+export const transitSwitchReconciler: Reconciler = {
+  name: "transit-switches",
+  writes: ["icSb", "nb"],
+  dependsOnLeader: true,
+  watches: {
+    icNb: {
+      IC_NB_Global: (change) => (isOptionChanged(change, "vxlan_mode") ? ALL_KEYS : []),
+      Transit_Switch: (change, view) => [
+        ...oldAndNewRows(change).map((row) => row.name),
+        ...(change.old?.name === change.new?.name
+          ? []
+          : findSwitchesSharingKeys(view, oldAndNewRows(change))),
+      ],
+      Transit_Router: (change, view) =>
+        change.old === null || change.new === null
+          ? findSwitchesSharingKeys(view, oldAndNewRows(change))
+          : [],
+    },
+    icSb: {
+      Datapath_Binding: (change, view) =>
+        findDatapathsSharingKeys(view, oldAndNewRows(change)).map((row) => row.transit_switch),
+      Encap: (change, view) =>
+        oldAndNewRows(change).some((encap) => encap.type === "vxlan") && isVxlanRequested(view)
+          ? ALL_KEYS
+          : [],
+    },
+    nb: {
+      Logical_Switch: (change) =>
+        oldAndNewRows(change).flatMap((row) => row.other_config.get("interconn-ts") ?? []),
+      Logical_Switch_Port: (change, view) => findContendedTransitSwitch(view, change),
+    },
+  },
+  formatKey: (name) => (name === "" ? "orphaned datapaths" : undefined),
+  *keys(view) {
+    for (const row of view.icNb.Transit_Switch) yield row.name;
+    for (const name of view.nbIndexes.switchByTransitSwitch.keys()) yield String(name);
+    for (const name of view.icSbIndexes.datapathBySwitch.keys()) yield String(name);
+  },
+  plan(name, view, plan) {
+    if (view.zone === null) return;
+    if (name === "") {
+      if (view.leader) deleteOrphanDatapaths(view, plan);
+      return;
+    }
+    const transitSwitch = view.icNbIndexes.transitSwitchByName.get(name);
+    const datapaths = sortDatapathsByPreference(
+      listSwitchDatapaths(view, name),
+      () => findSwitchForTransitSwitch(view, name)?.other_config,
+    );
+    if (view.leader) planDatapath(view, plan, name, transitSwitch, datapaths);
+    planSwitch(view, plan, name, transitSwitch, datapaths[0]);
+  },
+};
+
+/** Returns the transit switches that share a tunnel key with an added or deleted switch or router. */
+function findSwitchesSharingKeys(
+  view: ZoneView,
+  holders: Parameters<typeof findDatapathsSharingKeysByOwner>[1],
+): string[] {
+  return findDatapathsSharingKeysByOwner(view, holders).map((row) => row.transit_switch);
+}
+
+/**
+ * Deletes datapaths that do not belong to any transit switch or router. Transit router datapaths are orphaned
+ * in this way when the schema is downgraded and then upgraded again.
+ */
+function deleteOrphanDatapaths(view: ZoneView, plan: Plan): void {
+  for (const row of view.icSbIndexes.datapathBySwitch.find("")) {
+    if (row.type !== null && row.type !== "transit-switch") continue;
+    plan.delete("icSb", "Datapath_Binding", row, {
+      why: "transit-switches: datapath has no transit switch",
+      leader: true,
+    });
+  }
+}
+
+function isVxlanRequested(view: ZoneView): boolean {
+  return isTrue(view.icNb.IC_NB_Global.first()?.options.get("vxlan_mode"));
+}
+
+function planDatapath(
+  view: ZoneView,
+  plan: Plan,
+  name: string,
+  transitSwitch: TransitSwitch | undefined,
+  datapaths: readonly DatapathBinding[],
+): void {
+  const why = `transit-switches: IC-NB Transit_Switch ${name}`;
+  const desired: DesiredRow<"icSb", "Datapath_Binding">[] = [];
+  if (transitSwitch !== undefined) {
+    const [current] = datapaths;
+    const options = findSwitchForTransitSwitch(view, name)?.other_config;
+    const key = selectDatapathKey(view, plan.tunnelKeys, current, view.vxlanMode, options);
+    if (key === null) {
+      warnNoKey(plan, transitSwitch);
+      return;
+    }
+    if (key !== current?.tunnel_key) {
+      plan.requireAbsent("icSb", "Datapath_Binding", { tunnel_key: key }, { why, leader: true });
+      if (current === undefined) {
+        plan.requireAbsent("icSb", "Datapath_Binding", { transit_switch: name }, { why, leader: true });
+      }
+    }
+    const columns = {
+      transit_switch: name,
+      type: "transit-switch",
+      nb_ic_uuid: transitSwitch._uuid,
+      tunnel_key: key,
+    } as const;
+    desired.push({ keys: [""], columns, why });
+  }
+  reconcileRows(view, plan, {
+    database: "icSb",
+    table: "Datapath_Binding",
+    existing: datapaths,
+    matchKeys: () => [""],
+    desired,
+    deletionReason: () =>
+      transitSwitch === undefined
+        ? `transit-switches: no IC-NB Transit_Switch ${name}`
+        : `transit-switches: duplicate datapath for ${name}`,
+    leader: true,
+  });
+}
+
+function warnNoKey(plan: Plan, transitSwitch: TransitSwitch): void {
+  const { _uuid: uuid, name } = transitSwitch;
+  plan.warn({
+    reason: "no-free-tunnel-key",
+    text: `Transit_Switch ${name}: no free tunnel key for a datapath`,
+    subject: { database: "icNb", table: "Transit_Switch", uuid, name },
+  });
+}
+
+function planSwitch(
+  view: ZoneView,
+  plan: Plan,
+  name: string,
+  transitSwitch: TransitSwitch | undefined,
+  datapath: DatapathBinding | undefined,
+): void {
+  const { chosen, redundant, foreign } = resolveSwitchClaims(view, name);
+  if (transitSwitch !== undefined && chosen !== undefined)
+    for (const row of foreign)
+      plan.warn(describeDuplicateTransitMarker(`interconn-ts=${name}`, switchRef(row), switchRef(chosen)));
+  const others = transitSwitch === undefined ? [...redundant, ...foreign] : redundant;
+  const desired: DesiredRow<"nb", "Logical_Switch">[] = [];
+  if (transitSwitch !== undefined) {
+    const keys: Record<string, string> = { "interconn-ts": name };
+    if (datapath !== undefined) keys["requested-tnl-key"] = String(datapath.tunnel_key);
+    const vxlanMode = view.vxlanMode;
+    if (chosen === undefined || isTrue(chosen.other_config.get("ic-vxlan_mode")) !== vxlanMode) {
+      keys["ic-vxlan_mode"] = String(vxlanMode);
+    }
+    desired.push({
+      keys: [""],
+      columns: {},
+      initial: () => ({ name }),
+      mapKeys: { other_config: keys },
+      why: `transit-switches: IC-NB Transit_Switch ${name}`,
+    });
+  }
+  reconcileRows(view, plan, {
+    database: "nb",
+    table: "Logical_Switch",
+    // The deletion must fail if another client adds a port concurrently.
+    verify: transitSwitch === undefined ? [] : ["ports"],
+    existing: chosen === undefined ? others : [chosen, ...others],
+    matchKeys: () => [""],
+    desired,
+    deletionReason: () =>
+      transitSwitch === undefined
+        ? `transit-switches: no IC-NB Transit_Switch ${name}`
+        : `transit-switches: duplicate logical switch for ${name}`,
+  });
+}

@@ -1,0 +1,115 @@
+/**
+ * Tracks the transactions in flight and the transactions of the current planning round. A planning round is
+ * one call to `Scheduler.planNext`.
+ */
+import type { DatabaseName, ZoneView } from "#core/model/index";
+import { DATABASE_NAMES } from "#core/model/index";
+import type { PlannedOperation, PlannedTransaction, PlanOptions, Reconciler } from "../plan/index.ts";
+import { Plan, TunnelKeyAllocator } from "../plan/index.ts";
+import type { ItemWrites } from "./staged-writes.ts";
+import type { WorkItemState } from "./work-item-state.ts";
+import { markSent } from "./work-item-state.ts";
+
+/** The operations that one work item contributes to a transaction. */
+export interface TransactionPart {
+  readonly item: WorkItemState;
+  readonly operations: readonly PlannedOperation[];
+}
+
+/** A transaction in which each part references the scheduler's state for the corresponding work item. */
+interface RoundTransaction extends PlannedTransaction {
+  readonly parts: TransactionPart[];
+}
+
+export class PlanningRound {
+  readonly tunnelKeys: TunnelKeyAllocator;
+  /**
+   * The databases that are reserved for higher-priority work items. Other items are not planned for these
+   * databases.
+   */
+  readonly reserved = new Set<DatabaseName>();
+  planned = 0;
+  /** The number of operations in all transactions of this round. */
+  operationCount = 0;
+
+  readonly #view: ZoneView;
+  readonly #options: Partial<Pick<PlanOptions, "warn" | "explain" | "finding">>;
+  readonly #transactions = new Map<DatabaseName, RoundTransaction>();
+  /** An empty plan that is kept for reuse, because most work items need no changes. */
+  #sparePlan: Plan | null = null;
+
+  constructor(view: ZoneView, options: Partial<Pick<PlanOptions, "warn" | "explain" | "finding">>) {
+    this.tunnelKeys = new TunnelKeyAllocator(view);
+    this.#view = view;
+    this.#options = options;
+  }
+
+  /** Returns an empty plan. */
+  acquirePlan(): Plan {
+    const { warn = () => {}, explain = null, finding = null } = this.#options;
+    const { columnOf } = this.#view.schemas;
+    const plan =
+      this.#sparePlan ??
+      new Plan({ warn, explain, finding, columnOf, tunnelKeys: this.tunnelKeys, owner: this.#view.rowOwner });
+    this.#sparePlan = null;
+    return plan;
+  }
+
+  /** Keeps a plan for reuse. The plan must still be empty. */
+  releasePlan(plan: Plan): void {
+    this.#sparePlan = plan;
+  }
+
+  /** Adds a work item's operations to the transactions that are being built. */
+  addWrites(item: WorkItemState, writes: ItemWrites): void {
+    for (const [database, operations] of writes) {
+      const transaction = this.#transactions.get(database) ?? { database, parts: [] };
+      this.#transactions.set(database, transaction);
+      transaction.parts.push({ item, operations });
+      markSent(item, transaction);
+      this.operationCount += operations.length;
+    }
+  }
+
+  get transactions(): RoundTransaction[] {
+    return DATABASE_NAMES.flatMap((database) => this.#transactions.get(database) ?? []);
+  }
+}
+
+/**
+ * The transactions that are waiting for a reply. There is at most one per database, so that each plan reflects
+ * all earlier commits. A reconciler that is marked `independent` can plan its next transaction while the
+ * server commits the previous one.
+ */
+export class InFlightTransactions {
+  readonly #transactions = new Map<PlannedTransaction, readonly TransactionPart[]>();
+
+  add(transaction: RoundTransaction): void {
+    this.#transactions.set(transaction, transaction.parts);
+  }
+
+  /** Removes a completed transaction and returns its parts. */
+  take(transaction: PlannedTransaction): readonly TransactionPart[] {
+    const parts = this.#transactions.get(transaction) ?? [];
+    this.#transactions.delete(transaction);
+    return parts;
+  }
+
+  has(database: DatabaseName): boolean {
+    return this.#listForDatabase(database).length > 0;
+  }
+
+  /**
+   * Checks whether a reconciler can be planned now, given the transactions that are in flight for a database.
+   */
+  canPlan(reconciler: Reconciler, database: DatabaseName): boolean {
+    const transactions = this.#listForDatabase(database);
+    if (transactions.length === 0) return true;
+    if (reconciler.independent !== true) return false;
+    return transactions.every(({ parts }) => parts.every(({ item }) => item.reconciler === reconciler));
+  }
+
+  #listForDatabase(database: DatabaseName): PlannedTransaction[] {
+    return [...this.#transactions.keys()].filter((transaction) => transaction.database === database);
+  }
+}

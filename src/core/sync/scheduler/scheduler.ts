@@ -1,0 +1,622 @@
+/**
+ * Turns row changes into transactions by deciding when each work item is planned and which items are batched.
+ * The scheduler performs no I/O: the caller provides changes, commit outcomes and the time.
+ *
+ * See `work-item-state.ts` for the lifecycle of an item and `write-conflict-damper.ts` for dampening. The
+ * controller enables the scheduler when the replicas are complete and it holds the zone lock. A disabled
+ * scheduler only queues work.
+ *
+ * Invariants:
+ * - Nothing is planned while the scheduler is disabled or blocked (`isBlocked`).
+ * - A reconciler is not planned while a table that it reads is incomplete, so missing rows never cause
+ *   deletions. A reconciler with `partialTables` defers the affected items itself (`Plan.waitForRows`).
+ * - A `runsLast` reconciler is planned only when all other items are done or stalled.
+ * - Each database has at most one transaction in flight, and no item that writes to it is planned meanwhile,
+ *   so each plan reflects all earlier commits. An independent reconciler is planned meanwhile, but its
+ *   writes are staged (`staged-writes.ts`).
+ * - An independent reconciler commits no deletion before the insertions of the same change, unless those
+ *   insertions are stalled or dampened, or changes keep arriving faster than they are planned.
+ */
+import type { ChangeSet, OvsSchema, Uuid } from "ovsdb-client-ts";
+import type {
+  DatabaseName,
+  Diagnostic,
+  IcSbAccess,
+  ReconcileContext,
+  TableKey,
+  ZoneSources,
+} from "#core/model/index";
+import {
+  changesMisownedRows,
+  DATABASE_NAMES,
+  describeNameMismatch,
+  findOrphans,
+  isSameIdentity,
+  ZoneView,
+} from "#core/model/index";
+import type {
+  CommitOutcome,
+  PlannedOperation,
+  PlannedTransaction,
+  PlanObserver,
+  Reconciler,
+  WorkItemProblem,
+} from "../plan/index.ts";
+import {
+  ALL_KEYS,
+  ChangeBatch,
+  collectAffectedKeys,
+  getWatchedTables,
+  isUpdateApplied,
+  runWithObservers,
+} from "../plan/index.ts";
+import { BackoffQueue } from "./backoff-queue.ts";
+import type { SchedulerCounters } from "./commit-outcomes.ts";
+import { CommitOutcomeHandler } from "./commit-outcomes.ts";
+import { DatabaseResetGuard } from "./database-reset-guard.ts";
+import { DuplicateZoneDetector } from "./duplicate-zone-detector.ts";
+import { KeyEnumerator } from "./key-enumerator.ts";
+import { freesTunnelKeys, ParkedItems } from "./parked-items.ts";
+import { InFlightTransactions, PlanningRound } from "./planning-round.ts";
+import { ProblemReporter } from "./problem-reporter.ts";
+import type { PlanningProgress } from "./staged-writes.ts";
+import { StagedWrites } from "./staged-writes.ts";
+import type { WorkItemState } from "./work-item-state.ts";
+import { isDue, isStalled, markPlanning, setPersistent } from "./work-item-state.ts";
+import { WorkQueue } from "./work-queue.ts";
+import { WriteConflictDamper } from "./write-conflict-damper.ts";
+
+export interface SchedulerOptions {
+  readonly sources: ZoneSources;
+  /** The reconcilers, in the order in which they are planned. */
+  readonly reconcilers: readonly Reconciler[];
+  readonly warn?: (diagnostic: Diagnostic) => void;
+  readonly explain?: (diagnostic: Diagnostic) => void;
+  readonly finding?: (diagnostic: Diagnostic) => void;
+  readonly observers?: readonly PlanObserver[];
+  /** Called when a work item starts to fail. */
+  readonly onProblem?: (problem: WorkItemProblem) => void;
+}
+
+/**
+ * The number of operations at which a transaction is considered full and is sent. The limit bounds both the
+ * server's processing time and the time spent in one turn of the event loop.
+ */
+const MAX_OPERATIONS = 1000;
+
+/** The maximum number of work items to enqueue or plan in one turn of the event loop. */
+const MAX_ITEMS_PER_TICK = 3000;
+
+type TableNames = { readonly [D in DatabaseName]?: readonly string[] };
+
+/**
+ * The tables that determine which Availability_Zone row belongs to this zone. While no row has this zone's
+ * name, the gateway and port tables are used as well.
+ */
+const IDENTITY_TABLES: TableNames = { nb: ["NB_Global"], icSb: ["Availability_Zone"] };
+const AMBIGUOUS_IDENTITY_TABLES: TableNames = {
+  nb: ["NB_Global"],
+  sb: ["Chassis"],
+  icSb: ["Availability_Zone", "Gateway", "Port_Binding"],
+};
+
+export class Scheduler {
+  readonly counters: SchedulerCounters = {
+    enqueued: 0,
+    fullPasses: 0,
+    planned: 0,
+    rowsRead: 0,
+    committed: 0,
+    refused: 0,
+  };
+  readonly #options: SchedulerOptions;
+  readonly #observers: readonly PlanObserver[];
+  /**
+   * The scheduler state that reconcilers can read. The `ZoneView` holds the same object and exposes it to the
+   * reconcilers.
+   */
+  readonly #context: { -readonly [C in keyof ReconcileContext]: ReconcileContext[C] } = {
+    leader: false,
+    confirmedNbIcCfg: null,
+    incompleteTables: new Set(),
+  };
+  readonly #view: ZoneView;
+  readonly #queue: WorkQueue;
+  readonly #inFlight = new InFlightTransactions();
+  /** The unsent writes of each independent reconciler. */
+  readonly #staged = new Map<Reconciler, StagedWrites>();
+  readonly #enumerator: KeyEnumerator;
+  readonly #backoff = new BackoffQueue();
+  /** Work items that are waiting for a tunnel key to become free. */
+  readonly #parkedForTunnelKey = new ParkedItems();
+  /**
+   * The work items that are waiting for their reconciler's `partialTables` to be replicated, or for a port's
+   * rows to arrive.
+   */
+  readonly #parkedForRows = new ParkedItems();
+  readonly #damper = new WriteConflictDamper();
+  /** The work items whose last plan was postponed, for example because the item is flapping. */
+  readonly #postponed = new WeakSet<WorkItemState>();
+  readonly #duplicateZoneDetector: DuplicateZoneDetector;
+  readonly #resetGuard: DatabaseResetGuard;
+  readonly #problems: ProblemReporter;
+  readonly #outcomeHandler: CommitOutcomeHandler;
+  #enabled = false;
+  #interrupted = false;
+  /** Whether the zone was renamed while its Availability_Zone row was being inserted. */
+  #identityRefreshPending = false;
+
+  constructor(options: SchedulerOptions) {
+    this.#options = options;
+    this.#observers = options.observers ?? [];
+    this.#view = new ZoneView(options.sources, this.#context);
+    this.#queue = new WorkQueue(options.reconcilers);
+    for (const reconciler of options.reconcilers)
+      if (reconciler.independent === true) this.#staged.set(reconciler, new StagedWrites());
+    this.#enumerator = new KeyEnumerator(this.#view, (reconciler, key, isUrgent) =>
+      this.#enqueue(reconciler, key, isUrgent),
+    );
+    this.#duplicateZoneDetector = new DuplicateZoneDetector(this.#view);
+    this.#resetGuard = new DatabaseResetGuard(this.#view, options.warn);
+    this.#problems = new ProblemReporter(
+      this.#view,
+      this.#duplicateZoneDetector,
+      this.#damper,
+      options.onProblem,
+    );
+    this.#outcomeHandler = new CommitOutcomeHandler({
+      view: this.#view,
+      queue: this.#queue,
+      backoff: this.#backoff,
+      damper: this.#damper,
+      counters: this.counters,
+      problems: this.#problems,
+    });
+  }
+
+  get view(): ZoneView {
+    return this.#view;
+  }
+
+  /** Enables or suspends planning. Transactions in flight are not cancelled. */
+  setEnabled(enabled: boolean): void {
+    this.#enabled = enabled;
+  }
+
+  /**
+   * Sets the list of tables that may lack required rows. Reconcilers that read these tables must wait, unless
+   * they accept partial tables. A port in `pendingPorts` delays only its own work items.
+   */
+  setIncomplete(tables: ReadonlySet<TableKey>, pendingPorts: ReadonlySet<string> = new Set()): void {
+    const hasNewRows =
+      [...this.#view.incompleteTables].some((table) => !tables.has(table)) ||
+      [...this.#view.pendingPorts].some((port) => !pendingPorts.has(port));
+    this.#context.incompleteTables = tables;
+    this.#context.pendingPorts = pendingPorts;
+    if (!hasNewRows) return;
+    const waited = this.#parkedForRows.take((reconciler) => !this.#hasIncompleteTables(reconciler));
+    for (const [reconciler, keys] of waited) this.#enqueueKeys(reconciler, keys);
+  }
+
+  /** Checks whether any reconciler can start before the given table is fully replicated. */
+  acceptsPartialTable(table: TableKey): boolean {
+    return [...this.#queue.reconcilers].some(({ partialTables }) => partialTables?.includes(table) === true);
+  }
+
+  /**
+   * Records that the replicas contain all writes committed before IC_NB_Global.nb_ic_cfg was set to the given
+   * value. Work items that are failing are retried once before the zone acknowledges the value.
+   */
+  setConfirmed(nbIcCfg: number | bigint | null): void {
+    this.#context.confirmedNbIcCfg = nbIcCfg;
+    for (const item of this.#queue) if (item.problem !== null) this.#backoff.cancelDelay(item);
+    for (const reconciler of this.#queue.reconcilers)
+      if (reconciler.runsLast === true) this.#enqueueKeys(reconciler, ALL_KEYS);
+  }
+
+  /** Sets whether this instance holds the IC-SB lock. */
+  setLeader(leader: boolean): void {
+    if (this.#context.leader === leader) return;
+    this.#context.leader = leader;
+    for (const reconciler of this.#queue.reconcilers)
+      if (reconciler.dependsOnLeader) this.#enqueueKeys(reconciler, ALL_KEYS);
+  }
+
+  /** Sets the access of the IC-SB connection. The caller must start a full pass if the access has changed. */
+  setAccess(access: IcSbAccess): void {
+    this.#context.access = access;
+  }
+
+  /** Starts a full pass over all work items. */
+  enqueueAll(): void {
+    this.counters.fullPasses++;
+    this.#identityRefreshPending = false;
+    this.#view.refreshIdentity();
+    for (const reconciler of this.#queue.reconcilers) this.#enqueueKeys(reconciler, ALL_KEYS);
+  }
+
+  /** Enqueues the work items affected by changes to a replica. `now` is monotonic time in milliseconds. */
+  handleChanges<S extends OvsSchema>(database: DatabaseName, changes: ChangeSet<S>, now: number): void {
+    this.#duplicateZoneDetector.handleChanges(database, changes, now);
+    this.#view.reassignedRows.handleChanges(database, changes, this.#view.zone);
+    if (
+      this.#identityChanged(database, changes, now) ||
+      (database === "icSb" && changesMisownedRows(this.#view, changes))
+    ) {
+      this.enqueueAll();
+      return;
+    }
+    if (database === "icSb" && this.#zonesChanged(changes)) this.#resetDamping();
+    const batch = new ChangeBatch(database, changes);
+    this.#view.passCache.run(() => {
+      const affected: [Reconciler, Iterable<string>][] = [];
+      for (const reconciler of this.#queue.reconcilers) {
+        const keys = collectAffectedKeys(reconciler, this.#view, batch);
+        if (keys === ALL_KEYS) this.#startFullPass(reconciler);
+        else affected.push([reconciler, keys]);
+      }
+      this.#enumerator.add(affected, MAX_ITEMS_PER_TICK);
+    });
+    if (!this.#parkedForTunnelKey.isEmpty && freesTunnelKeys(database, changes))
+      for (const [reconciler, keys] of this.#parkedForTunnelKey.take(() => true))
+        this.#enqueueKeys(reconciler, keys);
+  }
+
+  /** Plans and returns the next transactions to send. `now` is monotonic time in milliseconds. */
+  planNext(now: number): PlannedTransaction[] {
+    this.#interrupted = false;
+    if (!this.#enabled || describeNameMismatch(this.#view) !== null) return [];
+    return this.#view.passCache.run(() => (this.#resetGuard.mayWrite(now) ? this.#planRounds(now) : []));
+  }
+
+  /**
+   * Whether the scheduler is suspended because IC-NB was replaced and the new database lacks some of this
+   * zone's resources, or because RBAC does not allow writes under the zone's name.
+   */
+  get isBlocked(): boolean {
+    return findOrphans(this.#view) !== null || describeNameMismatch(this.#view) !== null;
+  }
+
+  /** Whether `planNext` stopped early to yield to the event loop and must be called again. */
+  get interrupted(): boolean {
+    return this.#interrupted;
+  }
+
+  #planRounds(now: number): PlannedTransaction[] {
+    this.#enumerator.take(MAX_ITEMS_PER_TICK);
+    this.#interrupted = this.#enumerator.pending;
+    if (this.#interrupted) return [];
+    this.#backoff.expire(now);
+    for (;;) {
+      const round = new PlanningRound(this.#view, this.#options);
+      this.#planGroups(round, now);
+      this.#planDue(round, now);
+      const transactions = this.#send(round);
+      if (transactions.length > 0 || round.planned === 0 || this.#interrupted) return transactions;
+    }
+  }
+
+  /** Processes the outcome of a transaction returned by `planNext`. */
+  handleOutcome(transaction: PlannedTransaction, outcome: CommitOutcome, now: number): void {
+    const parts = this.#inFlight.take(transaction);
+    if (transaction.database === "icSb" && this.#identityRefreshPending) this.#resolveIdentity(outcome);
+    this.#outcomeHandler.handle(transaction, parts, outcome, now);
+  }
+
+  /**
+   * The time at which the next delayed work item can be planned. Null if no item is delayed or if planning is
+   * suspended.
+   */
+  get deadline(): number | null {
+    const isBlocked = this.#resetGuard.isBlocked || describeNameMismatch(this.#view) !== null;
+    return this.#enabled && !isBlocked ? this.#backoff.deadline : null;
+  }
+
+  /** Whether all tables are complete and no work is pending. */
+  get settled(): boolean {
+    return this.#hasAllRows && !this.#enumerator.pending && this.#queue.size === 0;
+  }
+
+  /**
+   * Whether the scheduler cannot make progress. This is true if writes are suspended, or if every remaining
+   * work item has a problem that retrying will not fix.
+   */
+  get stuck(): boolean {
+    const isUnwritable = (reconciler: Reconciler) => this.#backoff.getOutage(reconciler)?.persistent === true;
+    return (
+      this.#hasAllRows && (this.isBlocked || (!this.#enumerator.pending && this.#queue.isStuck(isUnwritable)))
+    );
+  }
+
+  get #hasAllRows(): boolean {
+    return this.#enabled && this.#view.incompleteTables.size + this.#view.pendingPorts.size === 0;
+  }
+
+  /** The number of pending work items. */
+  get queueLength(): number {
+    return this.#queue.size;
+  }
+
+  /** The problems of the failing work items. */
+  get problems(): WorkItemProblem[] {
+    return [...this.#queue].flatMap((item) => item.problem ?? []);
+  }
+
+  #identityChanged<S extends OvsSchema>(database: DatabaseName, changes: ChangeSet<S>, now: number): boolean {
+    const tables =
+      (this.#view.isIdentityAmbiguous ? AMBIGUOUS_IDENTITY_TABLES : IDENTITY_TABLES)[database] ?? [];
+    if (!changes.some(({ table }) => tables.includes(table))) return false;
+    // While the zone has no Availability_Zone row, an IC-SB transaction in flight can only be the insertion
+    // of that row.
+    if (database === "nb")
+      this.#identityRefreshPending = this.#view.zone === null && this.#inFlight.has("icSb");
+    if (this.#identityRefreshPending) return false;
+    // If this zone is renamed while another deployment uses the same Availability_Zone row, stop using that
+    // row instead of renaming it, because the other deployment would restore the old name.
+    if (this.#view.nb.NB_Global.first()?.name !== this.#view.identity.name) {
+      if (this.#damper.isDamping(now) && this.#duplicateZoneDetector.describe(now) !== null)
+        this.#view.resetIdentity();
+      this.#resetDamping();
+      this.#problems.resetDuplicateZoneRateLimit();
+    }
+    return !isSameIdentity(this.#view.identity, this.#view.refreshIdentity());
+  }
+
+  /**
+   * Checks whether another zone was added or deleted. Such a change usually ends a conflict over a duplicate
+   * zone name.
+   */
+  #zonesChanged<S extends OvsSchema>(changes: ChangeSet<S>): boolean {
+    return changes.some(
+      ({ table, uuid, old, new: now }) =>
+        table === "Availability_Zone" && (old === null || now === null) && uuid !== this.#view.zone,
+    );
+  }
+
+  /** Cancels all delays caused by write conflicts. */
+  #resetDamping(): void {
+    if (this.#damper.reset())
+      for (const item of this.#queue) if (item.persistent) this.#backoff.cancelDelay(item);
+  }
+
+  /**
+   * Repeats the lookup of this zone's Availability_Zone row. This is needed if the zone was renamed while the
+   * row was being inserted. The method is called when the inserting transaction completes. If the outcome of
+   * that transaction is unknown, the lookup is postponed until one of the tables that identify the zone
+   * changes.
+   */
+  #resolveIdentity({ status }: CommitOutcome): void {
+    this.#identityRefreshPending = false;
+    if (status === "unknown") return;
+    if (status !== "committed" && status !== "unchanged") this.#view.resetIdentity();
+    this.enqueueAll();
+  }
+
+  /** Enqueues work items and cancels their delays, because the cause of a failure may be gone. */
+  #enqueueKeys(reconciler: Reconciler, keys: Iterable<string> | typeof ALL_KEYS): void {
+    if (keys === ALL_KEYS) this.#startFullPass(reconciler);
+    else for (const key of keys) this.#enqueue(reconciler, key);
+  }
+
+  #startFullPass(reconciler: Reconciler): void {
+    this.#staged.get(reconciler)?.clear();
+    this.#enumerator.startFullPass(reconciler);
+  }
+
+  #enqueue(reconciler: Reconciler, key: string, isUrgent = false): void {
+    const item = this.#queue.add(reconciler, key, isUrgent);
+    this.#staged.get(reconciler)?.discard(item);
+    this.#backoff.cancelDelay(item);
+    this.#parkedForRows.remove(item);
+    this.counters.enqueued++;
+  }
+
+  #planGroups(round: PlanningRound, now: number): void {
+    const isFree = (database: DatabaseName) => !this.#inFlight.has(database);
+    const isBlocked = (reconciler: Reconciler) => this.#isReconcilerBlocked(reconciler);
+    for (const item of this.#backoff.takeGroups(isFree, round.reserved, isBlocked))
+      this.#plan(round, item, now);
+  }
+
+  #planDue(round: PlanningRound, now: number): void {
+    this.#reserve(round, now);
+    let budget = MAX_ITEMS_PER_TICK - round.planned;
+    // Staged writes are not counted, so that they cannot starve the reconcilers that are planned later.
+    let operations = round.operationCount;
+    for (const reconciler of this.#queue.reconcilers) {
+      if (!this.#mayPlan(round, reconciler)) continue;
+      const staged = this.#staged.get(reconciler);
+      if (staged !== undefined) {
+        this.#stageDue(round, reconciler, staged, now);
+        this.#addStaged(round, reconciler, staged, now);
+        continue;
+      }
+      for (const item of this.#queue.itemsFor(reconciler)) {
+        if (operations >= MAX_OPERATIONS) break;
+        if (!isDue(item, now)) continue;
+        if (budget-- <= 0) {
+          this.#interrupted = true;
+          return;
+        }
+        const before = round.operationCount;
+        this.#plan(round, item, now);
+        operations += round.operationCount - before;
+      }
+    }
+  }
+
+  /**
+   * Plans the work items of an independent reconciler and stages their writes. The reconciler has its own
+   * limit per turn of the event loop, so that a large change does not delay the other reconcilers.
+   */
+  #stageDue(round: PlanningRound, reconciler: Reconciler, staged: StagedWrites, now: number): void {
+    let budget = MAX_ITEMS_PER_TICK;
+    for (const item of this.#queue.itemsFor(reconciler)) {
+      if (!isDue(item, now) || staged.has(item) || (staged.isFull && !this.#queue.isUrgent(item))) continue;
+      if (budget-- <= 0) {
+        this.#interrupted = true;
+        return;
+      }
+      this.#plan(round, item, now, staged);
+    }
+  }
+
+  /** Adds the staged writes that are ready to the transactions of the planning round. */
+  #addStaged(round: PlanningRound, reconciler: Reconciler, staged: StagedWrites, now: number): void {
+    if (reconciler.writes.some((database) => this.#inFlight.has(database))) return;
+    const getProgress = (items: Iterable<WorkItemState>): PlanningProgress => {
+      let progress: PlanningProgress = "complete";
+      for (const item of items) {
+        if (staged.has(item) || isStalled(item)) continue;
+        if (isDue(item, now) && item.commits === 0) return "planning";
+        // A flapping route must not delay the withdrawal of other routes.
+        if (isDue(item, now) || !this.#postponed.has(item)) progress = "retrying";
+      }
+      return progress;
+    };
+    // A deletion that also belongs to a large change must wait for the insertions of that change.
+    const items = [...this.#queue.urgentItemsFor(reconciler)].filter(
+      (item) => !staged.isDeletion(item) || this.#queue.isOnlyUrgent(item),
+    );
+    let progress = getProgress(this.#queue.itemsFor(reconciler));
+    // A work item that is parked until more rows arrive may insert rows.
+    if (progress === "complete" && this.#hasIncompleteTables(reconciler)) progress = "retrying";
+    for (const [item, writes] of staged.take({ items, progress: getProgress(items) }, progress))
+      round.addWrites(item, writes);
+  }
+
+  /**
+   * Reserves databases for reconcilers that are waiting, so that bulk transactions cannot starve those
+   * reconcilers.
+   */
+  #reserve(round: PlanningRound, now: number): void {
+    for (const reconciler of this.#queue.reconcilers) {
+      if (
+        reconciler.independent === true ||
+        this.#mayPlan(round, reconciler) ||
+        this.#isReconcilerBlocked(reconciler)
+      )
+        continue;
+      if (!this.#queue.some(reconciler, (item) => isDue(item, now))) continue;
+      for (const database of reconciler.writes) round.reserved.add(database);
+    }
+  }
+
+  #mayPlan(round: PlanningRound, reconciler: Reconciler): boolean {
+    const isBusy = (database: DatabaseName) =>
+      round.reserved.has(database) || !this.#inFlight.canPlan(reconciler, database);
+    return !reconciler.writes.some(isBusy) && !this.#isReconcilerBlocked(reconciler);
+  }
+
+  /**
+   * Checks whether a reconciler must wait for its server or for missing rows. A `runsLast` reconciler must
+   * also wait for all other items.
+   */
+  #isReconcilerBlocked(reconciler: Reconciler): boolean {
+    if (this.#backoff.getOutage(reconciler) !== undefined) return true;
+    if (reconciler.runsLast !== true) return this.#hasIncompleteTables(reconciler, reconciler.partialTables);
+    return !this.#hasAllRows || !this.#queue.isDrained;
+  }
+
+  /** Checks whether a reconciler reads an incomplete table that is not in `ignored`. */
+  #hasIncompleteTables(reconciler: Reconciler, ignored: readonly TableKey[] = []): boolean {
+    const { incompleteTables } = this.#view;
+    if (incompleteTables.size === 0) return false;
+    return getWatchedTables(reconciler).some(
+      (table) => incompleteTables.has(table) && !ignored.includes(table),
+    );
+  }
+
+  /** Plans a work item. Its writes are added to `staged` if given, and otherwise to the planning round. */
+  #plan(round: PlanningRound, item: WorkItemState, now: number, staged?: StagedWrites): void {
+    const plan = round.acquirePlan();
+    const rowsBefore = this.#view.reads.rows;
+    const { failedAllocations } = round.tunnelKeys;
+    markPlanning(item);
+    round.planned++;
+    this.counters.planned++;
+    try {
+      runWithObservers(this.#observers, item, () => item.reconciler.plan(item.key, this.#view, plan));
+    } catch (error) {
+      this.#handlePlanError(item, error);
+      return;
+    }
+    this.counters.rowsRead += this.#view.reads.rows - rowsBefore;
+    if (round.tunnelKeys.failedAllocations > failedAllocations) this.#parkedForTunnelKey.add(item);
+    if (plan.waitsForRows) this.#parkedForRows.add(item);
+    else
+      for (const database of item.reconciler.writes)
+        if (plan.operations[database].length === 0)
+          this.#damper.recordNoChange(item, database, (operation) => this.#isApplied(database, operation));
+    if (plan.isEmpty) {
+      if (!plan.waitsForRows) round.releasePlan(plan);
+      this.#queue.remove(item);
+      return;
+    }
+    const writes: [DatabaseName, PlannedOperation[]][] = [];
+    let wait = 0;
+    let isConflict = false;
+    for (const database of DATABASE_NAMES) {
+      const operations = plan.operations[database];
+      if (operations.length === 0) continue;
+      const pause =
+        this.#resetGuard.getDelay(database, operations, now) ??
+        this.#damper.getDelay(item, database, operations);
+      if (pause === null || pause.until <= now) writes.push([database, operations]);
+      else {
+        wait = Math.max(wait, pause.until);
+        isConflict ||= pause.isConflict;
+      }
+    }
+    if (wait > 0) this.#postponed.add(item);
+    else this.#postponed.delete(item);
+    if (staged === undefined) round.addWrites(item, writes);
+    else if (wait === 0) staged.add(item, writes);
+    if (isConflict) this.#delayConflictingItem(item, wait, now);
+    else if (wait > 0) this.#backoff.add(item, wait);
+  }
+
+  /**
+   * Checks whether a row still has the values written by an update operation. Returns true if the operation
+   * is not an update.
+   */
+  #isApplied(database: DatabaseName, operation: PlannedOperation): boolean {
+    if (operation.kind !== "update") return true;
+    const tables: { readonly [table: string]: { get(uuid: Uuid): object | undefined } } =
+      this.#view[database];
+    const row = tables[operation.table]?.get(operation.old._uuid);
+    return row !== undefined && isUpdateApplied(row, operation);
+  }
+
+  /**
+   * Delays a work item whose write was reverted by another client. The item counts as stalled during the
+   * delay.
+   */
+  #delayConflictingItem(item: WorkItemState, until: number, now: number): void {
+    setPersistent(item, true);
+    this.#backoff.add(item, until);
+    this.#problems.markWriteConflict(item, now);
+    // If another deployment keeps renaming the zone's row, abandon that row and register a new one.
+    if (item.reconciler.ownsZoneRow !== true || this.#duplicateZoneDetector.describe(now) === null) return;
+    this.#view.resetIdentity();
+    this.#damper.reset();
+    this.enqueueAll();
+  }
+
+  /**
+   * Handles an exception from a reconciler so that other work items are not affected. The failed item is
+   * retried after the next change that affects it.
+   */
+  #handlePlanError(item: WorkItemState, error: unknown): void {
+    this.#backoff.add(item, Number.POSITIVE_INFINITY);
+    this.#problems.report(
+      [item],
+      `reconciler failed: ${error instanceof Error ? error.message : String(error)}`,
+    );
+  }
+
+  #send({ transactions }: PlanningRound): PlannedTransaction[] {
+    for (const transaction of transactions) this.#inFlight.add(transaction);
+    return transactions;
+  }
+}

@@ -1,0 +1,130 @@
+/** Simulates a controller on in-memory databases: plans and applies changes until none remain. */
+import type { ZoneSources, ZoneView } from "#core/model/index";
+import type {
+  FullPassOptions,
+  PlannedTransaction,
+  Reconciler,
+  RowDescription,
+  WorkItem,
+  WorkItemOperations,
+  WorkItemProblem,
+} from "../plan/index.ts";
+import { describeSimulatedRows, formatWorkItemName, planFullPass } from "../plan/index.ts";
+import { bindRemotePorts } from "./simulated-northd.ts";
+import { copyDatabases, SimulatedZone } from "./simulated-zone.ts";
+
+/**
+ * The maximum number of times that the simulation plans and applies changes. A new zone converges after six
+ * iterations.
+ */
+const MAX_ROUNDS = 50;
+
+/** The result of a dry run. */
+export interface Simulation {
+  /** The transactions that would be committed, in order. */
+  readonly transactions: readonly PlannedTransaction[];
+  /** The rows that these transactions change. */
+  readonly rows: readonly RowDescription[];
+  /** The work items that the servers would reject. */
+  readonly problems: readonly WorkItemProblem[];
+  /** @internal The databases after the last transaction. */
+  readonly view: ZoneView;
+  /** An error message if the simulation did not converge; otherwise null. */
+  readonly unfinished: string | null;
+}
+
+type SimulationOptions = Omit<FullPassOptions, "leader">;
+
+/**
+ * Simulates reconciliation on copies of the databases. Performs no I/O.
+ *
+ * @param sources must not change during the simulation
+ */
+export function simulate(
+  sources: ZoneSources,
+  reconcilers: readonly Reconciler[],
+  options: SimulationOptions = {},
+): Promise<Simulation> {
+  return simulateInPlace(new SimulatedZone(copyDatabases(sources)), reconcilers, options);
+}
+
+/** Like `simulate`, but modifies the caller's simulated zone. */
+export async function simulateInPlace(
+  zone: SimulatedZone,
+  reconcilers: readonly Reconciler[],
+  options: SimulationOptions = {},
+): Promise<Simulation> {
+  const run = new SimulationRun(zone);
+  const { transactions, rows, problems } = run;
+  const { view } = zone;
+  const plan = () => run.omitRejected(planFullPass(view, reconcilers, { ...options, leader: true }));
+  let planned = plan();
+  for (let round = 0; round < MAX_ROUNDS; round++) {
+    for (const { database, parts } of planned) await run.write(database, parts);
+    if (planned.length === 0 && !(await bindRemotePorts(zone)))
+      return { transactions, rows, problems, view, unfinished: null };
+    planned = plan();
+  }
+  return { transactions, rows, problems, view, unfinished: describeNonConvergence(planned, view) };
+}
+
+function describeNonConvergence(planned: readonly PlannedTransaction[], view: ZoneView): string {
+  const items = planned.flatMap(({ parts }) => parts.map(({ item }) => formatItem(item, view)));
+  const examples = items.slice(0, 5).join("; ");
+  return `the plan does not converge: changes remain after ${MAX_ROUNDS} rounds for ${examples}`;
+}
+
+function formatItem(item: WorkItem, view: ZoneView): string {
+  return `${item.reconciler.name}: ${formatWorkItemName(item, view)}`;
+}
+
+class SimulationRun {
+  readonly zone: SimulatedZone;
+  readonly transactions: PlannedTransaction[] = [];
+  readonly rows: RowDescription[] = [];
+  readonly problems: WorkItemProblem[] = [];
+  readonly #rejectedItems = new Set<string>();
+
+  constructor(zone: SimulatedZone) {
+    this.zone = zone;
+  }
+
+  omitRejected(planned: readonly PlannedTransaction[]): PlannedTransaction[] {
+    if (this.#rejectedItems.size === 0) return [...planned];
+    return planned.flatMap(({ database, parts }) => {
+      const left = parts.filter(
+        ({ item }) => !this.#rejectedItems.has(`${item.reconciler.name} ${item.key}`),
+      );
+      return left.length === 0 ? [] : [{ database, parts: left }];
+    });
+  }
+
+  /**
+   * Applies the operations of work items. If a batch is rejected, it is split in half until the failing items
+   * are found. Those items are skipped for the rest of the simulation.
+   */
+  async write(database: PlannedTransaction["database"], parts: readonly WorkItemOperations[]): Promise<void> {
+    const result = await this.zone.write(database, parts);
+    if (result.status === "committed") this.#record({ database, parts });
+    if (result.status !== "error") return;
+    const [first] = parts;
+    if (parts.length === 1 && first !== undefined) {
+      const { item } = first;
+      this.#rejectedItems.add(`${item.reconciler.name} ${item.key}`);
+      this.problems.push({
+        item,
+        name: formatWorkItemName(item, this.zone.view),
+        text: result.error.message,
+      });
+      return;
+    }
+    const half = parts.length >> 1;
+    await this.write(database, parts.slice(0, half));
+    await this.write(database, parts.slice(half));
+  }
+
+  #record(transaction: PlannedTransaction): void {
+    this.transactions.push(transaction);
+    for (const row of describeSimulatedRows([transaction], this.zone.newRows)) this.rows.push(row);
+  }
+}

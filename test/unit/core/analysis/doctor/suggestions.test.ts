@@ -1,0 +1,118 @@
+// Tests that suggested fixes match the current configuration of ports and routers, and that risky fixes are
+// not automatic.
+import { expect, test } from "vitest";
+import { DOCTOR_CHECKS, runChecks } from "#core/analysis/doctor/index";
+import { listFixEdits } from "#core/analysis/fixes/automatic-fixes";
+import { FleetState } from "#core/deployment/state/fleet-state";
+import { formatGatewayDrainOption } from "#core/model/index";
+import { nbUuid } from "./cases/mutations.ts";
+import { FleetFixture } from "./fleet-fixture.ts";
+
+/** Returns the commands that a check suggests, and asserts that `doctor --fix` would not apply them. */
+function listManualCommands(fixture: FleetFixture, code: string): string[] {
+  const checks = DOCTOR_CHECKS.filter((check) => check.code === code);
+  const { problems } = runChecks(new FleetState(fixture.dumps), checks);
+  expect(problems).not.toEqual([]);
+  expect(problems.flatMap(({ fix }) => listFixEdits(fix))).toEqual([]);
+  return problems.flatMap(({ fix }) => fix.map(({ argv }) => argv.slice(1).join(" ")));
+}
+
+const buildUnclaimedPort = () =>
+  new FleetFixture().set("az1.sb", "Port_Binding", "cr-lr1-ts1", { chassis: null });
+
+const assignGateway = (fixture: FleetFixture, port: string, chassis: string) =>
+  fixture
+    .add("az1.nb", "Gateway_Chassis", { name: port, chassis_name: chassis, priority: 20 })
+    .set("az1.nb", "Logical_Router_Port", port, { gateway_chassis: [port] });
+
+/** Builds a router that has an SNAT rule and no gateway port. */
+const buildNatRouter = () =>
+  new FleetFixture()
+    .drop("az1.sb", "Port_Binding", "cr-lr1-ts1")
+    .add("az1.nb", "NAT", { _uuid: "snat", type: "snat", external_ip: "192.0.2.1", logical_ip: "10.0.0.0/8" })
+    .set("az1.nb", "Logical_Router", "lr1", { nat: ["snat"] });
+
+test("adds a gateway to the HA chassis group of an unclaimed port", () => {
+  const fixture = buildUnclaimedPort()
+    .add("az1.nb", "HA_Chassis", { _uuid: "gone", chassis_name: "gone", priority: 100 })
+    .add("az1.nb", "HA_Chassis_Group", { name: "group", ha_chassis: ["gone"] })
+    .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { ha_chassis_group: "group" });
+  expect(listManualCommands(fixture, "IC0404")).toEqual(["ha-chassis-group-add-chassis group gw1 99"]);
+});
+
+test.each([
+  ["gone", "lrp-set-gateway-chassis lr1-ts1 gw1 19"],
+  ["gw1", "start_controller"],
+])("keeps the priority of gateway %s on an unclaimed port", (chassis, command) => {
+  expect(listManualCommands(assignGateway(buildUnclaimedPort(), "lr1-ts1", chassis), "IC0404")).toEqual([
+    command,
+  ]);
+});
+
+test("does not suggest a drained gateway for an unclaimed port", () => {
+  const options = { [formatGatewayDrainOption("gw1")]: "true" };
+  const fixture = assignGateway(buildUnclaimedPort(), "lr1-ts1", "gone").set("az1.nb", "NB_Global", "az1", {
+    options,
+  });
+  expect(listManualCommands(fixture, "IC0404")).toEqual(["lrp-set-gateway-chassis lr1-ts1 CHASSIS 19"]);
+});
+
+test("keeps NAT at the external port when it suggests a second gateway port", () => {
+  expect(listManualCommands(assignGateway(buildNatRouter(), "lr1-ls1", "gw1"), "IC0403")).toEqual([
+    `lrp-set-gateway-chassis lr1-ts1 gw1 -- set NAT ${nbUuid("NAT", "snat")} gateway_port=${nbUuid("Logical_Router_Port", "lr1-ls1")}`,
+  ]);
+});
+
+test("does not suggest unpinning a gateway router that has NAT rules", () => {
+  const fixture = buildNatRouter().set("az1.nb", "Logical_Router", "lr1", { options: { chassis: "gw1" } });
+  expect(listManualCommands(fixture, "IC0406")).toEqual([]);
+});
+
+test("replaces both duplicate addresses of a dual-stack port, and skips those that Incus allocated", () => {
+  const networks = ["169.254.100.1/24", "fd00::1/64"];
+  const fixture = new FleetFixture()
+    .set("ic.nb", "Transit_Switch", "ts1", {
+      external_ids: { "incus-allocation-az3": "169.254.100.2,fd00::2" },
+    })
+    .set("az2.nb", "Logical_Router_Port", "lr2-ts1", { networks });
+  for (const n of [1, 2])
+    fixture.set("ic.sb", "Port_Binding", `ts1-az${n}`, {
+      address: `aa:aa:aa:aa:aa:0${n} ${networks.join(" ")}`,
+    });
+  const commands = listManualCommands(fixture, "IC0408").flatMap((command) => command.split(" -- "));
+  expect(commands.map((command) => command.replace(" Logical_Router_Port lr2-ts1 networks", ""))).toEqual([
+    "add 169.254.100.3/24",
+    "remove 169.254.100.1/24",
+    'add "fd00::3/64"',
+    'remove "fd00::1/64"',
+  ]);
+});
+
+test.each(["IC0408", "IC0411"])("%s blames the extra switch port of a router port", (code) => {
+  const fixture = new FleetFixture()
+    .add("az1.nb", "Logical_Switch_Port", {
+      name: "old",
+      type: "router",
+      addresses: ["router"],
+      options: { "router-port": "lr1-ts1" },
+    })
+    .set("az1.nb", "Logical_Switch", "ts1", { ports: ["ts1-az1", "ts1-az2", "old"] })
+    .add("ic.sb", "Port_Binding", {
+      logical_port: "old",
+      transit_switch: "ts1",
+      availability_zone: "az1",
+      tunnel_key: 11,
+      address: "aa:aa:aa:aa:aa:01 169.254.100.1/24",
+      external_ids: { "router-id": nbUuid("Logical_Router", "lr1") },
+    });
+  expect(listManualCommands(fixture, code)).toEqual(["--if-exists lsp-del old"]);
+});
+
+test("does not automatically delete a stale switch that has a local port", () => {
+  const fixture = new FleetFixture()
+    .drop("ic.nb", "Transit_Switch")
+    .add("ic.nb", "Transit_Switch", { name: "ts2" });
+  fixture.add("az1.nb", "Logical_Switch", { name: "ts2", other_config: { "interconn-ts": "ts2" } });
+  fixture.add("az2.nb", "Logical_Switch", { name: "ts2", other_config: { "interconn-ts": "ts2" } });
+  expect(listManualCommands(fixture, "IC0706")).toHaveLength(2);
+});

@@ -1,0 +1,185 @@
+import { expect, test } from "vitest";
+import { formatGatewayList } from "#commands/gateway/list-format";
+import { PLAIN_PALETTE } from "#commands/shared/colours";
+import { GATEWAY_TABLES, listGateways } from "#core/analysis/status/gateways";
+import { FleetState, filterFleetDumps, listUnavailableDatabases } from "#core/deployment/state/fleet-state";
+import { formatGatewayDrainOption } from "#core/model/index";
+import { FleetFixture } from "../doctor/fleet-fixture.ts";
+
+type Mutation = (fixture: FleetFixture) => unknown;
+
+/** Adds a chassis to az1. A `registered` chassis is an interconnection gateway that is also in IC-SB. */
+const addChassis =
+  (name: string, kind: "registered" | "unregistered" | "hypervisor"): Mutation =>
+  (fixture) => {
+    const encap = { _uuid: name, type: "geneve", ip: `10.255.1.${name.at(-1)}` };
+    const config = { "is-interconn": String(kind !== "hypervisor") };
+    fixture
+      .add("az1.sb", "Encap", { ...encap, chassis_name: name })
+      .add("az1.sb", "Chassis", { name, encaps: [name], other_config: config });
+    if (kind !== "registered") return;
+    fixture
+      .add("ic.sb", "Encap", { ...encap, gateway_name: name })
+      .add("ic.sb", "Gateway", { name, availability_zone: "az1", encaps: [name] });
+  };
+
+/** Assigns chassis to az1's transit port, highest priority first. */
+const assign =
+  (...names: string[]): Mutation =>
+  (fixture) =>
+    fixture
+      .add(
+        "az1.nb",
+        "Gateway_Chassis",
+        ...names.map((name, i) => ({ name, chassis_name: name, priority: 9 - i })),
+      )
+      .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { gateway_chassis: names });
+
+const assignGroup: Mutation = (fixture) =>
+  fixture
+    .add("az1.nb", "HA_Chassis", ...["gw1", "gw3"].map((name) => ({ _uuid: name, chassis_name: name })))
+    .add("az1.nb", "HA_Chassis_Group", { name: "group1", ha_chassis: ["gw1", "gw3"] })
+    .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { ha_chassis_group: "group1" });
+
+const drain =
+  (name: string): Mutation =>
+  (fixture) =>
+    fixture.set("az1.nb", "NB_Global", "az1", { options: { [formatGatewayDrainOption(name)]: "true" } });
+
+const bind =
+  (chassis: string | null): Mutation =>
+  (fixture) =>
+    fixture.set("az1.sb", "Port_Binding", "cr-lr1-ts1", { chassis });
+
+const publish: Mutation = (fixture) => fixture.set("ic.sb", "Port_Binding", "ts1-az1", { gateway: "gw3" });
+
+const unbindInAz2: Mutation = (fixture) =>
+  fixture.set("az2.sb", "Port_Binding", "ts1-az1", { chassis: null });
+
+const pinRouter: Mutation = (fixture) =>
+  fixture.set("az1.nb", "Logical_Router", "lr1", { options: { chassis: "gw1" } });
+
+const tieStandbys: Mutation[] = [
+  addChassis("gw4", "registered"),
+  assign("gw1", "gw3", "gw4"),
+  (fixture) => fixture.set("az1.nb", "Gateway_Chassis", "gw3", { priority: 7 }),
+];
+
+function buildFleet(...mutations: Mutation[]): FleetState {
+  const fixture = new FleetFixture();
+  for (const mutate of [addChassis("gw3", "registered"), ...mutations]) mutate(fixture);
+  return new FleetState(filterFleetDumps(fixture.dumps, GATEWAY_TABLES));
+}
+
+test.each<[string, Mutation[], string]>([
+  ["a registered standby", [assign("gw1", "gw3")], "redundant: can fail over to gw3"],
+  ["a standby with a higher priority", [assign("gw3", "gw1")], "redundant: can fail over to gw3"],
+  ["an HA chassis group", [assign("gw1"), assignGroup], "redundant: can fail over to gw3"],
+  ["a missing chassis before the standby", [assign("gw1", "gw9", "gw3")], "redundant: can fail over to gw3"],
+  ["two standbys of equal priority", tieStandbys, "redundant: can fail over to gw4"],
+  ["one gateway", [assign("gw1")], "no-failover: no standby gateway"],
+  ["a standby in another zone", [assign("gw1", "gw2")], "no-failover: gw2 belongs to another zone"],
+  ["a drained standby", [assign("gw1", "gw3"), drain("gw3")], "no-failover: gw3 is drained"],
+  [
+    "an unregistered standby",
+    [addChassis("gw4", "unregistered"), assign("gw1", "gw4")],
+    "no-failover: gw4 is not registered in IC-SB",
+  ],
+  [
+    "a hypervisor before the standby",
+    [addChassis("hv5", "hypervisor"), assign("gw1", "hv5", "gw3")],
+    "no-failover: hv5 is not an interconnection gateway",
+  ],
+  ["no claim", [assign("gw1", "gw3"), bind(null)], "down: not claimed by any gateway chassis"],
+  ["an unpublished failover", [assign("gw1", "gw3"), bind("gw3")], "down: IC-SB has gw1 instead of gw3"],
+  [
+    "an unregistered active gateway",
+    [addChassis("gw4", "unregistered"), assign("gw4", "gw1"), bind("gw4")],
+    "down: gw4 is not registered in IC-SB",
+  ],
+  [
+    "an outdated binding in another zone",
+    [assign("gw1", "gw3"), bind("gw3"), publish],
+    "down: zone az2 still sends traffic to gw1",
+  ],
+  ["a gateway router", [assign("gw1", "gw3"), pinRouter], "down: unreachable from other zones"],
+])("reports the state of a port with %s", (_, mutations, expected) => {
+  const [port] = listGateways(buildFleet(...mutations)).ports;
+  expect(`${port?.state}: ${port?.text}`).toContain(expected);
+});
+
+test.each<[string, string, Mutation[]]>([
+  ["drained", "a standby", [assign("gw3", "gw1"), bind("gw3"), publish, unbindInAz2]],
+  ["still-used", "the binding in IC-SB", [assign("gw3", "gw1"), bind("gw3"), unbindInAz2]],
+  ["still-used", "the binding in another zone", [assign("gw3", "gw1"), bind("gw3"), publish]],
+  ["reverted", "the highest priority", [assign("gw1", "gw3"), bind("gw3")]],
+  ["still-active", "the lowest priority and the binding", [assign("gw3", "gw1")]],
+  ["still-active", "the only chassis", [assign("gw1")]],
+])("the drain state is %s for a gateway with the role: %s", (state, _, mutations) => {
+  expect(listGateways(buildFleet(drain("gw1"), ...mutations)).gateways[0]).toMatchObject({ drain: state });
+});
+
+test("lists a drained gateway that has left SB and IC-SB", () => {
+  expect(listGateways(buildFleet(drain("gw9"))).gateways).toContainEqual(
+    expect.objectContaining({ name: "gw9", drain: "drained", problem: "does not exist in the zone's SB" }),
+  );
+});
+
+test("a transit router port is pinned if a zone has bound it, and down otherwise", () => {
+  const fleet = buildFleet((fixture) =>
+    fixture
+      .add(
+        "ic.nb",
+        "Transit_Router_Port",
+        { name: "tr1-a", chassis: "gw3" },
+        { name: "tr1-b", chassis: "gw9" },
+      )
+      .add("ic.nb", "Transit_Router", { name: "tr1", ports: ["tr1-a", "tr1-b"] })
+      .add("ic.sb", "Port_Binding", {
+        logical_port: "tr1-a",
+        type: "transit-router-port",
+        availability_zone: "az1",
+        tunnel_key: 7,
+      }),
+  );
+  expect(listGateways(fleet).ports.filter(({ transit }) => transit === "tr1")).toMatchObject([
+    { name: "tr1-a", zone: "az1", active: "gw3", state: "no-failover" },
+    { name: "tr1-b", zone: null, active: null, state: "down" },
+  ]);
+});
+
+test("a long reason is wrapped at 80 columns in a pipe", () => {
+  const name = "compute-node-in-rack-17.example.org-4";
+  const list = listGateways(buildFleet(addChassis(name, "hypervisor"), assign("gw1", name)));
+  const output = formatGatewayList(list, [], PLAIN_PALETTE);
+  expect(output.replace(/\s+/g, " ")).toContain(`no failover (${name} is not an interconnection gateway)`);
+  expect(output.split("\n").filter((line) => line.length > 80)).toEqual([]);
+});
+
+test("a zone that is not configured is listed from IC-SB as unknown", () => {
+  const fixture = new FleetFixture();
+  for (const mutate of [addChassis("gw3", "registered"), assign("gw1", "gw3")]) mutate(fixture);
+  const fleet = new FleetState({ ...fixture.dumps, zones: fixture.dumps.zones.slice(0, 1) });
+  expect(formatGatewayList(listGateways(fleet), listUnavailableDatabases(fleet), PLAIN_PALETTE)).toBe(`\
+Failover status is unknown in az2: NB or SB was not read.
+
+gw1 in zone az1
+  host     host1
+  encap    geneve 10.255.0.1
+  state    in service
+  active   lr1-ts1 on ts1: failover unknown (the controller of zone az2 was not
+           checked)
+
+gw3 in zone az1
+  host     unknown
+  encap    geneve 10.255.1.3
+  state    in service
+  standby  lr1-ts1 on ts1 (active gateway: gw1)
+
+gw2 in zone az2
+  host     host2
+  encap    geneve 10.255.0.2
+  state    drain state and standby ports unknown
+  active   ts1-az2 on ts1: failover unknown (the zone's NB or SB was not read)
+`);
+});

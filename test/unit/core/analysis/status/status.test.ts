@@ -1,0 +1,159 @@
+// Tests the zone status that is computed from fixture rows. In addition, checks.test.ts compares `status`
+// with `doctor` for every check.
+import { expect, test } from "vitest";
+import { selectPalette } from "#commands/shared/colours";
+import { formatStatus } from "#commands/status/format";
+import { applyMutes, DOCTOR_CHECKS, runChecks } from "#core/analysis/doctor/index";
+import { computeStatus, deriveStatus } from "#core/analysis/status/status";
+import type { FleetDumps } from "#core/deployment/state/fleet-state";
+import { FleetState } from "#core/deployment/state/fleet-state";
+import { readSnapshot, writeSnapshot } from "#core/deployment/state/snapshot";
+import { buildUnreachable } from "#test/unit/core/deployment/state/dump-fixtures";
+import { FleetFixture } from "../doctor/fleet-fixture.ts";
+
+const getStatus = (dumps: FleetDumps) => computeStatus(new FleetState(dumps));
+const getStates = (dumps: FleetDumps) => getStatus(dumps).zones.map(({ state }) => state);
+
+/** Formats the status for a terminal with 80 columns. */
+async function format({ dumps }: FleetFixture, verbose = false): Promise<string> {
+  const palette = await selectPalette({ isTTY: true, columns: 80 }, { NO_COLOR: "1" });
+  return formatStatus(getStatus(dumps), { verbose, live: true, muted: 0 }, palette);
+}
+
+/** Returns a fixture in which no zone has advertised or learned routes. */
+function withoutRoutes(): FleetFixture {
+  const fixture = new FleetFixture().drop("ic.sb", "Route");
+  for (const n of [1, 2] as const)
+    fixture
+      .drop(`az${n}.nb`, "Logical_Router_Static_Route")
+      .set(`az${n}.nb`, "Logical_Router", `lr${n}`, { static_routes: [] })
+      .set(`az${n}.nb`, "NB_Global", `az${n}`, {
+        options: { "ic-route-adv": "false", "ic-route-learn": "false" },
+      });
+  return fixture;
+}
+
+test("two connected zones are healthy", async () => {
+  expect(await format(new FleetFixture())).toBe(
+    [
+      "All 2 zones are healthy.",
+      "",
+      "ZONE  STATE    DETAILS",
+      "az1   healthy  1 gateway, 1 port, 1 route advertised, 1 learned",
+      "az2   healthy  1 gateway, 1 port, 1 route advertised, 1 learned",
+      "",
+      "IC databases: 1 transit switch, 0 transit routers, 2 routes.",
+      "",
+    ].join("\n"),
+  );
+});
+
+test("a stopped controller fails its zone, is shown before its stale rows, and survives a snapshot", async () => {
+  const fixture = new FleetFixture()
+    .set("az2.nb", "Logical_Router", "lr2", { ports: ["lr2-ts1"] })
+    .drop("az2.nb", "Logical_Router_Port", "lr2-ls1");
+  fixture.controllers.set("az2", false);
+  const { dumps } = await readSnapshot(await writeSnapshot(fixture.dumps, "2026-11-29T00:00:00.000Z"));
+  expect(getStatus(dumps).zones[1]).toMatchObject({
+    state: "failed",
+    code: "IC0215",
+    text: expect.stringMatching(
+      /^no controller \(ovn-ic\) is running in zone az2 \(and \d more problems?\)$/,
+    ),
+  });
+});
+
+test("a port that fails over to a chassis without is-interconn fails its zone", () => {
+  const { dumps } = new FleetFixture().set("az1.sb", "Chassis", "gw1", {
+    other_config: { "is-interconn": "false" },
+  });
+  expect(getStatus(dumps).zones[0]?.steps).toContainEqual(
+    expect.objectContaining({ stage: "ports", state: "failed", code: "IC0405" }),
+  );
+});
+
+test("a muted finding does not affect the state", () => {
+  const fixture = new FleetFixture();
+  fixture.controllers.set("az1", false).set("az2", false);
+  const fleet = new FleetState(fixture.dumps);
+  const mute = { code: "IC0215", row: "az1", until: null, problems: 1 };
+  const { zones } = deriveStatus(
+    fleet,
+    applyMutes(runChecks(fleet, DOCTOR_CHECKS), [mute], new Date()).diagnosis,
+  );
+  expect(zones.map(({ state }) => state)).toEqual(["healthy", "failed"]);
+  expect(zones[0]?.steps[1]).toEqual({ stage: "controller", state: "healthy", text: "not running (muted)" });
+});
+
+test("a zone is unknown if its controller was not probed or a database was not read", () => {
+  const fixture = new FleetFixture();
+  const { dumps } = fixture;
+  const zones = dumps.zones.map((zone, i) => (i === 0 ? zone : { ...zone, sb: buildUnreachable("sb") }));
+  expect(getStates({ ...dumps, zones })).toEqual(["healthy", "unknown"]);
+  expect(getStates({ ...dumps, zones: dumps.zones.slice(0, 1) })).toEqual(["healthy", "unknown"]);
+  expect(getStates({ ...dumps, icNb: buildUnreachable("icNb") })).toEqual(["unknown", "unknown"]);
+  expect(getStates({ ...dumps, icSb: buildUnreachable("icSb") })).toEqual(["unknown", "unknown"]);
+  fixture.controllers.delete("az2");
+  expect(getStates(fixture.dumps)).toEqual(["healthy", "unknown"]);
+});
+
+test("an unbound port fails a zone whose databases are not configured", () => {
+  const { dumps } = new FleetFixture().set("ic.sb", "Port_Binding", "ts1-az2", { gateway: "" });
+  expect(getStatus({ ...dumps, zones: [] }).zones[1]).toMatchObject({
+    state: "failed",
+    text: "port ts1-az2 on ts1 is not bound to a gateway",
+  });
+});
+
+test("zones that exchange no routes are degraded, and healthy once they have static routes", () => {
+  const fixture = withoutRoutes();
+  expect(getStates(fixture.dumps)).toEqual(["degraded", "degraded"]);
+  for (const [n, other] of [
+    [1, 2],
+    [2, 1],
+  ] as const) {
+    const prefix = `10.0.${other}.0/24`;
+    fixture
+      .add(`az${n}.nb`, "Logical_Router_Static_Route", {
+        _uuid: prefix,
+        ip_prefix: prefix,
+        nexthop: `169.254.100.${other}`,
+      })
+      .set(`az${n}.nb`, "Logical_Router", `lr${n}`, { static_routes: [prefix] });
+  }
+  const healthy = { state: "healthy", text: "1 gateway, 1 port, 1 static route" };
+  expect(getStatus(fixture.dumps).zones).toMatchObject([healthy, healthy]);
+});
+
+/**
+ * Returns a fixture in which az2 has the given options and az1 no longer has the route that it learned from
+ * az2.
+ */
+function withdrawAz2(options: Record<string, string>): FleetFixture {
+  return new FleetFixture()
+    .set("az2.nb", "NB_Global", "az2", { options: { "ic-route-learn": "true", ...options } })
+    .drop("ic.sb", "Route", "az2")
+    .drop("az1.nb", "Logical_Router_Static_Route")
+    .set("az1.nb", "Logical_Router", "lr1", { static_routes: [] });
+}
+
+test("draining one of two zones leaves the other zone healthy", async () => {
+  const fixture = withdrawAz2({ "ic-route-adv": "false", "ovn-ic-drained": "true" });
+  expect(await format(fixture)).toMatch(/^1 zone is healthy; az2 is drained\.\n/);
+});
+
+test("a filter that denies every route fails no zone", () => {
+  const fixture = withdrawAz2({ "ic-route-adv": "true" });
+  fixture.set("az2.nb", "Logical_Router", "lr2", { options: { "ic-route-deny-adv": "10.0.0.0/8" } });
+  expect(getStates(fixture.dumps)).toEqual(["healthy", "degraded"]);
+});
+
+test("the fix for a failed zone comes first, and the output fits 80 columns", async () => {
+  const fixture = withoutRoutes();
+  fixture.controllers.set("az2", false);
+  const text = await format(fixture);
+  expect(text).toMatch(/^az2 has failed; az1 is degraded\.\n/);
+  expect(text.match(/^Next, for \w+/gm)).toEqual(["Next, for az2", "Next, for az1"]);
+  const lines = `${text}${await format(fixture, true)}`.split("\n");
+  expect(lines.filter((line) => line.length > 80)).toEqual([]);
+});

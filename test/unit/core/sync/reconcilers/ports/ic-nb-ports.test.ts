@@ -1,0 +1,222 @@
+import { describe } from "vitest";
+import { transitRouterPortReconciler } from "#core/sync/reconcilers/ports/transit-router-ports";
+import { transitSwitchPortReconciler } from "#core/sync/reconcilers/ports/transit-switch-ports";
+import type { FixtureRow, FixtureRows } from "#test/harness/memory/memory-zone";
+import { fixtureUuid } from "#test/harness/memory/memory-zone";
+import { itPlans, mergeRows, twoZones } from "../support/table-tests.ts";
+
+const chassis: FixtureRows = {
+  sb: {
+    Encap: [{ _uuid: "e1", type: "geneve", ip: "172.16.0.1" }],
+    Chassis: [{ name: "gw1", encaps: ["e1"] }],
+  },
+};
+const rejectionLines = (reason: string, of: string) => [
+  `warn: ${reason} of ${of}`,
+  `explain: ${reason} of ${of}`,
+];
+
+function transitSwitchPort(more: FixtureRow<"icNb", "Transit_Switch_Port"> = {}): FixtureRows {
+  return {
+    nb: { Logical_Switch: [{ name: "ts1", other_config: { "interconn-ts": "ts1" } }] },
+    icNb: {
+      Transit_Switch: [{ name: "ts1", ports: ["tsp1"] }],
+      Transit_Switch_Port: [{ name: "tsp1", addresses: ["02:00:00:00:00:01"], ...more }],
+    },
+  };
+}
+
+function switchBinding(more: FixtureRow<"icSb", "Port_Binding"> = {}): FixtureRows {
+  return {
+    icSb: {
+      Port_Binding: [
+        {
+          logical_port: "tsp1",
+          transit_switch: "ts1",
+          availability_zone: "az1",
+          tunnel_key: 5,
+          address: "02:00:00:00:00:01",
+          type: "transit-switch-port",
+          nb_ic_uuid: fixtureUuid("icNb", "Transit_Switch", "ts1"),
+          ...more,
+        },
+      ],
+    },
+  };
+}
+
+const expectedSwitchBinding = (gateway: string) =>
+  `icSb + Port_Binding logical_port=tsp1, transit_switch=ts1, address=02:00:00:00:00:01, gateway=${gateway}, type=transit-switch-port, nb_ic_uuid=ts1`;
+const expectedSwitchPort = (type: string, options: string) =>
+  `nb + Logical_Switch_Port type=${type}, addresses=[02:00:00:00:00:01], peer=-, options={interconn-tsp=tsp1, ${options}requested-tnl-key=5}, name=tsp1 in Logical_Switch ts1`;
+
+describe("an IC-NB transit switch port", () => {
+  itPlans(transitSwitchPortReconciler, [
+    {
+      name: "without a chassis is registered by the leader",
+      given: mergeRows(twoZones(), transitSwitchPort()),
+      operations: [`${expectedSwitchBinding('""')}, availability_zone=az1, tunnel_key=1 (leader)`],
+    },
+    {
+      name: "without a chassis is not registered by a non-leader",
+      given: mergeRows(twoZones(), transitSwitchPort()),
+      leader: false,
+    },
+    {
+      name: "is registered by the zone that has its chassis",
+      given: mergeRows(twoZones(), transitSwitchPort({ chassis: "gw1" }), chassis),
+      leader: false,
+      operations: [`${expectedSwitchBinding("gw1")}, availability_zone=az1, tunnel_key=1`],
+    },
+    {
+      name: "becomes a switch port once it is registered",
+      given: mergeRows(twoZones(), transitSwitchPort(), switchBinding()),
+      operations: [expectedSwitchPort('""', "")],
+    },
+    {
+      name: "becomes a remote port if another zone has its chassis",
+      given: mergeRows(
+        twoZones(),
+        transitSwitchPort({ chassis: "gw2" }),
+        switchBinding({ availability_zone: "az2", gateway: "gw2" }),
+      ),
+      operations: [expectedSwitchPort("remote", "requested-chassis=gw2, ")],
+    },
+    {
+      name: "takes over a remote port that an older controller created",
+      given: mergeRows(twoZones(), transitSwitchPort(), switchBinding()),
+      after: (memoryZone) =>
+        memoryZone.change(
+          "nb",
+          {
+            insert: "Logical_Switch_Port",
+            row: { name: "tsp1", type: "remote", addresses: ["02:00:00:00:00:01"] },
+          },
+          { update: "Logical_Switch", uuid: "ts1", row: { ports: ["tsp1"] } },
+        ),
+      operations: [
+        'nb ~ Logical_Switch_Port tsp1: type="", options:interconn-tsp=tsp1, options:requested-tnl-key=5',
+      ],
+    },
+    {
+      name: "is not created if a switch port has its name",
+      given: mergeRows(twoZones(), transitSwitchPort(), switchBinding(), {
+        nb: { Logical_Switch: [{ name: "other", ports: ["tsp1"] }], Logical_Switch_Port: [{ name: "tsp1" }] },
+      }),
+      messages: rejectionLines("port-name-taken", "Logical_Switch_Port tsp1"),
+    },
+    {
+      name: "is not registered if a transit router port has its name",
+      given: mergeRows(
+        twoZones(),
+        transitSwitchPort(),
+        switchBinding({ transit_switch: "tr1", type: "transit-router-port" }),
+      ),
+      messages: ["warn: port-name-taken of Transit_Switch_Port tsp1, by Port_Binding tsp1"],
+    },
+    {
+      name: "is deleted when it is removed from IC-NB",
+      given: mergeRows(twoZones(), {
+        nb: {
+          Logical_Switch: [{ name: "ts1", other_config: { "interconn-ts": "ts1" }, ports: ["tsp1"] }],
+          Logical_Switch_Port: [{ name: "tsp1", options: { "interconn-tsp": "tsp1" } }],
+        },
+      }),
+      operations: ["nb - Logical_Switch_Port tsp1 in Logical_Switch ts1"],
+    },
+    {
+      name: "is ignored with an older schema",
+      given: mergeRows(twoZones(), transitSwitchPort()),
+      without: ["icNb.Transit_Switch_Port"],
+    },
+  ]);
+});
+
+function transitRouterPort(more: FixtureRow<"icNb", "Transit_Router_Port"> = {}): FixtureRows {
+  return {
+    nb: { Logical_Router: [{ name: "tr1", options: { "interconn-tr": "tr1" } }] },
+    icNb: {
+      Transit_Router: [{ name: "tr1", ports: ["trp1"] }],
+      Transit_Router_Port: [
+        { name: "trp1", mac: "02:00:00:00:00:01", networks: ["10.5.0.1/24"], chassis: "gw1", ...more },
+      ],
+    },
+  };
+}
+
+function routerBinding(more: FixtureRow<"icSb", "Port_Binding"> = {}): FixtureRows {
+  return {
+    icSb: {
+      Port_Binding: [
+        {
+          logical_port: "trp1",
+          transit_switch: "tr1",
+          availability_zone: "az1",
+          tunnel_key: 5,
+          address: "02:00:00:00:00:01",
+          type: "transit-router-port",
+          nb_ic_uuid: fixtureUuid("icNb", "Transit_Router", "tr1"),
+          ...more,
+        },
+      ],
+    },
+  };
+}
+
+const expectedRouterPort =
+  "nb + Logical_Router_Port mac=02:00:00:00:00:01, networks=[10.5.0.1/24], options={interconn-tr=trp1, requested-chassis=gw1, requested-tnl-key=5}, name=trp1 in Logical_Router tr1";
+
+describe("an IC-NB transit router port", () => {
+  itPlans(transitRouterPortReconciler, [
+    {
+      name: "is registered by the zone that has its chassis",
+      given: mergeRows(twoZones(), transitRouterPort(), chassis),
+      operations: [
+        "icSb + Port_Binding logical_port=trp1, transit_switch=tr1, address=02:00:00:00:00:01, type=transit-router-port, nb_ic_uuid=tr1, availability_zone=az1, tunnel_key=1",
+      ],
+    },
+    {
+      name: "is not registered by other zones",
+      given: mergeRows(twoZones(), transitRouterPort({ chassis: "gw2" }), chassis),
+    },
+    {
+      name: "becomes a router port once it is registered",
+      given: mergeRows(twoZones(), transitRouterPort(), chassis, routerBinding()),
+      operations: [expectedRouterPort],
+    },
+    {
+      name: "becomes a router port in other zones too",
+      given: mergeRows(twoZones(), transitRouterPort(), routerBinding({ availability_zone: "az2" })),
+      operations: [expectedRouterPort],
+    },
+    {
+      name: "is not created if a switch port has its name",
+      given: mergeRows(twoZones(), transitRouterPort(), routerBinding({ availability_zone: "az2" }), {
+        nb: { Logical_Switch: [{ name: "ls1", ports: ["trp1"] }], Logical_Switch_Port: [{ name: "trp1" }] },
+      }),
+      messages: rejectionLines("port-name-taken", "Logical_Switch_Port trp1"),
+    },
+    {
+      name: "is not created if a router port has its name",
+      given: mergeRows(twoZones(), transitRouterPort(), routerBinding({ availability_zone: "az2" }), {
+        nb: { Logical_Router: [{ name: "lr1", ports: ["trp1"] }], Logical_Router_Port: [{ name: "trp1" }] },
+      }),
+      messages: rejectionLines("port-name-taken", "Logical_Router_Port trp1"),
+    },
+    {
+      name: "is deleted when it is removed from IC-NB",
+      given: mergeRows(twoZones(), routerBinding(), {
+        nb: {
+          Logical_Router: [{ name: "tr1", options: { "interconn-tr": "tr1" }, ports: ["trp1"] }],
+          Logical_Router_Port: [{ name: "trp1", options: { "interconn-tr": "trp1" } }],
+        },
+      }),
+      operations: ["nb - Logical_Router_Port trp1 in Logical_Router tr1", "icSb - Port_Binding trp1"],
+    },
+    {
+      name: "is ignored with an older schema",
+      given: mergeRows(twoZones(), transitRouterPort(), chassis),
+      without: ["icSb.Datapath_Binding.nb_ic_uuid"],
+    },
+  ]);
+});

@@ -1,0 +1,171 @@
+/**
+ * Uses random walks to check that the watches are complete. After each change, the test replans every work
+ * item that depends on a changed value. If the plan differs, a watch must have enqueued the work item.
+ * `OVSDB_TEST_SEED` selects the initial seed, and `OVSDB_TEST_WORLDS` sets the number of walks.
+ */
+import { describe, expect, it } from "vitest";
+import { getWatchedTables } from "#core/sync/plan/index";
+import { RECONCILERS } from "#core/sync/reconcilers/index";
+import type { AnyColumns } from "#test/harness/memory/fixture-database";
+import { fixtureUuid } from "#test/harness/memory/memory-zone";
+import { SEED } from "#test/harness/random";
+import type { RandomChange } from "./random/change-generator.ts";
+import type { MissedUpdate, WalkResult } from "./random/random-walk.ts";
+import { runDirectedWalk, runRandomWalk } from "./random/random-walk.ts";
+
+/**
+ * The seeds for a set of random walks that covers every watch. If the reconcilers change, a failing test
+ * lists the seeds to add.
+ */
+const COVERING_SEEDS = [31, 5, 464, 569, 19, 13, 85, 1002, 404, 755];
+/** The seeds that revealed missed updates when `ic-max-routes` was set. */
+const REGRESSION_SEEDS = [124, 776];
+const updateNb = (update: string, uuid: string, row: AnyColumns): RandomChange => ({
+  database: "nb",
+  edits: [{ update, uuid, row }],
+});
+const updateSb = (update: string, uuid: string, row: AnyColumns): RandomChange => ({
+  database: "sb",
+  edits: [{ update, uuid, row }],
+});
+/** Configures aggregates that equal or cover many of the random prefixes. */
+const ENABLE_AGGREGATES = [
+  updateNb("NB_Global", "az1", { options: { "ic-route-adv": "true", "ic-route-learn": "true" } }),
+  updateNb("Logical_Router", "lr1", { options: { "ic-route-aggregate": "10.0.0.0/8,fd02::/16,fd00::/8" } }),
+  updateNb("Logical_Router_Port", "lr2-ts1", {
+    options: { "ic-route-aggregate": "10.2.0.0/15,168.0.0.0/6" },
+  }),
+];
+/**
+ * Handwritten scenarios for watches that are rarely triggered by random changes. The scenarios do not depend
+ * on the value generators.
+ */
+const DIRECTED_SCENARIOS: Readonly<Record<string, readonly RandomChange[]>> = {
+  // The missing gateway chassis is reported only while the router is enabled.
+  "port-bindings nb.Logical_Router": [
+    { database: "nb", edits: [{ update: "Logical_Router", uuid: "lr1", row: { enabled: false } }] },
+    { database: "sb", edits: [{ update: "Port_Binding", uuid: "cr-lr1-ts2", row: { chassis: null } }] },
+    { database: "nb", edits: [{ update: "Logical_Router", uuid: "lr1", row: { enabled: true } }] },
+  ],
+  // Each kind of local route to the aggregate replaces the discard route.
+  "discard-routes": [
+    ...ENABLE_AGGREGATES,
+    updateNb("Logical_Router_Static_Route", "s1", { ip_prefix: "10.0.0.0/8" }),
+    updateNb("Logical_Router_Static_Route", "s1", { ip_prefix: "10.4.0.0/24" }),
+    updateNb("Logical_Router_Port", "lr1-net", { networks: ["10.1.0.1/8"] }),
+    updateNb("Logical_Router_Port", "lr1-net", { networks: ["10.1.0.1/24"] }),
+    updateSb("Learned_Route", "d1", { ip_prefix: "10.0.0.0/8" }),
+    updateSb("Learned_Route", "d1", { ip_prefix: "10.4.0.0/24" }),
+    updateSb("Learned_Route", "d2", { ip_prefix: "10.0.0.0/8" }),
+    updateSb("Datapath_Binding", "ts2", { nb_uuid: fixtureUuid("nb", "Logical_Router", "lr1") }),
+    updateSb("Datapath_Binding", "ts2", { nb_uuid: null }),
+    updateNb("Logical_Router", "lr1", { options: {} }),
+  ],
+};
+/** The number of additional seeds to try when searching for a walk that exercises an uncovered watch. */
+const MAX_SEARCH_SEEDS = 1000;
+const RANDOM_SEED_COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 5);
+const first = SEED * 1000;
+const RANDOM_SEEDS = Array.from({ length: RANDOM_SEED_COUNT }, (_, i) => first + i);
+const STEPS = 150;
+
+/** The watches that never need to enqueue a work item. Each entry gives the reason. */
+const PASSIVE_WATCHES = new Map([
+  ["availability-zone nb.NB_Global", "another name is another identity, whereupon everything is planned"],
+  ["availability-zone icSb.Gateway", "the table must be complete, but its changes need no action"],
+  ["availability-zone icSb.Port_Binding", "the same"],
+  ["availability-zone icSb.Route", "the same"],
+  ["availability-zone icSb.Service_Monitor", "the same"],
+  ["availability-zone icSb.Address_Set", "the same"],
+  [
+    "transit-switches icNb.Transit_Router",
+    "needs a datapath with a duplicate key that precedes its owner, which random changes do not produce",
+  ],
+  ["transit-routers icNb.Transit_Switch", "the same"],
+]);
+
+/** Diagnostics that may be delayed if the plan has no operations. */
+const DEFERRABLE_WARNINGS = [
+  // Rows that still belong to the zone's former name are reported when the old or new Availability_Zone row
+  // changes, and on each full pass.
+  /^warn: former-zone-owns-rows /,
+];
+
+/** The tables that are read but not watched. Each entry gives the reason. */
+const UNWATCHED_TABLES = new Map([
+  ["address-sets icSb.Availability_Zone", "the zone's name is in a text"],
+  ["gateways icSb.Availability_Zone", "the zone's name is in a text"],
+  ["learned-routes icSb.Availability_Zone", "the zone's name is in a text"],
+  ["port-bindings icSb.Availability_Zone", "the zone's name is in a text"],
+  ["availability-zone icSb.Encap", "for what another row holds, see above; the same goes for those below"],
+  ["availability-zone nb.Logical_Router", ""],
+  ["availability-zone nb.Logical_Router_Port", ""],
+  ["availability-zone nb.Logical_Switch", ""],
+  ["availability-zone nb.Logical_Switch_Port", ""],
+  ["availability-zone sb.Chassis", ""],
+  ["availability-zone sb.Encap", ""],
+]);
+
+describe("under random changes", () => {
+  const missedUpdates: MissedUpdate[] = [];
+  const missingSeeds: number[] = [];
+  const needed = new Set<string>();
+  const tables = new Set<string>();
+  const impure = new Set<string>();
+  const leaderDependent = new Set<string>();
+  const all = RECONCILERS.flatMap((reconciler) =>
+    getWatchedTables(reconciler).map((table) => `${reconciler.name} ${table}`),
+  );
+  const idle = () => all.filter((watch) => !needed.has(watch) && !PASSIVE_WATCHES.has(watch));
+
+  const runSeed = (seed: number) => record(runRandomWalk(seed, STEPS, RECONCILERS));
+
+  function record(result: WalkResult): void {
+    const { tracker, view } = result;
+    missedUpdates.push(...result.missedUpdates);
+    for (const watch of tracker.soleTriggerCounts.keys()) needed.add(watch);
+    for (const table of tracker.tables) tables.add(table);
+    for (const reconciler of tracker.planAll()) impure.add(reconciler);
+    view.withContext({ leader: !view.leader }, () => {
+      for (const reconciler of tracker.planAll()) leaderDependent.add(reconciler);
+    });
+  }
+
+  it("watches enqueue every work item whose plan changes", { timeout: 300_000 }, () => {
+    for (const changes of Object.values(DIRECTED_SCENARIOS)) record(runDirectedWalk(0, changes, RECONCILERS));
+    for (const seed of [...COVERING_SEEDS, ...REGRESSION_SEEDS]) runSeed(seed);
+    for (let seed = 0; idle().length > 0 && seed < MAX_SEARCH_SEEDS; seed++) {
+      const before = idle().length;
+      runSeed(seed);
+      if (idle().length < before) missingSeeds.push(seed);
+    }
+    for (const seed of RANDOM_SEEDS) {
+      runSeed(seed);
+      record(runRandomWalk(seed, STEPS, RECONCILERS, ENABLE_AGGREGATES));
+    }
+    const isUrgent = ({ before, after }: MissedUpdate) =>
+      after.some((line) => !before.includes(line) && !DEFERRABLE_WARNINGS.some((one) => one.test(line)));
+    expect(missedUpdates.filter(isUrgent).slice(0, 5)).toEqual([]);
+  });
+
+  it("a plan depends only on its recorded reads", () => {
+    expect([...impure]).toEqual([]);
+  });
+
+  it("every watch is needed for at least one work item", () => {
+    expect(idle()).toEqual([]);
+  });
+
+  it("the fixed seeds need every watch, without a search for more seeds", () => {
+    expect(missingSeeds, "add these to COVERING_SEEDS").toEqual([]);
+  });
+
+  it("a reconciler reads only tables that it watches", () => {
+    expect([...tables].filter((table) => !all.includes(table) && !UNWATCHED_TABLES.has(table))).toEqual([]);
+  });
+
+  it("only reconcilers with dependsOnLeader depend on the IC-SB lock", () => {
+    const leading = RECONCILERS.filter(({ dependsOnLeader: leads }) => leads).map(({ name }) => name);
+    expect([...leaderDependent].filter((name) => !leading.includes(name))).toEqual([]);
+  });
+});

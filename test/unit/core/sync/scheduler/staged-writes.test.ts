@@ -1,0 +1,206 @@
+/** The size and order of the transactions of an independent reconciler. */
+import { beforeEach, describe, expect, it } from "vitest";
+import type { CommitOutcome } from "#core/sync/plan/work-item";
+import { MAX_BULK_ITEMS } from "#core/sync/scheduler/staged-writes";
+import {
+  completeOldest,
+  emitGatewayChange,
+  listKeys,
+  planNext,
+  resetScheduler,
+  runUntilIdle,
+  scheduler,
+  script,
+  start,
+  useScheduler,
+} from "./scripted-scheduler.ts";
+
+/** The work keys of the next change. A key that starts with "del" deletes a row, and other keys insert one. */
+let affected: readonly string[] = [];
+
+const createKeys = (prefix: string, count: number) => Array.from({ length: count }, (_, n) => prefix + n);
+const isDeletion = (key: string) => key.startsWith("del");
+
+function change(keys: readonly string[]): void {
+  affected = keys;
+  for (const key of keys) script.wanted.add(key);
+  emitGatewayChange("any");
+}
+
+/** Plans until a transaction is sent, completes that transaction, and returns its work keys. */
+function commitNext(outcome: CommitOutcome = { status: "committed" }, now = 0): string[] {
+  let keys: string[] | undefined;
+  do [keys] = listKeys(planNext(now));
+  while (keys === undefined && scheduler.interrupted);
+  if (keys === undefined) return [];
+  if (outcome.status === "committed") for (const key of keys) script.wanted.delete(key);
+  completeOldest(outcome, now);
+  return keys;
+}
+
+function expectInsertionsFirst(keys: readonly string[], count: number): void {
+  expect(keys).toHaveLength(count);
+  expect(keys.slice(keys.findIndex(isDeletion)).filter((key) => !isDeletion(key))).toEqual([]);
+}
+
+beforeEach(() => {
+  resetScheduler();
+  useScheduler([
+    {
+      ...script.reconciler,
+      independent: true,
+      partialTables: ["icSb.Route"],
+      watches: { icSb: { Gateway: () => affected, Route: () => [] } },
+      plan(key, view, plan) {
+        if (!isDeletion(key)) script.reconciler.plan(key, view, plan);
+        else if (script.wanted.has(key))
+          plan.delete("icSb", "Availability_Zone", { _uuid: key, name: key } as never, { why: key });
+      },
+    },
+  ]);
+  start();
+  runUntilIdle(new Set());
+});
+
+describe("one change with insertions and deletions", () => {
+  it.each([
+    [1, 4000],
+    [4000, 1],
+    [1, 20],
+    [1, MAX_BULK_ITEMS],
+  ])("is one transaction: %i insertions, %i deletions", (insertions, deletions) => {
+    change([...createKeys("del", deletions), ...createKeys("new", insertions)]);
+    expect(commitNext()).toHaveLength(insertions + deletions);
+  });
+
+  it.each([
+    ["a change", change],
+    ["a full pass", (keys: string[]) => start(...keys)],
+  ])("commits the insertions first if %s exceeds the limit", (_, enqueue) => {
+    const count = MAX_BULK_ITEMS * 1.5;
+    enqueue([...createKeys("del", count), ...createKeys("new", count)]);
+    const transactions = [commitNext(), commitNext(), commitNext()];
+    expect(transactions.map(({ length }) => length)).toEqual(Array(3).fill(MAX_BULK_ITEMS));
+    expectInsertionsFirst(transactions.flat(), 2 * count);
+  });
+
+  it("is sent whole and first if it is small and a large change is queued", () => {
+    change(createKeys("bulk", 4000));
+    change(["del", "new"]);
+    expect(commitNext()).toEqual(["new", "del"]);
+  });
+
+  it("keeps its order if a later small change affects one of its deletions", () => {
+    change(["del", ...createKeys("new", 4000)]);
+    change(["del"]);
+    expect(commitNext()).toHaveLength(4001);
+  });
+
+  it("commits the insertions first while a rejected row is isolated", () => {
+    change([...createKeys("del", 100), ...createKeys("new", 100)]);
+    expectInsertionsFirst(runUntilIdle(new Set(["del7"])), 199);
+  });
+
+  it("holds the deletions while an insertion is retried, until the insertion is stalled", () => {
+    change(["del", "new"]);
+    const bad = new Set(["new"]);
+    expect([0, 100, 300].map((now) => runUntilIdle(bad, now))).toEqual([[], [], ["del"]]);
+  });
+
+  it("holds the deletions while the first transaction of a split change backs off", () => {
+    change([...createKeys("del", 1000), ...createKeys("new", MAX_BULK_ITEMS)]);
+    commitNext({ status: "notLocked" });
+    expect(commitNext()).toEqual([]);
+    expectInsertionsFirst(runUntilIdle(new Set(), 100), MAX_BULK_ITEMS + 1000);
+  });
+});
+
+it("the deletions of a large change wait until all rows have arrived, but its insertions do not", () => {
+  scheduler.setIncomplete(new Set(["icSb.Route"]));
+  change([...createKeys("del", 100), "new"]);
+  expect([commitNext(), commitNext()]).toEqual([["new"], []]);
+  scheduler.setIncomplete(new Set());
+  expect(commitNext()).toHaveLength(100);
+});
+
+describe("during continuous changes", () => {
+  it("a rejected deletion does not block the other deletions", () => {
+    change(createKeys("del", 100));
+    for (let turn = 0; turn < 100; turn++) {
+      change([`new${turn}`]);
+      const [keys = []] = listKeys(planNext(0));
+      const isRejected = keys.includes("del7");
+      if (!isRejected) for (const key of keys) script.wanted.delete(key);
+      completeOldest(isRejected ? { status: "error", text: "no" } : { status: "committed" }, 0);
+    }
+    expect([...script.wanted].filter(isDeletion)).toEqual(["del7"]);
+  });
+
+  it("a dampened flapping insertion does not delay an unrelated deletion", () => {
+    do {
+      script.version = (script.version + 1) % 2;
+      change(["flapping"]);
+    } while (commitNext().length > 0);
+    change(["del"]);
+    expect(commitNext()).toEqual(["del"]);
+  });
+
+  it("more work items than one turn can plan do not block an insertion or a deletion", () => {
+    const keys = ["del", "new", ...createKeys("unchanged", 3100)];
+    script.wanted.add("del").add("new");
+    affected = keys;
+    const committed: string[] = [];
+    for (let turn = 0; turn < 600 && script.wanted.size > 0; turn++) {
+      script.planned.length = 0;
+      emitGatewayChange("any");
+      for (const sent of listKeys(planNext(0))) {
+        for (const key of sent) script.wanted.delete(key);
+        committed.push(...sent);
+        completeOldest({ status: "committed" }, 0);
+      }
+    }
+    expect(committed).toEqual(["new", "del"]);
+  }, 30_000);
+});
+
+it("one rejected row in a full transaction costs less than five times the operations", () => {
+  change([...createKeys("del", 100), ...createKeys("new", MAX_BULK_ITEMS - 100)]);
+  let operations = 0;
+  for (let now = 0; now < 1000; now += 10) {
+    for (const keys of listKeys(planNext(now))) {
+      operations += keys.length;
+      const isRejected = keys.includes("new7");
+      if (!isRejected) for (const key of keys) script.wanted.delete(key);
+      completeOldest(isRejected ? { status: "error", text: "no" } : { status: "committed" }, now);
+    }
+  }
+  expect([...script.wanted]).toEqual(["new7"]);
+  expect(operations).toBeLessThan(5 * MAX_BULK_ITEMS);
+});
+
+describe("while a transaction is in flight", () => {
+  beforeEach(() => {
+    change(["sent"]);
+    planNext(0);
+    script.wanted.delete("sent");
+    change(createKeys("first", 100));
+    expect(planNext(0)).toEqual([]);
+  });
+
+  it("changes are collected into the next transaction", () => {
+    change(createKeys("second", 100));
+    completeOldest({ status: "committed" }, 0);
+    expect(commitNext()).toHaveLength(200);
+  });
+
+  it.each([
+    ["a change", () => emitGatewayChange("any")],
+    ["a full pass", () => scheduler.enqueueAll()],
+  ])("a staged write that %s makes obsolete is not sent", (_, enqueue) => {
+    script.wanted.delete("first7");
+    affected = ["first7"];
+    enqueue();
+    completeOldest({ status: "committed" }, 0);
+    expect(commitNext()).toHaveLength(99);
+  });
+});
