@@ -25,7 +25,7 @@ import {
   findMoveWarnings,
   findResetWarnings,
   listReceivingGateways,
-} from "./drain-checks.ts";
+} from "#core/operations/gateway/drain-checks";
 
 /** The maximum time to wait for ovn-controller on a gateway that is about to receive a port. */
 const MAX_GATEWAY_RESPONSE_MS = 10_000;

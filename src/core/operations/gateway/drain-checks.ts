@@ -13,11 +13,11 @@ import {
   listPortGateways,
   listRouterPorts,
 } from "#core/model/index";
-import { getConfiguredPriority, isPriorityOverwritten } from "#core/operations/gateway/gateway-drain";
-import type { ChangeProblem } from "#core/operations/pipeline/index";
 import type { GatewayChassis, HAChassis, LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { shellQuote } from "#core/util/printable";
 import { summarizeNames } from "#core/util/summarize-names";
+import type { ChangeProblem } from "../pipeline/index.ts";
+import { getConfiguredPriority, isPriorityOverwritten } from "./gateway-drain.ts";
 
 /** A router port that has a given gateway among its gateway chassis. */
 interface AssignedPort {
