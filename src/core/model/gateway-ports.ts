@@ -9,6 +9,18 @@ export interface GatewayPriority {
   readonly priority: number;
 }
 
+const REDIRECT_PORT_PREFIX = "cr-";
+
+/** Returns the name of the `chassisredirect` port that ovn-northd creates in SB for a distributed gateway port. */
+export function formatRedirectPortName(port: string): string {
+  return REDIRECT_PORT_PREFIX + port;
+}
+
+/** Returns the port that a `chassisredirect` port is named after, or null if the name has another format. */
+export function parseRedirectPortName(name: string): string | null {
+  return name.startsWith(REDIRECT_PORT_PREFIX) ? name.slice(REDIRECT_PORT_PREFIX.length) : null;
+}
+
 /** Returns the ports of a router. */
 export function listRouterPorts({ nb }: ZoneView, { ports }: LogicalRouter): LogicalRouterPort[] {
   return ports.flatMap((uuid) => nb.Logical_Router_Port.get(uuid) ?? []);

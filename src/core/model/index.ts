@@ -28,11 +28,13 @@ export { formatGatewayDrainOption, hasGatewayDrainRecord, listDrainedGateways } 
 export type { GatewayPriority } from "./gateway-ports.ts";
 export {
   findTransitSwitchOfRouterPort,
+  formatRedirectPortName,
   hasGatewayChassis,
   listNatPorts,
   listPortGatewayRows,
   listPortGateways,
   listRouterPorts,
+  parseRedirectPortName,
 } from "./gateway-ports.ts";
 export {
   describeGeneratedSet,
