@@ -1,12 +1,21 @@
 // `gateway drain` and `gateway undrain`. Each command is a single transaction in the NB of the gateway's zone.
 
 import { OvsdbError } from "ovsdb-client-ts";
-import { listGatewayChassis } from "#core/analysis/fixes/fixes";
 import { findUnresponsiveChassis } from "#core/analysis/status/ping-chassis";
+import { listGatewayChassis } from "#core/deployment/chassis";
 import type { LoadedZone } from "#core/deployment/state/fleet-state";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { ConflictError } from "#core/model/database-edit";
 import { listDrainedGateways } from "#core/model/index";
+import {
+  describePendingDrain,
+  describePendingUndrain,
+  findDrainErrors,
+  findDrainRevert,
+  findMoveWarnings,
+  findResetWarnings,
+  listReceivingGateways,
+} from "#core/operations/gateway/drain-checks";
 import { setGatewayDrained } from "#core/operations/gateway/gateway-drain";
 import type { ChangeProblem, ChangeRequest } from "#core/operations/pipeline/index";
 import { findClosestMatch } from "#core/util/nearest";
@@ -17,15 +26,6 @@ import type { ChangeSession } from "../shared/change/session.ts";
 import { withChangeSession } from "../shared/change/session.ts";
 import { CommandError } from "../shared/index.ts";
 import { toTimeoutMs } from "../shared/seconds.ts";
-import {
-  describePendingDrain,
-  describePendingUndrain,
-  findDrainErrors,
-  findDrainRevert,
-  findMoveWarnings,
-  findResetWarnings,
-  listReceivingGateways,
-} from "#core/operations/gateway/drain-checks";
 
 /** The maximum time to wait for ovn-controller on a gateway that is about to receive a port. */
 const MAX_GATEWAY_RESPONSE_MS = 10_000;
@@ -38,7 +38,7 @@ export function drainGateway(name: string, options: WriteOptions): Promise<numbe
       const { zone, chassis } = resolveGateway(session, name, true);
       return {
         edits: [buildEdit(zone, chassis, true)],
-        errors: [...findDrainErrors(zone, chassis), ...unresponsive],
+        errors: [...findDrainErrors(session.fleet(), zone, chassis), ...unresponsive],
         warnings: [
           ...findResetWarnings(zone, chassis, "draining the gateway again"),
           ...findMoveWarnings(zone, chassis, true),
@@ -135,7 +135,7 @@ function resolveGateway(
     const rows =
       view === null
         ? [...ic.icSb.Gateway].filter(({ availability_zone }) => availability_zone === row?._uuid)
-        : listGatewayChassis({ view });
+        : listGatewayChassis(view);
     const hostnames = new Map(rows.map((gateway) => [gateway.name, gateway.hostname]));
     const drained = view === null ? [] : listDrainedGateways(view.options);
     return [...new Set([...hostnames.keys(), ...drained])].map((chassis) => ({

@@ -53,9 +53,16 @@ export interface FailoverPrediction {
 }
 
 /**
- * Returns the chassis that NB assigns to a router port, highest priority first. If priorities are equal,
- * ovn-controller prefers the chassis whose name sorts last. ovn-northd ignores the Gateway_Chassis rows of a
- * port that has an HA chassis group.
+ * Orders gateways by preference, highest priority first. If priorities are equal, ovn-controller prefers the
+ * chassis whose name sorts last.
+ */
+export function compareGateways(a: GatewayPriority, b: GatewayPriority): number {
+  return b.priority - a.priority || (a.chassis < b.chassis ? 1 : -1);
+}
+
+/**
+ * Returns the chassis that NB assigns to a router port, in order of preference. ovn-northd ignores the
+ * Gateway_Chassis rows of a port that has an HA chassis group.
  */
 export function listAssignedGateways(view: ZoneView, port: LogicalRouterPort): GatewayCandidate[] {
   const { nb } = view;
@@ -73,7 +80,7 @@ export function listAssignedGateways(view: ZoneView, port: LogicalRouterPort): G
       isDrained: hasGatewayDrainRecord(view, row.chassis_name),
       problem: describeUnusableGateway(view, row.chassis_name),
     }))
-    .sort((a, b) => b.priority - a.priority || (a.chassis < b.chassis ? 1 : -1));
+    .sort(compareGateways);
 }
 
 /**

@@ -1,33 +1,40 @@
 /** Lists the gateways of all zones, and determines whether each transit port can fail over. */
 
+import {
+  describeUnusableChassis,
+  describeUnusableGateway,
+  findBoundChassis,
+  listGatewayChassis,
+  NOT_REGISTERED,
+} from "#core/deployment/chassis";
+import type { GatewayDrainState } from "#core/deployment/gateway-drains";
+import { listGatewayDrains } from "#core/deployment/gateway-drains";
+import type { PortGateways } from "#core/deployment/gateways";
+import { listOtherGateways, predictFailover, resolvePortGateways } from "#core/deployment/gateways";
 import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
 import { getControllerRunning } from "#core/deployment/state/fleet-state";
 import type { TableSelection } from "#core/deployment/state/table-selection";
-import type { ZoneView } from "#core/model/index";
+import type { ResolvedTransitPort } from "#core/deployment/transit-ports";
 import {
-  findTransitSwitchOfRouterPort,
-  hasGatewayChassis,
-  hasGatewayDrainRecord,
-  isLocalChassis,
-  listPortGateways,
-} from "#core/model/index";
+  findRouterPortBinding,
+  listAttachedZones,
+  listDeclaredPorts,
+  listZoneTransitPorts,
+} from "#core/deployment/transit-ports";
+import type { ZoneView } from "#core/model/index";
+import { hasGatewayChassis } from "#core/model/index";
 import type { PortBinding } from "#core/schema/ic-sb";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { findGatewayMisconfiguration } from "#core/sync/reconcilers/index";
-import type { GatewayDrainState } from "../doctor/index.ts";
-import {
-  describeUnusableChassis,
-  findActiveChassis,
-  findBoundChassis,
-  listAttachedZones,
-  listGatewayDrains,
-  listInterconnectionPorts,
-} from "../doctor/index.ts";
-import { listGatewayChassis } from "../fixes/fixes.ts";
 
 /** The tables that `listGateways` needs. */
 export const GATEWAY_TABLES: TableSelection = {
-  icNb: { Transit_Router: true, Transit_Router_Port: true },
+  icNb: {
+    Transit_Switch: ["name", "ports"],
+    Transit_Switch_Port: true,
+    Transit_Router: true,
+    Transit_Router_Port: true,
+  },
   icSb: { Availability_Zone: true, Gateway: true, Encap: true, Port_Binding: true },
   nb: {
     NB_Global: true,
@@ -37,7 +44,7 @@ export const GATEWAY_TABLES: TableSelection = {
     HA_Chassis_Group: true,
     HA_Chassis: true,
     Logical_Switch: ["name", "ports", "other_config"],
-    Logical_Switch_Port: ["name", "type", "options"],
+    Logical_Switch_Port: ["name", "type", "options", "enabled"],
   },
   sb: { Chassis: true, Encap: true, Port_Binding: ["logical_port", "chassis"] },
 };
@@ -89,11 +96,7 @@ type PortVerdict = Pick<ListedTransitPort, "state" | "text">;
 /** Lists the gateways and transit ports of all zones. Uses IC-SB for zones whose databases were not read. */
 export function listGateways(fleet: FleetState): GatewayList {
   const zones = [...fleet.zones.values()].map((zone) => {
-    const ports = [...listRouterTransitPorts(zone), ...listOtherTransitPorts(fleet, zone)].map((port) => ({
-      ...port,
-      ...judgeAttachedZones(fleet, zone, port),
-    }));
-    ports.sort((a, b) => (a.name < b.name ? -1 : 1));
+    const ports = listZonePorts(fleet, zone).sort((a, b) => (a.name < b.name ? -1 : 1));
     return { gateways: listZoneGateways(fleet, zone, ports), ports };
   });
   return {
@@ -102,23 +105,35 @@ export function listGateways(fleet: FleetState): GatewayList {
   };
 }
 
+function listZonePorts(fleet: FleetState, zone: ZoneState): ListedTransitPort[] {
+  // Several switch ports can be connected to one router port, which is listed once.
+  const listed = new Map<string, ListedTransitPort>();
+  for (const port of listZoneTransitPorts(fleet, zone))
+    for (const row of [describeRouterPort(zone, port), describeRegisteredPort(fleet, zone, port)]) {
+      if (row === null || listed.has(row.name)) continue;
+      listed.set(row.name, { ...row, ...judgeAttachedZones(fleet, port, row) });
+    }
+  return [...listed.values()];
+}
+
 /**
  * Checks whether the zones on a port's transit switch use the port's active gateway, and would switch to the
  * new gateway after a failover. Returns null if these zones do not affect the port's state.
  */
 function judgeAttachedZones(
   fleet: FleetState,
-  own: ZoneState,
+  { zone: own, binding }: ResolvedTransitPort,
   { name, active, state }: ListedTransitPort,
 ): PortVerdict | null {
-  const switchPort = own.view?.nbIndexes.switchPortByRouterPort.get(name)?.name ?? name;
-  const binding = fleet.ic.icSbIndexes.portByName.get(switchPort);
   if (binding === undefined || state === "down") return null;
-  const zones = listAttachedZones(fleet, binding);
-  for (const { name: zone, view } of zones) {
-    const bound = zone === own.name || view === null ? undefined : findBoundChassis(view, switchPort);
+  const port = binding.logical_port;
+  // Other zones do not depend on the gateways of a transit router port's peer.
+  if (binding.type === "transit-router-port" && name !== port) return null;
+  const zones = listAttachedZones(fleet, binding.transit_switch);
+  for (const zone of zones) {
+    const bound = zone === own || zone.view === null ? undefined : findBoundChassis(zone.view, port)?.name;
     if (bound !== undefined && bound !== active)
-      return { state: "down", text: `zone ${zone} still sends traffic to ${bound}` };
+      return { state: "down", text: `zone ${zone.name} still sends traffic to ${bound}` };
   }
   if (state !== "redundant") return null;
   const stopped = zones.find((zone) => getControllerRunning(zone) === false);
@@ -139,7 +154,7 @@ function listZoneGateways(
   const registered = ic.icSbIndexes.gatewayByZone.find(row?._uuid ?? "");
   const drained = view === null ? [] : listGatewayDrains(fleet, view);
   const names = new Set([
-    ...[...registered, ...drained, ...(view === null ? [] : listGatewayChassis({ view }))].map(
+    ...[...registered, ...drained, ...(view === null ? [] : listGatewayChassis(view))].map(
       ({ name }) => name,
     ),
     ...ports.flatMap(({ active, standby }) => [...(active === null ? [] : [active]), ...(standby ?? [])]),
@@ -164,41 +179,25 @@ function listZoneGateways(
   });
 }
 
-const NOT_REGISTERED = "is not registered in IC-SB";
-
-/** Returns why other zones cannot send traffic to a chassis, or null if they can. */
-function describeUnusableGateway(view: ZoneView, name: string): string | null {
-  const gateway = view.icSbIndexes.gatewayByName.get(name);
-  const isRegistered = gateway !== undefined && view.isOwnRow(gateway);
-  return describeUnusableChassis(view, name) ?? (isRegistered ? null : NOT_REGISTERED);
-}
-
-/** Lists the transit ports of the routers in a zone's NB. */
-function* listRouterTransitPorts({ name: zone, view }: ZoneState): Generator<ListedTransitPort> {
-  if (view === null) return;
-  for (const router of view.nb.Logical_Router)
-    for (const port of listInterconnectionPorts(view, router)) {
-      const isPinned = router.options.has("chassis");
-      // The peer of a transit router port does not need a gateway of its own.
-      if (port.peer !== null && !isPinned && !hasGatewayChassis(port)) continue;
-      const peer = view.nbIndexes.routerPortByName.get(port.peer ?? "");
-      const transitRouter = view.nbIndexes.routerByPort.get(peer?._uuid ?? "")?.options.get("interconn-tr");
-      const active = findActiveChassis(view, port);
-      const assigned = isPinned ? [] : listPortGateways(view, port).map(({ chassis }) => chassis);
-      const outage = describeOutage(view, router, port, active);
-      yield {
-        zone,
-        name: port.name,
-        transit: findTransitSwitchOfRouterPort(view, port) ?? transitRouter ?? "?",
-        active,
-        standby: assigned.filter((chassis) => chassis !== active),
-        ...(outage !== null
-          ? { state: "down", text: outage }
-          : isPinned
-            ? { state: "no-failover", text: "the router is pinned with options:chassis" }
-            : predictFailover(view, port, active)),
-      };
-    }
+/** Describes the router port behind a transit port. Returns null if there is none, or if it needs no gateway. */
+function describeRouterPort(
+  { name: zone, view }: ZoneState,
+  { kind, transit, router, routerPort }: ResolvedTransitPort,
+): ListedTransitPort | null {
+  if (view === null || router === undefined || routerPort === undefined) return null;
+  const gateways = resolvePortGateways(view, routerPort);
+  // The peer of a transit router port does not need a gateway of its own.
+  if (kind === "Transit_Router_Port" && gateways.pinnedTo === null && !hasGatewayChassis(routerPort))
+    return null;
+  const outage = describeOutage(view, router, routerPort, gateways.active);
+  return {
+    zone,
+    name: routerPort.name,
+    transit,
+    active: gateways.active,
+    standby: listOtherGateways(gateways).map(({ chassis }) => chassis),
+    ...(outage === null ? judgeFailover(gateways) : { state: "down", text: outage }),
+  };
 }
 
 /** Returns why other zones cannot reach a router port through its gateway, or null if they can. */
@@ -219,77 +218,43 @@ function describeOutage(
   const problem = describeUnusableGateway(view, active);
   if (problem !== null) return `${active} ${problem}`;
   if (!isOnSwitch) return null;
-  const binding = view.nbIndexes.switchPortByRouterPort
-    .find(port.name)
-    .map(({ name }) => view.icSbIndexes.portByName.get(name))
-    .find((one) => one !== undefined && view.isOwnRow(one));
+  const binding = findRouterPortBinding(view, port.name);
   if (binding === undefined) return "not registered in IC-SB";
   return binding.gateway === active
     ? null
     : `IC-SB has ${binding.gateway || "no gateway"} instead of ${active}`;
 }
 
-/**
- * Determines whether a port survives the loss of its active gateway. The local chassis with the next highest
- * priority claims the port, even if that chassis is not an interconnection gateway. A drained gateway does not
- * count as a standby, because it can be stopped at any time.
- */
-function predictFailover(view: ZoneView, port: LogicalRouterPort, active: string | null): PortVerdict {
-  const standby = listPortGateways(view, port)
-    .filter(({ chassis }) => chassis !== active)
-    .map((one) => ({
-      ...one,
-      problem:
-        describeUnusableGateway(view, one.chassis) ??
-        (hasGatewayDrainRecord(view, one.chassis) ? "is drained" : null),
-    }));
-  const next = standby.find(({ problem }) => problem === null);
-  const obstacle =
-    next === undefined
-      ? standby[0]
-      : standby.find(
-          ({ chassis, priority }) =>
-            priority >= next.priority &&
-            isLocalChassis(view, chassis) &&
-            describeUnusableGateway(view, chassis) !== null,
-        );
+function judgeFailover(gateways: PortGateways): PortVerdict {
+  if (gateways.pinnedTo !== null)
+    return { state: "no-failover", text: "the router is pinned with options:chassis" };
+  const { standby, obstacle } = predictFailover(gateways);
   if (obstacle !== undefined)
-    return { state: "no-failover", text: `${obstacle.chassis} ${obstacle.problem}` };
-  return next === undefined
+    return { state: "no-failover", text: `${obstacle.chassis} ${obstacle.problem ?? "is drained"}` };
+  return standby === undefined
     ? { state: "no-failover", text: "no standby gateway" }
-    : { state: "redundant", text: `can fail over to ${next.chassis}` };
+    : { state: "redundant", text: `can fail over to ${standby.chassis}` };
 }
 
 /**
- * Lists a zone's ports in IC-SB that `listRouterTransitPorts` does not cover: transit router ports, switch
- * ports without a router, and all ports of a zone whose databases were not read.
+ * Describes a port in IC-SB that `describeRouterPort` does not cover: a transit router port, a switch port
+ * without a router, or any port of a zone whose databases were not read.
  */
-function* listOtherTransitPorts(fleet: FleetState, zone: ZoneState): Generator<ListedTransitPort> {
-  const { ic } = fleet;
-  for (const binding of ic.icSbIndexes.portByZone.find(zone.row?._uuid ?? "")) {
-    const { logical_port: name, transit_switch: transit } = binding;
-    const isRouterPort = binding.type === "transit-router-port";
-    if (zone.view !== null && !isRouterPort) {
-      const type = zone.view.nbIndexes.switchPortByName.get(name)?.type;
-      if (type === undefined || type === "router") continue;
-    }
-    // The chassis of a transit router port is configured in IC-NB, and IC-SB does not repeat it.
-    const declared = isRouterPort ? ic.icNbIndexes.transitRouterPortByName.get(name) : undefined;
-    const active = declared?.chassis || binding.gateway || null;
-    yield {
-      zone: zone.name,
-      name,
-      transit: ic.icNbIndexes.transitRouterByPort.get(declared?._uuid ?? "")?.name ?? transit,
-      active,
-      standby: zone.view === null && !isRouterPort ? null : [],
-      ...judgeBinding(fleet, zone, binding, active),
-    };
-  }
+function describeRegisteredPort(
+  fleet: FleetState,
+  { name: zone, view }: ZoneState,
+  { name, kind, transit, binding, switchPort, published: active }: ResolvedTransitPort,
+): ListedTransitPort | null {
+  const isOnSwitch = kind !== "Transit_Router_Port";
+  if (binding === undefined) return null;
+  if (view !== null && isOnSwitch && (switchPort === undefined || switchPort.type === "router")) return null;
+  const standby = view === null && isOnSwitch ? null : [];
+  return { zone, name, transit, active, standby, ...judgeBinding(fleet, view, binding, active) };
 }
 
 function judgeBinding(
   fleet: FleetState,
-  { view }: ZoneState,
+  view: ZoneView | null,
   binding: PortBinding,
   active: string | null,
 ): PortVerdict {
@@ -306,14 +271,13 @@ function judgeBinding(
 
 function listUnboundTransitRouterPorts(fleet: FleetState): ListedTransitPort[] {
   if (!fleet.isAvailable("icSb")) return [];
-  const { icNb, icNbIndexes, icSbIndexes } = fleet.ic;
-  return [...icNb.Transit_Router_Port]
-    .filter(({ name }) => !icSbIndexes.portByName.has(name))
+  return listDeclaredPorts(fleet)
+    .filter(({ kind, binding }) => kind === "Transit_Router_Port" && binding === undefined)
     .sort((a, b) => (a.name < b.name ? -1 : 1))
-    .map(({ _uuid, name }) => ({
+    .map(({ name, transit }) => ({
       zone: null,
       name,
-      transit: icNbIndexes.transitRouterByPort.get(_uuid)?.name ?? "?",
+      transit,
       active: null,
       standby: [],
       state: "down",

@@ -1,19 +1,27 @@
 // The checks that `gateway drain` and `gateway undrain` run before and after their transaction.
 
-import { findBoundChassis } from "#core/analysis/doctor/index";
-import { listGatewayChassis } from "#core/analysis/fixes/fixes";
 import { addGatewayFix, translatesAddresses } from "#core/analysis/fixes/gateway-fixes";
-import type { FleetState, LoadedZone } from "#core/deployment/state/fleet-state";
-import type { ZoneView } from "#core/model/index";
+import { findBoundChassis, getPinnedChassis } from "#core/deployment/chassis";
+import { findGatewayUse } from "#core/deployment/gateway-drains";
+import type { GatewayCandidate, PortGateways } from "#core/deployment/gateways";
+import {
+  compareGateways,
+  listOtherGateways,
+  listUsableStandbys,
+  predictFailover,
+  rankDrainedGateway,
+  resolvePortGateways,
+} from "#core/deployment/gateways";
+import type { FleetState, LoadedZone, ZoneState } from "#core/deployment/state/fleet-state";
 import {
   findTransitSwitchOfRouterPort,
-  hasGatewayDrainRecord,
-  isLocalChassis,
-  listPortGatewayRows,
-  listPortGateways,
-  listRouterPorts,
-} from "#core/model/index";
-import type { GatewayChassis, HAChassis, LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
+  listAttachedZones,
+  listDeclaredPorts,
+  listZoneTransitPorts,
+} from "#core/deployment/transit-ports";
+import type { GatewayPriority, ZoneView } from "#core/model/index";
+import { hasGatewayDrainRecord, listRouterPorts } from "#core/model/index";
+import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { shellQuote } from "#core/util/printable";
 import { summarizeNames } from "#core/util/summarize-names";
 import type { ChangeProblem } from "../pipeline/index.ts";
@@ -25,43 +33,21 @@ interface AssignedPort {
   readonly row: LogicalRouterPort;
   readonly router: LogicalRouter;
   readonly isTransit: boolean;
-  /** The row of the given gateway. */
-  readonly own: GatewayChassis | HAChassis;
-  /** The rows of the port's other gateways. */
-  readonly others: readonly (GatewayChassis | HAChassis)[];
-  /** The gateway that takes over from the given gateway; undefined if there is none. */
-  readonly standby: string | undefined;
-  /** The chassis that has claimed the port in SB; undefined if the port is not claimed. */
-  readonly active: string | undefined;
+  readonly gateways: PortGateways;
+  /** The entry of the given gateway. */
+  readonly own: GatewayCandidate;
 }
 
-/**
- * Returns the router ports that a gateway can host, sorted by name. The ports of a router with
- * `options:chassis` are omitted, because ovn-northd ignores their gateway chassis.
- */
+/** Returns the router ports that a gateway can host, sorted by name. */
 function listAssignedPorts(view: ZoneView, chassis: string): AssignedPort[] {
   return [...view.nb.Logical_Router]
-    .filter(({ options }) => !options.has("chassis"))
     .flatMap((router) =>
-      listRouterPorts(view, router).flatMap((port) => {
-        const rows = listPortGatewayRows(view, port);
-        const own = rows.find(({ chassis_name }) => chassis_name === chassis);
+      listRouterPorts(view, router).flatMap((row) => {
+        const gateways = resolvePortGateways(view, row);
+        const own = gateways.candidates.find((candidate) => candidate.chassis === chassis);
         if (own === undefined) return [];
-        return {
-          name: port.name,
-          row: port,
-          router,
-          isTransit: findTransitSwitchOfRouterPort(view, port) !== undefined,
-          own,
-          others: rows.filter(({ chassis_name }) => chassis_name !== chassis),
-          standby: listPortGateways(view, port).find(
-            (other) =>
-              other.chassis !== chassis &&
-              isLocalChassis(view, other.chassis) &&
-              !hasGatewayDrainRecord(view, other.chassis),
-          )?.chassis,
-          active: findBoundChassis(view, `cr-${port.name}`),
-        };
+        const isTransit = findTransitSwitchOfRouterPort(view, row) !== undefined;
+        return { name: row.name, row, router, isTransit, gateways, own };
       }),
     )
     .sort((a, b) => (a.name < b.name ? -1 : 1));
@@ -72,71 +58,65 @@ function listAssignedTransitPorts(view: ZoneView, chassis: string): AssignedPort
 }
 
 /** Describes the transit ports that are bound to a gateway by a setting other than priorities. */
-function findPinnedPorts({ name: zone, view }: LoadedZone, chassis: string): ChangeProblem[] {
-  const routers = [...view.nb.Logical_Router].filter(
-    (router) =>
-      router.options.get("chassis") === chassis &&
-      listRouterPorts(view, router).some((port) => findTransitSwitchOfRouterPort(view, port) !== undefined),
+function findPinnedPorts(fleet: FleetState, zone: ZoneState, chassis: string): ChangeProblem[] {
+  const routers = listZoneTransitPorts(fleet, zone).flatMap(({ kind, router }) =>
+    kind !== "Transit_Router_Port" && router !== undefined && getPinnedChassis(router) === chassis
+      ? router
+      : [],
   );
-  const declared = (["Transit_Router_Port", "Transit_Switch_Port"] as const).flatMap((table) =>
-    [...view.icNb[table]].flatMap((port) => (port.chassis === chassis ? { table, port: port.name } : [])),
-  );
+  const declared = listDeclaredPorts(fleet).filter(({ declaration }) => declaration?.chassis === chassis);
   return [
-    ...routers.map(({ name }) => ({
-      zone,
+    ...[...new Set(routers)].map(({ name }) => ({
+      zone: zone.name,
       text: `router ${name} is pinned to ${chassis} by options:chassis and cannot fail over`,
       hint: `${shellQuote(["ovn-nbctl", "set", "Logical_Router", name])} options:chassis=CHASSIS`,
     })),
-    ...declared.map(({ table, port }) => ({
-      zone,
-      text: `${table} ${port} is bound to ${chassis} in IC-NB and cannot fail over`,
-      hint: `${shellQuote(["ovn-ic-nbctl", "set", table, port])} chassis=CHASSIS`,
+    ...declared.map(({ kind: table, name }) => ({
+      zone: zone.name,
+      text: `${table} ${name} is bound to ${chassis} in IC-NB and cannot fail over`,
+      hint: `${shellQuote(["ovn-ic-nbctl", "set", table, name])} chassis=CHASSIS`,
     })),
   ];
 }
 
 /** Reports the transit ports that no other gateway can take over. */
-export function findDrainErrors(zone: LoadedZone, chassis: string): ChangeProblem[] {
-  const { view } = zone;
-  const usable = new Set(
-    listGatewayChassis(zone)
-      .map(({ name }) => name)
-      .filter((name) => view.icSbIndexes.gatewayByName.has(name) && !hasGatewayDrainRecord(view, name)),
-  );
-  const stranded = listAssignedTransitPorts(view, chassis)
-    .filter(({ others }) => !others.some(({ chassis_name }) => usable.has(chassis_name)))
-    .map(({ name, row, others }) => {
-      const drained = others.find(({ chassis_name }) => hasGatewayDrainRecord(view, chassis_name));
+export function findDrainErrors(fleet: FleetState, zone: LoadedZone, chassis: string): ChangeProblem[] {
+  const stranded = listAssignedTransitPorts(zone.view, chassis)
+    .filter(({ gateways }) => listUsableStandbys(gateways, chassis).length === 0)
+    .map(({ name, row, gateways }) => {
+      const drained = listOtherGateways(gateways, chassis).find(({ isDrained }) => isDrained);
       return {
         zone: zone.name,
         text: `port ${name} has no usable standby gateway: a standby must be registered in IC-SB and must not be drained`,
         hint:
           drained === undefined
             ? `add a standby gateway first: ${shellQuote(addGatewayFix(zone, row).argv)}`
-            : shellQuote(["ovn-icctl", "gateway", "undrain", drained.chassis_name]),
+            : shellQuote(["ovn-icctl", "gateway", "undrain", drained.chassis]),
       };
     });
-  return [...stranded, ...findPinnedPorts(zone, chassis)];
+  return [...stranded, ...findPinnedPorts(fleet, zone, chassis)];
 }
 
 /** Checks whether a gateway, once undrained, should take over a port from the port's active gateway. */
-function outranksActive(view: ZoneView, { own, others, active }: AssignedPort): boolean {
-  if (active === own.chassis_name) return false;
-  const current = others.find(({ chassis_name }) => chassis_name === active);
-  if (current === undefined || hasGatewayDrainRecord(view, current.chassis_name)) return true;
-  // If priorities are equal, ovn-controller prefers the chassis whose name sorts last.
-  const lead = getConfiguredPriority(own) - getConfiguredPriority(current);
-  return lead > 0 || (lead === 0 && own.chassis_name > current.chassis_name);
+function outranksActive({ own, gateways: { active, candidates } }: AssignedPort): boolean {
+  if (active === own.chassis) return false;
+  const current = candidates.find(({ chassis }) => chassis === active);
+  if (current === undefined || current.isDrained) return true;
+  return compareGateways(withConfiguredPriority(own), withConfiguredPriority(current)) < 0;
+}
+
+function withConfiguredPriority({ chassis, row }: GatewayCandidate): GatewayPriority {
+  return { chassis, priority: getConfiguredPriority(row) };
 }
 
 /** Returns the gateways to which a drain or undrain moves a transit port. */
 export function listReceivingGateways({ view }: LoadedZone, chassis: string, isDrain: boolean): string[] {
   const ports = listAssignedTransitPorts(view, chassis);
-  if (isDrain)
-    return [...new Set(ports.flatMap(({ active, standby }) => (active === chassis && standby) || []))];
-  return hasGatewayDrainRecord(view, chassis) && ports.some((port) => outranksActive(view, port))
-    ? [chassis]
-    : [];
+  if (isDrain) {
+    const moving = ports.filter(({ gateways }) => gateways.active === chassis);
+    return [...new Set(moving.flatMap(({ gateways }) => predictFailover(gateways).standby?.chassis ?? []))];
+  }
+  return hasGatewayDrainRecord(view, chassis) && ports.some(outranksActive) ? [chassis] : [];
 }
 
 /**
@@ -149,14 +129,14 @@ export function findMoveWarnings(
   isDrain: boolean,
 ): ChangeProblem[] {
   const ports = listAssignedPorts(view, chassis);
-  const transitRows = new Set(ports.flatMap(({ isTransit, own }) => (isTransit ? own._uuid : [])));
-  const willReturn = (port: AssignedPort) =>
-    hasGatewayDrainRecord(view, chassis) && outranksActive(view, port);
-  const staying = ports.flatMap(({ name, own, active }) =>
-    isDrain && active === chassis && !transitRows.has(own._uuid) ? name : [],
+  const transitRows = new Set(ports.flatMap(({ isTransit, own }) => (isTransit ? own.row._uuid : [])));
+  const willReturn = (port: AssignedPort) => port.own.isDrained && outranksActive(port);
+  const staying = ports.flatMap(({ name, own, gateways }) =>
+    isDrain && gateways.active === chassis && !transitRows.has(own.row._uuid) ? name : [],
   );
   const moving = ports.filter(
-    (port) => transitRows.has(port.own._uuid) && (isDrain ? port.active === chassis : willReturn(port)),
+    (port) =>
+      transitRows.has(port.own.row._uuid) && (isDrain ? port.gateways.active === chassis : willReturn(port)),
   );
   const sharing = moving.flatMap(({ isTransit, name }) => (isTransit ? [] : name));
   const stateful = new Set(moving.flatMap(({ router }) => (translatesAddresses(router) ? router.name : [])));
@@ -174,14 +154,9 @@ export function findMoveWarnings(
   ].map((text) => ({ zone, text }));
 }
 
-/**
- * Checks whether a drained gateway's priority is equal to or higher than that of a gateway that is not
- * drained.
- */
-function isPreferred(view: ZoneView, { own, others }: AssignedPort): boolean {
-  return others.some(
-    (other) => !hasGatewayDrainRecord(view, other.chassis_name) && other.priority <= own.priority,
-  );
+/** Checks whether a drained gateway no longer has a lower priority than all gateways that are in service. */
+function isDrainReset({ gateways, own }: AssignedPort): boolean {
+  return rankDrainedGateway(gateways, own.chassis) !== "last";
 }
 
 /**
@@ -196,7 +171,9 @@ export function findResetWarnings(
 ): ChangeProblem[] {
   if (!hasGatewayDrainRecord(view, chassis)) return [];
   const ports = listAssignedTransitPorts(view, chassis)
-    .filter((port) => isPreferred(view, port) || [port.own, ...port.others].some(isPriorityOverwritten))
+    .filter(
+      (port) => isDrainReset(port) || port.gateways.candidates.some(({ row }) => isPriorityOverwritten(row)),
+    )
     .map(({ name }) => name);
   return summarizeNames("port", ports).map((names) => ({
     zone,
@@ -208,7 +185,7 @@ export function findResetWarnings(
 export function findDrainRevert({ zones }: FleetState, zone: string, chassis: string): ChangeProblem | null {
   const view = zones.get(zone)?.view;
   if (view == null || !hasGatewayDrainRecord(view, chassis)) return null;
-  const ports = listAssignedTransitPorts(view, chassis).filter((port) => isPreferred(view, port));
+  const ports = listAssignedTransitPorts(view, chassis).filter(isDrainReset);
   const [names] = summarizeNames(
     "port",
     ports.map(({ name }) => name),
@@ -228,11 +205,13 @@ export function describePendingDrain(fleet: FleetState, name: string, chassis: s
   const { view } = zone;
   if (!hasGatewayDrainRecord(view, chassis))
     return `${chassis} is not marked as drained in the NB of ${name}`;
-  const [pinned] = findPinnedPorts({ ...zone, view }, chassis);
+  const [pinned] = findPinnedPorts(fleet, zone, chassis);
   if (pinned !== undefined) return pinned.text;
-  for (const { name: port, router, active, standby } of listAssignedTransitPorts(view, chassis)) {
+  for (const { name: port, router, gateways } of listAssignedTransitPorts(view, chassis)) {
     if (router.enabled === false) continue;
-    if (active === undefined)
+    const { active } = gateways;
+    const standby = predictFailover(gateways, chassis).standby?.chassis;
+    if (active === null)
       return `no standby gateway has claimed port ${port}; to move the port back, run ${shellQuote(["ovn-icctl", "gateway", "undrain", chassis])}`;
     if (hasGatewayDrainRecord(view, active))
       return `port ${port} is still active on drained gateway ${active}; ${standby === undefined ? "the port has no standby gateway" : `check that ${standby} is up and runs ovn-controller`}`;
@@ -240,14 +219,8 @@ export function describePendingDrain(fleet: FleetState, name: string, chassis: s
   const pending = describePendingMove(fleet, name, chassis);
   if (pending !== null) return pending;
   // A port can still be bound to the gateway after the gateway was removed from the port's list.
-  const published = [...fleet.ic.icSb.Port_Binding].find(({ gateway }) => gateway === chassis);
-  if (published !== undefined) return `IC-SB still binds port ${published.logical_port} to ${chassis}`;
-  for (const { name: other, view: remote } of fleet.zones.values()) {
-    const uuid = other === name ? undefined : remote?.sbIndexes.chassisByName.get(chassis)?._uuid;
-    const [binding] = (uuid && remote?.sbIndexes.portByChassis.find(uuid)) ?? [];
-    if (binding !== undefined) return `${other} still binds port ${binding.logical_port} to ${chassis}`;
-  }
-  return null;
+  const use = findGatewayUse(fleet, view, chassis);
+  return use === undefined ? null : `${use.zone ?? "IC-SB"} still binds port ${use.port} to ${chassis}`;
 }
 
 /** Returns the reason why an undrained gateway does not carry its transit ports yet, or null if it does. */
@@ -256,10 +229,11 @@ export function describePendingUndrain(fleet: FleetState, name: string, chassis:
   if (view == null) return describeUnreadableZone(name);
   if (hasGatewayDrainRecord(view, chassis)) return `${chassis} is marked as drained in the NB of ${name}`;
   const port = listAssignedTransitPorts(view, chassis).find(
-    (one) => one.router.enabled !== false && outranksActive(view, one),
+    (one) => one.router.enabled !== false && outranksActive(one),
   );
   if (port === undefined) return describePendingMove(fleet, name, chassis);
-  const state = port.active === undefined ? "has no active gateway" : `is still active on ${port.active}`;
+  const { active } = port.gateways;
+  const state = active === null ? "has no active gateway" : `is still active on ${active}`;
   return `${chassis} has not taken back port ${port.name}, which ${state}; check that ${chassis} is up and runs ovn-controller`;
 }
 
@@ -268,23 +242,25 @@ export function describePendingUndrain(fleet: FleetState, name: string, chassis:
  * other zone. Describes the first database that does not show the port's current chassis, or returns null if
  * all databases agree.
  */
-function describePendingMove({ zones, ic }: FleetState, name: string, chassis: string): string | null {
+function describePendingMove(fleet: FleetState, name: string, chassis: string): string | null {
+  const { zones, ic } = fleet;
   const view = zones.get(name)?.view;
   if (view == null) return describeUnreadableZone(name);
-  for (const { name: routerPort, router, active } of listAssignedTransitPorts(view, chassis)) {
+  for (const { name: routerPort, router, gateways } of listAssignedTransitPorts(view, chassis)) {
     if (router.enabled === false) continue;
-    if (active === undefined) return `port ${routerPort} is not claimed by any gateway`;
+    const { active } = gateways;
+    if (active === null) return `port ${routerPort} is not claimed by any gateway`;
     const port = view.nbIndexes.switchPortByRouterPort.get(routerPort)?.name ?? "";
     const binding = ic.icSbIndexes.portByName.get(port);
     if (binding?.gateway !== active)
       return `${name} has not published gateway ${active} of port ${port} in IC-SB`;
-    const attached = ic.icSbIndexes.portBySwitch.find(binding.transit_switch);
-    for (const { name: other, row, view: remote } of zones.values()) {
-      if (other === name || remote === null) continue;
-      const bound = findBoundChassis(remote, port);
+    const attached = listAttachedZones(fleet, binding.transit_switch);
+    for (const other of zones.values()) {
+      if (other.name === name || other.view === null) continue;
+      const bound = findBoundChassis(other.view, port)?.name;
       // A zone without a port on the transit switch does not need the binding.
-      if (bound === undefined && !attached.some((peer) => peer.availability_zone === row?._uuid)) continue;
-      if (bound !== active) return `${other} has not bound port ${port} to ${active}`;
+      if (bound === undefined && !attached.includes(other)) continue;
+      if (bound !== active) return `${other.name} has not bound port ${port} to ${active}`;
     }
   }
   const unreadable = [...zones.values()].find((zone) => zone.view === null);
