@@ -1,8 +1,10 @@
-import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
+import { listOtherGateways, resolvePortGateways } from "#core/deployment/gateways";
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import type { ResolvedTransitPort } from "#core/deployment/transit-ports";
+import { resolveRegisteredPort } from "#core/deployment/transit-ports";
 import type { ZoneView } from "#core/model/index";
-import { hasGatewayDrainRecord, listPortGateways, resolveTransitPort } from "#core/model/index";
+import { hasGatewayDrainRecord } from "#core/model/index";
 import type { PortBinding } from "#core/schema/ic-sb";
-import type { LogicalRouterPort } from "#core/schema/nb";
 import type { PortGateway, TopologyPort, TransitDatapath } from "./model.ts";
 import type { ProblemIndex } from "./problem-index.ts";
 
@@ -12,11 +14,11 @@ import type { ProblemIndex } from "./problem-index.ts";
  */
 export function buildTransits(fleet: FleetState, problemIndex: ProblemIndex): TransitDatapath[] {
   const { icNb, icSb, icNbIndexes, icSbIndexes } = fleet.ic;
-  const owners = indexZonesByUuid(fleet);
   const ports = new Map<string, TopologyPort[]>();
   for (const binding of icSb.Port_Binding) {
-    const key = transitKey(getTransitKind(binding), binding.transit_switch);
-    const port = buildPort(fleet, owners.get(binding.availability_zone), binding, problemIndex);
+    const resolved = resolveRegisteredPort(fleet, binding);
+    const key = transitKey(resolved.kind === "Transit_Router_Port" ? "router" : "switch", resolved.transit);
+    const port = buildPort(resolved, binding, problemIndex);
     const known = ports.get(key);
     if (known === undefined) ports.set(key, [port]);
     else known.push(port);
@@ -55,10 +57,6 @@ function transitKey(kind: TransitDatapath["kind"], name: string): string {
   return `${kind === "switch" ? "s" : "r"}${name}`;
 }
 
-function getTransitKind({ type }: PortBinding): TransitDatapath["kind"] {
-  return type === "transit-router-port" ? "router" : "switch";
-}
-
 /** Finds the logical switches or routers that represent a transit datapath in a zone's NB. */
 function findLocalDatapathUuids(
   { nbIndexes }: ZoneView,
@@ -69,76 +67,40 @@ function findLocalDatapathUuids(
   return [...rows.find(name)].map(({ _uuid }) => _uuid);
 }
 
-/**
- * Indexes zones by Availability_Zone UUID. A renamed zone is also indexed by the UUID of the row that still
- * has the zone's former name.
- */
-function indexZonesByUuid({ zones }: FleetState): Map<string, ZoneState> {
-  const owners = new Map<string, ZoneState>();
-  for (const zone of zones.values())
-    for (const uuid of [zone.view?.zone, zone.row?._uuid])
-      if (uuid != null && !owners.has(uuid)) owners.set(uuid, zone);
-  return owners;
-}
-
 function buildPort(
-  fleet: FleetState,
-  zone: ZoneState | undefined,
+  port: ResolvedTransitPort,
   binding: PortBinding,
   problemIndex: ProblemIndex,
 ): TopologyPort {
-  const { logical_port: name, external_ids } = binding;
-  const { transitSwitchPortByName, transitRouterPortByName } = fleet.ic.icNbIndexes;
+  const { name, zone, mac, addresses, published, active } = port;
   const view = zone?.view ?? null;
-  const behind = view === null ? undefined : resolveTransitPort(view, binding);
-  const ofRouter = transitRouterPortByName.get(name);
-  // The chassis of a transit router port is configured in IC-NB and does not appear in IC-SB.
-  const gateway = binding.gateway || (getTransitKind(binding) === "router" && ofRouter?.chassis) || null;
-  const [mac = "", ...addresses] = binding.address.split(" ").filter((word) => word !== "");
+  // The routers behind declared ports exchange no routes, so the diagrams omit them.
+  const behind = port.kind === "router" ? port : undefined;
+  const describe = (chassis: string, isPublished: boolean): PortGateway => ({
+    name: chassis,
+    drained: view === null ? null : hasGatewayDrainRecord(view, chassis),
+    published: isPublished,
+  });
+  const others =
+    view && behind?.routerPort ? listOtherGateways(resolvePortGateways(view, behind.routerPort)) : [];
   return {
     name,
     zone: zone?.name ?? "",
-    router: behind?.router.name ?? external_ids.get("router-id") ?? null,
-    routerPort: behind?.routerPort.name ?? null,
-    mac: mac.includes(":") ? mac : null,
-    addresses: addresses.length === 0 ? [...(ofRouter?.networks ?? [])] : addresses,
+    router: behind?.router?.name ?? behind?.routerId ?? null,
+    routerPort: behind?.routerPort?.name ?? null,
+    mac,
+    addresses,
     key: Number(binding.tunnel_key),
-    gateway,
-    ...findPortGateways(fleet, view, behind?.routerPort, gateway),
+    gateway: published,
+    active: active === null ? null : describe(active, active === published),
+    standby:
+      view && others.map(({ chassis }) => describe(chassis, view.icSbIndexes.gatewayByName.has(chassis))),
     problems: problemIndex.forRows(
       binding._uuid,
-      transitSwitchPortByName.get(name)?._uuid,
-      ofRouter?._uuid,
+      port.declaration?._uuid,
       view?.nbIndexes.switchPortByName.get(name)?._uuid,
-      behind?.routerPort._uuid,
-      behind?.router._uuid,
+      behind?.routerPort?._uuid,
+      behind?.router?._uuid,
     ),
   };
-}
-
-/**
- * Finds the active and standby gateways of a port. The zone's SB determines the active gateway, because
- * IC-SB is outdated after a failover until the zone's controller catches up.
- *
- * @param published the chassis to which other zones send the port's traffic
- */
-function findPortGateways(
-  fleet: FleetState,
-  view: ZoneView | null,
-  routerPort: LogicalRouterPort | undefined,
-  published: string | null,
-): Pick<TopologyPort, "active" | "standby"> {
-  const describe = (name: string, isPublished: boolean): PortGateway => ({
-    name,
-    drained: view === null ? null : hasGatewayDrainRecord(view, name),
-    published: isPublished,
-  });
-  const redirect = routerPort && view?.sbIndexes.portByName.get(`cr-${routerPort.name}`);
-  const bound = redirect === undefined ? published : view?.sb.Chassis.get(redirect.chassis ?? "")?.name;
-  const active = bound == null ? null : describe(bound, bound === published);
-  if (view === null) return { active, standby: null };
-  const standby = (routerPort === undefined ? [] : listPortGateways(view, routerPort))
-    .filter(({ chassis }) => chassis !== bound)
-    .map(({ chassis }) => describe(chassis, fleet.ic.icSbIndexes.gatewayByName.has(chassis)));
-  return { active, standby };
 }
