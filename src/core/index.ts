@@ -8,7 +8,6 @@
  * @packageDocumentation
  */
 
-export type { DrainedGateway, GatewayDrainState } from "./analysis/doctor/index.ts";
 export type { AdvertiseResult } from "./analysis/explain/advertise-results.ts";
 export type { RelatedAggregate } from "./analysis/explain/aggregates.ts";
 export type {
@@ -42,6 +41,7 @@ export type {
 } from "./analysis/status/status.ts";
 export { computeStatus } from "./analysis/status/status.ts";
 export type { ZoneVersions } from "./analysis/status/versions.ts";
+export type { DrainedGateway, GatewayDrainState } from "./deployment/gateway-drains.ts";
 export type {
   DatabaseDump,
   DumpOptions,

@@ -1,4 +1,4 @@
-import type { GatewayDrainState } from "#core/analysis/doctor/index";
+import type { GatewayDrainState } from "#core/deployment/gateway-drains";
 
 /**
  * The note for a result that is based only on the databases. The databases do not show whether a tunnel is

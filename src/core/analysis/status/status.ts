@@ -3,13 +3,15 @@
  * findings indicate.
  */
 
+import type { DrainedGateway } from "#core/deployment/gateway-drains";
+import { listGatewayDrains } from "#core/deployment/gateway-drains";
 import type { UnreachableDatabase } from "#core/deployment/state/database-dump";
 import { describeUnreachable, isDatabaseDump } from "#core/deployment/state/database-dump";
 import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
 import { SEQUENCE_NUMBERS_FEATURE } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
-import type { DoctorProblem, DoctorReport, DrainedGateway } from "../doctor/index.ts";
-import { DOCTOR_CHECKS, listGatewayDrains, runChecks } from "../doctor/index.ts";
+import type { DoctorProblem, DoctorReport } from "../doctor/index.ts";
+import { DOCTOR_CHECKS, runChecks } from "../doctor/index.ts";
 import type { Fix } from "../fixes/fixes.ts";
 import { isMissingRouteExchange } from "./route-exchange.ts";
 import type { StatusStage, ZoneMode } from "./stages.ts";
