@@ -65,6 +65,11 @@ export function getPinnedChassis({ options }: LogicalRouter): string | null {
   return options.get("chassis") ?? null;
 }
 
+/** Checks whether a router runs on one chassis. See `getPinnedChassis`. */
+export function isGatewayRouter(router: LogicalRouter): boolean {
+  return getPinnedChassis(router) !== null;
+}
+
 function getBindingChassis({ sb }: ZoneView, binding: PortBinding | undefined): Chassis | undefined {
   return binding?.chassis == null ? undefined : sb.Chassis.get(binding.chassis);
 }

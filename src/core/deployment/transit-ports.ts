@@ -67,10 +67,15 @@ export function findTransitSwitchOfRouterPort(view: ZoneView, port: LogicalRoute
     .find((name) => name !== undefined);
 }
 
+/** Checks whether NB connects a router port to a transit switch. The port need not be registered in IC-SB. */
+export function isOnTransitSwitch(view: ZoneView, port: LogicalRouterPort | null | undefined): boolean {
+  return port != null && findTransitSwitchOfRouterPort(view, port) !== undefined;
+}
+
 /** Returns the ports that connect a router to a transit switch or to a transit router. */
 export function listInterconnectionPorts(view: ZoneView, router: LogicalRouter): LogicalRouterPort[] {
   return listRouterPorts(view, router).filter((port) => {
-    if (port.peer === null) return findTransitSwitchOfRouterPort(view, port) !== undefined;
+    if (port.peer === null) return isOnTransitSwitch(view, port);
     return view.nbIndexes.routerPortByName.get(port.peer)?.options.has("interconn-tr") === true;
   });
 }

@@ -1,6 +1,7 @@
 /** Resolves port names, router names and addresses to trace endpoints. */
 
 import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
+import { isOnTransitSwitch } from "#core/deployment/transit-ports";
 import type { RowRef, ZoneView } from "#core/model/index";
 import {
   findRoutersByName,
@@ -14,12 +15,7 @@ import { hostKeys } from "#core/net/port-addresses";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, parseAddress } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitchPort } from "#core/schema/nb";
-import {
-  findPeerRouterPort,
-  findPortsByAddressKey,
-  isOnTransitSwitch,
-  listPortAddresses,
-} from "./port-lookup.ts";
+import { findPeerRouterPort, findPortsByAddressKey, listPortAddresses } from "./port-lookup.ts";
 
 /** The source or destination of a trace. */
 export interface TraceEndpoint {

@@ -4,6 +4,7 @@
  */
 
 import type { FleetState } from "#core/deployment/state/fleet-state";
+import { isOnTransitSwitch } from "#core/deployment/transit-ports";
 import type { ZoneView } from "#core/model/index";
 import { memoizeByRow } from "#core/model/index";
 import { formatAddress, isSameAddress, parsePrefix } from "#core/net/prefix";
@@ -12,7 +13,7 @@ import type { RouteExplanation } from "../explain/index.ts";
 import { explainRoute } from "../explain/index.ts";
 import { lookupRoutes } from "../routing/route-lookup.ts";
 import type { TraceEndpoint } from "./endpoints.ts";
-import { findPortSwitch, isOnTransitSwitch, listSwitchPorts } from "./port-lookup.ts";
+import { findPortSwitch, listSwitchPorts } from "./port-lookup.ts";
 import type { TraceObstacle, TraceStep } from "./steps.ts";
 import type { TraceState } from "./trace-state.ts";
 

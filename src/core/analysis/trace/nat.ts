@@ -3,6 +3,7 @@
  * 23.03 and 26.03. The comments use the stage names that `ovn-sbctl lflow-list` prints.
  */
 
+import { findRedirectChassis, isGatewayRouter } from "#core/deployment/chassis";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { hasGatewayChassis, listLoadBalancers, listRouterPorts } from "#core/model/index";
 import { isSameAddress, prefixContains } from "#core/net/prefix";
@@ -21,7 +22,6 @@ import { checkTemplates, findMatchingVip, isFromBackend, selectBackends } from "
 import type { NatRule } from "./nat-rules.ts";
 import { listNatRules, selectNatRule } from "./nat-rules.ts";
 import type { TraceState } from "./trace-state.ts";
-import { findGatewayChassis } from "./trace-state.ts";
 import { reportUnsupported } from "./unsupported-settings.ts";
 
 /**
@@ -179,7 +179,7 @@ function hostsLoadBalancers({ zone: { view }, chassis }: TraceState, router: Log
   return (
     isGatewayRouter(router) ||
     listLoadBalancerPorts(view, router).some(
-      (port) => chassis === null || findGatewayChassis(view, port)?.name === chassis.name,
+      (port) => chassis === null || findRedirectChassis(view, port.name)?.name === chassis.name,
     )
   );
 }
@@ -226,10 +226,6 @@ function sharesConnectionTable(view: ZoneView, router: LogicalRouter): boolean {
 
 function isOldRelease(view: ZoneView): boolean {
   return detectNorthdRelease(view).release <= OLD_RELEASE;
-}
-
-function isGatewayRouter({ options }: LogicalRouter): boolean {
-  return options.has("chassis");
 }
 
 function hasStatefulSnat({ nat, isStateless }: NatRule): boolean {

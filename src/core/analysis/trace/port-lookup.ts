@@ -1,6 +1,7 @@
 /** Looks up switch ports, their peers and their addresses. */
-import type { Uuid } from "ovsdb-client-ts";
-import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
+
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import { findPortOwner } from "#core/deployment/transit-ports";
 import type { ZoneView } from "#core/model/index";
 import { listLoadBalancers } from "#core/model/index";
 import { hostKeys } from "#core/net/port-addresses";
@@ -18,37 +19,6 @@ export function findPeerRouterPort(
   { type, options }: LogicalSwitchPort,
 ): LogicalRouterPort | undefined {
   return type === "router" ? nbIndexes.routerPortByName.get(options.get("router-port") ?? "") : undefined;
-}
-
-/** Finds a zone by the UUID of its Availability_Zone row. */
-export function findZoneByUuid({ zones }: FleetState, uuid: Uuid | undefined): ZoneState | undefined {
-  return uuid === undefined ? undefined : [...zones.values()].find(({ row }) => row?._uuid === uuid);
-}
-
-/** Whether NB connects a router port to a transit switch. The port need not be registered in IC-SB. */
-export function isOnTransitSwitch(view: ZoneView, { name }: LogicalRouterPort): boolean {
-  return view.nbIndexes.switchPortByRouterPort.find(name).some((port) => isTransitSwitchPort(view, port));
-}
-
-function isTransitSwitchPort(view: ZoneView, port: LogicalSwitchPort): boolean {
-  return findPortSwitch(view, port)?.other_config.has("interconn-ts") === true;
-}
-
-/** Whether a zone's NB has the local end of a transit switch port or transit router port. */
-function hasLocalTransitPort(view: ZoneView, name: string): boolean {
-  const { switchPortByName, routerPortByName, switchPortByRouterPort } = view.nbIndexes;
-  if (routerPortByName.get(name)?.options.has("interconn-tr")) return switchPortByRouterPort.has(name);
-  const port = switchPortByName.get(name);
-  return port !== undefined && port.type !== "remote" && isTransitSwitchPort(view, port);
-}
-
-/** Finds the zone that owns a remote port. If IC-SB is unavailable, searches the NB of each zone instead. */
-export function findPortOwner(fleet: FleetState, name: string): ZoneState | undefined {
-  if (!fleet.isAvailable("icSb")) {
-    const owners = [...fleet.zones.values()].filter(({ view }) => view && hasLocalTransitPort(view, name));
-    return owners.length === 1 ? owners[0] : undefined;
-  }
-  return findZoneByUuid(fleet, fleet.ic.icSbIndexes.portByName.get(name)?.availability_zone);
 }
 
 /** Lists the static and dynamic addresses of a non-router port. */

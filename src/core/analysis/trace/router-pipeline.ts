@@ -1,5 +1,6 @@
 /** Simulates the logical router pipeline. */
 
+import { findRedirectBinding, findRedirectChassis, getPinnedChassis } from "#core/deployment/chassis";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import type { ZoneView } from "#core/model/index";
 import { listLoadBalancers, listRouterPorts, routerPortRef, routerRef } from "#core/model/index";
@@ -18,14 +19,7 @@ import { hasNatAddress, listLoadBalancerPorts, translateOnEgress, translateOnIng
 import { findPortSwitch, findPortsByAddressKey } from "./port-lookup.ts";
 import { applyPolicies } from "./router-policies.ts";
 import type { NextStage, TraceState } from "./trace-state.ts";
-import {
-  addObstacle,
-  addSteps,
-  checkPortGateway,
-  endTrace,
-  findGatewayChassis,
-  moveToChassis,
-} from "./trace-state.ts";
+import { addObstacle, addSteps, checkPortGateway, endTrace, moveToChassis } from "./trace-state.ts";
 import { checkSettings } from "./unsupported-settings.ts";
 import { crossTransitRouter, isPortOwnerUnavailable, reportUnavailableOwner } from "./zone-crossing.ts";
 
@@ -42,9 +36,9 @@ export function traverseRouter(
     return endTrace(
       addObstacle(trail, { cause: "no-router", text: `port ${port.name} does not belong to a router` }),
     );
-  const home = view.sbIndexes.chassisByName.get(router.options.get("chassis") ?? "");
+  const home = view.sbIndexes.chassisByName.get(getPinnedChassis(router) ?? "");
   const entered = checkRouterPort(checkRouter(trail, router), port);
-  const chassis = home ?? findGatewayChassis(view, port);
+  const chassis = home ?? findRedirectChassis(view, port.name);
   const here = chassis === undefined ? entered : moveToChassis(entered, chassis, undefined);
   if (!isHairpin && isRouterAddress(view, router, here.packet.source) && !hasVisited(here, router))
     return endTrace(reportOwnSource(here, router));
@@ -246,9 +240,9 @@ function leaveRouterPort(
 /** Moves the packet to the gateway chassis if it leaves through a distributed gateway port. */
 function redirectToGateway(trail: TraceState, port: LogicalRouterPort): TraceState {
   const { view } = trail.zone;
-  const binding = view.sbIndexes.portByName.get(`cr-${port.name}`);
+  const binding = findRedirectBinding(view, port.name);
   if (binding === undefined) return trail;
-  const chassis = findGatewayChassis(view, port);
+  const chassis = findRedirectChassis(view, port.name);
   return chassis === undefined
     ? { ...checkPortGateway(trail, trail.zone, port), chassis: null }
     : moveToChassis(trail, chassis, binding);

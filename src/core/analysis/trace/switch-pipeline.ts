@@ -1,5 +1,6 @@
 /** Simulates the logical switch pipeline. */
 
+import { findBoundChassis, findRedirectBinding, findRedirectChassis } from "#core/deployment/chassis";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { listLoadBalancers, nbGlobalRef, switchPortRef, switchRef } from "#core/model/index";
 import { hostKey, parsePortAddresses } from "#core/net/port-addresses";
@@ -23,8 +24,7 @@ import {
   listSwitchPorts,
 } from "./port-lookup.ts";
 import type { NextStage, TraceState } from "./trace-state.ts";
-import { addObstacle, addSteps, endTrace, findGatewayChassis, moveToChassis } from "./trace-state.ts";
-import { findBoundChassis } from "./tunnels.ts";
+import { addObstacle, addSteps, endTrace, moveToChassis } from "./trace-state.ts";
 import { checkSettings } from "./unsupported-settings.ts";
 import { crossTransitSwitch } from "./zone-crossing.ts";
 
@@ -127,7 +127,7 @@ function leaveSwitchPort(
       }),
     );
   const binding = view.sbIndexes.portByName.get(port.name);
-  const chassis = findBoundChassis(view, binding);
+  const chassis = findBoundChassis(view, port.name);
   const moved = chassis === undefined ? reportUnboundPort(left, port) : moveToChassis(left, chassis, binding);
   const there = isStateless(view, ls, "to-lport", port, moved.packet)
     ? moved
@@ -153,10 +153,10 @@ function checkGatewayAccess(
   routerPort: LogicalRouterPort,
 ): TraceState {
   const { chassis, zone } = trail;
-  const gateway = findGatewayChassis(zone.view, routerPort);
+  const gateway = findRedirectChassis(zone.view, routerPort.name);
   if (chassis === null || gateway === undefined || gateway._uuid === chassis._uuid) return trail;
   const hasLocalnet = listSwitchPorts(zone.view, ls).some(({ type }) => type === "localnet");
-  if (hasLocalnet || zone.view.sbIndexes.portByName.has(`cr-${port.name}`)) return trail;
+  if (hasLocalnet || findRedirectBinding(zone.view, port.name) !== undefined) return trail;
   const text =
     `router port ${routerPort.name} accepts packets only on chassis ${gateway.name}, ` +
     `and switch ${ls.name} has no localnet port to reach that chassis from ${chassis.name}`;

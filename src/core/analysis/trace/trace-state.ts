@@ -3,8 +3,9 @@
  * same state.
  */
 
+import { findRedirectChassis } from "#core/deployment/chassis";
 import type { LoadedZone } from "#core/deployment/state/fleet-state";
-import type { RowRef, ZoneView } from "#core/model/index";
+import type { RowRef } from "#core/model/index";
 import { routerPortRef } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
@@ -14,13 +15,7 @@ import { chassisSettingFix } from "../fixes/fixes.ts";
 import { addGatewayFix } from "../fixes/gateway-fixes.ts";
 import type { TracePacket } from "../routing/packet.ts";
 import type { TraceObstacle, TraceStep } from "./steps.ts";
-import {
-  findBoundChassis,
-  findTunnel,
-  getTunnelKeys,
-  MAX_VXLAN_DATAPATH_KEY,
-  sharesTransportZone,
-} from "./tunnels.ts";
+import { findTunnel, getTunnelKeys, MAX_VXLAN_DATAPATH_KEY, sharesTransportZone } from "./tunnels.ts";
 import type { OpenZoneSegment, ZoneSegment } from "./zone-segments.ts";
 import { buildMicroflow, closeSegment } from "./zone-segments.ts";
 
@@ -204,7 +199,7 @@ export function checkPortGateway(
   const mistake = findGatewayMisconfiguration(view, port, bound);
   if (mistake === null) return trail;
   const row = routerPortRef(port);
-  const chassis = findGatewayChassis(view, port);
+  const chassis = findRedirectChassis(view, port.name);
   const fix =
     mistake.reason === "gateway-not-interconn" && chassis !== undefined
       ? { fix: chassisSettingFix(name, chassis, "ovn-is-interconn=true") }
@@ -215,9 +210,4 @@ export function checkPortGateway(
           : {};
   const text = `router port ${port.name}: ${mistake.text}`;
   return addObstacle(trail, { cause: mistake.reason, text, row, ...fix }, name);
-}
-
-/** Finds the active gateway chassis of a distributed gateway port. */
-export function findGatewayChassis(view: ZoneView, { name }: LogicalRouterPort): Chassis | undefined {
-  return findBoundChassis(view, view.sbIndexes.portByName.get(`cr-${name}`));
 }

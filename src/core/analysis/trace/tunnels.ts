@@ -1,6 +1,5 @@
 /** Tunnels between chassis, within and across zones. */
 import type { ZoneView } from "#core/model/index";
-import { isTrue } from "#core/model/index";
 import { parseAddress } from "#core/net/prefix";
 import type { Chassis, Encap, PortBinding } from "#core/schema/sb";
 
@@ -52,15 +51,6 @@ export function sharesTransportZone(
 
 function listEncaps({ sb }: ZoneView, { encaps }: Chassis): Encap[] {
   return encaps.flatMap((uuid) => sb.Encap.get(uuid) ?? []).sort((a, b) => (a.ip < b.ip ? -1 : 1));
-}
-
-/** Whether a chassis has tunnels to other zones. */
-export function isIcGateway({ other_config: config }: Chassis): boolean {
-  return isTrue(config.get("is-interconn"));
-}
-
-export function findBoundChassis({ sb }: ZoneView, binding: PortBinding | undefined): Chassis | undefined {
-  return typeof binding?.chassis === "string" ? sb.Chassis.get(binding.chassis) : undefined;
 }
 
 /** Returns the datapath and port tunnel keys of a binding. */

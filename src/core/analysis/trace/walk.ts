@@ -1,5 +1,6 @@
 /** Follows a packet through switches and routers along every possible path. */
 
+import { findBoundChassis, getPinnedChassis } from "#core/deployment/chassis";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import type { RowRef } from "#core/model/index";
 import { switchPortRef } from "#core/model/index";
@@ -12,7 +13,6 @@ import { routePacket, traverseRouter } from "./router-pipeline.ts";
 import { applyPortFilters, reportUnboundPort, traverseSwitch } from "./switch-pipeline.ts";
 import type { NextStage, TraceState } from "./trace-state.ts";
 import { addObstacle, addSteps, endTrace, enterZone, leaveZone } from "./trace-state.ts";
-import { findBoundChassis } from "./tunnels.ts";
 import { getPortMac } from "./zone-segments.ts";
 
 /**
@@ -56,7 +56,7 @@ function startWalk(fleet: FleetState, trail: TraceState, { table, uuid }: RowRef
   if (port !== undefined) return startFromVm(fleet, trail, port);
   const router = nb.Logical_Router.get(uuid) ?? nbIndexes.routerByPort.get(uuid);
   if (router === undefined) return [];
-  const home = sbIndexes.chassisByName.get(router.options.get("chassis") ?? "");
+  const home = sbIndexes.chassisByName.get(getPinnedChassis(router) ?? "");
   return routePacket(fleet, { ...trail, chassis: home ?? trail.chassis }, router, trail.requestPort);
 }
 
@@ -64,7 +64,7 @@ function startFromVm(fleet: FleetState, trail: TraceState, port: LogicalSwitchPo
   const { view, name: zone } = trail.zone;
   const ls = findPortSwitch(view, port);
   if (ls === undefined) return [];
-  const chassis = findBoundChassis(view, view.sbIndexes.portByName.get(port.name)) ?? null;
+  const chassis = findBoundChassis(view, port.name) ?? null;
   const row = switchPortRef(port);
   const step = { kind: "port", zone, row, switch: ls.name, chassis: chassis?.name ?? null } as const;
   const begun = addSteps({ ...trail, chassis }, step);

@@ -1,24 +1,25 @@
 /** Forwards a packet to another zone over a transit switch or transit router. */
 
+import { findBoundChassis, findRedirectChassis, isIcGateway } from "#core/deployment/chassis";
 import type { FleetState, LoadedZone, ZoneState } from "#core/deployment/state/fleet-state";
 import { listUnavailableDatabases } from "#core/deployment/state/fleet-state";
+import { findPortOwner } from "#core/deployment/transit-ports";
 import type { RowRef } from "#core/model/index";
 import { icPortRef, routerRef, switchPortRef, switchRef } from "#core/model/index";
 import { hostKey, hostKeys, isMacKey } from "#core/net/port-addresses";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { Fix } from "../fixes/fixes.ts";
-import { findPeerRouterPort, findPortOwner } from "./port-lookup.ts";
+import { findPeerRouterPort } from "./port-lookup.ts";
 import type { TraceState } from "./trace-state.ts";
 import {
   addObstacle,
   addSteps,
   checkPortGateway,
   enterZone,
-  findGatewayChassis,
   leaveZone,
   moveToChassis,
 } from "./trace-state.ts";
-import { findBoundChassis, getTunnelKeys, isIcGateway } from "./tunnels.ts";
+import { getTunnelKeys } from "./tunnels.ts";
 import { getPortMac } from "./zone-segments.ts";
 
 /**
@@ -72,7 +73,7 @@ export function crossTransitSwitch(
       ? entered
       : checkPortGateway(entered, trail.zone, routerPort);
   const binding = view.sbIndexes.portByName.get(name);
-  const gateway = findBoundChassis(view, binding);
+  const gateway = findBoundChassis(view, name);
   const sent = gateway === undefined ? ready : moveToChassis(ready, gateway, binding);
   if (!isLoaded(owner)) {
     const known = gateway === undefined ? reportUnboundRemotePort(fleet, sent, owner, port) : sent;
@@ -119,7 +120,7 @@ export function crossTransitRouter(
   const row = routerRef(router);
   const entered = addSteps(trail, { kind: "transit", zone, row, from: name, port: name, to: owner.name });
   const binding = view.sbIndexes.portByName.get(name);
-  const gateway = findBoundChassis(view, binding);
+  const gateway = findBoundChassis(view, name);
   const text = `zone ${zone} has no chassis for port ${name} of zone ${owner.name}`;
   const sent =
     gateway === undefined
@@ -200,7 +201,7 @@ function checkRemoteBinding(
   }
   const routerPort = findPeerRouterPort(owner.view, there);
   if (routerPort === undefined) return agreed;
-  const actual = findGatewayChassis(owner.view, routerPort);
+  const actual = findRedirectChassis(owner.view, routerPort.name);
   if (actual === undefined || actual.name === gateway) return agreed;
   const text = `port ${port.name} of zone ${owner.name} has moved to ${actual.name}, but zone ${name} still sends traffic to gateway ${gateway}`;
   return addObstacle(agreed, { cause: "gateway-mismatch", text, row, fix: showStatusFix(owner.name) });
