@@ -1,7 +1,8 @@
 import { Command } from "commander";
+import { suggestGateways } from "#core/deployment/gateways";
+import { findTransitSwitchOfRouterPort } from "#core/deployment/transit-ports";
 import type { ZoneView } from "#core/model/index";
-import { findTransitSwitchOfRouterPort, listRouterPorts } from "#core/model/index";
-import { suggestGateways } from "#core/operations/attach/gateways";
+import { listRouterPorts } from "#core/model/index";
 import type { Manifest, ZoneManifest, ZoneRequest } from "#core/operations/manifest/index";
 import {
   getManifestName,
@@ -89,7 +90,7 @@ function buildRequest(
     requireKnownReferences(manifest, spec, zone, view);
     errors.push(findAttachmentErrors(spec, zone, view));
     if (specs.has(zone)) warnings.push((check ? findUnmanagedOptions : findDrainWarnings)(spec, zone, view));
-    const defaultGateways = suggestGateways(rows);
+    const defaultGateways = suggestGateways(view);
     const request = { zone, owner: getManifestName(manifest), spec, prune, defaultGateways };
     (addsAttachment(spec, view) ? portAdditions : filterChanges).push(request);
   }

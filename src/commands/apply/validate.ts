@@ -2,8 +2,9 @@
 // result.
 
 import type { FleetState } from "#core/deployment/state/fleet-state";
+import { findTransitSwitchOfRouterPort } from "#core/deployment/transit-ports";
 import type { ZoneView } from "#core/model/index";
-import { findTransitSwitchOfRouterPort, isDrained, listRouterPorts } from "#core/model/index";
+import { isDrained, listRouterPorts } from "#core/model/index";
 import { parsePrefix } from "#core/net/prefix";
 import type { KeyValues, Manifest, ZoneManifest, ZoneRequest } from "#core/operations/manifest/index";
 import {

@@ -1,8 +1,8 @@
+import { suggestGateways } from "#core/deployment/gateways";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { PreconditionError } from "#core/model/database-edit";
 import { findLowestFreeAddress } from "#core/net/address-allocation";
 import { clearHostBits, formatPrefix, isSameAddress, parsePrefix } from "#core/net/prefix";
-import { suggestGateways } from "#core/operations/attach/gateways";
 import { getDefaultPortNames } from "#core/operations/attach/port-names";
 import {
   addTransitRouterPort,
@@ -66,7 +66,8 @@ function planSwitchLink(context: AttachmentContext, tr: string, options: AttachO
     isAnyNetwork: false,
     mac,
     chassis: gateway[0]?.chassis ?? null,
-    suggested: suggestGateways(context)[0]?.chassis ?? null,
+    suggested:
+      suggestGateways(context.session.fleet().zones.get(context.zone)?.view ?? null)[0]?.chassis ?? null,
   };
   const icEdit: DatabaseEdit<"icNb"> = {
     database: "icNb",
@@ -101,7 +102,11 @@ function planRouterLink(context: AttachmentContext, tr: string, options: AttachO
         : existing.networks.map(choosePeerAddress);
   const networks = address ?? chosen;
   const chassis = gateway[0]?.chassis ?? null;
-  const home = chassis ?? existing?.chassis ?? suggestGateways(context)[0]?.chassis ?? null;
+  const home =
+    chassis ??
+    existing?.chassis ??
+    suggestGateways(context.session.fleet().zones.get(context.zone)?.view ?? null)[0]?.chassis ??
+    null;
   const port = {
     transitRouter: tr,
     name: peer,

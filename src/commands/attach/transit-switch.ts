@@ -1,10 +1,10 @@
 import { datumEquals } from "ovsdb-client-ts";
+import { suggestGateways } from "#core/deployment/gateways";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { PreconditionError } from "#core/model/database-edit";
 import { AGGREGATE_OPTION } from "#core/model/index";
 import type { AttachmentPorts, AttachmentSpec } from "#core/operations/attach/attach";
 import { ensureAttachment, ensureLocalSwitch } from "#core/operations/attach/attach";
-import { suggestGateways } from "#core/operations/attach/gateways";
 import { getDefaultPortNames } from "#core/operations/attach/port-names";
 import { applyGatewayDrains } from "#core/operations/gateway/gateway-drain";
 import type { ChangeRequest } from "#core/operations/pipeline/index";
@@ -46,7 +46,7 @@ export function planSwitchAttach(
     networks: address.length === 0 && existing !== undefined ? null : networks,
     mac: mac === "" ? null : mac,
     gateways: options.gateway?.length ? options.gateway : null,
-    suggested: suggestGateways(context),
+    suggested: suggestGateways(context.session.fleet().zones.get(context.zone)?.view ?? null),
     options: buildRouteOptions(options),
     routes: options.routes,
   };

@@ -1,7 +1,8 @@
 // Validates gateway moves against the live controllers. The simulation assumes that every controller is running.
 
-import { findBoundChassis, listAttachedZones } from "#core/analysis/doctor/index";
+import { findBoundChassis } from "#core/deployment/chassis";
 import type { FleetState } from "#core/deployment/state/fleet-state";
+import { listAttachedZones } from "#core/deployment/transit-ports";
 import type { ChangePlan, ChangeProblem } from "#core/operations/pipeline/index";
 import type { ChangeSession } from "./session.ts";
 
@@ -20,9 +21,9 @@ export async function findGatewayMoveErrors(
   for (const { kind, name, location } of outcome.diff.added.values()) {
     const binding = kind === "gateway" ? fleet.ic.icSbIndexes.portByName.get(name) : undefined;
     if (binding === undefined) continue;
-    for (const { name: zone, row, view } of listAttachedZones(fleet, binding)) {
+    for (const { name: zone, row, view } of listAttachedZones(fleet, binding.transit_switch)) {
       const isOwner = row?._uuid === binding.availability_zone;
-      const current = isOwner ? binding.gateway : view && findBoundChassis(view, name);
+      const current = isOwner ? binding.gateway : view && findBoundChassis(view, name)?.name;
       if (!current || current === location || outcome.retiredZones.includes(zone)) continue;
       const subject = isOwner ? ", so other zones" : " and";
       texts.set(

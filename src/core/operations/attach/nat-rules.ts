@@ -1,6 +1,8 @@
 /** Keeps a router's NAT rules working when the router gets another gateway port. */
+
 import type { Transaction, Uuid } from "ovsdb-client-ts";
 import { SchemaError } from "ovsdb-client-ts";
+import { isGatewayRouter } from "#core/deployment/chassis";
 import type { Schemas } from "#core/model/index";
 import { hasGatewayChassis, listNatPorts } from "#core/model/index";
 
@@ -17,7 +19,7 @@ export function pinNatRules(
   const [routerRow, portRow] = [txn.get("Logical_Router", router), txn.get("Logical_Router_Port", port)];
   if (routerRow === undefined || portRow === undefined || hasGatewayChassis(portRow)) return;
   // A gateway router applies its rules at every port.
-  if (routerRow.options.has("chassis")) return;
+  if (isGatewayRouter(routerRow)) return;
   txn.verify("Logical_Router", router, ["nat"]);
   if (routerRow.nat.length === 0) return;
   const before = routerRow.ports.flatMap((uuid) => txn.get("Logical_Router_Port", uuid) ?? []);

@@ -1,11 +1,7 @@
 import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
 import { UNNAMED_ZONE } from "#core/deployment/state/fleet-state";
-import {
-  findTransitSwitchOfRouterPort,
-  hasGatewayChassis,
-  isReservationKey,
-  listRouterPorts,
-} from "#core/model/index";
+import { findTransitSwitchOfRouterPort } from "#core/deployment/transit-ports";
+import { hasGatewayChassis, isReservationKey, listRouterPorts } from "#core/model/index";
 import type { TransitSwitch } from "#core/schema/ic-nb";
 import type { GatewayChassis, HAChassis } from "#core/schema/nb";
 import { getConfiguredPriority } from "../gateway/gateway-drain.ts";

@@ -1,9 +1,9 @@
 /** Validates the ports and addresses that a change adds to transit switches. */
 
 import type { FleetState } from "#core/deployment/state/fleet-state";
+import { findTransitSwitchOfRouterPort } from "#core/deployment/transit-ports";
 import type { ZoneView } from "#core/model/index";
 import {
-  findTransitSwitchOfRouterPort,
   formatReservationKey,
   isNeutronRouter,
   listIncusAllocations,

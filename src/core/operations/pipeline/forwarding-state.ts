@@ -5,10 +5,10 @@
  */
 
 import type { FleetState } from "#core/deployment/state/fleet-state";
+import { findTransitSwitchOfRouterPort } from "#core/deployment/transit-ports";
 import type { ZoneView } from "#core/model/index";
 import {
   addressKey,
-  findTransitSwitchOfRouterPort,
   getLearnedRouteSource,
   isLearnedRoute,
   joinKey,

@@ -1,7 +1,9 @@
 /** Compares the live databases with the predicted result of a change. */
+
 import type { DoctorProblem } from "#core/analysis/doctor/index";
-import { findBoundChassis } from "#core/analysis/doctor/index";
+import { findBoundChassis, findRedirectChassis } from "#core/deployment/chassis";
 import { FleetState } from "#core/deployment/state/fleet-state";
+import { findConnectedRouterPort } from "#core/deployment/transit-ports";
 import { groupByKeys, joinKey } from "#core/model/index";
 import { parsePrefix, prefixContains } from "#core/net/prefix";
 import type { ForwardingDiff, ForwardingEntry, ForwardingState } from "./forwarding-state.ts";
@@ -127,8 +129,9 @@ function findOutdatedGateways(fleet: FleetState, { removed }: ForwardingDiff): C
   return bindings.flatMap(({ logical_port: port, gateway }) =>
     [...fleet.zones.values()].flatMap(({ name: zone, view }) => {
       if (view === null) return [];
-      const routerPort = view.nbIndexes.switchPortByName.get(port)?.options.get("router-port");
-      const chassis = findBoundChassis(view, routerPort === undefined ? port : `cr-${routerPort}`);
+      const routerPort = findConnectedRouterPort(view, port);
+      const chassis = (routerPort ? findRedirectChassis(view, routerPort.name) : findBoundChassis(view, port))
+        ?.name;
       if (chassis === undefined || chassis === gateway) return [];
       if (routerPort !== undefined)
         return { zone, text: `gateway ${chassis} of port ${port} has not been published in IC-SB` };

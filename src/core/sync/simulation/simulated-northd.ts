@@ -2,9 +2,12 @@
  * Simulates the SB port bindings that the reconcilers need. In a real zone, ovn-northd creates the bindings
  * and ovn-controller claims them. The simulated tunnel keys are arbitrary.
  */
+
 import type { Transaction, Uuid } from "ovsdb-client-ts";
+import { findRedirectBinding, isGatewayRouter } from "#core/deployment/chassis";
+import { findPreferredGateway, listAssignedGateways, resolvePortGateways } from "#core/deployment/gateways";
 import type { RowOf, Schemas, ZoneView } from "#core/model/index";
-import { hasGatewayChassis, isLocalChassis, listPortGateways } from "#core/model/index";
+import { formatRedirectPortName, hasGatewayChassis } from "#core/model/index";
 import type { LogicalRouterPort, LogicalSwitchPort } from "#core/schema/nb";
 import type { SimulatedZone } from "./simulated-zone.ts";
 
@@ -34,7 +37,7 @@ export async function bindChangedTransitPorts(zone: SimulatedZone, original: Zon
   for (const { name } of listLocalTransitPorts(original))
     if (!view.nbIndexes.switchPortByName.has(name)) writer.remove(name);
   for (const { name } of original.nb.Logical_Router_Port)
-    if (!view.nbIndexes.routerPortByName.has(name)) writer.remove(name, `cr-${name}`);
+    if (!view.nbIndexes.routerPortByName.has(name)) writer.remove(name, formatRedirectPortName(name));
   for (const port of listLocalTransitPorts(view)) {
     const peer = view.nbIndexes.routerPortByName.get(port.options.get("router-port") ?? "");
     const router = peer && view.nbIndexes.routerByPort.get(peer._uuid);
@@ -46,13 +49,13 @@ export async function bindChangedTransitPorts(zone: SimulatedZone, original: Zon
     const datapath = [router._uuid, "logical-router"] as const;
     writer.write(port.name, parent._uuid, "logical-switch", { type: "patch", options: { peer: peer.name } });
     writer.write(peer.name, ...datapath, { type: "patch", options: { peer: port.name }, mac });
-    if (hasGatewayChassis(peer) && !router.options.has("chassis"))
-      writer.write(`cr-${peer.name}`, ...datapath, {
+    if (hasGatewayChassis(peer) && !isGatewayRouter(router))
+      writer.write(formatRedirectPortName(peer.name), ...datapath, {
         type: "chassisredirect",
         mac,
         chassis: selectActiveChassis(view, original, peer),
       });
-    else writer.remove(`cr-${peer.name}`);
+    else writer.remove(formatRedirectPortName(peer.name));
   }
   await writer.commit();
 }
@@ -68,7 +71,7 @@ function serializeLink(view: ZoneView, switchPort: string): string {
   if (port === undefined) return "";
   const router = routerByPort.get(port._uuid);
   const { name, mac, networks } = port;
-  const gateways = listPortGateways(view, port);
+  const gateways = listAssignedGateways(view, port).map(({ chassis, priority }) => [chassis, priority]);
   return JSON.stringify([name, mac, networks, gateways, router?.enabled, router?.options.get("chassis")]);
 }
 
@@ -78,15 +81,15 @@ function serializeLink(view: ZoneView, switchPort: string): string {
  * be down.
  */
 function selectActiveChassis(view: ZoneView, original: ZoneView, port: LogicalRouterPort) {
-  const gateways = listPortGateways(view, port);
+  const gateways = listAssignedGateways(view, port);
   const oldPort = original.nbIndexes.routerPortByName.get(port.name);
-  const current = view.sbIndexes.portByName.get(`cr-${port.name}`)?.chassis ?? null;
-  const oldGateways = oldPort === undefined ? [] : listPortGateways(original, oldPort);
+  const current = findRedirectBinding(view, port.name)?.chassis ?? null;
+  const oldGateways = oldPort === undefined ? [] : listAssignedGateways(original, oldPort);
   const isUnchanged =
     oldGateways.length === gateways.length &&
     gateways.every(({ chassis }, i) => chassis === oldGateways[i]?.chassis);
   if (isUnchanged && current !== null) return current;
-  const best = gateways.find(({ chassis }) => isLocalChassis(view, chassis));
+  const best = findPreferredGateway(resolvePortGateways(view, port));
   return view.sbIndexes.chassisByName.get(best?.chassis ?? "")?._uuid ?? null;
 }
 
