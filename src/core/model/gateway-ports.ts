@@ -1,6 +1,6 @@
 /** Determines how ovn-northd treats a router's gateway ports and NAT rules, using only NB. */
 import { parseAddress, parsePrefix, prefixContains } from "../net/prefix.ts";
-import type { GatewayChassis, HAChassis, LogicalRouter, LogicalRouterPort, NAT } from "../schema/nb.ts";
+import type { LogicalRouter, LogicalRouterPort, NAT } from "../schema/nb.ts";
 import type { ZoneView } from "./zone-view.ts";
 
 /** A chassis that can host a gateway port. The chassis with the highest priority is active. */
@@ -32,30 +32,6 @@ export function hasGatewayChassis(port: LogicalRouterPort): boolean {
 }
 
 /**
- * Returns the rows that assign chassis to a router port. ovn-northd ignores the Gateway_Chassis rows of a port
- * that has an HA chassis group.
- */
-export function listPortGatewayRows(
-  { nb }: ZoneView,
-  port: LogicalRouterPort,
-): (GatewayChassis | HAChassis)[] {
-  const group = nb.HA_Chassis_Group.get(port.ha_chassis_group ?? "");
-  return group === undefined
-    ? port.gateway_chassis.flatMap((uuid) => nb.Gateway_Chassis.get(uuid) ?? [])
-    : group.ha_chassis.flatMap((uuid) => nb.HA_Chassis.get(uuid) ?? []);
-}
-
-/**
- * Returns the chassis that can host a router port, highest priority first. If priorities are equal,
- * ovn-controller prefers the chassis whose name sorts last.
- */
-export function listPortGateways(view: ZoneView, port: LogicalRouterPort): GatewayPriority[] {
-  return listPortGatewayRows(view, port)
-    .map(({ chassis_name: chassis, priority }) => ({ chassis, priority }))
-    .sort((a, b) => b.priority - a.priority || (a.chassis < b.chassis ? 1 : -1));
-}
-
-/**
  * Returns the ports at which ovn-northd applies a NAT rule. The list is empty if ovn-northd ignores the rule.
  * On a gateway router (`options:chassis`), a rule applies at every port. On other routers, a rule applies at
  * one distributed gateway port. The port in `gateway_port` is used if that column is set. Otherwise, if the
@@ -79,12 +55,4 @@ export function listNatPorts(
     return prefix !== null && address !== null && prefixContains(prefix, address);
   };
   return gatewayPorts.filter(({ networks }) => networks.some(containsAddress)).slice(0, 1);
-}
-
-/** Returns the transit switch that is connected to a router port in NB, or undefined if there is none. */
-export function findTransitSwitchOfRouterPort(view: ZoneView, port: LogicalRouterPort): string | undefined {
-  return view.nbIndexes.switchPortByRouterPort
-    .find(port.name)
-    .map(({ _uuid }) => view.nbIndexes.switchByPort.get(_uuid)?.other_config.get("interconn-ts"))
-    .find((name) => name !== undefined);
 }

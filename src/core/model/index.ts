@@ -27,12 +27,9 @@ export { icPortRef, icRouteRef, routerPortRef, routerRef, switchPortRef, switchR
 export { formatGatewayDrainOption, hasGatewayDrainRecord, listDrainedGateways } from "./gateway-drain.ts";
 export type { GatewayPriority } from "./gateway-ports.ts";
 export {
-  findTransitSwitchOfRouterPort,
   formatRedirectPortName,
   hasGatewayChassis,
   listNatPorts,
-  listPortGatewayRows,
-  listPortGateways,
   listRouterPorts,
   parseRedirectPortName,
 } from "./gateway-ports.ts";

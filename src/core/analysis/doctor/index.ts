@@ -7,8 +7,3 @@ export type { Mute, MuteState } from "./mutes.ts";
 export { applyMutes, matchesMute } from "./mutes.ts";
 export type { DoctorProblem, DoctorReport, SkippedChecks } from "./run-checks.ts";
 export { DOCTOR_CHECKS, runChecks } from "./run-checks.ts";
-export type { DrainedGateway, GatewayDrainState } from "./shared/gateway-drains.ts";
-export { listGatewayDrains } from "./shared/gateway-drains.ts";
-export { describeUnusableChassis, findActiveChassis } from "./shared/gateways.ts";
-export { listInterconnectionPorts } from "./shared/interconnection-ports.ts";
-export { findBoundChassis, listAttachedZones } from "./shared/port-bindings.ts";

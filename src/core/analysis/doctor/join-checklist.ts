@@ -1,5 +1,6 @@
 /** The ordered steps that connect a zone to the interconnection. */
 
+import { listGatewayChassis } from "#core/deployment/chassis";
 import { describeUnreachable, isDatabaseDump } from "#core/deployment/state/database-dump";
 import type { FleetState, LoadedZone, ZoneState } from "#core/deployment/state/fleet-state";
 import { UNNAMED_ZONE } from "#core/deployment/state/fleet-state";
@@ -8,7 +9,6 @@ import type { Fix } from "../fixes/fixes.ts";
 import {
   chassisSettingFix,
   icNbctlFix,
-  listGatewayChassis,
   nbctlFix,
   restartNorthdFix,
   setOptionFix,
@@ -74,7 +74,7 @@ const JOIN_STEPS: readonly JoinStepDefinition[] = [
     name: "gateway",
     text: "the zone has an interconnection gateway",
     evaluate: (zone) => ({
-      done: listGatewayChassis(zone).length > 0,
+      done: listGatewayChassis(zone.view).length > 0,
       fix: [
         chassisSettingFix(
           zone.name,

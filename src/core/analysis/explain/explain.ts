@@ -5,6 +5,7 @@
 
 import type { FleetState, UnavailableDatabase } from "#core/deployment/state/fleet-state";
 import { listUnavailableDatabases, withMemoization } from "#core/deployment/state/fleet-state";
+import { isOnTransitSwitch } from "#core/deployment/transit-ports";
 import {
   findRoutersByStaticRoute,
   groupByKeys,
@@ -17,7 +18,6 @@ import { parseAddress } from "#core/net/prefix";
 import type { BestRouteSelection } from "../routing/best-route.ts";
 import { selectBestRoute } from "../routing/best-route.ts";
 import { findOutputPort } from "../routing/output-port.ts";
-import { isOnTransitSwitch } from "../routing/transit-routes.ts";
 import type { AdvertisedCandidate, AdvertiseResult } from "./advertise-results.ts";
 import { evaluateAdvertising } from "./advertise-results.ts";
 import type { RelatedAggregate } from "./aggregates.ts";

@@ -246,14 +246,6 @@ export function changeNexthopFix(zone: string, route: string): Fix {
   });
 }
 
-/** Returns a zone's interconnection gateways, sorted by name. */
-export function listGatewayChassis({ view }: Pick<LoadedZone, "view">): Chassis[] {
-  const isOn = (chassis: Chassis, key: string) => chassis.other_config.get(key)?.toLowerCase() === "true";
-  return [...view.sb.Chassis]
-    .filter((chassis) => isOn(chassis, "is-interconn") && !isOn(chassis, "is-remote"))
-    .sort((a, b) => (a.name < b.name ? -1 : 1));
-}
-
 /**
  * Builds the `ovn-nbctl` arguments that map a load balancer backend to a zone.
  *

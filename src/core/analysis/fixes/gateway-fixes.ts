@@ -1,17 +1,13 @@
 /** Builds the commands that assign a gateway chassis to a router port. */
 
+import { listGatewayChassis } from "#core/deployment/chassis";
+import { listAssignedGateways } from "#core/deployment/gateways";
 import type { LoadedZone } from "#core/deployment/state/fleet-state";
-import type { GatewayPriority, ZoneView } from "#core/model/index";
-import {
-  hasGatewayChassis,
-  hasGatewayDrainRecord,
-  listNatPorts,
-  listPortGateways,
-  listRouterPorts,
-} from "#core/model/index";
+import type { ZoneView } from "#core/model/index";
+import { hasGatewayChassis, hasGatewayDrainRecord, listNatPorts, listRouterPorts } from "#core/model/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { Fix } from "./fixes.ts";
-import { listGatewayChassis, nbctlFix, uniqueNameOrUuid } from "./fixes.ts";
+import { nbctlFix, uniqueNameOrUuid } from "./fixes.ts";
 
 /** Returns whether a router has NAT rules or load balancers, both of which depend on its gateway ports. */
 export function translatesAddresses({ nat, load_balancer, load_balancer_group }: LogicalRouter): boolean {
@@ -20,8 +16,8 @@ export function translatesAddresses({ nat, load_balancer, load_balancer_group }:
 
 /** Returns the name of the zone's first gateway that is neither drained nor assigned to a port yet. */
 export function findUnassignedGateway(zone: LoadedZone, port: LogicalRouterPort): string | undefined {
-  const assigned = listPortGateways(zone.view, port).map(({ chassis }) => chassis);
-  return listGatewayChassis(zone).find(
+  const assigned = listAssignedGateways(zone.view, port).map(({ chassis }) => chassis);
+  return listGatewayChassis(zone.view).find(
     ({ name }) => !assigned.includes(name) && !hasGatewayDrainRecord(zone.view, name),
   )?.name;
 }
@@ -34,11 +30,10 @@ export function findUnassignedGateway(zone: LoadedZone, port: LogicalRouterPort)
 export function addGatewayFix(zone: LoadedZone, port: LogicalRouterPort): Fix {
   const { view } = zone;
   const chassis = findUnassignedGateway(zone, port);
-  const gateways = listPortGateways(view, port);
-  const isDrained = (gateway: GatewayPriority) => hasGatewayDrainRecord(view, gateway.chassis);
-  const lowest = gateways.filter((gateway) => !isDrained(gateway)).at(-1)?.priority ?? 0;
+  const gateways = listAssignedGateways(view, port);
+  const lowest = gateways.filter(({ isDrained }) => !isDrained).at(-1)?.priority ?? 0;
   // The new gateway must take precedence over the port's drained gateways.
-  const minimum = (gateways.find(isDrained)?.priority ?? -1) + 1;
+  const minimum = (gateways.find(({ isDrained }) => isDrained)?.priority ?? -1) + 1;
   const priority = gateways.length === 0 ? [] : [String(Math.max(lowest - 1, minimum))];
   const group = view.nb.HA_Chassis_Group.get(port.ha_chassis_group ?? "");
   const argv =

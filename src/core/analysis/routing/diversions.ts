@@ -1,4 +1,5 @@
 /** Finds the policies and src-ip routes that prevent local hosts from reaching other zones. */
+import { isOnTransitSwitch } from "#core/deployment/transit-ports";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { isLearnedRoute, listStaticRoutes } from "#core/model/index";
 import type { Address, Prefix } from "#core/net/prefix";
@@ -20,7 +21,7 @@ import {
 import type { PrefixGroup, TrafficSource } from "./traffic-sources.ts";
 import { createAddressClassifier, listAddressComparisons, listTrafficSources } from "./traffic-sources.ts";
 import type { TransitRoute } from "./transit-routes.ts";
-import { buildProbePacket, isOnTransitSwitch, listProbeAddresses } from "./transit-routes.ts";
+import { buildProbePacket, listProbeAddresses } from "./transit-routes.ts";
 
 /** A policy or src-ip route that overrides routes to other zones. */
 export interface Diversion {

@@ -1,5 +1,7 @@
 /** Selects the source addresses for which a router's decision must be evaluated. */
 
+import { findRedirectBinding } from "#core/deployment/chassis";
+import { isOnTransitSwitch } from "#core/deployment/transit-ports";
 import type { ZoneView } from "#core/model/index";
 import { listRouterPorts } from "#core/model/index";
 import { hostKeys } from "#core/net/port-addresses";
@@ -14,7 +16,7 @@ import {
   prefixContains,
 } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
-import { isOnTransitSwitch, listProbeAddresses } from "./transit-routes.ts";
+import { listProbeAddresses } from "./transit-routes.ts";
 
 /** A host behind a router. */
 export interface TrafficSource {
@@ -96,8 +98,8 @@ export function listTrafficSources(
     });
 }
 
-function isUplink({ sbIndexes }: ZoneView, { name }: LogicalRouterPort): boolean {
-  return sbIndexes.portByName.has(`cr-${name}`);
+function isUplink(view: ZoneView, { name }: LogicalRouterPort): boolean {
+  return findRedirectBinding(view, name) !== undefined;
 }
 
 /** Lists the port addresses on the switch that is connected to a router port. The order is stable. */

@@ -2,12 +2,13 @@
  * Finds routes whose next hop is on a transit switch. Learned routes and manually added routes are treated
  * alike.
  */
+import { findTransitSwitchOfRouterPort, isOnTransitSwitch } from "#core/deployment/transit-ports";
 import type { ZoneView } from "#core/model/index";
-import { findTransitSwitchOfRouterPort, listOwnStaticRoutes, listStaticRoutes } from "#core/model/index";
+import { listOwnStaticRoutes, listStaticRoutes } from "#core/model/index";
 import { hostKey } from "#core/net/port-addresses";
 import type { Address, Prefix } from "#core/net/prefix";
 import { clearHostBits, formatAddress, parseRoutePrefix } from "#core/net/prefix";
-import type { LogicalRouter, LogicalRouterPort, LogicalRouterStaticRoute } from "#core/schema/nb";
+import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import { findOutputPort } from "./output-port.ts";
 import type { TracePacket } from "./packet.ts";
 import type { ForwardingChoice } from "./route-lookup.ts";
@@ -39,11 +40,6 @@ export function* listTransitRoutes(
     const prefix = isTransit ? parseRoutePrefix(route.ip_prefix) : null;
     if (prefix !== null) yield { route, prefix: clearHostBits(prefix) };
   }
-}
-
-/** Checks whether a router port is connected to a transit switch. */
-export function isOnTransitSwitch(view: ZoneView, port: LogicalRouterPort | null | undefined): boolean {
-  return port != null && findTransitSwitchOfRouterPort(view, port) !== undefined;
 }
 
 /** Finds the IC-SB Port_Binding of a next hop. Returns undefined unless the next hop is a transit port. */

@@ -1,9 +1,8 @@
 import type { Fix } from "#core/analysis/fixes/fixes";
-import { chassisSettingFix, listGatewayChassis } from "#core/analysis/fixes/fixes";
+import { chassisSettingFix } from "#core/analysis/fixes/fixes";
+import { listGatewayChassis } from "#core/deployment/chassis";
 import type { FleetState, LoadedZone } from "#core/deployment/state/fleet-state";
-import type { Diagnostic, RowRef, ZoneView } from "#core/model/index";
-import { isLocalChassis, isTrue } from "#core/model/index";
-import type { LogicalRouterPort } from "#core/schema/nb";
+import type { Diagnostic, RowRef } from "#core/model/index";
 import type { Chassis } from "#core/schema/sb";
 
 /** Replaces "another zone" in a diagnostic with the name of the zone that owns the gateway. */
@@ -19,7 +18,7 @@ export function insertZoneName(fact: string, { subject }: Diagnostic, { view }: 
  */
 export function listUnregisteredGateways({ row, view }: LoadedZone): Chassis[] {
   const isKnown = row === undefined || view.icSbIndexes.gatewayByZone.has(row._uuid);
-  return isKnown ? [] : listGatewayChassis({ view });
+  return isKnown ? [] : listGatewayChassis(view);
 }
 
 /** Changes the encap IP of a local or remote gateway. */
@@ -37,21 +36,4 @@ export function changeEncapIpFix(fleet: FleetState, zone: LoadedZone, { database
 /** Returns the name and hostname of a chassis. The hostname is empty if the zone's SB has no such chassis. */
 export function getChassisHost({ view }: LoadedZone, name: string) {
   return view.sbIndexes.chassisByName.get(name) ?? { name, hostname: "" };
-}
-
-/**
- * Returns the name of the chassis that has claimed a router port in SB, or null if no chassis has. On a gateway
- * router (`options:chassis`), the chassis claims the port itself instead of a chassisredirect port.
- */
-export function findActiveChassis({ sb, sbIndexes }: ZoneView, { name }: LogicalRouterPort): string | null {
-  const binding = sbIndexes.portByName.get(`cr-${name}`) ?? sbIndexes.portByName.get(name);
-  return sb.Chassis.get(binding?.chassis ?? "")?.name ?? null;
-}
-
-/** Returns why a chassis is not an interconnection gateway in the zone's SB, or null if it is one. */
-export function describeUnusableChassis(view: ZoneView, name: string): string | null {
-  const chassis = view.sbIndexes.chassisByName.get(name);
-  if (chassis === undefined) return "does not exist in the zone's SB";
-  if (!isLocalChassis(view, name)) return "belongs to another zone";
-  return isTrue(chassis.other_config.get("is-interconn")) ? null : "is not an interconnection gateway";
 }

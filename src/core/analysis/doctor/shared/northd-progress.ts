@@ -1,5 +1,6 @@
 /** Detects NB rows that ovn-northd has not yet translated to the SB. */
 
+import { findRedirectBinding, isGatewayRouter } from "#core/deployment/chassis";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { hasGatewayChassis, routerPortRef, routerRef, switchRef } from "#core/model/index";
 import type { LogicalRouterPort } from "#core/schema/nb";
@@ -31,8 +32,8 @@ export function listPendingNorthdRows(view: ZoneView): RowRef[] {
 
 /** Returns whether a router port has a gateway chassis but no chassis-redirect binding yet. */
 export function isGatewayBindingPending(view: ZoneView, port: LogicalRouterPort): boolean {
-  if (!hasGatewayChassis(port) || view.sbIndexes.portByName.has(`cr-${port.name}`)) return false;
+  if (!hasGatewayChassis(port) || findRedirectBinding(view, port.name) !== undefined) return false;
   const router = view.nbIndexes.routerByPort.get(port._uuid);
   // ovn-northd does not create chassis-redirect bindings for disabled routers or gateway routers.
-  return router !== undefined && router.enabled !== false && !router.options.has("chassis");
+  return router !== undefined && router.enabled !== false && !isGatewayRouter(router);
 }

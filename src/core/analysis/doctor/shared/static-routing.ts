@@ -2,8 +2,9 @@
 
 import { isOnPortNetwork } from "#core/analysis/routing/output-port";
 import { listPolicyNexthops } from "#core/analysis/routing/router-decision";
-import { isOnTransitSwitch, listTransitRoutes } from "#core/analysis/routing/transit-routes";
+import { listTransitRoutes } from "#core/analysis/routing/transit-routes";
 import type { FleetState, LoadedZone } from "#core/deployment/state/fleet-state";
+import { isOnTransitSwitch } from "#core/deployment/transit-ports";
 import type { ZoneView } from "#core/model/index";
 import { listAttachedTransitSwitches } from "#core/model/index";
 import { parseAddress } from "#core/net/prefix";

@@ -1,5 +1,6 @@
 import type { FleetCheck } from "#core/analysis/doctor/framework/check";
-import { chassisSettingFix, listGatewayChassis } from "#core/analysis/fixes/fixes";
+import { chassisSettingFix } from "#core/analysis/fixes/fixes";
+import { listGatewayChassis } from "#core/deployment/chassis";
 import { isLocalChassis } from "#core/model/index";
 
 export const gatewayMissing: FleetCheck = {
@@ -15,7 +16,7 @@ export const gatewayMissing: FleetCheck = {
       // Skip a zone that owns no rows in IC-SB, because check IC0207 reports it.
       if (view === null && !ic.zoneOwnsRows(row._uuid)) continue;
       // Skip a zone whose gateways exist but are not registered in IC-SB, because check IC0107 reports it.
-      if (view !== null && listGatewayChassis({ view }).length > 0) continue;
+      if (view !== null && listGatewayChassis(view).length > 0) continue;
       const chassis =
         view === null ? [] : [...view.sb.Chassis].filter((one) => isLocalChassis(view, one.name));
       const [first = { name: "", hostname: "" }] = chassis;

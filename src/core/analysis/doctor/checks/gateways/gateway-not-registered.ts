@@ -1,7 +1,9 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
 import { listUnregisteredGateways } from "#core/analysis/doctor/shared/gateways";
 import { restartControllerFix, syncOnceFix } from "#core/analysis/fixes/fixes";
+import { findRedirectChassis } from "#core/deployment/chassis";
 import type { LoadedZone } from "#core/deployment/state/fleet-state";
+import { findConnectedRouterPort } from "#core/deployment/transit-ports";
 import { nbGlobalRef } from "#core/model/index";
 import type { PortBinding } from "#core/schema/ic-sb";
 import { formatCountedNoun } from "#core/util/counted-noun";
@@ -42,8 +44,8 @@ export const gatewayNotRegistered: ZoneCheck = {
 /** Finds a port that is bound to a chassis in the zone's SB but has no address or gateway in IC-SB. */
 function findPortRegisteredWithoutSb({ row, view }: LoadedZone): PortBinding | undefined {
   return view.icSbIndexes.portByZone.find(row?._uuid ?? "").find((port) => {
-    const routerPort = view.nbIndexes.switchPortByName.get(port.logical_port)?.options.get("router-port");
-    const bound = view.sbIndexes.portByName.get(`cr-${routerPort}`)?.chassis ?? null;
-    return port.address === "" && port.gateway === "" && bound !== null;
+    const routerPort = findConnectedRouterPort(view, port.logical_port);
+    const bound = routerPort && findRedirectChassis(view, routerPort.name);
+    return port.address === "" && port.gateway === "" && bound !== undefined;
   });
 }

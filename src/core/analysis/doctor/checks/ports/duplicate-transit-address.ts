@@ -12,6 +12,7 @@ import {
 import type { Fix } from "#core/analysis/fixes/fixes";
 import { quoteCtlValue } from "#core/analysis/fixes/fixes";
 import type { FleetState } from "#core/deployment/state/fleet-state";
+import { findConnectedRouterPort } from "#core/deployment/transit-ports";
 import type { ZoneView } from "#core/model/index";
 import { groupByKeys, icPortRef, listIncusAllocations, listReservations } from "#core/model/index";
 import { hostKey, hostKeys, isMacKey } from "#core/net/port-addresses";
@@ -73,7 +74,7 @@ export const duplicateTransitAddress: FleetCheck = {
 function findExtraSwitchPort(view: ZoneView | null, ...ports: readonly PortBinding[]): string | undefined {
   const names = ports.map(({ logical_port: name }) => name);
   const [one, other] = names.map((name) =>
-    view?.nbIndexes.switchPortByName.get(name)?.options.get("router-port"),
+    view === null ? undefined : findConnectedRouterPort(view, name)?.name,
   );
   if (view === null || one === undefined || one !== other) return undefined;
   return listExtraSwitchPorts(view, one).findLast(({ name }) => names.includes(name))?.name;
@@ -116,9 +117,9 @@ function changeAddressFix(
   addresses: readonly string[],
 ): Fix {
   const view = fleet.zones.get(zone)?.view ?? null;
-  const name = view?.nbIndexes.switchPortByName.get(port.logical_port)?.options.get("router-port");
-  const record = name ?? "PORT";
-  const networks = view?.nbIndexes.routerPortByName.get(record)?.networks ?? [];
+  const routerPort = view === null ? undefined : findConnectedRouterPort(view, port.logical_port);
+  const record = routerPort?.name ?? "PORT";
+  const networks = routerPort?.networks ?? [];
   const commands = addresses.flatMap((address) => {
     if (isMacKey(address)) {
       const mac = view === null ? "MAC" : suggestFreeMac(view, port.transit_switch, port.logical_port);

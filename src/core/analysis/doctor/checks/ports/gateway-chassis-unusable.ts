@@ -1,9 +1,10 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
-import { describeUnusableChassis, findActiveChassis } from "#core/analysis/doctor/shared/gateways";
-import { listInterconnectionPorts } from "#core/analysis/doctor/shared/interconnection-ports";
 import { removeGatewayFix } from "#core/analysis/fixes/gateway-fixes";
+import { describeUnusableChassis } from "#core/deployment/chassis";
+import { findActiveGateway, listAssignedGateways } from "#core/deployment/gateways";
+import { listInterconnectionPorts } from "#core/deployment/transit-ports";
 import type { ZoneView } from "#core/model/index";
-import { isLocalChassis, listPortGateways, routerPortRef } from "#core/model/index";
+import { isLocalChassis, routerPortRef } from "#core/model/index";
 import type { LogicalRouterPort } from "#core/schema/nb";
 
 export const gatewayChassisUnusable: ZoneCheck = {
@@ -16,7 +17,7 @@ export const gatewayChassisUnusable: ZoneCheck = {
     const { view } = zone;
     for (const router of view.nb.Logical_Router)
       for (const port of listInterconnectionPorts(view, router)) {
-        const gateways = listPortGateways(view, port);
+        const gateways = listAssignedGateways(view, port);
         const unusable = gateways.flatMap(({ chassis }) => {
           const reason = describeUnreportedProblem(view, port, chassis);
           return reason === null ? [] : { chassis, reason };
@@ -42,6 +43,6 @@ export const gatewayChassisUnusable: ZoneCheck = {
  */
 function describeUnreportedProblem(view: ZoneView, port: LogicalRouterPort, name: string): string | null {
   const isReported =
-    port.peer === null && isLocalChassis(view, name) && findActiveChassis(view, port) === name;
+    port.peer === null && isLocalChassis(view, name) && findActiveGateway(view, port)?.name === name;
   return isReported ? null : describeUnusableChassis(view, name);
 }

@@ -1,5 +1,5 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
-import { listGatewayDrains } from "#core/analysis/doctor/shared/gateway-drains";
+import { listGatewayDrains } from "#core/deployment/gateway-drains";
 import { nbGlobalRef } from "#core/model/index";
 
 export const gatewayDrainIncomplete: ZoneCheck = {

@@ -1,6 +1,7 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
 import { useRouterAddressesFix } from "#core/analysis/fixes/automatic-fixes";
 import { nbctlFix } from "#core/analysis/fixes/fixes";
+import { findConnectedRouterPort } from "#core/deployment/transit-ports";
 import { findTransitSwitchOfPort, routerPortRef, switchPortRef } from "#core/model/index";
 import { hostKey, parsePortAddresses } from "#core/net/port-addresses";
 
@@ -15,7 +16,7 @@ export const portAddressMismatch: ZoneCheck = {
   title: "a switch port's address does not match its router port",
   *findIn({ name, view }) {
     for (const port of view.nbIndexes.switchPortByType.find("router")) {
-      const routerPort = view.nbIndexes.routerPortByName.get(port.options.get("router-port") ?? "");
+      const routerPort = findConnectedRouterPort(view, port.name);
       if (routerPort === undefined || findTransitSwitchOfPort(view, port) === undefined) continue;
       const own = hostKey(routerPort.mac);
       const fits = port.addresses.some(

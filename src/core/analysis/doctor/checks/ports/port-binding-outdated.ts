@@ -1,8 +1,10 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
 import { listUnregisteredGateways } from "#core/analysis/doctor/shared/gateways";
 import { syncOnceFix } from "#core/analysis/fixes/fixes";
+import { findRedirectChassis, isIcGateway } from "#core/deployment/chassis";
+import { findConnectedRouterPort } from "#core/deployment/transit-ports";
 import type { ZoneView } from "#core/model/index";
-import { addressKey, icPortRef, isTrue } from "#core/model/index";
+import { addressKey, icPortRef } from "#core/model/index";
 import { hostKey, parsePortAddresses } from "#core/net/port-addresses";
 import type { PortBinding } from "#core/schema/ic-sb";
 
@@ -53,11 +55,11 @@ export const portBindingOutdated: ZoneCheck = {
 };
 
 function describeOwnPort(view: ZoneView, port: PortBinding): string | null {
-  const routerPort = view.nbIndexes.switchPortByName.get(port.logical_port)?.options.get("router-port");
+  const routerPort = findConnectedRouterPort(view, port.logical_port)?.name;
   if (routerPort === undefined) return null;
-  const chassis = view.sb.Chassis.get(view.sbIndexes.portByName.get(`cr-${routerPort}`)?.chassis ?? "");
+  const chassis = findRedirectChassis(view, routerPort);
   // A port that is not bound to an interconnection gateway is reported by checks IC0404 and IC0405.
-  if (chassis === undefined || !isTrue(chassis.other_config.get("is-interconn"))) return null;
+  if (chassis === undefined || !isIcGateway(chassis)) return null;
   const actual = readSbLocation(view, chassis._uuid, view.sbIndexes.portByName.get(routerPort)?.mac[0]);
   return describeDifference(actual, readIcLocation(view, port), "IC-SB");
 }

@@ -1,6 +1,7 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
 import type { Finding } from "#core/analysis/fixes/finding";
 import { nbctlFix, uniqueNameOrUuid } from "#core/analysis/fixes/fixes";
+import { listZoneTransitPorts } from "#core/deployment/transit-ports";
 import type { RowRef } from "#core/model/index";
 import { findTransitSwitchOfPort, routerPortRef, routerRef, switchPortRef } from "#core/model/index";
 
@@ -13,12 +14,12 @@ export const portDisabled: ZoneCheck = {
   name: "port-disabled",
   severity: "error",
   title: "a transit switch port or its router is disabled",
-  *findIn({ name: zone, view }) {
-    for (const port of view.nbIndexes.switchPortByType.find("router")) {
+  *findIn(state, _planned, fleet) {
+    const { name: zone, view } = state;
+    for (const { isEnabled, switchPort: port, routerPort, router } of listZoneTransitPorts(fleet, state)) {
+      if (isEnabled !== false || port?.type !== "router") continue;
       const transitSwitch = findTransitSwitchOfPort(view, port);
       if (transitSwitch === undefined) continue;
-      const routerPort = view.nbIndexes.routerPortByName.get(port.options.get("router-port") ?? "");
-      const router = routerPort && view.nbIndexes.routerByPort.get(routerPort._uuid);
       const off = (what: string, row: RowRef, argv: readonly string[]): Finding => ({
         zone,
         text: `${what} is disabled: all traffic is dropped`,

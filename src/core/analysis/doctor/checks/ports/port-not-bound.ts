@@ -1,7 +1,7 @@
 import { defineDiagnosticCheck } from "#core/analysis/doctor/framework/diagnostic-check";
 import type { Fix } from "#core/analysis/fixes/fixes";
 import { addGatewayFix, findUnassignedGateway } from "#core/analysis/fixes/gateway-fixes";
-import { listPortGateways } from "#core/model/index";
+import { findPreferredGateway, resolvePortGateways } from "#core/deployment/gateways";
 
 export const portNotBound = defineDiagnosticCheck({
   code: "IC0404",
@@ -13,9 +13,8 @@ export const portNotBound = defineDiagnosticCheck({
     const { view, name } = zone;
     const port = view.nb.Logical_Router_Port.get(decidedBy?.uuid ?? "");
     if (port === undefined) return [];
-    const [assigned] = listPortGateways(view, port).flatMap(({ chassis }) =>
-      [...view.sb.Chassis].filter((row) => row.name === chassis),
-    );
+    const preferred = findPreferredGateway(resolvePortGateways(view, port));
+    const assigned = preferred && view.sbIndexes.chassisByName.get(preferred.chassis);
     if (assigned === undefined) return [addGatewayFix(zone, port)];
     const start = {
       zone: name,

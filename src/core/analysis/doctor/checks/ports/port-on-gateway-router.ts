@@ -1,7 +1,7 @@
 import { defineDiagnosticCheck } from "#core/analysis/doctor/framework/diagnostic-check";
 import { nbctlFix, uniqueNameOrUuid } from "#core/analysis/fixes/fixes";
 import { addGatewayFix, translatesAddresses } from "#core/analysis/fixes/gateway-fixes";
-import { listPortGateways } from "#core/model/index";
+import { listAssignedGateways } from "#core/deployment/gateways";
 
 export const portOnGatewayRouter = defineDiagnosticCheck({
   code: "IC0406",
@@ -23,7 +23,7 @@ export const portOnGatewayRouter = defineDiagnosticCheck({
     const record = uniqueNameOrUuid(router, nb.Logical_Router);
     const unpin = nbctlFix(zone.name, ["remove", "Logical_Router", record, "options", "chassis"]);
     const commands =
-      listPortGateways(zone.view, port).length > 0 ? [unpin] : [unpin, addGatewayFix(zone, port)];
+      listAssignedGateways(zone.view, port).length > 0 ? [unpin] : [unpin, addGatewayFix(zone, port)];
     return commands.map((fix) => ({ ...fix, condition: "the router does not have to run on one chassis" }));
   },
 });

@@ -1,7 +1,8 @@
 import { defineDiagnosticCheck } from "#core/analysis/doctor/framework/diagnostic-check";
-import { chassisSettingFix, listGatewayChassis } from "#core/analysis/fixes/fixes";
+import { chassisSettingFix } from "#core/analysis/fixes/fixes";
 import { addGatewayFix, removeGatewayFix } from "#core/analysis/fixes/gateway-fixes";
-import { listPortGateways } from "#core/model/index";
+import { findRedirectChassis, listGatewayChassis } from "#core/deployment/chassis";
+import { listAssignedGateways } from "#core/deployment/gateways";
 
 export const portOnNonIcGateway = defineDiagnosticCheck({
   code: "IC0405",
@@ -10,13 +11,13 @@ export const portOnNonIcGateway = defineDiagnosticCheck({
   title: "a port's gateway chassis is not an interconnection gateway",
   reasons: ["gateway-not-interconn"],
   fix: ({ decidedBy }, zone) => {
-    const bound = zone.view.sbIndexes.portByName.get(`cr-${decidedBy?.name}`)?.chassis ?? null;
-    const chassis = bound === null ? undefined : zone.view.sb.Chassis.get(bound);
+    const chassis = decidedBy && findRedirectChassis(zone.view, decidedBy.name);
     if (chassis === undefined) return [];
     const enable = chassisSettingFix(zone.name, chassis, "ovn-is-interconn=true");
     const port = zone.view.nb.Logical_Router_Port.get(decidedBy?.uuid ?? "");
-    const assigned = port === undefined ? [] : listPortGateways(zone.view, port).map((one) => one.chassis);
-    const gateways = listGatewayChassis(zone);
+    const assigned =
+      port === undefined ? [] : listAssignedGateways(zone.view, port).map((one) => one.chassis);
+    const gateways = listGatewayChassis(zone.view);
     if (port === undefined || !assigned.includes(chassis.name) || gateways.length === 0) return [enable];
     const condition = "the port should move to another gateway instead";
     const hasStandby = gateways.some(({ name }) => assigned.includes(name));

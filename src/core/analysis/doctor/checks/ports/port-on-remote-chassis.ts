@@ -1,14 +1,10 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
-import { listInterconnectionPorts } from "#core/analysis/doctor/shared/interconnection-ports";
 import { nbctlFix, uniqueNameOrUuid } from "#core/analysis/fixes/fixes";
 import { addGatewayFix, removeGatewayFix } from "#core/analysis/fixes/gateway-fixes";
-import {
-  isLocalChassis,
-  listPortGateways,
-  listRouterPorts,
-  routerPortRef,
-  routerRef,
-} from "#core/model/index";
+import { findRedirectChassis, getPinnedChassis } from "#core/deployment/chassis";
+import { listAssignedGateways } from "#core/deployment/gateways";
+import { listInterconnectionPorts } from "#core/deployment/transit-ports";
+import { isLocalChassis, listRouterPorts, routerPortRef, routerRef } from "#core/model/index";
 
 /** Other zones' gateways appear as chassis in this zone's SB, so a CMS can select them by mistake. */
 export const portOnRemoteChassis: ZoneCheck = {
@@ -21,8 +17,8 @@ export const portOnRemoteChassis: ZoneCheck = {
     const isRemote = (chassis: string) =>
       view.sbIndexes.chassisByName.has(chassis) && !isLocalChassis(view, chassis);
     for (const router of view.nb.Logical_Router) {
-      const pinned = router.options.get("chassis");
-      if (pinned !== undefined && isRemote(pinned)) {
+      const pinned = getPinnedChassis(router);
+      if (pinned !== null && isRemote(pinned)) {
         const record = uniqueNameOrUuid(router, view.nb.Logical_Router);
         const argv = ["set", "Logical_Router", record, "options:chassis=CHASSIS"];
         yield {
@@ -33,11 +29,11 @@ export const portOnRemoteChassis: ZoneCheck = {
         };
       }
       for (const port of listRouterPorts(view, router)) {
-        const gateways = listPortGateways(view, port).map(({ chassis }) => chassis);
+        const gateways = listAssignedGateways(view, port).map(({ chassis }) => chassis);
         const remote = gateways.filter(isRemote);
         // Transit ports are reported by check IC0415.
         if (remote.length === 0 || listInterconnectionPorts(view, router).includes(port)) continue;
-        const active = view.sb.Chassis.get(view.sbIndexes.portByName.get(`cr-${port.name}`)?.chassis ?? "");
+        const active = findRedirectChassis(view, port.name);
         const isClaimed = active !== undefined && isLocalChassis(view, active.name);
         const hasLocal = gateways.some((chassis) => isLocalChassis(view, chassis));
         const condition = "the CMS does not reschedule the port";

@@ -1,5 +1,6 @@
 import type { FleetCheck } from "#core/analysis/doctor/framework/check";
 import { icNbctlFix } from "#core/analysis/fixes/fixes";
+import { listDeclaredPorts } from "#core/deployment/transit-ports";
 
 /**
  * A transit router port is bound by the zone that owns the port's chassis. If the chassis was deleted or the
@@ -11,15 +12,14 @@ export const transitRouterPortUnbound: FleetCheck = {
   severity: "error",
   title: "a transit router port is not bound in any zone",
   requires: ["icNb", "icSb"],
-  *find({ ic }) {
-    for (const { _uuid: uuid, name, chassis } of ic.icNb.Transit_Router_Port) {
-      if (ic.icSbIndexes.portByName.has(name)) continue;
-      const router = ic.icNbIndexes.transitRouterByPort.get(uuid)?.name ?? "?";
-      const why = chassis === "" ? "no chassis is set" : `no registered zone has chassis ${chassis}`;
+  *find(fleet) {
+    for (const { name, kind, transit: router, binding, declaration, pinnedTo } of listDeclaredPorts(fleet)) {
+      if (kind !== "Transit_Router_Port" || declaration === undefined || binding !== undefined) continue;
+      const why = pinnedTo === null ? "no chassis is set" : `no registered zone has chassis ${pinnedTo}`;
       yield {
         zone: null,
         text: `port ${name} of transit router ${router} is not bound in any zone: ${why}`,
-        rows: [{ database: "icNb", table: "Transit_Router_Port", uuid, name }],
+        rows: [{ database: "icNb", table: kind, uuid: declaration._uuid, name }],
         fix: [
           { ...icNbctlFix("set", "Transit_Router_Port", name, "chassis=CHASSIS"), placeholders: ["CHASSIS"] },
         ],

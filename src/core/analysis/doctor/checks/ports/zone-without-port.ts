@@ -1,9 +1,9 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
 import { listDisconnectedGatewayPorts } from "#core/analysis/doctor/shared/disconnected-ports";
-import { listInterconnectionPorts } from "#core/analysis/doctor/shared/interconnection-ports";
 import type { Fix } from "#core/analysis/fixes/fixes";
 import { icNbctlFix, uniqueNameOrUuid } from "#core/analysis/fixes/fixes";
 import type { LoadedZone } from "#core/deployment/state/fleet-state";
+import { listInterconnectionPorts } from "#core/deployment/transit-ports";
 import type { ZoneView } from "#core/model/index";
 import { listDeclaredSubnets, networkKey, routerPortRef } from "#core/model/index";
 import { formatPrefix } from "#core/net/prefix";

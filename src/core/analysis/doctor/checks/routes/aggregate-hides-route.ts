@@ -10,9 +10,10 @@ import type { ForwardingChoice } from "#core/analysis/routing/route-lookup";
 import { lookupCoveringRoutes } from "#core/analysis/routing/route-lookup";
 import { listPolicies } from "#core/analysis/routing/router-decision";
 import { listAddressComparisons } from "#core/analysis/routing/traffic-sources";
-import { isOnTransitSwitch } from "#core/analysis/routing/transit-routes";
+import { isGatewayRouter } from "#core/deployment/chassis";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { withMemoization } from "#core/deployment/state/fleet-state";
+import { isOnTransitSwitch } from "#core/deployment/transit-ports";
 import { isAggregateRoute, listLoadBalancers, memoizeByRow } from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";
 import { formatAddress, formatPrefix, parsePrefix, prefixContains, prefixesOverlap } from "#core/net/prefix";
@@ -182,7 +183,7 @@ const listTranslatedAddresses = memoizeByRow(({ zones }: FleetState) =>
               ...owner.nat
                 .flatMap((uuid) => view.nb.NAT.get(uuid) ?? [])
                 .flatMap((nat) =>
-                  describe("NAT address", parsePrefix(nat.external_ip), owner.options.has("chassis")),
+                  describe("NAT address", parsePrefix(nat.external_ip), isGatewayRouter(owner)),
                 ),
               ...listLoadBalancers(view, owner)
                 .flatMap(({ vips }) => [...vips.keys()])

@@ -1,7 +1,8 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
-import { listInterconnectionPorts } from "#core/analysis/doctor/shared/interconnection-ports";
 import { loadBalancerRef } from "#core/analysis/doctor/shared/load-balancers";
 import { detectNorthdRelease } from "#core/analysis/explain/index";
+import { isGatewayRouter } from "#core/deployment/chassis";
+import { listInterconnectionPorts } from "#core/deployment/transit-ports";
 import { hasGatewayChassis, listLoadBalancers, listRouterPorts, routerRef } from "#core/model/index";
 
 /** The oldest release that was observed to serve a load balancer on all gateway ports. */
@@ -17,7 +18,7 @@ export const loadBalancerOnOnePort: ZoneCheck = {
     if (release >= FIRST_FIXED_RELEASE) return;
     const northd = `ovn-northd ${certain ? release : `before ${FIRST_FIXED_RELEASE}`}`;
     for (const router of view.nb.Logical_Router) {
-      if (router.options.has("chassis")) continue;
+      if (isGatewayRouter(router)) continue;
       const ports = listRouterPorts(view, router).filter(hasGatewayChassis);
       if (ports.length < 2 || listInterconnectionPorts(view, router).length === 0) continue;
       const [first, ...others] = listLoadBalancers(view, router)

@@ -1,7 +1,8 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
-import { listInterconnectionPorts } from "#core/analysis/doctor/shared/interconnection-ports";
 import type { Fix } from "#core/analysis/fixes/fixes";
 import { nbctlFix } from "#core/analysis/fixes/fixes";
+import { isGatewayRouter } from "#core/deployment/chassis";
+import { listInterconnectionPorts } from "#core/deployment/transit-ports";
 import { hasGatewayChassis, listNatPorts, listRouterPorts, routerRef } from "#core/model/index";
 import type { LogicalRouterPort, NAT } from "#core/schema/nb";
 
@@ -14,7 +15,7 @@ export const natRuleIgnored: ZoneCheck = {
   *findIn({ name: zone, view }) {
     const hasColumn = view.has("nb", "NAT", "gateway_port");
     for (const router of view.nb.Logical_Router) {
-      if (router.nat.length === 0 || router.options.has("chassis")) continue;
+      if (router.nat.length === 0 || isGatewayRouter(router)) continue;
       const ports = listRouterPorts(view, router);
       const gatewayPorts = ports.filter(hasGatewayChassis);
       const transitPorts = listInterconnectionPorts(view, router);

@@ -6,10 +6,10 @@ import { getRouteTable } from "#core/analysis/routing/router-decision";
 import type { TransitRoute } from "#core/analysis/routing/transit-routes";
 import {
   buildProbePacket,
-  isOnTransitSwitch,
   listProbeAddresses,
   listTransitRoutes,
 } from "#core/analysis/routing/transit-routes";
+import { isOnTransitSwitch } from "#core/deployment/transit-ports";
 import type { ZoneView } from "#core/model/index";
 import { networkKey, routerPortRef, routerRef } from "#core/model/index";
 import { formatPrefix } from "#core/net/prefix";

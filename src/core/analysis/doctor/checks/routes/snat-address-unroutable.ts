@@ -1,9 +1,9 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
-import { listInterconnectionPorts } from "#core/analysis/doctor/shared/interconnection-ports";
 import type { Fix } from "#core/analysis/fixes/fixes";
 import { nbctlFix, quoteCtlValue } from "#core/analysis/fixes/fixes";
 import { lookupRoutes } from "#core/analysis/routing/route-lookup";
 import type { FleetState } from "#core/deployment/state/fleet-state";
+import { listInterconnectionPorts } from "#core/deployment/transit-ports";
 import type { TransitPort, ZoneView } from "#core/model/index";
 import {
   isDrained,

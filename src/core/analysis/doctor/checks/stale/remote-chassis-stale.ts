@@ -1,6 +1,6 @@
 import { defineStaleRowCheck } from "#core/analysis/doctor/framework/stale-row-check";
 import { deleteChassisFix } from "#core/analysis/fixes/automatic-fixes";
-import { listGatewayChassis } from "#core/analysis/fixes/fixes";
+import { listGatewayChassis } from "#core/deployment/chassis";
 import type { FleetState, LoadedZone } from "#core/deployment/state/fleet-state";
 import type { RowRef } from "#core/model/index";
 
@@ -27,7 +27,7 @@ export const remoteChassisStale = defineStaleRowCheck({
 /** Omits chassis that are still gateways in another zone and only need to be registered again. */
 function excludeLiveGateways(rows: readonly RowRef[], { name }: LoadedZone, { zones }: FleetState): RowRef[] {
   const gateways = [...zones.values()].flatMap(({ name: other, view }) =>
-    view === null || other === name ? [] : listGatewayChassis({ view }).map((chassis) => chassis.name),
+    view === null || other === name ? [] : listGatewayChassis(view).map((chassis) => chassis.name),
   );
   return rows.filter((row) => !gateways.includes(row.name));
 }
