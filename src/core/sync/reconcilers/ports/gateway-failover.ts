@@ -6,9 +6,17 @@
  * The `port-bindings` and `gateways` reconcilers write the same values to the same columns. The failover
  * reconcilers therefore affect only how quickly a failover propagates, not the final state.
  */
+
 import type { Uuid } from "ovsdb-client-ts";
+import { findRedirectBinding } from "#core/deployment/chassis";
 import type { ZoneView } from "#core/model/index";
-import { findRouterIdByDatapath, isColumnChanged, isIcNbManagedPort, oldAndNewRows } from "#core/model/index";
+import {
+  findRouterIdByDatapath,
+  isColumnChanged,
+  isIcNbManagedPort,
+  oldAndNewRows,
+  parseRedirectPortName,
+} from "#core/model/index";
 import type { PortBinding as IcPortBinding } from "#core/schema/ic-sb";
 import type { Chassis, PortBinding } from "#core/schema/sb";
 import type { FailoverReconciler } from "#core/sync/plan/index";
@@ -131,7 +139,7 @@ function locatePort(view: ZoneView, name: string): PortLocation | null {
   // name is unknown.
   const routerId = findPeerRouterId(view, southbound);
   const isOwnRouter = routerId !== undefined && routerId === binding.external_ids.get("router-id");
-  const redirect = view.sbIndexes.portByName.get(`cr-${southbound.options.get("peer")}`);
+  const redirect = findRedirectBinding(view, southbound.options.get("peer") ?? "");
   if (redirect === undefined || !isOwnRouter || !(isOwnZone || isZoneUnknown)) return null;
   return { kind: "local", row: binding, redirect };
 }
@@ -182,7 +190,7 @@ export function findPeerRouterId(view: ZoneView, southbound: PortBinding): strin
  * binding's own name.
  */
 export function stripRedirectPrefix({ logical_port: name }: PortBinding): string {
-  return name.startsWith("cr-") ? name.slice(3) : name;
+  return parseRedirectPortName(name) ?? name;
 }
 
 /**

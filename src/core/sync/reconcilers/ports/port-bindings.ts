@@ -2,6 +2,7 @@
  * Registers ports in IC-SB when the CMS creates them on transit switches, and creates `remote` switch ports
  * for the ports of other zones. Work keys are port names, which are unique in each database.
  */
+import { findRedirectBinding } from "#core/deployment/chassis";
 import type { ChangeBatchContext, ReasonCode, RowChange, RowRef, ZoneView } from "#core/model/index";
 import {
   findContendedTransitSwitch,
@@ -362,7 +363,7 @@ function buildLocalColumns(
   const peerName = southbound.options.get("peer");
   const peer = peerName === undefined ? undefined : view.sbIndexes.portByName.get(peerName);
   const bound = isRouter
-    ? view.sbIndexes.portByName.get(`cr-${peerName ?? port.options.get("router-port")}`)
+    ? findRedirectBinding(view, peerName ?? port.options.get("router-port") ?? "")
     : southbound;
   return {
     logical_port: port.name,

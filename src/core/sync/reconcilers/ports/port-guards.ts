@@ -2,8 +2,15 @@
  * The port quota and the checks for port name conflicts. The name checks apply to ports from other zones or
  * from IC-NB.
  */
+
 import type { RowRef, ZoneView } from "#core/model/index";
-import { isIcNbManagedPort, routerPortRef, switchPortRef } from "#core/model/index";
+import {
+  formatRedirectPortName,
+  isIcNbManagedPort,
+  parseRedirectPortName,
+  routerPortRef,
+  switchPortRef,
+} from "#core/model/index";
 import type { PortBinding } from "#core/schema/ic-sb";
 import type { Plan } from "#core/sync/plan/index";
 import { Quota } from "../shared/quota.ts";
@@ -25,15 +32,12 @@ export const PORT_QUOTA = new Quota<PortBinding>({
   isImported: (view, { logical_port: name }) => view.nbIndexes.remotePortByName.has(name),
 });
 
-/** The prefix that northd uses for the chassisredirect port of a router port. */
-const CHASSIS_REDIRECT_PREFIX = "cr-";
-
 /**
  * Returns the SB port names that a router port uses: the name of the router port and the name of its
  * chassisredirect port.
  */
 export function namesReservedBy(routerPort: string): string[] {
-  return [routerPort, CHASSIS_REDIRECT_PREFIX + routerPort];
+  return [routerPort, formatRedirectPortName(routerPort)];
 }
 
 /** A port that the controller wants to create in NB. */
@@ -73,8 +77,8 @@ function findNameConflict(
     const own = view.nbIndexes.switchPortByName.get(name);
     if (own !== undefined) return { subject: switchPortRef(own), text: "a switch port has this name" };
   }
-  const routerPort = name.slice(CHASSIS_REDIRECT_PREFIX.length);
-  if (name.startsWith(CHASSIS_REDIRECT_PREFIX) && view.nbIndexes.routerPortByName.has(routerPort))
+  const routerPort = parseRedirectPortName(name);
+  if (routerPort !== null && view.nbIndexes.routerPortByName.has(routerPort))
     return {
       subject: { database: "nb", table, uuid: "", name },
       text: `the name is reserved for the chassisredirect port of router port ${routerPort}`,

@@ -2,6 +2,7 @@
  * Detects common mistakes in the configuration of transit ports. A port with such a mistake is registered
  * successfully but does not forward traffic.
  */
+import { findRedirectBinding } from "#core/deployment/chassis";
 import type { ReasonCode, ZoneView } from "#core/model/index";
 import { isTrue, routerPortRef, switchPortRef } from "#core/model/index";
 import type { LogicalRouterPort, LogicalSwitchPort } from "#core/schema/nb";
@@ -98,7 +99,7 @@ export function findGatewayMisconfiguration(
       reason: "gateway-router",
       text: "unreachable from other zones: ports of a gateway router (options:chassis) cannot have gateway chassis",
     };
-  const gateway = view.sbIndexes.portByName.get(`cr-${name}`);
+  const gateway = findRedirectBinding(view, name);
   if (gateway === undefined)
     return {
       reason: "no-gateway-chassis",

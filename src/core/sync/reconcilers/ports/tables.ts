@@ -1,6 +1,13 @@
 /** Schema feature, indexes and monitor conditions of the port reconcilers. */
+
 import type { RowOf, SchemaFeature, ZoneView } from "#core/model/index";
-import { defineIndexes, isColumnChanged, isOptionChanged, memoizePerPass } from "#core/model/index";
+import {
+  defineIndexes,
+  formatRedirectPortName,
+  isColumnChanged,
+  isOptionChanged,
+  memoizePerPass,
+} from "#core/model/index";
 import { hostKeys } from "#core/net/port-addresses";
 import type { MonitorCondition, RowSelector } from "#core/sync/plan/index";
 import {
@@ -150,7 +157,9 @@ function selectBinding(value: string, port: string): RowSelector {
  */
 function selectPortBindings(view: ZoneView, name: string, routerPort?: string): RowSelector[] {
   const peers = new Set([routerPort, view.sbIndexes.portByName.get(name)?.options.get("peer")]);
-  const names = [...peers].flatMap((peer) => (peer === undefined ? [] : [peer, `cr-${peer}`]));
+  const names = [...peers].flatMap((peer) =>
+    peer === undefined ? [] : [peer, formatRedirectPortName(peer)],
+  );
   return [name, ...names].map((value) => selectBinding(value, name));
 }
 
