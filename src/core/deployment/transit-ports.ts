@@ -137,16 +137,18 @@ export function resolveRegisteredPort(fleet: FleetState, binding: PortBinding): 
 
 /**
  * Lists the transit ports of a zone, sorted by name: those that it has registered in IC-SB, and those that are
- * connected in its NB.
+ * connected in its NB. A port that has moved to another transit switch is listed twice until it is registered again.
  */
 export function listZoneTransitPorts(fleet: FleetState, zone: ZoneState): ResolvedTransitPort[] {
   const uuid = zone.view?.zone ?? zone.row?._uuid;
   const isOwner = uuid !== undefined && findZoneByUuid(fleet, uuid) === zone;
   const registered = isOwner ? fleet.ic.icSbIndexes.portByZone.find(uuid) : [];
-  const bindings = new Map(registered.map((binding) => [binding.logical_port, binding]));
-  return [...new Set([...bindings.keys(), ...(zone.view === null ? [] : listLocalPortNames(zone.view))])]
-    .sort()
-    .map((name) => resolvePort(fleet, zone, name, bindings.get(name)));
+  const ports = registered.map((binding) => resolvePort(fleet, zone, binding.logical_port, binding));
+  const connected = new Set(ports.flatMap((port) => (port.switchPort || port.routerPort ? port.name : [])));
+  const unregistered = new Set(zone.view === null ? [] : listLocalPortNames(zone.view));
+  for (const name of unregistered)
+    if (!connected.has(name)) ports.push(resolvePort(fleet, zone, name, undefined));
+  return ports.sort((a, b) => (a.name === b.name ? 0 : a.name < b.name ? -1 : 1));
 }
 
 /** Lists the ports that IC-NB declares: first the transit router ports, then the transit switch ports. */

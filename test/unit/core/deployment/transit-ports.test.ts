@@ -113,11 +113,6 @@ test.each<[string, Mutation[], object]>([
     ],
     {},
   ],
-  [
-    "is registered on another transit switch",
-    [(fixture) => fixture.set("ic.sb", "Port_Binding", "ts1-az1", { transit_switch: "ts2" })],
-    { transit: "ts2", router: undefined, routerPort: undefined },
-  ],
 ])("resolves a router's port that %s", (_, mutations, expected) => {
   const fleet = new FleetState(buildFixture(mutations).dumps);
   expect(listPorts(fleet, "az1")).toMatchObject([{ ...ROUTER_PORT, ...expected }]);
@@ -170,6 +165,14 @@ test.each<[string, Mutation, object]>([
 ])("a %s that no zone has registered is pinned but not bound", (kind, declare, expected) => {
   expect(listDeclaredPorts(new FleetState(buildFixture([declare]).dumps)).map(summarize)).toMatchObject([
     { kind, zone: undefined, mac: MAC, isEnabled: null, pinnedTo: "gw1", active: null, ...expected },
+  ]);
+});
+
+test("a port that is still registered on its former transit switch is listed on both switches", () => {
+  const fixture = new FleetFixture().set("ic.sb", "Port_Binding", "ts1-az1", { transit_switch: "ts2" });
+  expect(listPorts(new FleetState(fixture.dumps), "az1")).toMatchObject([
+    { ...ROUTER_PORT, transit: "ts2", router: undefined, routerPort: undefined },
+    { ...ROUTER_PORT, isRegistered: false, published: null },
   ]);
 });
 
