@@ -3,7 +3,7 @@ import type { WriteOptions } from "../shared/change/options.ts";
 import { addQueryOptions, addWriteOptions } from "../shared/change/options.ts";
 import { runSubcommand } from "../shared/output.ts";
 import { adoptZone, decommissionZone, drainZone, renameZone, undrainZone } from "./lifecycle.ts";
-import { checkSafeToRemove, listZones } from "./queries.ts";
+import { checkSafeToRemove, printZones } from "./queries.ts";
 
 export function azCommand(): Command {
   const zoneCommand = (name: string, description: string) =>
@@ -19,7 +19,9 @@ export function azCommand(): Command {
     .argument("<FORMER>", "Name registered in IC-SB")
     .argument("<ZONE>", "Current name of the zone");
 
-  addQueryOptions(list).action((options: WriteOptions) => runSubcommand("az list", () => listZones(options)));
+  addQueryOptions(list).action((options: WriteOptions) =>
+    runSubcommand("az list", () => printZones(options)),
+  );
   addQueryOptions(safe).action((zone: string, options: WriteOptions) =>
     runSubcommand("az safe-to-remove", () => checkSafeToRemove(zone, options)),
   );

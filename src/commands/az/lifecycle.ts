@@ -7,6 +7,12 @@ import type { DatabaseEdit } from "#core/model/database-edit";
 import { DRAINED_OPTION, isDrainReverted, isTrue } from "#core/model/index";
 import type { ChangeProblem, ChangeRequest } from "#core/operations/pipeline/index";
 import {
+  describeDependents,
+  describeNexthopDependents,
+  findZoneDependents,
+  listBackendRenameCommands,
+} from "#core/operations/zone/dependents";
+import {
   adoptZoneRow,
   deleteZoneRows,
   moveZoneReservations,
@@ -24,12 +30,6 @@ import { withChangeSession } from "../shared/change/session.ts";
 import { describeRelabeling } from "../shared/databases/endpoints.ts";
 import { CommandError } from "../shared/index.ts";
 import { createControllerCheck } from "./controller-check.ts";
-import {
-  describeDependents,
-  describeNexthopDependents,
-  findZoneDependents,
-  listBackendRenameCommands,
-} from "./dependents.ts";
 
 /** The default name of the router that kube-ovn creates in every zone. */
 const KUBE_OVN_ROUTER = "ovn-cluster";

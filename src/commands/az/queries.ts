@@ -1,7 +1,7 @@
 // The read-only `az` subcommands.
 
 import type { FleetState } from "#core/deployment/state/fleet-state";
-import { isDrained, isDrainReverted } from "#core/model/index";
+import { checkZoneRemoval, listZones } from "#core/operations/zone/queries";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import type { QueryOptions } from "../shared/change/options.ts";
 import { selectPalette } from "../shared/colours.ts";
@@ -11,7 +11,6 @@ import { formatTextTable } from "../shared/format/table.ts";
 import { CommandError } from "../shared/index.ts";
 import { requireKnownNames } from "../shared/names.ts";
 import { EXIT_STATUS, print, printJson } from "../shared/output.ts";
-import { describeDependents, describeNexthopDependents, findZoneDependents } from "./dependents.ts";
 
 /** @throws CommandError if IC-SB is unavailable */
 async function readZones(options: QueryOptions): Promise<FleetState> {
@@ -21,27 +20,9 @@ async function readZones(options: QueryOptions): Promise<FleetState> {
   return fleet;
 }
 
-export async function listZones(options: QueryOptions): Promise<number> {
-  const { ic, zones, dumps } = await readZones(options);
-  const listed = [...zones.values()].map(({ name, row, view }) => {
-    const count = (index: { readonly count: (uuid: string) => number }) =>
-      row === undefined ? 0 : index.count(row._uuid);
-    return {
-      name,
-      registered: row !== undefined,
-      gateways:
-        row === undefined
-          ? 0
-          : [...ic.icSb.Gateway].filter((candidate) => candidate.availability_zone === row._uuid).length,
-      ports:
-        row === undefined
-          ? 0
-          : [...ic.icSb.Port_Binding].filter((candidate) => candidate.availability_zone === row._uuid).length,
-      routes: count(ic.icSbIndexes.routeByZone),
-      drained: view === null ? null : isDrained(view.options),
-      drainReverted: view === null ? null : isDrainReverted(view.options),
-    };
-  });
+export async function printZones(options: QueryOptions): Promise<number> {
+  const fleet = await readZones(options);
+  const listed = listZones(fleet);
   if (options.json === true) printJson("az list", { zones: listed });
   else if (listed.length === 0) print("No zones found.\n\nNext: ovn-icctl doctor --join ZONE\n");
   else {
@@ -54,7 +35,7 @@ export async function listZones(options: QueryOptions): Promise<number> {
     ]);
     print(formatTextTable(["ZONE", "GATEWAYS", "PORTS", "ROUTES", ""], rows));
   }
-  return reportUnreadableZones("az list", dumps, EXIT_STATUS.ok);
+  return reportUnreadableZones("az list", fleet.dumps, EXIT_STATUS.ok);
 }
 
 function describeDrain(routes: number, drained: boolean | null, reverted: boolean | null): string {
@@ -66,11 +47,7 @@ function describeDrain(routes: number, drained: boolean | null, reverted: boolea
 export async function checkSafeToRemove(name: string, options: QueryOptions): Promise<number> {
   const fleet = await readZones(options);
   requireKnownNames("zone", [name], fleet.zones.keys());
-  const dependents = findZoneDependents(fleet, name);
-  const reasons = [...describeDependents(dependents, name), ...describeNexthopDependents(fleet, name)];
-  const { unknown } = dependents;
-  const isRegistered = fleet.ic.icSbIndexes.zoneByName.has(name);
-  const safe = reasons.length === 0 && unknown.length === 0;
+  const { safe, reasons, unknown, isRegistered, advertisesRoutes } = checkZoneRemoval(fleet, name);
   if (options.json === true) printJson("az safe-to-remove", { zone: name, safe, reasons, unknown });
   else {
     const nothing = isRegistered
@@ -83,8 +60,7 @@ export async function checkSafeToRemove(name: string, options: QueryOptions): Pr
       reasons.length > 0 ? palette.failed : unknown.length > 0 ? palette.warning : palette.healthy;
     print(`${palette.wrap(style(toPrintable(verdict)))}\n`);
     for (const reason of reasons) print(`  ${palette.wrap(toPrintable(reason), 2)}\n`);
-    if (dependents.advertised > 0)
-      print(`\nNext: ${toPrintable(shellQuote(["ovn-icctl", "az", "drain", name]))}\n`);
+    if (advertisesRoutes) print(`\nNext: ${toPrintable(shellQuote(["ovn-icctl", "az", "drain", name]))}\n`);
   }
   // Exit with a nonzero status if some zones could not be read, so that a script does not remove the zone
   // based on incomplete data.

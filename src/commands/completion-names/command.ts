@@ -1,11 +1,9 @@
 // `ovn-ic completion-names`: prints names from the databases, one per line, for the completion scripts.
 
 import { Command } from "commander";
-import { dumpDatabase, isDatabaseDump } from "#core/deployment/state/database-dump";
-import type { DatabaseSelection } from "#core/deployment/state/table-selection";
-import type { DatabaseName } from "#core/model/index";
+import type { NameKind } from "#core/deployment/state/read-names";
+import { readNames } from "#core/deployment/state/read-names";
 import { toPrintable } from "#core/util/printable";
-import type { DatabaseEndpoint } from "../shared/databases/config-file.ts";
 import type { EndpointOptions, FleetEndpoints } from "../shared/databases/endpoints.ts";
 import { addEndpointOptions, resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
 import { print, runSubcommand } from "../shared/output.ts";
@@ -21,13 +19,12 @@ const NAME_SOURCES: Readonly<
 > = {
   zones: emitZoneNames,
   "zones-and-routers": (endpoints, emit) =>
-    Promise.all([emitZoneNames(endpoints, emit), emitZoneResourceNames(endpoints, emit, ["Logical_Router"])]),
-  "trace-endpoints": (endpoints, emit) =>
-    emitZoneResourceNames(endpoints, emit, ["Logical_Router", "Logical_Switch_Port"]),
-  switches: async ({ icNb }, emit) => emit(await readColumnValues("icNb", icNb, "Transit_Switch", "name")),
-  gateways: async ({ icSb }, emit) => emit(await readColumnValues("icSb", icSb, "Gateway", "name")),
-  prefixes: async ({ icSb }, emit) => emit(await readColumnValues("icSb", icSb, "Route", "ip_prefix")),
-  ports: async ({ icSb }, emit) => emit(await readColumnValues("icSb", icSb, "Port_Binding", "logical_port")),
+    Promise.all([emitZoneNames(endpoints, emit), emitZoneResourceNames(endpoints, emit, ["router"])]),
+  "trace-endpoints": (endpoints, emit) => emitZoneResourceNames(endpoints, emit, ["router", "switchPort"]),
+  switches: async ({ icNb }, emit) => emit(await readNames("transitSwitch", icNb)),
+  gateways: async ({ icSb }, emit) => emit(await readNames("gateway", icSb)),
+  prefixes: async ({ icSb }, emit) => emit(await readNames("prefix", icSb)),
+  ports: async ({ icSb }, emit) => emit(await readNames("transitPort", icSb)),
 };
 
 export function completionNamesCommand(): Command {
@@ -57,15 +54,13 @@ export function completionNamesCommand(): Command {
 async function emitZoneResourceNames(
   { zones }: FleetEndpoints,
   emit: EmitNames,
-  tables: readonly string[],
+  kinds: readonly NameKind[],
 ): Promise<void> {
   await Promise.all(
     zones.map(async ({ name, nb }) => {
       if (nb === null) return;
-      const names = (
-        await Promise.all(tables.map((table) => readColumnValues("nb", nb, table, "name")))
-      ).flat();
-      const zone = name ?? (await readColumnValues("nb", nb, "NB_Global", "name"))[0] ?? "";
+      const names = (await Promise.all(kinds.map((kind) => readNames(kind, nb)))).flat();
+      const zone = name ?? (await readNames("localZone", nb))[0] ?? "";
       emit(names.map((resource) => `${zone}/${resource}`));
     }),
   );
@@ -73,21 +68,5 @@ async function emitZoneResourceNames(
 
 async function emitZoneNames({ icSb, zones }: FleetEndpoints, emit: EmitNames): Promise<void> {
   emit(zones.flatMap(({ name }) => name ?? []));
-  emit(await readColumnValues("icSb", icSb, "Availability_Zone", "name"));
-}
-
-/** Returns the values of one column, or an empty list if the database is unreadable. */
-async function readColumnValues(
-  database: DatabaseName,
-  { remotes, tls }: DatabaseEndpoint,
-  table: string,
-  name: string,
-) {
-  const tables: DatabaseSelection = { [table]: [name] };
-  const dump = await dumpDatabase(database, remotes, { tls, selection: tables });
-  const rows = isDatabaseDump(dump) ? (dump.tables[table] ?? []) : [];
-  return rows.flatMap((row) => {
-    const value = typeof row === "object" && row !== null && name in row ? Object(row)[name] : undefined;
-    return typeof value === "string" ? [value] : [];
-  });
+  emit(await readNames("registeredZone", icSb));
 }

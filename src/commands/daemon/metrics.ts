@@ -1,13 +1,8 @@
 /** Handlers for `/metrics`, `/healthz` and `/readyz`. Most values are collected at scrape time. */
 import { Histogram, Registry } from "prom-client";
-import {
-  DATABASE_NAMES,
-  groupByKeys,
-  isAggregateRoute,
-  SCHEMAS,
-  SEQUENCE_NUMBERS_FEATURE,
-} from "#core/model/index";
+import { DATABASE_NAMES, SCHEMAS } from "#core/model/index";
 import type { Controller } from "#core/sync/controller/index";
+import { countAggregates, countRoutes, measureConfigLags } from "#core/sync/controller/statistics";
 import type { HttpRoutes } from "#daemon/http-server";
 import type { FindingTracker } from "../shared/finding-tracker.ts";
 import { BoundedMetrics } from "./bounded-metrics.ts";
@@ -127,7 +122,9 @@ function registerStateMetrics(series: MetricSeries, { controller }: MetricsConte
   });
   series.gauge("ovn_ic_problems", [], () => [[{}, controller.status.problems.length]]);
   series.gauge("ovn_ic_rbac_lost", [], () => [[{}, controller.lostRbac.length]]);
-  series.gauge("ovn_ic_az_config_lag", ["az"], () => listConfigLag(controller));
+  series.gauge("ovn_ic_az_config_lag", ["az"], () =>
+    [...measureConfigLags(controller)].map(([az, lag]) => [{ az }, lag] as const),
+  );
 }
 
 function toMetricName(name: string): MetricName {
@@ -182,53 +179,15 @@ function createDurationHistogram<L extends string>(
 }
 
 function registerRouteMetrics(series: MetricSeries, { controller }: MetricsContext): void {
-  const labels = ["az", "transit_switch", "direction", "origin"] as const;
-  series.gauge("ovn_ic_routes", labels, () => {
-    const counts = new Map<string, [Record<(typeof labels)[number], string>, number]>();
-    for (const routeLabels of listRouteLabels(controller)) {
-      const key = Object.values(routeLabels).join("\0");
-      const known = counts.get(key);
-      if (known === undefined) counts.set(key, [routeLabels, 1]);
-      else known[1]++;
-    }
-    return counts.values();
-  });
-  series.gauge("ovn_ic_aggregates", ["transit_switch"], () => {
-    const { zone, icSbIndexes } = controller.view;
-    const aggregates = zone === null ? [] : icSbIndexes.routeByZone.find(zone).filter(isAggregateRoute);
-    return [...groupByKeys(aggregates, (route) => [route.transit_switch])].map(
-      ([name, routes]) => [{ transit_switch: name }, routes.length] as const,
-    );
-  });
-}
-
-/** Yields the labels of each route that the local zone advertises or has learned. */
-function* listRouteLabels({ connections, view }: Controller) {
-  const zones = new Map(
-    [...connections.icSb.replica.table("Availability_Zone")].map((zone) => [zone._uuid, zone.name]),
+  series.gauge("ovn_ic_routes", ["az", "transit_switch", "direction", "origin"], () =>
+    countRoutes(controller).map(
+      ({ zone, transitSwitch, direction, origin, count }) =>
+        [{ az: zone, transit_switch: transitSwitch, direction, origin }, count] as const,
+    ),
   );
-  const learned = new Set<string | undefined>();
-  for (const route of connections.nb.replica.table("Logical_Router_Static_Route")) {
-    learned.add(route.external_ids.get("ic-learned-route"));
-  }
-  for (const route of connections.icSb.replica.table("Route")) {
-    const isLocal = route.availability_zone === view.zone;
-    if (!isLocal && !learned.has(route._uuid)) continue;
-    yield {
-      az: zones.get(route.availability_zone) ?? "",
-      transit_switch: route.transit_switch,
-      direction: isLocal ? "advertised" : "learned",
-      origin: route.origin,
-    };
-  }
-}
-
-function* listConfigLag({ connections, view }: Controller) {
-  if (!view.supports(SEQUENCE_NUMBERS_FEATURE)) return;
-  const [global] = connections.icNb.replica.table("IC_NB_Global");
-  for (const zone of connections.icSb.replica.table("Availability_Zone")) {
-    yield [{ az: zone.name }, Number(global?.nb_ic_cfg ?? 0) - Number(zone.nb_ic_cfg)] as const;
-  }
+  series.gauge("ovn_ic_aggregates", ["transit_switch"], () =>
+    [...countAggregates(controller)].map(([name, count]) => [{ transit_switch: name }, count] as const),
+  );
 }
 
 function registerProcessMetrics(series: MetricSeries): void {

@@ -12,6 +12,7 @@ import type { ChangeProblem, ChangeRequest } from "#core/operations/pipeline/ind
 import { simulateEdit } from "#core/operations/pipeline/simulate-edit";
 import type { RestoreSource } from "#core/operations/snapshot/restore";
 import { isZoneOwnedTable, planSharedRestore, planZoneRestores } from "#core/operations/snapshot/restore";
+import { checkSameDeployment, listUnrestorablePorts } from "#core/operations/snapshot/restore-checks";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote } from "#core/util/printable";
 import type { WriteOptions } from "../shared/change/options.ts";
@@ -22,7 +23,6 @@ import { readDumpFile } from "../shared/databases/dump-files.ts";
 import { CommandError } from "../shared/index.ts";
 import { collectNames, requireKnownNames } from "../shared/names.ts";
 import { runSubcommand } from "../shared/output.ts";
-import { checkSameDeployment, listUnrestorablePorts } from "./restore-checks.ts";
 
 interface RestoreCommandOptions extends WriteOptions {
   readonly only?: readonly string[];

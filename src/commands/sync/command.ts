@@ -5,6 +5,7 @@ import type { Impact } from "#core/operations/pipeline/index";
 import { computeZoneImpact } from "#core/operations/pipeline/index";
 import type { ControllerOptions } from "#core/sync/controller/index";
 import { Controller } from "#core/sync/controller/index";
+import { waitForPortBindings } from "#core/sync/controller/wait-for-northd";
 import { describeProblem } from "#core/sync/plan/index";
 import { CONTROLLER_RULES, SIMULATION_RULES } from "#core/sync/reconcilers/index";
 import { simulate } from "#core/sync/simulation/index";
@@ -19,7 +20,6 @@ import { buildConnectOptions, defineSyncCommand, requireSelectedZone } from "./o
 import { buildFailureOutcome, checkZoneParticipation } from "./outcomes.ts";
 import { printSyncResult, runControllerUntil, SyncRunLog } from "./run-controller.ts";
 import { applySavedPlan, savePlanFile } from "./saved-plan.ts";
-import { waitForPortBindings } from "./wait-for-northd.ts";
 import { runSyncWatch } from "./watch.ts";
 
 export function syncCommand(): Command {

@@ -14,6 +14,7 @@ import {
   zoneRemovedCondition,
 } from "#core/analysis/status/wait-conditions";
 import { isControllerRunning } from "#core/deployment/state/controller-lock";
+import { readRegisteredZones } from "#core/deployment/state/read-names";
 import { parsePrefix } from "#core/net/prefix";
 import { toPrintable } from "#core/util/printable";
 import { ClientPool } from "../shared/databases/client-pool.ts";
@@ -164,8 +165,7 @@ async function listRegisteredZones(
   signal: AbortSignal,
 ): Promise<string[]> {
   try {
-    const options = { columns: ["name"], signal, timeout: toTimeoutMs(timeout) } as const;
-    return (await icSb.select("Availability_Zone", options)).map(({ name }) => name).sort();
+    return await readRegisteredZones(icSb, { signal, timeout: toTimeoutMs(timeout) });
   } catch (error) {
     throw error instanceof OvsdbError ? new CommandError(`--all: ${error.message}`) : error;
   }

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { listBackendRenameCommands } from "#commands/az/dependents";
+import { listBackendRenameCommands } from "#core/operations/zone/dependents";
 import { toFleetState } from "#test/harness/memory/dumps";
 import { MemoryZone } from "#test/harness/memory/memory-zone";
 

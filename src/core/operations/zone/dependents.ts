@@ -2,9 +2,9 @@ import { buildBackendZoneArgs } from "#core/analysis/fixes/fixes";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { getLearnedRouteSource } from "#core/model/index";
 import { hostKey } from "#core/net/port-addresses";
-import { summarizeForwarding } from "#core/operations/pipeline/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { summarizeNames } from "#core/util/summarize-names";
+import { summarizeForwarding } from "../pipeline/index.ts";
 
 /** The resources that removing a zone would affect. */
 export interface ZoneDependents {

@@ -1,8 +1,8 @@
 // A single `ovn-icctl sync` run must wait for ovn-northd. The gateway of a new remote port can be set only
 // after ovn-northd has created the binding for that port.
 
-import type { Controller } from "#core/sync/controller/index";
-import type { PlannedTransaction } from "#core/sync/plan/index";
+import type { PlannedTransaction } from "../plan/index.ts";
+import type { Controller } from "./controller.ts";
 
 /** How long to wait for ovn-northd. Any remaining work is left to the next run. */
 const NORTHD_TIMEOUT_MS = 5000;

@@ -2,9 +2,9 @@
 
 import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
 import { IC_NB_UUID_KEY } from "#core/model/index";
-import type { ChangeProblem } from "#core/operations/pipeline/index";
 import { shellQuote } from "#core/util/printable";
 import { summarizeNames } from "#core/util/summarize-names";
+import type { ChangeProblem } from "../pipeline/index.ts";
 
 /** Returns an error unless the snapshot was taken from the live deployment. */
 export function checkSameDeployment(snapshot: FleetState, live: FleetState): ChangeProblem[] {
