@@ -27,7 +27,6 @@ export type { RouteFix } from "./analysis/explain/route-fixes.ts";
 export type { RouteOverride } from "./analysis/explain/route-overrides.ts";
 export type { RuleResult } from "./analysis/explain/rule-results.ts";
 export type { StaticPath } from "./analysis/explain/static-paths.ts";
-export type { Fix } from "./analysis/fixes/fixes.ts";
 export type { BestRouteSelection, CompetingRoute } from "./analysis/routing/best-route.ts";
 export type { NorthdRelease } from "./analysis/routing/northd-release.ts";
 export type { StatusStage, ZoneMode } from "./analysis/status/stages.ts";
@@ -89,3 +88,4 @@ export type {
 } from "./sync/plan/index.ts";
 export { describeProblem, describeRows } from "./sync/plan/index.ts";
 export type { Simulation } from "./sync/simulation/index.ts";
+export type { Fix } from "./util/problem.ts";

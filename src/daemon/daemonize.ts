@@ -1,8 +1,8 @@
 /** Selects the role of this process: the `--detach` parent, the `--monitor` process, or the daemon itself. */
+import { formatError, ProblemError } from "#core/util/problem";
 import type { DetachResult } from "./detach.ts";
 import { startDetached, takeReadinessPipe } from "./detach.ts";
 import { isMonitored, runProcessMonitor } from "./process-monitor.ts";
-import { DaemonError } from "./startup.ts";
 
 export interface DaemonizeOptions {
   readonly detach: boolean;
@@ -38,7 +38,7 @@ export async function daemonize(
     return { status: 0 };
   } catch (error) {
     if (readiness === null) throw error;
-    readiness.failed(error instanceof DaemonError ? error.message : String(error));
+    readiness.failed(error instanceof ProblemError ? formatError(error) : String(error));
     return { status: 1 };
   }
 }

@@ -27,7 +27,8 @@ export class HttpTokenAuth {
     }
     if (!/^[\x21-\x7e]+$/.test(token) || token.length < MIN_TOKEN_LENGTH)
       throw new DaemonError(
-        `${file}: invalid token: expected at least ${MIN_TOKEN_LENGTH} characters without spaces\nhint: openssl rand -hex 32 > ${file}`,
+        `${file}: invalid token: expected at least ${MIN_TOKEN_LENGTH} characters without spaces`,
+        { hints: [`openssl rand -hex 32 > ${file}`] },
       );
     this.#digest = sha256(token);
   }

@@ -1,6 +1,8 @@
 /** The startup steps that are shared by all daemons. The error messages are modeled on OVN's messages. */
+
 import { accessSync, constants, existsSync } from "node:fs";
 import { dirname } from "node:path";
+import { ProblemError } from "#core/util/problem";
 import { KOFFI_INSTALL_HINT, loadSyscalls } from "#platform/system-calls-koffi";
 import { Pidfile, PidfileHeldError } from "./pidfile.ts";
 import { strerror } from "./unixctl-client.ts";
@@ -8,7 +10,7 @@ import type { UnixctlCommand } from "./unixctl-server.ts";
 import { UnixctlServer } from "./unixctl-server.ts";
 
 /** Thrown if a daemon cannot start. The message is user-facing. */
-export class DaemonError extends Error {
+export class DaemonError extends ProblemError {
   override readonly name = "DaemonError";
 }
 
@@ -45,7 +47,7 @@ export async function openControlSocket(
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
     const text = `${options.path}: could not initialize control socket (${reason})`;
-    throw new DaemonError(text + getRunDirectoryHint(dirname(options.path)));
+    throw new DaemonError(text, { hints: listRunDirectoryHints(dirname(options.path)) });
   }
 }
 
@@ -53,14 +55,14 @@ export async function openControlSocket(
  * Returns a hint to show if the run directory is missing or read-only. Both problems are common on machines
  * where OVN's packages are not installed.
  */
-function getRunDirectoryHint(directory: string): string {
+function listRunDirectoryHints(directory: string): string[] {
   const others = "set OVN_RUNDIR, or pass --unixctl=FILE";
-  if (!existsSync(directory)) return `\nhint: ${directory} does not exist; create it, ${others}`;
+  if (!existsSync(directory)) return [`${directory} does not exist; create it, ${others}`];
   try {
     accessSync(directory, constants.W_OK | constants.X_OK);
-    return "";
+    return [];
   } catch {
-    return `\nhint: ${directory} is not writable; change its permissions, ${others}`;
+    return [`${directory} is not writable; change its permissions, ${others}`];
   }
 }
 

@@ -183,9 +183,9 @@ function directoryInUseError(path: string): SandboxError {
   const alive = readProcesses(path).filter(isProcessAlive);
   const state =
     alive.length > 0 ? "a sandbox is already running there" : "contains files from an earlier sandbox";
-  return new SandboxError(
-    `--dir ${path}: ${state}\nhint: use another directory, or run ovn-icctl sandbox --stop ${path}`,
-  );
+  return new SandboxError(`--dir ${path}: ${state}`, {
+    hints: [`use another directory, or run ovn-icctl sandbox --stop ${path}`],
+  });
 }
 
 function buildLayout(
@@ -242,9 +242,9 @@ export function readSandboxLayout(dir: string): SandboxLayout {
 export function readRunningSandbox(dir: string): SandboxLayout {
   const layout = readSandboxLayout(dir);
   if (readProcesses(layout.dir).some(isProcessAlive)) return layout;
-  throw new SandboxError(
-    `${layout.dir}: sandbox is not running\nhint: clean up with ovn-icctl sandbox --stop ${layout.dir}`,
-  );
+  throw new SandboxError(`${layout.dir}: sandbox is not running`, {
+    hints: [`clean up with ovn-icctl sandbox --stop ${layout.dir}`],
+  });
 }
 
 /** Returns whether `name` is a valid zone name. A zone name is also used as a directory name. */

@@ -206,9 +206,9 @@ export function requirePrograms(installation: OvnInstallation, programs: readonl
   ];
   const install = `apt-get install --no-install-recommends ${[...new Set(packages)].join(" ")}`;
   const where = installation.root === undefined ? "" : ` inside ${installation.root}`;
-  throw new SandboxError(
-    `not found ${installation.location}: ${[...missing, ...schemas].join(", ")}\nhint: on Debian, run ${install}${where}`,
-  );
+  throw new SandboxError(`not found ${installation.location}: ${[...missing, ...schemas].join(", ")}`, {
+    hints: [`on Debian, run ${install}${where}`],
+  });
 }
 
 /**

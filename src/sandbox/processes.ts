@@ -146,6 +146,7 @@ export class SandboxProcess {
     const explained = work.catch((error: unknown): never => {
       if (!(error instanceof SandboxError) || !this.#up) throw error;
       throw new SandboxError(`${error.message}\n${this.errorWithLog("is still running").message}`, {
+        hints: error.hints,
         cause: error,
       });
     });

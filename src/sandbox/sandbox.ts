@@ -73,9 +73,13 @@ export async function startSandbox(options: SandboxOptions = {}): Promise<Sandbo
   requirePrograms(installation, listRequiredPrograms(options));
   const setpriv = findInstallation().programs.get("setpriv");
   if (setpriv === undefined)
-    throw new SandboxError("setpriv not found in PATH\nhint: on Debian, run apt-get install util-linux");
+    throw new SandboxError("setpriv not found in PATH", {
+      hints: ["on Debian, run apt-get install util-linux"],
+    });
   if (options.rbac && !findInstallation().programs.has("openssl"))
-    throw new SandboxError("--rbac: openssl not found in PATH\nhint: on Debian, run apt-get install openssl");
+    throw new SandboxError("--rbac: openssl not found in PATH", {
+      hints: ["on Debian, run apt-get install openssl"],
+    });
   const ports = options.rbac ? await chooseRestrictedPorts() : undefined;
   options.signal?.throwIfAborted();
   const layout = createSandboxDirectory(azs, options.dir, installation.root !== undefined, ports);

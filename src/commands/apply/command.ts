@@ -12,8 +12,9 @@ import {
   planIcPrune,
   planZoneApply,
 } from "#core/operations/manifest/index";
-import type { ChangeProblem, ChangeRequest } from "#core/operations/pipeline/index";
+import type { ChangeRequest } from "#core/operations/pipeline/index";
 import { findClosestMatch } from "#core/util/nearest";
+import type { Problem } from "#core/util/problem";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { addWriteOptions } from "../shared/change/options.ts";
 import { runChange } from "../shared/change/run-change.ts";
@@ -73,7 +74,7 @@ function buildRequest(
   const specs = new Map(Object.entries(manifest.zones ?? {}));
   for (const zone of specs.keys()) requireReadableZone(session, zone);
   const errors = [findIcErrors(manifest, fleet)];
-  const warnings: (ChangeProblem | ChangeProblem[])[] = [];
+  const warnings: (Problem | Problem[])[] = [];
   const filterChanges: ZoneRequest[] = [];
   const portAdditions: ZoneRequest[] = [];
   // A zone that the manifest omits may still have keys and rows from an earlier version of the manifest.

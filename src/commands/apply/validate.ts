@@ -14,9 +14,9 @@ import {
   listObsoleteIcObjects,
   listObsoleteZoneObjects,
 } from "#core/operations/manifest/index";
-import type { ChangeProblem } from "#core/operations/pipeline/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { findClosestMatch } from "#core/util/nearest";
+import type { Problem } from "#core/util/problem";
 import { summarizeNames } from "#core/util/summarize-names";
 import type { ChangeSession } from "../shared/change/session.ts";
 import { requireKnownNames } from "../shared/names.ts";
@@ -49,7 +49,7 @@ export function requireKnownReferences(
 }
 
 /** Reports new IC-NB keys that look like misspellings, or that belong in a zone. */
-export function findIcErrors(manifest: Manifest, { ic }: FleetState): ChangeProblem[] {
+export function findIcErrors(manifest: Manifest, { ic }: FleetState): Problem[] {
   const options = ic.icNb.IC_NB_Global.first()?.options;
   return [
     ...findMisspelledKeys(null, "IC_NB_Global", manifest.options, options, IC_GLOBAL_OPTIONS),
@@ -58,7 +58,7 @@ export function findIcErrors(manifest: Manifest, { ic }: FleetState): ChangeProb
       .map((key) => ({
         zone: null,
         text: `option ${key} has no effect on IC_NB_Global`,
-        hint: "move it to zones.ZONE.options",
+        hints: ["move it to zones.ZONE.options"],
       })),
     ...Object.entries(manifest.transit_switches ?? {}).flatMap(([name, spec]) => {
       const current = ic.icNbIndexes.transitSwitchByName.get(name)?.other_config;
@@ -68,7 +68,7 @@ export function findIcErrors(manifest: Manifest, { ic }: FleetState): ChangeProb
 }
 
 /** Reports misspelled port options and invalid addresses. */
-export function findAttachmentErrors(spec: ZoneManifest, zone: string, view: ZoneView): ChangeProblem[] {
+export function findAttachmentErrors(spec: ZoneManifest, zone: string, view: ZoneView): Problem[] {
   return listDesiredAttachments(spec).flatMap(({ router, transitSwitch, spec: port }) => {
     const row = view.nb.Logical_Router.index("name").get(router);
     const ports = row === undefined ? [] : listRouterPorts(view, row);
@@ -93,11 +93,11 @@ function findMisspelledKeys(
   declared: KeyValues | undefined,
   current: ReadonlyMap<string, string> | undefined,
   known: readonly string[],
-): ChangeProblem[] {
+): Problem[] {
   return listNewKeys(declared, current).flatMap((key) => {
     const closest = findClosestMatch(key, known);
     if (closest === undefined || closest === key) return [];
-    return { zone, text: `unknown key ${key} on ${subject}`, hint: `did you mean "${closest}"?` };
+    return { zone, text: `unknown key ${key} on ${subject}`, hints: [`did you mean "${closest}"?`] };
   });
 }
 
@@ -109,7 +109,7 @@ function listNewKeys(declared: KeyValues = {}, current?: ReadonlyMap<string, str
  * Reports route options that are set in the database but are neither listed in this manifest nor owned by any
  * manifest. The function checks the options of the zone, its routers and its transit ports.
  */
-export function findUnmanagedOptions(spec: ZoneManifest, zone: string, view: ZoneView): ChangeProblem[] {
+export function findUnmanagedOptions(spec: ZoneManifest, zone: string, view: ZoneView): Problem[] {
   const routers = new Map(Object.entries(spec.routers ?? {}));
   const rows = [
     ...[...view.nb.NB_Global].map((row) => ({ subject: "NB_Global", row, declared: spec.options })),
@@ -136,7 +136,7 @@ export function findUnmanagedOptions(spec: ZoneManifest, zone: string, view: Zon
 }
 
 /** Reports that a zone's `ic-route-adv` does not take effect yet. */
-export function findDrainWarnings(spec: ZoneManifest, zone: string, view: ZoneView): ChangeProblem[] {
+export function findDrainWarnings(spec: ZoneManifest, zone: string, view: ZoneView): Problem[] {
   if (!isDrained(view.options) || spec.options?.[ADVERTISE_OPTION] === undefined) return [];
   const text = `the zone stays drained; the manifest's ${ADVERTISE_OPTION} takes effect after ovn-icctl az undrain`;
   return [{ zone, text }];
@@ -150,7 +150,7 @@ export function findObsoleteObjects(
   session: ChangeSession,
   manifest: Manifest,
   requests: readonly ZoneRequest[],
-): ChangeProblem[] {
+): Problem[] {
   const ic = listObsoleteIcObjects(session.icNb.replica.transaction(), manifest);
   const zones = requests.map((request) =>
     listObsoleteZoneObjects(session.openZone("nb", request.zone).replica.transaction(), request),
@@ -170,7 +170,7 @@ export function findObsoleteObjects(
     {
       zone: null,
       text: `${subject} ${verb} no longer in the manifest`,
-      hint: `use --prune to delete ${pronoun}`,
+      hints: [`use --prune to delete ${pronoun}`],
     },
   ];
 }

@@ -3,9 +3,8 @@ import type { GatewayPriority } from "#core/model/index";
 import { AGGREGATE_OPTION, parseAggregates } from "#core/model/index";
 import { parsePrefix } from "#core/net/prefix";
 import { parsePrefixList } from "#core/net/prefix-list";
-import type { ChangeProblem } from "#core/operations/pipeline/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
-import { shellQuote } from "#core/util/printable";
+import type { Problem } from "#core/util/problem";
 import type { AttachmentContext, AttachmentOptions } from "../shared/admin/attachment.ts";
 
 export interface AttachOptions extends AttachmentOptions {
@@ -78,12 +77,14 @@ export function findRouterAggregateWarnings(
   zone: string,
   router: Pick<LogicalRouter, "name" | "options">,
   { aggregate }: Pick<AttachOptions, "aggregate">,
-): ChangeProblem[] {
+): Problem[] {
   const value = router.options.get(AGGREGATE_OPTION) ?? "";
   if (aggregate !== "" || value === "") return [];
   const command = ["ovn-nbctl", "remove", "Logical_Router", router.name, "options", AGGREGATE_OPTION];
   const text = `--aggregate none changes only the port, and router ${router.name} still has ${AGGREGATE_OPTION}=${value}`;
-  return [{ zone, text, hint: `to remove the router's aggregates, run in ${zone}: ${shellQuote(command)}` }];
+  return [
+    { zone, text, hints: [{ text: `to remove the router's aggregates, run in ${zone}`, argv: command }] },
+  ];
 }
 
 const HIGHEST_PRIORITY = 32767;
@@ -105,7 +106,7 @@ export function findChassisGroupErrors(
   { zone, nb }: AttachmentContext,
   port: LogicalRouterPort | undefined,
   { gateway: [first] = [] }: AttachOptions,
-): ChangeProblem[] {
+): Problem[] {
   const group = nb.table("HA_Chassis_Group").get(port?.ha_chassis_group ?? "");
   if (port === undefined || group === undefined || first === undefined) return [];
   const command = [
@@ -116,5 +117,5 @@ export function findChassisGroupErrors(
     String(first.priority),
   ];
   const text = `--gateway would remove HA chassis group ${group.name} from port ${port.name}`;
-  return [{ zone, text, hint: `change the group instead: ${shellQuote(command)}` }];
+  return [{ zone, text, hints: [{ text: "change the group instead", argv: command }] }];
 }

@@ -8,7 +8,6 @@ import { ensureAttachment, ensureLocalSwitch } from "#core/operations/attach/att
 import { getDefaultPortNames } from "#core/operations/attach/port-names";
 import { applyGatewayDrains } from "#core/operations/gateway/gateway-drain";
 import type { ChangeRequest } from "#core/operations/pipeline/index";
-import { shellQuote } from "#core/util/printable";
 import { requireAddressPool } from "../shared/admin/address-pool.ts";
 import type { AttachmentContext } from "../shared/admin/attachment.ts";
 import { buildReservationEdit, readAttachment } from "../shared/admin/attachment.ts";
@@ -88,13 +87,14 @@ function selectPorts(
   const listNames = (list: readonly AttachmentPorts[]) =>
     [...new Set(list.map((ports) => ports.router.name))].sort();
   if (listNames(matches).length > 1)
-    throw new PreconditionError(
-      `${router} has several ports on ${ts}: ${listNames(matches).join(", ")}\nhint: select one with --router-port`,
-    );
+    throw new PreconditionError(`${router} has several ports on ${ts}: ${listNames(matches).join(", ")}`, {
+      hints: ["select one with --router-port"],
+    });
   const [first] = all;
   if (first !== undefined && matches.length === 0)
     throw new PreconditionError(
-      `the router is already attached with port ${first.router.name} and switch port ${first.switch.name}\nhint: ${shellQuote(["ovn-icctl", "detach", `${zone}/${router}`, ts])}`,
+      `the router is already attached with port ${first.router.name} and switch port ${first.switch.name}`,
+      { hints: [{ argv: ["ovn-icctl", "detach", `${zone}/${router}`, ts] }] },
     );
   return matches[0];
 }

@@ -1,6 +1,6 @@
 import { OvsdbError } from "ovsdb-client-ts";
 import { pingControllers } from "#core/analysis/status/ping-controllers";
-import type { ChangeProblem } from "#core/operations/pipeline/index";
+import type { Problem } from "#core/util/problem";
 import type { WriteOptions } from "../shared/change/options.ts";
 import type { ChangeSession } from "../shared/change/session.ts";
 import { withClients } from "../shared/databases/client-pool.ts";
@@ -13,8 +13,8 @@ import { toTimeoutMs } from "../shared/seconds.ts";
 const MAX_PING_WAIT_MS = 10_000;
 
 interface ControllerProblems {
-  readonly errors: readonly ChangeProblem[];
-  readonly warnings: readonly ChangeProblem[];
+  readonly errors: readonly Problem[];
+  readonly warnings: readonly Problem[];
 }
 
 const NO_PROBLEMS: ControllerProblems = { errors: [], warnings: [] };
@@ -32,13 +32,16 @@ export function createControllerCheck(
   options: WriteOptions,
 ): () => Promise<ControllerProblems> {
   const running = {
-    errors: [{ zone, text: "its controller is running", hint: "stop the controller first" }],
+    errors: [{ zone, text: "its controller is running", hints: ["stop the controller first"] }],
     warnings: [],
   };
   const warn = (text: string) => ({ errors: [], warnings: [{ zone, text }] });
   const unknown = (reason: string) => {
     const text = `cannot check whether its controller is running: its SB cannot be read, and ${reason}`;
-    return { errors: [{ zone, text, hint: "configure the zone's SB, or make it reachable" }], warnings: [] };
+    return {
+      errors: [{ zone, text, hints: ["configure the zone's SB, or make it reachable"] }],
+      warnings: [],
+    };
   };
 
   const ping = async (): Promise<ControllerProblems> => {

@@ -5,7 +5,7 @@
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { DRAINED_OPTION, isDrainReverted, isTrue } from "#core/model/index";
-import type { ChangeProblem, ChangeRequest } from "#core/operations/pipeline/index";
+import type { ChangeRequest } from "#core/operations/pipeline/index";
 import {
   describeDependents,
   describeNexthopDependents,
@@ -23,6 +23,7 @@ import {
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { findClosestMatch } from "#core/util/nearest";
 import { shellQuote } from "#core/util/printable";
+import type { Problem } from "#core/util/problem";
 import { summarizeNames } from "#core/util/summarize-names";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { runChange } from "../shared/change/run-change.ts";
@@ -47,7 +48,7 @@ export function drainZone(zone: string, options: WriteOptions): Promise<number> 
         ? KUBE_OVN_HINT
         : "stop the client that sets the option, and drain the zone again";
       const isReverted = (fleet: FleetState) => isDrainReverted(getZoneOptions(fleet, zone));
-      const warnings: ChangeProblem[] = describeNexthopDependents(session.fleet(), zone).map((reason) => ({
+      const warnings: Problem[] = describeNexthopDependents(session.fleet(), zone).map((reason) => ({
         zone: null,
         text: `a drain does not move all traffic: ${reason}`,
       }));
@@ -55,7 +56,7 @@ export function drainZone(zone: string, options: WriteOptions): Promise<number> 
         warnings.push({
           zone,
           text: "kube-ovn rewrites ic-route-adv every second, which reverts a drain",
-          hint,
+          hints: [hint],
         });
       else if (isReverted(session.fleet()))
         warnings.push({
@@ -67,7 +68,9 @@ export function drainZone(zone: string, options: WriteOptions): Promise<number> 
         warnings,
         findPendingReason: (fleet) => describeRemainingRoutes(fleet, zone),
         findRevert: (fleet) =>
-          isReverted(fleet) ? { zone, text: "not drained: ic-route-adv was set to true again", hint } : null,
+          isReverted(fleet)
+            ? { zone, text: "not drained: ic-route-adv was set to true again", hints: [hint] }
+            : null,
       };
     };
     return runChange("az drain", session, buildRequest, options);
@@ -83,8 +86,8 @@ export function undrainZone(zone: string, options: WriteOptions): Promise<number
       const willAdvertise = ["ic-route-adv", DRAINED_OPTION].some((key) => isTrue(zoneOptions.get(key)));
       const text =
         "the zone will not advertise routes: undrain enables ic-route-adv only if a drain disabled it";
-      const hint = "ovn-nbctl set NB_Global . options:ic-route-adv=true";
-      return { edits: [edit], warnings: willAdvertise ? [] : [{ zone, text, hint }] };
+      const hint = { argv: ["ovn-nbctl", "set", "NB_Global", ".", "options:ic-route-adv=true"] };
+      return { edits: [edit], warnings: willAdvertise ? [] : [{ zone, text, hints: [hint] }] };
     };
     return runChange("az undrain", session, buildRequest, options);
   });
@@ -129,15 +132,18 @@ export function decommissionZone(zone: string, options: WriteOptions): Promise<n
       const inUse = {
         zone,
         text: `still in use: ${reasons.join("; ")}`,
-        ...(dependents.advertised > 0 && { hint: drain }),
+        ...(dependents.advertised > 0 && { hints: [drain] }),
       };
       // An unknown name is not an error, because an interrupted run may have removed the zone already.
       const closest = findClosestMatch(zone, fleet.zones.keys());
-      const hint = closest === undefined ? "ovn-icctl az list" : `did you mean "${closest}"?`;
+      const hint =
+        closest === undefined ? { argv: ["ovn-icctl", "az", "list"] } : `did you mean "${closest}"?`;
       const reminder = {
         zone,
         text: "the zone is still configured",
-        hint: "after decommissioning, remove it from the config file or the --az option, and from any manifests",
+        hints: [
+          "after decommissioning, remove it from the config file or the --az option, and from any manifests",
+        ],
       };
       const reminders = session.getZoneEndpoints(zone)?.name === zone ? [reminder] : [];
       return {
@@ -145,7 +151,7 @@ export function decommissionZone(zone: string, options: WriteOptions): Promise<n
         errors: reasons.length === 0 ? errors : [...errors, inUse],
         warnings: fleet.zones.has(zone)
           ? [...warnings, ...reminders]
-          : [{ zone: null, text: `unknown zone "${zone}"`, hint }],
+          : [{ zone: null, text: `unknown zone "${zone}"`, hints: [hint] }],
         retiredZones: [zone],
         findPendingReason: (live) =>
           live.ic.icSbIndexes.zoneByName.has(zone)
@@ -176,22 +182,22 @@ export function renameZone(name: string, next: string, options: WriteOptions): P
         fill: (txn) => setZoneName(txn, next, registered),
       };
       if (name === next) return { edits: [edit] };
-      const warnings: ChangeProblem[] = listBackendRenameCommands(fleet, name, next).map(([other, argv]) => ({
+      const warnings: Problem[] = listBackendRenameCommands(fleet, name, next).map(([other, argv]) => ({
         zone: other,
         text: `a load balancer still refers to ${name}`,
-        hint: shellQuote(argv),
+        hints: [{ argv }],
       }));
       if (session.getZoneEndpoints(zone)?.name === name)
         warnings.push({
           zone: name,
           text: `write commands will refuse zone ${next} while it is configured under its old name`,
-          hint: describeRelabeling(session.endpoints, name, next),
+          hints: [describeRelabeling(session.endpoints, name, next)],
         });
       if (!isRenamed)
         warnings.push({
           zone: name,
           text: "manifests that use the old name will no longer apply",
-          hint: `change ${name} to ${next} under "zones" in each manifest`,
+          hints: [`change ${name} to ${next} under "zones" in each manifest`],
         });
       // A restricted controller cannot rename its zone in IC-SB, and OVN's controller does not update owners.
       const renameRows: DatabaseEdit<"icSb"> = {
@@ -205,7 +211,7 @@ export function renameZone(name: string, next: string, options: WriteOptions): P
         warnings.push({
           zone: name,
           text: `the zone's controller suspends synchronization until its certificate has the name ${next}`,
-          hint: `restart the controller with a certificate whose common name (CN) is ${next}`,
+          hints: [`restart the controller with a certificate whose common name (CN) is ${next}`],
         });
       return {
         edits: [edit, ...(renamesRows ? [renameRows] : []), buildReservationMove(name, next)],
@@ -229,7 +235,9 @@ export function adoptZone(former: string, name: string, options: WriteOptions): 
   };
   return withChangeSession(options, (session) => {
     if (former === name)
-      throw new CommandError("the old and new names are the same\nhint: ovn-icctl az list");
+      throw new CommandError("the old and new names are the same", {
+        hints: [{ argv: ["ovn-icctl", "az", "list"] }],
+      });
     const checkController = createControllerCheck(session, former, options);
     const buildRequest = async (): Promise<ChangeRequest> => {
       const controller = await checkController();
@@ -246,14 +254,14 @@ export function adoptZone(former: string, name: string, options: WriteOptions): 
 }
 
 /** Reports any evidence that `former` and `name` are two different zones. */
-function findAdoptionConflicts({ ic, zones }: FleetState, former: string, name: string): ChangeProblem[] {
-  const conflicts: ChangeProblem[] = [];
+function findAdoptionConflicts({ ic, zones }: FleetState, former: string, name: string): Problem[] {
+  const conflicts: Problem[] = [];
   const [global] = zones.get(former)?.rows?.nb.table("NB_Global") ?? [];
   if (global?.name === former)
     conflicts.push({
       zone: former,
       text: "a configured zone still has this name in its NB",
-      hint: `to rename that zone, run ${shellQuote(["ovn-icctl", "az", "rename", former, name])}`,
+      hints: [`to rename that zone, run ${shellQuote(["ovn-icctl", "az", "rename", former, name])}`],
     });
   // When a controller restarts under a new name, it registers the new name, but the zone's gateways and ports
   // remain under the former name. Therefore, if the new name already has gateways or ports, that name belongs
@@ -268,7 +276,7 @@ function findAdoptionConflicts({ ic, zones }: FleetState, former: string, name: 
     conflicts.push({
       zone: name,
       text: `already registered with ${owned.join(" and ")}, which would be deleted`,
-      hint: `to remove ${former} instead, run ${shellQuote(["ovn-icctl", "az", "decommission", former])}`,
+      hints: [`to remove ${former} instead, run ${shellQuote(["ovn-icctl", "az", "decommission", former])}`],
     });
   return conflicts;
 }

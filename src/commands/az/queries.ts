@@ -16,7 +16,7 @@ import { EXIT_STATUS, print, printJson } from "../shared/output.ts";
 async function readZones(options: QueryOptions): Promise<FleetState> {
   const fleet = await readFleet(options, process.env);
   if (!fleet.isAvailable("icSb"))
-    throw new CommandError("cannot read OVN_IC_Southbound\nhint: ovn-icctl status");
+    throw new CommandError("cannot read OVN_IC_Southbound", { hints: [{ argv: ["ovn-icctl", "status"] }] });
   return fleet;
 }
 

@@ -4,8 +4,10 @@
  * The OVSDB client is imported dynamically, so that `--version`, `--help` and usage errors add almost nothing
  * to Node.js startup time.
  */
+
 import type { Environment } from "#core/util/default-remotes";
-import { CommandError, formatInternalError, writeEscaped } from "../shared/index.ts";
+import { formatError, ProblemError } from "#core/util/problem";
+import { formatInternalError, writeEscaped } from "../shared/index.ts";
 import type { Command, Program } from "./command/index.ts";
 import { parseGlobalOptions } from "./command-line/index.ts";
 import { dispatchMode } from "./modes/dispatch.ts";
@@ -29,7 +31,7 @@ export async function runProgram(
     const global = parseGlobalOptions(words, program.database, commands.values(), environment);
     return await dispatchMode({ program, commands, words, environment }, global);
   } catch (error) {
-    const text = error instanceof CommandError ? error.message : formatInternalError(error);
+    const text = error instanceof ProblemError ? formatError(error) : formatInternalError(error);
     if (text !== "") writeEscaped(2, `${program.name}: ${text}\n`);
     return 1;
   }

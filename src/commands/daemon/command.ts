@@ -1,12 +1,14 @@
 /** Runs the controller as a daemon. The daemon is a drop-in replacement for OVN's ovn-ic. */
+
 import { resolve } from "node:path";
 import type { Environment } from "#core/util/default-remotes";
+import { formatError, ProblemError } from "#core/util/problem";
 import { daemonize } from "#daemon/daemonize";
 import { Logger } from "#daemon/logger";
 import { DaemonError } from "#daemon/startup";
 import { writeStdio } from "#daemon/stdio";
 import { openSyslog } from "#daemon/syslog";
-import { applyLogLevelSpec, CommandError, getDefaultLogFile } from "../shared/index.ts";
+import { applyLogLevelSpec, getDefaultLogFile } from "../shared/index.ts";
 import { formatOvnIcVersion, PROGRAM_NAME } from "../shared/version.ts";
 import { formatDaemonHelp, formatDaemonOptionList } from "./help.ts";
 import type { DaemonSettings } from "./options.ts";
@@ -26,10 +28,15 @@ export async function runDaemonCommand(args: readonly string[], environment: Env
     }
     return await startDaemon(settings, environment);
   } catch (error) {
-    if (!(error instanceof CommandError || error instanceof DaemonError)) throw error;
-    if (error.message !== "") writeStdio(2, `${PROGRAM_NAME}: ${error.message}\n`);
-    return 1;
+    if (!(error instanceof ProblemError)) throw error;
+    return reportFailure(formatError(error));
   }
+}
+
+/** Prints a startup failure and returns the exit status. An empty text means that the error was already logged. */
+function reportFailure(text: string): number {
+  if (text !== "") writeStdio(2, `${PROGRAM_NAME}: ${text}\n`);
+  return 1;
 }
 
 async function formatDaemonInfo(
@@ -56,7 +63,7 @@ async function startDaemon(settings: DaemonSettings, environment: Environment): 
     },
     onCrash: async (text) => (await openLog(settings, environment)).write("ERR", "daemon_unix", text),
   });
-  if ("failed" in outcome) throw new DaemonError(outcome.failed);
+  if ("failed" in outcome) return reportFailure(outcome.failed);
   return "status" in outcome ? outcome.status : 0;
 }
 
@@ -80,23 +87,11 @@ async function openLog(settings: DaemonSettings, environment: Environment): Prom
     willDropPrivileges: settings.user !== null,
   });
   for (const { what, value } of logSteps) {
-    if (what === "levels") setDaemonLevels(log, value);
+    if (what === "levels") applyLogLevelSpec(log, value);
     else if (value !== "" && !log.openFile(resolve(value))) throw new DaemonError("");
     // As in OVN's ovn-ic, failing to open the default log file is not fatal.
     else if (value === "") log.openFile(resolve(getDefaultLogFile(PROGRAM_NAME, environment)));
   }
   for (const { level, module, text } of startupMessages) log.write(level, module, text);
   return log;
-}
-
-/**
- * Applies the value of a `-v` option. Errors are converted to DaemonError, because a detached daemon forwards
- * errors of that type to its parent process.
- */
-function setDaemonLevels(log: Logger, spec: string): void {
-  try {
-    applyLogLevelSpec(log, spec);
-  } catch (error) {
-    throw error instanceof CommandError ? new DaemonError(error.message) : error;
-  }
 }

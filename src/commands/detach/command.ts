@@ -114,5 +114,5 @@ function requirePort(
     names.length > 0
       ? `its ports on ${transit} are ${[...new Set(names)].sort().join(", ")}`
       : "omit --router-port to clean up after an interrupted command";
-  throw new PreconditionError(`${router} has no port ${port} on ${transit}\nhint: ${hint}`);
+  throw new PreconditionError(`${router} has no port ${port} on ${transit}`, { hints: [hint] });
 }

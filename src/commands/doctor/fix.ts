@@ -4,15 +4,16 @@ import type { DoctorProblem } from "#core/analysis/doctor/index";
 import { listFixEdits } from "#core/analysis/fixes/automatic-fixes";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import type { DatabaseEdit } from "#core/model/database-edit";
-import { PreconditionError } from "#core/model/database-edit";
-import type { ChangeProblem, ChangeRequest } from "#core/operations/pipeline/index";
+import type { ChangeRequest } from "#core/operations/pipeline/index";
 import { planChange } from "#core/operations/pipeline/index";
 import { toPrintable } from "#core/util/printable";
+import type { Problem } from "#core/util/problem";
+import { formatError, ProblemError } from "#core/util/problem";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { runChange } from "../shared/change/run-change.ts";
 import type { ChangeSession } from "../shared/change/session.ts";
 import { withChangeSession } from "../shared/change/session.ts";
-import { CommandError, writeEscaped } from "../shared/index.ts";
+import { writeEscaped } from "../shared/index.ts";
 import { formatJsonOutput } from "../shared/json-output.ts";
 import { EXIT_STATUS, print } from "../shared/output.ts";
 
@@ -56,8 +57,8 @@ export function applyFixes(
       onResult,
     }).catch((error: unknown) => {
       // Report the findings even if the change failed, because part of the change may have been written.
-      if (!(error instanceof CommandError) || change === undefined) throw error;
-      writeEscaped(2, `ovn-icctl doctor: ${error.message}\n`);
+      if (!(error instanceof ProblemError) || change === undefined) throw error;
+      writeEscaped(2, `ovn-icctl doctor: ${formatError(error)}\n`);
       return EXIT_STATUS.unknown;
     });
     if (options.json !== true && shown !== "") print("\n");
@@ -74,18 +75,17 @@ function listEdits(problems: readonly DoctorProblem[]): DatabaseEdit[] {
  * for the refusal.
  */
 async function findRefusals(session: ChangeSession, problems: readonly DoctorProblem[], force: boolean) {
-  const validate = async (edits: DatabaseEdit[]): Promise<readonly ChangeProblem[]> => {
+  const validate = async (edits: DatabaseEdit[]): Promise<readonly Problem[]> => {
     try {
       for (const edit of edits) session.openTarget(edit);
       const { errors } = await planChange(session.fleet(), { edits });
       return force ? [] : errors;
     } catch (error) {
-      if (!(error instanceof CommandError || error instanceof PreconditionError)) throw error;
-      const [text = "", hint] = error.message.split("\nhint: ");
-      return [{ zone: null, text, ...(hint === undefined ? {} : { hint }) }];
+      if (!(error instanceof ProblemError)) throw error;
+      return [{ zone: null, text: error.message, hints: error.hints }];
     }
   };
-  const refusals = new Map<DoctorProblem, readonly ChangeProblem[]>();
+  const refusals = new Map<DoctorProblem, readonly Problem[]>();
   // Each validation simulates all zones. Therefore, validate the fixes one by one only if the combined fixes
   // fail validation.
   if ((await validate(listEdits(problems))).length === 0) return refusals;
@@ -96,7 +96,7 @@ async function findRefusals(session: ChangeSession, problems: readonly DoctorPro
   return refusals;
 }
 
-function describeRefusal([problem, reasons]: [DoctorProblem, readonly ChangeProblem[]]): ChangeProblem[] {
+function describeRefusal([problem, reasons]: [DoctorProblem, readonly Problem[]]): Problem[] {
   return reasons.map((reason) => {
     const location = reason.zone === null || reason.zone === problem.zone ? "" : `in ${reason.zone}, `;
     const text = `not fixing ${problem.code} (${problem.text}): ${location}${reason.text}`;

@@ -1,10 +1,10 @@
 import type { DoctorProblem, DoctorReport, MuteState, SkippedChecks } from "#core/analysis/doctor/index";
 import { listFixEdits } from "#core/analysis/fixes/automatic-fixes";
-import type { Severity } from "#core/analysis/fixes/severity";
-import { SEVERITIES } from "#core/analysis/fixes/severity";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { groupByKeys } from "#core/util/group-by";
 import { shellQuote, toPrintable } from "#core/util/printable";
+import type { Severity } from "#core/util/severity";
+import { SEVERITIES } from "#core/util/severity";
 import type { TerminalPalette, TextStyle } from "../shared/colours.ts";
 import { UNDERLAY_NOTE } from "../shared/format/gateways.ts";
 import { formatFixLines } from "../shared/format/shell-command.ts";

@@ -22,7 +22,7 @@ async function runExport(options: ExportOptions): Promise<number> {
   // Refuse to export if IC-NB is unavailable. The manifest would be incomplete, and `apply --prune` would
   // later delete everything that is missing from the manifest.
   if (!fleet.isAvailable("icNb"))
-    throw new CommandError("cannot read IC-NB\nhint: run `ovn-icctl status` for details");
+    throw new CommandError("cannot read IC-NB", { hints: ["run `ovn-icctl status` for details"] });
   const manifest = exportManifest(fleet);
   if (options.json === true) writeEscaped(1, `${JSON.stringify(manifest, null, 2)}\n`);
   else {

@@ -7,23 +7,16 @@ import type { LoadedZone } from "#core/deployment/state/fleet-state";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { ConflictError } from "#core/model/database-edit";
 import { listDrainedGateways } from "#core/model/index";
-import {
-  describePendingDrain,
-  describePendingUndrain,
-  findDrainErrors,
-  findDrainRevert,
-  findMoveWarnings,
-  findResetWarnings,
-  listReceivingGateways,
-} from "#core/operations/gateway/drain-checks";
+import { describePendingDrain, describePendingUndrain, findDrainErrors, findDrainRevert, findMoveWarnings, findResetWarnings, listReceivingGateways } from "#core/operations/gateway/drain-checks";
 import { setGatewayDrained } from "#core/operations/gateway/gateway-drain";
-import type { ChangeProblem, ChangeRequest } from "#core/operations/pipeline/index";
+import type { ChangeRequest } from "#core/operations/pipeline/index";
 import { findClosestMatch } from "#core/util/nearest";
 import { shellQuote } from "#core/util/printable";
+import type { Problem } from "#core/util/problem";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { runChange } from "../shared/change/run-change.ts";
-import type { ChangeSession } from "../shared/change/session.ts";
 import { withChangeSession } from "../shared/change/session.ts";
+import type { ChangeSession } from "../shared/change/session.ts";
 import { CommandError } from "../shared/index.ts";
 import { toTimeoutMs } from "../shared/seconds.ts";
 
@@ -81,7 +74,7 @@ async function checkReceivingGateways(
   name: string,
   isDrain: boolean,
   { dryRun, force, timeout }: WriteOptions,
-): Promise<ChangeProblem[]> {
+): Promise<Problem[]> {
   const { zone, chassis } = resolveGateway(session, name, isDrain);
   const receiving = listReceivingGateways(zone, chassis, isDrain);
   const { nb, sb } = session.getZoneEndpoints(zone.name) ?? {};
@@ -91,7 +84,7 @@ async function checkReceivingGateways(
     return (await findUnresponsiveChassis({ nb, sb }, receiving, waitMs)).map((gateway) => ({
       zone: zone.name,
       text: `gateway ${gateway} cannot take over: its ovn-controller did not acknowledge nb_cfg within ${waitMs / 1000} s`,
-      hint: `check that ovn-controller is running on ${gateway}, and that ovn-northd is running`,
+      hints: [`check that ovn-controller is running on ${gateway}, and that ovn-northd is running`],
     }));
   } catch (error) {
     if (!(error instanceof OvsdbError)) throw error;
@@ -149,22 +142,23 @@ function resolveGateway(
   const [match] = matches;
   if (match === undefined && zones.has(name)) {
     const command = shellQuote(["ovn-icctl", "az", isDrain ? "drain" : "undrain", name]);
-    throw new CommandError(
-      `"${name}" is a zone, not a gateway\nhint: for the whole zone, run ${command}; to find a gateway, run ovn-icctl gateway list`,
-    );
+    throw new CommandError(`"${name}" is a zone, not a gateway`, {
+      hints: [`for the whole zone, run ${command}; to find a gateway, run ovn-icctl gateway list`],
+    });
   }
   if (match === undefined) {
     const closest = findClosestMatch(
       name,
       gateways.flatMap(({ chassis, hostname }) => [chassis, hostname]),
     );
-    const hint = closest === undefined ? "ovn-icctl gateway list" : `did you mean "${closest}"?`;
-    throw new CommandError(`unknown gateway "${name}"\nhint: ${hint}`);
+    const hint =
+      closest === undefined ? { argv: ["ovn-icctl", "gateway", "list"] } : `did you mean "${closest}"?`;
+    throw new CommandError(`unknown gateway "${name}"`, { hints: [hint] });
   }
   if (matches.length > 1) {
     const all = matches.map(({ zone, chassis }) => `${chassis} in ${zone.name}`).sort();
     const hint = named.length > 0 ? "give each chassis a unique name" : "use the chassis name";
-    throw new CommandError(`gateway "${name}" is ambiguous: it matches ${all.join(", ")}\nhint: ${hint}`);
+    throw new CommandError(`gateway "${name}" is ambiguous: it matches ${all.join(", ")}`, { hints: [hint] });
   }
   const { zone, chassis } = match;
   for (const database of ["nb", "sb"] as const) session.openZone(database, zone.name);

@@ -1,5 +1,4 @@
 import { Command } from "commander";
-import type { Severity } from "#core/analysis/fixes/severity";
 import type { GatewayList } from "#core/analysis/status/gateways";
 import { GATEWAY_TABLES, listGateways } from "#core/analysis/status/gateways";
 import { isControllerRunning } from "#core/deployment/state/controller-lock";
@@ -7,6 +6,7 @@ import { describeUnreachable, isDatabaseDump } from "#core/deployment/state/data
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { listUnavailableDatabases } from "#core/deployment/state/fleet-state";
 import { toPrintable } from "#core/util/printable";
+import type { Severity } from "#core/util/severity";
 import { selectPalette } from "../shared/colours.ts";
 import { resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";

@@ -86,9 +86,9 @@ function reserveAddresses(name: string, options: IpamOptions): Promise<number> {
 /** @throws PreconditionError */
 function requireNextAddresses(name: string, pool: AddressPool): string[] {
   if (pool.networks.length === 0)
-    throw new PreconditionError(
-      `${toPrintable(name)} has no subnet\nhint: ovn-ic-nbctl set Transit_Switch ${toPrintable(name)} other_config:subnet=169.254.100.0/24`,
-    );
+    throw new PreconditionError(`${toPrintable(name)} has no subnet`, {
+      hints: [`ovn-ic-nbctl set Transit_Switch ${toPrintable(name)} other_config:subnet=169.254.100.0/24`],
+    });
   const next = pool.nextFreeAddresses();
   const full = pool.networks.filter((_, i) => next[i] === null);
   if (full.length > 0)
@@ -130,9 +130,9 @@ function releaseReservation(name: string, what: string, options: IpamOptions): P
           reserved && (owner === what || address === what || address.startsWith(`${what}/`)),
       );
       if (matches.length > 0 && matches.every(({ managedBy }) => managedBy === "incus"))
-        throw new PreconditionError(
-          `cannot release ${toPrintable(what)}: the allocation belongs to Incus\nhint: delete the network peer in Incus`,
-        );
+        throw new PreconditionError(`cannot release ${toPrintable(what)}: the allocation belongs to Incus`, {
+          hints: ["delete the network peer in Incus"],
+        });
       for (const { address } of matches)
         transaction.removeKey("Transit_Switch", ts._uuid, "external_ids", formatReservationKey(address));
     };

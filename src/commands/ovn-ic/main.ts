@@ -3,8 +3,10 @@
  * bundle, and the name under which it is invoked selects the program. Only the modules for the requested
  * command are loaded.
  */
+
 import { writeSync } from "node:fs";
 import { basename } from "node:path";
+import { formatError } from "#core/util/problem";
 import { writeStdio } from "#daemon/stdio";
 import { IS_STANDALONE_EXECUTABLE } from "#platform/self-exec";
 import { formatOvnIcVersion } from "../shared/version.ts";
@@ -58,6 +60,6 @@ async function main(program: string, argv: readonly string[]): Promise<void> {
 const invokedAs = basename(IS_STANDALONE_EXECUTABLE ? process.argv0 : (process.argv[1] ?? ""));
 const programName = invokedAs === "ovn-icctl" ? invokedAs : "ovn-ic";
 main(programName, process.argv.slice(2)).catch((error: unknown) => {
-  writeSync(2, `${programName}: ${error instanceof Error ? error.message : String(error)}\n`);
+  writeSync(2, `${programName}: ${formatError(error)}\n`);
   process.exitCode = 1;
 });

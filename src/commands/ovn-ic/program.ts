@@ -1,4 +1,5 @@
 import { Command } from "commander";
+import { formatHintLines } from "#core/util/problem";
 import { print } from "../shared/output.ts";
 import { addHelpFooter, formatMainHelp } from "./help.ts";
 import type { Subcommand } from "./subcommands.ts";
@@ -35,5 +36,5 @@ function configureErrors(command: Command, name: string): void {
       writeOut: print,
       outputError: (text, write) => write(text.replace(/^error: /, `${name}: `)),
     })
-    .showHelpAfterError(`hint: run \`${name} --help\` for usage`);
+    .showHelpAfterError(formatHintLines([`run \`${name} --help\` for usage`]).join("\n"));
 }

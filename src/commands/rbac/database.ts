@@ -7,6 +7,7 @@ import { SCHEMAS } from "#core/model/index";
 import type { PermissionRow } from "#core/model/rbac/index";
 import { OWNER_COLUMN, RBAC_ENABLED_OPTION, RBAC_POLICIES, ZONE_ROLE } from "#core/model/rbac/index";
 import { toPrintable } from "#core/util/printable";
+import { getErrorHints, ProblemError } from "#core/util/problem";
 import type { QueryOptions } from "../shared/change/options.ts";
 import type { DatabaseEndpoint } from "../shared/databases/config-file.ts";
 import { resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
@@ -141,8 +142,10 @@ export class IcDatabase {
       await client.ready({ timeout });
       return await work((method, params) => client.session.request(method, params, { timeout }), client);
     } catch (error) {
-      if (!(error instanceof OvsdbError || error instanceof CommandError)) throw error;
-      throw new CommandError(`cannot ${verb} ${this.label}: ${toPrintable(error.message)}`);
+      if (!(error instanceof OvsdbError || error instanceof ProblemError)) throw error;
+      throw new CommandError(`cannot ${verb} ${this.label}: ${toPrintable(error.message)}`, {
+        hints: getErrorHints(error),
+      });
     } finally {
       await client.close();
     }

@@ -4,7 +4,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { JsonObject } from "ovsdb-client-ts";
 import { RBAC_ENABLED_OPTION, reduceSchema } from "#core/model/rbac/index";
-import type { ChangeProblem } from "#core/operations/pipeline/index";
+import type { Problem } from "#core/util/problem";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { toTimeoutMs } from "../shared/seconds.ts";
 import type { IcDatabase, Listener, RbacState } from "./database.ts";
@@ -73,7 +73,7 @@ function planConversion({ database, schema }: RbacState): RbacStep[] {
 async function waitForClientsToLeave(
   initial: readonly RbacState[],
   options: WriteOptions,
-): Promise<ChangeProblem[]> {
+): Promise<Problem[]> {
   const waitMs = options.force === true ? 0 : Math.min(toTimeoutMs(options.timeout), MAX_CLIENT_WAIT_MS);
   const deadline = performance.now() + waitMs;
   for (let states = initial; ; ) {
@@ -85,10 +85,7 @@ async function waitForClientsToLeave(
 }
 
 /** Finds the clients that would lose their connection when the listeners are removed. */
-async function findConnectedZones(
-  states: readonly RbacState[],
-  options: WriteOptions,
-): Promise<ChangeProblem[]> {
+async function findConnectedZones(states: readonly RbacState[], options: WriteOptions): Promise<Problem[]> {
   const affected = states.filter((state) => listZoneListeners(state).length > 0);
   if (affected.length === 0) return [];
   const hint = "connect the controllers to an unrestricted listener first";
@@ -98,7 +95,7 @@ async function findConnectedZones(
       .map(({ target }) => ({
         zone: null,
         text: `${state.database.label}: ${target} has clients, which would be disconnected`,
-        hint,
+        hints: [hint],
       })),
   );
   const isClustered = affected.some((state) => state.isClustered);
@@ -108,12 +105,18 @@ async function findConnectedZones(
   );
   return [
     ...connected,
-    ...zones.flatMap(({ name: zone, connection, reason }): ChangeProblem[] => {
+    ...zones.flatMap(({ name: zone, connection, reason }): Problem[] => {
       if (connection === "restricted")
-        return [{ zone, text: "the controller uses a restricted listener and would be disconnected", hint }];
+        return [
+          {
+            zone,
+            text: "the controller uses a restricted listener and would be disconnected",
+            hints: [hint],
+          },
+        ];
       if (connection === "unrestricted" || !isClustered) return [];
       const text = `the controller may use a restricted listener (${reason}), and clustered servers do not report their clients`;
-      return [{ zone, text, hint: "check the remotes of the zone's controller" }];
+      return [{ zone, text, hints: ["check the remotes of the zone's controller"] }];
     }),
   ];
 }

@@ -11,8 +11,8 @@ import {
   RBAC_ENABLED_OPTION,
   ZONE_ROLE,
 } from "#core/model/rbac/index";
-import type { ChangeProblem } from "#core/operations/pipeline/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
+import type { Problem } from "#core/util/problem";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { readInputFile, writeFileAtomically } from "../shared/files.ts";
 import { CommandError } from "../shared/index.ts";
@@ -199,18 +199,18 @@ async function planListeners(
     });
   if (isForeign) {
     if (state.remote.startsWith("ssl:") && state.remote.endsWith(`:${port}`))
-      throw new CommandError(
-        `cannot restrict ${target}: this command uses it to connect to ${label}\nhint: choose another port`,
-      );
+      throw new CommandError(`cannot restrict ${target}: this command uses it to connect to ${label}`, {
+        hints: ["choose another port"],
+      });
     const text = `${label}: ${target} is an existing listener; administrators and OVN's controller could no longer write through it`;
-    return { steps, errors: [{ zone: null, text, hint: "choose another port" }] };
+    return { steps, errors: [{ zone: null, text, hints: ["choose another port"] }] };
   }
   if (existing !== undefined) return { steps, errors: [] };
   const probes = await Promise.all(listAddresses(database, target).map(probeAddress));
   if (probes.some(isOpenPort))
-    throw new CommandError(
-      `cannot add ${target} to ${label}: port ${port} is already in use\nhint: choose another port`,
-    );
+    throw new CommandError(`cannot add ${target} to ${label}: port ${port} is already in use`, {
+      hints: ["choose another port"],
+    });
   const apply = () => database.commit(buildListenerInsertion(database, target, {}));
   const description = `add restricted listener ${target}`;
   return { steps: [...steps, { database, action: "listener", description, apply }], errors: [] };
@@ -255,7 +255,7 @@ function buildListenerInsertion(
   ];
 }
 
-async function verifyListener(database: IcDatabase, target: string): Promise<ChangeProblem[]> {
+async function verifyListener(database: IcDatabase, target: string): Promise<Problem[]> {
   const { label, name, globalTable } = database;
   const addresses = listAddresses(database, target);
   const unreachable = [
@@ -274,12 +274,12 @@ async function verifyListener(database: IcDatabase, target: string): Promise<Cha
     unreachable,
   } as const;
   if (addresses.length === 0)
-    return [{ zone: null, text: `${label}: ${target} ${unreachable[0]}`, hint: unreachable[1] }];
-  const problems = addresses.map(async (address): Promise<ChangeProblem[]> => {
+    return [{ zone: null, text: `${label}: ${target} ${unreachable[0]}`, hints: [unreachable[1]] }];
+  const problems = addresses.map(async (address): Promise<Problem[]> => {
     const result = await waitForAddress(address, (probed) => probed === "tls");
     if (result === "tls") return [];
     const [text, hint] = failures[result];
-    return [{ zone: null, text: `${label}: port ${address.port} on ${address.host} ${text}`, hint }];
+    return [{ zone: null, text: `${label}: port ${address.port} on ${address.host} ${text}`, hints: [hint] }];
   });
   return (await Promise.all(problems)).flat();
 }

@@ -1,9 +1,10 @@
 // Shows, confirms, applies and verifies the plans of `rbac enable` and `rbac disable`. The flow and the exit
 // statuses are those of `runChange`, which cannot be used here because it simulates edits under a fixed schema.
 
-import type { ChangeProblem } from "#core/operations/pipeline/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
+import type { Problem } from "#core/util/problem";
+import { ProblemError, toProblemJson } from "#core/util/problem";
 import { formatProblems } from "../shared/change/format.ts";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { selectPalette } from "../shared/colours.ts";
@@ -25,7 +26,7 @@ export interface RbacStep {
 /** The steps in order, and the reasons to refuse them without `--force`. */
 export interface RbacPlan {
   readonly steps: readonly RbacStep[];
-  readonly errors: readonly ChangeProblem[];
+  readonly errors: readonly Problem[];
 }
 
 /** The parts in which `rbac enable` and `rbac disable` differ. */
@@ -33,7 +34,7 @@ export interface RbacChange {
   readonly command: string;
   plan(states: readonly RbacState[]): Promise<RbacPlan>;
   /** Returns the problems that the contents of the databases do not show. */
-  verify?(states: readonly RbacState[]): Promise<ChangeProblem[]>;
+  verify?(states: readonly RbacState[]): Promise<Problem[]>;
   /** The instructions to print after a change. */
   readonly nextSteps: readonly string[];
 }
@@ -52,7 +53,7 @@ export async function runRbacChange(change: RbacChange, options: WriteOptions): 
   const { steps, errors } = await change.plan(initial);
   const palette = await selectPalette(process.stderr, process.env);
   let applied = 0;
-  const report = (status: string, problems: readonly ChangeProblem[] = []) => {
+  const report = (status: string, problems: readonly Problem[] = []) => {
     if (!json) return;
     const described = steps.map(({ database, action, description }, index) => ({
       database: database.name,
@@ -60,7 +61,13 @@ export async function runRbacChange(change: RbacChange, options: WriteOptions): 
       description,
       written: status === "failed" && index === applied ? null : index < applied,
     }));
-    printJson(change.command, { status, steps: described, errors, problems, nextSteps: change.nextSteps });
+    printJson(change.command, {
+      status,
+      steps: described,
+      errors: errors.map(toProblemJson),
+      problems: problems.map(toProblemJson),
+      nextSteps: change.nextSteps,
+    });
   };
 
   if (!json && steps.length > 0) print(`Planned changes:\n${steps.map(formatStep).join("")}\n`);
@@ -68,8 +75,8 @@ export async function runRbacChange(change: RbacChange, options: WriteOptions): 
   if (errors.length > 0 && !force) {
     report("refused");
     throw new CommandError(
-      `refused because of ${formatCountedNoun(errors.length, "error")}\nNothing was written.\n` +
-        "hint: correct the errors, or use --force to apply the changes anyway",
+      `refused because of ${formatCountedNoun(errors.length, "error")}\nNothing was written.`,
+      { hints: ["correct the errors, or use --force to apply the changes anyway"] },
     );
   }
   if (steps.length > 0 && (dryRun || !(yes || (await confirmPlan(change, { steps, errors }, read))))) {
@@ -80,11 +87,16 @@ export async function runRbacChange(change: RbacChange, options: WriteOptions): 
   try {
     for (; applied < steps.length; applied++) await steps[applied]?.apply();
   } catch (error) {
-    if (!(error instanceof CommandError)) throw error;
+    if (!(error instanceof ProblemError)) throw error;
     report("failed");
     throw new CommandError(
-      `${error.message}\nCompleted ${applied} of ${formatCountedNoun(steps.length, "step")}.\n` +
-        "hint: correct the cause, and run the command again to apply the remaining changes",
+      `${error.message}\nCompleted ${applied} of ${formatCountedNoun(steps.length, "step")}.`,
+      {
+        hints: [
+          ...error.hints,
+          "correct the cause, and run the command again to apply the remaining changes",
+        ],
+      },
     );
   }
 
@@ -113,16 +125,16 @@ async function confirmPlan(change: RbacChange, shown: RbacPlan, read: () => Prom
   const summarize = ({ steps, errors }: RbacPlan) =>
     JSON.stringify([omitOwnerSteps(steps).map(formatStep), errors]);
   if (summarize(await change.plan(await read())) === summarize(shown)) return true;
-  throw new CommandError(
-    "the databases changed after planning\nNothing was written.\nhint: run the command again",
-  );
+  throw new CommandError("the databases changed after planning\nNothing was written.", {
+    hints: ["run the command again"],
+  });
 }
 
-async function verifyChange(change: RbacChange, states: readonly RbacState[]): Promise<ChangeProblem[]> {
+async function verifyChange(change: RbacChange, states: readonly RbacState[]): Promise<Problem[]> {
   const remaining = omitOwnerSteps((await change.plan(states)).steps).map(({ database, description }) => ({
     zone: null,
     text: `${database.label}: this step is still needed: ${description}`,
-    hint: "run the command again",
+    hints: ["run the command again"],
   }));
   return remaining.length > 0 ? remaining : ((await change.verify?.(states)) ?? []);
 }
@@ -135,7 +147,11 @@ async function requireAdministrator({ database, remote, listeners }: RbacState):
   );
   if (!usesManagedListener && !(await database.isRestricted())) return;
   throw new CommandError(
-    `cannot configure RBAC in ${database.label}: ${remote} is a restricted listener for zones\n` +
-      `hint: pass an unrestricted remote, such as the server's Unix socket, with --${database.label.toLowerCase()}-db`,
+    `cannot configure RBAC in ${database.label}: ${remote} is a restricted listener for zones`,
+    {
+      hints: [
+        `pass an unrestricted remote, such as the server's Unix socket, with --${database.label.toLowerCase()}-db`,
+      ],
+    },
   );
 }

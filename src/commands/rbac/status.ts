@@ -1,5 +1,6 @@
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
+import { formatHintLines } from "#core/util/problem";
 import { summarizeNames } from "#core/util/summarize-names";
 import type { QueryOptions } from "../shared/change/options.ts";
 import { formatTextTable } from "../shared/format/table.ts";
@@ -91,8 +92,8 @@ function formatStatus({ state, problems, listeners, zones }: RbacStatus): string
   };
   const hints = {
     enabled: [],
-    lost: ["hint: run ovn-icctl rbac enable again, and give ovn-ctl the schema options that it prints"],
-    drifted: ["hint: run ovn-icctl rbac enable again, or finish an interrupted ovn-icctl rbac disable"],
+    lost: ["run ovn-icctl rbac enable again, and give ovn-ctl the schema options that it prints"],
+    drifted: ["run ovn-icctl rbac enable again, or finish an interrupted ovn-icctl rbac disable"],
   };
   const listenerRows = listeners.map(({ database, target, role, restricted }) => [
     database,
@@ -104,7 +105,11 @@ function formatStatus({ state, problems, listeners, zones }: RbacStatus): string
     reason === undefined ? connection : `${connection} (${reason})`,
     String(rowsWithoutOwner),
   ]);
-  const summary = [verdicts[state], ...problems.map((text) => `  ${toPrintable(text)}`), ...hints[state]];
+  const summary = [
+    verdicts[state],
+    ...problems.map((text) => `  ${toPrintable(text)}`),
+    ...formatHintLines(hints[state]),
+  ];
   return [
     `${summary.join("\n")}\n`,
     (listenerRows.length === 0 ? "" : formatTextTable(["DATABASE", "LISTENER", "ACCESS"], listenerRows)) +

@@ -1,11 +1,12 @@
 import { toPrintable } from "#core/util/printable";
+import { ProblemError } from "#core/util/problem";
 import { writeStdio } from "#daemon/stdio";
 
 /**
  * An expected failure. The program prints `PROGRAM: message` on standard error and exits with status 1. An
  * empty message means that the error was already logged.
  */
-export class CommandError extends Error {
+export class CommandError extends ProblemError {
   override readonly name = "CommandError";
   /** The index of the failed command on the command line, or null if no single command is at fault. */
   command: number | null = null;

@@ -49,7 +49,9 @@ export function createUnknownNameError(
         ? `expected one of ${listed.join(", ")}`
         : `no ${kind} was found`;
   const location = zone === undefined ? "" : ` in zone ${toPrintable(zone)}`;
-  return new CommandError(`unknown ${kind} "${toPrintable(name)}"${location}\nhint: ${toPrintable(hint)}`);
+  return new CommandError(`unknown ${kind} "${toPrintable(name)}"${location}`, {
+    hints: [toPrintable(hint)],
+  });
 }
 
 /**

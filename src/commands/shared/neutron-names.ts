@@ -15,7 +15,9 @@ import { CommandError } from "./index.ts";
 export function resolveRouterName(routers: Iterable<LogicalRouter>, name: string): string {
   const names = [...new Set(findRoutersByName(routers, name).map((router) => router.name))].sort();
   if (names.length > 1)
-    throw new CommandError(`several Neutron routers are named ${name}\nhint: use one of ${names.join(", ")}`);
+    throw new CommandError(`several Neutron routers are named ${name}`, {
+      hints: [`use one of ${names.join(", ")}`],
+    });
   return names[0] ?? name;
 }
 

@@ -1,10 +1,11 @@
 // The exit statuses, output functions and error reporting that subcommands use.
 
 import { Option } from "commander";
-import type { Severity } from "#core/analysis/fixes/severity";
-import { SEVERITIES } from "#core/analysis/fixes/severity";
+import { formatError, ProblemError } from "#core/util/problem";
+import type { Severity } from "#core/util/severity";
+import { SEVERITIES } from "#core/util/severity";
 import { writeStdio } from "#daemon/stdio";
-import { CommandError, writeEscaped } from "./index.ts";
+import { writeEscaped } from "./index.ts";
 import { formatJsonOutput } from "./json-output.ts";
 
 /** The exit statuses of all subcommands. `EXIT_STATUS_HELP` describes them. */
@@ -58,13 +59,13 @@ export function printJson(command: string, body: object): void {
   writeEscaped(1, formatJsonOutput(command, body));
 }
 
-/** Runs a subcommand and sets the exit status. Prints a `CommandError` on standard error. */
+/** Runs a subcommand and sets the exit status. Prints a `ProblemError` and its hints on standard error. */
 export async function runSubcommand(name: string, work: () => Promise<number>): Promise<void> {
   try {
     process.exitCode = await work();
   } catch (error) {
-    if (!(error instanceof CommandError)) throw error;
-    writeEscaped(2, `ovn-icctl ${name}: ${error.message}\n`);
+    if (!(error instanceof ProblemError)) throw error;
+    writeEscaped(2, `ovn-icctl ${name}: ${formatError(error)}\n`);
     process.exitCode = EXIT_STATUS.unknown;
   }
 }

@@ -18,7 +18,7 @@ export function requireSandboxZone(
   // A multi-zone sandbox unsets OVN_RUNDIR. If the variable is set, a zone has been selected.
   if (sandbox === undefined || directory !== undefined) return;
   if (nb !== undefined && sb !== undefined) return;
-  throw new CommandError(
-    `no zone selected in sandbox ${sandbox}\nhint: prefix the command with in_ZONE, e.g. in_az1 ovn-icctl sync`,
-  );
+  throw new CommandError(`no zone selected in sandbox ${sandbox}`, {
+    hints: ["prefix the command with in_ZONE, e.g. in_az1 ovn-icctl sync"],
+  });
 }

@@ -8,13 +8,14 @@ import { hasRedactedValues } from "#core/deployment/state/redact";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
-import type { ChangeProblem, ChangeRequest } from "#core/operations/pipeline/index";
+import type { ChangeRequest } from "#core/operations/pipeline/index";
 import { simulateEdit } from "#core/operations/pipeline/simulate-edit";
 import type { RestoreSource } from "#core/operations/snapshot/restore";
 import { isZoneOwnedTable, planSharedRestore, planZoneRestores } from "#core/operations/snapshot/restore";
 import { checkSameDeployment, listUnrestorablePorts } from "#core/operations/snapshot/restore-checks";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote } from "#core/util/printable";
+import type { Problem } from "#core/util/problem";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { addWriteOptions } from "../shared/change/options.ts";
 import { runChange } from "../shared/change/run-change.ts";
@@ -56,9 +57,9 @@ export function restoreCommand(): Command {
 async function runRestore(file: string, options: RestoreCommandOptions): Promise<number> {
   const dumps = await readDumpFile(file);
   if (IC_DATABASES.some((database) => hasRedactedValues(dumps[database])))
-    throw new CommandError(
-      `${file} is a support bundle with redacted values\nhint: restore a file from \`ovn-icctl snapshot save\``,
-    );
+    throw new CommandError(`${file} is a support bundle with redacted values`, {
+      hints: ["restore a file from `ovn-icctl snapshot save`"],
+    });
   const { only, except = [] } = options;
   const rows = { icNb: loadSnapshotRows(dumps, "icNb"), icSb: loadSnapshotRows(dumps, "icSb") };
   const snapshot = new FleetState(dumps);
@@ -67,7 +68,7 @@ async function runRestore(file: string, options: RestoreCommandOptions): Promise
   return withChangeSession(options, (session) => {
     const buildRequest = async (): Promise<ChangeRequest> => {
       const edits: DatabaseEdit[] = [];
-      const warnings: ChangeProblem[] = [];
+      const warnings: Problem[] = [];
       for (const database of IC_DATABASES) {
         const target = session[database];
         const source: RestoreSource = {
@@ -101,7 +102,7 @@ async function runRestore(file: string, options: RestoreCommandOptions): Promise
 }
 
 /** Warns that a deleted zone will be recreated. The zone may have been decommissioned on purpose. */
-function describeRestoredZone(name: string, rows: MemoryDatabase<OvsSchema>): ChangeProblem {
+function describeRestoredZone(name: string, rows: MemoryDatabase<OvsSchema>): Problem {
   const zone = rows.table("Availability_Zone").index(["name"]).get(name);
   const routes = [...rows.table("Route")].filter(
     (route) => route["availability_zone"] === zone?._uuid,
@@ -109,7 +110,7 @@ function describeRestoredZone(name: string, rows: MemoryDatabase<OvsSchema>): Ch
   return {
     zone: name,
     text: `the zone was deleted and will be recreated with ${formatCountedNoun(routes, "route")}`,
-    hint: `use ${shellQuote(["--except", name])} to skip it`,
+    hints: [`use ${shellQuote(["--except", name])} to skip it`],
   };
 }
 

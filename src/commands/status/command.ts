@@ -1,12 +1,12 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { Command } from "commander";
 import type { DoctorReport } from "#core/analysis/doctor/index";
-import type { Severity } from "#core/analysis/fixes/severity";
 import type { FleetStatus, HealthState } from "#core/analysis/status/status";
 import { deriveStatus } from "#core/analysis/status/status";
 import { describeUnreachable } from "#core/deployment/state/database-dump";
 import type { FleetDumps } from "#core/deployment/state/fleet-state";
 import { toPrintable } from "#core/util/printable";
+import type { Severity } from "#core/util/severity";
 import { selectPalette } from "../shared/colours.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";

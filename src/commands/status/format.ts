@@ -1,8 +1,8 @@
-import type { Fix } from "#core/analysis/fixes/fixes";
 import type { FleetStatus, Health, HealthState, ZoneStatus } from "#core/analysis/status/status";
 import { HEALTH_STATES } from "#core/analysis/status/status";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote, toPrintable } from "#core/util/printable";
+import type { Fix } from "#core/util/problem";
 import type { TerminalPalette, TextStyle } from "../shared/colours.ts";
 import { DRAIN_STATE_TEXTS } from "../shared/format/gateways.ts";
 import { listFixLocations } from "../shared/format/shell-command.ts";

@@ -9,6 +9,7 @@ import { waitForPortBindings } from "#core/sync/controller/wait-for-northd";
 import { describeProblem } from "#core/sync/plan/index";
 import { CONTROLLER_RULES, SIMULATION_RULES } from "#core/sync/reconcilers/index";
 import { simulate } from "#core/sync/simulation/index";
+import { formatHintLines, getErrorHints, ProblemError } from "#core/util/problem";
 import { setUpV8 } from "#platform/v8-tuning";
 import { checkOverwrite } from "../shared/files.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
@@ -36,11 +37,10 @@ async function runSync(options: SyncCommandOptions): Promise<void> {
     if (options.watch) await runSyncWatch(options, signals);
     else await printSyncResult(options, signals, await runToCompletion(options, signals));
   } catch (error) {
-    if (!(error instanceof ConnectionError || error instanceof CommandError)) throw error;
-    // Split off the hint and print it separately, because the message in the report must be a single line.
-    const [message = "", hint] = error.message.split("\nhint: ");
-    await printSyncResult(options, signals, { ...EMPTY_ERROR_REPORT, message });
-    if (hint !== undefined) writeEscaped(2, `hint: ${hint}\n`);
+    if (!(error instanceof ConnectionError || error instanceof ProblemError)) throw error;
+    // Print the hints separately, because the message in the report must be a single line.
+    await printSyncResult(options, signals, { ...EMPTY_ERROR_REPORT, message: error.message });
+    for (const line of formatHintLines(getErrorHints(error))) writeEscaped(2, `${line}\n`);
   } finally {
     signals.release();
   }

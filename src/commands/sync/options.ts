@@ -131,7 +131,8 @@ function selectZone({ zones }: FleetEndpoints, options: SyncCommandOptions): Zon
   const selected = zones.filter(({ name }) => options.zone?.includes(name ?? "") ?? true);
   if (selected.length > 1)
     throw new CommandError(
-      `cannot reconcile several zones in one run: ${selected.map(({ name }) => name).join(", ")}\nhint: select one with --zone`,
+      `cannot reconcile several zones in one run: ${selected.map(({ name }) => name).join(", ")}`,
+      { hints: ["select one with --zone"] },
     );
   return selected[0];
 }
@@ -144,9 +145,9 @@ function resolveConfiguredZone(options: SyncCommandOptions): SyncEndpoints {
     const configured = zone?.[database] ?? null;
     if (remotes !== undefined) return { remotes, tls: (configured ?? icSb).tls };
     if (configured !== null) return configured;
-    throw new CommandError(
-      `the zone's ${database.toUpperCase()} is not configured\nhint: add it to the config file or pass --ovn${database}-db`,
-    );
+    throw new CommandError(`the zone's ${database.toUpperCase()} is not configured`, {
+      hints: [`add it to the config file or pass --ovn${database}-db`],
+    });
   };
   const [nb, sb] = [resolve("nb", options.ovnnbDb), resolve("sb", options.ovnsbDb)];
   // All endpoints that use TLS must have the same settings, because the controller uses one set of TLS

@@ -48,13 +48,13 @@ async function topology(options: TopologyOptions): Promise<number> {
   const { zone, switch: transits, compare: earlier } = options;
   const format = options.json === true ? "json" : options.format;
   if (earlier !== undefined && format !== "html" && format !== "json")
-    throw new CommandError(
-      "--compare requires --format html or json\nhint: use `ovn-icctl snapshot diff` for text output",
-    );
+    throw new CommandError("--compare requires --format html or json", {
+      hints: ["use `ovn-icctl snapshot diff` for text output"],
+    });
   if (format === "html" && process.stdout.isTTY)
-    throw new CommandError(
-      "refusing to print HTML to a terminal\nhint: redirect the output, e.g. `> topology.html`",
-    );
+    throw new CommandError("refusing to print HTML to a terminal", {
+      hints: ["redirect the output, e.g. `> topology.html`"],
+    });
   const fleet = await readFleet(options, process.env);
   const all =
     earlier === undefined

@@ -74,9 +74,9 @@ export async function compareWithOvnTrace(
       ports.length === 0 ? expected.includes(null) : ports.every((candidate) => expected.includes(candidate));
     // ovn-trace ignores the logical flows that it cannot parse, and then reports drops that do not occur.
     if (!agrees && stderr.includes("parsing actions failed"))
-      throw new CommandError(
-        `--ovn-trace: ovn-trace cannot parse the logical flows of zone ${zone}\nhint: put an ovn-trace from the same OVN release as the zone's ovn-northd first in PATH`,
-      );
+      throw new CommandError(`--ovn-trace: ovn-trace cannot parse the logical flows of zone ${zone}`, {
+        hints: ["put an ovn-trace from the same OVN release as the zone's ovn-northd first in PATH"],
+      });
     const comparison = { zone, argv, expected, found: ports, agrees };
     compared.push({ ...comparison, direction: isReply ? "return" : "forward" });
     // One run covers both directions if a router in this zone replies to the request.

@@ -92,9 +92,9 @@ export class RecordingWriter {
     const name = (n: number) => (n === 0 ? file : `${file}.${n}`);
     for (let n = 0; n <= keep; n++) {
       if (!isReplaceable(name(n)))
-        throw new CommandError(
-          `${name(n)} exists and is not a recording\nhint: move it, or record to another file`,
-        );
+        throw new CommandError(`${name(n)} exists and is not a recording`, {
+          hints: ["move it, or record to another file"],
+        });
     }
     // Do not rotate an empty file, because rotation could discard the oldest recording.
     if (!existsSync(file) || statSync(file).size === 0) return;

@@ -10,6 +10,7 @@ import { Command } from "commander";
 import { OvsdbError } from "ovsdb-client-ts";
 import { buildChangeEvents, ChangeTracker } from "#core/analysis/events/index";
 import type { ActivityEntry } from "#core/analysis/topology/model";
+import { formatError, ProblemError } from "#core/util/problem";
 import { sendResponse, textResponse } from "#daemon/http-server";
 import { ClientPool } from "../shared/databases/client-pool.ts";
 import type { FleetEndpoints } from "../shared/databases/endpoints.ts";
@@ -96,8 +97,8 @@ function resolveServerEndpoints({ endpoints: { icNb, icSb, nb, sb }, zone }: Ini
     known = resolveFleetEndpoints({}, process.env).zones;
   } catch (error) {
     // Show the controller's zone even if the config file is invalid.
-    if (!(error instanceof CommandError)) throw error;
-    writeEscaped(2, `ovn-ic: the web UI shows only the local zone: ${error.message}\n`);
+    if (!(error instanceof ProblemError)) throw error;
+    writeEscaped(2, `ovn-ic: the web UI shows only the local zone: ${formatError(error)}\n`);
   }
   const others = known.filter(
     (one) => one.name !== null && one.name !== zone && one.nb?.remotes !== nb.remotes,
@@ -164,11 +165,7 @@ class WebServer {
       }
       sendResponse(socket, method, path === "/" ? await this.#renderIndex() : this.#handleApiRequest(path));
     } catch (error) {
-      sendResponse(
-        socket,
-        method,
-        textResponse(500, `${error instanceof Error ? error.message : String(error)}\n`),
-      );
+      sendResponse(socket, method, textResponse(500, `${formatError(error)}\n`));
     }
   }
 

@@ -2,11 +2,13 @@
  * An administrative change to one database. The change is first simulated, so that it can be shown to the
  * user, and then committed. Both steps run the same function, each on the rows that are current at that time.
  */
+
 import type { Transaction } from "ovsdb-client-ts";
+import { ProblemError } from "../util/problem.ts";
 import type { DatabaseName, Schemas } from "./databases.ts";
 
 /** Thrown when an edit cannot be applied. Nothing was written, and the message is meant for the user. */
-export class PreconditionError extends Error {}
+export class PreconditionError extends ProblemError {}
 
 /** Thrown when a concurrent write invalidates an edit. The caller can plan the edit again. */
 export class ConflictError extends PreconditionError {}

@@ -1,6 +1,7 @@
 import { mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { formatError } from "#core/util/problem";
 import type { Sandbox, SandboxOptions } from "#sandbox/index";
 import { identifyProcess, startSandbox } from "#sandbox/index";
 import { findInstallation } from "#sandbox/installation";
@@ -82,9 +83,10 @@ test("a stopped sandbox's directory can be reused and keeps user files", async (
 
 test("rejects a directory in use without disturbing its sandbox", async () => {
   const sandbox = await start({ azs: ["az1"], northd: false });
-  await expect(startSandbox({ dir: sandbox.dir })).rejects.toThrow(
-    `--dir ${sandbox.dir}: a sandbox is already running there\nhint: use another directory, or run ovn-icctl sandbox --stop ${sandbox.dir}`,
-  );
+  await expect(startSandbox({ dir: sandbox.dir })).rejects.toMatchObject({
+    message: `--dir ${sandbox.dir}: a sandbox is already running there`,
+    hints: [`use another directory, or run ovn-icctl sandbox --stop ${sandbox.dir}`],
+  });
   await sandbox.run("ovn-nbctl", ["show"], "az1");
   // If two sandboxes start in the same directory at the same time, exactly one succeeds.
   const dir = join(createTestDirectory(), "new");
@@ -118,7 +120,9 @@ test.each([
 
 test("lists all missing programs and schemas with their Debian packages", async () => {
   const ovnRoot = createTestDirectory();
-  await expect(startSandbox({ ovnRoot, controllers: new Map([["az1", "c"]]) })).rejects.toThrow(
+  await expect(
+    startSandbox({ ovnRoot, controllers: new Map([["az1", "c"]]) }).catch(formatError),
+  ).resolves.toMatch(
     new RegExp(
       [
         `^not found in ${ovnRoot}: ovsdb-server, ovsdb-tool, .*ovn-northd, ovn-ic, .*ovn-ic-sb.ovsschema`,

@@ -1,5 +1,7 @@
 /** Runs one random sequence of write commands, and checks the flows after each command. */
-import type { ChangeProblem, Impact } from "#core/operations/pipeline/index";
+
+import type { Impact } from "#core/operations/pipeline/index";
+import type { ProblemJson } from "#core/util/problem";
 import type { PlatformName } from "#sandbox/layouts/index";
 import { diffRows } from "#test/harness/databases/normalize";
 import { Choices } from "./choices.ts";
@@ -32,8 +34,8 @@ export class Coverage {
 interface ChangeOutput {
   readonly status?: string;
   readonly impact?: readonly Impact[];
-  readonly errors?: readonly ChangeProblem[];
-  readonly verification?: { readonly result: string; readonly problems: readonly ChangeProblem[] };
+  readonly errors?: readonly ProblemJson[];
+  readonly verification?: { readonly result: string; readonly problems: readonly ProblemJson[] };
 }
 
 type FlowPaths = ReadonlyMap<Flow, readonly FlowPath[]>;

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { findRouterAggregateWarnings, parseAggregateList } from "#commands/attach/options";
+import { toProblemJson } from "#core/util/problem";
 
 test.each([
   ["10.1.0.0/33", "the prefix length must be at most 32"],
@@ -11,7 +12,7 @@ test.each([
 
 test("--aggregate none warns only if the router has aggregates", () => {
   const router = { name: "lr1", options: new Map([["ic-route-aggregate", "10.1.0.0/22"]]) };
-  expect(findRouterAggregateWarnings("az1", router, { aggregate: "" })[0]?.hint).toContain(
+  expect(findRouterAggregateWarnings("az1", router, { aggregate: "" }).map(toProblemJson)[0]?.hint).toContain(
     "ovn-nbctl remove Logical_Router lr1 options ic-route-aggregate",
   );
   expect(findRouterAggregateWarnings("az1", router, {})).toEqual([]);

@@ -5,9 +5,11 @@
  * A line starts only after the previous line has committed, so each line sees the changes made by the
  * previous line.
  */
+
 import type { OvsdbClient } from "ovsdb-client-ts";
 import { CommandError, writeEscaped } from "#commands/shared/index";
 import { ProgressLine } from "#commands/shared/progress";
+import { formatError } from "#core/util/problem";
 import type { Command } from "../command/index.ts";
 import type { BatchSettings, OptionTable, ParsedCommand } from "../command-line/index.ts";
 import { buildOptionTable, parseBatchOptions, parseCommands } from "../command-line/index.ts";
@@ -165,7 +167,8 @@ class BatchRunner {
     if (!(error instanceof CommandError)) throw error;
     this.#progress.clear();
     const where = number === 0 ? this.#name : `${this.#name}:${number}`;
-    if (error.message !== "") writeEscaped(2, `${this.#context.program.name}: ${where}: ${error.message}\n`);
+    if (error.message !== "")
+      writeEscaped(2, `${this.#context.program.name}: ${where}: ${formatError(error)}\n`);
   }
 }
 

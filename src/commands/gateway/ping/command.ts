@@ -79,9 +79,9 @@ function selectTargets(
     } catch (error) {
       if (!(error instanceof OvsdbError)) throw error;
       if (zones.length > 0)
-        throw new CommandError(
-          `cannot select zones without IC-SB: ${error.message}\nhint: pass --ic-sb-db, or omit the zones to test all of them`,
-        );
+        throw new CommandError(`cannot select zones without IC-SB: ${error.message}`, {
+          hints: ["pass --ic-sb-db, or omit the zones to test all of them"],
+        });
       writeEscaped(
         2,
         `ovn-icctl gateway ping: zone names are not shown, because IC-SB is unreadable: ${error.message}\n`,
@@ -93,13 +93,15 @@ function selectTargets(
       targets = await readPingTargets(clients.open("sb", sb, false), gateway.name, directory, timeout);
     } catch (error) {
       if (!(error instanceof OvsdbError)) throw error;
-      throw new CommandError(
-        `cannot read the zone's SB: ${error.message}\nhint: check external_ids:ovn-remote in Open vSwitch; for TLS, pass ovn-controller's --private-key, --certificate and --ca-cert`,
-      );
+      throw new CommandError(`cannot read the zone's SB: ${error.message}`, {
+        hints: [
+          "check external_ids:ovn-remote in Open vSwitch; for TLS, pass ovn-controller's --private-key, --certificate and --ca-cert",
+        ],
+      });
     }
     for (const zone of zones) {
       if (!directory?.zones.includes(zone))
-        throw new CommandError(`unknown zone "${zone}"\nhint: run \`ovn-icctl az list\``);
+        throw new CommandError(`unknown zone "${zone}"`, { hints: ["run `ovn-icctl az list`"] });
       if (!targets.some((target) => target.zone === zone))
         throw new CommandError(
           `nothing to test: zone ${zone} has no remote port on the transit switches of ${gateway.name}, and transit routers are not tested`,
@@ -107,7 +109,8 @@ function selectTargets(
     }
     if (targets.length === 0)
       throw new CommandError(
-        `nothing to test: the transit switches on ${gateway.name} have no remote ports\nhint: run \`ovn-icctl status\``,
+        `nothing to test: the transit switches on ${gateway.name} have no remote ports`,
+        { hints: ["run `ovn-icctl status`"] },
       );
     if (zones.length === 0)
       return { targets, untestedZones: directory && listUntestedZones(directory, targets) };

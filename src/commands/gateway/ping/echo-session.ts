@@ -172,9 +172,9 @@ class EchoSession {
         if (!(error instanceof CommandError && error.message.includes("OFPFMFC_OVERLAP"))) throw error;
       }
     }
-    throw new CommandError(
-      `too many pings are running on this gateway\nhint: retry in ${FLOW_HARD_TIMEOUT_SECONDS} seconds`,
-    );
+    throw new CommandError("too many pings are running on this gateway", {
+      hints: [`retry in ${FLOW_HARD_TIMEOUT_SECONDS} seconds`],
+    });
   }
 
   #formatFlows(path: EchoPath, index: number): string[] {

@@ -81,15 +81,15 @@ export class IntegrationBridge {
         if (error === null) return resolve(stdout);
         if (error.code === "ENOENT")
           return reject(
-            new CommandError(
-              `${program} not found\nhint: install Open vSwitch's programs, or add them to PATH`,
-            ),
+            new CommandError(`${program} not found`, {
+              hints: ["install Open vSwitch's programs, or add them to PATH"],
+            }),
           );
         const reason = error.killed ? "timed out" : stderr.trim().replace(/\s*\n\s*/g, "; ") || error.message;
         const hint = /permission denied/i.test(reason)
           ? "run this command as root"
           : `check that ovs-vswitchd is running and has the bridge ${this.#name}`;
-        reject(new CommandError(`${program} failed: ${reason}\nhint: ${hint}`));
+        reject(new CommandError(`${program} failed: ${reason}`, { hints: [hint] }));
       });
       // A program that exits early closes the pipe. Its exit status reports the failure.
       child.stdin?.on("error", () => {}).end(input);

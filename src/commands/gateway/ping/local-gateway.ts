@@ -102,7 +102,7 @@ export async function readLocalGateway(timeout: number): Promise<LocalGateway> {
     const hint = /permission denied/i.test(error.message)
       ? "run this command as root"
       : "run this command on a gateway; set OVS_RUNDIR if Open vSwitch uses another run directory";
-    throw new CommandError(`cannot connect to Open vSwitch: ${error.message}\nhint: ${hint}`);
+    throw new CommandError(`cannot connect to Open vSwitch: ${error.message}`, { hints: [hint] });
   } finally {
     await client.close();
   }
@@ -128,7 +128,7 @@ function toTunnelPort(
 
 function createNotGatewayError(reason: string): CommandError {
   return new CommandError(
-    `this host is not an interconnection gateway: external_ids:${reason} in Open vSwitch\n` +
-      "hint: run this command on a host that `ovn-icctl gateway list` shows",
+    `this host is not an interconnection gateway: external_ids:${reason} in Open vSwitch`,
+    { hints: ["run this command on a host that `ovn-icctl gateway list` shows"] },
   );
 }

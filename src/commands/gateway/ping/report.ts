@@ -3,6 +3,7 @@ import { formatTextTable } from "#commands/shared/format/table";
 import { formatAddress } from "#core/net/prefix";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
+import { formatHintLines } from "#core/util/problem";
 import type { PingContext, PingDiagnosis } from "./diagnose.ts";
 import { diagnosePing, PING_VERDICTS } from "./diagnose.ts";
 
@@ -89,7 +90,7 @@ export function formatPingReport(report: PingReport, palette: TerminalPalette): 
   );
   const problems = paths.flatMap(({ localPort, remotePort, reason, hints }) => {
     if (reason === null) return [];
-    const lines = [`${localPort} to ${remotePort}: ${reason}`, ...hints.map((hint) => `  hint: ${hint}`)];
+    const lines = [`${localPort} to ${remotePort}: ${reason}`, ...formatHintLines(hints, "  ")];
     return `${lines.map((line) => toPrintable(line)).join("\n")}\n`;
   });
   return [

@@ -93,9 +93,9 @@ export async function readPingTargets(
   ]);
   const self = chassis.find(({ name }) => name === gateway);
   if (self === undefined)
-    throw new CommandError(
-      `chassis ${gateway} is not registered in the zone's SB\nhint: check that ovn-controller is running on this host`,
-    );
+    throw new CommandError(`chassis ${gateway} is not registered in the zone's SB`, {
+      hints: ["check that ovn-controller is running on this host"],
+    });
   const ports = portsByType.flat().sort((a, b) => a.logical_port.localeCompare(b.logical_port, "en"));
   const portsByName = new Map(ports.map((port) => [port.logical_port, port]));
   const datapathsByUuid = new Map(datapaths.map((datapath) => [datapath._uuid, datapath]));
@@ -126,7 +126,8 @@ export async function readPingTargets(
   });
   if (active.length === 0)
     throw new CommandError(
-      `nothing to test: no transit switch port is active on ${gateway}, and transit routers are not tested\nhint: run this command on an active gateway; see \`ovn-icctl gateway list\``,
+      `nothing to test: no transit switch port is active on ${gateway}, and transit routers are not tested`,
+      { hints: ["run this command on an active gateway; see `ovn-icctl gateway list`"] },
     );
   const chassisNames = new Map(chassis.map(({ _uuid, name }) => [_uuid, name]));
   const remotePorts = ports.filter(({ type }) => type === "remote");

@@ -22,7 +22,7 @@ export function requireAddressPool(
   if (ts === undefined) {
     const known = [...icNb.table("Transit_Switch")].map((row) => row.name);
     const hint = formatCreationHint(name, known, ["ovn-ic-nbctl", "ts-add", name]);
-    throw new PreconditionError(`unknown transit switch "${name}"\nhint: ${hint}`);
+    throw new PreconditionError(`unknown transit switch "${name}"`, { hints: [hint] });
   }
   return { ts, pool: new AddressPool(ts, icSb.table("Port_Binding").index(["transit_switch"]).find(name)) };
 }

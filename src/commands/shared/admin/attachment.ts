@@ -79,16 +79,16 @@ function inferZone(session: ChangeSession, router: string, environment: Environm
     zones.length === 1 ? zones[0] : zones.find((zone) => getRemotes(zone) === environment["OVN_NB_DB"]);
   if (current !== undefined) return current;
   if (zones.length === 0)
-    throw new CommandError(
-      "no zone is configured\nhint: set OVN_NB_DB, create a config file or pass --az ZONE,nb=REMOTES",
-    );
+    throw new CommandError("no zone is configured", {
+      hints: ["set OVN_NB_DB, create a config file or pass --az ZONE,nb=REMOTES"],
+    });
   const [found, ...others] = zones.filter((zone) => hasRouterOrSwitch(session.openZone("nb", zone), router));
   if (found !== undefined && others.length === 0) return found;
-  throw new CommandError(
-    found === undefined
-      ? `unknown router "${router}"\nhint: searched zones ${zones.join(", ")}`
-      : `router ${router} exists in several zones: ${[found, ...others].join(", ")}\nhint: use ZONE/ROUTER`,
-  );
+  if (found === undefined)
+    throw new CommandError(`unknown router "${router}"`, { hints: [`searched zones ${zones.join(", ")}`] });
+  throw new CommandError(`router ${router} exists in several zones: ${[found, ...others].join(", ")}`, {
+    hints: ["use ZONE/ROUTER"],
+  });
 }
 
 /** Returns the name under which a router reserves addresses. */
@@ -149,7 +149,7 @@ export function readAttachment({ nb, zone, router }: AttachmentContext, ts: stri
   const known = [...nb.table("Logical_Router")].map(({ name }) => name);
   if (!known.includes(router)) {
     const hint = formatCreationHint(router, known, ["ovn-nbctl", "lr-add", router]);
-    throw new PreconditionError(`unknown router "${router}" in zone ${zone}\nhint: ${hint}`);
+    throw new PreconditionError(`unknown router "${router}" in zone ${zone}`, { hints: [hint] });
   }
   const txn = nb.replica.transaction();
   ensureLocalSwitch(txn, ts);

@@ -2,9 +2,11 @@
 
 import { SCHEMAS } from "#core/model/index";
 import { isOwnershipKey } from "#core/operations/manifest/index";
-import type { ChangePlan, ChangeProblem, PlanStep } from "#core/operations/pipeline/index";
+import type { ChangePlan, PlanStep } from "#core/operations/pipeline/index";
 import type { RowDescription } from "#core/sync/plan/index";
 import { toPrintable } from "#core/util/printable";
+import type { Problem } from "#core/util/problem";
+import { formatHint, formatHintLines } from "#core/util/problem";
 import type { TerminalPalette, TextStyle } from "../colours.ts";
 import type { DatabaseDiff } from "../format/plan.ts";
 import { formatDatabaseDiff, formatImpact, formatPlanSummary } from "../format/plan.ts";
@@ -81,10 +83,10 @@ function hideOwnershipRecords(row: RowDescription): RowDescription {
   };
 }
 
-/** Formats problems as `error: az1: text (IC0408)`, each followed by its hint. */
+/** Formats problems as `error: az1: text (IC0408)`, each followed by its hints. */
 export function formatProblems(
   label: "error" | "warning",
-  problems: readonly ChangeProblem[],
+  problems: readonly Problem[],
   palette: TerminalPalette,
 ): string {
   const style: TextStyle = label === "error" ? palette.failed : palette.warning;
@@ -93,12 +95,16 @@ export function formatProblems(
 
 function formatProblem(
   prefix: string,
-  { zone, text, code, hint }: ChangeProblem,
+  { zone, text, code, hints = [] }: Problem,
   palette: TerminalPalette,
 ): string {
   const line = `${zone === null ? "" : `${zone}: `}${text}${code === undefined ? "" : ` (${code})`}`;
-  const hintLine = hint === undefined ? "" : `    hint: ${toPrintable(hint)}\n`;
-  return `${palette.wrap(prefix + toPrintable(line, Number.POSITIVE_INFINITY), 4)}\n${hintLine}`;
+  const printableHints = hints.map((hint) => toPrintable(formatHint(hint)));
+  const lines = [
+    palette.wrap(prefix + toPrintable(line, Number.POSITIVE_INFINITY), 4),
+    ...formatHintLines(printableHints, "    "),
+  ];
+  return `${lines.join("\n")}\n`;
 }
 
 const VERDICTS = {

@@ -3,7 +3,8 @@
 import { findBoundChassis } from "#core/deployment/chassis";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { listAttachedZones } from "#core/deployment/transit-ports";
-import type { ChangePlan, ChangeProblem } from "#core/operations/pipeline/index";
+import type { ChangePlan } from "#core/operations/pipeline/index";
+import type { Problem } from "#core/util/problem";
 import type { ChangeSession } from "./session.ts";
 
 /**
@@ -15,7 +16,7 @@ export async function findGatewayMoveErrors(
   session: ChangeSession,
   fleet: FleetState,
   { outcome }: ChangePlan,
-): Promise<ChangeProblem[]> {
+): Promise<Problem[]> {
   if (outcome === null) return [];
   const texts = new Map<string, string>();
   for (const { kind, name, location } of outcome.diff.added.values()) {
@@ -38,6 +39,8 @@ export async function findGatewayMoveErrors(
     .map(([zone, text]) => ({
       zone: null,
       text,
-      hint: `start ovn-ic in ${zone}; if the zone relies on ovn-icctl sync, use --force and then run sync there`,
+      hints: [
+        `start ovn-ic in ${zone}; if the zone relies on ovn-icctl sync, use --force and then run sync there`,
+      ],
     }));
 }

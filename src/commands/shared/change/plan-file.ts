@@ -38,7 +38,7 @@ export function readPlanDigest(file: string, command: string): string {
     }
   })();
   if (!isJsonObject(plan) || typeof plan.digest !== "string")
-    throw new CommandError(`${file}: not a plan file\nhint: create one with --dry-run --out FILE`);
+    throw new CommandError(`${file}: not a plan file`, { hints: ["create one with --dry-run --out FILE"] });
   if (plan.command !== command)
     throw new CommandError(`${file}: the plan is for ovn-icctl ${String(plan.command)}, not ${command}`);
   return plan.digest;

@@ -3,10 +3,11 @@
 // interrupted command can therefore be run again.
 
 import { OvsdbError } from "ovsdb-client-ts";
-import { ConflictError, PreconditionError } from "#core/model/database-edit";
+import { ConflictError } from "#core/model/database-edit";
 import type { ChangePlan, ChangeRequest, PlanStep } from "#core/operations/pipeline/index";
 import { planChange } from "#core/operations/pipeline/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
+import { getErrorHints, ProblemError, toProblemJson } from "#core/util/problem";
 import { selectPalette } from "../colours.ts";
 import { promptConfirmation } from "../confirm.ts";
 import { checkOverwrite, writeFileAtomically } from "../files.ts";
@@ -126,14 +127,14 @@ class ChangeRun {
     await this.#show(prepared);
     if (savedDigest !== null && savedDigest !== digest)
       throw new RefusalError(
-        `saved plan ${planFile} does not match the current plan: the databases or the arguments have changed\n` +
-          "hint: create a new plan with --dry-run --out FILE",
+        `saved plan ${planFile} does not match the current plan: the databases or the arguments have changed`,
+        { hints: ["create a new plan with --dry-run --out FILE"] },
       );
     if (plan.errors.length > 0 && !force) {
       const hint = "correct the errors, or use --force to apply the changes anyway";
-      throw new RefusalError(
-        `refused because of ${formatCountedNoun(plan.errors.length, "error")}\nhint: ${hint}`,
-      );
+      throw new RefusalError(`refused because of ${formatCountedNoun(plan.errors.length, "error")}`, {
+        hints: [hint],
+      });
     }
     if (dryRun) {
       const status = plan.steps.length === 0 ? "unchanged" : "planned";
@@ -217,15 +218,15 @@ class ChangeRun {
    * modified.
    */
   async #handleFailure(error: unknown): Promise<unknown> {
-    const isExpected = [CommandError, PreconditionError, OvsdbError].some((type) => error instanceof type);
-    if (!(error instanceof Error) || !isExpected || this.#prepared === null) return error;
+    const isExpected = error instanceof ProblemError || error instanceof OvsdbError;
+    if (!isExpected || this.#prepared === null) return error;
     await this.#committer.rollBack();
     this.#finish(error instanceof RefusalError ? "refused" : "failed", EXIT_STATUS.unknown);
-    const [message, ...hints] = error.message.split("\nhint: ");
+    const hints = [...getErrorHints(error)];
     const { written, uncertain } = this.#committer;
     if (written.length > 0 || uncertain !== null)
       hints.push("run the command again to apply the remaining changes");
-    return new CommandError([`${message}\n${this.#describeProgress()}`, ...hints].join("\nhint: "));
+    return new CommandError(`${error.message}\n${this.#describeProgress()}`, { hints });
   }
 
   #describeProgress(): string {
@@ -273,12 +274,12 @@ class ChangeRun {
       })),
       impact,
       unknownZones,
-      errors,
-      warnings,
+      errors: errors.map(toProblemJson),
+      warnings: warnings.map(toProblemJson),
       verification: verification && {
         result: verification.result,
         impact: verification.impact,
-        problems: verification.problems,
+        problems: verification.problems.map(toProblemJson),
       },
     };
   }

@@ -7,7 +7,6 @@ import { isControllerRunning } from "#core/deployment/state/controller-lock";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import type { TableSelection } from "#core/deployment/state/table-selection";
 import type { DatabaseEdit } from "#core/model/database-edit";
-import { PreconditionError } from "#core/model/database-edit";
 import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
 import { setUpV8 } from "#platform/v8-tuning";
@@ -152,8 +151,7 @@ export function withChangeSession<T>(
       void [session.icNb, session.icSb];
       return await work(session);
     } catch (error) {
-      const isExpected = error instanceof PreconditionError || error instanceof OvsdbError;
-      throw isExpected ? new CommandError(error.message) : error;
+      throw error instanceof OvsdbError ? new CommandError(error.message) : error;
     }
   });
 }

@@ -1,14 +1,9 @@
 // Waits until the live databases show the predicted result of a change.
 
-import type {
-  ChangePlan,
-  ChangeProblem,
-  ChangeRequest,
-  Impact,
-  Observation,
-} from "#core/operations/pipeline/index";
+import type { ChangePlan, ChangeRequest, Impact, Observation } from "#core/operations/pipeline/index";
 import { observeOutcome } from "#core/operations/pipeline/index";
 import { toPrintable } from "#core/util/printable";
+import type { Problem } from "#core/util/problem";
 import { EXIT_STATUS } from "../output.ts";
 import { ProgressLine } from "../progress.ts";
 import { TerminationSignals } from "../termination-signals.ts";
@@ -39,7 +34,7 @@ export interface Verification {
   /** The observed effects of the change. */
   readonly impact: readonly Impact[];
   /** Why the result is not `verified`. */
-  readonly problems: readonly ChangeProblem[];
+  readonly problems: readonly Problem[];
   readonly exitStatus: number;
 }
 
@@ -67,7 +62,7 @@ export async function waitForOutcome(
   let seenVersion = -1;
   let observed = NOTHING_OBSERVED;
   let reason: string | null = null;
-  let revert: ChangeProblem | null = null;
+  let revert: Problem | null = null;
   const progress = new ProgressLine(process.stderr, true, () => {
     const [first] = [...observed.pending, ...observed.unclaimed];
     const awaited = reason ?? (first && `${first.zone}: ${first.text}`);
@@ -89,7 +84,7 @@ export async function waitForOutcome(
       if (state !== lastState) [lastState, lastProgress] = [state, Date.now()];
       const idleMs = Date.now() - lastProgress;
       const isOver = Date.now() - start >= timeoutMs || signals.firstSignal !== undefined;
-      const finish = (result: Verification["result"], problems: readonly ChangeProblem[], status: number) => {
+      const finish = (result: Verification["result"], problems: readonly Problem[], status: number) => {
         return { result, impact, problems, exitStatus: signals.firstSignal ? signals.exitStatus : status };
       };
       const mayBeReverted =
@@ -125,10 +120,10 @@ export async function waitForOutcome(
 /** Reports the zones that have pending changes but no active controller. */
 async function findStoppedControllers(
   session: ChangeSession,
-  pending: readonly ChangeProblem[],
-): Promise<ChangeProblem[]> {
+  pending: readonly Problem[],
+): Promise<Problem[]> {
   const zones = [...new Set(pending.flatMap(({ zone }) => zone ?? []))];
   const running = await Promise.all(zones.map((zone) => session.isControllerRunning(zone)));
   const [text, hint] = ["no controller is running", "start ovn-ic in the zone, or run ovn-icctl sync there"];
-  return zones.flatMap((zone, i) => (running[i] === false ? { zone, text, hint } : []));
+  return zones.flatMap((zone, i) => (running[i] === false ? { zone, text, hints: [hint] } : []));
 }

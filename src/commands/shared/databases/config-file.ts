@@ -55,8 +55,8 @@ export function loadConfig(option: string | undefined, environment: Environment)
     return readConfig(option ?? getDefaultConfigPath(environment), option !== undefined || isFromEnvironment);
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
-    const hint = isFromEnvironment ? "\nhint: this path comes from $OVN_IC_CONFIG" : "";
-    throw new CommandError(`${error.message}${hint}`);
+    const hints = isFromEnvironment ? ["this path comes from $OVN_IC_CONFIG"] : [];
+    throw new CommandError(error.message, { hints });
   }
 }
 

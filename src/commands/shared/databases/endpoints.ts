@@ -86,7 +86,7 @@ export function createUnconfiguredZoneError(name: string, zones: readonly ZoneEn
   );
   const suggestion = closest === undefined ? "" : `did you mean "${closest}"? Otherwise `;
   const hint = `${suggestion}add it to the config file or pass --az ${name},nb=REMOTES`;
-  return new CommandError(`unknown zone "${toPrintable(name)}"\nhint: ${toPrintable(hint)}`);
+  return new CommandError(`unknown zone "${toPrintable(name)}"`, { hints: [toPrintable(hint)] });
 }
 
 /**

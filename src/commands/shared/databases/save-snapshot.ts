@@ -49,9 +49,9 @@ export async function saveSnapshot(
   const successfulDumps = [...iterateDumps(dumps)];
   if (successfulDumps.length === 0) throw new CommandError("cannot read any database; no file was written");
   if (unreachable.some(([, { remote }]) => remote !== null) && hasContents(file))
-    throw new CommandError(
-      `${file} was not replaced: the new snapshot is incomplete\nhint: save it under another name`,
-    );
+    throw new CommandError(`${file} was not replaced: the new snapshot is incomplete`, {
+      hints: ["save it under another name"],
+    });
   const { dumps: stored, reports }: SnapshotContents = (await prepare?.(dumps)) ?? { dumps };
   const bytes = await writeSnapshot(stored, new Date().toISOString(), reports);
   writeFileAtomically(file, bytes);

@@ -42,5 +42,5 @@ export function requireMatchingLabel(
   if (name === "" || name === label) return;
   const message = `zone ${label} is configured at ${remotes}, but that database belongs to zone ${name}`;
   const hint = `correct the remotes, or if the zone was renamed, ${describeRelabeling(endpoints, label, name)}`;
-  throw new CommandError(`${toPrintable(message)}\nhint: ${toPrintable(hint)}`);
+  throw new CommandError(toPrintable(message), { hints: [toPrintable(hint)] });
 }

@@ -1,5 +1,5 @@
-import type { Fix } from "#core/analysis/fixes/fixes";
 import { shellQuote, toPrintable } from "#core/util/printable";
+import type { Fix } from "#core/util/problem";
 import type { TerminalPalette } from "../colours.ts";
 import { PLAIN_PALETTE } from "../colours.ts";
 

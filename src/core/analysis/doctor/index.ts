@@ -1,4 +1,3 @@
-export type { Fix } from "../fixes/fixes.ts";
 export type { DoctorCheck } from "./framework/check.ts";
 export { CHECK_GROUPS, getCheckGroup } from "./framework/check.ts";
 export { findInconsistentZones } from "./inconsistent-zones.ts";

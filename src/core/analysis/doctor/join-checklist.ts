@@ -5,7 +5,7 @@ import { describeUnreachable, isDatabaseDump } from "#core/deployment/state/data
 import type { FleetState, LoadedZone, ZoneState } from "#core/deployment/state/fleet-state";
 import { UNNAMED_ZONE } from "#core/deployment/state/fleet-state";
 import { hasGatewayChassis, isTrue, nbGlobalRef } from "#core/model/index";
-import type { Fix } from "../fixes/fixes.ts";
+import type { Fix } from "#core/util/problem";
 import {
   chassisSettingFix,
   icNbctlFix,

@@ -2,10 +2,12 @@ import type { UnreachableDatabase } from "#core/deployment/state/database-dump";
 import { describeUnreachable, isDatabaseDump } from "#core/deployment/state/database-dump";
 import type { LoadedZone, ZoneState } from "#core/deployment/state/fleet-state";
 import { FleetState, withMemoization } from "#core/deployment/state/fleet-state";
+import type { RowRef } from "#core/model/index";
+import type { Fix, Problem } from "#core/util/problem";
+import type { Severity } from "#core/util/severity";
+import { SEVERITIES } from "#core/util/severity";
 import { omitIgnoredOptions } from "../explain/index.ts";
 import type { Finding } from "../fixes/finding.ts";
-import type { Severity } from "../fixes/severity.ts";
-import { SEVERITIES } from "../fixes/severity.ts";
 import type { CheckCode, CheckGroup, DoctorCheck } from "./framework/check.ts";
 import { getCheckGroup, isFleetCheck } from "./framework/check.ts";
 import { selectSupportedFixes } from "./framework/supported-fixes.ts";
@@ -20,14 +22,17 @@ export const DOCTOR_CHECKS: readonly DoctorCheck[] = Object.values(registry).sor
   a.code < b.code ? -1 : 1,
 );
 
-/** A finding, together with the check that reported it. */
-export interface DoctorProblem extends Omit<Finding, "key" | "verboseOnly"> {
+/** A problem with the check that reported it, and with the rows involved. */
+export interface DoctorProblem extends Problem {
   /** Identifier that is stable across runs and independent of the message text. */
   readonly id: string;
   readonly code: CheckCode;
   readonly name: string;
   readonly group: CheckGroup;
   readonly severity: Severity;
+  /** Rows involved, starting with the cause. */
+  readonly rows: readonly RowRef[];
+  readonly fix: readonly Fix[];
 }
 
 /** A group of checks that were skipped for the same reason. */

@@ -26,7 +26,7 @@ import { mergeNetworks, selectWithin, sortByNetwork } from "#core/net/prefix-ran
 import type { Route } from "#core/schema/ic-sb";
 import type { LogicalRouter } from "#core/schema/nb";
 import { compareNatural } from "#core/util/natural-order";
-import type { Fix } from "../fixes/fixes.ts";
+import type { Fix } from "#core/util/problem";
 import { setOptionFix } from "../fixes/fixes.ts";
 import type { NetworkRoute } from "./aggregate-conflicts.ts";
 import { createConflictFinder } from "./aggregate-conflicts.ts";

@@ -6,6 +6,7 @@
  * change where NAT applies. If a check cannot rule out these effects, the check must return a command without
  * an edit.
  */
+
 import type { Transaction } from "ovsdb-client-ts";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { ConflictError } from "#core/model/database-edit";
@@ -19,7 +20,7 @@ import type {
   LogicalSwitchPort,
 } from "#core/schema/nb";
 import type { Chassis } from "#core/schema/sb";
-import type { Fix } from "./fixes.ts";
+import type { Fix } from "#core/util/problem";
 import { icSbctlFix, nbctlFix, sbctlFix } from "./fixes.ts";
 
 /**

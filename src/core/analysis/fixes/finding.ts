@@ -1,18 +1,13 @@
 import type { RowRef } from "#core/model/index";
-import type { Fix } from "./fixes.ts";
-import type { Severity } from "./severity.ts";
+import type { Fix, Problem } from "#core/util/problem";
 
-/** A problem that was found, with the rows involved and the suggested fix. */
-export interface Finding {
-  /** Affected zone; null for the IC databases. */
-  readonly zone: string | null;
-  /** One-sentence description of the problem. */
-  readonly text: string;
-  /** The severity of this finding. Default: the severity of the check. */
-  readonly severity?: Severity;
+/**
+ * A problem as a check reports it. The check supplies the code and the default severity, and its help page takes the
+ * place of hints.
+ */
+export interface Finding extends Omit<Problem, "code" | "hints"> {
   /** Rows involved, starting with the cause. */
   readonly rows: readonly RowRef[];
-  /** Commands to run, in order. */
   readonly fix: readonly Fix[];
   /**
    * The deduplication key. Findings with the same key are merged, so that a problem is reported only once

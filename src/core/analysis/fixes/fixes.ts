@@ -16,25 +16,7 @@ import {
 import { isDefaultRoute, parseRoutePrefix, prefixContains } from "#core/net/prefix";
 import type { LogicalRouter } from "#core/schema/nb";
 import type { Chassis, ServiceMonitor } from "#core/schema/sb";
-
-/** One command of a suggested fix. */
-export interface Fix {
-  /** Zone whose databases the command changes; null for the IC databases. */
-  readonly zone: string | null;
-  readonly argv: readonly string[];
-  /** Upper-case words in `argv` that the administrator must replace. */
-  readonly placeholders?: readonly string[];
-  /**
-   * A precondition that the administrator must confirm before running the command. The text is printed after
-   * the word "if".
-   */
-  readonly condition?: string;
-  /**
-   * The host where the command must be run, if the command cannot be run remotely. The text is printed after
-   * the word "on".
-   */
-  readonly host?: string;
-}
+import type { Fix } from "#core/util/problem";
 
 type FixOptions = Pick<Fix, "placeholders">;
 

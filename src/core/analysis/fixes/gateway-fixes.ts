@@ -6,7 +6,7 @@ import type { LoadedZone } from "#core/deployment/state/fleet-state";
 import type { ZoneView } from "#core/model/index";
 import { hasGatewayChassis, hasGatewayDrainRecord, listNatPorts, listRouterPorts } from "#core/model/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
-import type { Fix } from "./fixes.ts";
+import type { Fix } from "#core/util/problem";
 import { nbctlFix, uniqueNameOrUuid } from "./fixes.ts";
 
 /** Returns whether a router has NAT rules or load balancers, both of which depend on its gateway ports. */

@@ -10,9 +10,9 @@ import { describeUnreachable, isDatabaseDump } from "#core/deployment/state/data
 import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
 import { SEQUENCE_NUMBERS_FEATURE } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
-import type { DoctorProblem, DoctorReport } from "../doctor/index.ts";
+import type { Fix } from "#core/util/problem";
 import { DOCTOR_CHECKS, runChecks } from "../doctor/index.ts";
-import type { Fix } from "../fixes/fixes.ts";
+import type { DoctorProblem, DoctorReport } from "../doctor/index.ts";
 import { isMissingRouteExchange } from "./route-exchange.ts";
 import type { StatusStage, ZoneMode } from "./stages.ts";
 import { describeStage, findUnboundPort, getStageOfCheck, getZoneMode, STATUS_STAGES } from "./stages.ts";

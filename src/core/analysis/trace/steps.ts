@@ -1,8 +1,8 @@
 /** The steps of a packet trace, and the problems that can prevent delivery of the packet. */
 
 import type { DecidingRow, RowRef } from "#core/model/index";
+import type { Fix } from "#core/util/problem";
 import type { RouteExplanation } from "../explain/index.ts";
-import type { Fix } from "../fixes/fixes.ts";
 import type { ForwardingChoice } from "../routing/route-lookup.ts";
 
 /** One end of a tunnel. */

@@ -7,7 +7,7 @@ import { hostKey, parsePortAddresses } from "#core/net/port-addresses";
 import type { Address, Prefix } from "#core/net/prefix";
 import { clearHostBits, formatAddress, formatPrefix, isSameAddress, prefixContains } from "#core/net/prefix";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
-import type { Fix } from "../fixes/fixes.ts";
+import type { Fix } from "#core/util/problem";
 import { changeNexthopFix, nbctlFix, restartNorthdFix } from "../fixes/fixes.ts";
 import { detectNorthdRelease } from "../routing/northd-release.ts";
 import type { AclStage } from "./acls.ts";

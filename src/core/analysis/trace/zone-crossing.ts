@@ -8,7 +8,7 @@ import type { RowRef } from "#core/model/index";
 import { icPortRef, routerRef, switchPortRef, switchRef } from "#core/model/index";
 import { hostKey, hostKeys, isMacKey } from "#core/net/port-addresses";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
-import type { Fix } from "../fixes/fixes.ts";
+import type { Fix } from "#core/util/problem";
 import { findPeerRouterPort } from "./port-lookup.ts";
 import type { TraceState } from "./trace-state.ts";
 import {

@@ -23,8 +23,8 @@ import type { GatewayPriority, ZoneView } from "#core/model/index";
 import { hasGatewayDrainRecord, listRouterPorts } from "#core/model/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { shellQuote } from "#core/util/printable";
+import type { Problem } from "#core/util/problem";
 import { summarizeNames } from "#core/util/summarize-names";
-import type { ChangeProblem } from "../pipeline/index.ts";
 import { getConfiguredPriority, isPriorityOverwritten } from "./gateway-drain.ts";
 
 /** A router port that has a given gateway among its gateway chassis. */
@@ -58,7 +58,7 @@ function listAssignedTransitPorts(view: ZoneView, chassis: string): AssignedPort
 }
 
 /** Describes the transit ports that are bound to a gateway by a setting other than priorities. */
-function findPinnedPorts(fleet: FleetState, zone: ZoneState, chassis: string): ChangeProblem[] {
+function findPinnedPorts(fleet: FleetState, zone: ZoneState, chassis: string): Problem[] {
   const routers = listZoneTransitPorts(fleet, zone).flatMap(({ kind, router }) =>
     kind !== "Transit_Router_Port" && router !== undefined && getPinnedChassis(router) === chassis
       ? router
@@ -69,18 +69,18 @@ function findPinnedPorts(fleet: FleetState, zone: ZoneState, chassis: string): C
     ...[...new Set(routers)].map(({ name }) => ({
       zone: zone.name,
       text: `router ${name} is pinned to ${chassis} by options:chassis and cannot fail over`,
-      hint: `${shellQuote(["ovn-nbctl", "set", "Logical_Router", name])} options:chassis=CHASSIS`,
+      hints: [{ argv: ["ovn-nbctl", "set", "Logical_Router", name, "options:chassis=CHASSIS"] }],
     })),
     ...declared.map(({ kind: table, name }) => ({
       zone: zone.name,
       text: `${table} ${name} is bound to ${chassis} in IC-NB and cannot fail over`,
-      hint: `${shellQuote(["ovn-ic-nbctl", "set", table, name])} chassis=CHASSIS`,
+      hints: [{ argv: ["ovn-ic-nbctl", "set", table, name, "chassis=CHASSIS"] }],
     })),
   ];
 }
 
 /** Reports the transit ports that no other gateway can take over. */
-export function findDrainErrors(fleet: FleetState, zone: LoadedZone, chassis: string): ChangeProblem[] {
+export function findDrainErrors(fleet: FleetState, zone: LoadedZone, chassis: string): Problem[] {
   const stranded = listAssignedTransitPorts(zone.view, chassis)
     .filter(({ gateways }) => listUsableStandbys(gateways, chassis).length === 0)
     .map(({ name, row, gateways }) => {
@@ -88,10 +88,11 @@ export function findDrainErrors(fleet: FleetState, zone: LoadedZone, chassis: st
       return {
         zone: zone.name,
         text: `port ${name} has no usable standby gateway: a standby must be registered in IC-SB and must not be drained`,
-        hint:
+        hints: [
           drained === undefined
-            ? `add a standby gateway first: ${shellQuote(addGatewayFix(zone, row).argv)}`
-            : shellQuote(["ovn-icctl", "gateway", "undrain", drained.chassis]),
+            ? { text: "add a standby gateway first", argv: addGatewayFix(zone, row).argv }
+            : { argv: ["ovn-icctl", "gateway", "undrain", drained.chassis] },
+        ],
       };
     });
   return [...stranded, ...findPinnedPorts(fleet, zone, chassis)];
@@ -127,7 +128,7 @@ export function findMoveWarnings(
   { name: zone, view }: LoadedZone,
   chassis: string,
   isDrain: boolean,
-): ChangeProblem[] {
+): Problem[] {
   const ports = listAssignedPorts(view, chassis);
   const transitRows = new Set(ports.flatMap(({ isTransit, own }) => (isTransit ? own.row._uuid : [])));
   const willReturn = (port: AssignedPort) => port.own.isDrained && outranksActive(port);
@@ -168,7 +169,7 @@ export function findResetWarnings(
   { name: zone, view }: LoadedZone,
   chassis: string,
   consequence: string,
-): ChangeProblem[] {
+): Problem[] {
   if (!hasGatewayDrainRecord(view, chassis)) return [];
   const ports = listAssignedTransitPorts(view, chassis)
     .filter(
@@ -182,7 +183,7 @@ export function findResetWarnings(
 }
 
 /** Returns a problem if another client has raised the priority of a drained gateway again. */
-export function findDrainRevert({ zones }: FleetState, zone: string, chassis: string): ChangeProblem | null {
+export function findDrainRevert({ zones }: FleetState, zone: string, chassis: string): Problem | null {
   const view = zones.get(zone)?.view;
   if (view == null || !hasGatewayDrainRecord(view, chassis)) return null;
   const ports = listAssignedTransitPorts(view, chassis).filter(isDrainReset);
@@ -194,7 +195,7 @@ export function findDrainRevert({ zones }: FleetState, zone: string, chassis: st
   return {
     zone,
     text: `${chassis} is not drained: another client reset the gateway priorities of ${names}`,
-    hint: "remove the gateway in the platform that manages these ports, such as kube-ovn or Neutron",
+    hints: ["remove the gateway in the platform that manages these ports, such as kube-ovn or Neutron"],
   };
 }
 

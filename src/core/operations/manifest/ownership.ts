@@ -105,8 +105,12 @@ export function applyKeys(
       const holder = record === undefined ? owner : parseRecord(record).owner;
       if (holder !== owner)
         throw new PreconditionError(
-          `cannot change ${subject} in ${location}: the key belongs to manifest "${holder}"\n` +
-            `hint: remove the key from manifest "${holder}" and apply that manifest, or remove it from "${owner}"`,
+          `cannot change ${subject} in ${location}: the key belongs to manifest "${holder}"`,
+          {
+            hints: [
+              `remove the key from manifest "${holder}" and apply that manifest, or remove it from "${owner}"`,
+            ],
+          },
         );
       if (record === undefined)
         write(recordColumn, recordKey, oldValue === undefined ? owner : `${owner}=${oldValue}`);

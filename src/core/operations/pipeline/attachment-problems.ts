@@ -17,7 +17,7 @@ import type { TransitSwitch } from "#core/schema/ic-nb";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
 import { shellQuote } from "#core/util/printable";
-import type { ChangeProblem } from "./problem.ts";
+import type { Problem } from "#core/util/problem";
 
 /**
  * A router port that is newly attached to a transit switch, or that is already attached and gets a new MAC or
@@ -46,7 +46,7 @@ interface ChangedPort {
 export function findAttachmentProblems(
   before: FleetState,
   edited: FleetState,
-): { readonly errors: ChangeProblem[]; readonly warnings: ChangeProblem[] } {
+): { readonly errors: Problem[]; readonly warnings: Problem[] } {
   const ports = [...listChangedPorts(before, edited)];
   return {
     errors: ports.flatMap((port) => [
@@ -84,7 +84,7 @@ const getReservationsByHost = memoizeByRow((ts: TransitSwitch) =>
   ),
 );
 
-function findReservedAddresses({ ic }: FleetState, changed: ChangedPort): ChangeProblem[] {
+function findReservedAddresses({ ic }: FleetState, changed: ChangedPort): Problem[] {
   const { zone, view, router, port, transitSwitch, addresses } = changed;
   const ts = ic.icNbIndexes.transitSwitchByName.get(transitSwitch);
   if (ts === undefined) return [];
@@ -99,11 +99,13 @@ function findReservedAddresses({ ic }: FleetState, changed: ChangedPort): Change
     const free = shellQuote(["ovn-icctl", "ipam", "free", transitSwitch, other.address]);
     // `ipam free` cannot release an Incus allocation.
     const canFree = ts.external_ids.has(formatReservationKey(other.address));
-    return [{ zone, text, hint: canFree ? `run ${list}; if the reservation is stale, run ${free}` : list }];
+    return [
+      { zone, text, hints: [canFree ? `run ${list}; if the reservation is stale, run ${free}` : list] },
+    ];
   });
 }
 
-function findOverlaps({ zone, view, router, port, transitSwitch, addresses }: ChangedPort): ChangeProblem[] {
+function findOverlaps({ zone, view, router, port, transitSwitch, addresses }: ChangedPort): Problem[] {
   // Ports on the same transit switch share a network by design.
   const others = listRouterPorts(view, router).filter(
     (other) => findTransitSwitchOfRouterPort(view, other) !== transitSwitch,
@@ -121,19 +123,19 @@ function findOverlaps({ zone, view, router, port, transitSwitch, addresses }: Ch
   });
 }
 
-function findMulticastMac({ zone, port }: ChangedPort): ChangeProblem[] {
+function findMulticastMac({ zone, port }: ChangedPort): Problem[] {
   if ((Number.parseInt(port.mac, 16) & 1) === 0) return [];
   const text = `MAC address ${port.mac} of port ${port.name} is a multicast address, so OVN would drop the port's packets`;
-  return [{ zone, text, hint: "choose an address whose first byte is even" }];
+  return [{ zone, text, hints: ["choose an address whose first byte is even"] }];
 }
 
-function createNeutronWarning({ zone, router, port }: ChangedPort): ChangeProblem {
+function createNeutronWarning({ zone, router, port }: ChangedPort): Problem {
   const effect = port.name.startsWith("lrp-")
     ? `deletes port ${port.name} and the learned routes`
     : `aborts at port ${port.name}`;
   return {
     zone,
     text: `router ${router.name} is managed by Neutron; in repair mode, an old neutron-ovn-db-sync-util ${effect}`,
-    hint: "do not use repair mode with Neutron 21; Neutron 29 is not affected",
+    hints: ["do not use repair mode with Neutron 21; Neutron 29 is not affected"],
   };
 }

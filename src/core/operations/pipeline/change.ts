@@ -3,8 +3,8 @@
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import type { RowDescription } from "#core/sync/plan/index";
+import type { Problem } from "#core/util/problem";
 import type { Impact } from "./impact.ts";
-import type { ChangeProblem } from "./problem.ts";
 import type { SimulatedEdit } from "./simulate-edit.ts";
 import type { PredictedOutcome } from "./verify.ts";
 
@@ -13,10 +13,10 @@ export interface ChangeRequest {
   /** The transactions, in the order in which they are committed. */
   readonly edits: readonly DatabaseEdit[];
   /** Command-specific reasons to refuse the change. `--force` overrides them. */
-  readonly errors?: readonly ChangeProblem[];
-  readonly warnings?: readonly ChangeProblem[];
+  readonly errors?: readonly Problem[];
+  readonly warnings?: readonly Problem[];
   /** Problems that remain after the change and that the operator must correct. They cause exit status 2. */
-  readonly manualSteps?: readonly ChangeProblem[];
+  readonly manualSteps?: readonly Problem[];
   /**
    * The zones whose controllers remain stopped. These controllers are not simulated, and the zones' databases
    * do not have to be readable.
@@ -32,7 +32,7 @@ export interface ChangeRequest {
    * Returns a problem if another client has overwritten the change. If this function is set, verification
    * runs for longer, so that it can detect a client that rewrites the settings once per second.
    */
-  readonly findRevert?: (fleet: FleetState) => ChangeProblem | null;
+  readonly findRevert?: (fleet: FleetState) => Problem | null;
 }
 
 /** One transaction of a plan. */
@@ -53,8 +53,8 @@ export interface ChangePlan {
    */
   readonly unknownZones: readonly string[];
   /** Reasons to refuse the change unless it is forced. */
-  readonly errors: readonly ChangeProblem[];
-  readonly warnings: readonly ChangeProblem[];
+  readonly errors: readonly Problem[];
+  readonly warnings: readonly Problem[];
   /** Null if there are no steps. */
   readonly outcome: PredictedOutcome | null;
 }

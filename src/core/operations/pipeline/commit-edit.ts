@@ -46,7 +46,9 @@ export async function commitEdit<D extends DatabaseName>(
       if (result.status === "error") {
         const { message, error, details } = result.error;
         if (error === PERMISSION_ERROR)
-          throw new PreconditionError(`permission denied: ${details ?? message}\nhint: ${PERMISSION_HINT}`);
+          throw new PreconditionError(`permission denied: ${details ?? message}`, {
+            hints: [PERMISSION_HINT],
+          });
         if (message === lastError)
           throw new PreconditionError(`the server rejected the transaction: ${message}`);
         lastError = message;

@@ -6,6 +6,5 @@ export { summarizeForwarding } from "./forwarding-state.ts";
 export type { Impact } from "./impact.ts";
 export { computeZoneImpact } from "./impact.ts";
 export { planChange } from "./plan-change.ts";
-export type { ChangeProblem } from "./problem.ts";
 export type { Observation } from "./verify.ts";
 export { observeOutcome } from "./verify.ts";

@@ -2,9 +2,9 @@
 
 import type { DoctorProblem } from "#core/analysis/doctor/index";
 import { DOCTOR_CHECKS, getCheckGroup, runChecks } from "#core/analysis/doctor/index";
-import { SEVERITIES } from "#core/analysis/fixes/severity";
 import type { FleetState } from "#core/deployment/state/fleet-state";
-import type { ChangeProblem } from "./problem.ts";
+import type { Problem } from "#core/util/problem";
+import { SEVERITIES } from "#core/util/severity";
 
 /**
  * The checks that are not used to validate a change. Most of them report a daemon's progress or compare
@@ -99,6 +99,7 @@ export function isBlocking({ severity, name }: DoctorProblem): boolean {
   return severity === "error" || INVALID_INPUT_CHECKS.has(name);
 }
 
-export function toChangeProblem({ zone, text, code }: DoctorProblem): ChangeProblem {
+/** Omits the rows and the fix of a problem, because they can refer to rows that exist only in the simulation. */
+export function toChangeProblem({ zone, text, code }: DoctorProblem): Problem {
   return { zone, text, code };
 }

@@ -1,13 +1,13 @@
 import type { DoctorProblem } from "#core/analysis/doctor/index";
 import { findInconsistentZones } from "#core/analysis/doctor/index";
 import { FleetState } from "#core/deployment/state/fleet-state";
+import type { Problem } from "#core/util/problem";
 import { findAttachmentProblems } from "./attachment-problems.ts";
 import type { ChangePlan, ChangeRequest, PlanStep } from "./change.ts";
 import { describeEdit } from "./describe-edit.ts";
 import { diffForwarding, summarizeForwarding } from "./forwarding-state.ts";
 import { listEntriesAtRisk, summarizeImpact } from "./impact.ts";
 import { findProblems, isBlocking, subtractProblems, toChangeProblem } from "./new-problems.ts";
-import type { ChangeProblem } from "./problem.ts";
 import { SimulatedFleet } from "./simulated-fleet.ts";
 import {
   createUnreadableZoneError,
@@ -19,10 +19,10 @@ import {
   listAffectedZones,
 } from "./validate.ts";
 
-const NOT_CONVERGING: ChangeProblem = {
+const NOT_CONVERGING: Problem = {
   zone: null,
   text: "the effect of the change is unknown, because the simulated controllers do not converge",
-  hint: "ovn-icctl doctor",
+  hints: [{ argv: ["ovn-icctl", "doctor"] }],
 };
 
 /**

@@ -10,10 +10,10 @@ import { hasGatewayDrainRecord, IC_NB_UUID_KEY, isIcNbReplaced } from "#core/mod
 import type { RowDescription } from "#core/sync/plan/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote } from "#core/util/printable";
+import type { Problem } from "#core/util/problem";
 import type { PlanStep } from "./change.ts";
 import type { ForwardingDiff, ForwardingEntry, ForwardingState } from "./forwarding-state.ts";
 import { summarizeImpact } from "./impact.ts";
-import type { ChangeProblem } from "./problem.ts";
 
 /** Returns the names of the transit switches and transit routers that a plan deletes. */
 function listDeletedTransitNames(steps: readonly PlanStep[]): string[] {
@@ -28,13 +28,13 @@ function listDeletedTransitNames(steps: readonly PlanStep[]): string[] {
  *
  * @param edited the state after the edits, before the controllers react
  */
-export function findDeletedInUseErrors(edited: FleetState, steps: readonly PlanStep[]): ChangeProblem[] {
+export function findDeletedInUseErrors(edited: FleetState, steps: readonly PlanStep[]): Problem[] {
   return listDeletedTransitNames(steps).flatMap((name) =>
     [...edited.zones.values()].flatMap((zone) => {
       const [port] = listZonePorts(edited, zone, name);
       if (port === undefined) return [];
       const text = `${name} would be deleted, but port ${port} is still attached to it`;
-      return [{ zone: zone.name, text, hint: "detach it first with ovn-icctl detach" }];
+      return [{ zone: zone.name, text, hints: ["detach it first with ovn-icctl detach"] }];
     }),
   );
 }
@@ -69,7 +69,7 @@ export function findDependencyErrors(
   after: FleetState,
   forwarding: ForwardingState,
   { added, removed }: ForwardingDiff,
-): ChangeProblem[] {
+): Problem[] {
   const effective = new Set([...forwarding.values()].map(({ uuid }) => uuid));
   const isBroken = ({ kind, zone, uuid = "", transitSwitch }: ForwardingEntry): boolean => {
     const nb = after.zones.get(zone)?.view?.nb;
@@ -95,16 +95,22 @@ export function findDependencyErrors(
         kind === "policy" ? ["policy", "policies"] : ["static route", "static routes"];
       const count = formatCountedNoun(items.length, singular, plural);
       const text = `${subject} has ${count} (${example}) whose next hop on ${transitSwitch} would become unreachable`;
-      return { zone, text, hint: `delete or change the ${plural} first` };
+      return { zone, text, hints: [`delete or change the ${plural} first`] };
     }
     const rules = `${formatCountedNoun(items.length, "NAT rule")} (${example})`;
     return effect === "added"
       ? {
           zone,
           text: `${subject} would apply ${rules} to traffic between zones on ${transitSwitch}`,
-          hint: "give the router's external port a gateway chassis, and set it as the gateway_port of the NAT rules",
+          hints: [
+            "give the router's external port a gateway chassis, and set it as the gateway_port of the NAT rules",
+          ],
         }
-      : { zone, text: `${subject} would stop applying ${rules}`, hint: "set gateway_port on the NAT rules" };
+      : {
+          zone,
+          text: `${subject} would stop applying ${rules}`,
+          hints: ["set gateway_port on the NAT rules"],
+        };
   });
 }
 
@@ -113,7 +119,7 @@ export function findDrainedGatewayUses(
   before: FleetState,
   after: FleetState,
   { added }: ForwardingDiff,
-): ChangeProblem[] {
+): Problem[] {
   const bound = [...added.values()].flatMap(({ kind, name, location }) =>
     kind === "gateway" && location !== undefined ? { name, chassis: location } : [],
   );
@@ -127,7 +133,7 @@ export function findDrainedGatewayUses(
       .map(([port, chassis]) => ({
         zone,
         text: `port ${port} would become active on drained gateway ${chassis}`,
-        hint: `choose another gateway, or run ${shellQuote(["ovn-icctl", "gateway", "undrain", chassis])}`,
+        hints: [`choose another gateway, or run ${shellQuote(["ovn-icctl", "gateway", "undrain", chassis])}`],
       })),
   );
 }
@@ -160,14 +166,18 @@ export function listAffectedZones(
 }
 
 /** Reports that the effect of a change on a zone is unknown, because the zone's databases were not read. */
-export function createUnreadableZoneError({ name, dumps }: ZoneState): ChangeProblem {
+export function createUnreadableZoneError({ name, dumps }: ZoneState): Problem {
   const unreachable = [dumps?.nb, dumps?.sb].flatMap((dump) =>
     dump === undefined || isDatabaseDump(dump) || dump.remote === null ? [] : describeUnreachable(dump),
   );
   const text = "the change can affect this zone, but its databases";
   return unreachable.length > 0
     ? { zone: name, text: `${text} cannot be read: ${unreachable[0]}` }
-    : { zone: name, text: `${text} are not configured`, hint: "add the zone's NB and SB to the config file" };
+    : {
+        zone: name,
+        text: `${text} are not configured`,
+        hints: ["add the zone's NB and SB to the config file"],
+      };
 }
 
 /**
@@ -175,22 +185,29 @@ export function createUnreadableZoneError({ name, dumps }: ZoneState): ChangePro
  *
  * @param edited the state after the edits, so that a change that repairs the mismatch is accepted
  */
-export function findMismatchErrors(edited: FleetState): ChangeProblem[] {
-  return [...findInconsistentZones(edited)].map(([zone, text]) => ({ zone, text, hint: "ovn-icctl doctor" }));
+export function findMismatchErrors(edited: FleetState): Problem[] {
+  return [...findInconsistentZones(edited)].map(([zone, text]) => ({
+    zone,
+    text,
+    hints: [{ argv: ["ovn-icctl", "doctor"] }],
+  }));
 }
 
 /**
  * Reports zones whose controllers use a different IC-NB. `findMismatchErrors` does not detect this problem if
  * the two IC-NB databases have transit switches with the same names.
  */
-export function findOtherIcNbErrors(fleet: FleetState, retiredZones: readonly string[]): ChangeProblem[] {
+export function findOtherIcNbErrors(fleet: FleetState, retiredZones: readonly string[]): Problem[] {
   // A change may repair an inconsistent zone, so `findMismatchErrors` checks such zones after the edits are
   // applied.
   const skipped = new Set([...findInconsistentZones(fleet).keys(), ...retiredZones]);
   const text =
     "the zone previously used a different IC-NB, so the configured IC-NB may belong to another deployment";
-  const hint = `check the IC-NB remotes; if IC-NB was recreated, run in the zone: ovn-nbctl remove NB_Global . external_ids ${IC_NB_UUID_KEY}`;
+  const hint = {
+    text: "check the IC-NB remotes; if IC-NB was recreated, run in the zone",
+    argv: ["ovn-nbctl", "remove", "NB_Global", ".", "external_ids", IC_NB_UUID_KEY],
+  };
   return [...fleet.zones.values()].flatMap(({ name: zone, view }) =>
-    view !== null && !skipped.has(zone) && isIcNbReplaced(view) ? { zone, text, hint } : [],
+    view !== null && !skipped.has(zone) && isIcNbReplaced(view) ? { zone, text, hints: [hint] } : [],
   );
 }

@@ -6,13 +6,13 @@ import { FleetState } from "#core/deployment/state/fleet-state";
 import { findConnectedRouterPort } from "#core/deployment/transit-ports";
 import { groupByKeys, joinKey } from "#core/model/index";
 import { parsePrefix, prefixContains } from "#core/net/prefix";
+import type { Problem } from "#core/util/problem";
 import type { ForwardingDiff, ForwardingEntry, ForwardingState } from "./forwarding-state.ts";
 import { diffForwarding, summarizeForwarding } from "./forwarding-state.ts";
 import type { Impact } from "./impact.ts";
 import { affectsTraffic, summarizeImpact } from "./impact.ts";
 import type { KeyedProblem } from "./new-problems.ts";
 import { findProblems, subtractProblems, toChangeProblem } from "./new-problems.ts";
-import type { ChangeProblem } from "./problem.ts";
 
 /** The predicted result of a plan. */
 export interface PredictedOutcome {
@@ -30,16 +30,16 @@ export interface Observation {
   /** The changes that are visible, whether or not they were predicted. */
   readonly impact: readonly Impact[];
   /** The predicted changes that the controllers have not made yet. */
-  readonly pending: readonly ChangeProblem[];
+  readonly pending: readonly Problem[];
   /** Whether any of the pending changes alters the path of traffic. */
   readonly isTrafficPending: boolean;
   /** Errors and losses that were neither present before the change nor predicted. */
-  readonly errors: readonly ChangeProblem[];
+  readonly errors: readonly Problem[];
   /**
    * The ports that have not been claimed by the predicted gateway. A port is listed only if no existing
    * traffic is lost as a result.
    */
-  readonly unclaimed: readonly ChangeProblem[];
+  readonly unclaimed: readonly Problem[];
 }
 
 /** Determines which parts of a predicted outcome are visible in the live databases. */
@@ -87,7 +87,7 @@ export function observeOutcome(live: FleetState, outcome: PredictedOutcome): Obs
     unclaimed: unclaimed.map(({ zone, name, location }) => ({
       zone,
       text: `gateway ${location} has not claimed port ${name}`,
-      hint: `check that ovn-controller is running on ${location}`,
+      hints: [`check that ovn-controller is running on ${location}`],
     })),
   };
 }
@@ -96,7 +96,7 @@ export function observeOutcome(live: FleetState, outcome: PredictedOutcome): Obs
  * Reports the new transit switches that have no tunnel key while RBAC restricts every readable zone. Restricted
  * controllers create such a switch in their zones, but cannot allocate its key.
  */
-function findSwitchesWithoutKey({ ic, zones }: FleetState, { added }: ForwardingDiff): ChangeProblem[] {
+function findSwitchesWithoutKey({ ic, zones }: FleetState, { added }: ForwardingDiff): Problem[] {
   if (!ic.hasRbac || [...zones.values()].some(({ view }) => view?.restricted === false)) return [];
   const names = new Set([...added.values()].flatMap(({ kind, name }) => (kind === "switch" ? name : [])));
   return [...names]
@@ -104,12 +104,12 @@ function findSwitchesWithoutKey({ ic, zones }: FleetState, { added }: Forwarding
     .map((name) => ({
       zone: null,
       text: `no tunnel key has been allocated for transit switch ${name}`,
-      hint: "connect the controller of a trusted zone to the unrestricted listeners",
+      hints: ["connect the controller of a trusted zone to the unrestricted listeners"],
     }));
 }
 
 /** Reports the routes and NAT rules that disappeared unexpectedly. */
-function findUnplannedLosses(state: ForwardingState, { before, after }: PredictedOutcome): ChangeProblem[] {
+function findUnplannedLosses(state: ForwardingState, { before, after }: PredictedOutcome): Problem[] {
   const removed = new Map(
     [...before].filter(([key, { router }]) => router !== undefined && after.has(key) && !state.has(key)),
   );
@@ -123,7 +123,7 @@ function findUnplannedLosses(state: ForwardingState, { before, after }: Predicte
  * Reports the zones whose controllers have not yet propagated a port's new gateway. The zone that owns the
  * port copies the gateway from its SB to IC-SB. Every other zone copies the gateway from IC-SB to its own SB.
  */
-function findOutdatedGateways(fleet: FleetState, { removed }: ForwardingDiff): ChangeProblem[] {
+function findOutdatedGateways(fleet: FleetState, { removed }: ForwardingDiff): Problem[] {
   const moved = new Set([...removed.values()].flatMap(({ kind, name }) => (kind === "gateway" ? name : [])));
   const bindings = [...fleet.ic.icSb.Port_Binding].filter(({ logical_port }) => moved.has(logical_port));
   return bindings.flatMap(({ logical_port: port, gateway }) =>
@@ -191,7 +191,7 @@ const PENDING_NOUNS: Readonly<Record<ForwardingEntry["kind"], string>> = {
 };
 
 /** Describes the first pending entry of each zone. */
-function describePending(entries: readonly ForwardingEntry[], effect: Impact["effect"]): ChangeProblem[] {
+function describePending(entries: readonly ForwardingEntry[], effect: Impact["effect"]): Problem[] {
   return [...new Set(entries.map(({ zone }) => zone))].sort().flatMap((zone) => {
     const [first, ...others] = entries.filter((entry) => entry.zone === zone);
     if (first === undefined) return [];

@@ -3,16 +3,16 @@
 import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
 import { IC_NB_UUID_KEY } from "#core/model/index";
 import { shellQuote } from "#core/util/printable";
+import type { Problem } from "#core/util/problem";
 import { summarizeNames } from "#core/util/summarize-names";
-import type { ChangeProblem } from "../pipeline/index.ts";
 
 /** Returns an error unless the snapshot was taken from the live deployment. */
-export function checkSameDeployment(snapshot: FleetState, live: FleetState): ChangeProblem[] {
+export function checkSameDeployment(snapshot: FleetState, live: FleetState): Problem[] {
   const reason = describeDeploymentMismatch(snapshot, live);
   if (reason === null) return [];
   const text = `the snapshot appears to belong to another deployment: ${reason}`;
   return [
-    { zone: null, text, hint: "check the file with ovn-icctl snapshot show, and the IC database remotes" },
+    { zone: null, text, hints: ["check the file with ovn-icctl snapshot show, and the IC database remotes"] },
   ];
 }
 
@@ -73,7 +73,7 @@ function listZoneUuids({ ic, zones }: FleetState): string[] {
  * deletes these ports when their transit switch is deleted, and restoring a snapshot does not modify the zone
  * databases.
  */
-export function listUnrestorablePorts(snapshot: FleetState, live: FleetState): ChangeProblem[] {
+export function listUnrestorablePorts(snapshot: FleetState, live: FleetState): Problem[] {
   const { icSb, icNbIndexes } = snapshot.ic;
   const bindings = [...icSb.Port_Binding].sort((a, b) => (a.logical_port < b.logical_port ? -1 : 1));
   return bindings.flatMap(({ logical_port: port, transit_switch: transitSwitch, availability_zone }) => {
@@ -92,7 +92,7 @@ export function listUnrestorablePorts(snapshot: FleetState, live: FleetState): C
     if (isPresent) return [];
     const state = view === null ? "may have been deleted from" : "is missing from";
     const text = `cannot restore port ${port} on ${transitSwitch}, which ${state} the zone's NB`;
-    return [{ zone: saved.name, text, hint: describePortRecovery(saved, zone, transitSwitch, port) }];
+    return [{ zone: saved.name, text, hints: [describePortRecovery(saved, zone, transitSwitch, port)] }];
   });
 }
 

@@ -1,6 +1,6 @@
 import type { Finding } from "#core/analysis/fixes/finding";
-import type { Severity } from "#core/analysis/fixes/severity";
 import type { FleetState, LoadedZone } from "#core/deployment/state/fleet-state";
+import type { Severity } from "#core/util/severity";
 import type { ZoneDryRun } from "./zone-dry-run.ts";
 
 /**

@@ -1,9 +1,9 @@
 /** Builds doctor checks from reconciler diagnostics. Each check adds a severity and a suggested fix. */
 
-import type { Fix } from "#core/analysis/fixes/fixes";
-import type { Severity } from "#core/analysis/fixes/severity";
 import type { FleetState, LoadedZone } from "#core/deployment/state/fleet-state";
 import type { Diagnostic, ReasonCode, RowRef } from "#core/model/index";
+import type { Fix } from "#core/util/problem";
+import type { Severity } from "#core/util/severity";
 import type { CheckMetadata, ZoneCheck } from "./check.ts";
 
 interface DiagnosticCheckSpec extends CheckMetadata {

@@ -2,7 +2,7 @@
  * A framework for checks that report diversions. A diversion is a policy or src-ip route that overrides a
  * route to another zone.
  */
-import type { Fix } from "#core/analysis/fixes/fixes";
+
 import { nbctlFix, uniqueNameOrUuid } from "#core/analysis/fixes/fixes";
 import type { Diversion } from "#core/analysis/routing/diversions";
 import { describeDiversion, findDiversions } from "#core/analysis/routing/diversions";
@@ -15,6 +15,7 @@ import { groupByKeys, isLearnedRoute, memoizeByRow, routerRef } from "#core/mode
 import { formatPrefix } from "#core/net/prefix";
 import type { LogicalRouter } from "#core/schema/nb";
 import { formatCountedNoun } from "#core/util/counted-noun";
+import type { Fix } from "#core/util/problem";
 import type { CheckMetadata, ZoneCheck } from "./check.ts";
 
 /** The class of a diversion. Each class is reported by one check. */

@@ -1,8 +1,8 @@
-import type { Fix } from "#core/analysis/fixes/fixes";
 import { syncOnceFix } from "#core/analysis/fixes/fixes";
 import type { FleetState, LoadedZone } from "#core/deployment/state/fleet-state";
 import type { DatabaseName, RowRef } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
+import type { Fix } from "#core/util/problem";
 import type { CheckMetadata, ZoneCheck } from "./check.ts";
 import type { PlannedRowChange } from "./zone-dry-run.ts";
 

@@ -1,6 +1,6 @@
-import type { Fix } from "#core/analysis/fixes/fixes";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { detectController, getNorthdVersion, getOptionRelease, supportsOption } from "#core/model/index";
+import type { Fix } from "#core/util/problem";
 
 /**
  * Omits a fix if it sets an option that the zone's controller ignores. Adds a condition to the fix if it is

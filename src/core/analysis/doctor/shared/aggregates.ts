@@ -2,7 +2,6 @@
 
 import type { LearnResult } from "#core/analysis/explain/index";
 import { evaluateLearning } from "#core/analysis/explain/index";
-import type { Fix } from "#core/analysis/fixes/fixes";
 import { removeOptionFix, setOptionFix } from "#core/analysis/fixes/fixes";
 import type { FleetState, LoadedZone } from "#core/deployment/state/fleet-state";
 import type { Aggregate, TransitPort, ZoneView } from "#core/model/index";
@@ -23,6 +22,7 @@ import { clearHostBits, parseRoutePrefix, prefixContains } from "#core/net/prefi
 import { findContainingPrefix, findOutermostPrefixes } from "#core/net/prefix-list";
 import type { Route } from "#core/schema/ic-sb";
 import type { LogicalRouter } from "#core/schema/nb";
+import type { Fix } from "#core/util/problem";
 
 /** An aggregate that a readable zone advertises on one transit port. */
 export interface ActiveAggregate {

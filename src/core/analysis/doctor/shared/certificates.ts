@@ -1,7 +1,7 @@
 import type { Finding } from "#core/analysis/fixes/finding";
-import type { Fix } from "#core/analysis/fixes/fixes";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import type { CertificateInfo } from "#core/deployment/state/probe-servers";
+import type { Fix } from "#core/util/problem";
 import { listProbedDatabases } from "./databases.ts";
 
 /** Returns the date part of an ISO 8601 timestamp. */

@@ -1,10 +1,10 @@
 import type { Finding } from "#core/analysis/fixes/finding";
-import type { Fix } from "#core/analysis/fixes/fixes";
 import type { DumpResult } from "#core/deployment/state/database-dump";
 import { isDatabaseDump } from "#core/deployment/state/database-dump";
 import type { AnyRowSource, FleetState } from "#core/deployment/state/fleet-state";
 import type { ProbeReport, ServerState } from "#core/deployment/state/probe-servers";
 import { SCHEMAS } from "#core/model/index";
+import type { Fix } from "#core/util/problem";
 
 export interface ConfiguredDatabase {
   /** Owning zone; null for an IC database. */

@@ -1,7 +1,7 @@
-import type { Fix } from "#core/analysis/fixes/fixes";
 import { nbctlFix } from "#core/analysis/fixes/fixes";
 import type { ZoneView } from "#core/model/index";
 import type { LogicalSwitchPort } from "#core/schema/nb";
+import type { Fix } from "#core/util/problem";
 
 /**
  * Returns the redundant switch ports when several switch ports are connected to one router port. One port is

@@ -1,4 +1,3 @@
-import type { Fix } from "#core/analysis/fixes/fixes";
 import { icNbctlFix, nbctlFix, syncOnceFix } from "#core/analysis/fixes/fixes";
 import type { FleetState, LoadedZone } from "#core/deployment/state/fleet-state";
 import type { OrphanedResources, ZoneView } from "#core/model/index";
@@ -10,6 +9,7 @@ import {
   IC_NB_UUID_KEY,
   isLearnedRoute,
 } from "#core/model/index";
+import type { Fix } from "#core/util/problem";
 
 /**
  * An IC database that no longer contains rows that a zone copied earlier. Either the wrong database is

@@ -1,9 +1,9 @@
-import type { Fix } from "#core/analysis/fixes/fixes";
 import { chassisSettingFix } from "#core/analysis/fixes/fixes";
 import { listGatewayChassis } from "#core/deployment/chassis";
 import type { FleetState, LoadedZone } from "#core/deployment/state/fleet-state";
 import type { Diagnostic, RowRef } from "#core/model/index";
 import type { Chassis } from "#core/schema/sb";
+import type { Fix } from "#core/util/problem";
 
 /** Replaces "another zone" in a diagnostic with the name of the zone that owns the gateway. */
 export function insertZoneName(fact: string, { subject }: Diagnostic, { view }: LoadedZone): string {

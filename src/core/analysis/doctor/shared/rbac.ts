@@ -1,8 +1,8 @@
-import type { Fix } from "#core/analysis/fixes/fixes";
 import type { RowOf, RowRef, ZoneOwnedTable, ZoneView } from "#core/model/index";
 import { detectController } from "#core/model/index";
 import { getRowName } from "#core/sync/plan/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
+import type { Fix } from "#core/util/problem";
 
 /**
  * Checks whether a zone's controller uses the restricted listeners. The option that the controller publishes

@@ -1,4 +1,3 @@
-import type { Fix } from "#core/analysis/fixes/fixes";
 import { setOptionFix, undrainFix } from "#core/analysis/fixes/fixes";
 import type { FleetState, LoadedZone } from "#core/deployment/state/fleet-state";
 import {
@@ -9,6 +8,7 @@ import {
   OPTION_RELEASES,
   supportsOption,
 } from "#core/model/index";
+import type { Fix } from "#core/util/problem";
 
 /** All route options, in any table, that are supported by this controller or by OVN's ovn-ic. */
 export const ROUTE_OPTIONS = [...OPTION_RELEASES.keys()].filter((option) => option.startsWith("ic-route-"));

@@ -1,4 +1,3 @@
-import type { Fix } from "#core/analysis/fixes/fixes";
 import { nbctlFix, quoteCtlValue } from "#core/analysis/fixes/fixes";
 import type { ZoneView } from "#core/model/index";
 import { isTrue, listReservations } from "#core/model/index";
@@ -11,6 +10,7 @@ import { hostKey, hostKeys, parsePortAddresses } from "#core/net/port-addresses"
 import type { Prefix } from "#core/net/prefix";
 import { clearHostBits, formatAddress, formatPrefix } from "#core/net/prefix";
 import type { PortBinding } from "#core/schema/ic-sb";
+import type { Fix } from "#core/util/problem";
 
 /** Returns all ports on a transit switch except the given port. */
 export function listOtherPorts(

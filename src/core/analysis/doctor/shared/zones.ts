@@ -1,8 +1,8 @@
-import type { Fix } from "#core/analysis/fixes/fixes";
 import { nbctlFix, quoteCtlValue } from "#core/analysis/fixes/fixes";
 import type { FleetState, LoadedZone } from "#core/deployment/state/fleet-state";
 import { configLag, SEQUENCE_NUMBERS_FEATURE } from "#core/model/index";
 import { findFormerZone } from "#core/sync/reconcilers/index";
+import type { Fix } from "#core/util/problem";
 
 /**
  * Builds a command that sets `NB_Global.name` to `name`. If `name` is null or belongs to another zone, the

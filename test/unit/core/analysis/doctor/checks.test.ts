@@ -1,13 +1,15 @@
 // Tests each check with rows that must trigger the check, and with similar rows that must not trigger it.
+
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import type { DoctorProblem, Fix } from "#core/analysis/doctor/index";
+import type { DoctorProblem } from "#core/analysis/doctor/index";
 import { DOCTOR_CHECKS, runChecks } from "#core/analysis/doctor/index";
 import { listFixEdits } from "#core/analysis/fixes/automatic-fixes";
 import { deriveStatus } from "#core/analysis/status/status";
 import { FleetState } from "#core/deployment/state/fleet-state";
 import { planChange } from "#core/operations/pipeline/index";
+import type { Fix } from "#core/util/problem";
 import { ROOT } from "#test/harness/programs/ic-daemon";
 import { CASES } from "./cases/all.ts";
 import { FleetFixture } from "./fleet-fixture.ts";

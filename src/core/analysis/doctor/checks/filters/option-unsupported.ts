@@ -1,11 +1,11 @@
 import type { FleetCheck } from "#core/analysis/doctor/framework/check";
 import { toRowRef } from "#core/analysis/doctor/framework/diagnostic-check";
 import { listIgnoredOptions } from "#core/analysis/explain/index";
-import type { Fix } from "#core/analysis/fixes/fixes";
 import { removeOptionFix, setOptionFix } from "#core/analysis/fixes/fixes";
 import type { LoadedZone } from "#core/deployment/state/fleet-state";
 import type { OptionRef } from "#core/model/index";
 import { describeController, detectController, getOptionRelease, hasOvnBehavior } from "#core/model/index";
+import type { Fix } from "#core/util/problem";
 
 export const optionUnsupported: FleetCheck = {
   code: "IC0511",

@@ -9,7 +9,6 @@ import {
   listOtherPorts,
   suggestFreeAddress,
 } from "#core/analysis/doctor/shared/transit-addresses";
-import type { Fix } from "#core/analysis/fixes/fixes";
 import { quoteCtlValue } from "#core/analysis/fixes/fixes";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { findConnectedRouterPort } from "#core/deployment/transit-ports";
@@ -18,6 +17,7 @@ import { groupByKeys, icPortRef, listIncusAllocations, listReservations } from "
 import { hostKey, hostKeys, isMacKey } from "#core/net/port-addresses";
 import { parsePrefix } from "#core/net/prefix";
 import type { PortBinding } from "#core/schema/ic-sb";
+import type { Fix } from "#core/util/problem";
 
 /** Two ports and the addresses they share. */
 interface AddressConflict {

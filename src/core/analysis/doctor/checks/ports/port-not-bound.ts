@@ -1,7 +1,7 @@
 import { defineDiagnosticCheck } from "#core/analysis/doctor/framework/diagnostic-check";
-import type { Fix } from "#core/analysis/fixes/fixes";
 import { addGatewayFix, findUnassignedGateway } from "#core/analysis/fixes/gateway-fixes";
 import { findPreferredGateway, resolvePortGateways } from "#core/deployment/gateways";
+import type { Fix } from "#core/util/problem";
 
 export const portNotBound = defineDiagnosticCheck({
   code: "IC0404",

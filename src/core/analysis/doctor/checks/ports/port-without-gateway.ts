@@ -1,7 +1,6 @@
 import { defineDiagnosticCheck } from "#core/analysis/doctor/framework/diagnostic-check";
 import { isGatewayBindingPending } from "#core/analysis/doctor/shared/northd-progress";
 import { assignFirstGatewayFix } from "#core/analysis/fixes/automatic-fixes";
-import type { Fix } from "#core/analysis/fixes/fixes";
 import {
   addGatewayFix,
   findUnassignedGateway,
@@ -10,6 +9,7 @@ import {
 import type { LoadedZone } from "#core/deployment/state/fleet-state";
 import { hasGatewayChassis } from "#core/model/index";
 import type { LogicalRouterPort } from "#core/schema/nb";
+import type { Fix } from "#core/util/problem";
 
 export const portWithoutGateway = defineDiagnosticCheck({
   code: "IC0403",

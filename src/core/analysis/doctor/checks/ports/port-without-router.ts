@@ -1,8 +1,8 @@
 import { defineDiagnosticCheck } from "#core/analysis/doctor/framework/diagnostic-check";
-import type { Fix } from "#core/analysis/fixes/fixes";
 import { nbctlFix, quoteCtlValue } from "#core/analysis/fixes/fixes";
 import type { LoadedZone } from "#core/deployment/state/fleet-state";
 import type { Diagnostic } from "#core/model/index";
+import type { Fix } from "#core/util/problem";
 
 export const portWithoutRouter = defineDiagnosticCheck({
   code: "IC0401",

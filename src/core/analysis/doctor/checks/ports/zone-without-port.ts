@@ -1,6 +1,5 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
 import { listDisconnectedGatewayPorts } from "#core/analysis/doctor/shared/disconnected-ports";
-import type { Fix } from "#core/analysis/fixes/fixes";
 import { icNbctlFix, uniqueNameOrUuid } from "#core/analysis/fixes/fixes";
 import type { LoadedZone } from "#core/deployment/state/fleet-state";
 import { listInterconnectionPorts } from "#core/deployment/transit-ports";
@@ -8,6 +7,7 @@ import type { ZoneView } from "#core/model/index";
 import { listDeclaredSubnets, networkKey, routerPortRef } from "#core/model/index";
 import { formatPrefix } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
+import type { Fix } from "#core/util/problem";
 
 /** Reports the router ports that remain after a transit switch or its switch port was deleted. */
 export const zoneWithoutPort: ZoneCheck = {

@@ -7,12 +7,12 @@ import {
 } from "#core/analysis/doctor/shared/advertised-networks";
 import { listActiveAggregates, removeAggregateFix } from "#core/analysis/doctor/shared/aggregates";
 import type { Finding } from "#core/analysis/fixes/finding";
-import type { Fix } from "#core/analysis/fixes/fixes";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { icRouteRef, isAggregateRoute, networkKey } from "#core/model/index";
 import { prefixContains } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
 import { listContributors } from "#core/sync/reconcilers/index";
+import type { Fix } from "#core/util/problem";
 
 export const aggregateOverlaps: FleetCheck = {
   code: "IC0635",

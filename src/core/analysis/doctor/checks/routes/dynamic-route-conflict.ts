@@ -1,7 +1,6 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
 import { defineRejectedRouteCheck } from "#core/analysis/doctor/framework/rejected-route-check";
 import type { Finding } from "#core/analysis/fixes/finding";
-import type { Fix } from "#core/analysis/fixes/fixes";
 import { denyRouteFixes } from "#core/analysis/fixes/fixes";
 import type { LoadedZone } from "#core/deployment/state/fleet-state";
 import {
@@ -13,6 +12,7 @@ import {
   networkKey,
   STATIC_ROUTES_BY_NETWORK,
 } from "#core/model/index";
+import type { Fix } from "#core/util/problem";
 
 const SUPPRESSED_DUPLICATES = defineRejectedRouteCheck({
   code: "IC0614",

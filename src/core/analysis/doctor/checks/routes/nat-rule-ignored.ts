@@ -1,10 +1,10 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
-import type { Fix } from "#core/analysis/fixes/fixes";
 import { nbctlFix } from "#core/analysis/fixes/fixes";
 import { isGatewayRouter } from "#core/deployment/chassis";
 import { listInterconnectionPorts } from "#core/deployment/transit-ports";
 import { hasGatewayChassis, listNatPorts, listRouterPorts, routerRef } from "#core/model/index";
 import type { LogicalRouterPort, NAT } from "#core/schema/nb";
+import type { Fix } from "#core/util/problem";
 
 /** A transit port is usually a router's second gateway port, which changes where NAT rules apply. */
 export const natRuleIgnored: ZoneCheck = {

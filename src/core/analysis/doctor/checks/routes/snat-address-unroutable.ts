@@ -1,5 +1,4 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
-import type { Fix } from "#core/analysis/fixes/fixes";
 import { nbctlFix, quoteCtlValue } from "#core/analysis/fixes/fixes";
 import { lookupRoutes } from "#core/analysis/routing/route-lookup";
 import type { FleetState } from "#core/deployment/state/fleet-state";
@@ -17,6 +16,7 @@ import {
 import type { Address } from "#core/net/prefix";
 import { formatAddress, parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
 import type { LogicalRouterPort, NAT } from "#core/schema/nb";
+import type { Fix } from "#core/util/problem";
 
 /** A router port that belongs to another zone and is on the same transit switch. */
 interface Peer extends TransitPort {

@@ -2,13 +2,13 @@ import type { AnyRow, OvsSchema, ReplicaTable, TableSchema } from "ovsdb-client-
 import { parseConstantSchema } from "ovsdb-client-ts";
 import type { FleetCheck } from "#core/analysis/doctor/framework/check";
 import { listDatabases } from "#core/analysis/doctor/shared/databases";
-import type { Fix } from "#core/analysis/fixes/fixes";
 import { chassisSettingFix, icSbctlFix } from "#core/analysis/fixes/fixes";
 import { isDatabaseDump } from "#core/deployment/state/database-dump";
 import { getTable } from "#core/deployment/state/fleet-state";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
+import type { Fix } from "#core/util/problem";
 
 interface ConversionBlocker {
   readonly text: string;

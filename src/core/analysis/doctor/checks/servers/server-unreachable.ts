@@ -5,8 +5,8 @@ import {
   listProbedDatabases,
   skipUnlessProbed,
 } from "#core/analysis/doctor/shared/databases";
-import type { Fix } from "#core/analysis/fixes/fixes";
 import { SCHEMAS } from "#core/model/index";
+import type { Fix } from "#core/util/problem";
 
 export const serverUnreachable: FleetCheck = {
   code: "IC0907",

@@ -1,11 +1,11 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
 import { isTransitSwitchMissingLocally } from "#core/analysis/doctor/shared/lost-transit-switches";
-import type { Fix } from "#core/analysis/fixes/fixes";
 import { syncOnceFix, uniqueNameOrUuid } from "#core/analysis/fixes/fixes";
 import type { ZoneView } from "#core/model/index";
 import { icPortRef } from "#core/model/index";
 import { hostKey, hostKeys } from "#core/net/port-addresses";
 import type { PortBinding } from "#core/schema/ic-sb";
+import type { Fix } from "#core/util/problem";
 
 export const transitSwitchMissing: ZoneCheck = {
   code: "IC0212",

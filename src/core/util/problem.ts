@@ -1,0 +1,116 @@
+/** The problem and error types that carry advice for the operator. */
+import { shellQuote } from "./printable.ts";
+import type { Severity } from "./severity.ts";
+
+/**
+ * Advice for the operator: a sentence, or a command with an optional introduction.
+ *
+ * @example const hint: Hint = { text: "list the zones", argv: ["ovn-icctl", "az", "list"] };
+ */
+export type Hint = string | { readonly text?: string; readonly argv: readonly string[] };
+
+/** One command of a suggested fix. */
+export interface Fix {
+  /** Zone whose databases the command changes; null for the IC databases. */
+  readonly zone: string | null;
+  readonly argv: readonly string[];
+  /** Upper-case words in `argv` that the administrator must replace. */
+  readonly placeholders?: readonly string[];
+  /**
+   * A precondition that the administrator must confirm before running the command. The text is printed after
+   * the word "if".
+   */
+  readonly condition?: string;
+  /**
+   * The host where the command must be run, if the command cannot be run remotely. The text is printed after
+   * the word "on".
+   */
+  readonly host?: string;
+}
+
+/**
+ * A problem that is reported to the operator: a finding of a check, a reason to refuse a change, or a warning about
+ * a change.
+ *
+ * @example
+ * const problem: Problem = { zone: "az1", text: "its controller is running", hints: ["stop the controller first"] };
+ */
+export interface Problem {
+  /** The affected zone; null for the IC databases or for several zones. */
+  readonly zone: string | null;
+  /** One-sentence description of the problem, without advice. */
+  readonly text: string;
+  /** Omitted if the context implies the severity, as in the errors and warnings of a change. */
+  readonly severity?: Severity;
+  /** The code of the doctor check that found the problem, if any. */
+  readonly code?: string;
+  /** The next things to check or to do, in order. */
+  readonly hints?: readonly Hint[];
+  /** The commands that fix the problem, in order. */
+  readonly fix?: readonly Fix[];
+}
+
+/** A problem in the JSON output of a command that writes. See `changeProblems` in json-schema/common.json. */
+export interface ProblemJson extends Pick<Problem, "zone" | "text" | "code"> {
+  /** All hints of the problem, separated by semicolons. */
+  readonly hint?: string;
+}
+
+export interface ProblemErrorOptions extends ErrorOptions {
+  /** The next things to check or to do, in order. Default: none. */
+  readonly hints?: readonly Hint[];
+}
+
+/**
+ * An expected failure, as opposed to a bug. The message is meant for the operator and contains no advice. Code
+ * that wraps the error in another one must pass `hints` on.
+ *
+ * @example throw new ProblemError('unknown zone "az9"', { hints: [{ argv: ["ovn-icctl", "az", "list"] }] });
+ */
+export class ProblemError extends Error {
+  readonly hints: readonly Hint[];
+
+  constructor(message: string, options: ProblemErrorOptions = {}) {
+    super(message, options);
+    this.hints = options.hints ?? [];
+  }
+}
+
+/** Returns the hints of a `ProblemError`, and no hints for any other thrown value. */
+export function getErrorHints(error: unknown): readonly Hint[] {
+  return error instanceof ProblemError ? error.hints : [];
+}
+
+/**
+ * Returns a hint as text, with its command quoted for a shell. The text is not escaped.
+ *
+ * @example formatHint({ text: "undo it", argv: ["ovn-icctl", "detach", "a b"] }); // "undo it: ovn-icctl detach 'a b'"
+ */
+export function formatHint(hint: Hint): string {
+  if (typeof hint === "string") return hint;
+  return hint.text === undefined ? shellQuote(hint.argv) : `${hint.text}: ${shellQuote(hint.argv)}`;
+}
+
+/** Converts a problem for JSON output, in which the hints are one string. */
+export function toProblemJson({ zone, text, code, hints = [] }: Problem): ProblemJson {
+  return {
+    zone,
+    text,
+    ...(code !== undefined && { code }),
+    ...(hints.length > 0 && { hint: hints.map(formatHint).join("; ") }),
+  };
+}
+
+/** Returns one `hint: ...` line for each hint, without line terminators. The text is not escaped. */
+export function formatHintLines(hints: readonly Hint[], indent = ""): string[] {
+  return hints.map((hint) => `${indent}hint: ${formatHint(hint)}`);
+}
+
+/**
+ * Returns the message of a thrown value, followed by one line for each hint. The result has no final newline and
+ * is not escaped. Call this function only to produce output.
+ */
+export function formatError(error: unknown): string {
+  const message = error instanceof Error ? error.message : String(error);
+  return [message, ...formatHintLines(getErrorHints(error))].join("\n");
+}
