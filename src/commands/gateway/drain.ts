@@ -7,7 +7,15 @@ import type { LoadedZone } from "#core/deployment/state/fleet-state";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { ConflictError } from "#core/model/database-edit";
 import { listDrainedGateways } from "#core/model/index";
-import { describePendingDrain, describePendingUndrain, findDrainErrors, findDrainRevert, findMoveWarnings, findResetWarnings, listReceivingGateways } from "#core/operations/gateway/drain-checks";
+import {
+  describePendingDrain,
+  describePendingUndrain,
+  findDrainErrors,
+  findDrainRevert,
+  findMoveWarnings,
+  findResetWarnings,
+  listReceivingGateways,
+} from "#core/operations/gateway/drain-checks";
 import { setGatewayDrained } from "#core/operations/gateway/gateway-drain";
 import type { ChangeRequest } from "#core/operations/pipeline/index";
 import { findClosestMatch } from "#core/util/nearest";
@@ -15,8 +23,8 @@ import { shellQuote } from "#core/util/printable";
 import type { Problem } from "#core/util/problem";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { runChange } from "../shared/change/run-change.ts";
-import { withChangeSession } from "../shared/change/session.ts";
 import type { ChangeSession } from "../shared/change/session.ts";
+import { withChangeSession } from "../shared/change/session.ts";
 import { CommandError } from "../shared/index.ts";
 import { toTimeoutMs } from "../shared/seconds.ts";
 
