@@ -24,7 +24,7 @@ export async function printZones(options: QueryOptions): Promise<number> {
   const fleet = await readZones(options);
   const listed = listZones(fleet);
   if (options.json === true) printJson("az list", { zones: listed });
-  else if (listed.length === 0) print("No zones found.\n\nNext: ovn-icctl doctor --join ZONE\n");
+  else if (listed.length === 0) print("No zones found.\n\nNext: ovn-icctl doctor\n");
   else {
     const rows = listed.map(({ name, registered, gateways, ports, routes, drained, drainReverted }) => [
       name,

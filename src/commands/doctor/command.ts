@@ -23,12 +23,10 @@ import type { FixResult } from "./fix.ts";
 import { formatDiagnosis, formatManualCount } from "./format.ts";
 import { muteCommands } from "./mute-command.ts";
 import { parseCheck, parseChecks } from "./parse-checks.ts";
-import { runJoinChecklist } from "./zone-join-checklist.ts";
 
 interface Options extends FleetOptions, WriteOptions {
   readonly check?: readonly DoctorCheck[];
   readonly skip?: readonly DoctorCheck[];
-  readonly join?: string;
   readonly explain?: DoctorCheck;
   readonly fix?: boolean;
   readonly verbose?: boolean;
@@ -42,7 +40,6 @@ export function doctorCommand(): Command {
     .option("--check <CHECK,...>", "Run only these checks (codes, names or groups)", parseChecks)
     .option("--skip <CHECK,...>", "Skip these checks", parseChecks)
     .option("--explain <CHECK>", "Show the documentation of a check", parseCheck)
-    .option("--join <ZONE>", "Show the checklist for joining a zone to the interconnection")
     .option("--fix", "Ask for confirmation, then apply only the safe fixes")
     .option("--dry-run", "With --fix, print the planned changes without writing; exit 2 if there are any")
     .option("-y, --yes", "Do not ask for confirmation");
@@ -65,7 +62,6 @@ async function doctor(options: Options): Promise<number> {
     print(renderMarkdown(page, await selectPalette(process.stdout, process.env)));
     return EXIT_STATUS.ok;
   }
-  if (options.join !== undefined) return runJoinChecklist(options.join, options, options.json === true);
   const fixed = options.fix === true ? await fix(options) : undefined;
   const fleet = await readFleet(options, process.env);
   const { diagnosis, mutes } = diagnose(fleet, options);

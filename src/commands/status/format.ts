@@ -158,7 +158,7 @@ function suggestCommands(status: FleetStatus, live: boolean, palette: TerminalPa
   const unattached = zones.find(({ mode }) => mode === "unattached");
   return unattached === undefined
     ? []
-    : [heading(`Next: ${shellQuote(["ovn-icctl", "doctor", "--join", unattached.zone])}`)];
+    : [heading(`Next: ${shellQuote(["ovn-icctl", "attach", `${unattached.zone}/ROUTER`, "SWITCH"])}`)];
 }
 
 /** Formats a fix as a comment and a command on separate lines, so that the comment can be wrapped. */

@@ -62,41 +62,6 @@ async function applyFixes(sandbox: Sandbox): Promise<string> {
   }
 }
 
-test("the suggested fixes connect two empty zones", async () => {
-  const sandbox = await startTestSandbox({ routes: false });
-  for (const [i, zone] of ["az1", "az2"].entries()) {
-    const gateway = ["chassis-add", `gw${i + 1}`, "geneve", `10.255.0.${i + 1}`];
-    const isGateway = ["--", "set", "Chassis", `gw${i + 1}`, "other_config:is-interconn=true"];
-    await sandbox.run("ovn-sbctl", [...gateway, ...isGateway], zone);
-    const { stdout, status } = await doctor(sandbox, "--join", zone);
-    expect([stdout.split("\n")[0], status]).toEqual([expect.stringContaining("more steps"), 2]);
-    await runSuggestedCommands(sandbox, stdout);
-    const joined = await doctor(sandbox, "--join", zone);
-    expect([joined.stdout.split("\n")[0], joined.status]).toEqual([`Zone ${zone} is fully configured.`, 0]);
-  }
-  parseJsonOutput((await doctor(sandbox, "--join=az1", "--json")).stdout);
-  await muteStoppedControllers(sandbox);
-  expect(await applyFixes(sandbox)).toMatch(/^No problems found\.\n/);
-});
-
-test("the suggested fixes give an unnamed zone its configured name", async () => {
-  const sandbox = await startTestSandbox({ routes: false });
-  const place = sandbox.azs.get("az1");
-  if (place === undefined) throw new Error("there is no az1");
-  await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", 'name=""'], "az1");
-  const named = async (zone: string) => {
-    // Without the sandbox's config file, the zone's name is unknown.
-    const env = { ...process.env, ...sandbox.env, ...getZoneEnv(place), HOME: createTempDirectory() };
-    const { stdout } = await runProgram([...OVN_IC_COMMAND, "doctor", "--join", zone], {
-      ...env,
-      OVN_IC_CONFIG: "",
-    });
-    return /ovn-nbctl set NB_Global \. .*name=.*/.exec(stdout)?.[0];
-  };
-  expect(await named("az1")).toBe("ovn-nbctl set NB_Global . name=az1  # in az1");
-  expect(await named("(no name)")).toBe("ovn-nbctl set NB_Global . name=NAME  # in '(no name)'");
-});
-
 /** A misconfiguration and the doctor check that detects it. */
 type Misconfiguration = readonly [
   code: string,

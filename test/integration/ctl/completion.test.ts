@@ -114,7 +114,6 @@ test("completion offers names from the databases, except those with shell metach
     ["ovn-ic-sbctl show a", ["az3"]],
     ["ovn-ic status az", ["az1", "az2", "az3"]],
     ["ovn-ic wait --gone=az3 az", ["az1", "az2", "az3"]],
-    ["ovn-ic doctor --join ", ["az1", "az2", "az3"]],
     ["ovn-ic az decommission az3", ["az3"]],
     ["ovn-ic attach ", ["az1", "az1/lr1", "az2", "az3", "ts1", "ts2"]],
     ["ovn-ic trace ", ["az1/lr1"]],

@@ -1,7 +1,6 @@
 export type { DoctorCheck } from "./framework/check.ts";
 export { CHECK_GROUPS, getCheckGroup } from "./framework/check.ts";
 export { findInconsistentZones } from "./inconsistent-zones.ts";
-export { buildJoinChecklist } from "./join-checklist.ts";
 export type { Mute, MuteState } from "./mutes.ts";
 export { applyMutes, matchesMute } from "./mutes.ts";
 export type { DoctorProblem, DoctorReport, SkippedChecks } from "./run-checks.ts";

@@ -56,10 +56,6 @@ export function chassisSettingFix(
 
 const NORTHD_HOST = "the ovn-northd host";
 
-export function startNorthdFix(zone: string): Fix {
-  return { zone, argv: ["/usr/share/ovn/scripts/ovn-ctl", "start_northd"], host: NORTHD_HOST };
-}
-
 /**
  * Builds a command that restarts ovn-northd. Unlike `ovn-ctl start_northd`, a restart also replaces a hung
  * process. The option `--ovn-manage-ovsdb=no` prevents `ovn-ctl` from stopping the zone's databases.

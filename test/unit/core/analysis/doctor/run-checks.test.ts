@@ -1,8 +1,7 @@
-// Tests deduplication, ordering, skipped checks, muted findings, and the checklist for a zone that is
-// joining.
+// Tests deduplication, ordering, skipped checks and muted findings.
 import { describe, expect, test } from "vitest";
 import type { DoctorReport } from "#core/analysis/doctor/index";
-import { applyMutes, buildJoinChecklist, DOCTOR_CHECKS, runChecks } from "#core/analysis/doctor/index";
+import { applyMutes, DOCTOR_CHECKS, runChecks } from "#core/analysis/doctor/index";
 import type { FleetDumps } from "#core/deployment/state/fleet-state";
 import { FleetState } from "#core/deployment/state/fleet-state";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
@@ -40,9 +39,6 @@ describe("missing or inconsistent data", () => {
       ["az1", true],
       ["az2", true],
     ]);
-    const second = fleet.zones.get("az2");
-    const [, named] = second === undefined ? [] : buildJoinChecklist(fleet, second);
-    expect(named).toMatchObject({ name: "name", state: "todo" });
   });
 
   test("reports only the mismatch for a zone configured with another zone's SB", () => {
@@ -73,9 +69,6 @@ describe("missing or inconsistent data", () => {
       ["IC0211", "az1"],
       ["IC0211", "az2"],
     ]);
-    const zone = fleet.zones.get("az1");
-    const steps = zone === undefined ? [] : buildJoinChecklist(fleet, zone);
-    expect(steps.flatMap(({ fix }) => fix)).toEqual([]);
   });
 
   test("skips zone checks when an IC database is unreachable", () => {
@@ -160,35 +153,12 @@ describe("suppression of known problems", () => {
   });
 });
 
-test("lists completed and remaining join steps in order", () => {
-  const fixture = new FleetFixture()
-    .set("az1.nb", "NB_Global", "az1", { options: { "ic-route-learn": "false" } })
-    .drop("az1.sb", "Port_Binding", "cr-lr1-ts1");
-  const fleet = new FleetState(fixture.dumps);
-  const zone = fleet.zones.get("az1");
-  const steps = zone === undefined ? [] : buildJoinChecklist(fleet, zone);
-  const left = steps.filter(({ state }) => state !== "done");
-  expect(left.map(({ name, fix }) => [name, fix.map(({ argv }) => argv.join(" "))])).toEqual([
-    ["routes", ["ovn-nbctl set NB_Global . options:ic-route-learn=true"]],
-    ["port", ["ovn-icctl attach --yes lr1 ts1"]],
-  ]);
-});
-
 describe("ovn-northd stopped before processing a port's gateway chassis", () => {
   const fixture = new FleetFixture()
     .add("az1.nb", "Gateway_Chassis", { name: "lr1-ts1-gw1", chassis_name: "gw1" })
     .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { gateway_chassis: ["lr1-ts1-gw1"] })
     .drop("az1.sb", "Port_Binding", "cr-lr1-ts1")
     .set("ic.sb", "Port_Binding", "ts1-az1", { gateway: "" });
-  const restart = "/usr/share/ovn/scripts/ovn-ctl --ovn-manage-ovsdb=no restart_northd";
-
-  test("the join checklist suggests starting ovn-northd instead of reattaching the router", () => {
-    const fleet = new FleetState(fixture.dumps);
-    const zone = fleet.zones.get("az1");
-    const left =
-      zone === undefined ? [] : buildJoinChecklist(fleet, zone).filter(({ state }) => state !== "done");
-    expect(left.map(({ name, fix }) => [name, fix[0]?.argv.join(" ")])).toEqual([["northd", restart]]);
-  });
 
   test("the port is not reported as missing a gateway chassis", () => {
     const errors = diagnose(fixture.dumps).problems.filter(({ severity }) => severity === "error");
@@ -211,15 +181,4 @@ test("sets a host on chassis fixes in a zone without chassis", () => {
   const remedies = diagnose(fixture.dumps).problems.flatMap(({ fix }) => fix);
   const onChassis = remedies.filter(({ argv }) => argv[0] === "ovs-vsctl");
   expect(onChassis.map(({ zone, host }) => [zone, host])).toContainEqual(["az1", "the gateway"]);
-});
-
-test("reuses the router port left by a deleted transit switch", () => {
-  const fixture = new FleetFixture()
-    .set("az1.nb", "Logical_Switch", "ts1", { ports: ["ts1-az2"] })
-    .drop("az1.nb", "Logical_Switch_Port", "ts1-az1");
-  const fleet = new FleetState(fixture.dumps);
-  const zone = fleet.zones.get("az1");
-  const port =
-    zone === undefined ? undefined : buildJoinChecklist(fleet, zone).find(({ name }) => name === "port");
-  expect(port?.fix[0]?.argv.join(" ")).toBe("ovn-icctl attach --yes --router-port lr1-ts1 lr1 ts1");
 });
