@@ -15,7 +15,6 @@ test.each<[program: BuiltProgram, begin: string, ...args: string[]]>([
   ["ovn-icctl", "ovn-icctl snapshot restore", "snapshot", "restore", FILE],
   ["ovn-icctl", "ovn-icctl replay", "replay", FILE],
   ["ovn-icctl", "ovn-icctl apply", "apply", FILE],
-  ["ovn-icctl", "ovn-icctl sync", "sync", `--plan=${FILE}`],
   ["ovn-ic-nbctl", "ovn-ic-nbctl", `--batch=${FILE}`],
 ])("%s: %s reports the missing file", async (program, begin, ...args) => {
   const { stdout, stderr, status } = await runProgram([...programCommand(program), ...args]);

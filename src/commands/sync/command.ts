@@ -3,7 +3,6 @@ import { ConnectionError } from "ovsdb-client-ts";
 import { summarizeMissingDatapaths } from "#core/model/index";
 import type { Impact } from "#core/operations/pipeline/index";
 import { computeZoneImpact } from "#core/operations/pipeline/index";
-import type { ControllerOptions } from "#core/sync/controller/index";
 import { Controller } from "#core/sync/controller/index";
 import { waitForPortBindings } from "#core/sync/controller/wait-for-northd";
 import { describeProblem } from "#core/sync/plan/index";
@@ -11,7 +10,6 @@ import { CONTROLLER_RULES, SIMULATION_RULES } from "#core/sync/reconcilers/index
 import { simulate } from "#core/sync/simulation/index";
 import { formatHintLines, getErrorHints, ProblemError } from "#core/util/problem";
 import { setUpV8 } from "#platform/v8-tuning";
-import { checkOverwrite } from "../shared/files.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
 import { validateRemotes } from "../shared/remotes.ts";
 import { TerminationSignals } from "../shared/termination-signals.ts";
@@ -20,7 +18,6 @@ import type { SyncCommandOptions } from "./options.ts";
 import { buildConnectOptions, defineSyncCommand, requireSelectedZone } from "./options.ts";
 import { buildFailureOutcome, checkZoneParticipation } from "./outcomes.ts";
 import { printSyncResult, runControllerUntil, SyncRunLog } from "./run-controller.ts";
-import { applySavedPlan, savePlanFile } from "./saved-plan.ts";
 import { runSyncWatch } from "./watch.ts";
 
 export function syncCommand(): Command {
@@ -35,7 +32,12 @@ async function runSync(options: SyncCommandOptions): Promise<void> {
     validateRemotes([...Object.values(remotes), ...Object.values(readFrom ?? {})], tls);
     await requireSelectedZone(options, signals.abortSignal);
     if (options.watch) await runSyncWatch(options, signals);
-    else await printSyncResult(options, signals, await runToCompletion(options, signals));
+    else
+      await printSyncResult(
+        options,
+        signals,
+        await (options.dryRun ? runDryRun : syncOnce)(options, signals),
+      );
   } catch (error) {
     if (!(error instanceof ConnectionError || error instanceof ProblemError)) throw error;
     // Print the hints separately, because the message in the report must be a single line.
@@ -57,37 +59,12 @@ const EMPTY_ERROR_REPORT: SyncReport = {
   problems: [],
 };
 
-async function runToCompletion(
-  options: SyncCommandOptions,
-  signals: TerminationSignals,
-): Promise<SyncReport> {
-  const { dryRun, out, plan, overwrite = false } = options;
-  if (out !== undefined && !dryRun) throw new CommandError("--out requires --dry-run");
-  if (plan !== undefined) {
-    return applySavedPlan(plan, {
-      simulate: () => runDryRun(options, signals, new SyncRunLog(true)),
-      write: (vetoTransaction) => syncOnce(options, signals, { vetoTransaction }),
-    });
-  }
-  if (!dryRun) return syncOnce(options, signals);
-  if (out !== undefined) checkOverwrite(out, overwrite);
-  const report = await runDryRun(options, signals);
-  if (out !== undefined) savePlanFile(out, report);
-  return report;
-}
-
-async function syncOnce(
-  options: SyncCommandOptions,
-  signals: TerminationSignals,
-  more: Pick<ControllerOptions, "vetoTransaction"> = {},
-): Promise<SyncReport> {
+async function syncOnce(options: SyncCommandOptions, signals: TerminationSignals): Promise<SyncReport> {
   const record = new SyncRunLog();
   const { findings } = record;
   const controller = new Controller({
     ...buildConnectOptions(options),
-    ...more,
-    // Disable the failover rules for two reasons. A single `sync` run requires all four databases. Also, a
-    // run that applies a saved plan must write exactly the rows in that plan.
+    // Disable the failover rules, because a single `sync` run requires all four databases.
     rules: { ...CONTROLLER_RULES, failover: undefined },
     observers: [findings],
     finding: findings.finding,
@@ -128,11 +105,8 @@ function buildSettledOutcome({ view }: Controller): Pick<SyncReport, "status" | 
 }
 
 /** Simulates reconciliation until no changes remain. Writes nothing. */
-async function runDryRun(
-  options: SyncCommandOptions,
-  signals: TerminationSignals,
-  record = new SyncRunLog(),
-): Promise<SyncReport> {
+async function runDryRun(options: SyncCommandOptions, signals: TerminationSignals): Promise<SyncReport> {
+  const record = new SyncRunLog();
   const controller = new Controller({
     ...buildConnectOptions(options),
     rules: SIMULATION_RULES,

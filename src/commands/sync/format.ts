@@ -14,7 +14,7 @@ import { formatJsonOutput } from "../shared/json-output.ts";
 import { printError } from "../shared/output.ts";
 
 /** The outcome of a run. */
-export type SyncStatus = "in-sync" | "changes" | "conflict" | "standby" | "not-converged" | "error";
+export type SyncStatus = "in-sync" | "changes" | "standby" | "not-converged" | "error";
 
 export interface SyncReport {
   readonly zone: string;

@@ -18,9 +18,6 @@ export interface SyncCommandOptions extends EndpointOptions {
   once?: boolean;
   watch?: boolean;
   dryRun?: boolean;
-  out?: string;
-  overwrite?: boolean;
-  plan?: string;
   quiet?: boolean;
   json?: boolean;
   timeout: number;
@@ -38,15 +35,6 @@ export function defineSyncCommand(): Command {
     .addOption(new Option("--once", "Exit when no changes remain (default)").conflicts(["watch", "dryRun"]))
     .addOption(new Option("--watch", "Keep reconciling until interrupted").conflicts("dryRun"))
     .option("--dry-run", "Print the planned changes without writing; exit 2 if there are any")
-    .option("--out <FILE>", "With --dry-run, save the plan to FILE")
-    .option("--overwrite", "With --out, replace an existing file")
-    .addOption(
-      new Option("--plan <FILE>", "Apply a saved plan, unless it is out of date").conflicts([
-        "watch",
-        "dryRun",
-        "out",
-      ]),
-    )
     .option("--quiet", "Print only errors and warnings")
     .option("--json", "Print JSON; with --watch, one line per transaction")
     .addOption(

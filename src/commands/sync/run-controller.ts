@@ -31,7 +31,6 @@ import {
 const SYNC_EXIT_STATUS: Readonly<Record<SyncStatus, number>> = {
   "in-sync": EXIT_STATUS.ok,
   changes: EXIT_STATUS.findings,
-  conflict: EXIT_STATUS.findings,
   standby: EXIT_STATUS.standby,
   "not-converged": EXIT_STATUS.timeout,
   error: EXIT_STATUS.unknown,
@@ -45,12 +44,6 @@ export class SyncRunLog {
   readonly diagnostics = new Map<string, Diagnostic>();
   readonly findings = new FindingTracker();
   progress: ProgressLine | null = null;
-  readonly #silent: boolean;
-
-  /** @param silent whether to suppress warnings. Set this if another run prints the same warnings. */
-  constructor(silent = false) {
-    this.#silent = silent;
-  }
 
   get written(): boolean {
     return this.transactions.length > 0;
@@ -59,7 +52,7 @@ export class SyncRunLog {
   /** Prints a warning on standard error, above the progress line. */
   printWarning(text: string): void {
     this.progress?.clear();
-    if (!this.#silent) printSyncWarning(text);
+    printSyncWarning(text);
   }
 
   /**

@@ -1,23 +1,12 @@
 // `sync --dry-run` must list exactly the changes that `sync --once` then writes.
-import { statSync } from "node:fs";
-import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import type { PlannedTransaction, RowDescription } from "#core/sync/plan/index";
+import type { RowDescription } from "#core/sync/plan/index";
 import { describeRows } from "#core/sync/plan/index";
-import { PlanAllowlist } from "#core/sync/simulation/index";
 import type { Sandbox } from "#sandbox/index";
 import { joinCtlCommands } from "#test/harness/command-line";
-import { countTransactions } from "#test/harness/databases/transaction-log";
 import { runSyncCommand } from "#test/harness/programs/sync-command";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
-import {
-  addRouter,
-  attachToSwitch,
-  createTestController,
-  selectRows,
-  startTestSandbox,
-  syncOnce,
-} from "#test/harness/zones/zones";
+import { addRouter, attachToSwitch, startTestSandbox, syncOnce } from "#test/harness/zones/zones";
 
 /** Lists one entry per row write, in a stable order. */
 function toSortedRowKeys(written: readonly RowDescription[]): string[] {
@@ -45,61 +34,6 @@ async function applyAndCompareWithPlan(sandbox: Sandbox): Promise<readonly RowDe
   expect(await runDryRun(sandbox)).toEqual([]);
   return plan;
 }
-
-describe("a saved plan", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
-  it("is applied only if it is still current", async () => {
-    const sandbox = await startTestSandbox({ azs: ["az1"] });
-    await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
-    const file = join(sandbox.dir, "az1.plan");
-    expect(await runSyncCommand(sandbox, "--dry-run", "--out", file)).toMatchObject({
-      status: 2,
-      stderr: "",
-    });
-    expect(statSync(file).mode & 0o777).toBe(0o600);
-    expect(await runSyncCommand(sandbox, "--dry-run", "--out", file)).toMatchObject({
-      status: 1,
-      stderr: `ovn-icctl sync: ${file} already exists; use --overwrite to replace it\n`,
-    });
-
-    await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
-    const before = countTransactions(sandbox);
-    const moved = await runSyncCommand(sandbox, "--plan", file);
-    expect(moved).toMatchObject({ status: 2, stdout: "" });
-    expect(moved.stderr).toMatch(
-      /the databases have changed since .*; not in the plan: .*\+ Logical_Switch ts2/,
-    );
-    expect(countTransactions(sandbox)).toEqual(before);
-
-    await sandbox.run("ovn-ic-nbctl", ["ts-del", "ts2"]);
-    expect(await runSyncCommand(sandbox, "--plan", file)).toEqual({
-      status: 0,
-      stdout: expect.stringMatching(/^az1: 3 inserted, 2 changed in /),
-      stderr: "",
-    });
-    expect((await selectRows(sandbox, "az1.nb", "Logical_Switch", "name")).flat()).toEqual(["ts1"]);
-    expect((await runSyncCommand(sandbox, "--plan", file)).stderr).toContain(
-      "no longer needed: + Availability_Zone az1",
-    );
-  });
-});
-
-describe("a permit", { timeout: WAIT_TIMEOUT_MS }, () => {
-  it("allows planned writes and blocks later ones", async () => {
-    const sandbox = await startTestSandbox({ azs: ["az1"] });
-    await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
-    const permit = new PlanAllowlist(await runDryRun(sandbox));
-    await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
-    const vetoTransaction = (one: PlannedTransaction) =>
-      permit.findUnplannedRows(one).length > 0 ? "not planned" : null;
-    const az1 = createTestController(sandbox, "az1", { vetoTransaction });
-    az1.start();
-    await az1.waitUntil(() => az1.stuck, AbortSignal.timeout(WAIT_TIMEOUT_MS));
-    expect((await selectRows(sandbox, "az1.nb", "Logical_Switch", "name")).flat()).toEqual(["ts1"]);
-    expect(az1.status.problems).toMatchObject([
-      { name: "ts2", text: expect.stringContaining("not planned") },
-    ]);
-  });
-});
 
 describe("a dry run lists every write", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
   it("for a new zone, added peers, a removed switch and a rename", async () => {

@@ -4,7 +4,7 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { startRelay } from "#client/test/fixtures/index";
 import { icNb } from "#core/schema/ic-nb";
 import { icSb } from "#core/schema/ic-sb";
-import type { PlannedTransaction, WorkItemProblem } from "#core/sync/plan/index";
+import type { WorkItem, WorkItemProblem } from "#core/sync/plan/index";
 import type { Sandbox } from "#sandbox/index";
 import type { LoggedTransaction } from "#test/harness/databases/transaction-log";
 import { followTransactionLog } from "#test/harness/databases/transaction-log";
@@ -108,18 +108,17 @@ it.each(["the server", "a relay"])(
      * controller's replica is stale. This is repeated at least ten times, and continues until the port on ts2
      * exists.
      */
-    const beFaster = ({ database, parts }: PlannedTransaction) => {
-      const isRace = database === "icSb" && parts.some(({ item: unit }) => unit.key === "ts1-az1");
-      if (!isRace || (taken >= 10 && az1.view.icSbIndexes.portByName.has("ts2-az1"))) return null;
+    const beFaster = ({ reconciler, key }: WorkItem) => {
+      const isRace = reconciler.name === "port-bindings" && key === "ts1-az1";
+      if (!isRace || (taken >= 10 && az1.view.icSbIndexes.portByName.has("ts2-az1"))) return;
       const port = { logical_port: `other${++taken}`, transit_switch: "ts1", tunnel_key: taken };
       const row = { ...port, availability_zone: ["uuid", other] };
       const insert = JSON.stringify([icSb.name, { op: "insert", table: "Port_Binding", row }]);
       execFileSync("ovsdb-client", ["transact", sandbox.icSb, insert]);
-      return null;
     };
     const problems: WorkItemProblem[] = [];
     const az1 = createTestController(sandbox, "az1", {
-      vetoTransaction: beFaster,
+      observers: [{ afterPlan: beFaster }],
       onProblem: (problem) => problems.push(problem),
       readFrom: feed === "a relay" ? { icSb: relay.remote } : {},
     });

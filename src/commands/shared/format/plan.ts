@@ -91,7 +91,7 @@ export function formatImpact(impact: readonly Impact[], palette: TerminalPalette
 }
 
 /** Formats a row change as `+ Logical_Switch ts1`. */
-export function formatRowName({ action, table, name }: RowDescription): string {
+function formatRowName({ action, table, name }: RowDescription): string {
   return `${ACTION_SIGNS[action]} ${table} ${toPrintable(name)}`.trimEnd();
 }
 

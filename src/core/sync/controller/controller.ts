@@ -496,11 +496,7 @@ export class Controller {
   }
 
   async #commitScheduled(planned: PlannedTransaction): Promise<void> {
-    const outcome = await this.#commit(
-      planned,
-      this.#locks.lease,
-      this.#options.vetoTransaction !== undefined,
-    );
+    const outcome = await this.#commit(planned, this.#locks.lease, false);
     this.scheduler.handleOutcome(planned, outcome, performance.now());
     this.#scheduleTick();
   }
@@ -512,11 +508,7 @@ export class Controller {
     verifyRows: boolean,
   ): Promise<CommitOutcome> {
     const began = performance.now();
-    const text = this.#options.vetoTransaction?.(planned) ?? null;
-    const outcome: CommitOutcome =
-      text === null
-        ? await commitPlanned(this.connections, lease, planned, verifyRows)
-        : { status: "error", text };
+    const outcome = await commitPlanned(this.connections, lease, planned, verifyRows);
     if (outcome.denied === true && !this.view.restricted) void this.#accessProbe?.run();
     this.#options.onOutcome?.(planned, outcome, performance.now() - began);
     if (outcome.status === "committed") this.#options.onCommitted?.(planned);

@@ -89,12 +89,6 @@ export interface ControllerOptions extends ControllerConnectOptions {
    * writes under the zone's name.
    */
   readonly onRbacError?: (text: string) => void;
-  /**
-   * Called before each commit. Returns null to allow the transaction, or a reason for rejecting it. If this
-   * option is set, each transaction also verifies that the rows to be written have not changed since
-   * planning.
-   */
-  readonly vetoTransaction?: (transaction: PlannedTransaction) => string | null;
 }
 
 /** The controller's options, together with the rules to apply. */
