@@ -3,9 +3,8 @@
  * program.
  */
 
-import { execFileSync, spawnSync } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Program as UpstreamProgram } from "../upstream.ts";
 import { programAt } from "../upstream.ts";
@@ -123,7 +122,6 @@ const buildAddCommands = (count: number) => Array.from({ length: count }, (_, n)
 export function benchManyCommands(remote: string): CtlBenchResult[] {
   const db = `--db=${remote}`;
   const [own, upstream] = [nodeCommand("ovn-ic-nbctl"), findUpstreamProgram("ovn-ic-nbctl").words];
-  const [program = "", ...script] = own;
   const line = (count: number, ...options: string[]) => {
     const words = buildAddCommands(count).flatMap((command) => ["--", ...command]);
     const what = [`${count} ts-add, one line`, ...options].join(", ");
@@ -141,51 +139,37 @@ export function benchManyCommands(remote: string): CtlBenchResult[] {
   const loop = (count: number, command: string) => ({
     command: ["bash", "-c", `set -e; for n in {1..${count}}; do ${command} ts-add many$n >/dev/null; done`],
   });
-  // Put the control socket in the temporary directory, because OVN's run directory may not exist.
-  const control = `--unixctl=${join(tmpdir(), `ovn-ic-bench.${process.pid}.ctl`)}`;
-  const daemon = execFileSync(program, [...script, db, "--detach", control], { encoding: "utf8" }).trim();
   const before = () => {
     const [file = "", ...words] = upstream;
     execFileSync(file, [...words, db, "--all", "destroy", "Transit_Switch"]);
   };
   const one = "--single-transaction";
   const calls = loop(CALLS, `${upstream.join(" ")} ${db}`);
-  const throughDaemon = loop(CALLS, `ovs-appctl -t ${daemon} run`);
   const inOneLine = line(10_000);
-  try {
-    return runScenario(
-      [
-        line(1000),
-        inOneLine,
-        line(10_000, "--oneline"),
-        {
-          what: `10000 ts-add, --batch ${one} / OVN: one line`,
-          ...batch(10_000, one),
-          upstream: inOneLine.upstream,
-        },
-        { what: "10000 ts-add, --batch / OVN: one line", ...batch(10_000), upstream: inOneLine.upstream },
-        { what: `${CALLS} ts-add, --batch / OVN: loop`, ...batch(CALLS), upstream: calls },
-        {
-          what: `${CALLS} ts-add, ovs-appctl to daemon / OVN: loop`,
-          nodejs: throughDaemon,
-          native: null,
-          upstream: calls,
-        },
-        {
-          what: `${CALLS} ts-add, loop`,
-          nodejs: loop(CALLS, `${own.join(" ")} ${db}`),
-          native: existsSync(nativeDirectory)
-            ? loop(CALLS, `${join(nativeDirectory, "ovn-ic-nbctl")} ${db}`)
-            : null,
-          upstream: calls,
-        },
-      ],
-      SLOW_SCENARIO_RUNS,
-      { before },
-    );
-  } finally {
-    spawnSync("ovs-appctl", ["-t", daemon, "exit"]);
-  }
+  return runScenario(
+    [
+      line(1000),
+      inOneLine,
+      line(10_000, "--oneline"),
+      {
+        what: `10000 ts-add, --batch ${one} / OVN: one line`,
+        ...batch(10_000, one),
+        upstream: inOneLine.upstream,
+      },
+      { what: "10000 ts-add, --batch / OVN: one line", ...batch(10_000), upstream: inOneLine.upstream },
+      { what: `${CALLS} ts-add, --batch / OVN: loop`, ...batch(CALLS), upstream: calls },
+      {
+        what: `${CALLS} ts-add, loop`,
+        nodejs: loop(CALLS, `${own.join(" ")} ${db}`),
+        native: existsSync(nativeDirectory)
+          ? loop(CALLS, `${join(nativeDirectory, "ovn-ic-nbctl")} ${db}`)
+          : null,
+        upstream: calls,
+      },
+    ],
+    SLOW_SCENARIO_RUNS,
+    { before },
+  );
 }
 
 /** Measures a lookup by name in a large table. */

@@ -162,7 +162,7 @@ _ovn_ic_ctl() {
       --format | -f) _ovn_ic_offer "table list html csv json"; return ;;
       --data | -d) _ovn_ic_offer "string bare json"; return ;;
       --wait) _ovn_ic_offer "none sb"; return ;;
-      --private-key | --certificate | --ca-cert | --bootstrap-ca-cert | --log-file | --batch | --unixctl | --pidfile | -p | -c | -C | -u)
+      --private-key | --certificate | --ca-cert | --bootstrap-ca-cert | --log-file | --batch | -p | -c | -C)
         _ovn_ic_files -f; return ;;
       --db) _ovn_ic_offer "unix: tcp: ssl:"; return ;;
     esac

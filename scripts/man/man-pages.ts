@@ -21,8 +21,8 @@ import { formatSubcommandPage } from "./subcommand-page.ts";
 import { formatArguments, formatOptions } from "./synopsis.ts";
 
 const PROGRAM_VARIABLES = {
-  icNb: { VARIABLE: "OVN_IC_NB_DB", SOCKET: "ovn_ic_nb_db.sock", DAEMON: "OVN_IC_NB_DAEMON" },
-  icSb: { VARIABLE: "OVN_IC_SB_DB", SOCKET: "ovn_ic_sb_db.sock", DAEMON: "OVN_IC_SB_DAEMON" },
+  icNb: { VARIABLE: "OVN_IC_NB_DB", SOCKET: "ovn_ic_nb_db.sock" },
+  icSb: { VARIABLE: "OVN_IC_SB_DB", SOCKET: "ovn_ic_sb_db.sock" },
 } as const;
 
 /**

@@ -1,6 +1,5 @@
 /** Selects the role of this process: the `--detach` parent, the `--monitor` process, or the daemon itself. */
 import { formatError, ProblemError } from "#core/util/problem";
-import type { DetachResult } from "./detach.ts";
 import { startDetached, takeReadinessPipe } from "./detach.ts";
 import { isMonitored, runProcessMonitor } from "./process-monitor.ts";
 
@@ -13,7 +12,7 @@ export interface DaemonizeOptions {
    *
    * @throws DaemonError if startup fails.
    */
-  readonly serve: (ready: (text: string) => void) => Promise<void>;
+  readonly serve: (ready: () => void) => Promise<void>;
   /** Called in the `--monitor` process when the daemon crashes. */
   readonly onCrash: (text: string) => Promise<void> | void;
 }
@@ -21,20 +20,22 @@ export interface DaemonizeOptions {
 /**
  * Runs a daemon in this process, or starts the daemon in a child process.
  *
- * @returns the exit status if this process is the daemon or the `--monitor` process. If this process is the
- * `--detach` parent, returns the child's startup result.
+ * @returns the exit status, or the child's startup error if this process is the `--detach` parent.
  * @throws DaemonError if startup fails and there is no parent process to receive the error.
  */
 export async function daemonize(
   options: DaemonizeOptions,
-): Promise<DetachResult | { readonly status: number }> {
+): Promise<{ readonly failed: string } | { readonly status: number }> {
   const readiness = takeReadinessPipe();
   const monitored = isMonitored();
-  if (options.detach && readiness === null && !monitored) return startDetached();
+  if (options.detach && readiness === null && !monitored) {
+    const failed = await startDetached();
+    return failed === null ? { status: 0 } : { failed };
+  }
   if (options.monitor && !monitored)
     return { status: await runProcessMonitor(readiness?.pass ?? null, options.onCrash) };
   try {
-    await options.serve((text) => readiness?.ready(text));
+    await options.serve(() => readiness?.ready());
     return { status: 0 };
   } catch (error) {
     if (readiness === null) throw error;

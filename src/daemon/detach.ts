@@ -13,16 +13,14 @@ import { selfExecCommand } from "#platform/self-exec";
 const READINESS_FD_ENV = "OVN_IC_TOOLS_READINESS";
 const READINESS_FD = 3;
 
-/** Startup result reported by the child. */
-export type DetachResult = { readonly ready: string } | { readonly failed: string };
-
 /**
  * The detached child's end of the readiness pipe. The child uses this pipe to report its startup result to
  * the parent process.
  */
 export interface ReadinessPipe {
-  /** Reports a successful startup and sends `text` to the parent process. */
-  ready(text: string): void;
+  /** Reports a successful startup. */
+  ready(): void;
+  /** Reports a startup error. */
   failed(text: string): void;
   /**
    * Delegates reporting of the startup result to a child process. Spawn the child with `descriptor` and
@@ -37,9 +35,10 @@ export interface ReadinessPipe {
 
 /**
  * Re-executes this program in the background with the same arguments.
- * @example const started = await startDetached(); // { ready: "/var/run/ovn/ovn-ic-nbctl.4711.ctl" }
+ *
+ * @returns the child's startup error, or null once the child is ready.
  */
-export function startDetached(): Promise<DetachResult> {
+export function startDetached(): Promise<string | null> {
   const { file, args, options } = selfExecCommand();
   const child = spawn(file, args, {
     ...options,
@@ -56,8 +55,8 @@ export function startDetached(): Promise<DetachResult> {
       if (!pipeClosed) return;
       if (text !== "") {
         child.unref();
-        resolve(text.startsWith("+") ? { ready: text.slice(1) } : { failed: text.slice(1) });
-      } else if (ended !== null) resolve({ failed: `daemon exited during startup (${ended})` });
+        resolve(text === "+" ? null : text.slice(1));
+      } else if (ended !== null) resolve(`daemon exited during startup (${ended})`);
     };
     child.once("error", reject);
     report?.on("data", (chunk: Buffer) => {
@@ -92,7 +91,7 @@ export function takeReadinessPipe(): ReadinessPipe | null {
     }
   };
   return {
-    ready: (text) => close(`+${text}`),
+    ready: () => close("+"),
     failed: (text) => close(`-${text}`),
     pass: {
       descriptor: READINESS_FD,

@@ -162,7 +162,7 @@ function isSameFile(descriptor: number, path: string): boolean {
   return there?.ino === open.ino && there.dev === open.dev;
 }
 
-const OWN_PROGRAM_NAMES = new Set(["ovn-ic", "ovn-icctl", "ovn-ic-nbctl", "ovn-ic-sbctl"]);
+const OWN_PROGRAM_NAMES = new Set(["ovn-ic", "ovn-icctl"]);
 
 /**
  * Reads the pid from a pidfile that is not locked. Returns the pid if that process is alive and was started

@@ -1,4 +1,4 @@
-/** The startup steps that are shared by all daemons. The error messages are modeled on OVN's messages. */
+/** The startup steps of a daemon. The error messages are modeled on OVN's messages. */
 
 import { accessSync, constants, existsSync } from "node:fs";
 import { dirname } from "node:path";

@@ -8,13 +8,6 @@ export type UnixctlReply = { readonly result: string } | { readonly error: strin
 /** Thrown if the connection fails or no valid reply arrives. `message` contains only the reason. */
 export class UnixctlConnectionError extends Error {
   override readonly name = "UnixctlConnectionError";
-  /** Whether the connection was established. */
-  readonly connected: boolean;
-
-  constructor(reason: string, connected: boolean) {
-    super(reason);
-    this.connected = connected;
-  }
 }
 
 /**
@@ -26,16 +19,12 @@ export class UnixctlConnectionError extends Error {
  */
 export function callUnixctl(path: string, method: string, args: readonly string[]): Promise<UnixctlReply> {
   return new Promise((resolve, reject) => {
-    let connected = false;
     const parser = new JsonStreamParser();
     const socket = connect({ path });
     const fail = (reason: string) => {
       socket.destroy();
-      reject(new UnixctlConnectionError(reason, connected));
+      reject(new UnixctlConnectionError(reason));
     };
-    socket.once("connect", () => {
-      connected = true;
-    });
     // The socket buffers the request until the connection is established.
     socket.write(JSON.stringify({ id: 0, method, params: args }));
     socket.on("data", (chunk) => {

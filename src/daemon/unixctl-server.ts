@@ -12,12 +12,6 @@ import { dirname } from "node:path";
 import { JsonStreamParser } from "./json-stream-parser.ts";
 import { strerror } from "./unixctl-client.ts";
 
-/** Context of one command invocation. */
-export interface UnixctlCall {
-  /** Aborted when the client disconnects or the server closes. */
-  readonly signal: AbortSignal;
-}
-
 /** A control socket command. */
 export interface UnixctlCommand {
   readonly name: string;
@@ -25,7 +19,7 @@ export interface UnixctlCommand {
   readonly usage: string;
   readonly args: readonly [min: number, max: number];
   /** Returns the reply. @throws UnixctlError with the text of an error reply. */
-  run(args: readonly string[], call: UnixctlCall): string | Promise<string>;
+  run(args: readonly string[]): string | Promise<string>;
   /** Returns a structured reply for clients that requested JSON. */
   readonly json?: () => Readonly<Record<string, string>>;
 }
@@ -60,7 +54,6 @@ type Reply =
  */
 interface Peer {
   readonly socket: Socket;
-  readonly abortController: AbortController;
   format: "text" | "json";
   /** Settles when all requests received so far have been answered. */
   replyQueue: Promise<void>;
@@ -119,23 +112,16 @@ export class UnixctlServer {
     }
   }
 
-  /**
-   * Stops listening, removes the socket and closes all connections. Running commands are aborted, but their
-   * replies are still sent.
-   */
+  /** Stops listening, removes the socket, and closes each connection after its pending replies are sent. */
   async close(): Promise<void> {
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
-    for (const { socket, abortController, replyQueue } of this.#peers) {
-      abortController.abort(new UnixctlError("daemon is shutting down"));
-      void replyQueue.then(() => socket.destroySoon());
-    }
+    for (const { socket, replyQueue } of this.#peers) void replyQueue.then(() => socket.destroySoon());
     await closed;
   }
 
   #accept(socket: Socket): void {
     const peer: Peer = {
       socket,
-      abortController: new AbortController(),
       format: "text",
       replyQueue: Promise.resolve(),
     };
@@ -149,17 +135,14 @@ export class UnixctlServer {
       }
     });
     socket.on("error", () => socket.destroy());
-    socket.on("close", () => {
-      this.#peers.delete(peer);
-      peer.abortController.abort(new UnixctlError("client disconnected"));
-    });
+    socket.on("close", () => this.#peers.delete(peer));
   }
 
   /** @throws SyntaxError if `message` is not a valid request. */
   #handleRequest(peer: Peer, message: unknown): void {
     const { id, method, params } = parseRequest(message);
     peer.replyQueue = peer.replyQueue.then(async () => {
-      if (peer.abortController.signal.aborted && peer.socket.destroyed) return;
+      if (!this.#peers.has(peer)) return;
       this.#debug(() => `received request ${method}${JSON.stringify(params)}, id=${JSON.stringify(id)}`);
       const reply = await this.#runCommand(peer, method, params);
       this.#debug(() => {
@@ -184,7 +167,7 @@ export class UnixctlServer {
     if (args.length > max) return { error: `"${method}" command takes at most ${max} arguments` };
     try {
       if (method === "set-options") peer.format = parseFormat(args) ?? peer.format;
-      const result = await command.run(args, { signal: peer.abortController.signal });
+      const result = await command.run(args);
       return command.json === undefined ? { result } : { result, json: command.json() };
     } catch (error) {
       if (error instanceof UnixctlError) return { error: error.message };

@@ -41,7 +41,7 @@ export function getZoneEnv(zone: SandboxZone): Record<string, string> {
  * Environment variables that make programs such as ovn-nbctl forward their commands to a daemon. That daemon
  * may be connected to databases outside the sandbox. An empty value is treated as unset.
  */
-const DAEMON_ENV_VARS = ["OVN_IC_NB_DAEMON", "OVN_IC_SB_DAEMON", "OVN_NB_DAEMON", "OVN_SB_DAEMON"];
+const DAEMON_ENV_VARS = ["OVN_NB_DAEMON", "OVN_SB_DAEMON"];
 
 /**
  * The environment variables to unset if a sandbox has several zones. Such a sandbox has no default zone, and

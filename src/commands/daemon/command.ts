@@ -57,14 +57,11 @@ async function startDaemon(settings: DaemonSettings, environment: Environment): 
     monitor: settings.monitor,
     serve: async (ready) => {
       const { runControllerDaemon } = await import("./serve.ts");
-      await runControllerDaemon(settings, environment, await openLog(settings, environment), () =>
-        ready("started"),
-      );
+      await runControllerDaemon(settings, environment, await openLog(settings, environment), ready);
     },
     onCrash: async (text) => (await openLog(settings, environment)).write("ERR", "daemon_unix", text),
   });
-  if ("failed" in outcome) return reportFailure(outcome.failed);
-  return "status" in outcome ? outcome.status : 0;
+  return "failed" in outcome ? reportFailure(outcome.failed) : outcome.status;
 }
 
 /**

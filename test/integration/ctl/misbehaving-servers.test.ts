@@ -7,7 +7,7 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { MessageSplitter, runProgram } from "#client/test/fixtures/index";
+import { MessageSplitter } from "#client/test/fixtures/index";
 import { IS_NATIVE } from "#test/harness/programs/built-programs";
 import { builtProgramRunner } from "#test/oracle/ctl/implementation";
 
@@ -114,7 +114,7 @@ function failurePattern(name: string, remote: string, where = ""): RegExp {
 }
 
 describe.each(Object.entries(BAD_SERVERS))("a peer: %s", (_, peer) => {
-  test("causes a one-line error in both programs, in a batch and through a daemon", async () => {
+  test("causes a one-line error in both programs and in a batch", async () => {
     const { directory, remote } = await listen(peer);
     const environment = {
       PATH: process.env.PATH ?? "",
@@ -133,13 +133,6 @@ describe.each(Object.entries(BAD_SERVERS))("a peer: %s", (_, peer) => {
     writeFileSync(file, "show\n");
     const batch = await builtProgramRunner("nb", ["--batch", file], environment);
     expect(batch).toEqual(error(failurePattern("ovn-ic-nbctl", remote, `${file}:1: `)));
-    const { stdout } = await builtProgramRunner("nb", ["--detach"], environment);
-    const daemon = stdout.trim();
-    onTestFinished(async () => {
-      await runProgram("ovs-appctl", ["-t", daemon, "exit"]);
-    });
-    const through = await builtProgramRunner("nb", ["-u", daemon, "show"], environment);
-    expect(through).toEqual(error(failurePattern("ovn-ic-nbctl", remote)));
   });
 });
 

@@ -91,23 +91,10 @@ test("output to a pipe is identical to OVN's", async () => {
   }
 });
 
-test("daemon output and batch errors are also escaped on a terminal", async () => {
+test("batch errors are also escaped on a terminal", async () => {
   const { remote } = await startServer();
   const directory = createTempDirectory();
   const env = { ...process.env, OVN_RUNDIR: directory };
-  const socket = join(directory, "x.ctl");
-  const started = [...NBCTL_COMMAND, `--db=${remote}`, "--detach", "--unixctl=x.ctl", "--pidfile=x.pid"];
-  expect(await runProgram(started, env)).toMatchObject({ status: 0 });
-  onTestFinished(async () => {
-    await runProgram(["ovs-appctl", "-t", socket, "exit"]);
-  });
-  const line = ["-u", socket, "--bare", "--columns=name", "list", "Transit_Switch"];
-  expect(await runOnTerminal([...NBCTL_COMMAND, ...line], env)).toBe(`${ESCAPED_NAME}\n`);
-  expect((await runProgram([...NBCTL_COMMAND, ...line], env)).stdout).toBe(`${NAME}\n`);
-  expect(await runOnTerminal([...NBCTL_COMMAND, "-u", socket, "ts-del", `${NAME}2`], env)).toContain(
-    `${ESCAPED_NAME}2`,
-  );
-
   const batch = join(directory, "batch");
   writeFileSync(batch, `ts-del "x\u009b2J\u200f"\n`);
   const output = await runOnTerminal([...NBCTL_COMMAND, `--db=${remote}`, `--batch=${batch}`], env);

@@ -73,15 +73,6 @@ const LAUNCH_MODES: readonly LaunchMode[] = [
     works: async (running) => /^Status: (active|standby)\n/.test(await appctl(running, "status")),
   },
   {
-    name: "ovn-ic-nbctl --detach",
-    program: "ovn-ic-nbctl",
-    args: ["--pidfile", "--detach", "--monitor", "--unixctl=nbctl.ctl"],
-    works: async ({ directory, env }) => {
-      const line = ["ovs-appctl", "-t", join(directory, "nbctl.ctl"), "run", "ts-list"];
-      return (await runProgram(line, env)).status === 0;
-    },
-  },
-  {
     name: "ovn-ic sync --watch",
     program: "ovn-ic",
     args: ["sync", "--watch"],

@@ -272,10 +272,7 @@ test("a nested sandbox does not use the outer sandbox's programs", async () => {
 
 test("sandbox commands ignore ctl daemons of other databases", async () => {
   const nowhere = Object.fromEntries(
-    ["OVN_IC_NB_DAEMON", "OVN_IC_SB_DAEMON", "OVN_NB_DAEMON", "OVN_SB_DAEMON"].map((name) => [
-      name,
-      "/nonexistent.ctl",
-    ]),
+    ["OVN_NB_DAEMON", "OVN_SB_DAEMON"].map((name) => [name, "/nonexistent.ctl"]),
   );
   const inside =
     "ovn-ic-nbctl ts-add ts1; ovn-ic-nbctl --bare --columns=name list Transit_Switch; in_a ovn-nbctl get NB_Global . name";

@@ -23,6 +23,10 @@ export const grammarCases: readonly CtlCase[] = [
     -- ''
     - ts-list
     -- - ts-list
+    --detach
+    --pidfile ts-list
+    --unixctl=x.ctl ts-list
+    -u x.ctl ts-list
     ts-add
     ts-add a b
     ts-add a -b

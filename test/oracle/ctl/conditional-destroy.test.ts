@@ -5,7 +5,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { makeTempDirectory, runProgram, startStandalone } from "#client/test/fixtures/index";
+import { makeTempDirectory, startStandalone } from "#client/test/fixtures/index";
 import type { OvnRelease } from "#test/harness/programs/ovn-sid";
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
 import type { IcDatabaseKind } from "./fixture.ts";
@@ -47,22 +47,12 @@ const batch: RunnerFactory = async (which, environment) => {
   };
 };
 
-const daemon: RunnerFactory = async (which, environment) => {
-  const { stdout } = await builtProgramRunner(which, ["--detach"], environment);
-  const socket = stdout.trim();
-  onTestFinished(async () => {
-    await runProgram("ovs-appctl", ["-t", socket, "exit"]);
-  });
-  return (words) => builtProgramRunner(which, ["-u", socket, ...words], environment);
-};
-
 test.each([
   { who: "OVN 23.03.1", which: "nb", release: "23.03.1", contender: upstream("23.03.1") },
   { who: "OVN 26.03.1", which: "nb", release: "26.03.1", contender: upstream("26.03.1") },
   { who: "ovn-ic-nbctl", which: "nb", release: "23.03.1", contender: direct },
   { who: "ovn-ic-sbctl", which: "sb", release: "23.03.1", contender: direct },
   { who: "ovn-ic-nbctl --batch", which: "nb", release: "23.03.1", contender: batch },
-  { who: "ovn-ic-nbctl in daemon mode", which: "nb", release: "23.03.1", contender: daemon },
 ] as const)(
   "$who: destroys a row only in the state that it printed",
   async ({ which, release, contender: implementation }) => {

@@ -5,7 +5,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { makeTempDirectory, runProgram, startProxy, startStandalone } from "#client/test/fixtures/index";
+import { makeTempDirectory, startProxy, startStandalone } from "#client/test/fixtures/index";
 import { splitCommandLine } from "#test/harness/command-line";
 import type { OvnRelease } from "#test/harness/programs/ovn-sid";
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
@@ -142,7 +142,7 @@ export function comparePrerequisites(release: OvnRelease): void {
         createSequentialSender(createUpstreamRunner(files), which, environment),
         lines,
       );
-      for (const [way, send] of await createSenders(which, environment)) {
+      for (const [way, send] of createSenders(which, environment)) {
         const actual = await seen(send, lines);
         const wrong = lines.flatMap((line, index) =>
           diffPrerequisites(line, expected[index] ?? [], actual[index] ?? []).map(
@@ -188,28 +188,16 @@ function createSequentialSender(run: CtlRunner, which: IcDatabaseKind, environme
  * Returns one function for each execution mode of this project's programs. Each function runs a command in
  * that mode.
  */
-async function createSenders(
-  which: IcDatabaseKind,
-  environment: Environment,
-): Promise<ReadonlyMap<string, Send>> {
-  const { stdout } = await builtProgramRunner(which, ["--detach"], environment);
-  const socket = stdout.trim();
-  onTestFinished(async () => {
-    await runProgram("ovs-appctl", ["-t", socket, "exit"]);
-  });
+function createSenders(which: IcDatabaseKind, environment: Environment): ReadonlyMap<string, Send> {
   const file = join(makeTempDirectory(), "lines");
   const batch: Send = async (lines) => {
     writeFileSync(file, lines.map((line) => `${toArgs(which, line).slice(1).join(" ")}\n`).join(""));
     const { stderr, status } = await builtProgramRunner(which, ["--dry-run", "--batch", file], environment);
     expect({ stderr, status }).toEqual({ stderr: "", status: 0 });
   };
-  const daemon: Send = async (lines) => {
-    for (const line of lines) await runProgram("ovs-appctl", ["-t", socket, "run", ...toArgs(which, line)]);
-  };
   return new Map([
     ["direct", createSequentialSender(builtProgramRunner, which, environment)],
     ["--batch", batch],
-    ["daemon", daemon],
   ]);
 }
 

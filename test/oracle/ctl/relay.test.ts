@@ -3,7 +3,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { makeTempDirectory, runProgram, startRelay, startStandalone } from "#client/test/fixtures/index";
+import { makeTempDirectory, startRelay, startStandalone } from "#client/test/fixtures/index";
 import { splitCommandLine } from "#test/harness/command-line";
 import type { OvnRelease } from "#test/harness/programs/ovn-sid";
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
@@ -83,7 +83,7 @@ test.each([
   INSTALL_TIMEOUT_MS,
 );
 
-test("batch mode and daemon mode also reject a relay", async () => {
+test("batch mode also rejects a relay", async () => {
   const { relay, environment, directory } = await start("nb", "23.03.1");
   const there = environment(relay.remote);
   const refused = `${relay.remote}: database connection failed ()\n`;
@@ -92,13 +92,5 @@ test("batch mode and daemon mode also reject a relay", async () => {
   const error = (stderr: string) => ({ stdout: "", stderr, status: 1 });
   expect(await builtProgramRunner("nb", ["--batch", file], there)).toEqual(
     error(`ovn-ic-nbctl: ${file}:1: ${refused}`),
-  );
-  const { stdout } = await builtProgramRunner("nb", ["--detach"], there);
-  const daemon = stdout.trim();
-  onTestFinished(async () => {
-    await runProgram("ovs-appctl", ["-t", daemon, "exit"]);
-  });
-  expect(await builtProgramRunner("nb", ["-u", daemon, "ts-add", "a"], there)).toEqual(
-    error(`ovn-ic-nbctl: ${refused}`),
   );
 });

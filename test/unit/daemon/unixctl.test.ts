@@ -218,55 +218,26 @@ test("replaces a stale socket, but not a live socket or a regular file", async (
 });
 
 test("close sends pending replies and removes the socket", async () => {
+  let finish: (text: string) => void = () => undefined;
   const waiting: UnixctlCommand = {
     name: "wait",
     usage: "",
     args: [0, 0],
-    run: (_, { signal }) =>
-      new Promise((_resolve, reject) => {
-        signal.addEventListener("abort", () => reject(signal.reason));
+    run: () =>
+      new Promise((resolve) => {
+        finish = resolve;
       }),
   };
   const path = makePath();
   const server = await UnixctlServer.listen({ path, version: "test 1.0", commands: [waiting, echoCommand] });
   const reply = callUnixctl(path, "wait", []);
   expect(await callUnixctl(path, "echo", ["a"])).toEqual({ result: "a\n" });
-  await server.close();
-  expect(await reply).toEqual({ error: "daemon is shutting down\n" });
+  const closed = server.close();
+  finish("done");
+  await closed;
+  expect(await reply).toEqual({ result: "done\n" });
   expect(existsSync(path)).toBe(false);
   await expect(callUnixctl(path, "echo", ["a"])).rejects.toThrow("No such file or directory");
-});
-
-test("aborts a command when its client disconnects", async () => {
-  let noticed: (reason: unknown) => void = () => undefined;
-  const gone = new Promise<unknown>((resolve) => {
-    noticed = resolve;
-  });
-  let begun: () => void = () => undefined;
-  const started = new Promise<void>((resolve) => {
-    begun = resolve;
-  });
-  const waiting: UnixctlCommand = {
-    name: "wait",
-    usage: "",
-    args: [0, 0],
-    run: (_, { signal }) => {
-      begun();
-      return new Promise((_resolve, reject) => {
-        signal.addEventListener("abort", () => {
-          noticed(signal.reason);
-          reject(signal.reason);
-        });
-      });
-    },
-  };
-  const { path } = await listen([waiting]);
-  const socket = connect({ path });
-  socket.write('{"id":0,"method":"wait","params":[]}');
-  await started;
-  socket.destroy();
-  expect(String(await gone)).toContain("client disconnected");
-  expect(await callUnixctl(path, "version", [])).toEqual({ result: "test 1.0\n" });
 });
 
 test("reports a reply in the wrong protocol", async () => {

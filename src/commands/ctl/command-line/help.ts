@@ -2,7 +2,7 @@ import { CONNECTION_METHODS_HELP } from "#commands/shared/index";
 import type { Environment } from "#core/util/default-remotes";
 import { getDefaultRemote } from "#core/util/default-remotes";
 import type { CommandGroup, HelpLine, Program } from "../command/index.ts";
-import { EXTENSION_OPTION_GROUPS, EXTENSION_OPTIONS, getGlobalOptions } from "./options.ts";
+import { BATCH_OPTIONS, EXTENSION_OPTIONS, getGlobalOptions } from "./options.ts";
 import type { InfoTopic } from "./settings.ts";
 
 /** Formats the output of `--help`, `--version`, `--commands` or `--options`. */
@@ -55,8 +55,7 @@ function formatHelp(program: Program, environment: Environment): string {
     database === "icNb" ? SYNC_COMMAND_HELP : "",
     `\n${formatGeneralOptions(program, environment)}`,
     OUTPUT_OPTIONS_HELP,
-    formatExtensionOptions("Batch options"),
-    formatExtensionOptions("Daemon options"),
+    formatBatchOptions(),
     formatLoggingOptions(program),
     CONNECTION_METHODS_HELP,
   ].join("");
@@ -115,18 +114,15 @@ Output formatting options:
   --bare                      equivalent to "--format=list --data=bare --no-headings"
 `;
 
-function formatExtensionOptions(heading: keyof typeof EXTENSION_OPTION_GROUPS): string {
-  const lines = EXTENSION_OPTION_GROUPS[heading].map(([, [synopsis, text]]) =>
-    formatHelpLine([synopsis, text, EXTENSION_HELP_COLUMN]),
+function formatBatchOptions(): string {
+  const lines = BATCH_OPTIONS.map(([, [synopsis, text]]) =>
+    formatHelpLine([synopsis, text, BATCH_HELP_COLUMN]),
   );
-  return `\n${heading}:\n${lines.join("")}`;
+  return `\nBatch options:\n${lines.join("")}`;
 }
 
-/**
- * The column at which option descriptions start. `ovn-nbctl --help` uses the same column for its daemon
- * options.
- */
-const EXTENSION_HELP_COLUMN = 26;
+/** The column at which the descriptions of the batch options start. */
+const BATCH_HELP_COLUMN = 26;
 
 function formatLoggingOptions({ name }: Program): string {
   return `

@@ -5,11 +5,9 @@ export { EXTENSION_OPTIONS, getGlobalOptions } from "./options.ts";
 export { type ParsedCommand, parseCommands } from "./parse-commands.ts";
 export {
   buildOptionTable,
-  buildRunOptionTable,
   type OptionTable,
   type ParsedGlobalOptions,
   parseBatchOptions,
   parseGlobalOptions,
-  parseRunOptions,
 } from "./parse-options.ts";
-export type { BatchSettings, CtlDaemonSettings, CtlSettings } from "./settings.ts";
+export type { BatchSettings, CtlSettings } from "./settings.ts";

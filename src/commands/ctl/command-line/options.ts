@@ -33,10 +33,7 @@ export interface CommandOption extends OptionSpec {
 }
 
 const GLOBAL_OPTIONS: readonly GlobalOption[] = [
-  option("db", "required", (draft, value) => {
-    draft.remote = value;
-    draft.hasDbOption = true;
-  }),
+  option("db", "required", (draft, value) => (draft.remote = value)),
   option("no-syslog", "none", ({ logLevels }) => {
     for (const module of ["ic_nbctl", "ic_sbctl"]) logLevels.set(`${module}:syslog:warn`);
   }),
@@ -70,68 +67,27 @@ const GLOBAL_OPTIONS: readonly GlobalOption[] = [
 /** An option and its `--help` text. */
 type DocumentedOption = readonly [option: GlobalOption, help: readonly [synopsis: string, text: string]];
 
-/** Options that OVN's utilities do not have, grouped by `--help` heading. TLS options are not included. */
-export const EXTENSION_OPTION_GROUPS: Readonly<
-  Record<"Batch options" | "Daemon options", readonly DocumentedOption[]>
-> = {
-  "Batch options": [
-    [
-      option("batch", "required", ({ batch }, value) => (batch.file = value)),
-      ["--batch=FILE", 'run each line of FILE ("-" for stdin)'],
-    ],
-    [
-      option("single-transaction", "none", ({ batch }) => (batch.singleTransaction = true)),
-      ["--single-transaction", "with --batch, run all lines in one transaction"],
-    ],
-    [
-      option("keep-going", "none", ({ batch }) => (batch.keepGoing = true)),
-      ["--keep-going", "with --batch, continue after a line fails"],
-    ],
+/** The options of batch mode, which OVN's utilities do not have. */
+export const BATCH_OPTIONS: readonly DocumentedOption[] = [
+  [
+    option("batch", "required", ({ batch }, value) => (batch.file = value)),
+    ["--batch=FILE", 'run each line of FILE ("-" for stdin)'],
   ],
-  "Daemon options": [
-    [option("detach", "none", (draft) => (draft.detach = true)), ["--detach", "run in background as daemon"]],
-    [
-      option("unixctl", "required", ({ daemon }, value) => (daemon.socket = value), "u"),
-      ["-u, --unixctl=SOCKET", "control socket to use (or create, with --detach)"],
-    ],
-    [
-      option("monitor", "none", ({ daemon }) => (daemon.monitor = true)),
-      ["--monitor", "with --detach, restart a daemon that crashes"],
-    ],
-    [
-      option("no-chdir", "none", ({ daemon }) => (daemon.chdir = false)),
-      ["--no-chdir", "with --detach, do not chdir to '/'"],
-    ],
-    [
-      option("pidfile", "optional", ({ daemon }, value) => (daemon.pidfile = value)),
-      ["--pidfile[=FILE]", "with --detach, create pidfile"],
-    ],
-    [
-      option("overwrite-pidfile", "none", ({ daemon }) => (daemon.overwritePidfile = true)),
-      ["--overwrite-pidfile", "with --pidfile, start even if already running"],
-    ],
-    [
-      option("no-self-confinement", "none", () => undefined),
-      ["--no-self-confinement", "ignored (accepted for compatibility)"],
-    ],
+  [
+    option("single-transaction", "none", ({ batch }) => (batch.singleTransaction = true)),
+    ["--single-transaction", "with --batch, run all lines in one transaction"],
   ],
-};
+  [
+    option("keep-going", "none", ({ batch }) => (batch.keepGoing = true)),
+    ["--keep-going", "with --batch, continue after a line fails"],
+  ],
+];
 
 /** The options that OVN's utilities do not have, in the order in which `--options` prints them. */
 export const EXTENSION_OPTIONS: readonly GlobalOption[] = [
   ...TLS_OPTIONS.filter((spec) => "isExtension" in spec).map(tlsOption),
-  ...Object.values(EXTENSION_OPTION_GROUPS)
-    .flat()
-    .map(([spec]) => ({ ...spec, isExtension: true })),
+  ...BATCH_OPTIONS.map(([spec]) => ({ ...spec, isExtension: true })),
 ];
-
-/**
- * Options that affect only a single command line. In daemon mode, the client forwards these options to the
- * daemon with each request.
- */
-export const PER_REQUEST_OPTIONS: ReadonlySet<string> = new Set(
-  "no-wait wait dry-run oneline format data no-headings pretty bare max-column-width".split(" "),
-);
 
 /**
  * Returns the global options of the program that manages `database`, in the order in which `--options` prints

@@ -7,14 +7,9 @@ import { CommandError, readOptions } from "#commands/shared/index";
 import type { DatabaseName, Environment } from "#core/util/default-remotes";
 import type { Command, CommandOptions } from "../command/index.ts";
 import type { CommandOption, GlobalOption } from "./options.ts";
-import {
-  collectCommandOptions,
-  EXTENSION_OPTIONS,
-  getGlobalOptions,
-  PER_REQUEST_OPTIONS,
-} from "./options.ts";
+import { collectCommandOptions, EXTENSION_OPTIONS, getGlobalOptions } from "./options.ts";
 import type { CtlSettings } from "./settings.ts";
-import { createDefaultSettings, finalizeSettings, mergeRequestSettings } from "./settings.ts";
+import { createDefaultSettings, finalizeSettings } from "./settings.ts";
 
 /** A command line without its global options. */
 export interface LineWords {
@@ -27,8 +22,6 @@ export interface LineWords {
 /** A command line whose global options have been parsed. */
 export interface ParsedGlobalOptions extends LineWords {
   readonly settings: CtlSettings;
-  /** Per-request options to forward to a daemon. */
-  readonly forLine: readonly string[];
 }
 
 /** Options that may precede the first command of a command line. */
@@ -37,13 +30,6 @@ export type OptionTable = readonly (GlobalOption | CommandOption)[];
 /** Returns a program's global options and the options of all its commands. */
 export function buildOptionTable(database: DatabaseName, commands: Iterable<Command>): OptionTable {
   return [...getGlobalOptions(database), ...EXTENSION_OPTIONS, ...collectCommandOptions(commands)];
-}
-
-/** Returns the options that a daemon accepts in a `run` request. */
-export function buildRunOptionTable(database: DatabaseName, commands: Iterable<Command>): OptionTable {
-  const accepted = new Set([...PER_REQUEST_OPTIONS, "timeout", "verbose", "no-syslog"]);
-  const global = getGlobalOptions(database).filter(({ name }) => accepted.has(name));
-  return [...global, ...collectCommandOptions(commands)];
 }
 
 /**
@@ -67,25 +53,6 @@ export function parseGlobalOptions(
 }
 
 /**
- * Parses the options of a `run` request. The daemon's environment does not apply to requests.
- *
- * @throws CommandError for invalid options.
- */
-export function parseRunOptions(
-  args: readonly string[],
-  table: OptionTable,
-  database: DatabaseName,
-  daemon: CtlSettings,
-): LineWords & { readonly settings: CtlSettings } {
-  const draft = createDefaultSettings(database, {});
-  const { first, rest } = read(args, table, ({ apply }, value) => {
-    apply(draft, value);
-    return true;
-  });
-  return { settings: mergeRequestSettings(daemon, draft), first, rest };
-}
-
-/**
  * Parses the options of the first command on a batch input line.
  *
  * @throws CommandError if the line contains a global option.
@@ -104,18 +71,14 @@ function read(
   args: readonly string[],
   table: OptionTable,
   take: (option: GlobalOption, value: string) => boolean,
-): Omit<ParsedGlobalOptions, "settings"> {
+): LineWords {
   const first = new Map<string, string | null>();
-  const forLine: string[] = [];
   const options = readOptions(args, table);
   for (;;) {
     const step = options.next();
-    if (step.done) return { first, rest: args.slice(step.value), forLine };
+    if (step.done) return { first, rest: args.slice(step.value) };
     const { spec, value } = step.value;
-    if (spec.apply === null || PER_REQUEST_OPTIONS.has(spec.name)) {
-      forLine.push(value === null ? `--${spec.name}` : `--${spec.name}=${value}`);
-    }
     if (spec.apply === null) first.set(spec.name, value);
-    else if (!take(spec, value ?? "")) return { first, rest: [], forLine };
+    else if (!take(spec, value ?? "")) return { first, rest: [] };
   }
 }

@@ -12,10 +12,8 @@ export type InfoTopic = "help" | "version" | "commands" | "options";
 /** Operating mode selected by the options. */
 export type CtlMode =
   | { readonly kind: "info"; readonly topic: InfoTopic }
-  /** `daemon` is the path of the control socket given with -u, or null if -u was not given. */
-  | { readonly kind: "one-shot"; readonly daemon: string | null }
-  | ({ readonly kind: "batch" } & Readonly<BatchSettings>)
-  | ({ readonly kind: "daemon" } & Readonly<CtlDaemonSettings>);
+  | { readonly kind: "one-shot" }
+  | ({ readonly kind: "batch" } & Readonly<BatchSettings>);
 
 /** Settings of `--batch`. */
 export interface BatchSettings {
@@ -25,20 +23,8 @@ export interface BatchSettings {
   keepGoing: boolean;
 }
 
-/** Settings of `--detach`. */
-export interface CtlDaemonSettings {
-  /** Control socket path. null selects the default. */
-  socket: string | null;
-  /** Whether the daemon changes to the root directory. */
-  chdir: boolean;
-  /** Pidfile path. "" selects the default, and null disables the pidfile. */
-  pidfile: string | null;
-  overwritePidfile: boolean;
-  monitor: boolean;
-}
-
-/** Settings that can differ between requests to the same daemon. */
-interface PerRequestSettings {
+/** Settings that apply to all command lines that a process runs. */
+interface ProcessSettings {
   /** The number of seconds until SIGALRM terminates the process. A value of 0 disables the timeout. */
   timeout: number;
   dryRun: boolean;
@@ -46,14 +32,8 @@ interface PerRequestSettings {
   style: OutputStyle;
   /** Whether to increment nb_ic_cfg and wait for IC-SB to catch up. */
   wait: boolean;
-}
-
-/** Settings shared by all command lines that a process runs. */
-interface ProcessSettings {
   /** The database remotes exactly as the user typed them. Error messages quote this text. */
   remote: string;
-  /** Whether --db was given. */
-  hasDbOption: boolean;
   leaderOnly: boolean;
   tls: TlsOptions;
   logLevels: LogLevels;
@@ -64,9 +44,7 @@ interface ProcessSettings {
   logFiles: (string | null)[];
 }
 
-export interface CtlSettings
-  extends Readonly<Omit<PerRequestSettings, "style">>,
-    Readonly<Omit<ProcessSettings, "tls" | "logFiles">> {
+export interface CtlSettings extends Readonly<Omit<ProcessSettings, "style" | "tls" | "logFiles">> {
   readonly mode: CtlMode;
   readonly style: Readonly<OutputStyle>;
   readonly tls: Readonly<TlsOptions>;
@@ -74,12 +52,10 @@ export interface CtlSettings
 }
 
 /** Mutable settings, used while parsing options. */
-export interface SettingsDraft extends PerRequestSettings, ProcessSettings {
+export interface SettingsDraft extends ProcessSettings {
   /** Information to print instead of running commands. */
   infoTopic: InfoTopic | null;
-  detach: boolean;
   batch: Omit<BatchSettings, "file"> & { file: string | null };
-  daemon: CtlDaemonSettings;
 }
 
 /** Returns the settings that apply when no options are given. */
@@ -87,7 +63,6 @@ export function createDefaultSettings(database: DatabaseName, environment: Envir
   return {
     infoTopic: null,
     remote: getDefaultRemote(database, environment),
-    hasDbOption: false,
     leaderOnly: true,
     // An invalid value in OVS_CTL_TIMEOUT is ignored, whereas an invalid --timeout is an error.
     timeout: Number.parseInt(environment.OVS_CTL_TIMEOUT ?? "", 10) || 0,
@@ -102,9 +77,7 @@ export function createDefaultSettings(database: DatabaseName, environment: Envir
     }),
     logFiles: [],
     wait: false,
-    detach: false,
     batch: { file: null, singleTransaction: false, keepGoing: false },
-    daemon: { socket: null, chdir: true, pidfile: null, overwritePidfile: false, monitor: false },
   };
 }
 
@@ -115,34 +88,21 @@ export function createDefaultSettings(database: DatabaseName, environment: Envir
  * @throws CommandError if options conflict with each other or with a command.
  */
 export function finalizeSettings(draft: SettingsDraft, word: string | undefined): CtlSettings {
-  const { infoTopic, detach, batch, daemon, ...settings } = draft;
+  const { infoTopic, batch, ...settings } = draft;
   return { ...settings, mode: selectMode(draft, word) };
 }
 
-/** Combines a daemon's settings with the per-request settings of one command line. */
-export function mergeRequestSettings(
-  settings: CtlSettings,
-  { timeout, dryRun, oneline, style, wait }: SettingsDraft,
-): CtlSettings {
-  return { ...settings, timeout, dryRun, oneline, style, wait };
-}
-
-function selectMode({ infoTopic, detach, batch, daemon }: SettingsDraft, word: string | undefined): CtlMode {
+function selectMode({ infoTopic, batch }: SettingsDraft, word: string | undefined): CtlMode {
   if (infoTopic !== null) return { kind: "info", topic: infoTopic };
-  if (detach && word !== undefined) {
-    throw new CommandError("non-option arguments not supported with --detach (use --help for help)");
-  }
   const { file, singleTransaction, keepGoing } = batch;
   if (file === null) {
     if (singleTransaction) throw new CommandError("--single-transaction requires --batch");
     if (keepGoing) throw new CommandError("--keep-going requires --batch");
-    return detach ? { kind: "daemon", ...daemon } : { kind: "one-shot", daemon: daemon.socket };
+    return { kind: "one-shot" };
   }
   if (singleTransaction && keepGoing) {
     throw new CommandError("--single-transaction and --keep-going are mutually exclusive");
   }
-  if (detach) throw new CommandError("--batch and --detach are mutually exclusive");
-  if (daemon.socket !== null) throw new CommandError("--batch and --unixctl are mutually exclusive");
   if (word !== undefined)
     throw new CommandError(`--batch reads commands from a file: unexpected argument "${word}"`);
   return { kind: "batch", file, singleTransaction, keepGoing };

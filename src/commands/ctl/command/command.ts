@@ -150,8 +150,6 @@ export interface Program {
   readonly database: DatabaseName;
   /** Name of the database on the server. */
   readonly databaseName: string;
-  /** The environment variable that holds the path of a daemon's control socket. */
-  readonly daemonVariable: string;
   /** The version of the newest supported schema. `loadSchema` returns that schema. */
   readonly schemaVersion: string;
   readonly loadSchema: () => Promise<OvsSchema>;

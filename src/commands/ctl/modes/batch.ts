@@ -13,7 +13,7 @@ import { formatError } from "#core/util/problem";
 import type { Command } from "../command/index.ts";
 import type { BatchSettings, OptionTable, ParsedCommand } from "../command-line/index.ts";
 import { buildOptionTable, parseBatchOptions, parseCommands } from "../command-line/index.ts";
-import type { ExecutionHost, LoadedCommandLine, OutputWriter, ParsedCommandLine } from "../run/index.ts";
+import type { LoadedCommandLine, OutputWriter, ParsedCommandLine } from "../run/index.ts";
 import { connectToDatabase, executeCommandLine, loadHandlers, ReplicaCache } from "../run/index.ts";
 import type { InputLine } from "./batch/input.ts";
 import { formatInputName, readLines } from "./batch/input.ts";
@@ -141,13 +141,7 @@ class BatchRunner {
 
   async #execute(line: LoadedCommandLine): Promise<void> {
     const { client, replica } = await this.#connect(line);
-    const host: ExecutionHost = {
-      client,
-      retry: false,
-      acquireReplica: replica.acquire,
-      pause: (event) => event(),
-    };
-    await executeCommandLine(host, line, this.#print);
+    await executeCommandLine({ client, acquireReplica: replica.acquire }, line, this.#print);
   }
 
   /**

@@ -11,7 +11,6 @@ import { Logger } from "#daemon/logger";
 import type { Command, Program } from "../command/index.ts";
 import type { CtlSettings, ParsedGlobalOptions } from "../command-line/index.ts";
 import { formatProgramInfo, parseCommands } from "../command-line/index.ts";
-import { findDaemonSocket, runThroughDaemon } from "./daemon/client.ts";
 import { FatalSignalHandler, setAlarm } from "./fatal-signals.ts";
 
 /** A program with its arguments and environment. */
@@ -38,25 +37,12 @@ export async function dispatchMode(invocation: CtlInvocation, global: ParsedGlob
     writeEscaped(1, formatProgramInfo(program, mode.topic, environment));
     return 0;
   }
-  if (mode.kind === "daemon") {
-    const { startCtlDaemon } = await import("./daemon/start.ts");
-    return await startCtlDaemon({ ...invocation, settings, daemon: mode }, () =>
-      openLog(invocation, settings),
-    );
-  }
-  // Open the log even if the commands will be forwarded to a daemon.
   const log = openLog(invocation, settings);
   if (mode.kind === "batch") {
     return await runInForeground(invocation, settings, log, true, async (print) => {
       const { runBatch } = await import("./batch.ts");
       return await runBatch({ program, settings, words, log }, mode, commands, print);
     });
-  }
-  const socket = findDaemonSocket(program, mode.daemon, settings.hasDbOption, environment, log);
-  if (socket !== null) {
-    return await runInForeground(invocation, settings, log, false, (print) =>
-      runThroughDaemon(program, global, socket, print),
-    );
   }
   const line = parseCommands(rest, commands, first);
   const mayWrite = line.some(({ command }) => command.readOnly !== true);

@@ -1,5 +1,5 @@
 import type { ExecutionHost, OutputWriter, ParsedCommandLine } from "../run/index.ts";
-import { connectToDatabase, createReplicaLease, executeCommandLine, loadHandlers } from "../run/index.ts";
+import { connectToDatabase, createReplica, executeCommandLine, loadHandlers } from "../run/index.ts";
 
 /**
  * Runs one command line on its own connection. Output is printed right after the commit, before `--wait=sb`
@@ -12,10 +12,8 @@ export async function runOneShot(parsed: ParsedCommandLine, print: OutputWriter)
   const client = await connectToDatabase(line);
   const host: ExecutionHost = {
     client,
-    retry: false,
     isExclusive: true,
-    acquireReplica: (requests) => createReplicaLease(client, requests),
-    pause: (event) => event(),
+    acquireReplica: (requests) => createReplica(client, requests),
   };
   try {
     await executeCommandLine(host, line, print);

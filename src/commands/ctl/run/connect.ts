@@ -23,10 +23,17 @@ const RECONNECT_BACKOFF_MS = { min: 100, max: 1000 };
  * @throws CommandError if the connection fails.
  */
 export async function connectToDatabase(line: LoadedCommandLine): Promise<OvsdbClient> {
-  const { program } = line;
+  const { program, settings, log } = line;
   try {
-    const client = await OvsdbClient.connect({ ...buildClientOptions(line), retry: false });
-    return client;
+    return await OvsdbClient.connect({
+      remotes: settings.remote,
+      database: program.databaseName,
+      leaderOnly: settings.leaderOnly,
+      backoff: RECONNECT_BACKOFF_MS,
+      tls: settings.tls,
+      log: createClientLog(log),
+      retry: false,
+    });
   } catch (error) {
     if (!(error instanceof OvsdbError)) throw error;
     // The connection failed, but check the table and column names before reporting the failure. OVN's
@@ -35,21 +42,6 @@ export async function connectToDatabase(line: LoadedCommandLine): Promise<OvsdbC
     collectPrerequisites(line, parseSchema(await program.loadSchema()));
     throw connectionFailedError(line, error);
   }
-}
-
-export function buildClientOptions({
-  program,
-  settings,
-  log,
-}: Pick<LoadedCommandLine, "program" | "settings" | "log">) {
-  return {
-    remotes: settings.remote,
-    database: program.databaseName,
-    leaderOnly: settings.leaderOnly,
-    backoff: RECONNECT_BACKOFF_MS,
-    tls: settings.tls,
-    log: createClientLog(log),
-  };
 }
 
 /** Forwards the OVSDB client's messages to the program's log. */

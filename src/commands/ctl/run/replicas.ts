@@ -1,51 +1,39 @@
 import type { OvsdbClient, OvsSchema, Replica } from "ovsdb-client-ts";
 import type { Prerequisites } from "./prerequisites.ts";
-import type { ReplicaLease } from "./run.ts";
 
 /** Creates a replica for a single command line. The replica contains only the requested data. */
-export function createReplicaLease(client: OvsdbClient, requests: Prerequisites): ReplicaLease {
+export function createReplica(client: OvsdbClient, requests: Prerequisites): Replica<OvsSchema> {
   const tables = [...requests].map(
     ([table, { columns, where }]) => [table, { columns: [...columns], where }] as const,
   );
-  return { replica: client.replica(Object.fromEntries(tables)), release: () => undefined };
-}
-
-interface RefCountedReplica {
-  readonly replica: Replica<OvsSchema>;
-  /**
-   * The reference count. Each lease on the replica counts as one reference. If this is the newest replica,
-   * the cache also holds a reference.
-   */
-  refCount: number;
+  return client.replica(Object.fromEntries(tables));
 }
 
 /**
  * Caches a replica so that successive command lines can share it. The replica contains all rows of the
- * monitored tables. When a command line needs more tables or columns, the cache creates a larger replica. The
- * old replica stays open until all its leases are released.
+ * monitored tables. When a command line needs more tables or columns, the cache replaces the replica with a
+ * larger one.
  */
 export class ReplicaCache {
   readonly #client: OvsdbClient;
   readonly #columns = new Map<string, Set<string>>();
-  #newest: RefCountedReplica | null = null;
+  #replica: Replica<OvsSchema> | null = null;
 
   constructor(client: OvsdbClient) {
     this.#client = client;
   }
 
-  /** Leases a replica that contains at least the requested data. */
-  readonly acquire = (requests: Prerequisites): ReplicaLease => {
-    if (this.#addColumns(requests) || this.#newest === null) {
+  /** Returns a replica that contains at least the requested data. */
+  readonly acquire = (requests: Prerequisites): Replica<OvsSchema> => {
+    if (this.#addColumns(requests) || this.#replica === null) {
       const tables = [...this.#columns].map(
         ([table, columns]) => [table, { columns: [...columns] }] as const,
       );
       const replica = this.#client.replica(Object.fromEntries(tables));
-      if (this.#newest !== null) release(this.#newest);
-      this.#newest = { replica, refCount: 1 };
+      this.#replica?.close();
+      this.#replica = replica;
     }
-    const cached = this.#newest;
-    cached.refCount += 1;
-    return { replica: cached.replica, release: () => release(cached) };
+    return this.#replica;
   };
 
   /** Adds the requested tables and columns, and returns whether any were new. */
@@ -60,9 +48,4 @@ export class ReplicaCache {
     }
     return grown;
   }
-}
-
-function release(cached: RefCountedReplica): void {
-  cached.refCount -= 1;
-  if (cached.refCount === 0) cached.replica.close();
 }

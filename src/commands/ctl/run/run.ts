@@ -19,22 +19,10 @@ import { waitForReplicaChange, waitForSouthbound } from "./wait.ts";
 /** Provides the connection and the replicas for a command line. */
 export interface ExecutionHost {
   readonly client: OvsdbClient;
-  /** Whether to reconnect instead of failing when the connection is lost. */
-  readonly retry: boolean;
   /** True if this command line has exclusive use of the replicas. */
   readonly isExclusive?: boolean;
-  /** Leases a replica that contains at least the requested data. */
-  acquireReplica(requests: Prerequisites): ReplicaLease;
-  /** Waits for an event, allowing other command lines to run meanwhile. */
-  pause<T>(event: () => Promise<T>): Promise<T>;
-  /** Cancels the command line. */
-  readonly signal?: AbortSignal;
-}
-
-/** A replica that stays open until it is released. */
-export interface ReplicaLease {
-  readonly replica: Replica<OvsSchema>;
-  release(): void;
+  /** Returns a replica that contains at least the requested data. */
+  acquireReplica(requests: Prerequisites): Replica<OvsSchema>;
 }
 
 /** Receives a command line's output after the commit. */
@@ -78,21 +66,19 @@ export async function executeCommandLine(
  * caller must create a new replica in order to retry.
  */
 async function executeWithReplica(
-  { replica, release }: ReplicaLease,
-  host: ExecutionHost,
+  replica: Replica<OvsSchema>,
+  { client }: ExecutionHost,
   line: LoadedCommandLine,
   print: OutputWriter,
   last: boolean,
 ): Promise<"done" | "retry"> {
-  const { client, signal } = host;
   let changes = 0;
   const unsubscribe = replica.subscribe(() => {
     changes += 1;
   });
-  const change = () => host.pause(() => waitForReplicaChange(replica, signal));
   try {
     for (;;) {
-      await replica.synced({ signal });
+      await replica.synced();
       const seen = changes;
       const attempt = new TransactionAttempt(
         line,
@@ -100,7 +86,7 @@ async function executeWithReplica(
         replica.transaction({ closeReplica: last }),
       );
       if (attempt.execute() === "wait") {
-        await change();
+        await waitForReplicaChange(replica);
         continue;
       }
       // Always allow the client to reconnect during the commit. If the connection drops, the client must
@@ -108,17 +94,16 @@ async function executeWithReplica(
       client.session.setRetry(true);
       const result = await attempt.txn.commit({ dryRun: line.settings.dryRun });
       const next = await handleCommitResult(line, result, attempt, last || changes !== seen);
-      client.session.setRetry(host.retry);
+      client.session.setRetry(false);
       if (next === "retry" && last) return next;
       if (next === "retry") continue;
       print(attempt.formatOutput(result.status === "committed" ? result.uuids : new Map()));
       if (!line.settings.dryRun && result.status === "committed" && result.newValue !== undefined)
-        await waitForSouthbound(replica, line.program.globalTable, result.newValue, change);
+        await waitForSouthbound(replica, line.program.globalTable, result.newValue);
       return next;
     }
   } finally {
-    client.session.setRetry(host.retry);
+    client.session.setRetry(false);
     unsubscribe();
-    release();
   }
 }

@@ -5,9 +5,8 @@ export async function waitForSouthbound(
   replica: Replica<OvsSchema>,
   globalTable: string,
   value: Integer,
-  change: () => Promise<void>,
 ): Promise<void> {
-  while (!hasCaughtUp(replica, globalTable, value)) await change();
+  while (!hasCaughtUp(replica, globalTable, value)) await waitForReplicaChange(replica);
 }
 
 function hasCaughtUp(replica: Replica<OvsSchema>, globalTable: string, value: Integer): boolean {
@@ -19,31 +18,18 @@ function hasCaughtUp(replica: Replica<OvsSchema>, globalTable: string, value: In
 }
 
 /** Resolves when the replica's contents change, or when it resynchronizes after a reconnect. */
-export function waitForReplicaChange(
-  replica: Replica<OvsSchema>,
-  signal: AbortSignal | undefined,
-): Promise<void> {
+export function waitForReplicaChange(replica: Replica<OvsSchema>): Promise<void> {
   return new Promise((resolve, reject) => {
     let wasComplete = replica.complete;
-    const stop = () => {
+    const done = () => {
       unsubscribe();
       unsubscribeState();
-      signal?.removeEventListener("abort", onAbort);
-    };
-    const done = () => {
-      stop();
-      replica.synced({ signal }).then(() => resolve(), reject);
-    };
-    const onAbort = () => {
-      stop();
-      reject(signal?.reason);
+      replica.synced().then(() => resolve(), reject);
     };
     const unsubscribe = replica.subscribe(done);
     const unsubscribeState = replica.onStateChange(() => {
       if (wasComplete && !replica.complete) wasComplete = false;
       else done();
     });
-    if (signal?.aborted === true) onAbort();
-    else signal?.addEventListener("abort", onAbort);
   });
 }
