@@ -10,7 +10,7 @@ import { CONTROLLER_RULES, SIMULATION_RULES } from "#core/sync/reconcilers/index
 import { simulate } from "#core/sync/simulation/index";
 import { formatHintLines, getErrorHints, ProblemError } from "#core/util/problem";
 import { setUpV8 } from "#platform/v8-tuning";
-import { CommandError, writeEscaped } from "../shared/index.ts";
+import { writeEscaped } from "../shared/index.ts";
 import { validateRemotes } from "../shared/remotes.ts";
 import { TerminationSignals } from "../shared/termination-signals.ts";
 import type { SyncReport } from "./format.ts";
