@@ -42,6 +42,8 @@ test("adds a gateway to the HA chassis group of an unclaimed port", () => {
 
 test.each([
   ["gone", "lrp-set-gateway-chassis lr1-ts1 gw1 19"],
+  // gw2 belongs to az2, so starting its ovn-controller would not help.
+  ["gw2", "lrp-set-gateway-chassis lr1-ts1 gw1 19"],
   ["gw1", "start_controller"],
 ])("keeps the priority of gateway %s on an unclaimed port", (chassis, command) => {
   expect(listManualCommands(assignGateway(buildUnclaimedPort(), "lr1-ts1", chassis), "IC0404")).toEqual([

@@ -135,6 +135,15 @@ describe("the gateways of a port", () => {
     expect(describeGateways(addGateway())).toEqual(["active gw1", "standby gw3 (not in IC-SB)"]);
   });
 
+  it("include no standby if the router is pinned", () => {
+    const fixture = addGateway()
+      .set("az1.nb", "Logical_Router", "lr1", { options: { chassis: "gw1" } })
+      .drop("az1.sb", "Port_Binding", "cr-lr1-ts1")
+      .set("az1.sb", "Port_Binding", "lr1-ts1", { chassis: "gw1" })
+      .set("ic.sb", "Port_Binding", "ts1-az1", { gateway: "" });
+    expect(describeGateways(fixture)).toEqual(["active gw1 (not in IC-SB)", "no standby"]);
+  });
+
   it("come from IC-NB for a transit router port", () => {
     const fixture = new FleetFixture()
       .add("ic.nb", "Transit_Router", { name: "tr1", ports: ["tr1-az1"] })
