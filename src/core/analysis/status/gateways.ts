@@ -243,11 +243,13 @@ function judgeFailover(gateways: PortGateways): PortVerdict {
 function describeRegisteredPort(
   fleet: FleetState,
   { name: zone, view }: ZoneState,
-  { name, kind, transit, binding, switchPort, published: active }: ResolvedTransitPort,
+  { name, kind, transit, binding, published: active }: ResolvedTransitPort,
 ): ListedTransitPort | null {
   const isOnSwitch = kind !== "Transit_Router_Port";
   if (binding === undefined) return null;
-  if (view !== null && isOnSwitch && (switchPort === undefined || switchPort.type === "router")) return null;
+  // The port is also listed if the zone has registered a name that its NB has as a remote port.
+  const type = view?.nbIndexes.switchPortByName.get(name)?.type;
+  if (view !== null && isOnSwitch && (type === undefined || type === "router")) return null;
   const standby = view === null && isOnSwitch ? null : [];
   return { zone, name, transit, active, standby, ...judgeBinding(fleet, view, binding, active) };
 }

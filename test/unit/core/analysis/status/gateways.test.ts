@@ -105,6 +105,16 @@ test("a transit router port is pinned if a zone has bound it, and down otherwise
   ]);
 });
 
+test("a port that a zone has registered in place of another zone is listed as down in both", () => {
+  const fleet = buildFleet((fixture) =>
+    fixture.set("ic.sb", "Port_Binding", "ts1-az1", { availability_zone: "az2" }),
+  );
+  expect(listGateways(fleet).ports.filter(({ state }) => state === "down")).toMatchObject([
+    { zone: "az1", name: "lr1-ts1", text: "not registered in IC-SB" },
+    { zone: "az2", name: "ts1-az1", text: "gw1 is not registered in IC-SB" },
+  ]);
+});
+
 test("a long reason is wrapped at 80 columns in a pipe", () => {
   const name = "compute-node-in-rack-17.example.org-4";
   const list = listGateways(buildFleet(addChassis(name, "hypervisor"), assign("gw1", name)));
