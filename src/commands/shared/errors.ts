@@ -1,5 +1,5 @@
 import { toPrintable } from "#core/util/printable";
-import { ProblemError } from "#core/util/problem";
+import { formatError, ProblemError } from "#core/util/problem";
 import { writeStdio } from "#daemon/stdio";
 
 /**
@@ -14,7 +14,7 @@ export class CommandError extends ProblemError {
 
 /** Formats an error that indicates a bug in these programs. */
 export function formatInternalError(error: unknown): string {
-  const text = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
+  const text = error instanceof Error ? `${error.name}: ${formatError(error)}` : String(error);
   return (
     `internal error: ${toPrintable(text)}; please report this to the maintainers of ovn-ic-tools, ` +
     `with the version (${__OVN_IC_TOOLS_VERSION__}) and the command line`
