@@ -12,15 +12,14 @@ import {
   planIcPrune,
   planZoneApply,
 } from "#core/operations/manifest/index";
-import type { ChangeRequest } from "#core/operations/pipeline/index";
+import type { ChangeRequest, ChangeSession } from "#core/operations/pipeline/index";
+import { createUnknownNameError } from "#core/util/known-names";
 import { findClosestMatch } from "#core/util/nearest";
 import type { Problem } from "#core/util/problem";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { addWriteOptions } from "../shared/change/options.ts";
 import { runChange } from "../shared/change/run-change.ts";
-import type { ChangeSession } from "../shared/change/session.ts";
-import { withChangeSession } from "../shared/change/session.ts";
-import { createUnknownNameError } from "../shared/names.ts";
+import { withChangeSession } from "../shared/change/with-session.ts";
 import { EXIT_STATUS, runSubcommand } from "../shared/output.ts";
 import {
   findAttachmentErrors,

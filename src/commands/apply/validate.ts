@@ -14,12 +14,12 @@ import {
   listObsoleteIcObjects,
   listObsoleteZoneObjects,
 } from "#core/operations/manifest/index";
+import type { ChangeSession } from "#core/operations/pipeline/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
+import { requireKnownNames } from "#core/util/known-names";
 import { findClosestMatch } from "#core/util/nearest";
 import type { Problem } from "#core/util/problem";
 import { summarizeNames } from "#core/util/summarize-names";
-import type { ChangeSession } from "../shared/change/session.ts";
-import { requireKnownNames } from "../shared/names.ts";
 
 /** The options of IC_NB_Global, from ovn-ic-nb(5). */
 const IC_GLOBAL_OPTIONS = ["vxlan_mode", "ic_probe_interval"];

@@ -1,9 +1,9 @@
 import { OvsdbError } from "ovsdb-client-ts";
 import { pingControllers } from "#core/analysis/status/ping-controllers";
+import type { ChangeSession } from "#core/operations/pipeline/index";
 import type { Problem } from "#core/util/problem";
 import type { WriteOptions } from "../shared/change/options.ts";
-import type { ChangeSession } from "../shared/change/session.ts";
-import { withClients } from "../shared/databases/client-pool.ts";
+import { withClients } from "../shared/databases/endpoints.ts";
 import { toTimeoutMs } from "../shared/seconds.ts";
 
 /**

@@ -2,6 +2,7 @@
 // expected to act on the change. They write to IC-SB if the controller is gone. When a zone is renamed, its
 // address reservations in IC-NB are updated.
 
+import { describeRelabeling } from "#core/deployment/state/endpoints";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { DRAINED_OPTION, isDrainReverted, isTrue } from "#core/model/index";
@@ -27,8 +28,7 @@ import type { Problem } from "#core/util/problem";
 import { summarizeNames } from "#core/util/summarize-names";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { runChange } from "../shared/change/run-change.ts";
-import { withChangeSession } from "../shared/change/session.ts";
-import { describeRelabeling } from "../shared/databases/endpoints.ts";
+import { withChangeSession } from "../shared/change/with-session.ts";
 import { CommandError } from "../shared/index.ts";
 import { createControllerCheck } from "./controller-check.ts";
 

@@ -2,6 +2,7 @@
 
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { checkZoneRemoval, listZones } from "#core/operations/zone/queries";
+import { requireKnownNames } from "#core/util/known-names";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import type { QueryOptions } from "../shared/change/options.ts";
 import { selectPalette } from "../shared/colours.ts";
@@ -9,7 +10,6 @@ import { readFleet } from "../shared/databases/read-fleet.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { formatTextTable } from "../shared/format/table.ts";
 import { CommandError } from "../shared/index.ts";
-import { requireKnownNames } from "../shared/names.ts";
 import { EXIT_STATUS, print, printJson } from "../shared/output.ts";
 
 /** @throws CommandError if IC-SB is unavailable */

@@ -1,10 +1,11 @@
 // `ovn-ic completion-names`: prints names from the databases, one per line, for the completion scripts.
 
 import { Command } from "commander";
+import type { FleetEndpoints } from "#core/deployment/state/endpoints";
 import type { NameKind } from "#core/deployment/state/read-names";
 import { readNames } from "#core/deployment/state/read-names";
 import { toPrintable } from "#core/util/printable";
-import type { EndpointOptions, FleetEndpoints } from "../shared/databases/endpoints.ts";
+import type { EndpointOptions } from "../shared/databases/endpoints.ts";
 import { addEndpointOptions, resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
 import { print, runSubcommand } from "../shared/output.ts";
 

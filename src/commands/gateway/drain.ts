@@ -17,14 +17,13 @@ import {
   listReceivingGateways,
 } from "#core/operations/gateway/drain-checks";
 import { setGatewayDrained } from "#core/operations/gateway/gateway-drain";
-import type { ChangeRequest } from "#core/operations/pipeline/index";
+import type { ChangeRequest, ChangeSession } from "#core/operations/pipeline/index";
 import { findClosestMatch } from "#core/util/nearest";
 import { shellQuote } from "#core/util/printable";
 import type { Problem } from "#core/util/problem";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { runChange } from "../shared/change/run-change.ts";
-import type { ChangeSession } from "../shared/change/session.ts";
-import { withChangeSession } from "../shared/change/session.ts";
+import { withChangeSession } from "../shared/change/with-session.ts";
 import { CommandError } from "../shared/index.ts";
 import { toTimeoutMs } from "../shared/seconds.ts";
 

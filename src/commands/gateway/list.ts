@@ -5,6 +5,7 @@ import { isControllerRunning } from "#core/deployment/state/controller-lock";
 import { describeUnreachable, isDatabaseDump } from "#core/deployment/state/database-dump";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { listUnavailableDatabases } from "#core/deployment/state/fleet-state";
+import { requireKnownNames } from "#core/util/known-names";
 import { toPrintable } from "#core/util/printable";
 import type { Severity } from "#core/util/severity";
 import { selectPalette } from "../shared/colours.ts";
@@ -13,7 +14,7 @@ import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, buildFleetState, readDatabases } from "../shared/databases/read-fleet.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { writeEscaped } from "../shared/index.ts";
-import { collectNames, requireKnownNames } from "../shared/names.ts";
+import { collectNames } from "../shared/names.ts";
 import type { FailOnSeverity } from "../shared/output.ts";
 import {
   EXIT_STATUS,

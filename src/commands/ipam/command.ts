@@ -6,13 +6,13 @@ import { formatReservationKey } from "#core/model/index";
 import { clearHostBits, compareAddresses, formatPrefix, parsePrefix } from "#core/net/prefix";
 import type { AddressPool } from "#core/operations/ipam/address-pool";
 import { deriveMac } from "#core/operations/ipam/address-pool";
+import type { ChangeSession } from "#core/operations/pipeline/index";
 import { toPrintable } from "#core/util/printable";
 import { requireAddressPool } from "../shared/admin/address-pool.ts";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { addQueryOptions, addWriteOptions } from "../shared/change/options.ts";
 import { runChange } from "../shared/change/run-change.ts";
-import type { ChangeSession } from "../shared/change/session.ts";
-import { withChangeSession } from "../shared/change/session.ts";
+import { withChangeSession } from "../shared/change/with-session.ts";
 import { formatTextTable } from "../shared/format/table.ts";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "../shared/output.ts";
 

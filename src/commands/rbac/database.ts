@@ -3,13 +3,13 @@
 
 import type { JsonObject, JsonValue, OvsSchema } from "ovsdb-client-ts";
 import { isJsonObject, OvsdbClient, OvsdbError, parseRemotes, parseSchema } from "ovsdb-client-ts";
+import type { DatabaseEndpoint } from "#core/deployment/state/endpoints";
 import { SCHEMAS } from "#core/model/index";
 import type { PermissionRow } from "#core/model/rbac/index";
 import { OWNER_COLUMN, RBAC_ENABLED_OPTION, RBAC_POLICIES, ZONE_ROLE } from "#core/model/rbac/index";
 import { toPrintable } from "#core/util/printable";
 import { getErrorHints, ProblemError } from "#core/util/problem";
 import type { QueryOptions } from "../shared/change/options.ts";
-import type { DatabaseEndpoint } from "../shared/databases/config-file.ts";
 import { resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
 import { CommandError } from "../shared/index.ts";
 import { toTimeoutMs } from "../shared/seconds.ts";

@@ -3,7 +3,7 @@ import type { RowOf } from "#core/model/index";
 import { detectController, IC_NB_UUID_KEY } from "#core/model/index";
 import { RBAC_RESTRICTED_OPTION } from "#core/model/rbac/index";
 import type { QueryOptions } from "../shared/change/options.ts";
-import { withClients } from "../shared/databases/client-pool.ts";
+import { withClients } from "../shared/databases/endpoints.ts";
 import { readFleet } from "../shared/databases/read-fleet.ts";
 import { toTimeoutMs } from "../shared/seconds.ts";
 

@@ -1,11 +1,11 @@
 import { Command } from "commander";
 import { buildChangeEvents, ChangeTracker, RecordingPlayer } from "#core/analysis/events/index";
 import type { Recording, RecordingEntry } from "#core/deployment/state/recording";
+import { requireKnownNames } from "#core/util/known-names";
 import { selectPalette } from "../shared/colours.ts";
 import { openRecording, parseRecordingTime } from "../shared/databases/dump-files.ts";
 import type { EventPrinterOptions } from "../shared/events/event-printer.ts";
 import { addEventPrinterOptions, EventPrinter } from "../shared/events/event-printer.ts";
-import { requireKnownNames } from "../shared/names.ts";
 import { EXIT_STATUS, runSubcommand } from "../shared/output.ts";
 
 interface ReplayOptions extends EventPrinterOptions {

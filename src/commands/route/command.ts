@@ -1,8 +1,10 @@
 import { Command, InvalidArgumentError } from "commander";
 import type { RouteExplanation, RouterSelector } from "#core/analysis/explain/index";
 import { explainRoute } from "#core/analysis/explain/index";
+import { createNameAnnotator, resolveRouterName } from "#core/deployment/neutron-names";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { parsePrefix } from "#core/net/prefix";
+import { requireKnownNames } from "#core/util/known-names";
 import { toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
@@ -10,8 +12,6 @@ import { addFleetOptions } from "../shared/databases/read-fleet.ts";
 import { readFleetForPrefix } from "../shared/databases/read-prefix.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { CommandError } from "../shared/index.ts";
-import { requireKnownNames } from "../shared/names.ts";
-import { createNameAnnotator, resolveRouterName } from "../shared/neutron-names.ts";
 import type { FailOnSeverity } from "../shared/output.ts";
 import {
   EXIT_STATUS,

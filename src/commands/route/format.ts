@@ -7,6 +7,7 @@ import type {
   RuleResult,
 } from "#core/analysis/explain/index";
 import { findNextFailedRule, listFailedRules } from "#core/analysis/explain/index";
+import type { NameAnnotator } from "#core/deployment/neutron-names";
 import { networkKey, normalizeRouteName } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import type { TerminalPalette } from "../shared/colours.ts";
@@ -19,7 +20,6 @@ import {
   suggestRouteCommands,
 } from "../shared/format/route-explanation.ts";
 import { formatTextTable } from "../shared/format/table.ts";
-import type { NameAnnotator } from "../shared/neutron-names.ts";
 
 /**
  * Formats a route explanation: the verdict, the rule results for each path, the competing routes and the next

@@ -3,6 +3,7 @@ import type { RouteState } from "#core/analysis/explain/index";
 import { listRoutes, ROUTE_STATES, ROUTE_TABLES } from "#core/analysis/explain/index";
 import { listUnavailableDatabases } from "#core/deployment/state/fleet-state";
 import type { Prefix } from "#core/net/prefix";
+import { requireKnownNames } from "#core/util/known-names";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
@@ -11,7 +12,7 @@ import { listUnreadableZoneDatabases } from "../shared/databases/unreadable-zone
 import { parsePrefixArgument } from "../shared/events/filter.ts";
 import { formatTruncatedNames } from "../shared/format/route-explanation.ts";
 import { writeEscaped } from "../shared/index.ts";
-import { collectNames, requireKnownNames } from "../shared/names.ts";
+import { collectNames } from "../shared/names.ts";
 import type { FailOnSeverity } from "../shared/output.ts";
 import {
   EXIT_STATUS,

@@ -3,6 +3,7 @@ import type { AggregateSuggestions } from "#core/analysis/explain/index";
 import { ROUTE_TABLES, suggestAggregates } from "#core/analysis/explain/index";
 import { listUnavailableDatabases } from "#core/deployment/state/fleet-state";
 import { formatCountedNoun } from "#core/util/counted-noun";
+import { requireKnownNames } from "#core/util/known-names";
 import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colours.ts";
 import { selectPalette } from "../shared/colours.ts";
@@ -13,7 +14,7 @@ import { formatTruncatedNames } from "../shared/format/route-explanation.ts";
 import { formatFixLines } from "../shared/format/shell-command.ts";
 import { formatTextTable } from "../shared/format/table.ts";
 import { CommandError } from "../shared/index.ts";
-import { collectNames, requireKnownNames } from "../shared/names.ts";
+import { collectNames } from "../shared/names.ts";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "../shared/output.ts";
 
 interface SummarizeOptions extends FleetOptions {

@@ -7,6 +7,7 @@ import type { FleetDumps } from "#core/deployment/state/fleet-state";
 import { iterateDumps } from "#core/deployment/state/fleet-state";
 import type { SnapshotReports } from "#core/deployment/state/snapshot";
 import { readSnapshot } from "#core/deployment/state/snapshot";
+import { createUnknownNameError } from "#core/util/known-names";
 import { toPrintable, toPrintableJson } from "#core/util/printable";
 import { addFleetOptions } from "../shared/databases/read-fleet.ts";
 import type { SaveSnapshotOptions } from "../shared/databases/save-snapshot.ts";
@@ -14,7 +15,6 @@ import { flattenDumps, saveSnapshot } from "../shared/databases/save-snapshot.ts
 import { readInputFile } from "../shared/files.ts";
 import { formatTextTable } from "../shared/format/table.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
-import { createUnknownNameError } from "../shared/names.ts";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "../shared/output.ts";
 import { snapshotDiffCommand } from "./diff.ts";
 import { restoreCommand } from "./restore.ts";

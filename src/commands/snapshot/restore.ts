@@ -14,15 +14,16 @@ import type { RestoreSource } from "#core/operations/snapshot/restore";
 import { isZoneOwnedTable, planSharedRestore, planZoneRestores } from "#core/operations/snapshot/restore";
 import { checkSameDeployment, listUnrestorablePorts } from "#core/operations/snapshot/restore-checks";
 import { formatCountedNoun } from "#core/util/counted-noun";
+import { requireKnownNames } from "#core/util/known-names";
 import { shellQuote } from "#core/util/printable";
 import type { Problem } from "#core/util/problem";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { addWriteOptions } from "../shared/change/options.ts";
 import { runChange } from "../shared/change/run-change.ts";
-import { withChangeSession } from "../shared/change/session.ts";
+import { withChangeSession } from "../shared/change/with-session.ts";
 import { readDumpFile } from "../shared/databases/dump-files.ts";
 import { CommandError } from "../shared/index.ts";
-import { collectNames, requireKnownNames } from "../shared/names.ts";
+import { collectNames } from "../shared/names.ts";
 import { runSubcommand } from "../shared/output.ts";
 
 interface RestoreCommandOptions extends WriteOptions {

@@ -5,6 +5,7 @@ import type { FleetStatus, HealthState } from "#core/analysis/status/status";
 import { deriveStatus } from "#core/analysis/status/status";
 import { describeUnreachable } from "#core/deployment/state/database-dump";
 import type { FleetDumps } from "#core/deployment/state/fleet-state";
+import { requireKnownNames } from "#core/util/known-names";
 import { toPrintable } from "#core/util/printable";
 import type { Severity } from "#core/util/severity";
 import { selectPalette } from "../shared/colours.ts";
@@ -14,7 +15,6 @@ import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
 import { formatJsonOutput } from "../shared/json-output.ts";
 import { diagnoseWithMutes } from "../shared/mute-file.ts";
-import { requireKnownNames } from "../shared/names.ts";
 import type { FailOnSeverity } from "../shared/output.ts";
 import {
   EXIT_STATUS,

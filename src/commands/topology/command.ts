@@ -3,6 +3,7 @@ import { compareFleets } from "#core/analysis/events/index";
 import type { Topology } from "#core/analysis/topology/index";
 import { buildTopology, filterTopology, overlayTopologies } from "#core/analysis/topology/index";
 import type { FleetState } from "#core/deployment/state/fleet-state";
+import { requireKnownNames } from "#core/util/known-names";
 import { toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
@@ -10,7 +11,7 @@ import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
 import { diagnoseWithMutes } from "../shared/mute-file.ts";
-import { collectNames, requireKnownNames } from "../shared/names.ts";
+import { collectNames } from "../shared/names.ts";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "../shared/output.ts";
 
 const FORMATS = ["tree", "dot", "mermaid", "svg", "json", "html"] as const;

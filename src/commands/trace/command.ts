@@ -1,9 +1,11 @@
 import { Command, InvalidArgumentError } from "commander";
 import type { TraceEndpoint, TraceResult, TraceService } from "#core/analysis/trace/index";
 import { findTraceEndpoints, TRACE_TABLES, tracePacket } from "#core/analysis/trace/index";
+import { createNameAnnotator } from "#core/deployment/neutron-names";
 import { isDatabaseDump } from "#core/deployment/state/database-dump";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { listUnavailableDatabases } from "#core/deployment/state/fleet-state";
+import { requireKnownNames } from "#core/util/known-names";
 import { toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
 import { resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
@@ -11,8 +13,6 @@ import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
-import { requireKnownNames } from "../shared/names.ts";
-import { createNameAnnotator } from "../shared/neutron-names.ts";
 import type { FailOnSeverity } from "../shared/output.ts";
 import {
   EXIT_STATUS,

@@ -5,13 +5,13 @@ import type {
   TraceResult,
   TraceStep,
 } from "#core/analysis/trace/index";
+import type { NameAnnotator } from "#core/deployment/neutron-names";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colours.ts";
 import { UNDERLAY_NOTE } from "../shared/format/gateways.ts";
 import { formatRouteVerdict, suggestRouteCommands } from "../shared/format/route-explanation.ts";
 import { formatTextTable } from "../shared/format/table.ts";
-import type { NameAnnotator } from "../shared/neutron-names.ts";
 import type { OvnTraceComparison } from "./ovn-trace.ts";
 
 interface EndpointNames {

@@ -1,36 +1,30 @@
 import { Command, Option } from "commander";
 import { OvsdbError } from "ovsdb-client-ts";
 import { explainRoute, findBlockingOption } from "#core/analysis/explain/index";
-import type {
-  ControllerLiveness,
-  IcClients,
-  WaitCondition,
-  WaitResult,
-} from "#core/analysis/status/wait-conditions";
+import type { ControllerLiveness, WaitCondition, WaitResult } from "#core/analysis/status/wait-conditions";
 import {
   portBoundCondition,
   routePresentCondition,
   zoneReadyCondition,
   zoneRemovedCondition,
 } from "#core/analysis/status/wait-conditions";
+import { resolveRouterName } from "#core/deployment/neutron-names";
+import { ClientPool } from "#core/deployment/state/client-pool";
 import { isControllerRunning } from "#core/deployment/state/controller-lock";
+import type { DatabaseEndpoint, FleetEndpoints } from "#core/deployment/state/endpoints";
+import { createUnconfiguredZoneError } from "#core/deployment/state/endpoints";
+import type { IcClients } from "#core/deployment/state/fleet-monitor";
 import { readRegisteredZones } from "#core/deployment/state/read-names";
+import { readZoneName } from "#core/deployment/state/zone-name";
 import { parsePrefix } from "#core/net/prefix";
+import { requireKnownNames } from "#core/util/known-names";
 import { toPrintable } from "#core/util/printable";
-import { ClientPool } from "../shared/databases/client-pool.ts";
-import type { DatabaseEndpoint } from "../shared/databases/config-file.ts";
-import type { EndpointOptions, FleetEndpoints } from "../shared/databases/endpoints.ts";
-import {
-  addEndpointOptions,
-  createUnconfiguredZoneError,
-  resolveFleetEndpoints,
-} from "../shared/databases/endpoints.ts";
+import type { EndpointOptions } from "../shared/databases/endpoints.ts";
+import { addEndpointOptions, resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
 import { readFleetForPrefix } from "../shared/databases/read-prefix.ts";
-import { readZoneName } from "../shared/databases/zone-name.ts";
 import { formatCause } from "../shared/format/route-explanation.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
-import { collectNames, requireKnownNames } from "../shared/names.ts";
-import { resolveRouterName } from "../shared/neutron-names.ts";
+import { collectNames } from "../shared/names.ts";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "../shared/output.ts";
 import { parseSeconds, toTimeoutMs } from "../shared/seconds.ts";
 import { TerminationSignals } from "../shared/termination-signals.ts";

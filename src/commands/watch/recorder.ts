@@ -15,6 +15,7 @@ import {
 } from "node:fs";
 import { gzipSync } from "node:zlib";
 import type { FleetMonitor } from "#core/deployment/state/fleet-monitor";
+import type { FleetChangeBatch } from "#core/deployment/state/fleet-watcher";
 import {
   encodeDumpEntry,
   encodeHeartbeatEntry,
@@ -24,7 +25,6 @@ import {
   isRecording,
 } from "#core/deployment/state/recording";
 import { describeErrno } from "#core/util/system-error";
-import type { FleetChangeBatch } from "../shared/databases/fleet-watcher.ts";
 import { CommandError } from "../shared/index.ts";
 
 export interface RecordingWriterOptions {

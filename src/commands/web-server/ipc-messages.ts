@@ -1,9 +1,9 @@
 // Messages between the controller and its web server process.
 
 import type { ActivityEntry } from "#core/analysis/topology/model";
+import type { DatabaseEndpoint } from "#core/deployment/state/endpoints";
 import type { DatabaseName } from "#core/model/index";
 import type { HttpRequest } from "#daemon/http-request";
-import type { DatabaseEndpoint } from "../shared/databases/config-file.ts";
 
 /** The parts of a request that determine the response. */
 export interface ForwardedRequest extends Pick<HttpRequest, "method" | "path" | "query"> {

@@ -291,9 +291,9 @@ test("the plan for a zone with six gateways is the same in every run", async () 
 });
 
 test("only the pipeline commits an edit", () => {
-  const files = execFileSync("grep", ["-rlE", "commitEdit\\(", "src/commands"], {
+  const files = execFileSync("grep", ["-rlE", "commitEdit\\(", "src"], {
     cwd: ROOT,
     encoding: "utf8",
   });
-  expect(files).toBe("src/commands/shared/change/commit-steps.ts\n");
+  expect(files).toBe("src/core/operations/pipeline/commit-steps.ts\n");
 });

@@ -4,10 +4,10 @@
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import type { DatabaseEndpoint } from "#commands/shared/databases/config-file";
 import { resolveFleetEndpoints } from "#commands/shared/databases/endpoints";
 import { DOCTOR_CHECKS, runChecks } from "#core/analysis/doctor/index";
 import { dumpDatabase } from "#core/deployment/state/database-dump";
+import type { DatabaseEndpoint } from "#core/deployment/state/endpoints";
 import { FleetState } from "#core/deployment/state/fleet-state";
 import type { DatabaseName } from "#core/model/index";
 import { readSandboxLayout } from "#sandbox/directory";

@@ -3,7 +3,7 @@ import { Command } from "commander";
 import { OvsdbError } from "ovsdb-client-ts";
 import { selectPalette } from "#commands/shared/colours";
 import { extractTlsOptions } from "#commands/shared/connection-options";
-import { withClients } from "#commands/shared/databases/client-pool";
+import { withClients } from "#commands/shared/databases/endpoints";
 import type { FleetOptions } from "#commands/shared/databases/read-fleet";
 import { addFleetOptions } from "#commands/shared/databases/read-fleet";
 import { CommandError, writeEscaped } from "#commands/shared/index";

@@ -3,8 +3,8 @@
 import { join } from "node:path";
 import type { OvsSchema, Row, TlsOptions } from "ovsdb-client-ts";
 import { OvsdbClient, OvsdbError } from "ovsdb-client-ts";
-import type { DatabaseEndpoint } from "#commands/shared/databases/config-file";
 import { CommandError } from "#commands/shared/index";
+import type { DatabaseEndpoint } from "#core/deployment/state/endpoints";
 
 const STRING = { type: "string" } as const;
 const STRING_MAP = { type: { key: "string", value: "string", min: 0, max: "unlimited" } } as const;

@@ -1,8 +1,8 @@
 import { PreconditionError } from "#core/model/database-edit";
 import { AddressPool } from "#core/operations/ipam/address-pool";
+import type { OpenDatabase } from "#core/operations/pipeline/index";
 import type { TransitSwitch } from "#core/schema/ic-nb";
-import type { OpenDatabase } from "../change/session.ts";
-import { formatCreationHint } from "../names.ts";
+import { formatCreationHint } from "#core/util/known-names";
 
 export interface OpenIcDatabases {
   readonly icNb: OpenDatabase<"icNb">;

@@ -1,17 +1,17 @@
 // Database access and address reservations for `attach` and `detach`.
 
+import { resolveRouterName } from "#core/deployment/neutron-names";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { ConflictError, PreconditionError } from "#core/model/database-edit";
 import { findRoutersByName, formatReservationKey } from "#core/model/index";
 import type { RouterAttachment } from "#core/operations/attach/attach";
 import { ensureLocalSwitch, findAttachment } from "#core/operations/attach/attach";
+import type { ChangeSession, OpenDatabase } from "#core/operations/pipeline/index";
 import type { Environment } from "#core/util/default-remotes";
+import { formatCreationHint } from "#core/util/known-names";
 import type { WriteOptions } from "../change/options.ts";
-import type { ChangeSession, OpenDatabase } from "../change/session.ts";
-import { withChangeSession } from "../change/session.ts";
+import { withChangeSession } from "../change/with-session.ts";
 import { CommandError } from "../index.ts";
-import { formatCreationHint } from "../names.ts";
-import { resolveRouterName } from "../neutron-names.ts";
 import { requireAddressPool } from "./address-pool.ts";
 
 /** Options that `attach` and `detach` have in common. */

@@ -2,18 +2,16 @@
 
 import { SCHEMAS } from "#core/model/index";
 import { isOwnershipKey } from "#core/operations/manifest/index";
-import type { ChangePlan, PlanStep } from "#core/operations/pipeline/index";
+import type { ChangeResult, EditPlan, EditStep, Verification } from "#core/operations/pipeline/index";
 import type { RowDescription } from "#core/sync/plan/index";
 import { toPrintable } from "#core/util/printable";
 import type { Problem } from "#core/util/problem";
-import { formatHint, formatHintLines } from "#core/util/problem";
+import { formatHint, formatHintLines, toProblemJson } from "#core/util/problem";
 import type { TerminalPalette, TextStyle } from "../colours.ts";
 import type { DatabaseDiff } from "../format/plan.ts";
-import { formatDatabaseDiff, formatImpact, formatPlanSummary } from "../format/plan.ts";
+import { formatDatabaseDiff, formatDatabaseName, formatImpact, formatPlanSummary } from "../format/plan.ts";
 import { formatTransaction } from "../format/shell-command.ts";
 import { buildCtlCommandLine } from "./ctl-command-line.ts";
-import type { ChangeSession } from "./session.ts";
-import type { Verification } from "./wait-for-outcome.ts";
 
 /**
  * The maximum number of rows to show per table. The limit keeps the impact summary visible when a plan
@@ -22,37 +20,62 @@ import type { Verification } from "./wait-for-outcome.ts";
 const MAX_ROWS_PER_TABLE = 50;
 
 /** A step of a plan, as it is shown and saved. */
-export interface StepReport extends DatabaseDiff {
+interface StepReport extends DatabaseDiff {
   /** The equivalent ctl command line. */
   readonly argv: readonly string[];
 }
 
-/** @throws CommandError if the step's zone is configured under another name */
-export function describeStep(session: ChangeSession, { edit, rows, simulated }: PlanStep): StepReport {
-  const { database, zone } = edit;
-  const endpoint = session.openTarget(edit).remote;
+function describeDiff({ zone, database, remote, rows }: EditStep): DatabaseDiff {
+  return { zone, database: SCHEMAS[database].name, endpoint: remote, rows };
+}
+
+function describeStep(step: EditStep): StepReport {
+  return { ...describeDiff(step), argv: buildCtlCommandLine(step.database, step.simulated) };
+}
+
+/** Returns the body of the JSON output, which is also the format of a saved plan. */
+export function describeResult({ status, plan, steps, verification }: ChangeResult): object {
+  const { digest, impact, unknownZones, errors, warnings } = plan;
   return {
-    zone,
-    database: SCHEMAS[database].name,
-    endpoint,
-    rows,
-    argv: buildCtlCommandLine(database, simulated),
+    status,
+    digest,
+    steps: steps.map(({ step, written }) => ({ ...describeStep(step), written })),
+    impact,
+    unknownZones,
+    errors: errors.map(toProblemJson),
+    warnings: warnings.map(toProblemJson),
+    verification:
+      verification === null
+        ? undefined
+        : { ...verification, problems: verification.problems.map(toProblemJson) },
   };
+}
+
+/** Lists the databases that an unfinished change has and has not modified. */
+export function formatWrittenDatabases({ steps }: ChangeResult): string {
+  if (steps.every(({ written }) => written === false)) return "Nothing was written.";
+  return Object.entries({ Written: true, "Possibly written": null, "Not written": false })
+    .flatMap(([label, state]) => {
+      const names = steps.flatMap(({ step, written }) =>
+        written === state ? formatDatabaseName(describeDiff(step)) : [],
+      );
+      return names.length === 0 ? [] : `${label}: ${[...new Set(names)].join(", ")}`;
+    })
+    .join("\n");
 }
 
 /** Formats the changed rows, their totals and the impact. With `asCommands`, shows commands instead of rows. */
 export function formatPlan(
-  { impact, unknownZones }: ChangePlan,
-  steps: readonly StepReport[],
+  { steps, impact, unknownZones }: EditPlan,
   palette: TerminalPalette,
   asCommands: boolean,
 ): string {
   const lines = [
     ...steps.flatMap((step) => [
       ...(asCommands
-        ? [formatTransaction(step)]
+        ? [formatTransaction(describeStep(step))]
         : formatDatabaseDiff(
-            { ...step, rows: step.rows.map(hideOwnershipRecords) },
+            { ...describeDiff(step), rows: step.rows.map(hideOwnershipRecords) },
             palette,
             MAX_ROWS_PER_TABLE,
           )),
@@ -122,7 +145,7 @@ const VERDICTS = {
  */
 export function formatVerification(
   { result, impact, problems }: Verification,
-  plan: ChangePlan,
+  plan: EditPlan,
   palette: TerminalPalette,
 ): string {
   if (plan.steps.length === 0 && problems.length === 0) return "";

@@ -5,16 +5,11 @@ import { homedir } from "node:os";
 import { dirname, join } from "node:path";
 import type { TlsOptions } from "ovsdb-client-ts";
 import { parse, TomlError } from "smol-toml";
+import type { DatabaseEndpoint } from "#core/deployment/state/endpoints";
 import type { Environment } from "#core/util/default-remotes";
 import { describeErrno } from "#core/util/system-error";
 import { CommandError, resolveTlsPaths, setTlsOption, TLS_OPTIONS } from "../index.ts";
 import { resolveRemotePaths } from "../remotes.ts";
-
-/** The remotes and TLS settings of a database. */
-export interface DatabaseEndpoint {
-  readonly remotes: string;
-  readonly tls: TlsOptions;
-}
 
 export interface FleetConfig {
   readonly icNb: DatabaseEndpoint | null;

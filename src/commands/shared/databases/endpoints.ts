@@ -3,14 +3,13 @@
 import { existsSync } from "node:fs";
 import type { Command } from "commander";
 import { ConnectionError, parseRemotes } from "ovsdb-client-ts";
+import { ClientPool } from "#core/deployment/state/client-pool";
+import type { DatabaseEndpoint, FleetEndpoints, ZoneEndpoints } from "#core/deployment/state/endpoints";
 import type { DatabaseName } from "#core/model/index";
 import type { Environment } from "#core/util/default-remotes";
 import { getDefaultRemote, getRunDirectory } from "#core/util/default-remotes";
-import { findClosestMatch } from "#core/util/nearest";
-import { toPrintable } from "#core/util/printable";
 import { createEndpointOptions, extractTlsOptions } from "../connection-options.ts";
 import { CommandError } from "../index.ts";
-import type { DatabaseEndpoint } from "./config-file.ts";
 import { findZoneHeaderLine, getDefaultConfigPath, loadConfig } from "./config-file.ts";
 
 export interface EndpointOptions {
@@ -28,20 +27,6 @@ export interface EndpointOptions {
 export function addEndpointOptions(command: Command): Command {
   for (const option of createEndpointOptions()) command.addOption(option.hideHelp());
   return command;
-}
-
-export interface ZoneEndpoints {
-  readonly name: string | null;
-  readonly nb: DatabaseEndpoint | null;
-  readonly sb: DatabaseEndpoint | null;
-}
-
-export interface FleetEndpoints {
-  readonly icNb: DatabaseEndpoint;
-  readonly icSb: DatabaseEndpoint;
-  readonly zones: readonly ZoneEndpoints[];
-  /** The config file that is searched for endpoints. The file does not have to exist. */
-  readonly configPath?: string;
 }
 
 /**
@@ -74,30 +59,30 @@ export function resolveFleetEndpoints(options: EndpointOptions, environment: Env
     icNb: resolveIcEndpoint("icNb", options.icNbDb),
     icSb: resolveIcEndpoint("icSb", options.icSbDb),
     zones: all.map(({ name, nb, sb }) => ({ name, nb: nb && complete(nb), sb: sb && complete(sb) })),
-    configPath: options.config ?? getDefaultConfigPath(environment),
+    locateLabel: (label) => locateLabel(options.config ?? getDefaultConfigPath(environment), label),
   };
 }
 
-/** Creates the error for a zone whose NB has no configured endpoint. */
-export function createUnconfiguredZoneError(name: string, zones: readonly ZoneEndpoints[]): CommandError {
-  const closest = findClosestMatch(
-    name,
-    zones.flatMap((zone) => (zone.nb && zone.name) ?? []),
-  );
-  const suggestion = closest === undefined ? "" : `did you mean "${closest}"? Otherwise `;
-  const hint = `${suggestion}add it to the config file or pass --az ${name},nb=REMOTES`;
-  return new CommandError(`unknown zone "${toPrintable(name)}"`, { hints: [toPrintable(hint)] });
+/**
+ * Runs `work` with a client pool, and closes the pool afterwards.
+ *
+ * @throws CommandError if an option or the config file is invalid
+ */
+export async function withClients<T>(
+  options: EndpointOptions,
+  work: (clients: ClientPool, endpoints: FleetEndpoints) => Promise<T>,
+): Promise<T> {
+  const clients = new ClientPool(options);
+  try {
+    return await work(clients, resolveFleetEndpoints(options, process.env));
+  } finally {
+    await clients.close();
+  }
 }
 
-/**
- * Describes how to change a zone's label. If the label is in the config file, the description includes the
- * file and line number.
- */
-export function describeRelabeling({ configPath }: FleetEndpoints, label: string, name: string): string {
-  const line = configPath === undefined ? null : findZoneHeaderLine(configPath, label);
-  return line === null
-    ? `change ${label} to ${name} in the config file or the --az option`
-    : `change ${label} to ${name} in the config file at ${configPath}:${line}`;
+function locateLabel(configPath: string, label: string): string {
+  const line = findZoneHeaderLine(configPath, label);
+  return line === null ? "the config file or the --az option" : `the config file at ${configPath}:${line}`;
 }
 
 /** @throws CommandError */

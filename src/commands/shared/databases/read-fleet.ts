@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 import type { DumpResult } from "#core/deployment/state/database-dump";
 import { dumpDatabase, isDatabaseDump } from "#core/deployment/state/database-dump";
+import type { DatabaseEndpoint } from "#core/deployment/state/endpoints";
 import type { FleetDumps, ZoneDumps } from "#core/deployment/state/fleet-state";
 import { FleetState, filterFleetDumps, loadFleetRows } from "#core/deployment/state/fleet-state";
 import { IncrementalLoader } from "#core/deployment/state/incremental-loader";
@@ -10,7 +11,6 @@ import type { Environment } from "#core/util/default-remotes";
 import { setUpV8 } from "#platform/v8-tuning";
 import { CommandError } from "../index.ts";
 import { parseSeconds, toTimeoutMs } from "../seconds.ts";
-import type { DatabaseEndpoint } from "./config-file.ts";
 import { readDumpFile } from "./dump-files.ts";
 import type { EndpointOptions } from "./endpoints.ts";
 import { addEndpointOptions, resolveFleetEndpoints } from "./endpoints.ts";

@@ -1,5 +1,5 @@
 import { TimeoutError } from "ovsdb-client-ts";
-import type { IcClients } from "./wait-conditions.ts";
+import type { IcClients } from "#core/deployment/state/fleet-monitor";
 
 /** Response time of each registered zone, in milliseconds; null on timeout. */
 type PingResults = ReadonlyMap<string, number | null>;

@@ -1,6 +1,8 @@
 /** The conditions for `ovn-icctl wait`. Each condition monitors only the rows that it needs. */
+
 import { setTimeout as delay } from "node:timers/promises";
 import type { OvsdbClient } from "ovsdb-client-ts";
+import type { IcClients } from "#core/deployment/state/fleet-monitor";
 import type { Schemas } from "#core/model/index";
 import {
   configLag,
@@ -64,11 +66,6 @@ function createWaitCondition(
 }
 
 type Client<D extends keyof Schemas> = OvsdbClient<Schemas[D]>;
-
-export interface IcClients {
-  readonly icNb: Client<"icNb">;
-  readonly icSb: Client<"icSb">;
-}
 
 /** Waits until a zone is registered and its controller has acknowledged the current nb_ic_cfg. */
 function zoneAcknowledgedCondition({ icNb, icSb }: IcClients, zone: string): WaitCondition {

@@ -36,10 +36,14 @@ export type ChangedRowIds = ReadonlyMap<string, ReadonlySet<Uuid>>;
 
 type Client<D extends DatabaseName> = OvsdbClient<Schemas[D]>;
 
-/** The OVSDB clients that the monitor uses. The caller connects and closes them. */
-export interface FleetClients {
+/** The clients of the two IC databases. */
+export interface IcClients {
   readonly icNb: Client<"icNb">;
   readonly icSb: Client<"icSb">;
+}
+
+/** The OVSDB clients that the monitor uses. The caller connects and closes them. */
+export interface FleetClients extends IcClients {
   /** A client is null if its database is not configured. */
   readonly zones: readonly {
     readonly name: string | null;

@@ -1,10 +1,24 @@
-/** Plans, validates and verifies changes for all write commands. */
+/** Plans, validates, commits and verifies the changes of all operations. */
 
-export type { ChangePlan, ChangeRequest, PlanStep } from "./change.ts";
-export { describeEdit, getRowSignature, isDefaultValue } from "./describe-edit.ts";
+export type { BuildRequest } from "./apply-change.ts";
+export { applyChange } from "./apply-change.ts";
+export type { ChangeRequest } from "./change.ts";
+export { isDefaultValue } from "./describe-edit.ts";
+export type { ChangeDriver } from "./execute-change.ts";
+export { executeChange, UnknownOutcomeError } from "./execute-change.ts";
 export { summarizeForwarding } from "./forwarding-state.ts";
 export type { Impact } from "./impact.ts";
 export { computeZoneImpact } from "./impact.ts";
 export { planChange } from "./plan-change.ts";
-export type { Observation } from "./verify.ts";
-export { observeOutcome } from "./verify.ts";
+export type {
+  ChangeOptions,
+  ChangeReporter,
+  ChangeResult,
+  EditPlan,
+  EditStep,
+  PreparedPlan,
+  Verification,
+} from "./run-types.ts";
+export { ChangeError } from "./run-types.ts";
+export type { IcTableSelection, OpenDatabase } from "./session.ts";
+export { ChangeSession } from "./session.ts";

@@ -2,10 +2,9 @@
 
 import { OvsdbError } from "ovsdb-client-ts";
 import { toPrintable } from "#core/util/printable";
-import { CommandError } from "../index.ts";
+import { ProblemError } from "#core/util/problem";
 import { ClientPool } from "./client-pool.ts";
-import type { DatabaseEndpoint } from "./config-file.ts";
-import type { FleetEndpoints } from "./endpoints.ts";
+import type { DatabaseEndpoint, FleetEndpoints } from "./endpoints.ts";
 import { describeRelabeling } from "./endpoints.ts";
 
 /** Reads `NB_Global.name` without retrying. Returns "" if the zone has no name, or the error on failure. */
@@ -33,7 +32,7 @@ export async function readZoneName(
  * remotes were mixed up.
  *
  * @param name `NB_Global.name` of the database at `remotes`. A zone without a name is accepted.
- * @throws CommandError
+ * @throws ProblemError
  */
 export function requireMatchingLabel(
   endpoints: FleetEndpoints,
@@ -42,5 +41,5 @@ export function requireMatchingLabel(
   if (name === "" || name === label) return;
   const message = `zone ${label} is configured at ${remotes}, but that database belongs to zone ${name}`;
   const hint = `correct the remotes, or if the zone was renamed, ${describeRelabeling(endpoints, label, name)}`;
-  throw new CommandError(toPrintable(message), { hints: [toPrintable(hint)] });
+  throw new ProblemError(toPrintable(message), { hints: [toPrintable(hint)] });
 }

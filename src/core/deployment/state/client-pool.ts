@@ -1,18 +1,15 @@
 import { OvsdbClient } from "ovsdb-client-ts";
-import type { IcClients } from "#core/analysis/status/wait-conditions";
-import type { FleetClients } from "#core/deployment/state/fleet-monitor";
 import type { DatabaseName, Schemas } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
-import type { DatabaseEndpoint } from "./config-file.ts";
-import type { EndpointOptions, FleetEndpoints } from "./endpoints.ts";
-import { resolveFleetEndpoints } from "./endpoints.ts";
+import type { DatabaseEndpoint, FleetEndpoints } from "./endpoints.ts";
+import type { FleetClients, IcClients } from "./fleet-monitor.ts";
 
 /** Creates OVSDB clients on demand, and closes all of them at once. */
 export class ClientPool {
   readonly #options: { readonly maxMessageSize?: number };
   readonly #clients: Pick<OvsdbClient, "close">[] = [];
 
-  constructor({ maxMessageSize }: EndpointOptions) {
+  constructor({ maxMessageSize }: { readonly maxMessageSize?: number | undefined }) {
     this.#options = maxMessageSize === undefined ? {} : { maxMessageSize };
   }
 
@@ -52,22 +49,5 @@ export class ClientPool {
 
   async close(): Promise<void> {
     await Promise.all(this.#clients.map((client) => client.close()));
-  }
-}
-
-/**
- * Runs `work` with a client pool, and closes the pool afterwards.
- *
- * @throws CommandError if an option or the config file is invalid
- */
-export async function withClients<T>(
-  options: EndpointOptions,
-  work: (clients: ClientPool, endpoints: FleetEndpoints) => Promise<T>,
-): Promise<T> {
-  const clients = new ClientPool(options);
-  try {
-    return await work(clients, resolveFleetEndpoints(options, process.env));
-  } finally {
-    await clients.close();
   }
 }

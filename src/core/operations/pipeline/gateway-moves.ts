@@ -3,8 +3,8 @@
 import { findBoundChassis } from "#core/deployment/chassis";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { listAttachedZones } from "#core/deployment/transit-ports";
-import type { ChangePlan } from "#core/operations/pipeline/index";
 import type { Problem } from "#core/util/problem";
+import type { ChangePlan } from "./change.ts";
 import type { ChangeSession } from "./session.ts";
 
 /**

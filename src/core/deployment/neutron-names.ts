@@ -1,21 +1,21 @@
 // Translates between the names that OpenStack shows and the UUID-based names that Neutron uses in NB.
 
-import type { FleetState } from "#core/deployment/state/fleet-state";
-import { findRoutersByName, getNeutronPortName, getNeutronRouterName } from "#core/model/index";
-import type { LogicalRouter } from "#core/schema/nb";
-import { toPrintable } from "#core/util/printable";
-import { CommandError } from "./index.ts";
+import { ProblemError } from "#core/util/problem";
+import { findRoutersByName, getNeutronPortName, getNeutronRouterName } from "../model/index.ts";
+import type { LogicalRouter } from "../schema/nb.ts";
+import { toPrintable } from "../util/printable.ts";
+import type { FleetState } from "./state/fleet-state.ts";
 
 /**
  * Translates a Neutron router name to its NB name. If the argument is not a Neutron router name, it is
  * returned unchanged.
  *
- * @throws CommandError if the name is ambiguous
+ * @throws ProblemError if the name is ambiguous
  */
 export function resolveRouterName(routers: Iterable<LogicalRouter>, name: string): string {
   const names = [...new Set(findRoutersByName(routers, name).map((router) => router.name))].sort();
   if (names.length > 1)
-    throw new CommandError(`several Neutron routers are named ${name}`, {
+    throw new ProblemError(`several Neutron routers are named ${name}`, {
       hints: [`use one of ${names.join(", ")}`],
     });
   return names[0] ?? name;

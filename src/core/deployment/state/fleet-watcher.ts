@@ -1,8 +1,8 @@
 import type { Uuid } from "ovsdb-client-ts";
 import { onAbort } from "ovsdb-client-ts";
-import type { ChangedRowIds, FleetClients, MonitoredDatabase } from "#core/deployment/state/fleet-monitor";
-import { FleetMonitor } from "#core/deployment/state/fleet-monitor";
-import type { TableSelection } from "#core/deployment/state/table-selection";
+import type { ChangedRowIds, FleetClients, MonitoredDatabase } from "./fleet-monitor.ts";
+import { FleetMonitor } from "./fleet-monitor.ts";
+import type { TableSelection } from "./table-selection.ts";
 
 /** How long to wait after a change. Any further changes during this time are delivered in the same batch. */
 const BATCH_WINDOW_MS = 300;

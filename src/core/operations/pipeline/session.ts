@@ -1,42 +1,79 @@
-// The connections used by a command that modifies databases. Reads and writes for a zone use the same
+// The connections used by an operation that modifies databases. Reads and writes for a zone use the same
 // connection.
 
 import type { Replica } from "ovsdb-client-ts";
-import { OvsdbError } from "ovsdb-client-ts";
+import { ClientPool } from "#core/deployment/state/client-pool";
 import { isControllerRunning } from "#core/deployment/state/controller-lock";
+import type { FleetEndpoints, ZoneEndpoints } from "#core/deployment/state/endpoints";
+import { createUnconfiguredZoneError } from "#core/deployment/state/endpoints";
 import type { FleetState } from "#core/deployment/state/fleet-state";
+import { FleetWatcher } from "#core/deployment/state/fleet-watcher";
 import type { TableSelection } from "#core/deployment/state/table-selection";
+import { requireMatchingLabel } from "#core/deployment/state/zone-name";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
-import { setUpV8 } from "#platform/v8-tuning";
-import { withClients } from "../databases/client-pool.ts";
-import type { FleetEndpoints, ZoneEndpoints } from "../databases/endpoints.ts";
-import { createUnconfiguredZoneError } from "../databases/endpoints.ts";
-import { FleetWatcher } from "../databases/fleet-watcher.ts";
-import { requireMatchingLabel } from "../databases/zone-name.ts";
-import { CommandError } from "../index.ts";
-import { toTimeoutMs } from "../seconds.ts";
-import type { QueryOptions } from "./options.ts";
+import { ProblemError } from "#core/util/problem";
 
-/** A synchronized replica that a command reads and writes. */
+/** A synchronized replica that an operation reads and writes. */
 export interface OpenDatabase<D extends DatabaseName> extends RowSource<Schemas[D]> {
   readonly replica: Replica<Schemas[D]>;
   /** The server that the replica is connected to. */
   readonly remote: string;
 }
 
+/** The tables to read from the IC databases. */
+export type IcTableSelection = Pick<TableSelection, "icNb" | "icSb">;
+
+interface SessionSettings {
+  /** The time limit for each server response, in milliseconds. */
+  readonly timeout: number;
+  /** The size limit for a message from a server, in bytes. */
+  readonly maxMessageSize?: number | undefined;
+  /** If set, only these tables of the IC databases are read, and the zone databases are skipped. */
+  readonly icTables?: IcTableSelection | undefined;
+}
+
 /** Live replicas of the IC databases and of all configured zones that are reachable. */
 export class ChangeSession {
   readonly endpoints: FleetEndpoints;
   readonly watcher: FleetWatcher;
-  readonly #timeout: number;
+  /** The time limit for each server response, in milliseconds. */
+  readonly timeout: number;
+  readonly #clients: ClientPool;
 
-  /** @param timeout in seconds */
-  constructor(endpoints: FleetEndpoints, watcher: FleetWatcher, timeout: number) {
-    this.endpoints = endpoints;
-    this.watcher = watcher;
-    this.#timeout = timeout;
+  private constructor(endpoints: FleetEndpoints, { timeout, maxMessageSize, icTables }: SessionSettings) {
+    this.endpoints = icTables === undefined ? endpoints : { ...endpoints, zones: [] };
+    this.timeout = timeout;
+    this.#clients = new ClientPool({ maxMessageSize });
+    // Do not retry the first connection: an interactive command should fail at once.
+    this.watcher = new FleetWatcher(
+      this.#clients.openAll(this.endpoints, false),
+      icTables && { ...icTables, nb: {}, sb: {} },
+    );
+  }
+
+  /**
+   * Connects to all databases and waits for their contents. Unreachable zones are marked as such.
+   *
+   * @throws ProblemError if an IC database cannot be read
+   */
+  static async open(endpoints: FleetEndpoints, settings: SessionSettings): Promise<ChangeSession> {
+    const session = new ChangeSession(endpoints, settings);
+    try {
+      await Promise.all(session.watcher.follower.databases.map((database) => database.load(session.timeout)));
+      // No change can be validated without both IC databases.
+      void [session.icNb, session.icSb];
+      return session;
+    } catch (error) {
+      await session.close();
+      throw error;
+    }
+  }
+
+  /** Closes all connections. */
+  close(): Promise<void> {
+    return this.#clients.close();
   }
 
   /** Returns the current contents of all databases. */
@@ -44,12 +81,12 @@ export class ChangeSession {
     return this.watcher.follower.fleet();
   }
 
-  /** @throws CommandError if the database cannot be read */
+  /** @throws ProblemError if the database cannot be read */
   get icNb(): OpenDatabase<"icNb"> {
     return this.#open("icNb", null);
   }
 
-  /** @throws CommandError if the database cannot be read */
+  /** @throws ProblemError if the database cannot be read */
   get icSb(): OpenDatabase<"icSb"> {
     return this.#open("icSb", null);
   }
@@ -57,7 +94,7 @@ export class ChangeSession {
   /**
    * Returns the NB or SB of the zone whose `NB_Global.name` is `zone`.
    *
-   * @throws CommandError if the zone is not configured or the database cannot be read
+   * @throws ProblemError if the zone is not configured or the database cannot be read
    */
   openZone<D extends "nb" | "sb">(database: D, zone: string): OpenDatabase<D> {
     const fleet = this.fleet();
@@ -75,7 +112,7 @@ export class ChangeSession {
   /**
    * Returns the target database of an edit.
    *
-   * @throws CommandError if the database cannot be read, or if its zone is configured under another name
+   * @throws ProblemError if the database cannot be read, or if its zone is configured under another name
    */
   openTarget<D extends DatabaseName>({ database, zone }: DatabaseEdit<D>): OpenDatabase<D> {
     if (zone === null) return this.#open(database, null);
@@ -92,7 +129,7 @@ export class ChangeSession {
   /** Checks whether a controller is active in a zone. Returns null if the zone's SB cannot be reached. */
   async isControllerRunning(zone: string): Promise<boolean | null> {
     const sb = this.getZoneEndpoints(zone)?.sb ?? null;
-    return sb && isControllerRunning({ ...sb, timeout: toTimeoutMs(this.#timeout) });
+    return sb && isControllerRunning({ ...sb, timeout: this.timeout });
   }
 
   /**
@@ -110,48 +147,13 @@ export class ChangeSession {
     const monitored = this.watcher.follower.find(database, zone);
     const replica = monitored.getReplica(database);
     if (replica === null) {
-      const reason = monitored.connectionError ?? `no response within ${this.#timeout} s`;
+      const reason = monitored.connectionError ?? `no response within ${this.timeout / 1000} s`;
       const label = zone === null ? null : this.endpoints.zones[zone]?.name;
       const owner = zone === null ? "" : label == null ? " of the local zone" : ` of zone ${label}`;
-      throw new CommandError(`cannot read ${SCHEMAS[database].name}${owner}: ${reason}`);
+      throw new ProblemError(`cannot read ${SCHEMAS[database].name}${owner}: ${reason}`);
     }
     const rows = monitored.rows(database);
     const remote = monitored.dumpResult.remote ?? "";
     return { replica, remote, table: (name) => rows.table(name), serverSchema: rows.serverSchema };
   }
-}
-
-/**
- * Connects to all databases, runs `work` and disconnects. Unreachable zones are marked as such.
- *
- * @param icTables if given, only these tables of the IC databases are read, and the zone databases are
- * skipped
- * @throws CommandError if the options are invalid. A `PreconditionError` or `OvsdbError` is also converted to
- * a `CommandError`.
- */
-export function withChangeSession<T>(
-  options: QueryOptions,
-  work: (session: ChangeSession) => Promise<T>,
-  icTables?: Pick<TableSelection, "icNb" | "icSb">,
-): Promise<T> {
-  setUpV8();
-  return withClients(options, async (clients, configured) => {
-    const endpoints = icTables === undefined ? configured : { ...configured, zones: [] };
-    // Do not retry the first connection: an interactive command should fail at once.
-    const watcher = new FleetWatcher(
-      clients.openAll(endpoints, false),
-      icTables && { ...icTables, nb: {}, sb: {} },
-    );
-    await Promise.all(
-      watcher.follower.databases.map((database) => database.load(toTimeoutMs(options.timeout))),
-    );
-    const session = new ChangeSession(endpoints, watcher, options.timeout);
-    try {
-      // No change can be validated without both IC databases.
-      void [session.icNb, session.icSb];
-      return await work(session);
-    } catch (error) {
-      throw error instanceof OvsdbError ? new CommandError(error.message) : error;
-    }
-  });
 }

@@ -1,0 +1,85 @@
+// Commits the steps of a plan. This is the only module that commits a `DatabaseEdit`.
+
+import { OvsdbError } from "ovsdb-client-ts";
+import type { DatabaseEdit } from "#core/model/database-edit";
+import { ConflictError, PreconditionError } from "#core/model/database-edit";
+import type { DatabaseName } from "#core/model/index";
+import type { PlanStep } from "./change.ts";
+import { commitEdit } from "./commit-edit.ts";
+import { describeEdit, getRowSignature } from "./describe-edit.ts";
+import { UnknownOutcomeError } from "./execute-change.ts";
+import type { ChangeSession, OpenDatabase } from "./session.ts";
+import { simulateEdit } from "./simulate-edit.ts";
+
+/**
+ * How long to wait for the controller to create prerequisite rows. After this time, the step creates the
+ * rows itself.
+ */
+const PREREQUISITE_WAIT_MS = 2000;
+
+/**
+ * Commits a step, provided that the step would still change exactly the rows listed in the plan.
+ *
+ * @throws ConflictError if the rows have changed since planning
+ * @throws UnknownOutcomeError if the connection fails during the transaction
+ * @throws PreconditionError or OvsdbError if the transaction fails
+ */
+export async function commitStep(session: ChangeSession, step: PlanStep, timeoutMs: number): Promise<void> {
+  const { edit } = step;
+  const target = session.openTarget(edit);
+  const planned = step.rows.map(getRowSignature).join();
+  let isSent = false;
+  const isStillNeeded = async () => {
+    const rows = describeEdit(edit.database, await simulateEdit(edit, target));
+    if (rows.length > 0 && rows.map(getRowSignature).join() !== planned)
+      throw new ConflictError("the database changed after planning");
+    // The transaction is about to be sent. If the connection fails after this point, the outcome is
+    // unknown.
+    isSent = rows.length > 0;
+    return isSent;
+  };
+  await waitForPrerequisite(edit, target, timeoutMs);
+  try {
+    await commitEdit(edit, target.replica, timeoutMs, isStillNeeded);
+  } catch (error) {
+    throw isSent && error instanceof OvsdbError
+      ? new UnknownOutcomeError(error.message, { cause: error })
+      : error;
+  }
+}
+
+/** Reverts a committed step. Returns false if the step does not support rollback, or if the rollback fails. */
+export async function rollBackStep(
+  session: ChangeSession,
+  step: PlanStep,
+  timeoutMs: number,
+): Promise<boolean> {
+  const { database, zone, rollback } = step.edit;
+  if (rollback === undefined) return false;
+  const edit: DatabaseEdit = { database, zone, fill: rollback };
+  try {
+    await commitEdit(edit, session.openTarget(edit).replica, timeoutMs);
+    return true;
+  } catch (error) {
+    if (!(error instanceof OvsdbError || error instanceof PreconditionError)) throw error;
+    return false;
+  }
+}
+
+async function waitForPrerequisite<D extends DatabaseName>(
+  { database, zone, prerequisite, prerequisiteError }: DatabaseEdit<D>,
+  target: OpenDatabase<D>,
+  timeoutMs: number,
+): Promise<void> {
+  if (prerequisite === undefined) return;
+  const isMet = async () =>
+    (await simulateEdit({ database, zone, fill: prerequisite }, target)).changes.length === 0;
+  if (await isMet()) return;
+  const signal = AbortSignal.timeout(prerequisiteError === undefined ? PREREQUISITE_WAIT_MS : timeoutMs);
+  try {
+    for await (const _ of target.replica.changes({ signal })) if (await isMet()) return;
+  } catch (error) {
+    if (!signal.aborted) throw error;
+  }
+  if (prerequisiteError !== undefined) throw new PreconditionError(prerequisiteError);
+}

@@ -1,0 +1,156 @@
+// The pipeline for all operations that modify databases: plan, validate, confirm, commit and verify. Steps that
+// have already been applied are omitted from a plan, so an interrupted operation can be run again.
+
+import { OvsdbError } from "ovsdb-client-ts";
+import { ConflictError } from "#core/model/database-edit";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import { ProblemError } from "#core/util/problem";
+import type { ChangeOptions, ChangeResult, PreparedPlan, Verification } from "./run-types.ts";
+import { ChangeError } from "./run-types.ts";
+
+/** The maximum number of planning attempts. Planning is repeated after a concurrent change. */
+const MAX_PLAN_ATTEMPTS = 100;
+
+/** Thrown by `ChangeDriver.commit` if the step may or may not have been written. */
+export class UnknownOutcomeError extends ProblemError {}
+
+/** A change that is not applied because it failed validation or differs from the expected plan. */
+class RefusalError extends ProblemError {}
+
+/** Plans, commits and verifies one kind of change. `applyChange` has the driver for changes to rows. */
+export interface ChangeDriver<Plan extends PreparedPlan> {
+  /** If false, a `ConflictError` fails the change instead of causing a new plan. */
+  readonly canReplan: boolean;
+  /** Computes the remaining steps from the current state. Called again after a confirmation or a conflict. */
+  prepare(): Promise<Plan>;
+  /**
+   * Writes a step.
+   *
+   * @throws ConflictError if the step is out of date
+   * @throws UnknownOutcomeError if the step may have been written
+   */
+  commit(step: Plan["steps"][number]): Promise<void>;
+  /** Reverts a written step after a later step has failed. Returns false if the step remains written. */
+  rollBack?(step: Plan["steps"][number]): Promise<boolean>;
+  /** Checks the live databases after all steps have been written. Also called for a plan without steps. */
+  verify(plan: Plan): Promise<Verification>;
+}
+
+/**
+ * Runs a change through the pipeline.
+ *
+ * @throws ChangeError if a plan is refused or cannot be committed
+ * @throws ProblemError or OvsdbError if no plan can be made
+ */
+export function executeChange<Plan extends PreparedPlan>(
+  driver: ChangeDriver<Plan>,
+  options: ChangeOptions<Plan>,
+): Promise<ChangeResult<Plan>> {
+  return new ChangeRun(driver, options).run();
+}
+
+class ChangeRun<Plan extends PreparedPlan> {
+  readonly #driver: ChangeDriver<Plan>;
+  readonly #options: ChangeOptions<Plan>;
+  /** The most recent plan; null until planning has succeeded. */
+  #plan: Plan | null = null;
+  /** The steps that have been committed and not rolled back, including those of earlier plans. */
+  readonly #written = new Set<Plan["steps"][number]>();
+  /** The step whose outcome is unknown, if any. */
+  #uncertain: Plan["steps"][number] | null = null;
+
+  constructor(driver: ChangeDriver<Plan>, options: ChangeOptions<Plan>) {
+    this.#driver = driver;
+    this.#options = options;
+  }
+
+  async run(): Promise<ChangeResult<Plan>> {
+    const { expectedDigest, reporter } = this.#options;
+    const canReplan = this.#driver.canReplan && expectedDigest === undefined;
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await this.#attempt();
+      } catch (error) {
+        if (!(error instanceof ConflictError && canReplan && attempt < MAX_PLAN_ATTEMPTS))
+          throw await this.#handleFailure(error);
+        reporter?.onReplan?.();
+      }
+    }
+  }
+
+  async #attempt(): Promise<ChangeResult<Plan>> {
+    const { force = false, dryRun = false, expectedDigest, signal, reporter } = this.#options;
+    const plan = await this.#driver.prepare();
+    this.#plan = plan;
+    await reporter?.onPlan?.(plan);
+    if (expectedDigest !== undefined && expectedDigest !== plan.digest)
+      throw new RefusalError(
+        "the approved plan does not match the current plan: the databases or the arguments have changed",
+      );
+    if (plan.errors.length > 0 && !force)
+      throw new RefusalError(`refused because of ${formatCountedNoun(plan.errors.length, "error")}`, {
+        hints: ["correct the errors, or use --force to apply the changes anyway"],
+      });
+    if (dryRun) return this.#toResult(plan.steps.length === 0 ? "unchanged" : "planned", plan);
+    if (!(await this.#confirm(plan))) {
+      // An earlier attempt may have committed some steps before a conflict occurred.
+      await this.#rollBack();
+      return this.#toResult("planned", plan);
+    }
+    if (this.#written.size === 0) signal?.throwIfAborted();
+    for (const step of plan.steps) await this.#commit(step);
+
+    reporter?.onVerifying?.(null);
+    const verification = await this.#driver.verify(plan);
+    return { ...this.#toResult(this.#written.size === 0 ? "unchanged" : "applied", plan), verification };
+  }
+
+  /** @throws ConflictError if the plan has changed in the meantime */
+  async #confirm(plan: Plan): Promise<boolean> {
+    const { expectedDigest, reporter } = this.#options;
+    if (plan.steps.length === 0 || expectedDigest !== undefined || reporter?.confirm === undefined)
+      return true;
+    if (!(await reporter.confirm(plan))) return false;
+    // Compute the plan again, because the user may have taken a long time to answer.
+    if ((await this.#driver.prepare()).digest !== plan.digest)
+      throw new ConflictError("the databases changed after planning");
+    return true;
+  }
+
+  async #commit(step: Plan["steps"][number]): Promise<void> {
+    try {
+      await this.#driver.commit(step);
+    } catch (error) {
+      if (error instanceof UnknownOutcomeError) this.#uncertain = step;
+      throw error;
+    }
+    this.#written.add(step);
+    this.#options.reporter?.onCommitted?.(step);
+  }
+
+  /**
+   * Reverts the committed steps that support rollback, such as address reservations. If the outcome of a step
+   * is unknown, nothing is reverted, because that step may depend on the earlier steps.
+   */
+  async #rollBack(): Promise<void> {
+    if (this.#uncertain !== null) return;
+    for (const step of [...this.#written].reverse())
+      if (await this.#driver.rollBack?.(step)) this.#written.delete(step);
+  }
+
+  /** Rolls back the committed steps where possible, and returns the error to throw. */
+  async #handleFailure(error: unknown): Promise<unknown> {
+    if (!(error instanceof ProblemError || error instanceof OvsdbError) || this.#plan === null) return error;
+    await this.#rollBack();
+    const status = error instanceof RefusalError ? "refused" : "failed";
+    return new ChangeError(error, this.#toResult(status, this.#plan));
+  }
+
+  #toResult(status: ChangeResult["status"], plan: Plan): ChangeResult<Plan> {
+    const steps = [...new Set([...this.#written, ...plan.steps])].map((step) => ({
+      step,
+      written: step === this.#uncertain ? null : this.#written.has(step),
+    }));
+    return { status, plan, steps, verification: null };
+  }
+}

@@ -1,0 +1,60 @@
+/** Errors for names that do not exist, with suggestions. */
+import { findClosestMatch } from "./nearest.ts";
+import { shellQuote, toPrintable } from "./printable.ts";
+import { ProblemError } from "./problem.ts";
+
+/**
+ * Validates names that the user has given.
+ *
+ * @param kind a noun for the error message, e.g. "zone"
+ * @param zone the zone that was searched, for the error message
+ * @throws ProblemError for the first unknown name. The error includes a suggestion.
+ */
+export function requireKnownNames(
+  kind: string,
+  requested: readonly string[] | undefined,
+  known: Iterable<string>,
+  zone?: string,
+): void {
+  const names = [...known];
+  const unknown = requested?.find((name) => !names.includes(name));
+  if (unknown !== undefined) throw createUnknownNameError(kind, unknown, names, zone);
+}
+
+const MAX_LISTED_NAMES = 10;
+
+/**
+ * Creates the error for an unknown name. The error's hint suggests the closest match or lists the known
+ * names.
+ */
+export function createUnknownNameError(
+  kind: string,
+  name: string,
+  known: readonly string[],
+  zone?: string,
+): ProblemError {
+  const closest = findClosestMatch(name, known);
+  const listed = known.length > MAX_LISTED_NAMES ? [...known.slice(0, MAX_LISTED_NAMES), "..."] : known;
+  const hint =
+    closest !== undefined
+      ? `did you mean "${closest}"?`
+      : known.length > 0
+        ? `expected one of ${listed.join(", ")}`
+        : `no ${kind} was found`;
+  const location = zone === undefined ? "" : ` in zone ${toPrintable(zone)}`;
+  return new ProblemError(`unknown ${kind} "${toPrintable(name)}"${location}`, {
+    hints: [toPrintable(hint)],
+  });
+}
+
+/**
+ * Formats the hint for a missing object. The hint gives the closest known name, if any, and then the command
+ * to create the object.
+ */
+export function formatCreationHint(name: string, known: Iterable<string>, create: readonly string[]): string {
+  const closest = findClosestMatch(name, known);
+  const command = shellQuote(create);
+  return closest === undefined
+    ? command
+    : `did you mean "${toPrintable(closest)}"? To create ${toPrintable(name)} instead, run ${command}`;
+}
