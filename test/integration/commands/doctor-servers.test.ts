@@ -76,12 +76,12 @@ test("a hung server does not block doctor if another server responds", async () 
   const leader = await cluster.leader();
   const follower = cluster.members.find((member) => member !== leader);
   await follower?.kill("SIGSTOP");
-  const began = performance.now();
+  // The request timeout is longer than the test's timeout, so waiting for the hung server fails the test.
+  const options = { selection: {}, timeout: 3_600_000 };
   for (const remotes of [cluster.remotes, cluster.remotes.split(",").reverse().join(",")])
-    expect(await dumpDatabase("icSb", remotes, { selection: {} })).toMatchObject({ tables: {} });
-  expect(performance.now() - began).toBeLessThan(20_000);
+    expect(await dumpDatabase("icSb", remotes, options)).toMatchObject({ tables: {} });
   await follower?.kill("SIGCONT");
-}, 30_000);
+});
 
 test("a server that takes over a second to respond counts as reachable", async () => {
   const tls = await makeCertificates(createTempDirectory());
