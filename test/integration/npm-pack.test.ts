@@ -1,6 +1,6 @@
 // Packs a fresh checkout and installs the tarballs without a registry.
 import { execFile } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -28,8 +28,6 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 interface PackedTarball {
   readonly tarball: string;
   readonly files: string[];
-  /** The size of the tarball in bytes. */
-  readonly size: number;
 }
 
 const packages = new Map<string, Promise<PackedTarball>>();
@@ -46,12 +44,43 @@ async function packUncached(path: string): Promise<PackedTarball> {
     cwd: join(checkout, path),
   });
   // The output of the prepack script precedes npm's JSON.
-  const [packed]: { filename: string; size: number; files: { path: string }[] }[] = JSON.parse(
+  const [packed]: { filename: string; files: { path: string }[] }[] = JSON.parse(
     stdout.slice(stdout.search(/^\[$/m)),
   );
   if (packed === undefined) throw new Error(`npm pack printed no package: ${stdout}`);
-  const { filename, size, files } = packed;
-  return { tarball: join(directory, filename), size, files: files.map((file) => file.path) };
+  const { filename, files } = packed;
+  return { tarball: join(directory, filename), files: files.map((file) => file.path) };
+}
+
+/** Files whose names change with the layout of the sources, keyed by the line that stands for them. */
+type FileGroups = Readonly<Record<string, RegExp>>;
+
+const TOOLS_FILE_GROUPS: FileGroups = {
+  "dist/PROGRAM/CHUNK-HASH.{mjs,mjs.map}": /^dist\/ovn-ic(-[ns]bctl)?\/[\w.-]+-[A-Z0-9]{8}\.mjs(\.map)?$/,
+  "dist/core/MODULE.{js,d.ts}": /^dist\/core\/(?!index\.)[\w/-]+\.(js|d\.ts)$/,
+  "src/core/analysis/doctor/checks/GROUP/NAME.md": /^src\/core\/analysis\/doctor\/checks\/[\w/-]+\.md$/,
+};
+
+const CLIENT_FILE_GROUPS: FileGroups = {
+  "dist/MODULE.{js,js.map,d.ts,d.ts.map}": /^dist\/(?!index\.)[\w/-]+\.(js|d\.ts)(\.map)?$/,
+  "src/MODULE.ts": /^src\/(?!index\.)[\w/-]+\.ts$/,
+};
+
+/**
+ * Compares the files of the package in `path` with the list in `package-files/NAME.txt`. A group has one line
+ * in that list, and the package must contain every file of the group that the checkout has.
+ */
+async function expectFileList(path: string, name: string, groups: FileGroups): Promise<void> {
+  const { files } = await pack(path);
+  const findGroup = (file: string) => Object.entries(groups).find(([, pattern]) => pattern.test(file))?.[0];
+  const lines = [...new Set(files.map((file) => findGroup(file) ?? file))].sort();
+  await expect(`${lines.join("\n")}\n`).toMatchFileSnapshot(`package-files/${name}.txt`);
+  const available = ["dist", "src"].flatMap((top) =>
+    readdirSync(join(checkout, path, top), { recursive: true, encoding: "utf8" }).map((file) =>
+      join(top, file),
+    ),
+  );
+  expect(files.filter(findGroup).sort()).toEqual(available.filter(findGroup).sort());
 }
 
 /** Type-checks in strict mode, including the installed declarations. */
@@ -73,9 +102,8 @@ describe("ovn-ic-tools", () => {
   test(
     "installs globally, offline, and every program says its version",
     async () => {
-      const { tarball, size, files } = await pack(".");
-      // The size limit catches files included by mistake.
-      expect(size).toBeLessThan(4_000_000);
+      const { tarball, files } = await pack(".");
+      await expectFileList(".", "ovn-ic-tools", TOOLS_FILE_GROUPS);
       const prefix = join(directory, "prefix");
       await run("npm", ["install", "--global", "--offline", "--prefix", prefix, tarball], { cwd: directory });
 
@@ -138,8 +166,8 @@ describe("ovsdb-client-ts", () => {
   test(
     "installs offline, and does what its README says in an empty, strict project",
     async () => {
-      const { tarball, size, files } = await pack("packages/ovsdb-client-ts");
-      expect(size).toBeLessThan(450_000);
+      const { tarball, files } = await pack("packages/ovsdb-client-ts");
+      await expectFileList("packages/ovsdb-client-ts", "ovsdb-client-ts", CLIENT_FILE_GROUPS);
       const project = join(directory, "project");
       mkdirSync(project);
       writeFileSync(join(project, "package.json"), JSON.stringify({ private: true, type: "module" }));
