@@ -3,6 +3,7 @@ import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
 import type { TestSpecification } from "vitest/node";
 import { BaseSequencer } from "vitest/node";
+import { listFilesOutsideTier } from "./test/tiers.ts";
 
 // The custom export condition "source" resolves `ovsdb-client-ts` to its sources.
 const conditions = ["source", "node", "import", "module", "default"];
@@ -38,6 +39,12 @@ const REPLACING = [
   "test/oracle/platforms/*.test.ts",
 ];
 
+/** The test files that this run omits. A file `*.long.test.ts` runs only if the command line names it. */
+const OMITTED = [
+  ...listFilesOutsideTier(process.env.OVSDB_TEST_TIER ?? "all"),
+  ...(process.argv.some((word) => word.includes(".long.test")) ? [] : ["**/*.long.test.ts"]),
+];
+
 /**
  * Defines a test project. Test files share worker processes to avoid reloading modules. Files that use module
  * mocks run in separate processes. If `startsPrograms` is true, the programs are built before the tests run.
@@ -48,7 +55,7 @@ function kind(name: string, include: string | string[], startsPrograms: boolean,
     test: {
       name,
       include: [include].flat(),
-      exclude: include === REPLACING ? [] : REPLACING,
+      exclude: include === REPLACING ? OMITTED : [...OMITTED, ...REPLACING],
       hookTimeout,
       isolate: include === REPLACING,
       globalSetup: startsPrograms ? ["scripts/build-for-tests.mjs"] : [],

@@ -19,6 +19,12 @@ function describe(title, errors = []) {
   return [title, ...lines.slice(0, LINES)].join("\n  ");
 }
 
+/** Returns the seconds that a test file occupied its worker: imports, hooks and tests. */
+function measureSeconds(module) {
+  const { setupDuration, collectDuration, duration } = module.diagnostic();
+  return Math.round((setupDuration + collectDuration + duration) / 100) / 10;
+}
+
 export default class OutcomeReporter {
   onInit({ config }) {
     this.path = config.outputFile;
@@ -35,9 +41,10 @@ export default class OutcomeReporter {
         failures.push(describe(`${file}: ${test.fullName}`, test.result().errors));
       }
     }
+    const seconds = Object.fromEntries(modules.map((one) => [one.relativeModuleId, measureSeconds(one)]));
     writeFileSync(
       this.path,
-      JSON.stringify({ passed: count("passed"), skipped: count("skipped"), failures }),
+      JSON.stringify({ passed: count("passed"), skipped: count("skipped"), failures, seconds }, null, 2),
     );
   }
 }

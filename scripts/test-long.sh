@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# `npm run test:long`: runs the randomized tests with more cases than `npm test`. Arguments are passed to vitest.
+# `npm run test:long`: runs the randomized tests with more cases than `npm run test:all`, and the files
+# `*.long.test.ts`. Arguments are passed to vitest.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 export PATH="$PWD/node_modules/.bin:$PATH:/usr/sbin:/sbin"
@@ -21,5 +22,6 @@ counts=(
 scripts/setup.sh
 # Select the test files that read one of these variables.
 mapfile -t files < <(printf 'env.%s\n' "${counts[@]%=*}" | grep -rlFf - --include='*.test.ts' test packages/*/test)
+mapfile -t -O "${#files[@]}" files < <(find test -name '*.long.test.ts')
 echo "test:long: OVSDB_TEST_SEED=${OVSDB_TEST_SEED:-1}"
 env "${counts[@]}" vitest run --testTimeout=600000 "${files[@]}" "$@"

@@ -1,12 +1,23 @@
 #!/usr/bin/env bash
-# `npm test`: runs setup, the build, tests, lint, type checks, import rules and dead code detection. Arguments
-# are passed to vitest only: `npm test -- packages/ovsdb-client-ts`.
+# Runs setup, the build and one tier of tests (see test/tiers.ts).
+#
+#   test.sh fast|all|remainder [VITEST-ARGUMENT...]
+#
+# `npm test` (fast) and `npm run test:all` also run lint, type checks, import rules and dead code detection. A path
+# selects its tests whatever their tier: `npm test -- test/faults`.
 #
 # A failed check does not stop the tests. The output ends with the failures and `N passed, N failed`, where
 # each failed check counts once. Exits 0 only if nothing failed.
 set -uo pipefail
 cd "$(dirname "$0")/.."
 export PATH="$PWD/node_modules/.bin:$PATH:/usr/sbin:/sbin"
+
+tier=$1
+shift
+export OVSDB_TEST_TIER=$tier
+for word; do
+  [[ $word == -* ]] || OVSDB_TEST_TIER=all
+done
 
 # Tests and their servers exchange many small messages. Disabling wakeup preemption saves about 10% of CPU
 # time.
@@ -46,14 +57,17 @@ if (($# == 0)) && [[ -z ${OVN_SID_ROOT-} && ! -e .cache/ovn-sid ]]; then
   flock .cache/ovn-sid.lock scripts/install-ovn.sh sid >/dev/null 2>&1 &
 fi
 need build node scripts/build.mjs
-begin types scripts/check-types.sh
-begin lint biome ci --colors=off .
-begin "import rules" depcruise src packages/*/src
-begin "dead code" knip --no-progress
+if [[ $tier != remainder ]]; then
+  begin types scripts/check-types.sh
+  begin lint biome ci --colors=off .
+  begin "import rules" depcruise src packages/*/src
+  begin "dead code" knip --no-progress
+fi
 
 printf '== tests\n'
 vitest run --reporter=default --reporter=./scripts/outcome-reporter.mjs --outputFile="$report" "$@"
 tests=$?
-for name in lint "import rules" "dead code" types; do end "$name"; done
+for name in "${!checks[@]}"; do end "$name"; done
+[[ ! -e $report ]] || install -D -m 644 "$report" ".cache/test-report-$tier.json"
 
 node scripts/count-tests.mjs "$report" "$tests" "${failed[@]}"

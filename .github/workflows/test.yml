@@ -31,6 +31,7 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
       - run: npm test
+      - run: npm run test:remainder
       - run: npm run demo
 
   # The same tests on the programs of packages.

@@ -39,7 +39,7 @@ describe.each(RELEASES)("gateway ping on OVN %s", (release) => {
   let vm1: Namespace;
   let env: NodeJS.ProcessEnv;
 
-  /** Defines a scenario. `npm test` runs the scenario only on `quickRelease`. */
+  /** Defines a scenario. `npm run test:all` runs the scenario only on `quickRelease`. */
   function scenario(title: string, quickRelease: OvnRelease | null, run: () => Promise<void>): void {
     if (RUNS_ALL_SCENARIOS || quickRelease === release) it(title, run);
   }

@@ -15,6 +15,7 @@ import { IS_FULL_RUN, reportRecoveryTimes, scaleRounds } from "../harness/faults
 import type { ZoneProxies } from "../harness/faults/zone-proxies.ts";
 import { startZoneProxies } from "../harness/faults/zone-proxies.ts";
 import { createRandom, SEED } from "../harness/random.ts";
+import { testIf } from "../harness/test-if.ts";
 import { HOUR_MS } from "../harness/wait.ts";
 import { addProbedRemote, DEFAULT_PROBE_MS, setProbeInterval } from "./inactivity-probes.ts";
 
@@ -247,7 +248,7 @@ it("a standby releases the IC-SB lock", { timeout: HOUR_MS }, async () => {
   }
 });
 
-it.skipIf(IS_UPSTREAM)(
+testIf(!IS_UPSTREAM)(
   "fails over between this controller and OVN's ovn-ic in both directions",
   { timeout: HOUR_MS },
   async () => {

@@ -23,6 +23,7 @@ import {
   runProgram,
 } from "#test/harness/programs/ic-daemon";
 import { ensureSidOvn } from "#test/harness/programs/ovn-sid";
+import { testIf } from "#test/harness/test-if";
 import { expectEventually } from "#test/harness/wait";
 import {
   addRouter,
@@ -271,7 +272,7 @@ test.each(RUN_ALL ? OLDER_SCHEMAS : [])(
   },
 );
 
-test.runIf(RUN_ALL)("enable and disable work on a cluster, where unknown zones need --force", async () => {
+testIf(RUN_ALL)("enable and disable work on a cluster, where unknown zones need --force", async () => {
   const { sb, enable, rbac, registerZone } = await startIcDatabases({ clustered: true });
   await sb.run(...ZONE_ROWS);
   // The first member created the cluster, so the last member is a follower.
@@ -336,7 +337,7 @@ test("enable refuses unsuitable listeners, and fails if a server does not accept
   );
 });
 
-test.runIf(RUN_ALL)("enable and disable finish although they are killed after every write", async () => {
+testIf(RUN_ALL)("enable and disable finish although they are killed after every write", async () => {
   const { nb, sb, directory, enable, env, rbac, startZone } = await startIcDatabases();
   await sb.run(...ZONE_ROWS);
   let kill = () => {};

@@ -9,6 +9,7 @@ import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { MessageSplitter } from "#client/test/fixtures/index";
 import { IS_NATIVE } from "#test/harness/programs/built-programs";
+import { testIf } from "#test/harness/test-if";
 import { builtProgramRunner } from "#test/oracle/ctl/implementation";
 
 type SocketHandler = (socket: Socket) => void;
@@ -137,32 +138,26 @@ describe.each(Object.entries(BAD_SERVERS))("a peer: %s", (_, peer) => {
 });
 
 // The fault can be injected only under Node.js.
-test.skipIf(IS_NATIVE)(
-  "a bug is reported as an internal error with a hint on where to report it",
-  async () => {
-    const directory = mkdtempSync(join(tmpdir(), "peer-"));
-    onTestFinished(() => rmSync(directory, { recursive: true }));
-    const file = join(directory, "mistake.cjs");
-    const { remote } = await listen(() => undefined);
-    const report =
-      "please report this to the maintainers of ovn-ic-tools, with the version \\(.+\\) and the command line\n$";
-    for (const mistake of [
-      "throw new TypeError('no\\nsense')",
-      "Promise.reject(new TypeError('no\\nsense'))",
-    ]) {
-      const onConnect = `() => setImmediate(() => { ${mistake} })`;
-      writeFileSync(
-        file,
-        `require("node:diagnostics_channel").subscribe("net.client.socket", ${onConnect});`,
+testIf(!IS_NATIVE)("a bug is reported as an internal error with a hint on where to report it", async () => {
+  const directory = mkdtempSync(join(tmpdir(), "peer-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const file = join(directory, "mistake.cjs");
+  const { remote } = await listen(() => undefined);
+  const report =
+    "please report this to the maintainers of ovn-ic-tools, with the version \\(.+\\) and the command line\n$";
+  for (const mistake of [
+    "throw new TypeError('no\\nsense')",
+    "Promise.reject(new TypeError('no\\nsense'))",
+  ]) {
+    const onConnect = `() => setImmediate(() => { ${mistake} })`;
+    writeFileSync(file, `require("node:diagnostics_channel").subscribe("net.client.socket", ${onConnect});`);
+    for (const which of ["nb", "sb"] as const) {
+      const environment = { PATH: process.env.PATH ?? "", NODE_OPTIONS: `--require=${file}` };
+      const { stderr, status } = await builtProgramRunner(which, [`--db=${remote}`, "show"], environment);
+      expect(stderr).toMatch(
+        new RegExp(`^ovn-ic-${which}ctl: internal error: TypeError: no\\\\nsense; ${report}`),
       );
-      for (const which of ["nb", "sb"] as const) {
-        const environment = { PATH: process.env.PATH ?? "", NODE_OPTIONS: `--require=${file}` };
-        const { stderr, status } = await builtProgramRunner(which, [`--db=${remote}`, "show"], environment);
-        expect(stderr).toMatch(
-          new RegExp(`^ovn-ic-${which}ctl: internal error: TypeError: no\\\\nsense; ${report}`),
-        );
-        expect(status).toBe(1);
-      }
+      expect(status).toBe(1);
     }
-  },
-);
+  }
+});

@@ -9,7 +9,7 @@ import { ROOT } from "#test/harness/programs/built-programs";
 const run = (script: string, ...words: string[]) =>
   spawnSync(process.execPath, [join(ROOT, script), ...words], { encoding: "utf8" });
 
-test("prints snapshot diffs and errors outside tests", () => {
+test("prints the time per file, snapshot diffs and errors outside tests", () => {
   const directory = makeTempDirectory();
   const report = join(directory, "report.json");
   const tests = `
@@ -25,6 +25,7 @@ test("prints snapshot diffs and errors outside tests", () => {
   const { status } = run("node_modules/vitest/vitest.mjs", "run", "--globals", "-r", directory, ...reporter);
 
   const { stdout } = run("scripts/count-tests.mjs", report, String(status));
+  expect(stdout).toMatch(/^== slowest files .*\n +\d+\.\d s {2}some\.test\.mjs\n/);
   expect(stdout).toContain("some.test.mjs\n  no server\n");
   expect(stdout).toContain("  - before\n  + now\n");
   expect(stdout).toMatch(/\n1 passed, 2 failed, 1 skipped\n$/);

@@ -13,7 +13,7 @@ import type { Chassis } from "./chassis.ts";
 import { requireNetworking } from "./namespaces.ts";
 import { DATAPLANE_TIMEOUT_MS, isReachable, startDataplaneZones, waitForFlows } from "./zones.ts";
 
-describe.runIf(process.env.OVSDB_TEST_ALL_PINGS !== undefined)("gateway ping", () => {
+describe("gateway ping", () => {
   it.each([
     ["Incus", "26.03.1", INCUS_LAYOUT, "geneve", 1442],
     ["kube-ovn", "23.03.1", KUBE_OVN_LAYOUT, "geneve", null],

@@ -1,0 +1,74 @@
+/** Divides the test files between `npm test` (the fast tier) and `npm run test:remainder`. */
+import { existsSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+
+const ROOT = join(import.meta.dirname, "..");
+const TEST_DIRECTORIES = ["packages/ovsdb-client-ts/test", "test"];
+
+/**
+ * The directories and files of the fast tier. Each kind of test on real servers is represented by the files
+ * that cover the most for their time. CONTRIBUTING.md, "Tiers", gives the time budget.
+ */
+const FAST_TIER = [
+  "packages/ovsdb-client-ts/test",
+  "test/unit",
+  "test/oracle/ctl/differential-23.03.test.ts",
+  "test/oracle/daemon/appctl-parity.test.ts",
+  "test/oracle/sync/mixed-fleet.test.ts",
+  "test/oracle/sync/mixed-zones.test.ts",
+  "test/oracle/sync/rbac-isolation.test.ts",
+  "test/oracle/sync/scenarios-rbac.test.ts",
+  "test/oracle/trace/packet-oracle.test.ts",
+  "test/e2e/gateway-drain.test.ts",
+  "test/e2e/packets.test.ts",
+  "test/faults/controller-crash.test.ts",
+  "test/faults/failover.test.ts",
+  "test/integration/commands/attach-platforms.test.ts",
+  "test/integration/commands/clustered-databases.test.ts",
+  "test/integration/commands/controller-liveness.test.ts",
+  "test/integration/commands/doctor-routing.test.ts",
+  "test/integration/commands/gateway-list.test.ts",
+  "test/integration/commands/rbac.test.ts",
+  "test/integration/commands/route.test.ts",
+  "test/integration/commands/snapshot.test.ts",
+  "test/integration/commands/trace.test.ts",
+  "test/integration/ctl/batch.test.ts",
+  "test/integration/ctl/man.test.ts",
+  "test/integration/ctl/process.test.ts",
+  "test/integration/daemon/startup.test.ts",
+  "test/integration/daemon/unixctl-commands.test.ts",
+  "test/integration/docs/scripted-sync.test.ts",
+  "test/integration/rbac/controller.test.ts",
+  "test/integration/sandbox/sandbox.test.ts",
+  "test/integration/sync/address-sets.test.ts",
+  "test/integration/sync/command.test.ts",
+  "test/integration/sync/gateways.test.ts",
+  "test/integration/sync/ports.test.ts",
+  "test/integration/sync/sequence-numbers.test.ts",
+  "test/integration/sync/service-monitors.test.ts",
+  "test/integration/sync/transit-routers.test.ts",
+  "test/integration/sync/two-zones.test.ts",
+  "test/integration/web/live-updates.test.ts",
+];
+
+/**
+ * Lists the test files that a tier does not run, relative to the repository's root.
+ *
+ * @param tier "fast", "remainder" or "all"
+ * @throws RangeError if the tier is unknown, or if an entry of the fast tier does not exist
+ */
+export function listFilesOutsideTier(tier: string): string[] {
+  if (tier === "all") return [];
+  if (tier !== "fast" && tier !== "remainder")
+    throw new RangeError(`unknown test tier "${tier}": expected fast, remainder or all`);
+  const missing = FAST_TIER.find((path) => !existsSync(join(ROOT, path)));
+  if (missing !== undefined) throw new RangeError(`test/tiers.ts lists ${missing}, which does not exist`);
+  const isFast = (file: string) => FAST_TIER.some((path) => file === path || file.startsWith(`${path}/`));
+  return TEST_DIRECTORIES.flatMap(listTestFiles).filter((file) => isFast(file) !== (tier === "fast"));
+}
+
+function listTestFiles(directory: string): string[] {
+  return readdirSync(join(ROOT, directory), { recursive: true, encoding: "utf8" })
+    .filter((file) => file.endsWith(".test.ts"))
+    .map((file) => join(directory, file));
+}
