@@ -77,6 +77,7 @@ export const DATA_PLANE_COLUMNS: Readonly<Record<TableKey, readonly string[] | "
   "nb.Logical_Router_Static_Route": ["bfd"],
   "nb.Logical_Switch": ["acls", "external_ids", "forwarding_groups", "load_balancer", "load_balancer_group"],
   "nb.Logical_Switch_Port": ["dynamic_addresses", "enabled", "port_security"],
+  "nb.NB_Global": ["ipsec"],
   "nb.Port_Group": ["acls", "ports"],
   "sb.Chassis": ["transport_zones"],
 };

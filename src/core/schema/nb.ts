@@ -10,6 +10,7 @@ export const nb = {
         name: { type: "string" },
         external_ids: { type: { key: "string", value: "string", min: 0, max: "unlimited" } },
         options: { type: { key: "string", value: "string", min: 0, max: "unlimited" } },
+        ipsec: { type: "boolean" },
       },
       maxRows: 1,
       isRoot: true,
