@@ -77,7 +77,7 @@ export const COLUMN_CLASSES: Readonly<Record<string, SettingClasses>> = {
     modelled: "name encaps other_config transport_zones",
     irrelevant: "hostname vtep_logical_switches nb_cfg external_ids",
   },
-  "sb.Encap": { modelled: "type ip", irrelevant: "options chassis_name" },
+  "sb.Encap": { modelled: "type ip options", irrelevant: "chassis_name" },
   "sb.Datapath_Binding": { modelled: "tunnel_key external_ids type nb_uuid", irrelevant: "load_balancers" },
   "sb.Port_Binding": {
     modelled: `logical_port type gateway_chassis ha_chassis_group options datapath tunnel_key chassis mac

@@ -5,6 +5,12 @@
 
 import { findRedirectChassis } from "#core/deployment/chassis";
 import type { LoadedZone } from "#core/deployment/state/fleet-state";
+import {
+  canCarryDatapathKey,
+  describeTunnelProblem,
+  findTunnel,
+  getTunnelKeys,
+} from "#core/deployment/tunnels";
 import type { RowRef } from "#core/model/index";
 import { routerPortRef } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
@@ -14,8 +20,7 @@ import { findGatewayMisconfiguration } from "#core/sync/reconcilers/index";
 import { chassisSettingFix } from "../fixes/fixes.ts";
 import { addGatewayFix } from "../fixes/gateway-fixes.ts";
 import type { TracePacket } from "../routing/packet.ts";
-import type { TraceObstacle, TraceStep } from "./steps.ts";
-import { findTunnel, getTunnelKeys, MAX_VXLAN_DATAPATH_KEY, sharesTransportZone } from "./tunnels.ts";
+import type { ObstacleCause, TraceObstacle, TraceStep } from "./steps.ts";
 import type { OpenZoneSegment, ZoneSegment } from "./zone-segments.ts";
 import { buildMicroflow, closeSegment } from "./zone-segments.ts";
 
@@ -155,37 +160,51 @@ export function moveToChassis(
   const there = { ...trail, chassis };
   if (from === null || from._uuid === chassis._uuid) return there;
   const row: RowRef = { database: "sb", table: "Chassis", uuid: chassis._uuid, name: chassis.name };
-  const tunnel = findTunnel(zone.view, from, chassis);
-  if (tunnel === null)
-    return addObstacle(there, {
-      cause: "no-tunnel",
-      text: `chassis ${from.name} and ${chassis.name} have no encapsulation type in common`,
-      row,
-    });
-  if (!sharesTransportZone(from, chassis))
-    return addObstacle(there, {
-      cause: "no-tunnel",
-      text: `chassis ${from.name} and ${chassis.name} have no transport zone in common`,
-      row,
-    });
+  const result = findTunnel(zone.view, from, chassis);
+  if (result.state === "unusable") {
+    const { problem } = result;
+    const isExplained = problem.reason === "not-gateway" && hasGatewayObstacle(trail);
+    const text = describeTunnelProblem(problem);
+    return isExplained ? there : addObstacle(there, { cause: "no-tunnel", text, row });
+  }
+  const { type, endpoints } = result.tunnel;
   const keys = getTunnelKeys(zone.view, binding);
   const sent = addSteps(there, {
     kind: "tunnel",
     zone: zone.name,
     row,
-    type: tunnel.type,
-    from: { chassis: from.name, address: tunnel.from },
-    to: { chassis: chassis.name, address: tunnel.to },
-    overhead: tunnel.overhead,
+    type,
+    from: { chassis: from.name, address: endpoints[0].from },
+    to: { chassis: chassis.name, address: endpoints[0].to },
+    overhead: endpoints[0].overhead,
     ...keys,
   });
-  if (tunnel.type !== "vxlan" || (keys.datapathKey ?? 0) <= MAX_VXLAN_DATAPATH_KEY) return sent;
+  const { datapathKey } = keys;
+  if (datapathKey === null || canCarryDatapathKey(type, datapathKey)) return sent;
   return addObstacle(sent, {
     cause: "vxlan-key-range",
-    text: `chassis ${from.name} and ${chassis.name} use VXLAN, which cannot carry tunnel key ${keys.datapathKey} (maximum ${MAX_VXLAN_DATAPATH_KEY})`,
+    text: describeTunnelProblem({
+      reason: "key-too-large",
+      chassis: from.name,
+      peer: chassis.name,
+      datapathKey,
+    }),
     row,
     fix: { zone: null, argv: ["ovn-icctl", "doctor"] },
   });
+}
+
+/** The causes that explain why a packet tries to leave its zone from a chassis that is not a gateway. */
+const GATEWAY_CAUSES: readonly ObstacleCause[] = [
+  "no-southbound-port-binding",
+  "gateway-router",
+  "no-gateway-chassis",
+  "gateway-not-bound",
+  "gateway-not-interconn",
+];
+
+function hasGatewayObstacle({ obstacles, zone }: TraceState): boolean {
+  return obstacles.some((obstacle) => obstacle.zone === zone.name && GATEWAY_CAUSES.includes(obstacle.cause));
 }
 
 /** Records a problem in the trace if a transit router port has a misconfigured gateway. */

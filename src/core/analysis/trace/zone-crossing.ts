@@ -4,6 +4,7 @@ import { findBoundChassis, findRedirectChassis, isIcGateway } from "#core/deploy
 import type { FleetState, LoadedZone, ZoneState } from "#core/deployment/state/fleet-state";
 import { listUnavailableDatabases } from "#core/deployment/state/fleet-state";
 import { findPortOwner } from "#core/deployment/transit-ports";
+import { getTunnelKeys } from "#core/deployment/tunnels";
 import type { RowRef } from "#core/model/index";
 import { icPortRef, routerRef, switchPortRef, switchRef } from "#core/model/index";
 import { hostKey, hostKeys, isMacKey } from "#core/net/port-addresses";
@@ -19,7 +20,6 @@ import {
   leaveZone,
   moveToChassis,
 } from "./trace-state.ts";
-import { getTunnelKeys } from "./tunnels.ts";
 import { getPortMac } from "./zone-segments.ts";
 
 /**

@@ -142,6 +142,18 @@ const CASES: readonly Case[] = [
     REACHABLE,
   ],
   [
+    "gateways without a common address family block the request",
+    (fixture) => fixture.set("az1.sb", "Encap", "gw2", { ip: "2001:db8::2" }),
+    "unreachable no-tunnel",
+    REACHABLE,
+  ],
+  [
+    "gateways with different destination ports block the request",
+    (fixture) => fixture.set("az1.sb", "Encap", "gw2", { options: { dst_port: "6082" } }),
+    "unreachable no-tunnel",
+    REACHABLE,
+  ],
+  [
     "a drop ACL with a missing address set makes the request unknown",
     (fixture) =>
       addAcls(fixture, {
@@ -375,6 +387,8 @@ test("crosses a transit router to a switch in the other zone", () => {
     "az1 tunnel",
     "az2 delivery",
   ]);
+  fixture.set("az1.sb", "Chassis", "gw1", { other_config: { "is-interconn": "false" } });
+  expect(summarizeVerdict(runTrace(fixture.dumps).forward)).toBe("unreachable no-tunnel");
 });
 
 test("traces one path per backend, only for the VIP's protocol and port", () => {
@@ -475,4 +489,17 @@ test.each([
 test("gateways without a common transport zone block the request", () => {
   const fixture = createFleetWithVms().set("az1.sb", "Chassis", "gw1", { transport_zones: ["east"] });
   expect(summarizeVerdict(runTrace(fixture.dumps).forward)).toBe("unreachable no-tunnel");
+});
+
+test("the tunnel from a dual-stack gateway to an IPv6 gateway has IPv6 addresses", () => {
+  const fixture = createFleetWithVms()
+    .add("az1.sb", "Encap", { _uuid: "v6", type: "geneve", ip: "2001:db8::1" })
+    .set("az1.sb", "Chassis", "gw1", { encaps: ["gw1", "v6"] })
+    .set("az1.sb", "Encap", "gw2", { ip: "2001:db8::2" });
+  const step = runTrace(fixture.dumps).forward.paths[0]?.steps.find(({ kind }) => kind === "tunnel");
+  expect(step).toMatchObject({
+    from: { address: "2001:db8::1" },
+    to: { address: "2001:db8::2" },
+    overhead: 78,
+  });
 });
