@@ -1,5 +1,6 @@
 import type { FleetCheck } from "#core/analysis/doctor/framework/check";
 import { chassisSettingFix } from "#core/analysis/fixes/fixes";
+import { listEncapTypes, selectEncapType } from "#core/deployment/tunnels";
 import type { RowRef } from "#core/model/index";
 import type { Gateway } from "#core/schema/ic-sb";
 
@@ -15,24 +16,23 @@ export const encapTypeMismatch: FleetCheck = {
   requires: ["icSb"],
   *find({ ic }) {
     const { icSb, icSbIndexes } = ic;
-    const typesOf = ({ encaps }: Gateway) => encaps.flatMap((uuid) => icSb.Encap.get(uuid)?.type ?? []);
     const zones = [...icSb.Availability_Zone].flatMap(({ _uuid: uuid, name }) => {
       const gateways = icSbIndexes.gatewayByZone.find(uuid);
-      const types = new Set(gateways.flatMap(typesOf));
+      const types = listEncapTypes(ic, gateways);
       const switches = new Set(icSbIndexes.portByZone.find(uuid).map((port) => port.transit_switch));
       const [first] = gateways;
-      return first === undefined || types.size === 0 ? [] : [{ name, first, types, switches }];
+      return first === undefined || types.length === 0 ? [] : [{ name, first, types, switches }];
     });
     for (const [i, one] of zones.entries()) {
       for (const other of zones.slice(i + 1)) {
         const isJoined = [...one.switches].some((name) => other.switches.has(name));
-        if (!isJoined || [...one.types].some((type) => other.types.has(type))) continue;
+        if (!isJoined || selectEncapType(one.types, other.types) !== null) continue;
         const [wanted = "geneve"] = one.types;
         yield {
           zone: null,
           text:
             `zones ${one.name} and ${other.name} have no encapsulation type in common: ` +
-            `${one.name} uses ${[...one.types].join(", ")}; ${other.name} uses ${[...other.types].join(", ")}`,
+            `${one.name} uses ${one.types.join(", ")}; ${other.name} uses ${other.types.join(", ")}`,
           rows: [one.first, other.first].map(icGatewayRef),
           fix: [chassisSettingFix(other.name, other.first, `ovn-encap-type=${wanted}`)],
         };

@@ -1,10 +1,13 @@
 import type { FleetCheck } from "#core/analysis/doctor/framework/check";
 import { chassisSettingFix, icNbctlFix, syncOnceFix } from "#core/analysis/fixes/fixes";
+import {
+  canCarryDatapathKey,
+  listEncapTypes,
+  MAX_VXLAN_DATAPATH_KEY,
+  selectEncapType,
+} from "#core/deployment/tunnels";
 import type { ZoneView } from "#core/model/index";
 import type { Gateway } from "#core/schema/ic-sb";
-
-/** A VXLAN tunnel has 12 bits for the datapath key (ovn-architecture(7), "Tunnel Encapsulations"). */
-const MAX_VXLAN_DATAPATH_KEY = 4095;
 
 export const vxlanKeyTooLarge: FleetCheck = {
   code: "IC0808",
@@ -16,11 +19,11 @@ export const vxlanKeyTooLarge: FleetCheck = {
     const zoneOf = (gateway: Gateway) =>
       ic.icSb.Availability_Zone.get(gateway.availability_zone)?.name ?? "?";
     for (const { _uuid: uuid, transit_switch: name, tunnel_key: key } of ic.icSb.Datapath_Binding) {
-      const pair = Number(key) > MAX_VXLAN_DATAPATH_KEY ? findVxlanPair(ic, name) : null;
+      const pair = canCarryDatapathKey("vxlan", Number(key)) ? null : findVxlanPair(ic, name);
       if (pair === null) continue;
       const ends = pair.map((gateway) => `${gateway.name} of zone ${zoneOf(gateway)}`).join(" and ");
       const useGeneve = pair
-        .filter((gateway) => !listEncapTypes(ic, gateway).includes("geneve"))
+        .filter((gateway) => !listEncapTypes(ic, [gateway]).includes("geneve"))
         .map((gateway) => ({
           ...chassisSettingFix(zoneOf(gateway), gateway, "ovn-encap-type=geneve,vxlan"),
           condition: "the network between the zones allows Geneve",
@@ -40,10 +43,6 @@ export const vxlanKeyTooLarge: FleetCheck = {
   },
 };
 
-function listEncapTypes({ icSb }: ZoneView, { encaps }: Gateway): string[] {
-  return encaps.flatMap((uuid) => icSb.Encap.get(uuid)?.type ?? []);
-}
-
 /**
  * Finds two active gateways that have only VXLAN encapsulation in common. The gateways must be on the same
  * datapath but in different zones.
@@ -53,13 +52,12 @@ function findVxlanPair(ic: ZoneView, datapath: string): readonly [Gateway, Gatew
   const gateways = [...names]
     .sort()
     .flatMap((name) => ic.icSbIndexes.gatewayByName.get(name) ?? [])
-    .map((row) => ({ row, types: listEncapTypes(ic, row) }))
+    .map((row) => ({ row, types: listEncapTypes(ic, [row]) }))
     .filter(({ types }) => types.includes("vxlan"));
   for (const one of gateways) {
     const other = gateways.find(
       ({ row, types }) =>
-        row.availability_zone !== one.row.availability_zone &&
-        types.every((type) => type === "vxlan" || !one.types.includes(type)),
+        row.availability_zone !== one.row.availability_zone && selectEncapType(one.types, types) === "vxlan",
     );
     if (other !== undefined) return [one.row, other.row];
   }
