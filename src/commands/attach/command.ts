@@ -1,14 +1,20 @@
 import { Command } from "commander";
-import { withRouter } from "../shared/admin/attachment.ts";
-import { isTransitRouter } from "../shared/admin/transit-router-ports.ts";
+import { attachRouter } from "#core/operations/attach/attach-router";
 import { addWriteOptions } from "../shared/change/options.ts";
-import { runChange } from "../shared/change/run-change.ts";
+import { parseRouterArgument } from "../shared/change/router-argument.ts";
+import { runOperation } from "../shared/change/run-change.ts";
+import { withChangeSession } from "../shared/change/with-session.ts";
 import { EXIT_STATUS, runSubcommand } from "../shared/output.ts";
 import type { AttachOptions } from "./options.ts";
-import { parseAddresses, parseAggregateList, parseGateway, parseMac, parseRouteFilter } from "./options.ts";
-import { waitForRoutePropagation } from "./route-propagation.ts";
-import { planTransitRouterAttach } from "./transit-router.ts";
-import { planSwitchAttach } from "./transit-switch.ts";
+import {
+  parseAddresses,
+  parseAggregateList,
+  parseGateway,
+  parseMac,
+  parseRouteFilter,
+  toAttachSettings,
+} from "./options.ts";
+import { reportRoutePropagation } from "./route-propagation.ts";
 
 export function attachCommand(): Command {
   const command = new Command("attach")
@@ -46,15 +52,17 @@ export function attachCommand(): Command {
     .option("--no-routes", "Do not enable ic-route-adv and ic-route-learn in the zone")
     .option("--wait", "Also wait until the routes are usable, and report how each one propagated");
   return addWriteOptions(command).action((router: string, ts: string, options: AttachOptions) =>
-    runSubcommand("attach", () => attachRouter(router, ts, options)),
+    runSubcommand("attach", () => runAttach(router, ts, options)),
   );
 }
 
-function attachRouter(target: string, ts: string, options: AttachOptions): Promise<number> {
-  return withRouter(target, options, async (context) => {
-    const plan = isTransitRouter(context, ts) ? planTransitRouterAttach : planSwitchAttach;
-    const status = await runChange("attach", context.session, () => plan(context, ts, options), options);
-    if (status !== EXIT_STATUS.ok || options.dryRun === true || options.wait !== true) return status;
-    return waitForRoutePropagation(context, ts, options);
+function runAttach(target: string, transit: string, options: AttachOptions): Promise<number> {
+  return withChangeSession(options, async (session) => {
+    const spec = { ...parseRouterArgument(session, target), transit, ...toAttachSettings(options) };
+    const { result, exitStatus } = await runOperation("attach", options, (run) =>
+      attachRouter(session, spec, run),
+    );
+    if (exitStatus !== EXIT_STATUS.ok || options.dryRun === true || options.wait !== true) return exitStatus;
+    return reportRoutePropagation(session, { zone: result.zone, router: result.router }, transit, options);
   });
 }

@@ -1,13 +1,12 @@
 import { InvalidArgumentError } from "commander";
 import type { GatewayPriority } from "#core/model/index";
-import { AGGREGATE_OPTION, parseAggregates } from "#core/model/index";
-import { parsePrefix } from "#core/net/prefix";
+import { parseAggregates } from "#core/model/index";
 import { parsePrefixList } from "#core/net/prefix-list";
-import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
-import type { Problem } from "#core/util/problem";
-import type { AttachmentContext, AttachmentOptions } from "../shared/admin/attachment.ts";
+import { isMacAddress, isPortAddress } from "#core/operations/attach/attach-router";
+import type { AttachRouterSpec } from "#core/operations/attach/router-spec";
+import type { WriteOptions } from "../shared/change/options.ts";
 
-export interface AttachOptions extends AttachmentOptions {
+export interface AttachOptions extends WriteOptions {
   /**
    * The router port's addresses. If the list is empty, an existing port keeps its addresses and a new port
    * gets the next free addresses.
@@ -25,9 +24,32 @@ export interface AttachOptions extends AttachmentOptions {
   /** The port's aggregates. An empty string removes them. */
   readonly aggregate?: string;
   readonly tag?: string;
+  readonly routerPort?: string;
   readonly switchPort?: string;
   readonly routes: boolean;
   readonly wait?: boolean;
+}
+
+/** Converts the options to the settings of an attachment. */
+export function toAttachSettings(
+  options: AttachOptions,
+): Omit<AttachRouterSpec, "zone" | "router" | "transit"> {
+  const { address, mac, gateway, advertise, learn, aggregate, tag, routerPort, switchPort, routes, wait } =
+    options;
+  const split = (text: string | undefined) => (text === "" ? [] : text?.split(","));
+  return {
+    routerPort,
+    switchPort,
+    addresses: address,
+    mac: mac === "" ? undefined : mac,
+    gateways: gateway,
+    advertise: split(advertise),
+    learn: split(learn),
+    aggregate: split(aggregate),
+    tag: tag === "none" ? null : tag,
+    routes,
+    awaitsRoutes: wait,
+  };
 }
 
 // Parses comma-separated addresses in CIDR notation. For the keyword `auto`, returns an empty list instead of
@@ -37,7 +59,7 @@ export interface AttachOptions extends AttachmentOptions {
 export function parseAddresses(text: string): string[] {
   if (text === "auto") return [];
   const all = text.split(",");
-  const invalid = all.find((address) => !address.includes("/") || parsePrefix(address) === null);
+  const invalid = all.find((address) => !isPortAddress(address));
   if (invalid !== undefined)
     throw new InvalidArgumentError(
       `Expected addresses with a prefix length, e.g. 169.254.100.1/24; got ${invalid}.`,
@@ -47,8 +69,7 @@ export function parseAddresses(text: string): string[] {
 
 export function parseMac(text: string): string {
   if (text === "auto") return "";
-  if (!/^([0-9a-f]{2}:){5}[0-9a-f]{2}$/i.test(text))
-    throw new InvalidArgumentError("Expected a MAC address, e.g. 0a:00:00:00:00:01.");
+  if (!isMacAddress(text)) throw new InvalidArgumentError("Expected a MAC address, e.g. 0a:00:00:00:00:01.");
   return text;
 }
 
@@ -72,21 +93,6 @@ export function parseAggregateList(text: string): string {
   return text;
 }
 
-/** Warns that `--aggregate none` changes only the port, so the aggregates on the router remain in effect. */
-export function findRouterAggregateWarnings(
-  zone: string,
-  router: Pick<LogicalRouter, "name" | "options">,
-  { aggregate }: Pick<AttachOptions, "aggregate">,
-): Problem[] {
-  const value = router.options.get(AGGREGATE_OPTION) ?? "";
-  if (aggregate !== "" || value === "") return [];
-  const command = ["ovn-nbctl", "remove", "Logical_Router", router.name, "options", AGGREGATE_OPTION];
-  const text = `--aggregate none changes only the port, and router ${router.name} still has ${AGGREGATE_OPTION}=${value}`;
-  return [
-    { zone, text, hints: [{ text: `to remove the router's aggregates, run in ${zone}`, argv: command }] },
-  ];
-}
-
 const HIGHEST_PRIORITY = 32767;
 
 export function parseGateway(text: string, before: readonly GatewayPriority[] = []): GatewayPriority[] {
@@ -99,23 +105,4 @@ export function parseGateway(text: string, before: readonly GatewayPriority[] = 
       `Expected CHASSIS or CHASSIS:PRIORITY, with a priority up to ${HIGHEST_PRIORITY}.`,
     );
   return [...before, { chassis, priority }];
-}
-
-/** Reports that --gateway would replace the HA chassis group of an existing port. A platform may own the group. */
-export function findChassisGroupErrors(
-  { zone, nb }: AttachmentContext,
-  port: LogicalRouterPort | undefined,
-  { gateway: [first] = [] }: AttachOptions,
-): Problem[] {
-  const group = nb.table("HA_Chassis_Group").get(port?.ha_chassis_group ?? "");
-  if (port === undefined || group === undefined || first === undefined) return [];
-  const command = [
-    "ovn-nbctl",
-    "ha-chassis-group-add-chassis",
-    group.name,
-    first.chassis,
-    String(first.priority),
-  ];
-  const text = `--gateway would remove HA chassis group ${group.name} from port ${port.name}`;
-  return [{ zone, text, hints: [{ text: "change the group instead", argv: command }] }];
 }

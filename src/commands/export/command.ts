@@ -1,9 +1,9 @@
 import { Command } from "commander";
-import { exportManifest } from "#core/operations/manifest/index";
+import { exportManifest } from "#core/operations/manifest/export";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
-import { CommandError, writeEscaped } from "../shared/index.ts";
+import { writeEscaped } from "../shared/index.ts";
 import { EXIT_STATUS, runSubcommand } from "../shared/output.ts";
 
 interface ExportOptions extends FleetOptions {
@@ -19,10 +19,6 @@ export function exportCommand(): Command {
 
 async function runExport(options: ExportOptions): Promise<number> {
   const fleet = await readFleet(options, process.env);
-  // Refuse to export if IC-NB is unavailable. The manifest would be incomplete, and `apply --prune` would
-  // later delete everything that is missing from the manifest.
-  if (!fleet.isAvailable("icNb"))
-    throw new CommandError("cannot read IC-NB", { hints: ["run `ovn-icctl status` for details"] });
   const manifest = exportManifest(fleet);
   if (options.json === true) writeEscaped(1, `${JSON.stringify(manifest, null, 2)}\n`);
   else {

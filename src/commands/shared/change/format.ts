@@ -1,7 +1,7 @@
 // Text and JSON output for commands that modify databases.
 
 import { SCHEMAS } from "#core/model/index";
-import { isOwnershipKey } from "#core/operations/manifest/index";
+import { isOwnershipKey } from "#core/operations/manifest/ownership";
 import type { ChangeResult, EditPlan, EditStep, Verification } from "#core/operations/pipeline/index";
 import type { RowDescription } from "#core/sync/plan/index";
 import { toPrintable } from "#core/util/printable";

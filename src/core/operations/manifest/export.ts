@@ -4,12 +4,23 @@ import { findTransitSwitchOfRouterPort } from "#core/deployment/transit-ports";
 import { hasGatewayChassis, isReservationKey, listRouterPorts } from "#core/model/index";
 import type { TransitSwitch } from "#core/schema/ic-nb";
 import type { GatewayChassis, HAChassis } from "#core/schema/nb";
+import { ProblemError } from "#core/util/problem";
 import { getConfiguredPriority } from "../gateway/gateway-drain.ts";
 import type { AttachmentManifest, Manifest, ZoneManifest } from "./manifest.ts";
 import { getUndrainedOptions, isOwnershipKey } from "./ownership.ts";
 
-/** Exports the current configuration as a manifest. Omits unnamed and unavailable zones. */
-export function exportManifest({ ic, zones }: FleetState): Manifest {
+/**
+ * Exports the current configuration as a manifest, like `ovn-icctl export`. Omits unnamed and unavailable zones.
+ *
+ * @throws ProblemError if IC-NB is unavailable
+ * @example const manifest = exportManifest(session.fleet());
+ */
+export function exportManifest(fleet: FleetState): Manifest {
+  // Refuse to export if IC-NB is unavailable. The manifest would be incomplete, and `apply --prune` would
+  // later delete everything that is missing from the manifest.
+  if (!fleet.isAvailable("icNb"))
+    throw new ProblemError("cannot read IC-NB", { hints: ["run `ovn-icctl status` for details"] });
+  const { ic, zones } = fleet;
   const { Transit_Switch, Transit_Switch_Port, Transit_Router, Transit_Router_Port, IC_NB_Global } = ic.icNb;
   const switches = [...Transit_Switch].map((row) => {
     const ports = row.ports.flatMap((uuid) => Transit_Switch_Port.get(uuid) ?? []);

@@ -1,6 +1,7 @@
 /** Applies and exports the declarative interconnection manifest. */
 
 export { listObsoleteIcObjects, planIcApply, planIcPrune } from "./apply-ic.ts";
+export { applyManifest } from "./apply-manifest.ts";
 export type { ZoneRequest } from "./apply-zone.ts";
 export {
   listDesiredAttachments,

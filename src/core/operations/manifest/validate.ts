@@ -6,20 +6,17 @@ import { findTransitSwitchOfRouterPort } from "#core/deployment/transit-ports";
 import type { ZoneView } from "#core/model/index";
 import { isDrained, listRouterPorts } from "#core/model/index";
 import { parsePrefix } from "#core/net/prefix";
-import type { KeyValues, Manifest, ZoneManifest, ZoneRequest } from "#core/operations/manifest/index";
-import {
-  ADVERTISE_OPTION,
-  isOwnedOption,
-  listDesiredAttachments,
-  listObsoleteIcObjects,
-  listObsoleteZoneObjects,
-} from "#core/operations/manifest/index";
-import type { ChangeSession } from "#core/operations/pipeline/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { requireKnownNames } from "#core/util/known-names";
 import { findClosestMatch } from "#core/util/nearest";
 import type { Problem } from "#core/util/problem";
 import { summarizeNames } from "#core/util/summarize-names";
+import type { ChangeSession } from "../pipeline/index.ts";
+import { listObsoleteIcObjects } from "./apply-ic.ts";
+import type { ZoneRequest } from "./apply-zone.ts";
+import { listDesiredAttachments, listObsoleteZoneObjects } from "./apply-zone.ts";
+import type { KeyValues, Manifest, ZoneManifest } from "./manifest.ts";
+import { ADVERTISE_OPTION, isOwnedOption } from "./ownership.ts";
 
 /** The options of IC_NB_Global, from ovn-ic-nb(5). */
 const IC_GLOBAL_OPTIONS = ["vxlan_mode", "ic_probe_interval"];
@@ -28,7 +25,7 @@ const IC_GLOBAL_OPTIONS = ["vxlan_mode", "ic_probe_interval"];
 const PORT_OPTIONS = ["route_table", "gateway_mtu"];
 
 /**
- * @throws CommandError if a zone's section of the manifest refers to a nonexistent router or transit switch
+ * @throws ProblemError if a zone's section of the manifest refers to a nonexistent router or transit switch
  */
 export function requireKnownReferences(
   manifest: Manifest,

@@ -3,17 +3,17 @@ import { suggestGateways } from "#core/deployment/gateways";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { PreconditionError } from "#core/model/database-edit";
 import { AGGREGATE_OPTION } from "#core/model/index";
-import type { AttachmentPorts, AttachmentSpec } from "#core/operations/attach/attach";
-import { ensureAttachment, ensureLocalSwitch } from "#core/operations/attach/attach";
-import { getDefaultPortNames } from "#core/operations/attach/port-names";
-import { applyGatewayDrains } from "#core/operations/gateway/gateway-drain";
-import type { ChangeRequest } from "#core/operations/pipeline/index";
-import { requireAddressPool } from "../shared/admin/address-pool.ts";
-import type { AttachmentContext } from "../shared/admin/attachment.ts";
-import { buildReservationEdit, readAttachment } from "../shared/admin/attachment.ts";
+import { applyGatewayDrains } from "../gateway/gateway-drain.ts";
+import { requireAddressPool } from "../ipam/reservations.ts";
+import type { ChangeRequest } from "../pipeline/index.ts";
 import { chooseAddresses } from "./addresses.ts";
-import type { AttachOptions } from "./options.ts";
-import { findChassisGroupErrors, findRouterAggregateWarnings } from "./options.ts";
+import type { AttachmentPorts, AttachmentSpec } from "./attach.ts";
+import { ensureAttachment, ensureLocalSwitch } from "./attach.ts";
+import { findChassisGroupErrors, findRouterAggregateWarnings } from "./attach-checks.ts";
+import type { AttachmentContext } from "./attachment-context.ts";
+import { buildReservationEdit, readAttachment } from "./attachment-context.ts";
+import { getDefaultPortNames } from "./port-names.ts";
+import type { AttachRouterSpec } from "./router-spec.ts";
 
 /**
  * Plans the attachment of a router to a transit switch.
@@ -23,7 +23,7 @@ import { findChassisGroupErrors, findRouterAggregateWarnings } from "./options.t
 export function planSwitchAttach(
   context: AttachmentContext,
   ts: string,
-  options: AttachOptions,
+  options: AttachRouterSpec,
 ): ChangeRequest {
   const { zone, nb } = context;
   const { pool } = requireAddressPool(context, ts);
@@ -33,8 +33,9 @@ export function planSwitchAttach(
   const routerPort = ports?.router.name ?? options.routerPort ?? defaults.routerPort;
   // The router port can exist without a switch port, for example after the transit switch was recreated.
   const existing = nb.table("Logical_Router_Port").index(["name"]).get(routerPort);
-  const { address = [], mac = "" } = options;
-  const networks = address.length > 0 ? address : (existing?.networks ?? chooseAddresses(context, ts, pool));
+  const { addresses = [], mac = null, gateways = [], routes = true } = options;
+  const networks =
+    addresses.length > 0 ? addresses : (existing?.networks ?? chooseAddresses(context, ts, pool));
   const isUnchanged = existing !== undefined && datumEquals([...networks].sort(), existing.networks);
   const desired: AttachmentSpec = {
     router: router.name,
@@ -42,12 +43,12 @@ export function planSwitchAttach(
     routerPort,
     isNamed: ports !== undefined,
     switchPort: options.switchPort ?? defaults.switchPort,
-    networks: address.length === 0 && existing !== undefined ? null : networks,
-    mac: mac === "" ? null : mac,
-    gateways: options.gateway?.length ? options.gateway : null,
+    networks: addresses.length === 0 && existing !== undefined ? null : networks,
+    mac,
+    gateways: gateways.length > 0 ? gateways : null,
     suggested: suggestGateways(context.session.fleet().zones.get(context.zone)?.view ?? null),
     options: buildRouteOptions(options),
-    routes: options.routes,
+    routes,
   };
   const attachEdit: DatabaseEdit<"nb"> = {
     database: "nb",
@@ -77,7 +78,7 @@ function selectPorts(
   { zone, router }: AttachmentContext,
   ts: string,
   all: readonly AttachmentPorts[],
-  { routerPort, switchPort }: AttachOptions,
+  { routerPort, switchPort }: AttachRouterSpec,
 ): AttachmentPorts | undefined {
   const matches = all.filter(
     (ports) =>
@@ -100,12 +101,19 @@ function selectPorts(
 }
 
 /** Returns the router port options to set. A null value removes the option. */
-function buildRouteOptions({ advertise, learn, aggregate, tag }: AttachOptions): Map<string, string | null> {
+function buildRouteOptions({
+  advertise,
+  learn,
+  aggregate,
+  tag,
+}: AttachRouterSpec): Map<string, string | null> {
+  const join = (prefixes: readonly string[] | undefined) =>
+    prefixes?.length === 0 ? null : prefixes?.join(",");
   const requested = [
-    ["ic-route-filter-adv", advertise === "" ? null : advertise],
-    ["ic-route-filter-learn", learn === "" ? null : learn],
-    [AGGREGATE_OPTION, aggregate === "" ? null : aggregate],
-    ["ic-route-tag", tag === "none" ? null : tag],
+    ["ic-route-filter-adv", join(advertise)],
+    ["ic-route-filter-learn", join(learn)],
+    [AGGREGATE_OPTION, join(aggregate)],
+    ["ic-route-tag", tag],
   ] as const;
   return new Map(requested.flatMap(([option, value]) => (value === undefined ? [] : [[option, value]])));
 }

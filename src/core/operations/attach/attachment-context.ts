@@ -1,23 +1,15 @@
-// Database access and address reservations for `attach` and `detach`.
+// Database access and address reservations for `attachRouter` and `detachRouter`.
 
 import { resolveRouterName } from "#core/deployment/neutron-names";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { ConflictError, PreconditionError } from "#core/model/database-edit";
 import { findRoutersByName, formatReservationKey } from "#core/model/index";
-import type { RouterAttachment } from "#core/operations/attach/attach";
-import { ensureLocalSwitch, findAttachment } from "#core/operations/attach/attach";
-import type { ChangeSession, OpenDatabase } from "#core/operations/pipeline/index";
-import type { Environment } from "#core/util/default-remotes";
 import { formatCreationHint } from "#core/util/known-names";
-import type { WriteOptions } from "../change/options.ts";
-import { withChangeSession } from "../change/with-session.ts";
-import { CommandError } from "../index.ts";
-import { requireAddressPool } from "./address-pool.ts";
-
-/** Options that `attach` and `detach` have in common. */
-export interface AttachmentOptions extends WriteOptions {
-  readonly routerPort?: string;
-}
+import { requireAddressPool } from "../ipam/reservations.ts";
+import type { ChangeSession, OpenDatabase } from "../pipeline/index.ts";
+import type { RouterAttachment } from "./attach.ts";
+import { ensureLocalSwitch, findAttachment } from "./attach.ts";
+import type { RouterLink } from "./router-spec.ts";
 
 /** A router or switch in a zone, together with the databases that store its attachments. */
 export interface AttachmentContext {
@@ -31,30 +23,25 @@ export interface AttachmentContext {
 }
 
 /**
- * Opens the databases for a router, runs `work` and closes them.
+ * Finds a router's zone and its name in NB.
  *
- * @param target [ZONE/]ROUTER
+ * @throws ProblemError if the zone is unknown, ambiguous or unreadable
  */
-export async function withRouter(
-  target: string,
-  options: AttachmentOptions,
-  work: (context: AttachmentContext) => Promise<number>,
-): Promise<number> {
-  const [, named = null, router = ""] = /^(?:([^/]+)\/)?(.+)$/.exec(target) ?? [];
-  return withChangeSession(options, (session) => {
-    const zone = named ?? inferZone(session, router, process.env);
-    const nb = session.openZone("nb", zone);
-    const sb = session.fleet().zones.get(zone)?.view ? session.openZone("sb", zone) : null;
-    return work({
-      session,
-      zone,
-      router: hasSwitch(nb, router) ? router : resolveRouterName(nb.table("Logical_Router"), router),
-      nb,
-      sb,
-      icNb: session.icNb,
-      icSb: session.icSb,
-    });
-  });
+export function resolveAttachmentContext(
+  session: ChangeSession,
+  { router, zone = inferZone(session, router) }: RouterLink,
+): AttachmentContext {
+  const nb = session.openZone("nb", zone);
+  const sb = session.fleet().zones.get(zone)?.view ? session.openZone("sb", zone) : null;
+  return {
+    session,
+    zone,
+    router: hasSwitch(nb, router) ? router : resolveRouterName(nb.table("Logical_Router"), router),
+    nb,
+    sb,
+    icNb: session.icNb,
+    icSb: session.icSb,
+  };
 }
 
 function hasSwitch(nb: OpenDatabase<"nb">, name: string): boolean {
@@ -66,27 +53,27 @@ function hasRouterOrSwitch(nb: OpenDatabase<"nb">, name: string): boolean {
 }
 
 /**
- * Selects the zone for a router that was specified without a zone. The zone identified by `$OVN_NB_DB` is
- * preferred. Otherwise, if only one zone is configured, that zone is selected. Otherwise, the function looks
- * for a zone that has a router or switch with the given name.
+ * Selects the zone for a router that was specified without a zone. If only one zone is configured, that zone
+ * is selected. Otherwise, the function looks for a zone that has a router or switch with the given name.
  *
- * @throws CommandError if no zone or several zones match, or if a zone that could match is unreadable
+ * @throws PreconditionError if no zone or several zones match, or if a zone that could match is unreadable
  */
-function inferZone(session: ChangeSession, router: string, environment: Environment): string {
-  const getRemotes = (zone: string) => session.getZoneEndpoints(zone)?.nb?.remotes;
-  const zones = [...session.fleet().zones.keys()].filter((zone) => getRemotes(zone) !== undefined);
-  const current =
-    zones.length === 1 ? zones[0] : zones.find((zone) => getRemotes(zone) === environment["OVN_NB_DB"]);
-  if (current !== undefined) return current;
+function inferZone(session: ChangeSession, router: string): string {
+  const zones = [...session.fleet().zones.keys()].filter(
+    (zone) => session.getZoneEndpoints(zone)?.nb != null,
+  );
+  if (zones.length === 1 && zones[0] !== undefined) return zones[0];
   if (zones.length === 0)
-    throw new CommandError("no zone is configured", {
+    throw new PreconditionError("no zone is configured", {
       hints: ["set OVN_NB_DB, create a config file or pass --az ZONE,nb=REMOTES"],
     });
   const [found, ...others] = zones.filter((zone) => hasRouterOrSwitch(session.openZone("nb", zone), router));
   if (found !== undefined && others.length === 0) return found;
   if (found === undefined)
-    throw new CommandError(`unknown router "${router}"`, { hints: [`searched zones ${zones.join(", ")}`] });
-  throw new CommandError(`router ${router} exists in several zones: ${[found, ...others].join(", ")}`, {
+    throw new PreconditionError(`unknown router "${router}"`, {
+      hints: [`searched zones ${zones.join(", ")}`],
+    });
+  throw new PreconditionError(`router ${router} exists in several zones: ${[found, ...others].join(", ")}`, {
     hints: ["use ZONE/ROUTER"],
   });
 }

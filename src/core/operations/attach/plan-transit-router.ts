@@ -3,25 +3,25 @@ import type { DatabaseEdit } from "#core/model/database-edit";
 import { PreconditionError } from "#core/model/database-edit";
 import { findLowestFreeAddress } from "#core/net/address-allocation";
 import { clearHostBits, formatPrefix, isSameAddress, parsePrefix } from "#core/net/prefix";
-import { getDefaultPortNames } from "#core/operations/attach/port-names";
+import type { ChangeRequest } from "../pipeline/index.ts";
+import { findUnusedNetworkAddress } from "./addresses.ts";
+import { findChassisGroupErrors } from "./attach-checks.ts";
+import type { AttachmentContext } from "./attachment-context.ts";
+import { getDefaultPortNames } from "./port-names.ts";
+import type { AttachRouterSpec } from "./router-spec.ts";
 import {
   addTransitRouterPort,
   connectRouter,
   connectSwitch,
   ensureLocalTransitRouterPort,
-} from "#core/operations/attach/transit-router";
-import type { ChangeRequest } from "#core/operations/pipeline/index";
-import type { AttachmentContext } from "../shared/admin/attachment.ts";
+} from "./transit-router.ts";
 import {
   choosePeerPortName,
   choosePortForSwitch,
   findPeeredRouterPort,
   isLogicalRouter,
   listTransitRouterPorts,
-} from "../shared/admin/transit-router-ports.ts";
-import { findUnusedNetworkAddress } from "./addresses.ts";
-import type { AttachOptions } from "./options.ts";
-import { findChassisGroupErrors } from "./options.ts";
+} from "./transit-router-ports.ts";
 
 /**
  * Plans a link from a transit router to a zone's logical switch or logical router.
@@ -31,14 +31,17 @@ import { findChassisGroupErrors } from "./options.ts";
 export function planTransitRouterAttach(
   context: AttachmentContext,
   tr: string,
-  options: AttachOptions,
+  options: AttachRouterSpec,
 ): ChangeRequest {
-  const { advertise, learn, aggregate, tag, wait, gateway = [] } = options;
-  if ([advertise, learn, aggregate, tag].some((candidate) => candidate !== undefined) || wait === true)
+  const { advertise, learn, aggregate, tag, awaitsRoutes, gateways = [] } = options;
+  if (
+    [advertise, learn, aggregate, tag].some((candidate) => candidate !== undefined) ||
+    awaitsRoutes === true
+  )
     throw new PreconditionError(
       "--advertise, --learn, --aggregate, --tag and --wait require a transit switch: transit routers do not exchange routes",
     );
-  if (gateway.length > 1) throw new PreconditionError("a transit router port accepts only one --gateway");
+  if (gateways.length > 1) throw new PreconditionError("a transit router port accepts only one --gateway");
   return isLogicalRouter(context)
     ? {
         edits: planRouterLink(context, tr, options),
@@ -47,13 +50,13 @@ export function planTransitRouterAttach(
     : { edits: planSwitchLink(context, tr, options) };
 }
 
-function normalizeAttachOptions({ address = [], mac = "", gateway = [] }: AttachOptions) {
-  return { address: address.length > 0 ? address : null, mac: mac === "" ? null : mac, gateway };
+function normalizeSpec({ addresses = [], mac, gateways = [] }: AttachRouterSpec) {
+  return { address: addresses.length > 0 ? addresses : null, mac: mac ?? null, gateway: gateways };
 }
 
-function planSwitchLink(context: AttachmentContext, tr: string, options: AttachOptions): DatabaseEdit[] {
+function planSwitchLink(context: AttachmentContext, tr: string, options: AttachRouterSpec): DatabaseEdit[] {
   const { zone, router: name, nb } = context;
-  const { address, mac, gateway } = normalizeAttachOptions(options);
+  const { address, mac, gateway } = normalizeSpec(options);
   const port = choosePortForSwitch(context, tr, options);
   const existing = [...nb.table("Logical_Switch_Port")].find(
     (candidate) => candidate.options.get("router-port") === port,
@@ -82,9 +85,9 @@ function planSwitchLink(context: AttachmentContext, tr: string, options: AttachO
   return [icEdit, own];
 }
 
-function planRouterLink(context: AttachmentContext, tr: string, options: AttachOptions): DatabaseEdit[] {
+function planRouterLink(context: AttachmentContext, tr: string, options: AttachRouterSpec): DatabaseEdit[] {
   const { zone, router, nb } = context;
-  const { address, mac, gateway } = normalizeAttachOptions(options);
+  const { address, mac, gateway } = normalizeSpec(options);
   const own = findPeeredRouterPort(context, tr);
   const peer = choosePeerPortName(context, tr);
   const [row, duplicate] = nb.table("Logical_Router").index(["name"]).find(router);

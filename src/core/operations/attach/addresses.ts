@@ -1,8 +1,8 @@
 import { PreconditionError } from "#core/model/database-edit";
 import { formatPrefix, parsePrefix, prefixesOverlap } from "#core/net/prefix";
-import type { AddressPool } from "#core/operations/ipam/address-pool";
-import type { AttachmentContext } from "../shared/admin/attachment.ts";
-import { getReservationOwner } from "../shared/admin/attachment.ts";
+import type { AddressPool } from "../ipam/address-pool.ts";
+import type { AttachmentContext } from "./attachment-context.ts";
+import { getReservationOwner } from "./attachment-context.ts";
 
 /**
  * Returns the addresses that are reserved for the router on the transit switch. If there are none, returns

@@ -2,7 +2,8 @@
 
 import { PreconditionError } from "#core/model/database-edit";
 import type { TransitRouterPort } from "#core/schema/ic-nb";
-import type { AttachmentContext, AttachmentOptions } from "./attachment.ts";
+import type { AttachmentContext } from "./attachment-context.ts";
+import type { RouterLink } from "./router-spec.ts";
 
 export function isTransitRouter({ icNb }: AttachmentContext, name: string): boolean {
   return (
@@ -41,7 +42,7 @@ export function listTransitRouterPorts({ icNb }: AttachmentContext, tr: string):
 export function choosePortForSwitch(
   context: AttachmentContext,
   tr: string,
-  { routerPort }: AttachmentOptions,
+  { routerPort }: RouterLink,
 ): string {
   const { zone, router: name, nb } = context;
   const ports = listTransitRouterPorts(context, tr).map((port) => port.name);

@@ -1,0 +1,41 @@
+// Finds the settings of an attachment that would not have the intended effect.
+
+import { AGGREGATE_OPTION } from "#core/model/index";
+import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
+import type { Problem } from "#core/util/problem";
+import type { AttachmentContext } from "./attachment-context.ts";
+import type { AttachRouterSpec } from "./router-spec.ts";
+
+/** Warns that `--aggregate none` changes only the port, so the aggregates on the router remain in effect. */
+export function findRouterAggregateWarnings(
+  zone: string,
+  router: Pick<LogicalRouter, "name" | "options">,
+  { aggregate }: Pick<AttachRouterSpec, "aggregate">,
+): Problem[] {
+  const value = router.options.get(AGGREGATE_OPTION) ?? "";
+  if (aggregate?.length !== 0 || value === "") return [];
+  const command = ["ovn-nbctl", "remove", "Logical_Router", router.name, "options", AGGREGATE_OPTION];
+  const text = `--aggregate none changes only the port, and router ${router.name} still has ${AGGREGATE_OPTION}=${value}`;
+  return [
+    { zone, text, hints: [{ text: `to remove the router's aggregates, run in ${zone}`, argv: command }] },
+  ];
+}
+
+/** Reports that --gateway would replace the HA chassis group of an existing port. A platform may own the group. */
+export function findChassisGroupErrors(
+  { zone, nb }: AttachmentContext,
+  port: LogicalRouterPort | undefined,
+  { gateways: [first] = [] }: AttachRouterSpec,
+): Problem[] {
+  const group = nb.table("HA_Chassis_Group").get(port?.ha_chassis_group ?? "");
+  if (port === undefined || group === undefined || first === undefined) return [];
+  const command = [
+    "ovn-nbctl",
+    "ha-chassis-group-add-chassis",
+    group.name,
+    first.chassis,
+    String(first.priority),
+  ];
+  const text = `--gateway would remove HA chassis group ${group.name} from port ${port.name}`;
+  return [{ zone, text, hints: [{ text: "change the group instead", argv: command }] }];
+}

@@ -1,0 +1,112 @@
+import type { DatabaseEdit } from "#core/model/database-edit";
+import { PreconditionError } from "#core/model/database-edit";
+import { isLocalChassis } from "#core/model/index";
+import type { ChangeOptions, ChangeSession } from "../pipeline/index.ts";
+import { applyChange } from "../pipeline/index.ts";
+import { removeAttachment } from "./attach.ts";
+import type { AttachmentContext } from "./attachment-context.ts";
+import { buildReservationEdit, readAttachment, resolveAttachmentContext } from "./attachment-context.ts";
+import type { RouterChangeResult, RouterLink } from "./router-spec.ts";
+import { disconnectRouter, disconnectSwitch, removeTransitRouterPort } from "./transit-router.ts";
+import {
+  choosePeerPortName,
+  choosePortForSwitch,
+  findPeeredRouterPort,
+  isLogicalRouter,
+  isTransitRouter,
+  listTransitRouterPorts,
+} from "./transit-router-ports.ts";
+
+/**
+ * Detaches a router from a transit switch or transit router, like `ovn-icctl detach`. Deletes its ports there, or
+ * only `link.routerPort`, and releases their addresses.
+ *
+ * @throws ChangeError if the plan is refused or cannot be committed
+ * @throws ProblemError if a name is unknown or the zone cannot be read
+ * @example await detachRouter(session, { zone: "az1", router: "lr1", transit: "ts1" });
+ */
+export async function detachRouter(
+  session: ChangeSession,
+  link: RouterLink,
+  options: ChangeOptions = {},
+): Promise<RouterChangeResult> {
+  const context = resolveAttachmentContext(session, link);
+  const plan = isTransitRouter(context, link.transit) ? planTransitRouterDetach : planSwitchDetach;
+  const result = await applyChange(session, () => ({ edits: plan(context, link.transit, link) }), options);
+  return { ...result, zone: context.zone, router: context.router };
+}
+
+function planSwitchDetach(
+  context: AttachmentContext,
+  ts: string,
+  { routerPort }: RouterLink,
+): DatabaseEdit[] {
+  const { zone, router } = context;
+  const ports = readAttachment(context, ts).ports.map((pair) => pair.router);
+  requirePort(
+    context,
+    ts,
+    routerPort,
+    ports.map(({ name }) => name),
+  );
+  const kept = ports.flatMap(({ name, networks }) => (name === (routerPort ?? name) ? [] : networks));
+  const removal: DatabaseEdit<"nb"> = {
+    database: "nb",
+    zone,
+    fill: (txn) => removeAttachment(txn, router, ts, routerPort),
+  };
+  return [removal, buildReservationEdit(context, ts, { wanted: [], kept })];
+}
+
+function planTransitRouterDetach(
+  context: AttachmentContext,
+  tr: string,
+  options: RouterLink,
+): DatabaseEdit[] {
+  const { zone, router: name } = context;
+  const isRouter = isLogicalRouter(context);
+  const port = isRouter ? choosePeerPortName(context, tr) : choosePortForSwitch(context, tr, options);
+  requirePort(context, tr, options.routerPort, listRemovablePorts(context, tr, isRouter));
+  const disconnect = isRouter ? disconnectRouter : disconnectSwitch;
+  const own: DatabaseEdit<"nb"> = { database: "nb", zone, fill: (txn) => disconnect(txn, name, port) };
+  const icEdit: DatabaseEdit<"icNb"> = {
+    database: "icNb",
+    zone: null,
+    fill: (txn) => removeTransitRouterPort(txn, tr, port),
+  };
+  return [own, icEdit];
+}
+
+/** Returns the names that --router-port accepts for a transit router. */
+function listRemovablePorts(context: AttachmentContext, tr: string, isRouter: boolean): string[] {
+  if (isRouter) return [findPeeredRouterPort(context, tr)?.name ?? []].flat();
+  const { zone, router: name, nb, session } = context;
+  const view = session.fleet().zones.get(zone)?.view ?? null;
+  const ownPorts = nb.table("Logical_Switch").index(["name"]).get(name)?.ports ?? [];
+  return listTransitRouterPorts(context, tr)
+    .filter((port) => {
+      const peers = [...nb.table("Logical_Switch_Port")].filter(
+        ({ options }) => options.get("router-port") === port.name,
+      );
+      if (peers.length > 0) return peers.some(({ _uuid }) => ownPorts.includes(_uuid));
+      // An interrupted command can leave an unconnected port in this zone.
+      const peer = view?.nbIndexes.routerPortByName.get(port.name)?.peer ?? null;
+      return view !== null && isLocalChassis(view, port.chassis) && peer === null;
+    })
+    .map((port) => port.name);
+}
+
+/** @throws PreconditionError if `port` is given and is not one of `names` */
+function requirePort(
+  { router }: AttachmentContext,
+  transit: string,
+  port: string | undefined,
+  names: readonly string[],
+): void {
+  if (port === undefined || names.includes(port)) return;
+  const hint =
+    names.length > 0
+      ? `its ports on ${transit} are ${[...new Set(names)].sort().join(", ")}`
+      : "omit --router-port to clean up after an interrupted command";
+  throw new PreconditionError(`${router} has no port ${port} on ${transit}`, { hints: [hint] });
+}

@@ -1,0 +1,49 @@
+/** The arguments and the result of `attachRouter` and `detachRouter`. */
+import type { GatewayPriority } from "#core/model/index";
+import type { ChangeResult } from "../pipeline/index.ts";
+
+/** A router, and the transit switch or transit router that it is or will be attached to. */
+export interface RouterLink {
+  /** The router's zone. Default: the only configured zone, or the only zone that has such a router. */
+  readonly zone?: string | undefined;
+  /** The name of a logical router in NB or in Neutron. Can be a logical switch if `transit` is a transit router. */
+  readonly router: string;
+  /** The name of a transit switch, or of a transit router (OVN 26.03). */
+  readonly transit: string;
+  /** The router port's name. Selects one port if the router has several. Default for a new port: `lrp-ROUTER-TRANSIT`. */
+  readonly routerPort?: string | undefined;
+}
+
+/** The desired attachment of a router. An existing attachment keeps every setting that is omitted. */
+export interface AttachRouterSpec extends RouterLink {
+  /** The switch port's name. Default for a new port: `lsp-TRANSIT-ZONE-ROUTER`. */
+  readonly switchPort?: string | undefined;
+  /** The router port's addresses, in CIDR notation. Default for a new port: the next free addresses. */
+  readonly addresses?: readonly string[] | undefined;
+  /** The router port's MAC address. Default for a new port: derived from its first address. */
+  readonly mac?: string | undefined;
+  /** The gateway chassis. Default for a new port: all of the zone's IC gateways. */
+  readonly gateways?: readonly GatewayPriority[] | undefined;
+  /** Advertises only these prefixes on the transit switch. An empty list removes the filter. */
+  readonly advertise?: readonly string[] | undefined;
+  /** Learns only these prefixes from the transit switch. An empty list removes the filter. */
+  readonly learn?: readonly string[] | undefined;
+  /** Advertises these prefixes instead of their more specific routes. An empty list removes the aggregates. */
+  readonly aggregate?: readonly string[] | undefined;
+  /** The tag of the advertised routes (`ic-route-tag`). Null removes the tag. */
+  readonly tag?: string | null | undefined;
+  /** Whether a new attachment enables `ic-route-adv` and `ic-route-learn`, unless the zone sets them. Default: true. */
+  readonly routes?: boolean | undefined;
+  /**
+   * Rejects a transit router, because the caller will wait for routes.
+   * @internal
+   */
+  readonly awaitsRoutes?: boolean | undefined;
+}
+
+/** The outcome of attaching or detaching a router. */
+export interface RouterChangeResult extends ChangeResult {
+  readonly zone: string;
+  /** The router's name in NB. */
+  readonly router: string;
+}

@@ -1,0 +1,159 @@
+// Reserves, lists and releases the addresses of a transit switch.
+
+import { randomUUID } from "node:crypto";
+import type { DatabaseEdit } from "#core/model/database-edit";
+import { PreconditionError } from "#core/model/database-edit";
+import { formatReservationKey } from "#core/model/index";
+import { clearHostBits, compareAddresses, formatPrefix, parsePrefix } from "#core/net/prefix";
+import type { TransitSwitch } from "#core/schema/ic-nb";
+import { formatCreationHint } from "#core/util/known-names";
+import { toPrintable } from "#core/util/printable";
+import type {
+  ChangeOptions,
+  ChangeResult,
+  ChangeSession,
+  IcTableSelection,
+  OpenDatabase,
+} from "../pipeline/index.ts";
+import { applyChange } from "../pipeline/index.ts";
+import type { AddressAllocation } from "./address-pool.ts";
+import { AddressPool, deriveMac } from "./address-pool.ts";
+
+interface OpenIcDatabases {
+  readonly icNb: OpenDatabase<"icNb">;
+  readonly icSb: OpenDatabase<"icSb">;
+}
+
+/**
+ * Returns a transit switch and its address pool.
+ *
+ * @throws PreconditionError if the switch does not exist
+ */
+export function requireAddressPool(
+  { icNb, icSb }: OpenIcDatabases,
+  name: string,
+): { readonly ts: TransitSwitch; readonly pool: AddressPool } {
+  const ts = icNb.table("Transit_Switch").index(["name"]).get(name);
+  if (ts === undefined) {
+    const known = [...icNb.table("Transit_Switch")].map((row) => row.name);
+    const hint = formatCreationHint(name, known, ["ovn-ic-nbctl", "ts-add", name]);
+    throw new PreconditionError(`unknown transit switch "${name}"`, { hints: [hint] });
+  }
+  return { ts, pool: new AddressPool(ts, icSb.table("Port_Binding").index(["transit_switch"]).find(name)) };
+}
+
+/** The tables that the functions of this module need. Reservations do not affect forwarding in any zone. */
+export const IPAM_TABLES: IcTableSelection = { icNb: { Transit_Switch: true }, icSb: { Port_Binding: true } };
+
+/** A request for addresses on a transit switch. */
+export interface ReservationSpec {
+  readonly transitSwitch: string;
+  /** The same owner always gets the same addresses. Default: a new, unique name. */
+  readonly owner?: string | undefined;
+}
+
+/** The outcome of `reserveAddresses`. */
+export interface ReservationResult extends ChangeResult {
+  /** One address in each subnet of the transit switch, in CIDR notation. */
+  readonly addresses: readonly string[];
+  /** A MAC address that is derived from the first address. */
+  readonly mac: string;
+}
+
+/**
+ * Reserves the next free address in each subnet of a transit switch, like `ovn-icctl ipam next`.
+ *
+ * @throws ProblemError if the switch is unknown, has no subnet or has no free address
+ * @example const { addresses, mac } = await reserveAddresses(session, { transitSwitch: "ts1", owner: "vpc7" });
+ */
+export async function reserveAddresses(
+  session: ChangeSession,
+  { transitSwitch, owner = createUniqueOwner() }: ReservationSpec,
+  options: ChangeOptions = {},
+): Promise<ReservationResult> {
+  let addresses: string[] = [];
+  const fill: DatabaseEdit<"icNb">["fill"] = (transaction) => {
+    const { ts, pool } = requireAddressPool(session, transitSwitch);
+    transaction.verify("Transit_Switch", ts._uuid, ["external_ids"]);
+    const known = pool.reservedBy(owner);
+    addresses = known.length > 0 ? known : requireNextAddresses(transitSwitch, pool);
+    for (const address of addresses)
+      transaction.setKey("Transit_Switch", ts._uuid, "external_ids", formatReservationKey(address), owner);
+  };
+  const result = await applyChange(
+    session,
+    () => ({ edits: [{ database: "icNb", zone: null, fill }] }),
+    options,
+  );
+  return { ...result, addresses, mac: deriveMac(addresses[0] ?? "") };
+}
+
+/** Returns a name that keeps concurrent callers from receiving the same reservation. */
+function createUniqueOwner(): string {
+  return `${new Date().toISOString()} ${randomUUID().slice(0, 8)}`;
+}
+
+/** @throws PreconditionError */
+function requireNextAddresses(name: string, pool: AddressPool): string[] {
+  if (pool.networks.length === 0)
+    throw new PreconditionError(`${toPrintable(name)} has no subnet`, {
+      hints: [`ovn-ic-nbctl set Transit_Switch ${toPrintable(name)} other_config:subnet=169.254.100.0/24`],
+    });
+  const next = pool.nextFreeAddresses();
+  const full = pool.networks.filter((_, i) => next[i] === null);
+  if (full.length > 0)
+    throw new PreconditionError(
+      `${full.map((network) => formatPrefix(clearHostBits(network))).join(", ")} has no free address`,
+    );
+  return next.flatMap((address) => address ?? []);
+}
+
+/**
+ * Lists the subnets of a transit switch and the addresses in use, in address order, like `ovn-icctl ipam list`.
+ *
+ * @throws ProblemError if the switch is unknown
+ * @example for (const { address, owner } of listAllocations(session, "ts1").allocations) console.log(address, owner);
+ */
+export function listAllocations(
+  session: ChangeSession,
+  transitSwitch: string,
+): { readonly networks: readonly string[]; readonly allocations: readonly AddressAllocation[] } {
+  const { pool } = requireAddressPool(session, transitSwitch);
+  const allocations = [...pool.allocations].sort((a, b) => {
+    const [left, right] = [parsePrefix(a.address), parsePrefix(b.address)];
+    // Sort invalid addresses last. They can result from manual edits of the database.
+    return left && right ? compareAddresses(left, right) : Number(left === null) - Number(right === null);
+  });
+  return { networks: pool.networks.map(formatPrefix), allocations };
+}
+
+/**
+ * Releases one reserved address, or all addresses of an owner, like `ovn-icctl ipam free`.
+ *
+ * @throws ProblemError if the switch is unknown, or if the allocation belongs to Incus
+ * @example await releaseAddresses(session, { transitSwitch: "ts1", addressOrOwner: "vpc7" });
+ */
+export function releaseAddresses(
+  session: ChangeSession,
+  { transitSwitch, addressOrOwner }: { readonly transitSwitch: string; readonly addressOrOwner: string },
+  options: ChangeOptions = {},
+): Promise<ChangeResult> {
+  const fill: DatabaseEdit<"icNb">["fill"] = (transaction) => {
+    const { ts, pool } = requireAddressPool(session, transitSwitch);
+    const matches = pool.allocations.filter(
+      ({ address, owner, reserved }) =>
+        reserved &&
+        (owner === addressOrOwner || address === addressOrOwner || address.startsWith(`${addressOrOwner}/`)),
+    );
+    if (matches.length > 0 && matches.every(({ managedBy }) => managedBy === "incus"))
+      throw new PreconditionError(
+        `cannot release ${toPrintable(addressOrOwner)}: the allocation belongs to Incus`,
+        {
+          hints: ["delete the network peer in Incus"],
+        },
+      );
+    for (const { address } of matches)
+      transaction.removeKey("Transit_Switch", ts._uuid, "external_ids", formatReservationKey(address));
+  };
+  return applyChange(session, () => ({ edits: [{ database: "icNb", zone: null, fill }] }), options);
+}
