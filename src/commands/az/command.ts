@@ -1,13 +1,22 @@
 import { Command } from "commander";
+import {
+  adoptZone,
+  decommissionZone,
+  drainZone,
+  renameZone,
+  undrainZone,
+} from "#core/operations/zone/lifecycle";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { addQueryOptions, addWriteOptions } from "../shared/change/options.ts";
+import { runInSession } from "../shared/change/run-change.ts";
 import { runSubcommand } from "../shared/output.ts";
-import { adoptZone, decommissionZone, drainZone, renameZone, undrainZone } from "./lifecycle.ts";
 import { checkSafeToRemove, printZones } from "./queries.ts";
 
 export function azCommand(): Command {
   const zoneCommand = (name: string, description: string) =>
     new Command(name).description(description).argument("<ZONE>", "Zone name");
+  const change = (...args: Parameters<typeof runInSession>) =>
+    runSubcommand(args[0], () => runInSession(...args));
   const list = new Command("list").description("List the zones with their gateway, port and route counts");
   const safe = zoneCommand("safe-to-remove", "Check whether other zones depend on a zone; exit 2 if they do");
   const drain = zoneCommand("drain", "Withdraw a zone's routes from all other zones");
@@ -26,19 +35,19 @@ export function azCommand(): Command {
     runSubcommand("az safe-to-remove", () => checkSafeToRemove(zone, options)),
   );
   addWriteOptions(drain).action((zone: string, options: WriteOptions) =>
-    runSubcommand("az drain", () => drainZone(zone, options)),
+    change("az drain", options, (session, run) => drainZone(session, zone, run)),
   );
   addWriteOptions(undrain).action((zone: string, options: WriteOptions) =>
-    runSubcommand("az undrain", () => undrainZone(zone, options)),
+    change("az undrain", options, (session, run) => undrainZone(session, zone, run)),
   );
   addWriteOptions(decommission).action((zone: string, options: WriteOptions) =>
-    runSubcommand("az decommission", () => decommissionZone(zone, options)),
+    change("az decommission", options, (session, run) => decommissionZone(session, zone, run)),
   );
   addWriteOptions(rename).action((zone: string, name: string, options: WriteOptions) =>
-    runSubcommand("az rename", () => renameZone(zone, name, options)),
+    change("az rename", options, (session, run) => renameZone(session, zone, name, run)),
   );
   addWriteOptions(adopt).action((former: string, zone: string, options: WriteOptions) =>
-    runSubcommand("az adopt", () => adoptZone(former, zone, options)),
+    change("az adopt", options, (session, run) => adoptZone(session, former, zone, run)),
   );
 
   const az = new Command("az");

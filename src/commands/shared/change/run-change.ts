@@ -18,6 +18,7 @@ import { describeResult, formatVerification, formatWrittenDatabases } from "./fo
 import { readPlanDigest } from "./plan-file.ts";
 import type { ReportOptions } from "./terminal-reporter.ts";
 import { TerminalReporter } from "./terminal-reporter.ts";
+import { withChangeSession } from "./with-session.ts";
 
 export interface RunChangeOptions extends ReportOptions {
   /**
@@ -77,6 +78,18 @@ export async function runChange(
   options: RunChangeOptions,
 ): Promise<number> {
   return (await runOperation(command, options, (run) => applyChange(session, buildRequest, run))).exitStatus;
+}
+
+/** Opens a session, runs an operation in it as `runOperation` does, and returns the exit status. */
+export function runInSession(
+  command: string,
+  options: RunChangeOptions,
+  operation: (session: ChangeSession, options: ChangeOptions) => Promise<ChangeResult>,
+): Promise<number> {
+  return withChangeSession(
+    options,
+    async (session) => (await runOperation(command, options, (run) => operation(session, run))).exitStatus,
+  );
 }
 
 function getExitStatus({ status, verification }: ChangeResult): number {

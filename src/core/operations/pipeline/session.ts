@@ -6,6 +6,7 @@ import { ClientPool } from "#core/deployment/state/client-pool";
 import { isControllerRunning } from "#core/deployment/state/controller-lock";
 import type { FleetEndpoints, ZoneEndpoints } from "#core/deployment/state/endpoints";
 import { createUnconfiguredZoneError } from "#core/deployment/state/endpoints";
+import type { IcClients } from "#core/deployment/state/fleet-monitor";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { FleetWatcher } from "#core/deployment/state/fleet-watcher";
 import type { TableSelection } from "#core/deployment/state/table-selection";
@@ -124,6 +125,11 @@ export class ChangeSession {
   /** Returns the configured endpoints of the zone whose `NB_Global.name` is `zone`. */
   getZoneEndpoints(zone: string): ZoneEndpoints | undefined {
     return this.endpoints.zones[this.fleet().getConfigIndex(zone)];
+  }
+
+  /** Opens separate connections to the IC databases. They are closed with the session. */
+  openIcClients(): IcClients {
+    return this.#clients.openIc(this.endpoints, false);
   }
 
   /** Checks whether a controller is active in a zone. Returns null if the zone's SB cannot be reached. */

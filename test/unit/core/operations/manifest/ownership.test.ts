@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import type { KeyValues, Manifest, ZoneManifest } from "#core/operations/manifest/index";
 import { planIcApply, planIcPrune, planZoneApply } from "#core/operations/manifest/index";
 import { applyEdit } from "#core/operations/pipeline/simulate-edit";
-import { setZoneDrained } from "#core/operations/zone/zone-lifecycle";
+import { setZoneDrained } from "#core/operations/zone/zone-edits";
 import { copyDatabase } from "#core/sync/simulation/index";
 import { MemoryZone } from "#test/harness/memory/memory-zone";
 

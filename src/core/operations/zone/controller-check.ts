@@ -1,10 +1,7 @@
 import { OvsdbError } from "ovsdb-client-ts";
 import { pingControllers } from "#core/analysis/status/ping-controllers";
-import type { ChangeSession } from "#core/operations/pipeline/index";
 import type { Problem } from "#core/util/problem";
-import type { WriteOptions } from "../shared/change/options.ts";
-import { withClients } from "../shared/databases/endpoints.ts";
-import { toTimeoutMs } from "../shared/seconds.ts";
+import type { ChangeOptions, ChangeSession } from "../pipeline/index.ts";
 
 /**
  * The maximum time to wait for a controller to acknowledge nb_ic_cfg. If the controller is stopped, the wait
@@ -21,15 +18,15 @@ const NO_PROBLEMS: ControllerProblems = { errors: [], warnings: [] };
 
 /**
  * Creates a function that reports an error if a registered zone's controller may be running. A running
- * controller would recreate any rows that a command deletes or renames.
+ * controller would recreate any rows that an operation deletes or renames.
  * The function probes the zone lock in the zone's SB. If the SB cannot be read, the function increments
  * nb_ic_cfg in IC-NB and waits for the controller's acknowledgement. The value is incremented only once per
- * command.
+ * operation.
  */
 export function createControllerCheck(
   session: ChangeSession,
   zone: string,
-  options: WriteOptions,
+  options: ChangeOptions,
 ): () => Promise<ControllerProblems> {
   const running = {
     errors: [{ zone, text: "its controller is running", hints: ["stop the controller first"] }],
@@ -52,11 +49,9 @@ export function createControllerCheck(
     if (!hasSequenceNumbers) return unknown("the IC database schemas are older than OVN 24.03");
     if (options.dryRun || options.force)
       return warn("its controller was not checked, because its SB cannot be read");
-    const waitMs = Math.min(toTimeoutMs(options.timeout), MAX_PING_WAIT_MS);
+    const waitMs = Math.min(options.timeout ?? session.timeout, MAX_PING_WAIT_MS);
     try {
-      const results = await withClients(options, (clients, endpoints) =>
-        pingControllers(clients.openIc(endpoints, false), waitMs),
-      );
+      const results = await pingControllers(session.openIcClients(), waitMs);
       const responseMs = results.get(zone);
       if (responseMs === undefined) return unknown("IC-NB has no IC_NB_Global row");
       if (responseMs !== null) return running;
