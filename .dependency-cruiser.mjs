@@ -107,7 +107,7 @@ export default {
     ...ordered("src/core/deployment", [["state"]]),
     ...ordered("src/core/sync", [["plan"], ["reconcilers", "scheduler", "simulation"], ["controller"]]),
     ...ordered("src/core/analysis", [
-      ["routing", "fixes"],
+      ["routing", "fixes", "ping"],
       ["explain"],
       ["trace", "events"],
       ["doctor"],

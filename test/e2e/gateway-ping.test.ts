@@ -8,7 +8,7 @@ import { once } from "node:events";
 import { chmodSync, mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import type { PingReport } from "#commands/gateway/ping/report";
+import type { PingReport } from "#core/analysis/ping/report";
 import { shellQuote } from "#core/util/printable";
 import type { Sandbox } from "#sandbox/index";
 import { findInstallation } from "#sandbox/installation";

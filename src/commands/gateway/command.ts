@@ -1,10 +1,11 @@
 import { Command } from "commander";
+import { drainGateway, undrainGateway } from "#core/operations/gateway/drain";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { addWriteOptions } from "../shared/change/options.ts";
+import { runInSession } from "../shared/change/run-change.ts";
 import { runSubcommand } from "../shared/output.ts";
-import { drainGateway, undrainGateway } from "./drain.ts";
 import { gatewayListCommand } from "./list.ts";
-import { pingCommand } from "./ping/command.ts";
+import { pingCommand } from "./ping.ts";
 
 export function gatewayCommand(): Command {
   const drain = new Command("drain").description("Move all transit ports off a gateway");
@@ -12,10 +13,14 @@ export function gatewayCommand(): Command {
   for (const command of [drain, undrain])
     addWriteOptions(command.argument("<GATEWAY>", "Chassis name or hostname of the gateway"));
   drain.action((name: string, options: WriteOptions) =>
-    runSubcommand("gateway drain", () => drainGateway(name, options)),
+    runSubcommand("gateway drain", () =>
+      runInSession("gateway drain", options, (session, run) => drainGateway(session, name, run)),
+    ),
   );
   undrain.action((name: string, options: WriteOptions) =>
-    runSubcommand("gateway undrain", () => undrainGateway(name, options)),
+    runSubcommand("gateway undrain", () =>
+      runInSession("gateway undrain", options, (session, run) => undrainGateway(session, name, run)),
+    ),
   );
   return new Command("gateway")
     .addCommand(gatewayListCommand())

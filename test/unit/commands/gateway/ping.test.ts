@@ -1,12 +1,13 @@
 import { describe, expect, it } from "vitest";
-import type { EchoExchange, EchoPath } from "#commands/gateway/ping/echo-session";
-import type { TunnelPort } from "#commands/gateway/ping/local-gateway";
-import { measurePathMtus } from "#commands/gateway/ping/path-mtu";
-import type { PingMeasurement } from "#commands/gateway/ping/ping";
-import { buildPingReport, formatPingReport } from "#commands/gateway/ping/report";
-import type { ActiveTransitPort, PingTarget } from "#commands/gateway/ping/targets";
-import { listUntestedZones } from "#commands/gateway/ping/targets";
+import { formatPingReport } from "#commands/gateway/ping-format";
 import { PLAIN_PALETTE } from "#commands/shared/colours";
+import type { EchoExchange, EchoPath } from "#core/analysis/ping/echo-session";
+import type { TunnelPort } from "#core/analysis/ping/local-gateway";
+import type { PingMeasurement } from "#core/analysis/ping/measure";
+import { measurePathMtus } from "#core/analysis/ping/path-mtu";
+import { buildPingReport } from "#core/analysis/ping/report";
+import type { ActiveTransitPort, PingTarget } from "#core/analysis/ping/targets";
+import { listUntestedZones } from "#core/analysis/ping/targets";
 
 const LOCAL = {
   transitSwitch: "ts1",

@@ -1,64 +1,10 @@
-import type { TerminalPalette } from "#commands/shared/colours";
-import { formatTextTable } from "#commands/shared/format/table";
-import { formatAddress } from "#core/net/prefix";
+import { PING_VERDICTS } from "#core/analysis/ping/diagnose";
+import type { PingReport } from "#core/analysis/ping/report";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import { formatHintLines } from "#core/util/problem";
-import type { PingContext, PingDiagnosis } from "./diagnose.ts";
-import { diagnosePing, PING_VERDICTS } from "./diagnose.ts";
-
-/** The result for one pair of transit addresses. `json-schema/gateway-ping.json` describes the fields. */
-interface PingResult extends PingDiagnosis {
-  readonly zone: string | null;
-  readonly gateway: string | null;
-  readonly transitSwitch: string;
-  readonly localPort: string;
-  readonly remotePort: string;
-  readonly source: string | null;
-  readonly destination: string | null;
-  readonly tunnel: { readonly type: string; readonly localIp: string; readonly remoteIp: string } | null;
-  readonly sent: number;
-  readonly received: number | null;
-  readonly pathMtu?: number | null;
-  readonly gatewayMtu?: number | null;
-}
-
-/** The output of `gateway ping`. */
-export interface PingReport {
-  readonly gateway: string;
-  /** The worst verdict of all paths. */
-  readonly verdict: PingDiagnosis["verdict"];
-  readonly paths: readonly PingResult[];
-  readonly untestedZones: PingContext["untestedZones"];
-}
-
-/** Diagnoses all measurements. */
-export function buildPingReport(context: PingContext): PingReport {
-  const paths = context.measurements.map((measurement): PingResult => {
-    const { target, tunnel, sent, received, mtu } = measurement;
-    return {
-      zone: target.zone,
-      gateway: target.gateway,
-      transitSwitch: target.local.transitSwitch,
-      localPort: target.local.routerPort.logical_port,
-      remotePort: target.remotePort,
-      source: target.addresses && formatAddress(target.addresses.source.address),
-      destination: target.addresses && formatAddress(target.addresses.destination.address),
-      tunnel: tunnel && { type: tunnel.type, localIp: tunnel.localIp, remoteIp: tunnel.remoteIp },
-      sent,
-      received,
-      ...(mtu && { pathMtu: mtu.path, gatewayMtu: mtu.gateway }),
-      ...diagnosePing(measurement, context),
-    };
-  });
-  const verdict = PING_VERDICTS.find((candidate) => paths.some((path) => path.verdict === candidate));
-  return {
-    gateway: context.gateway.name,
-    verdict: verdict ?? "unknown",
-    paths,
-    untestedZones: context.untestedZones,
-  };
-}
+import type { TerminalPalette } from "../shared/colours.ts";
+import { formatTextTable } from "../shared/format/table.ts";
 
 /** Formats the summary, the table and the problems. Paths with the same problem share one explanation. */
 export function formatPingReport(report: PingReport, palette: TerminalPalette): string {

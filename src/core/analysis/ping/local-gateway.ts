@@ -3,14 +3,14 @@
 import { join } from "node:path";
 import type { OvsSchema, Row, TlsOptions } from "ovsdb-client-ts";
 import { OvsdbClient, OvsdbError } from "ovsdb-client-ts";
-import { CommandError } from "#commands/shared/index";
 import type { DatabaseEndpoint } from "#core/deployment/state/endpoints";
+import { ProblemError } from "#core/util/problem";
 
 const STRING = { type: "string" } as const;
 const STRING_MAP = { type: { key: "string", value: "string", min: 0, max: "unlimited" } } as const;
 const UUID_SET = { type: { key: "uuid", min: 0, max: "unlimited" } } as const;
 
-/** The columns of ovs-vswitchd.conf.db(5) that the command reads. */
+/** The columns of ovs-vswitchd.conf.db(5) that a ping reads. */
 const VSWITCH_SCHEMA = {
   name: "Open_vSwitch",
   version: "8.3.0",
@@ -46,7 +46,7 @@ export interface TunnelPort {
   readonly error: string | null;
 }
 
-/** The interconnection gateway on which the command runs. */
+/** The interconnection gateway on which this process runs. */
 export interface LocalGateway {
   /** The chassis name. */
   readonly name: string;
@@ -61,7 +61,7 @@ export interface LocalGateway {
 /**
  * Reads the Open vSwitch database in `$OVS_RUNDIR`.
  *
- * @throws CommandError if the database is unreadable or this host is not an interconnection gateway
+ * @throws ProblemError if the database is unreadable or this host is not an interconnection gateway
  */
 export async function readLocalGateway(timeout: number): Promise<LocalGateway> {
   const socket = join(process.env.OVS_RUNDIR || "/var/run/openvswitch", "db.sock");
@@ -102,7 +102,7 @@ export async function readLocalGateway(timeout: number): Promise<LocalGateway> {
     const hint = /permission denied/i.test(error.message)
       ? "run this command as root"
       : "run this command on a gateway; set OVS_RUNDIR if Open vSwitch uses another run directory";
-    throw new CommandError(`cannot connect to Open vSwitch: ${error.message}`, { hints: [hint] });
+    throw new ProblemError(`cannot connect to Open vSwitch: ${error.message}`, { hints: [hint] });
   } finally {
     await client.close();
   }
@@ -126,8 +126,8 @@ function toTunnelPort(
   };
 }
 
-function createNotGatewayError(reason: string): CommandError {
-  return new CommandError(
+function createNotGatewayError(reason: string): ProblemError {
+  return new ProblemError(
     `this host is not an interconnection gateway: external_ids:${reason} in Open vSwitch`,
     { hints: ["run this command on a host that `ovn-icctl gateway list` shows"] },
   );

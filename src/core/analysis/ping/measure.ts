@@ -30,7 +30,7 @@ export interface PingMeasurement {
 /**
  * Sends echo requests to the targets. Returns one measurement per target, in the same order.
  *
- * @throws CommandError if an Open vSwitch program fails; `signal.reason` if the signal is aborted
+ * @throws ProblemError if an Open vSwitch program fails; `signal.reason` if the signal is aborted
  */
 export async function pingTargets(
   gateway: LocalGateway,

@@ -3,8 +3,8 @@
 import { formatAddress, parseAddress } from "#core/net/prefix";
 import { shellQuote } from "#core/util/printable";
 import type { LocalGateway, TunnelPort } from "./local-gateway.ts";
+import type { PingMeasurement } from "./measure.ts";
 import { MAX_TESTED_MTU } from "./path-mtu.ts";
-import type { PingMeasurement } from "./ping.ts";
 
 const STANDARD_UNDERLAY_MTU = 1500;
 const MAX_VXLAN_SWITCH_KEY = 0xfff;

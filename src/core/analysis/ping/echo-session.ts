@@ -5,10 +5,10 @@
 // value, which the remote router copies to the reply.
 
 import { randomInt } from "node:crypto";
-import { CommandError } from "#commands/shared/index";
 import type { EchoEndpoint } from "#core/net/echo-request";
 import { encodeEchoRequest } from "#core/net/echo-request";
 import { formatAddress } from "#core/net/prefix";
+import { ProblemError } from "#core/util/problem";
 import type { IntegrationBridge } from "./integration-bridge.ts";
 import type { TunnelPort } from "./local-gateway.ts";
 import type { ActiveTransitPort } from "./targets.ts";
@@ -76,7 +76,7 @@ export function formatReplyMatch(path: EchoPath, { type, ofport }: TunnelPort): 
 /**
  * Installs the counting flows for `paths`, runs `work`, and removes the flows.
  *
- * @throws CommandError if an Open vSwitch program fails; `signal.reason` if the signal is aborted
+ * @throws ProblemError if an Open vSwitch program fails; `signal.reason` if the signal is aborted
  */
 export async function withEchoSession<T>(
   bridge: IntegrationBridge,
@@ -169,10 +169,10 @@ class EchoSession {
       try {
         return await this.#bridge.commitBundle(this.#paths.flatMap((path, i) => this.#formatFlows(path, i)));
       } catch (error) {
-        if (!(error instanceof CommandError && error.message.includes("OFPFMFC_OVERLAP"))) throw error;
+        if (!(error instanceof ProblemError && error.message.includes("OFPFMFC_OVERLAP"))) throw error;
       }
     }
-    throw new CommandError("too many pings are running on this gateway", {
+    throw new ProblemError("too many pings are running on this gateway", {
       hints: [`retry in ${FLOW_HARD_TIMEOUT_SECONDS} seconds`],
     });
   }

@@ -1,12 +1,12 @@
 // Finds the pairs of local and remote transit ports that a gateway can test.
 
 import type { OvsdbClient } from "ovsdb-client-ts";
-import { CommandError } from "#commands/shared/index";
 import type { Schemas } from "#core/model/index";
 import type { EchoEndpoint } from "#core/net/echo-request";
 import { parsePortAddresses } from "#core/net/port-addresses";
 import { isLinkLocalNexthop, prefixContains } from "#core/net/prefix";
 import type { PortBinding } from "#core/schema/sb";
+import { ProblemError } from "#core/util/problem";
 
 /** A transit port that is active on this gateway. */
 export interface ActiveTransitPort {
@@ -76,7 +76,7 @@ export async function readZoneDirectory(
 /**
  * Reads the targets of a gateway from its zone's SB.
  *
- * @throws CommandError if the gateway is not registered or has no active transit port
+ * @throws ProblemError if the gateway is not registered or has no active transit port
  */
 export async function readPingTargets(
   sb: OvsdbClient<Schemas["sb"]>,
@@ -93,7 +93,7 @@ export async function readPingTargets(
   ]);
   const self = chassis.find(({ name }) => name === gateway);
   if (self === undefined)
-    throw new CommandError(`chassis ${gateway} is not registered in the zone's SB`, {
+    throw new ProblemError(`chassis ${gateway} is not registered in the zone's SB`, {
       hints: ["check that ovn-controller is running on this host"],
     });
   const ports = portsByType.flat().sort((a, b) => a.logical_port.localeCompare(b.logical_port, "en"));
@@ -125,7 +125,7 @@ export async function readPingTargets(
     ];
   });
   if (active.length === 0)
-    throw new CommandError(
+    throw new ProblemError(
       `nothing to test: no transit switch port is active on ${gateway}, and transit routers are not tested`,
       { hints: ["run this command on an active gateway; see `ovn-icctl gateway list`"] },
     );

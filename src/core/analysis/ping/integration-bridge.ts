@@ -1,14 +1,14 @@
 // Runs ovs-ofctl(8) and ovs-appctl(8) on the integration bridge. Both programs use OVS_RUNDIR.
 
 import { execFile } from "node:child_process";
-import { CommandError } from "#commands/shared/index";
+import { ProblemError } from "#core/util/problem";
 import type { ActiveTransitPort } from "./targets.ts";
 
 /** The OpenFlow table in which OVN's logical ingress pipeline starts (ovn-architecture(7)). */
 const INGRESS_TABLE = 8;
 const ETHERNET_HEADER_BYTES = 14;
 
-/** The bridge whose flows ovn-controller manages. All methods throw a CommandError if a program fails. */
+/** The bridge whose flows ovn-controller manages. All methods throw a ProblemError if a program fails. */
 export class IntegrationBridge {
   readonly #name: string;
   readonly #timeout: number;
@@ -81,7 +81,7 @@ export class IntegrationBridge {
         if (error === null) return resolve(stdout);
         if (error.code === "ENOENT")
           return reject(
-            new CommandError(`${program} not found`, {
+            new ProblemError(`${program} not found`, {
               hints: ["install Open vSwitch's programs, or add them to PATH"],
             }),
           );
@@ -89,7 +89,7 @@ export class IntegrationBridge {
         const hint = /permission denied/i.test(reason)
           ? "run this command as root"
           : `check that ovs-vswitchd is running and has the bridge ${this.#name}`;
-        reject(new CommandError(`${program} failed: ${reason}`, { hints: [hint] }));
+        reject(new ProblemError(`${program} failed: ${reason}`, { hints: [hint] }));
       });
       // A program that exits early closes the pipe. Its exit status reports the failure.
       child.stdin?.on("error", () => {}).end(input);

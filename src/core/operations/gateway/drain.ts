@@ -1,4 +1,4 @@
-// `gateway drain` and `gateway undrain`. Each command is a single transaction in the NB of the gateway's zone.
+// Drains and undrains a gateway. Each change is a single transaction in the NB of the gateway's zone.
 
 import { OvsdbError } from "ovsdb-client-ts";
 import { findUnresponsiveChassis } from "#core/analysis/status/ping-chassis";
@@ -7,6 +7,12 @@ import type { LoadedZone } from "#core/deployment/state/fleet-state";
 import type { DatabaseEdit } from "#core/model/database-edit";
 import { ConflictError } from "#core/model/database-edit";
 import { listDrainedGateways } from "#core/model/index";
+import { findClosestMatch } from "#core/util/nearest";
+import { shellQuote } from "#core/util/printable";
+import type { Problem } from "#core/util/problem";
+import { ProblemError } from "#core/util/problem";
+import type { ChangeOptions, ChangeRequest, ChangeResult, ChangeSession } from "../pipeline/index.ts";
+import { applyChange } from "../pipeline/index.ts";
 import {
   describePendingDrain,
   describePendingUndrain,
@@ -15,60 +21,69 @@ import {
   findMoveWarnings,
   findResetWarnings,
   listReceivingGateways,
-} from "#core/operations/gateway/drain-checks";
-import { setGatewayDrained } from "#core/operations/gateway/gateway-drain";
-import type { ChangeRequest, ChangeSession } from "#core/operations/pipeline/index";
-import { findClosestMatch } from "#core/util/nearest";
-import { shellQuote } from "#core/util/printable";
-import type { Problem } from "#core/util/problem";
-import type { WriteOptions } from "../shared/change/options.ts";
-import { runChange } from "../shared/change/run-change.ts";
-import { withChangeSession } from "../shared/change/with-session.ts";
-import { CommandError } from "../shared/index.ts";
-import { toTimeoutMs } from "../shared/seconds.ts";
+} from "./drain-checks.ts";
+import { setGatewayDrained } from "./gateway-drain.ts";
 
 /** The maximum time to wait for ovn-controller on a gateway that is about to receive a port. */
 const MAX_GATEWAY_RESPONSE_MS = 10_000;
 
-/** Moves all transit ports off a gateway, and waits until every other zone has the new bindings. */
-export function drainGateway(name: string, options: WriteOptions): Promise<number> {
-  return withChangeSession(options, (session) => {
-    const buildRequest = async (): Promise<ChangeRequest> => {
-      const unresponsive = await checkReceivingGateways(session, name, true, options);
-      const { zone, chassis } = resolveGateway(session, name, true);
-      return {
-        edits: [buildEdit(zone, chassis, true)],
-        errors: [...findDrainErrors(session.fleet(), zone, chassis), ...unresponsive],
-        warnings: [
-          ...findResetWarnings(zone, chassis, "draining the gateway again"),
-          ...findMoveWarnings(zone, chassis, true),
-        ],
-        findPendingReason: (fleet) => describePendingDrain(fleet, zone.name, chassis),
-        findRevert: (fleet) => findDrainRevert(fleet, zone.name, chassis),
-      };
+/**
+ * Moves all transit ports off a gateway, and waits until every other zone has the new bindings, like `ovn-
+ * icctl gateway drain`. `name` is the chassis name or the hostname.
+ *
+ * @throws ChangeError if the plan is refused or cannot be committed
+ * @throws ProblemError if the name is unknown or ambiguous, or the gateway's zone cannot be read
+ * @example const { verification } = await drainGateway(session, "gw1");
+ */
+export async function drainGateway(
+  session: ChangeSession,
+  name: string,
+  options: ChangeOptions = {},
+): Promise<ChangeResult> {
+  const buildRequest = async (): Promise<ChangeRequest> => {
+    const unresponsive = await checkReceivingGateways(session, name, true, options);
+    const { zone, chassis } = resolveGateway(session, name, true);
+    return {
+      edits: [buildEdit(zone, chassis, true)],
+      errors: [...findDrainErrors(session.fleet(), zone, chassis), ...unresponsive],
+      warnings: [
+        ...findResetWarnings(zone, chassis, "draining the gateway again"),
+        ...findMoveWarnings(zone, chassis, true),
+      ],
+      findPendingReason: (fleet) => describePendingDrain(fleet, zone.name, chassis),
+      findRevert: (fleet) => findDrainRevert(fleet, zone.name, chassis),
     };
-    return runChange("gateway drain", session, buildRequest, options);
-  });
+  };
+  return applyChange(session, buildRequest, options);
 }
 
-/** Restores the priorities of a drained gateway, and waits until its ports are back in every zone. */
-export function undrainGateway(name: string, options: WriteOptions): Promise<number> {
-  return withChangeSession(options, (session) => {
-    const buildRequest = async (): Promise<ChangeRequest> => {
-      const errors = await checkReceivingGateways(session, name, false, options);
-      const { zone, chassis } = resolveGateway(session, name, false);
-      return {
-        edits: [buildEdit(zone, chassis, false)],
-        errors,
-        warnings: [
-          ...findResetWarnings(zone, chassis, "keeping the values that the other client set"),
-          ...findMoveWarnings(zone, chassis, false),
-        ],
-        findPendingReason: (fleet) => describePendingUndrain(fleet, zone.name, chassis),
-      };
+/**
+ * Restores the priorities of a drained gateway, and waits until its ports are back in every zone, like
+ * `ovn-icctl gateway undrain`. `name` is the chassis name or the hostname.
+ *
+ * @throws ChangeError if the plan is refused or cannot be committed
+ * @throws ProblemError if the name is unknown or ambiguous, or the gateway's zone cannot be read
+ * @example await undrainGateway(session, "gw1");
+ */
+export async function undrainGateway(
+  session: ChangeSession,
+  name: string,
+  options: ChangeOptions = {},
+): Promise<ChangeResult> {
+  const buildRequest = async (): Promise<ChangeRequest> => {
+    const errors = await checkReceivingGateways(session, name, false, options);
+    const { zone, chassis } = resolveGateway(session, name, false);
+    return {
+      edits: [buildEdit(zone, chassis, false)],
+      errors,
+      warnings: [
+        ...findResetWarnings(zone, chassis, "keeping the values that the other client set"),
+        ...findMoveWarnings(zone, chassis, false),
+      ],
+      findPendingReason: (fleet) => describePendingUndrain(fleet, zone.name, chassis),
     };
-    return runChange("gateway undrain", session, buildRequest, options);
-  });
+  };
+  return applyChange(session, buildRequest, options);
 }
 
 /**
@@ -80,13 +95,13 @@ async function checkReceivingGateways(
   session: ChangeSession,
   name: string,
   isDrain: boolean,
-  { dryRun, force, timeout }: WriteOptions,
+  { dryRun, force, timeout = session.timeout }: ChangeOptions,
 ): Promise<Problem[]> {
   const { zone, chassis } = resolveGateway(session, name, isDrain);
   const receiving = listReceivingGateways(zone, chassis, isDrain);
   const { nb, sb } = session.getZoneEndpoints(zone.name) ?? {};
   if (dryRun || force || receiving.length === 0 || !nb || !sb) return [];
-  const waitMs = Math.min(toTimeoutMs(timeout), MAX_GATEWAY_RESPONSE_MS);
+  const waitMs = Math.min(timeout, MAX_GATEWAY_RESPONSE_MS);
   try {
     return (await findUnresponsiveChassis({ nb, sb }, receiving, waitMs)).map((gateway) => ({
       zone: zone.name,
@@ -122,7 +137,7 @@ function buildEdit({ name, view }: LoadedZone, chassis: string, isDrained: boole
  * Finds a gateway by its chassis name, or else by its hostname. A drained gateway is found even if its chassis
  * is no longer registered.
  *
- * @throws CommandError if the name is unknown or ambiguous, or the gateway's zone cannot be read
+ * @throws ProblemError if the name is unknown or ambiguous, or the gateway's zone cannot be read
  */
 function resolveGateway(
   session: ChangeSession,
@@ -149,7 +164,7 @@ function resolveGateway(
   const [match] = matches;
   if (match === undefined && zones.has(name)) {
     const command = shellQuote(["ovn-icctl", "az", isDrain ? "drain" : "undrain", name]);
-    throw new CommandError(`"${name}" is a zone, not a gateway`, {
+    throw new ProblemError(`"${name}" is a zone, not a gateway`, {
       hints: [`for the whole zone, run ${command}; to find a gateway, run ovn-icctl gateway list`],
     });
   }
@@ -160,15 +175,15 @@ function resolveGateway(
     );
     const hint =
       closest === undefined ? { argv: ["ovn-icctl", "gateway", "list"] } : `did you mean "${closest}"?`;
-    throw new CommandError(`unknown gateway "${name}"`, { hints: [hint] });
+    throw new ProblemError(`unknown gateway "${name}"`, { hints: [hint] });
   }
   if (matches.length > 1) {
     const all = matches.map(({ zone, chassis }) => `${chassis} in ${zone.name}`).sort();
     const hint = named.length > 0 ? "give each chassis a unique name" : "use the chassis name";
-    throw new CommandError(`gateway "${name}" is ambiguous: it matches ${all.join(", ")}`, { hints: [hint] });
+    throw new ProblemError(`gateway "${name}" is ambiguous: it matches ${all.join(", ")}`, { hints: [hint] });
   }
   const { zone, chassis } = match;
   for (const database of ["nb", "sb"] as const) session.openZone(database, zone.name);
-  if (zone.view === null) throw new CommandError(`cannot read the databases of zone ${zone.name}`);
+  if (zone.view === null) throw new ProblemError(`cannot read the databases of zone ${zone.name}`);
   return { zone: { ...zone, view: zone.view }, chassis };
 }

@@ -1,0 +1,70 @@
+import { Command } from "commander";
+import type { PingReporter } from "#core/analysis/ping/ping-gateways";
+import { pingRemoteGateways } from "#core/analysis/ping/ping-gateways";
+import type { PingReport } from "#core/analysis/ping/report";
+import { selectPalette } from "../shared/colours.ts";
+import { extractTlsOptions } from "../shared/connection-options.ts";
+import { resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
+import type { FleetOptions } from "../shared/databases/read-fleet.ts";
+import { addFleetOptions } from "../shared/databases/read-fleet.ts";
+import { writeEscaped } from "../shared/index.ts";
+import { EXIT_STATUS, print, printJson, runSubcommand } from "../shared/output.ts";
+import { toTimeoutMs } from "../shared/seconds.ts";
+import { TerminationSignals } from "../shared/termination-signals.ts";
+import { formatPingReport } from "./ping-format.ts";
+
+interface PingOptions extends FleetOptions {
+  readonly mtu?: boolean;
+  readonly json?: boolean;
+}
+
+/** Creates `gateway ping`. */
+export function pingCommand(): Command {
+  const command = new Command("ping")
+    .description("Test the tunnels from this gateway to other zones with real packets")
+    .argument("[ZONE...]", "Remote zones to test (default: all)")
+    .option("--mtu", "Measure the path MTU and compare it with gateway_mtu")
+    .option("--json", "Print JSON");
+  return addFleetOptions(command, true).action((zones: string[], options: PingOptions) =>
+    runSubcommand("gateway ping", () => runPing(zones, options)),
+  );
+}
+
+async function runPing(zones: readonly string[], options: PingOptions): Promise<number> {
+  const abort = new AbortController();
+  // Signals are caught only while temporary flows exist. Until then, they terminate the process.
+  let signals: TerminationSignals | undefined;
+  const reporter: PingReporter = {
+    onIcSbUnreadable(reason) {
+      writeEscaped(
+        2,
+        `ovn-icctl gateway ping: zone names are not shown, because IC-SB is unreadable: ${reason}\n`,
+      );
+    },
+    onSending() {
+      signals = new TerminationSignals();
+      signals.onSignal = () => abort.abort();
+    },
+  };
+  let report: PingReport;
+  try {
+    report = await pingRemoteGateways(resolveFleetEndpoints(options, process.env).icSb, {
+      zones,
+      testsMtu: options.mtu,
+      sbTls: extractTlsOptions(options),
+      timeout: toTimeoutMs(options.timeout),
+      maxMessageSize: options.maxMessageSize,
+      signal: abort.signal,
+      reporter,
+    });
+  } catch (error) {
+    if (signals?.firstSignal === undefined) throw error;
+    return signals.exitStatus;
+  } finally {
+    signals?.release();
+  }
+  if (options.json === true) printJson("gateway ping", report);
+  else print(formatPingReport(report, await selectPalette(process.stdout, process.env)));
+  if (report.verdict === "healthy") return EXIT_STATUS.ok;
+  return report.verdict === "unknown" ? EXIT_STATUS.unknown : EXIT_STATUS.findings;
+}

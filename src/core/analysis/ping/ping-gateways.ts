@@ -1,0 +1,124 @@
+// Tests the tunnels from the gateway on this host to the gateways of other zones.
+
+import { networkInterfaces } from "node:os";
+import type { TlsOptions } from "ovsdb-client-ts";
+import { OvsdbError } from "ovsdb-client-ts";
+import { ClientPool } from "#core/deployment/state/client-pool";
+import type { DatabaseEndpoint } from "#core/deployment/state/endpoints";
+import { hostKey } from "#core/net/port-addresses";
+import { ProblemError } from "#core/util/problem";
+import { IntegrationBridge } from "./integration-bridge.ts";
+import type { LocalGateway } from "./local-gateway.ts";
+import { readLocalGateway } from "./local-gateway.ts";
+import { pingTargets } from "./measure.ts";
+import type { PingReport } from "./report.ts";
+import { buildPingReport } from "./report.ts";
+import type { PingTarget } from "./targets.ts";
+import { listUntestedZones, readPingTargets, readZoneDirectory } from "./targets.ts";
+
+/** Receives the progress of `pingRemoteGateways`. */
+export interface PingReporter {
+  /** Called if IC-SB cannot be read. The test continues without the names of the zones. */
+  onIcSbUnreadable?(reason: string): void;
+  /** Called after the targets have been selected, before any flow is added to the integration bridge. */
+  onSending?(): void;
+}
+
+/** The options of `pingRemoteGateways`. */
+export interface GatewayPingOptions {
+  /** The time limit for each server response and each Open vSwitch program, in milliseconds. */
+  readonly timeout: number;
+  /** The remote zones to test. Default: all. */
+  readonly zones?: readonly string[] | undefined;
+  /** Also measures the MTU of each path. Default: false. */
+  readonly testsMtu?: boolean | undefined;
+  /** Overrides the TLS settings in the Open vSwitch database for the connection to the zone's SB. */
+  readonly sbTls?: TlsOptions | undefined;
+  /** The size limit for a message from a server, in bytes. */
+  readonly maxMessageSize?: number | undefined;
+  /** Stops sending, and removes the temporary flows. */
+  readonly signal?: AbortSignal | undefined;
+  readonly reporter?: PingReporter | undefined;
+}
+
+/**
+ * Sends echo requests from each transit port that is active on this host to the remote ports of its transit
+ * switch, like `ovn-icctl gateway ping`. Needs the programs of Open vSwitch and access to `$OVS_RUNDIR`.
+ *
+ * @throws ProblemError if this host is not a gateway, a required database is unreadable, or there is nothing
+ * to test
+ * @throws `signal.reason` if the signal is aborted
+ * @example const { verdict } = await pingRemoteGateways(endpoints.icSb, { timeout: 30_000, zones: ["az2"] });
+ */
+export async function pingRemoteGateways(
+  icSb: DatabaseEndpoint,
+  options: GatewayPingOptions,
+): Promise<PingReport> {
+  const { timeout, testsMtu = false, signal = new AbortController().signal, reporter } = options;
+  const gateway = await readLocalGateway(timeout);
+  const clients = new ClientPool(options);
+  const { targets, untestedZones } = await selectTargets(clients, icSb, gateway, options).finally(() =>
+    clients.close(),
+  );
+  reporter?.onSending?.();
+  const bridge = new IntegrationBridge(gateway.bridge, timeout);
+  const measurements = await pingTargets(gateway, bridge, targets, { testsMtu, signal });
+  const hostAddresses = Object.values(networkInterfaces()).flatMap((addresses = []) =>
+    addresses.flatMap(({ address }) => hostKey(address) ?? []),
+  );
+  return buildPingReport({ gateway, hostAddresses, measurements, untestedZones });
+}
+
+/**
+ * Returns the targets in `zones`, or all targets if the list is empty. IC-SB is required only to select zones.
+ *
+ * @throws ProblemError if a required database is unreadable, or there is nothing to test
+ */
+async function selectTargets(
+  clients: ClientPool,
+  icSb: DatabaseEndpoint,
+  gateway: LocalGateway,
+  { zones = [], timeout, sbTls, reporter }: GatewayPingOptions,
+): Promise<{ targets: PingTarget[]; untestedZones: string[] | null }> {
+  let directory = null;
+  try {
+    directory = await readZoneDirectory(clients.open("icSb", icSb, false), timeout);
+  } catch (error) {
+    if (!(error instanceof OvsdbError)) throw error;
+    if (zones.length > 0)
+      throw new ProblemError(`cannot select zones without IC-SB: ${error.message}`, {
+        hints: ["pass --ic-sb-db, or omit the zones to test all of them"],
+      });
+    reporter?.onIcSbUnreadable?.(error.message);
+  }
+  let targets: PingTarget[];
+  try {
+    const sb = { ...gateway.sb, tls: { ...gateway.sb.tls, ...sbTls } };
+    targets = await readPingTargets(clients.open("sb", sb, false), gateway.name, directory, timeout);
+  } catch (error) {
+    if (!(error instanceof OvsdbError)) throw error;
+    throw new ProblemError(`cannot read the zone's SB: ${error.message}`, {
+      hints: [
+        "check external_ids:ovn-remote in Open vSwitch; for TLS, pass ovn-controller's --private-key, --certificate and --ca-cert",
+      ],
+    });
+  }
+  for (const zone of zones) {
+    if (!directory?.zones.includes(zone))
+      throw new ProblemError(`unknown zone "${zone}"`, { hints: ["run `ovn-icctl az list`"] });
+    if (!targets.some((target) => target.zone === zone))
+      throw new ProblemError(
+        `nothing to test: zone ${zone} has no remote port on the transit switches of ${gateway.name}, and transit routers are not tested`,
+      );
+  }
+  if (targets.length === 0)
+    throw new ProblemError(`nothing to test: the transit switches on ${gateway.name} have no remote ports`, {
+      hints: ["run `ovn-icctl status`"],
+    });
+  if (zones.length === 0)
+    return { targets, untestedZones: directory && listUntestedZones(directory, targets) };
+  return {
+    targets: targets.filter(({ zone }) => zone !== null && zones.includes(zone)),
+    untestedZones: [],
+  };
+}
