@@ -1,6 +1,6 @@
 import { Command } from "commander";
 import type { DoctorCheck, DoctorReport } from "#core/analysis/doctor/index";
-import { applyMutes, DOCTOR_CHECKS, getCheckGroup, runChecks } from "#core/analysis/doctor/index";
+import { applyMutes, DOCTOR_CHECKS, runChecks } from "#core/analysis/doctor/index";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { addPlanOptions } from "../shared/change/options.ts";
@@ -83,24 +83,23 @@ function readCheckDocumentation(code: string): string {
   return typeof page === "string" ? page : "";
 }
 
-/** Runs the selected checks, and hides the muted findings. */
-function diagnose(fleet: FleetState, { check = DOCTOR_CHECKS, skip = [], config, verbose = false }: Options) {
-  const chosen = check.filter((one) => !skip.includes(one));
+/** Returns the selected checks, and the mute rules for them. */
+function selectChecks({ check = DOCTOR_CHECKS, skip = [], config, verbose = false }: Options) {
+  const checks = check.filter((one) => !skip.includes(one));
   const mutes = readMutes(getMuteFilePath(config, process.env));
-  return applyMutes(
-    runChecks(fleet, chosen, { verbose }),
-    mutes.filter(({ code }) => chosen.some((one) => one.code === code)),
-    new Date(),
-  );
+  return { checks, mutes: mutes.filter(({ code }) => checks.some((one) => one.code === code)), verbose };
+}
+
+/** Runs the selected checks, and hides the muted findings. */
+function diagnose(fleet: FleetState, options: Options) {
+  const { checks, mutes, verbose } = selectChecks(options);
+  return applyMutes(runChecks(fleet, checks, { verbose }), mutes, new Date());
 }
 
 async function fix(options: Options): Promise<FixResult> {
   if (options.from !== undefined) throw new CommandError("--fix cannot be used with --from");
-  const { applyFixes } = await import("./fix.ts");
-  // The server checks need database schemas and probe results, but the session that applies the fixes does
-  // not read this data. None of the server checks has an automatic fix.
-  const check = (options.check ?? DOCTOR_CHECKS).filter(({ code }) => getCheckGroup(code) !== "servers");
-  return applyFixes(options, (fleet) => diagnose(fleet, { ...options, check }).diagnosis.problems);
+  const { runFixes } = await import("./fix.ts");
+  return runFixes(selectChecks(options), options);
 }
 
 function exitStatus({ problems, skipped }: DoctorReport, failOn: FailOnSeverity): number {
