@@ -1,13 +1,30 @@
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
 import { Command, InvalidArgumentError } from "commander";
+import type { RbacConnection } from "#core/operations/rbac/database";
+import { disableRbac } from "#core/operations/rbac/disable";
+import type { SchemaStore } from "#core/operations/rbac/enable";
+import { enableRbac, isRestrictableTarget } from "#core/operations/rbac/enable";
+import { extendSchemaFile } from "#core/operations/rbac/schema-file";
+import { readRbacStatus } from "#core/operations/rbac/status";
 import type { QueryOptions, WriteOptions } from "../shared/change/options.ts";
 import { addConfirmOptions, addQueryOptions } from "../shared/change/options.ts";
-import { runSubcommand } from "../shared/output.ts";
-import { disableRbac } from "./disable.ts";
-import type { EnableOptions } from "./enable.ts";
-import { enableRbac } from "./enable.ts";
-import { parseListener } from "./probe-listener.ts";
-import { printExtendedSchema } from "./schema.ts";
-import { showRbacStatus } from "./status.ts";
+import { resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
+import { readInputFile, writeFileAtomically } from "../shared/files.ts";
+import { writeEscaped } from "../shared/index.ts";
+import { EXIT_STATUS, print, printJson, runSubcommand } from "../shared/output.ts";
+import { toTimeoutMs } from "../shared/seconds.ts";
+import { reportRbacChange } from "./report-change.ts";
+import { formatRbacStatus } from "./status-format.ts";
+
+/** The servers may run as another user, and a schema contains no rows. */
+const SCHEMA_FILE_MODE = 0o644;
+
+interface EnableOptions extends WriteOptions {
+  readonly icNbListen: string;
+  readonly icSbListen: string;
+  readonly schemaDir: string;
+}
 
 /** Creates the `rbac` subcommand. */
 export function rbacCommand(): Command {
@@ -26,22 +43,54 @@ export function rbacCommand(): Command {
     .argument("<FILE>", "IC-NB or IC-SB schema of an OVN release");
 
   addConfirmOptions(enable).action((options: EnableOptions) =>
-    runSubcommand("rbac enable", () => enableRbac(options)),
+    runSubcommand("rbac enable", () => runEnable(options)),
   );
   addQueryOptions(status).action((options: QueryOptions) =>
-    runSubcommand("rbac status", () => showRbacStatus(options)),
+    runSubcommand("rbac status", () => runStatus(options)),
   );
   addConfirmOptions(disable).action((options: WriteOptions) =>
-    runSubcommand("rbac disable", () => disableRbac(options)),
+    runSubcommand("rbac disable", () => runDisable(options)),
   );
-  schema.action((file: string) => runSubcommand("rbac schema", () => printExtendedSchema(file)));
+  schema.action((file: string) => runSubcommand("rbac schema", () => runSchema(file)));
   return new Command("rbac").addCommand(enable).addCommand(status).addCommand(disable).addCommand(schema);
 }
 
 function parseTarget(target: string): string {
-  const listener = parseListener(target);
-  if (listener?.method === "pssl" && listener.port !== 0) return target;
+  if (isRestrictableTarget(target)) return target;
   throw new InvalidArgumentError(
     "Expected pssl:PORT[:IP], because zones are identified by their certificates.",
   );
+}
+
+function resolveConnection(options: QueryOptions): RbacConnection {
+  const endpoints = resolveFleetEndpoints(options, process.env);
+  return { endpoints, timeout: toTimeoutMs(options.timeout), maxMessageSize: options.maxMessageSize };
+}
+
+function runEnable(options: EnableOptions): Promise<number> {
+  const { icNbListen, icSbListen, schemaDir } = options;
+  const schemas: SchemaStore = {
+    locate: (name) => resolve(schemaDir, name),
+    read: (path) => (existsSync(path) ? readInputFile(path).toString() : null),
+    write: (path, text) => writeFileAtomically(path, text, SCHEMA_FILE_MODE),
+  };
+  return reportRbacChange("rbac enable", options, (run) =>
+    enableRbac(resolveConnection(options), { icNbListen, icSbListen, schemas }, run),
+  );
+}
+
+function runDisable(options: WriteOptions): Promise<number> {
+  return reportRbacChange("rbac disable", options, (run) => disableRbac(resolveConnection(options), run));
+}
+
+async function runStatus(options: QueryOptions): Promise<number> {
+  const status = await readRbacStatus(resolveConnection(options));
+  if (options.json === true) printJson("rbac status", status);
+  else print(formatRbacStatus(status));
+  return status.problems.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.findings;
+}
+
+async function runSchema(file: string): Promise<number> {
+  writeEscaped(1, extendSchemaFile(readInputFile(file).toString(), file));
+  return EXIT_STATUS.ok;
 }

@@ -1,12 +1,9 @@
 import type { Command } from "commander";
-import type { DumpResult } from "#core/deployment/state/database-dump";
-import { dumpDatabase, isDatabaseDump } from "#core/deployment/state/database-dump";
-import type { DatabaseEndpoint } from "#core/deployment/state/endpoints";
-import type { FleetDumps, ZoneDumps } from "#core/deployment/state/fleet-state";
+import { dumpFleet } from "#core/deployment/state/dump-fleet";
+import type { FleetDumps } from "#core/deployment/state/fleet-state";
 import { FleetState, filterFleetDumps, loadFleetRows } from "#core/deployment/state/fleet-state";
 import { IncrementalLoader } from "#core/deployment/state/incremental-loader";
 import type { TableSelection } from "#core/deployment/state/table-selection";
-import type { DatabaseName } from "#core/model/index";
 import type { Environment } from "#core/util/default-remotes";
 import { setUpV8 } from "#platform/v8-tuning";
 import { CommandError } from "../index.ts";
@@ -50,32 +47,9 @@ export async function readDatabases(
 ): Promise<FleetDumps> {
   if (options.from !== undefined) return readStoredDumps(options.from, tables);
   setUpV8();
-  const endpoints = resolveFleetEndpoints(options, environment);
-  const read = async (
-    database: DatabaseName,
-    endpoint: DatabaseEndpoint | null,
-    known: DumpResult | undefined,
-  ): Promise<DumpResult> => {
-    if (known !== undefined && !isDatabaseDump(known)) return known;
-    if (endpoint === null) return { database, remote: null, reason: "no remote is configured" };
-    return dumpDatabase(database, endpoint.remotes, {
-      tls: endpoint.tls,
-      timeout: toTimeoutMs(options.timeout),
-      ...(tables === undefined ? {} : { selection: tables[database] }),
-      ...(options.maxMessageSize === undefined ? {} : { maxMessageSize: options.maxMessageSize }),
-    });
-  };
-  const zones = endpoints.zones.map(async ({ name, nb, sb }, i): Promise<ZoneDumps> => {
-    const known = before?.zones[i];
-    const [nbDump, sbDump] = await Promise.all([read("nb", nb, known?.nb), read("sb", sb, known?.sb)]);
-    return { name, nb: nbDump, sb: sbDump };
-  });
-  const [icNb, icSb, ...rest] = await Promise.all([
-    read("icNb", endpoints.icNb, before?.icNb),
-    read("icSb", endpoints.icSb, before?.icSb),
-    ...zones,
-  ]);
-  return { icNb, icSb, zones: rest };
+  const { maxMessageSize } = options;
+  const timeout = toTimeoutMs(options.timeout);
+  return dumpFleet(resolveFleetEndpoints(options, environment), { timeout, maxMessageSize, tables, before });
 }
 
 async function readStoredDumps(name: string, tables?: TableSelection, loader?: IncrementalLoader) {

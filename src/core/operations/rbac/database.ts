@@ -1,18 +1,25 @@
 // Reads and writes the RBAC configuration of one IC database. Each call uses a new connection and the
-// server's own schema, because the schema changes while a command runs.
+// server's own schema, because the schema changes during an operation.
 
 import type { JsonObject, JsonValue, OvsSchema } from "ovsdb-client-ts";
-import { isJsonObject, OvsdbClient, OvsdbError, parseRemotes, parseSchema } from "ovsdb-client-ts";
-import type { DatabaseEndpoint } from "#core/deployment/state/endpoints";
+import { isJsonObject, OvsdbClient, OvsdbError, parseRemotes } from "ovsdb-client-ts";
+import type { DatabaseEndpoint, FleetEndpoints } from "#core/deployment/state/endpoints";
 import { SCHEMAS } from "#core/model/index";
 import type { PermissionRow } from "#core/model/rbac/index";
 import { OWNER_COLUMN, RBAC_ENABLED_OPTION, RBAC_POLICIES, ZONE_ROLE } from "#core/model/rbac/index";
 import { toPrintable } from "#core/util/printable";
 import { getErrorHints, ProblemError } from "#core/util/problem";
-import type { QueryOptions } from "../shared/change/options.ts";
-import { resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
-import { CommandError } from "../shared/index.ts";
-import { toTimeoutMs } from "../shared/seconds.ts";
+import { requireSchema } from "./schema-file.ts";
+
+/** The databases of a deployment, and the limits for connections to them. */
+export interface RbacConnection {
+  /** The remotes of the IC databases must be unrestricted, unless only the status is read. */
+  readonly endpoints: FleetEndpoints;
+  /** The time limit for each server response, in milliseconds. */
+  readonly timeout: number;
+  /** The size limit for a message from a server, in bytes. */
+  readonly maxMessageSize?: number | undefined;
+}
 
 /** A row of the Connection table. */
 export interface Listener {
@@ -53,20 +60,20 @@ export interface RbacState {
   readonly unownedRows: readonly UnownedRow[];
 }
 
-/** One of the two IC databases. All methods throw `CommandError` if the server fails or is unreachable. */
+/** One of the two IC databases. All methods throw `ProblemError` if the server fails or is unreachable. */
 export class IcDatabase {
   readonly name: string;
   readonly label: "IC-NB" | "IC-SB";
   readonly globalTable: string;
   readonly endpoint: DatabaseEndpoint;
-  readonly #options: QueryOptions;
+  readonly #connection: RbacConnection;
 
-  constructor(database: "icNb" | "icSb", options: QueryOptions) {
+  constructor(database: "icNb" | "icSb", connection: RbacConnection) {
     this.name = SCHEMAS[database].name;
     this.label = database === "icNb" ? "IC-NB" : "IC-SB";
     this.globalTable = database === "icNb" ? "IC_NB_Global" : "IC_SB_Global";
-    this.endpoint = resolveFleetEndpoints(options, process.env)[database];
-    this.#options = options;
+    this.endpoint = connection.endpoints[database];
+    this.#connection = connection;
   }
 
   /** Reads the RBAC configuration in one transaction. */
@@ -125,8 +132,7 @@ export class IcDatabase {
   }
 
   async #connect<T>(verb: string, work: (request: Request, client: OvsdbClient) => Promise<T>): Promise<T> {
-    const { maxMessageSize } = this.#options;
-    const timeout = toTimeoutMs(this.#options.timeout);
+    const { timeout, maxMessageSize } = this.#connection;
     const client = new OvsdbClient({
       ...this.endpoint,
       ...(maxMessageSize === undefined ? {} : { maxMessageSize }),
@@ -143,7 +149,7 @@ export class IcDatabase {
       return await work((method, params) => client.session.request(method, params, { timeout }), client);
     } catch (error) {
       if (!(error instanceof OvsdbError || error instanceof ProblemError)) throw error;
-      throw new CommandError(`cannot ${verb} ${this.label}: ${toPrintable(error.message)}`, {
+      throw new ProblemError(`cannot ${verb} ${this.label}: ${toPrintable(error.message)}`, {
         hints: getErrorHints(error),
       });
     } finally {
@@ -152,20 +158,19 @@ export class IcDatabase {
   }
 }
 
-type Request = (method: string, params: JsonValue[]) => Promise<JsonValue>;
-
-/** @throws SchemaError if `json` is not a valid schema */
-export function requireSchema(json: unknown): OvsSchema {
-  parseSchema(json);
-  return json as OvsSchema;
+/** Reads the RBAC configuration of IC-NB and IC-SB. */
+export function readRbacStates(connection: RbacConnection): Promise<[icNb: RbacState, icSb: RbacState]> {
+  return Promise.all([new IcDatabase("icNb", connection).read(), new IcDatabase("icSb", connection).read()]);
 }
 
+type Request = (method: string, params: JsonValue[]) => Promise<JsonValue>;
+
 function requireResults(reply: JsonValue): JsonObject[] {
-  if (!Array.isArray(reply)) throw new CommandError("the server sent an invalid reply");
+  if (!Array.isArray(reply)) throw new ProblemError("the server sent an invalid reply");
   const results = reply.filter(isJsonObject);
   const failure = results.find((result) => result["error"] !== undefined);
   if (failure === undefined) return results;
-  throw new CommandError([failure["error"], failure["details"] ?? []].flat().join(": "));
+  throw new ProblemError([failure["error"], failure["details"] ?? []].flat().join(": "));
 }
 
 /** Lists the tables of a schema whose rows have an owner under RBAC. */

@@ -1,34 +1,45 @@
-// `rbac disable`. The restricted listeners are removed first, because the conversion would drop their role
+// Disables RBAC. The restricted listeners are removed first, because the conversion would drop their role
 // and leave them unrestricted. The option is removed next, so that the conversion is not reported as a loss.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { JsonObject } from "ovsdb-client-ts";
 import { RBAC_ENABLED_OPTION, reduceSchema } from "#core/model/rbac/index";
 import type { Problem } from "#core/util/problem";
-import type { WriteOptions } from "../shared/change/options.ts";
-import { toTimeoutMs } from "../shared/seconds.ts";
-import type { IcDatabase, Listener, RbacState } from "./database.ts";
+import type { ChangeOptions, ChangeResult } from "../pipeline/index.ts";
+import type { RbacPlan, RbacStep } from "./change.ts";
+import { applyRbacChange } from "./change.ts";
+import type { IcDatabase, Listener, RbacConnection, RbacState } from "./database.ts";
 import { isStock } from "./drift.ts";
-import type { RbacStep } from "./run-steps.ts";
-import { runRbacChange } from "./run-steps.ts";
 import { readZoneAccess } from "./zones.ts";
 
 /** Two of the intervals at which ovsdb-server updates `Connection.is_connected`. */
 const MAX_CLIENT_WAIT_MS = 10_000;
 const POLL_INTERVAL_MS = 250;
 
-/** Removes the restricted listeners and restores the stock schemas. Returns the exit status. */
-export function disableRbac(options: WriteOptions): Promise<number> {
+/**
+ * Removes the restricted listeners and restores the stock schemas, like `ovn-icctl rbac disable`. The plan
+ * has errors if zones still use the listeners.
+ *
+ * @throws ChangeError if the plan is refused or cannot be committed
+ * @throws ProblemError if an IC database cannot be read, or is reached through a restricted listener
+ * @example await disableRbac({ endpoints, timeout: 30_000 });
+ */
+export function disableRbac(
+  connection: RbacConnection,
+  options: ChangeOptions<RbacPlan> = {},
+): Promise<ChangeResult<RbacPlan>> {
+  const { force = false, timeout = connection.timeout } = options;
+  const waitMs = force ? 0 : Math.min(timeout, MAX_CLIENT_WAIT_MS);
   const plan = async (states: readonly RbacState[]) => ({
     steps: [planListenerRemoval, planOptionRemoval, planConversion].flatMap((planStep) =>
       states.flatMap(planStep),
     ),
-    errors: await waitForClientsToLeave(states, options),
+    errors: await waitForClientsToLeave(states, connection, waitMs),
   });
   const nextSteps = [
     "Remove --db-ic-nb-schema and --db-ic-sb-schema from the ovn-ctl options of every server.",
   ];
-  return runRbacChange({ command: "rbac disable", plan, nextSteps }, options);
+  return applyRbacChange(connection, { plan, nextSteps }, options);
 }
 
 /** Builds the transaction that removes listeners. The server deletes the rows that are no longer referenced. */
@@ -72,12 +83,12 @@ function planConversion({ database, schema }: RbacState): RbacStep[] {
 /** Returns the clients that remain after the servers and the controllers have had time to update their reports. */
 async function waitForClientsToLeave(
   initial: readonly RbacState[],
-  options: WriteOptions,
+  connection: RbacConnection,
+  waitMs: number,
 ): Promise<Problem[]> {
-  const waitMs = options.force === true ? 0 : Math.min(toTimeoutMs(options.timeout), MAX_CLIENT_WAIT_MS);
   const deadline = performance.now() + waitMs;
   for (let states = initial; ; ) {
-    const problems = await findConnectedZones(states, options);
+    const problems = await findConnectedZones(states, connection);
     if (problems.length === 0 || performance.now() >= deadline) return problems;
     await sleep(POLL_INTERVAL_MS);
     states = await Promise.all(states.map(({ database }) => database.read()));
@@ -85,7 +96,10 @@ async function waitForClientsToLeave(
 }
 
 /** Finds the clients that would lose their connection when the listeners are removed. */
-async function findConnectedZones(states: readonly RbacState[], options: WriteOptions): Promise<Problem[]> {
+async function findConnectedZones(
+  states: readonly RbacState[],
+  connection: RbacConnection,
+): Promise<Problem[]> {
   const affected = states.filter((state) => listZoneListeners(state).length > 0);
   if (affected.length === 0) return [];
   const hint = "connect the controllers to an unrestricted listener first";
@@ -101,12 +115,12 @@ async function findConnectedZones(states: readonly RbacState[], options: WriteOp
   const isClustered = affected.some((state) => state.isClustered);
   const zones = await readZoneAccess(
     states.flatMap((state) => state.zones),
-    options,
+    connection,
   );
   return [
     ...connected,
-    ...zones.flatMap(({ name: zone, connection, reason }): Problem[] => {
-      if (connection === "restricted")
+    ...zones.flatMap(({ name: zone, connection: access, reason }): Problem[] => {
+      if (access === "restricted")
         return [
           {
             zone,
@@ -114,7 +128,7 @@ async function findConnectedZones(states: readonly RbacState[], options: WriteOp
             hints: [hint],
           },
         ];
-      if (connection === "unrestricted" || !isClustered) return [];
+      if (access === "unrestricted" || !isClustered) return [];
       const text = `the controller may use a restricted listener (${reason}), and clustered servers do not report their clients`;
       return [{ zone, text, hints: ["check the remotes of the zone's controller"] }];
     }),

@@ -1,8 +1,6 @@
-// `rbac enable`. The restricted listeners are added last, so that a zone that connects to one finds its
+// Enables RBAC. The restricted listeners are added last, so that a zone that connects to one finds its
 // permissions and can change its existing rows.
 
-import { existsSync } from "node:fs";
-import { resolve } from "node:path";
 import type { JsonObject, OvsSchema } from "ovsdb-client-ts";
 import {
   extendSchema,
@@ -13,45 +11,73 @@ import {
 } from "#core/model/rbac/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import type { Problem } from "#core/util/problem";
-import type { WriteOptions } from "../shared/change/options.ts";
-import { readInputFile, writeFileAtomically } from "../shared/files.ts";
-import { CommandError } from "../shared/index.ts";
-import type { IcDatabase, Listener, RbacState, UnownedRow } from "./database.ts";
+import { ProblemError } from "#core/util/problem";
+import type { ChangeOptions, ChangeResult } from "../pipeline/index.ts";
+import type { RbacPlan, RbacStep, RbacSteps } from "./change.ts";
+import { applyRbacChange } from "./change.ts";
+import type { IcDatabase, Listener, RbacConnection, RbacState, UnownedRow } from "./database.ts";
 import { decodeMap } from "./database.ts";
 import { buildListenerRemoval } from "./disable.ts";
 import { hasCorrectRole, hasLostRole, isExtended } from "./drift.ts";
 import { isOpenPort, listAddresses, parseListener, probeAddress, waitForAddress } from "./probe-listener.ts";
-import type { RbacPlan, RbacStep } from "./run-steps.ts";
-import { runRbacChange } from "./run-steps.ts";
-import { formatSchemaFile } from "./schema.ts";
+import { formatSchemaFile } from "./schema-file.ts";
 import { readOwnerSupport } from "./zones.ts";
 
 /** The maximum number of owners to set per transaction, so that the server keeps serving other clients. */
 const MAX_ROWS_PER_TRANSACTION = 5000;
-/** The servers may run as another user, and a schema contains no rows. */
-const SCHEMA_FILE_MODE = 0o644;
 
-/** The options of `rbac enable`. */
-export interface EnableOptions extends WriteOptions {
-  readonly icNbListen: string;
-  readonly icSbListen: string;
-  readonly schemaDir: string;
+/** Stores the extended schemas, which ovn-ctl needs in order to keep RBAC when it starts a server. */
+export interface SchemaStore {
+  /** Returns the path under which the servers find a schema file, such as `ovn-ic-nb-rbac.ovsschema`. */
+  locate(name: string): string;
+  /** Returns the contents of a file, or null if it does not exist. */
+  read(path: string): string | null;
+  /** Creates or replaces a file. Throws a `ProblemError` on failure. */
+  write(path: string, text: string): void | Promise<void>;
 }
 
-/** Enables RBAC, or repairs its configuration. Returns the exit status. */
-export function enableRbac(options: EnableOptions): Promise<number> {
-  const getTarget = ({ label }: IcDatabase) => (label === "IC-NB" ? options.icNbListen : options.icSbListen);
-  const getFile = (label: string) => resolve(options.schemaDir, `ovn-${label.toLowerCase()}-rbac.ovsschema`);
-  const plan = async (states: readonly RbacState[]): Promise<RbacPlan> => {
-    const support = await readOwnerSupport(options);
+/** The configuration that `enableRbac` installs. */
+export interface EnableRbacSpec {
+  /** The restricted listener of IC-NB, as `pssl:PORT[:IP]`. */
+  readonly icNbListen: string;
+  /** The restricted listener of IC-SB, as `pssl:PORT[:IP]`. */
+  readonly icSbListen: string;
+  readonly schemas: SchemaStore;
+}
+
+/** Checks for `pssl:PORT[:IP]`. Other listeners cannot identify a zone, because they have no certificates. */
+export function isRestrictableTarget(target: string): boolean {
+  const listener = parseListener(target);
+  return listener?.method === "pssl" && listener.port !== 0;
+}
+
+/**
+ * Restricts each zone to its own rows in the IC databases, or repairs that configuration, like `ovn-icctl
+ * rbac enable`. All clients reload a database when its schema is converted.
+ *
+ * @throws ChangeError if the plan is refused or cannot be committed
+ * @throws ProblemError if a listener is invalid, its port is in use, or an IC database cannot be administered
+ * @example await enableRbac(connection, { icNbListen: "pssl:6655", icSbListen: "pssl:6656", schemas });
+ */
+export async function enableRbac(
+  connection: RbacConnection,
+  { icNbListen, icSbListen, schemas }: EnableRbacSpec,
+  options: ChangeOptions<RbacPlan> = {},
+): Promise<ChangeResult<RbacPlan>> {
+  const invalid = [icNbListen, icSbListen].find((target) => !isRestrictableTarget(target));
+  if (invalid !== undefined) throw new ProblemError(`invalid listener "${invalid}": expected pssl:PORT[:IP]`);
+  const getTarget = ({ label }: IcDatabase) => (label === "IC-NB" ? icNbListen : icSbListen);
+  const getFile = (label: string) => schemas.locate(`ovn-${label.toLowerCase()}-rbac.ovsschema`);
+  const plan = async (states: readonly RbacState[]): Promise<RbacSteps> => {
+    const support = await readOwnerSupport(connection);
     const listeners = await Promise.all(
       states.map((state) => planListeners(state, getTarget(state.database), support)),
     );
     const addresses = states.flatMap(({ database }) => listAddresses(database, getTarget(database)));
     if (new Set(addresses.map(({ host, port }) => `${host} ${port}`)).size < addresses.length)
-      throw new CommandError("--ic-nb-listen and --ic-sb-listen need different ports");
+      throw new ProblemError("--ic-nb-listen and --ic-sb-listen need different ports");
     const steps = [
-      ...states.flatMap((state) => planSchemaFile(state, getFile(state.database.label))),
+      ...states.flatMap((state) => planSchemaFile(state, schemas, getFile(state.database.label))),
       ...states.flatMap((state) => [
         ...planConversion(state),
         ...planRole(state),
@@ -70,15 +96,15 @@ export function enableRbac(options: EnableOptions): Promise<number> {
     `  --db-ic-sb-schema=${getFile("IC-SB")}`,
     "Then connect each zone to the restricted listeners, with a certificate whose CN is the zone name.",
   ];
-  return runRbacChange({ command: "rbac enable", plan, verify, nextSteps }, options);
+  return applyRbacChange(connection, { plan, verify, nextSteps }, options);
 }
 
-function planSchemaFile({ database, schema }: RbacState, file: string): RbacStep[] {
+function planSchemaFile({ database, schema }: RbacState, schemas: SchemaStore, file: string): RbacStep[] {
   const text = formatSchemaFile(extendSchema(schema));
-  const exists = existsSync(file);
-  if (exists && readInputFile(file).toString() === text) return [];
-  const description = `${exists ? "replace" : "write"} ${file} (schema ${schema.version} with RBAC)`;
-  const apply = async () => writeFileAtomically(file, text, SCHEMA_FILE_MODE);
+  const stored = schemas.read(file);
+  if (stored === text) return [];
+  const description = `${stored === null ? "write" : "replace"} ${file} (schema ${schema.version} with RBAC)`;
+  const apply = async () => schemas.write(file, text);
   return [{ database, action: "write-schema", description, apply }];
 }
 
@@ -184,7 +210,7 @@ async function planListeners(
   state: RbacState,
   target: string,
   support: ReadonlyMap<string, boolean>,
-): Promise<RbacPlan> {
+): Promise<RbacSteps> {
   const { database, listeners } = state;
   const { label } = database;
   const port = parseListener(target)?.port;
@@ -199,7 +225,7 @@ async function planListeners(
     });
   if (isForeign) {
     if (state.remote.startsWith("ssl:") && state.remote.endsWith(`:${port}`))
-      throw new CommandError(`cannot restrict ${target}: this command uses it to connect to ${label}`, {
+      throw new ProblemError(`cannot restrict ${target}: this command uses it to connect to ${label}`, {
         hints: ["choose another port"],
       });
     const text = `${label}: ${target} is an existing listener; administrators and OVN's controller could no longer write through it`;
@@ -208,7 +234,7 @@ async function planListeners(
   if (existing !== undefined) return { steps, errors: [] };
   const probes = await Promise.all(listAddresses(database, target).map(probeAddress));
   if (probes.some(isOpenPort))
-    throw new CommandError(`cannot add ${target} to ${label}: port ${port} is already in use`, {
+    throw new ProblemError(`cannot add ${target} to ${label}: port ${port} is already in use`, {
       hints: ["choose another port"],
     });
   const apply = () => database.commit(buildListenerInsertion(database, target, {}));
@@ -226,7 +252,7 @@ async function replaceListener(
   await database.commit(buildListenerRemoval(database, [listener]));
   for (const address of listAddresses(database, target))
     if (isOpenPort(await waitForAddress(address, (result) => !isOpenPort(result))))
-      throw new CommandError(
+      throw new ProblemError(
         `cannot restrict ${target}: the port is still open after the listener was removed`,
       );
   // Rows may have been written without an owner until the listener closed.

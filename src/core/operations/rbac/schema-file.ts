@@ -1,0 +1,43 @@
+// Reads and writes the `.ovsschema` files that keep RBAC enabled when ovn-ctl starts a server.
+
+import type { OvsSchema } from "ovsdb-client-ts";
+import { parseSchema, SchemaError } from "ovsdb-client-ts";
+import { extendSchema, RBAC_POLICIES } from "#core/model/rbac/index";
+import { ProblemError } from "#core/util/problem";
+
+/** @throws SchemaError if `json` is not a valid schema */
+export function requireSchema(json: unknown): OvsSchema {
+  parseSchema(json);
+  return json as OvsSchema;
+}
+
+/** Formats an `.ovsschema` file. Keys are sorted, because the server sends them in no particular order. */
+export function formatSchemaFile(schema: OvsSchema): string {
+  const sortKeys = (_key: string, value: unknown) =>
+    typeof value === "object" && value !== null && !Array.isArray(value)
+      ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
+      : value;
+  return `${JSON.stringify(schema, sortKeys, 2)}\n`;
+}
+
+/**
+ * Adds the RBAC tables to the text of an IC-NB or IC-SB schema, like `ovn-icctl rbac schema`.
+ *
+ * @param file the name of the schema in messages
+ * @throws ProblemError if the text is not the schema of an IC database
+ * @example const extended = extendSchemaFile(await readFile(file, "utf8"), file);
+ */
+export function extendSchemaFile(text: string, file: string): string {
+  let schema: OvsSchema;
+  try {
+    schema = requireSchema(JSON.parse(text));
+  } catch (error) {
+    if (!(error instanceof SyntaxError || error instanceof SchemaError)) throw error;
+    throw new ProblemError(`${file} is not a valid OVSDB schema: ${error.message}`);
+  }
+  if (!Object.hasOwn(RBAC_POLICIES, schema.name))
+    throw new ProblemError(
+      `${file} is the schema of ${schema.name}; expected ${Object.keys(RBAC_POLICIES).join(" or ")}`,
+    );
+  return formatSchemaFile(extendSchema(schema));
+}

@@ -1,0 +1,66 @@
+import { formatCountedNoun } from "#core/util/counted-noun";
+import type { RbacConnection, RbacState } from "./database.ts";
+import { readRbacStates } from "./database.ts";
+import type { RbacVerdict } from "./drift.ts";
+import { assessDatabase, isRestricted } from "./drift.ts";
+import type { ZoneAccess } from "./zones.ts";
+import { readZoneAccess } from "./zones.ts";
+
+/** The state of RBAC. `json-schema/rbac-status.json` describes the fields. */
+export interface RbacStatus {
+  readonly state: RbacVerdict;
+  readonly problems: readonly string[];
+  readonly listeners: readonly { database: string; target: string; role: string; restricted: boolean }[];
+  readonly zones: readonly (ZoneAccess & { readonly rowsWithoutOwner: number })[];
+}
+
+/**
+ * Reads which listeners and zones are restricted, and compares the configuration with the policy, like
+ * `ovn-icctl rbac status`.
+ *
+ * @throws ProblemError if an IC database cannot be read
+ * @example const { state, problems } = await readRbacStatus({ endpoints, timeout: 30_000 });
+ */
+export async function readRbacStatus(connection: RbacConnection): Promise<RbacStatus> {
+  const [nb, sb] = await readRbacStates(connection);
+  const sbVerdict = assessDatabase(sb).verdict;
+  // Without the RBAC tables no zone is restricted, whatever its controller last reported.
+  const zones =
+    sbVerdict === "disabled" || sbVerdict === "lost"
+      ? sb.zones.map((name): ZoneAccess => ({ name, connection: "unrestricted" }))
+      : await readZoneAccess(sb.zones, connection);
+  return buildStatus([nb, sb], zones);
+}
+
+function buildStatus(states: readonly RbacState[], access: readonly ZoneAccess[]): RbacStatus {
+  const assessed = states.map((state) => ({ label: state.database.label, ...assessDatabase(state) }));
+  const isDisabled = assessed.every(({ verdict }) => verdict === "disabled");
+  const unowned = new Map<string, number>();
+  for (const { zone } of states.flatMap((state) => state.unownedRows))
+    unowned.set(zone, (unowned.get(zone) ?? 0) + 1);
+  const zones = access.map((zone) => ({ ...zone, rowsWithoutOwner: unowned.get(zone.name) ?? 0 }));
+  const problems = [
+    ...assessed.flatMap(({ label, verdict, problems }) =>
+      (verdict === "disabled" && !isDisabled ? ["RBAC is not enabled"] : problems).map(
+        (text) => `${label}: ${text}`,
+      ),
+    ),
+    ...zones
+      .filter(({ connection, rowsWithoutOwner }) => connection === "restricted" && rowsWithoutOwner > 0)
+      .map(
+        ({ name, rowsWithoutOwner }) =>
+          `zone ${name} cannot change or delete ${formatCountedNoun(rowsWithoutOwner, "row")} without an owner`,
+      ),
+  ];
+  const listeners = states.flatMap((state) =>
+    state.listeners.map((listener) => ({
+      database: state.database.label,
+      target: listener.target,
+      role: listener.role,
+      restricted: isRestricted(state, listener),
+    })),
+  );
+  const isLost = assessed.some(({ verdict }) => verdict === "lost");
+  const state = isLost ? "lost" : problems.length > 0 ? "drifted" : isDisabled ? "disabled" : "enabled";
+  return { state, problems, listeners, zones };
+}

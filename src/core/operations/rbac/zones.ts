@@ -1,0 +1,69 @@
+import { ROUTE_TABLES } from "#core/analysis/explain/index";
+import { dumpFleet } from "#core/deployment/state/dump-fleet";
+import type { ZoneState } from "#core/deployment/state/fleet-state";
+import { FleetState } from "#core/deployment/state/fleet-state";
+import type { TableSelection } from "#core/deployment/state/table-selection";
+import { detectController, IC_NB_UUID_KEY } from "#core/model/index";
+import { RBAC_RESTRICTED_OPTION } from "#core/model/rbac/index";
+import type { RbacConnection } from "./database.ts";
+
+/** The kind of IC-SB connection that a zone's controller last reported. */
+export interface ZoneAccess {
+  readonly name: string;
+  readonly connection: "restricted" | "unrestricted" | "unknown";
+  /** Why the connection is unknown. */
+  readonly reason?: string;
+}
+
+const GLOBAL_ROWS: TableSelection = { icNb: {}, icSb: {}, nb: { NB_Global: true }, sb: {} };
+
+/** Returns the NB_Global row of a zone, or undefined if its NB was not read or has another name. */
+function getGlobalRow(zone: ZoneState | undefined) {
+  const [global] = zone?.rows?.nb.table("NB_Global") ?? [];
+  return global?.name === zone?.name ? global : undefined;
+}
+
+/**
+ * Reads whether this project's controller has run in each zone, keyed by zone name. A zone whose NB cannot be
+ * read has no entry.
+ */
+export async function readOwnerSupport({
+  endpoints,
+  ...limits
+}: RbacConnection): Promise<ReadonlyMap<string, boolean>> {
+  // An unreachable SB must not delay the result.
+  const zones = endpoints.zones.map((zone) => ({ ...zone, sb: null }));
+  const fleet = new FleetState(await dumpFleet({ ...endpoints, zones }, { ...limits, tables: GLOBAL_ROWS }));
+  const globals = [...fleet.zones.values()].flatMap((zone) => getGlobalRow(zone) ?? []);
+  return new Map(globals.map(({ name, external_ids }) => [name, external_ids.has(IC_NB_UUID_KEY)]));
+}
+
+/** Reads from the NB of each named zone whether its controller uses a restricted listener. */
+export async function readZoneAccess(
+  names: readonly string[],
+  { endpoints, ...limits }: RbacConnection,
+): Promise<ZoneAccess[]> {
+  // The routes show which controller runs a zone.
+  const { zones } = new FleetState(await dumpFleet(endpoints, { ...limits, tables: ROUTE_TABLES }));
+  const reports = names.map((name): ZoneAccess => {
+    const global = getGlobalRow(zones.get(name));
+    const value = global?.options.get(RBAC_RESTRICTED_OPTION);
+    if (value === "true") return { name, connection: "restricted" };
+    if (value === "false") return { name, connection: "unrestricted" };
+    const isConfigured = endpoints.zones.some((zone) => zone.name === name && zone.nb !== null);
+    const unread = isConfigured ? "cannot read its NB" : "its NB is not configured";
+    return {
+      name,
+      connection: "unknown",
+      reason: global === undefined ? unread : "not reported by its controller",
+    };
+  });
+  if (reports.every(({ connection }) => connection !== "restricted")) return reports;
+  // The report remains in NB after OVN's controller has taken over the zone.
+  return reports.map((report) => {
+    const view = zones.get(report.name)?.view;
+    return view != null && detectController(view).kind === "ovn"
+      ? { name: report.name, connection: "unknown", reason: "it runs OVN's controller" }
+      : report;
+  });
+}
