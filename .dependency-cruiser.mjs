@@ -120,6 +120,13 @@ export default {
       ["attach"],
       ["manifest"],
     ]),
+    {
+      name: "no-schema-in-commands",
+      comment: "A subcommand calls the core and formats the result. Only the ctl programs work with columns.",
+      severity: "error",
+      from: { path: "^src/commands/", pathNot: "^src/commands/(ctl|nbctl|sbctl)/" },
+      to: { path: "^src/core/schema/" },
+    },
     { name: "no-module-cycle", severity: "error", from: {}, to: { circular: true } },
     { name: "no-directory-cycle", severity: "error", scope: "folder", from: {}, to: { circular: true } },
     { name: "no-unresolved-import", severity: "error", from: {}, to: { couldNotResolve: true } },

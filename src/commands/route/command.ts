@@ -1,10 +1,8 @@
 import { Command, InvalidArgumentError } from "commander";
 import type { RouteExplanation, RouterSelector } from "#core/analysis/explain/index";
-import { explainRoute } from "#core/analysis/explain/index";
-import { createNameAnnotator, resolveRouterName } from "#core/deployment/neutron-names";
-import type { FleetState } from "#core/deployment/state/fleet-state";
+import { explainRoute, requireRouterSelector } from "#core/analysis/explain/index";
+import { createNameAnnotator } from "#core/deployment/neutron-names";
 import { parsePrefix } from "#core/net/prefix";
-import { requireKnownNames } from "#core/util/known-names";
 import { toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
@@ -64,8 +62,8 @@ function parseZoneRouter(text: string): RouterSelector {
 
 async function runRouteExplain(text: string, options: ExplainOptions): Promise<number> {
   const { fleet, knownPrefixes } = await readFleetForPrefix(text, options);
-  const source = options.source ? resolveLocation(fleet, options.source) : null;
-  const to = options.to ? resolveLocation(fleet, options.to) : null;
+  const source = options.source ? requireRouterSelector(fleet, options.source) : null;
+  const to = options.to ? requireRouterSelector(fleet, options.to) : null;
   const found: RouteExplanation = explainRoute(fleet, { text, from: source, to }, knownPrefixes);
   // A database row can contain an invalid prefix, and the user may ask about that prefix. Therefore, reject
   // an invalid prefix only if it does not appear in any row.
@@ -84,23 +82,4 @@ async function runRouteExplain(text: string, options: ExplainOptions): Promise<n
     fleet.dumps,
     found.verdict === "unknown" ? EXIT_STATUS.unknown : status,
   );
-}
-
-/**
- * Translates a Neutron router name to its NB name.
- *
- * @throws CommandError if the readable databases show that the zone or router does not exist
- */
-function resolveLocation(fleet: FleetState, { zone, router }: RouterSelector): RouterSelector {
-  if (fleet.isAvailable("icSb")) requireKnownNames("zone", [zone], fleet.zones.keys());
-  const view = fleet.zones.get(zone)?.view ?? null;
-  if (router === null || view === null) return { zone, router };
-  const routers = [...view.nb.Logical_Router];
-  const resolved = resolveRouterName(routers, router);
-  requireKnownNames(
-    "router",
-    [resolved],
-    routers.map(({ name }) => name),
-  );
-  return { zone, router: resolved };
 }

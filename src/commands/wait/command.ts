@@ -1,6 +1,6 @@
 import { Command, Option } from "commander";
 import { OvsdbError } from "ovsdb-client-ts";
-import { explainRoute, findBlockingOption } from "#core/analysis/explain/index";
+import { explainRoute, findBlockingOption, resolveRouterSelector } from "#core/analysis/explain/index";
 import type { ControllerLiveness, WaitCondition, WaitResult } from "#core/analysis/status/wait-conditions";
 import {
   portBoundCondition,
@@ -8,7 +8,6 @@ import {
   zoneReadyCondition,
   zoneRemovedCondition,
 } from "#core/analysis/status/wait-conditions";
-import { resolveRouterName } from "#core/deployment/neutron-names";
 import { ClientPool } from "#core/deployment/state/client-pool";
 import { isControllerRunning } from "#core/deployment/state/controller-lock";
 import type { DatabaseEndpoint, FleetEndpoints } from "#core/deployment/state/endpoints";
@@ -139,8 +138,7 @@ async function findUnsatisfiableReason(options: WaitCommandOptions): Promise<str
   for (const route of options.route) {
     const { prefix, zone, router } = parseRouteOption(route);
     const { fleet, knownPrefixes } = await readFleetForPrefix(prefix, options);
-    const routers = fleet.zones.get(zone)?.view?.nb.Logical_Router ?? [];
-    const to = { zone, router: router && resolveRouterName(routers, router) };
+    const to = resolveRouterSelector(fleet, { zone, router });
     const found = explainRoute(fleet, { text: prefix, from: null, to }, knownPrefixes);
     const stop = findBlockingOption(found);
     if (stop !== null && found.aggregate?.relation === "suppressed") {

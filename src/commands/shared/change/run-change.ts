@@ -1,13 +1,12 @@
 // Connects an operation of the core to the terminal: options, saved plans, output and exit status.
 
 import type {
-  BuildRequest,
   ChangeOptions,
   ChangeResult,
   ChangeSession,
   Verification,
 } from "#core/operations/pipeline/index";
-import { applyChange, ChangeError } from "#core/operations/pipeline/index";
+import { ChangeError } from "#core/operations/pipeline/index";
 import { ProblemError } from "#core/util/problem";
 import { selectPalette } from "../colours.ts";
 import { checkOverwrite, writeFileAtomically } from "../files.ts";
@@ -68,16 +67,6 @@ export async function runOperation<Result extends ChangeResult>(
     const isOutdated = expectedDigest !== undefined && expectedDigest !== result.plan.digest;
     throw describeFailure(isOutdated ? createOutdatedPlanError(planFile) : error, result);
   }
-}
-
-/** Like `runOperation`, for a change that the command builds itself. Returns the exit status. */
-export async function runChange(
-  command: string,
-  session: ChangeSession,
-  buildRequest: BuildRequest,
-  options: RunChangeOptions,
-): Promise<number> {
-  return (await runOperation(command, options, (run) => applyChange(session, buildRequest, run))).exitStatus;
 }
 
 /** Opens a session, runs an operation in it as `runOperation` does, and returns the exit status. */

@@ -19,6 +19,7 @@ export { getRouteState, listRoutes, ROUTE_STATES } from "./list-routes.ts";
 export { listRoutePropagations } from "./propagation.ts";
 export { getRedistributionByOrigin } from "./redistribution.ts";
 export { suggestRouteFix } from "./route-fixes.ts";
+export { requireRouterSelector, resolveRouterSelector } from "./router-selector.ts";
 export type { FailedRule, RuleResult } from "./rule-results.ts";
 export { findNextFailedRule, listFailedRules } from "./rule-results.ts";
 export type { AggregateSuggestions } from "./suggest-aggregates.ts";

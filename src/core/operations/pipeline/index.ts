@@ -1,6 +1,5 @@
 /** Plans, validates, commits and verifies the changes of all operations. */
 
-export type { BuildRequest } from "./apply-change.ts";
 export { applyChange } from "./apply-change.ts";
 export type { ChangeRequest } from "./change.ts";
 export { isDefaultValue } from "./describe-edit.ts";

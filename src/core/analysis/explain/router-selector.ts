@@ -1,0 +1,35 @@
+import { resolveRouterName } from "#core/deployment/neutron-names";
+import type { FleetState } from "#core/deployment/state/fleet-state";
+import { requireKnownNames } from "#core/util/known-names";
+import type { RouterSelector } from "./learn-results.ts";
+
+/**
+ * Translates a Neutron router name to its NB name. An unknown name is returned unchanged.
+ *
+ * @throws ProblemError if the name is ambiguous
+ */
+export function resolveRouterSelector(
+  { zones }: FleetState,
+  { zone, router }: RouterSelector,
+): RouterSelector {
+  const routers = zones.get(zone)?.view?.nb.Logical_Router ?? [];
+  return { zone, router: router && resolveRouterName(routers, router) };
+}
+
+/**
+ * Like `resolveRouterSelector`, but rejects unknown names.
+ *
+ * @throws ProblemError if the readable databases show that the zone or router does not exist
+ */
+export function requireRouterSelector(fleet: FleetState, selector: RouterSelector): RouterSelector {
+  if (fleet.isAvailable("icSb")) requireKnownNames("zone", [selector.zone], fleet.zones.keys());
+  const { zone, router } = resolveRouterSelector(fleet, selector);
+  const routers = fleet.zones.get(zone)?.view?.nb.Logical_Router;
+  if (router !== null && routers !== undefined)
+    requireKnownNames(
+      "router",
+      [router],
+      Array.from(routers, ({ name }) => name),
+    );
+  return { zone, router };
+}
