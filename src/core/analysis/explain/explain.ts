@@ -17,7 +17,7 @@ import {
 import { parseAddress } from "#core/net/prefix";
 import type { BestRouteSelection } from "../routing/best-route.ts";
 import { selectBestRoute } from "../routing/best-route.ts";
-import { findOutputPort } from "../routing/output-port.ts";
+import { findOutputPort } from "#core/deployment/next-hops";
 import type { AdvertisedCandidate, AdvertiseResult } from "./advertise-results.ts";
 import { evaluateAdvertising } from "./advertise-results.ts";
 import type { RelatedAggregate } from "./aggregates.ts";

@@ -17,7 +17,7 @@ import {
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import type { NorthdRelease } from "./northd-release.ts";
 import { detectNorthdRelease } from "./northd-release.ts";
-import { findOutputPort } from "./output-port.ts";
+import { findOutputPort } from "#core/deployment/next-hops";
 
 /** One of a router's routes to a prefix. */
 export interface CompetingRoute {

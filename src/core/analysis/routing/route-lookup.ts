@@ -8,7 +8,7 @@ import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { CompetingRoute } from "./best-route.ts";
 import { DISCARD_NEXTHOP, selectBestRoute } from "./best-route.ts";
 import { detectNorthdRelease } from "./northd-release.ts";
-import { findOutputPort } from "./output-port.ts";
+import { findOutputPort } from "#core/deployment/next-hops";
 import type { TracePacket } from "./packet.ts";
 
 /** One way in which a router can forward a packet. */

@@ -5,7 +5,7 @@ import { parseNexthop } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterPolicy, LogicalRouterPort } from "#core/schema/nb";
 import type { MatchRule, MatchRuleOutcome } from "./match-rules.ts";
 import { evaluateMatchRules } from "./match-rules.ts";
-import { isOnPortNetwork } from "./output-port.ts";
+import { isOnPortNetwork } from "#core/deployment/next-hops";
 import type { TracePacket } from "./packet.ts";
 import { buildMatchContext } from "./packet.ts";
 import type { ForwardingChoice } from "./route-lookup.ts";

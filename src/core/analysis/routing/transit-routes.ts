@@ -9,7 +9,7 @@ import { hostKey } from "#core/net/port-addresses";
 import type { Address, Prefix } from "#core/net/prefix";
 import { clearHostBits, formatAddress, parseRoutePrefix } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
-import { findOutputPort } from "./output-port.ts";
+import { findOutputPort } from "#core/deployment/next-hops";
 import type { TracePacket } from "./packet.ts";
 import type { ForwardingChoice } from "./route-lookup.ts";
 

@@ -15,7 +15,7 @@ import { hostKeys } from "#core/net/port-addresses";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, parseAddress } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitchPort } from "#core/schema/nb";
-import { findPeerRouterPort, findPortsByAddressKey, listPortAddresses } from "./port-lookup.ts";
+import { findPeerRouterPort, findPortsByAddressKey, listPortAddresses } from "#core/deployment/switch-ports";
 
 /** The source or destination of a trace. */
 export interface TraceEndpoint {

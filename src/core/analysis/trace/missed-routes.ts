@@ -13,7 +13,7 @@ import type { RouteExplanation } from "../explain/index.ts";
 import { explainRoute } from "../explain/index.ts";
 import { lookupRoutes } from "../routing/route-lookup.ts";
 import type { TraceEndpoint } from "./endpoints.ts";
-import { findPortSwitch, listSwitchPorts } from "./port-lookup.ts";
+import { findPortSwitch, listSwitchPorts } from "#core/deployment/switch-ports";
 import type { TraceObstacle, TraceStep } from "./steps.ts";
 import type { TraceState } from "./trace-state.ts";
 

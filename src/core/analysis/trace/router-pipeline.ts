@@ -16,7 +16,7 @@ import { lookupRoutes } from "../routing/route-lookup.ts";
 import { findMatchingVip } from "./load-balancers.ts";
 import { explainMissingRoute } from "./missed-routes.ts";
 import { hasNatAddress, listLoadBalancerPorts, translateOnEgress, translateOnIngress } from "./nat.ts";
-import { findPortSwitch, findPortsByAddressKey } from "./port-lookup.ts";
+import { findPortSwitch, findPortsByAddressKey } from "#core/deployment/switch-ports";
 import { applyPolicies } from "./router-policies.ts";
 import type { NextStage, TraceState } from "./trace-state.ts";
 import { addObstacle, addSteps, checkPortGateway, endTrace, moveToChassis } from "./trace-state.ts";

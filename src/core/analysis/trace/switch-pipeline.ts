@@ -22,7 +22,7 @@ import {
   findPortWithUnknownAddresses,
   listPortAddresses,
   listSwitchPorts,
-} from "./port-lookup.ts";
+} from "#core/deployment/switch-ports";
 import type { NextStage, TraceState } from "./trace-state.ts";
 import { addObstacle, addSteps, endTrace, moveToChassis } from "./trace-state.ts";
 import { checkSettings } from "./unsupported-settings.ts";

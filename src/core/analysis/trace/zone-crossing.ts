@@ -10,7 +10,7 @@ import { icPortRef, routerRef, switchPortRef, switchRef } from "#core/model/inde
 import { hostKey, hostKeys, isMacKey } from "#core/net/port-addresses";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { Fix } from "#core/util/problem";
-import { findPeerRouterPort } from "./port-lookup.ts";
+import { findPeerRouterPort } from "#core/deployment/switch-ports";
 import type { TraceState } from "./trace-state.ts";
 import {
   addObstacle,

@@ -5,7 +5,7 @@ import { formatAddress } from "#core/net/prefix";
 import type { LogicalSwitchPort } from "#core/schema/nb";
 import type { TracePacket } from "../routing/packet.ts";
 import { ICMP_ECHO_TYPES } from "../routing/packet.ts";
-import { findPeerRouterPort } from "./port-lookup.ts";
+import { findPeerRouterPort } from "#core/deployment/switch-ports";
 import type { ObstacleCause, TraceObstacle } from "./steps.ts";
 
 export interface ZoneSegment {

@@ -1,6 +1,6 @@
 /** Detects zones that use static routes instead of advertising and learning routes. */
 
-import { isOnPortNetwork } from "#core/analysis/routing/output-port";
+import { isOnPortNetwork } from "#core/deployment/next-hops";
 import { listPolicyNexthops } from "#core/analysis/routing/router-decision";
 import { listTransitRoutes } from "#core/analysis/routing/transit-routes";
 import type { FleetState, LoadedZone } from "#core/deployment/state/fleet-state";

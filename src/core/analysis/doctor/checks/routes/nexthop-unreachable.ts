@@ -5,7 +5,7 @@ import {
   findPortByAddress,
   findPortSwitch,
   findPortWithUnknownAddresses,
-} from "#core/analysis/trace/port-lookup";
+} from "#core/deployment/switch-ports";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import type { ZoneView } from "#core/model/index";
 import { findTransitSwitchOfPort, isTransitPort, listOwnStaticRoutes } from "#core/model/index";

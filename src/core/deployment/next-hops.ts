@@ -1,8 +1,8 @@
-import type { ZoneView } from "#core/model/index";
-import { listRouterPorts } from "#core/model/index";
-import type { Address } from "#core/net/prefix";
-import { parseNexthop, parsePrefix, prefixContains } from "#core/net/prefix";
-import type { LogicalRouter, LogicalRouterPort, LogicalRouterStaticRoute } from "#core/schema/nb";
+import type { ZoneView } from "../model/index.ts";
+import { listRouterPorts } from "../model/index.ts";
+import type { Address } from "../net/prefix.ts";
+import { parseNexthop, parsePrefix, prefixContains } from "../net/prefix.ts";
+import type { LogicalRouter, LogicalRouterPort, LogicalRouterStaticRoute } from "../schema/nb.ts";
 
 /**
  * Finds a static route's output port. Returns undefined if no port matches or the route's BFD session is

@@ -1,14 +1,14 @@
 /** Looks up switch ports, their peers and their addresses. */
 
-import type { FleetState } from "#core/deployment/state/fleet-state";
-import { findPortOwner } from "#core/deployment/transit-ports";
-import type { ZoneView } from "#core/model/index";
-import { listLoadBalancers } from "#core/model/index";
-import { hostKeys } from "#core/net/port-addresses";
-import type { Address } from "#core/net/prefix";
-import { formatAddress } from "#core/net/prefix";
-import { listVipPrefixes } from "#core/net/vips";
-import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import type { FleetState } from "./state/fleet-state.ts";
+import { findPortOwner } from "./transit-ports.ts";
+import type { ZoneView } from "../model/index.ts";
+import { listLoadBalancers } from "../model/index.ts";
+import { hostKeys } from "../net/port-addresses.ts";
+import type { Address } from "../net/prefix.ts";
+import { formatAddress } from "../net/prefix.ts";
+import { listVipPrefixes } from "../net/vips.ts";
+import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "../schema/nb.ts";
 
 export function findPortSwitch({ nb }: ZoneView, { _uuid }: LogicalSwitchPort): LogicalSwitch | undefined {
   return nb.Logical_Switch.index("ports").get(_uuid);
