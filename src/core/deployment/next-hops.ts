@@ -1,8 +1,92 @@
-import type { ZoneView } from "../model/index.ts";
-import { listRouterPorts } from "../model/index.ts";
-import type { Address } from "../net/prefix.ts";
-import { parseNexthop, parsePrefix, prefixContains } from "../net/prefix.ts";
-import type { LogicalRouter, LogicalRouterPort, LogicalRouterStaticRoute } from "../schema/nb.ts";
+/**
+ * Resolves a next hop address to the port and zone behind it.
+ *
+ * An address identifies a port only on one link, because tenants reuse addresses on other switches. Every lookup
+ * therefore starts from a router port or a switch. Two sources can differ until the controllers converge:
+ * - `resolveNextHop` uses IC-SB. It identifies the owner of an address, even in a zone that was not read.
+ * - `resolveNeighbor` uses the sending zone's NB. It identifies the port to which that zone delivers a packet.
+ */
+import type { ZoneView } from "#core/model/index";
+import { defineIndexes, joinKey, listLoadBalancers, listRouterPorts, memoizeByRow } from "#core/model/index";
+import { hostKeys } from "#core/net/port-addresses";
+import type { Address } from "#core/net/prefix";
+import { formatAddress, parseNexthop, parsePrefix, prefixContains, unmapIpv4 } from "#core/net/prefix";
+import { listVipPrefixes } from "#core/net/vips";
+import type { PortBinding, Route } from "#core/schema/ic-sb";
+import type {
+  LogicalRouter,
+  LogicalRouterPolicy,
+  LogicalRouterPort,
+  LogicalRouterStaticRoute,
+  LogicalSwitch,
+  LogicalSwitchPort,
+} from "#core/schema/nb";
+import type { FleetState } from "./state/fleet-state.ts";
+import {
+  findPeerRouterPort,
+  findPortSwitch,
+  findPortsByAddressKey,
+  listSwitchPorts,
+} from "./switch-ports.ts";
+import type { ResolvedTransitPort } from "./transit-ports.ts";
+import { findPortOwner, findTransitSwitchOfRouterPort, resolveRegisteredPort } from "./transit-ports.ts";
+
+/**
+ * The place to which a router sends a packet. `transit` is the name of the transit switch or transit router, and
+ * `zone` is a name in IC-SB.
+ */
+export type NextHop =
+  /** A port on a transit switch. It can belong to the sending zone. */
+  | {
+      readonly kind: "transit-switch";
+      readonly transit: string;
+      readonly zone: string;
+      readonly binding: PortBinding;
+    }
+  /**
+   * The transit router port through which the packet enters or leaves a transit router. `zone` is null if no
+   * zone has registered the port, or if IC-SB was not read.
+   */
+  | {
+      readonly kind: "transit-router";
+      readonly transit: string;
+      readonly zone: string | null;
+      readonly port: string;
+    }
+  /** No registered port on the transit switch has the address (`absent`), or IC-SB was not read (`unknown`). */
+  | { readonly kind: "absent" | "unknown"; readonly transit: string }
+  /** The output port leads to neither a transit switch nor a transit router. */
+  | { readonly kind: "local" }
+  /** The router has no output port for the next hop, so it sends nothing. */
+  | { readonly kind: "no-output-port" };
+
+/** The result of looking up an address on a logical switch. */
+export type Neighbor =
+  | { readonly state: "found"; readonly port: LogicalSwitchPort }
+  /** No port is known to have the address, but `via` can have addresses that are not in the readable databases. */
+  | { readonly state: "unknown"; readonly via: LogicalSwitchPort }
+  | { readonly state: "absent" };
+
+/** The columns of a static route that select its output port. A policy has no `output_port`. */
+export type NextHopColumns = Pick<LogicalRouterStaticRoute, "nexthop" | "output_port">;
+
+const getIndexes = defineIndexes(({ icSb }) => ({
+  // A transit router can have the same name as a transit switch.
+  portBySwitchAndAddress: icSb.Port_Binding.indexBy("switch and address", (row) =>
+    row.type === "transit-router-port"
+      ? undefined
+      : hostKeys([row.address]).map((address) => joinKey(row.transit_switch, address)),
+  ),
+}));
+
+const getPortNetworks = memoizeByRow(({ networks }: LogicalRouterPort) =>
+  networks.flatMap((text) => parsePrefix(text) ?? []),
+);
+
+/** Returns a policy's next hops. `nexthops` takes precedence over the deprecated `nexthop` (ovn-nb(5)). */
+export function listPolicyNexthops({ nexthop, nexthops }: LogicalRouterPolicy): readonly string[] {
+  return nexthops.length > 0 || nexthop === null ? nexthops : [nexthop];
+}
 
 /**
  * Finds a static route's output port. Returns undefined if no port matches or the route's BFD session is
@@ -11,24 +95,191 @@ import type { LogicalRouter, LogicalRouterPort, LogicalRouterStaticRoute } from 
 export function findOutputPort(
   view: ZoneView,
   router: LogicalRouter,
-  { nexthop, output_port: name, bfd }: LogicalRouterStaticRoute,
+  route: LogicalRouterStaticRoute,
 ): LogicalRouterPort | undefined {
-  if (bfd !== null && view.nb.BFD.get(bfd)?.status === "down") return undefined;
-  const ports = listRouterPorts(view, router);
-  if (name !== null) return ports.find((port) => port.name === name);
-  const address = parseNexthop(nexthop);
-  if (address === null) return undefined;
-  return ports.find((port) => isOnPortNetwork(port, address));
+  if (route.bfd !== null && view.nb.BFD.get(route.bfd)?.status === "down") return undefined;
+  return selectOutputPort(listRouterPorts(view, router), route);
 }
 
-/** Whether an address is in one of a router port's networks. */
+/** Selects the port that `output_port` names, or else the first port whose network contains the next hop. */
+export function selectOutputPort(
+  ports: readonly LogicalRouterPort[],
+  { nexthop, output_port: name }: NextHopColumns,
+): LogicalRouterPort | undefined {
+  if (name !== null) return ports.find((port) => port.name === name);
+  const address = parseNexthop(nexthop);
+  return address === null ? undefined : ports.find((port) => isOnPortNetwork(port, address));
+}
+
+/** Checks whether an address is in one of a router port's networks. */
 export function isOnPortNetwork(port: LogicalRouterPort, address: Address): boolean {
   return findPortAddressFor(port, address) !== undefined;
 }
 
 /** Finds the router port's address in the same subnet as `address`. */
-export function findPortAddressFor({ networks }: LogicalRouterPort, address: Address): Address | undefined {
-  const prefixes = networks.flatMap((text) => parsePrefix(text) ?? []);
-  const found = prefixes.find((prefix) => prefixContains(prefix, address));
+export function findPortAddressFor(port: LogicalRouterPort, address: Address): Address | undefined {
+  const found = getPortNetworks(port).find((prefix) => prefixContains(prefix, address));
   return found && { family: found.family, words: found.words };
+}
+
+/** Returns the name of the transit router that has the given port or the port's peer. */
+export function findTransitRouterOfLink(view: ZoneView, port: LogicalRouterPort): string | undefined {
+  return findTransitRouterEnd(view, port)?.transit;
+}
+
+/**
+ * Resolves an address that a router sends to through a given port. If several ports on a transit switch have
+ * the address, the port whose name sorts last is used, so that a simulation and a replica agree.
+ *
+ * @param address null for a route without a next hop. On a link to or from a transit router, the port alone
+ * determines the result.
+ * @example resolveNextHop(view, port, parseNexthop("169.254.100.2")).kind; // "transit-switch"
+ */
+export function resolveNextHop(view: ZoneView, port: LogicalRouterPort, address: Address | null): NextHop {
+  const getZoneName = (row: PortBinding) =>
+    view.icSb.Availability_Zone.get(row.availability_zone)?.name ?? "";
+  const end = findTransitRouterEnd(view, port);
+  if (end !== undefined) {
+    const binding = view.icSbIndexes.portByName.get(end.port);
+    return { kind: "transit-router", ...end, zone: binding === undefined ? null : getZoneName(binding) };
+  }
+  const transit = findTransitSwitchOfRouterPort(view, port);
+  if (transit === undefined) return { kind: "local" };
+  const binding = listPortsWithAddress(view, transit, address).at(-1);
+  if (binding !== undefined) return { kind: "transit-switch", transit, zone: getZoneName(binding), binding };
+  return { kind: view.has("icSb", "Port_Binding", "address") ? "absent" : "unknown", transit };
+}
+
+/**
+ * Resolves the configured next hop of a static or learned route, even if the route's BFD session is down.
+ *
+ * @example resolveRouteNextHop(view, router, route).kind; // "transit-switch"
+ */
+export function resolveRouteNextHop(view: ZoneView, router: LogicalRouter, route: NextHopColumns): NextHop {
+  const port = selectOutputPort(listRouterPorts(view, router), route);
+  return port === undefined
+    ? { kind: "no-output-port" }
+    : resolveNextHop(view, port, parseNexthop(route.nexthop));
+}
+
+/**
+ * Finds the transit switch port, with its zone and router, that receives a packet from a router.
+ *
+ * @param choice the output port and the next hop; `port` is null for a discard route
+ * @returns undefined unless `resolveNextHop` finds a port on a transit switch
+ */
+export function findReceivingPort(
+  fleet: FleetState,
+  view: ZoneView,
+  choice: { readonly port: LogicalRouterPort | null; readonly nexthop: Address },
+): ResolvedTransitPort | undefined {
+  const hop = choice.port && resolveNextHop(view, choice.port, choice.nexthop);
+  return hop?.kind === "transit-switch" ? resolveRegisteredPort(fleet, hop.binding) : undefined;
+}
+
+/**
+ * Finds the port that has the next hop address of an IC-SB route. If several ports have the address, a port of
+ * the advertising zone is preferred.
+ */
+export function findAdvertisingPort(view: ZoneView, route: Route): PortBinding | undefined {
+  const ports = listPortsWithAddress(view, route.transit_switch, parseNexthop(route.nexthop));
+  return ports.findLast((port) => port.availability_zone === route.availability_zone) ?? ports.at(-1);
+}
+
+/**
+ * Finds the port of a zone's logical switch that has an address. This includes the NAT addresses and VIPs of
+ * the attached routers in any zone that was read, because a router answers ARP requests for them.
+ */
+export function resolveNeighbor(
+  fleet: FleetState,
+  view: ZoneView,
+  ls: LogicalSwitch,
+  address: Address,
+): Neighbor {
+  const key = formatAddress(address);
+  const port =
+    findConfiguredPort(view, ls, key) ??
+    listSwitchPorts(view, ls).find((one) => listNatAndVipAddresses(fleet, view, one).includes(key));
+  if (port !== undefined) return { state: "found", port };
+  const via = listSwitchPorts(view, ls).find(({ name, type, addresses }) => {
+    if (type === "remote") return (findPortOwner(fleet, name)?.view ?? null) === null;
+    return type === "" ? addresses.includes("unknown") : type !== "router";
+  });
+  return via === undefined ? { state: "absent" } : { state: "unknown", via };
+}
+
+/** Finds the port of a local router that has an address and is on the same link as `port`. */
+export function findAdjacentRouterPort(
+  view: ZoneView,
+  port: LogicalRouterPort,
+  address: Address,
+): LogicalRouterPort | undefined {
+  const sharesSwitch = (other: LogicalRouterPort) => {
+    const ls = findAttachedSwitch(view, other);
+    return ls !== undefined && ls._uuid === findAttachedSwitch(view, port)?._uuid;
+  };
+  return view.nbIndexes.routerPortByAddress
+    .find(formatAddress(address))
+    .find((other) => other._uuid !== port._uuid && (other.name === port.peer || sharesSwitch(other)));
+}
+
+/**
+ * Checks whether the zone's NB has another port with an address on the same link as `port`. NAT addresses and
+ * VIPs do not count.
+ */
+export function hasAdjacentPort(view: ZoneView, port: LogicalRouterPort, address: Address): boolean {
+  if (findAdjacentRouterPort(view, port, address) !== undefined) return true;
+  const ls = findAttachedSwitch(view, port);
+  const found = ls && findConfiguredPort(view, ls, formatAddress(address));
+  return found !== undefined && findPeerRouterPort(view, found)?._uuid !== port._uuid;
+}
+
+function findAttachedSwitch(view: ZoneView, { name }: LogicalRouterPort): LogicalSwitch | undefined {
+  const switchPort = view.nbIndexes.switchPortByRouterPort.find(name).find(({ type }) => type === "router");
+  return switchPort && findPortSwitch(view, switchPort);
+}
+
+function findTransitRouterEnd({ nbIndexes }: ZoneView, port: LogicalRouterPort) {
+  for (const end of [port, nbIndexes.routerPortByName.get(port.peer ?? "")]) {
+    const transit = end && nbIndexes.routerByPort.get(end._uuid)?.options.get("interconn-tr");
+    if (end !== undefined && transit !== undefined) return { transit, port: end.name };
+  }
+  return undefined;
+}
+
+/** Lists the registered ports of a transit switch that have an address, sorted by name. */
+function listPortsWithAddress(view: ZoneView, transitSwitch: string, address: Address | null): PortBinding[] {
+  if (address === null) return [];
+  const key = joinKey(transitSwitch, formatAddress(unmapIpv4(address)));
+  const ports = getIndexes(view).portBySwitchAndAddress.find(key);
+  return [...ports].sort((a, b) => (a.logical_port < b.logical_port ? -1 : 1));
+}
+
+/** Finds the port of a switch whose own addresses, or whose router port's addresses, include `key`. */
+function findConfiguredPort(view: ZoneView, ls: LogicalSwitch, key: string): LogicalSwitchPort | undefined {
+  const ofRouters = view.nbIndexes.routerPortByAddress
+    .find(key)
+    .flatMap(({ name }) => view.nbIndexes.switchPortByRouterPort.find(name))
+    .filter(({ type }) => type === "router");
+  return [...findPortsByAddressKey(view, key), ...ofRouters].find(
+    (port) => findPortSwitch(view, port)?._uuid === ls._uuid,
+  );
+}
+
+/** Lists the NAT addresses and VIPs of the router that is connected to a switch port. */
+function listNatAndVipAddresses(fleet: FleetState, view: ZoneView, port: LogicalSwitchPort): string[] {
+  if (port.type === "remote") {
+    const owner = findPortOwner(fleet, port.name)?.view ?? null;
+    const own = owner?.nbIndexes.switchPortByName.get(port.name);
+    return owner === null || own === undefined || own.type === "remote"
+      ? []
+      : listNatAndVipAddresses(fleet, owner, own);
+  }
+  const routerPort = findPeerRouterPort(view, port);
+  const router = routerPort && view.nbIndexes.routerByPort.get(routerPort._uuid);
+  if (router === undefined) return [];
+  return hostKeys([
+    ...router.nat.flatMap((uuid) => view.nb.NAT.get(uuid)?.external_ip ?? []),
+    ...listLoadBalancers(view, router).flatMap(listVipPrefixes),
+  ]);
 }

@@ -28,3 +28,13 @@ export const setZoneOptions = (more: object) => (fixture: FleetFixture) =>
 /** Sets options on the router port that connects az1 to the transit switch. */
 export const setPortOptions = (more: object) => (fixture: FleetFixture) =>
   fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { options: more });
+
+/** Registers a port of az2 on ts2, another tenant's transit switch, which reuses the subnet of ts1. */
+export const addOtherTenantPort = (address: string) => (fixture: FleetFixture) =>
+  fixture.add("ic.sb", "Port_Binding", {
+    logical_port: "ts2-az2",
+    transit_switch: "ts2",
+    availability_zone: "az2",
+    tunnel_key: 1,
+    address: `aa:aa:aa:aa:cc:02 ${address}/24`,
+  });
