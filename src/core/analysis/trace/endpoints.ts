@@ -1,6 +1,7 @@
 /** Resolves port names, router names and addresses to trace endpoints. */
 
 import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
+import { findPeerRouterPort, findPortsByAddressKey, listPortAddresses } from "#core/deployment/switch-ports";
 import { isOnTransitSwitch } from "#core/deployment/transit-ports";
 import type { RowRef, ZoneView } from "#core/model/index";
 import {
@@ -15,7 +16,6 @@ import { hostKeys } from "#core/net/port-addresses";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, parseAddress } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitchPort } from "#core/schema/nb";
-import { findPeerRouterPort, findPortsByAddressKey, listPortAddresses } from "#core/deployment/switch-ports";
 
 /** The source or destination of a trace. */
 export interface TraceEndpoint {

@@ -4,6 +4,7 @@
  */
 
 import type { FleetState } from "#core/deployment/state/fleet-state";
+import { findPortSwitch, listSwitchPorts } from "#core/deployment/switch-ports";
 import { isOnTransitSwitch } from "#core/deployment/transit-ports";
 import type { ZoneView } from "#core/model/index";
 import { memoizeByRow } from "#core/model/index";
@@ -13,7 +14,6 @@ import type { RouteExplanation } from "../explain/index.ts";
 import { explainRoute } from "../explain/index.ts";
 import { lookupRoutes } from "../routing/route-lookup.ts";
 import type { TraceEndpoint } from "./endpoints.ts";
-import { findPortSwitch, listSwitchPorts } from "#core/deployment/switch-ports";
 import type { TraceObstacle, TraceStep } from "./steps.ts";
 import type { TraceState } from "./trace-state.ts";
 

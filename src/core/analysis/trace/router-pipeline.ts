@@ -1,7 +1,9 @@
 /** Simulates the logical router pipeline. */
 
 import { findRedirectBinding, findRedirectChassis, getPinnedChassis } from "#core/deployment/chassis";
+import { hasAdjacentPort } from "#core/deployment/next-hops";
 import type { FleetState } from "#core/deployment/state/fleet-state";
+import { findPortSwitch } from "#core/deployment/switch-ports";
 import type { ZoneView } from "#core/model/index";
 import { listLoadBalancers, listRouterPorts, routerPortRef, routerRef } from "#core/model/index";
 import { hostKeys } from "#core/net/port-addresses";
@@ -16,7 +18,6 @@ import { lookupRoutes } from "../routing/route-lookup.ts";
 import { findMatchingVip } from "./load-balancers.ts";
 import { explainMissingRoute } from "./missed-routes.ts";
 import { hasNatAddress, listLoadBalancerPorts, translateOnEgress, translateOnIngress } from "./nat.ts";
-import { findPortSwitch, findPortsByAddressKey } from "#core/deployment/switch-ports";
 import { applyPolicies } from "./router-policies.ts";
 import type { NextStage, TraceState } from "./trace-state.ts";
 import { addObstacle, addSteps, checkPortGateway, endTrace, moveToChassis } from "./trace-state.ts";
@@ -172,8 +173,7 @@ function forwardToNexthop(
   const skipped = isSameAddress(nexthop, there.packet.destination)
     ? reportSkippedLoadBalancer(sent, router)
     : null;
-  if (skipped !== null && findPortsByAddressKey(view, formatAddress(nexthop)).length === 0)
-    return endTrace(skipped);
+  if (skipped !== null && !hasAdjacentPort(view, port, nexthop)) return endTrace(skipped);
   const isHairpin = hasNatAddress(there, router, port);
   if (isHairpin && from?._uuid === port._uuid) {
     const text = `router ${router.name} has no NAT rule or connection that translates this packet to ${formatAddress(there.packet.destination)}`;

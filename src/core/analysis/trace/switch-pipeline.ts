@@ -1,7 +1,15 @@
 /** Simulates the logical switch pipeline. */
 
 import { findBoundChassis, findRedirectBinding, findRedirectChassis } from "#core/deployment/chassis";
+import type { Neighbor } from "#core/deployment/next-hops";
+import { resolveNeighbor } from "#core/deployment/next-hops";
 import type { FleetState } from "#core/deployment/state/fleet-state";
+import {
+  findPeerRouterPort,
+  findPortSwitch,
+  listPortAddresses,
+  listSwitchPorts,
+} from "#core/deployment/switch-ports";
 import { listLoadBalancers, nbGlobalRef, switchPortRef, switchRef } from "#core/model/index";
 import { hostKey, parsePortAddresses } from "#core/net/port-addresses";
 import type { Address, Prefix } from "#core/net/prefix";
@@ -15,14 +23,6 @@ import { evaluateAcls, isStateless, tracksConnections } from "./acls.ts";
 import { applyConnection, commitConnection, getConnectionTable, isTrackedReply } from "./connections.ts";
 import type { VipMatch } from "./load-balancers.ts";
 import { checkTemplates, findMatchingVip, selectBackends } from "./load-balancers.ts";
-import {
-  findPeerRouterPort,
-  findPortByAddress,
-  findPortSwitch,
-  findPortWithUnknownAddresses,
-  listPortAddresses,
-  listSwitchPorts,
-} from "#core/deployment/switch-ports";
 import type { NextStage, TraceState } from "./trace-state.ts";
 import { addObstacle, addSteps, endTrace, moveToChassis } from "./trace-state.ts";
 import { checkSettings } from "./unsupported-settings.ts";
@@ -80,8 +80,9 @@ function forwardOnSwitch(
   nexthop: Address,
 ): NextStage[] {
   const { view } = entered.zone;
-  const out = findPortByAddress(fleet, view, ls, nexthop);
-  if (out === undefined) return endTrace(reportUnknownNeighbor(fleet, entered, ls, nexthop));
+  const neighbor = resolveNeighbor(fleet, view, ls, nexthop);
+  if (neighbor.state !== "found") return endTrace(reportUnknownNeighbor(entered, ls, nexthop, neighbor));
+  const out = neighbor.port;
   if (out.type === "router" && out._uuid === port._uuid)
     return endTrace(reportOwnNexthop(entered, ls, nexthop));
   if (out.type !== "remote") return leaveSwitchPort(entered, ls, out, nexthop, port);
@@ -252,19 +253,18 @@ function reportPortSecurityDrop(trail: TraceState, port: LogicalSwitchPort, addr
 
 /** Records in the trace that the next hop address does not belong to any known port on the switch. */
 function reportUnknownNeighbor(
-  fleet: FleetState,
   trail: TraceState,
   ls: LogicalSwitch,
   nexthop: Address,
+  neighbor: Neighbor,
 ): TraceState {
-  const open = findPortWithUnknownAddresses(fleet, trail.zone.view, ls);
   const fact = `no port on switch ${ls.name} has address ${formatAddress(nexthop)}`;
   const row = switchRef(ls);
-  if (open === undefined) {
+  if (neighbor.state !== "unknown") {
     const fix = suggestNexthopFix(trail, nexthop);
     return addObstacle(trail, { cause: "no-neighbour", text: fact, row, ...(fix && { fix }) });
   }
-  const text = `${fact}, but it may be reachable through port ${open.name}`;
+  const text = `${fact}, but it may be reachable through port ${neighbor.via.name}`;
   return addObstacle(trail, { cause: "neighbour-unknown", text, row, certain: false });
 }
 

@@ -1,14 +1,14 @@
 /** Follows a packet through switches and routers along every possible path. */
 
 import { findBoundChassis, getPinnedChassis } from "#core/deployment/chassis";
+import { findPortAddressFor, isOnPortNetwork, resolveNeighbor } from "#core/deployment/next-hops";
 import type { FleetState } from "#core/deployment/state/fleet-state";
+import { findPeerRouterPort, findPortSwitch, listSwitchPorts } from "#core/deployment/switch-ports";
 import type { RowRef } from "#core/model/index";
 import { switchPortRef } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
 import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
-import { findPortAddressFor, isOnPortNetwork } from "#core/deployment/next-hops";
 import { reversePacket } from "../routing/packet.ts";
-import { findPeerRouterPort, findPortByAddress, findPortSwitch, listSwitchPorts } from "#core/deployment/switch-ports";
 import { routePacket, traverseRouter } from "./router-pipeline.ts";
 import { applyPortFilters, reportUnboundPort, traverseSwitch } from "./switch-pipeline.ts";
 import type { NextStage, TraceState } from "./trace-state.ts";
@@ -72,8 +72,8 @@ function startFromVm(fleet: FleetState, trail: TraceState, port: LogicalSwitchPo
   const hops = findFirstHops(fleet, ready, ls);
   if (hops.length > 0)
     return hops.map((nexthop) => {
-      const receiver = findPortByAddress(fleet, view, ls, nexthop);
-      const mac = receiver && getPortMac(view, receiver);
+      const receiver = resolveNeighbor(fleet, view, ls, nexthop);
+      const mac = receiver.state === "found" ? getPortMac(view, receiver.port) : undefined;
       const entered = enterZone(ready, port.name, getPortMac(view, port), mac);
       return { to: "switch", trail: checkArp(entered, ls, port), ls, port, nexthop };
     });
@@ -109,7 +109,7 @@ function findFirstHops(
   const near = listSwitchPorts(view, ls)
     .flatMap((port) => findPeerRouterPort(view, port) ?? [])
     .filter((port) => isOnPortNetwork(port, source));
-  const isNear = near.length === 0 ? findPortByAddress(fleet, view, ls, destination) !== undefined : false;
+  const isNear = near.length === 0 && resolveNeighbor(fleet, view, ls, destination).state === "found";
   if (isNear || near.some((port) => isOnPortNetwork(port, destination))) return [destination];
   return near.flatMap((port) => findPortAddressFor(port, source) ?? []);
 }

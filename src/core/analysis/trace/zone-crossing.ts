@@ -3,6 +3,7 @@
 import { findBoundChassis, findRedirectChassis, isIcGateway } from "#core/deployment/chassis";
 import type { FleetState, LoadedZone, ZoneState } from "#core/deployment/state/fleet-state";
 import { listUnavailableDatabases } from "#core/deployment/state/fleet-state";
+import { findPeerRouterPort } from "#core/deployment/switch-ports";
 import { findPortOwner } from "#core/deployment/transit-ports";
 import { getTunnelKeys } from "#core/deployment/tunnels";
 import type { RowRef } from "#core/model/index";
@@ -10,7 +11,6 @@ import { icPortRef, routerRef, switchPortRef, switchRef } from "#core/model/inde
 import { hostKey, hostKeys, isMacKey } from "#core/net/port-addresses";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { Fix } from "#core/util/problem";
-import { findPeerRouterPort } from "#core/deployment/switch-ports";
 import type { TraceState } from "./trace-state.ts";
 import {
   addObstacle,

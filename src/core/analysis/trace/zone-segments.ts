@@ -1,11 +1,12 @@
 /** Splits a packet's path into one segment per zone. Each segment can be cross-checked with ovn-trace(8). */
+
+import { findPeerRouterPort } from "#core/deployment/switch-ports";
 import type { ZoneView } from "#core/model/index";
 import { hostKeys, isMacKey } from "#core/net/port-addresses";
 import { formatAddress } from "#core/net/prefix";
 import type { LogicalSwitchPort } from "#core/schema/nb";
 import type { TracePacket } from "../routing/packet.ts";
 import { ICMP_ECHO_TYPES } from "../routing/packet.ts";
-import { findPeerRouterPort } from "#core/deployment/switch-ports";
 import type { ObstacleCause, TraceObstacle } from "./steps.ts";
 
 export interface ZoneSegment {
