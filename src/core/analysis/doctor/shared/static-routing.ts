@@ -1,13 +1,11 @@
 /** Detects zones that use static routes instead of advertising and learning routes. */
 
-import { isOnPortNetwork } from "#core/deployment/next-hops";
-import { listPolicyNexthops } from "#core/analysis/routing/router-decision";
+import { resolveRerouteNexthops } from "#core/analysis/routing/router-decision";
 import { listTransitRoutes } from "#core/analysis/routing/transit-routes";
 import type { FleetState, LoadedZone } from "#core/deployment/state/fleet-state";
 import { isOnTransitSwitch } from "#core/deployment/transit-ports";
 import type { ZoneView } from "#core/model/index";
 import { listAttachedTransitSwitches } from "#core/model/index";
-import { parseAddress } from "#core/net/prefix";
 import type { LogicalRouter } from "#core/schema/nb";
 
 /** Checks whether a zone has a manually added route or a reroute policy whose next hop is on a transit switch. */
@@ -19,14 +17,10 @@ export function hasStaticTransitRoute(view: ZoneView): boolean {
 }
 
 function hasTransitReroutePolicy(view: ZoneView, router: LogicalRouter): boolean {
-  const ports = router.ports
-    .flatMap((uuid) => view.nb.Logical_Router_Port.get(uuid) ?? [])
-    .filter((port) => isOnTransitSwitch(view, port));
   return router.policies
     .flatMap((uuid) => view.nb.Logical_Router_Policy.get(uuid) ?? [])
-    .flatMap((policy) => (policy.action === "reroute" ? listPolicyNexthops(policy) : []))
-    .flatMap((nexthop) => parseAddress(nexthop) ?? [])
-    .some((address) => ports.some((port) => isOnPortNetwork(port, address)));
+    .flatMap((policy) => (policy.action === "reroute" ? resolveRerouteNexthops(view, router, policy) : []))
+    .some(({ port }) => isOnTransitSwitch(view, port));
 }
 
 /**

@@ -50,7 +50,7 @@ const NOT_APPLICABLE: readonly SilentCases[] = [
     reason: "policy 600 allows the local network before the case's drop and reroute policies apply",
   },
   {
-    ids: ["IC0627#1", "IC0627#2", "IC0627#3"],
+    ids: ["IC0627#1", "IC0627#2", "IC0627#3", "IC0627#4"],
     platforms: ["incus", "neutron"],
     reason: "the uplink is a second gateway port, so northd does not apply the NAT rule to the transit port",
     reportedBy: "IC0623",

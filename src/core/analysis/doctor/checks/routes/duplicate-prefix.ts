@@ -5,9 +5,9 @@ import {
   hasRouteFromZone,
   MAX_FINDINGS,
 } from "#core/analysis/doctor/shared/advertised-networks";
+import { resolveRouteNextHop } from "#core/deployment/next-hops";
 import type { FleetState } from "#core/deployment/state/fleet-state";
-import { icRouteRef, isAggregateRoute } from "#core/model/index";
-import { hostKey } from "#core/net/port-addresses";
+import { findRoutersByStaticRoute, icRouteRef, isAggregateRoute } from "#core/model/index";
 import type { Route } from "#core/schema/ic-sb";
 
 export const duplicatePrefix: FleetCheck = {
@@ -50,12 +50,11 @@ function leadsToAdvertiser(fleet: FleetState, route: Route, routes: readonly Rou
   if (route.origin !== "static") return false;
   const view = fleet.zones.get(getZoneName(fleet, route))?.view;
   const source = view?.nb.Logical_Router_Static_Route.get(route.external_ids.get("nb-id") ?? "");
-  return (
-    source !== undefined &&
-    fleet.ic.icSbIndexes.portByAddress
-      .find(hostKey(source.nexthop) ?? "")
-      .some(
-        ({ availability_zone: zone }) => zone !== route.availability_zone && hasRouteFromZone(routes, zone),
-      )
-  );
+  if (view == null || source === undefined) return false;
+  return findRoutersByStaticRoute(view, source).some((router) => {
+    const hop = resolveRouteNextHop(view, router, source);
+    if (hop.kind !== "transit-switch") return false;
+    const zone = hop.binding.availability_zone;
+    return zone !== route.availability_zone && hasRouteFromZone(routes, zone);
+  });
 }

@@ -1,12 +1,8 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
-import { findOutputPort } from "#core/analysis/explain/index";
 import { changeNexthopFix } from "#core/analysis/fixes/fixes";
-import {
-  findPortByAddress,
-  findPortSwitch,
-  findPortWithUnknownAddresses,
-} from "#core/deployment/switch-ports";
+import { findOutputPort, resolveNeighbor } from "#core/deployment/next-hops";
 import type { FleetState } from "#core/deployment/state/fleet-state";
+import { findPortSwitch } from "#core/deployment/switch-ports";
 import type { ZoneView } from "#core/model/index";
 import { findTransitSwitchOfPort, isTransitPort, listOwnStaticRoutes } from "#core/model/index";
 import { parseNexthop } from "#core/net/prefix";
@@ -64,8 +60,7 @@ function findSwitchMissingNexthop(
     const transitSwitch = findTransitSwitchOfPort(view, switchPort);
     const ls = findPortSwitch(view, switchPort);
     if (transitSwitch === undefined || ls === undefined) continue;
-    const isThere = findPortByAddress(fleet, view, ls, nexthop) !== undefined;
-    return isThere || findPortWithUnknownAddresses(fleet, view, ls) !== undefined ? null : transitSwitch;
+    return resolveNeighbor(fleet, view, ls, nexthop).state === "absent" ? transitSwitch : null;
   }
   return null;
 }

@@ -5,10 +5,10 @@ import { lookupRoutes } from "#core/analysis/routing/route-lookup";
 import { decideForwarding, PROTOCOL_AND_SOURCE_FIELDS } from "#core/analysis/routing/router-decision";
 import {
   buildProbePacket,
-  findNexthopBinding,
   listProbeAddresses,
   listTransitRoutes,
 } from "#core/analysis/routing/transit-routes";
+import { findReceivingPort } from "#core/deployment/next-hops";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import type { ZoneView } from "#core/model/index";
 import { getLearnedRouteSource, isLearnedRoute } from "#core/model/index";
@@ -90,26 +90,14 @@ function listReturnHops(
  * Lists the routes that are selected by the next-hop router on a transit switch. A route is omitted if a
  * policy is certain to override it.
  */
-function listNextHops(
-  { ic, zones }: FleetState,
-  from: ZoneView,
-  choice: ForwardingChoice,
-  to: Address,
-): Hop[] {
-  const binding = findNexthopBinding(from, choice);
-  const zone = ic.icSb.Availability_Zone.get(binding?.availability_zone ?? "")?.name ?? "";
-  const view = zones.get(zone)?.view ?? null;
-  if (binding === undefined || view === null || view === from) return [];
-  const { switchPortByName, routerPortByName, routerByPort } = view.nbIndexes;
-  const inport = routerPortByName.get(
-    switchPortByName.get(binding.logical_port)?.options.get("router-port") ?? "",
-  );
-  const router = inport && routerByPort.get(inport._uuid);
-  if (inport === undefined || router === undefined) return [];
+function listNextHops(fleet: FleetState, from: ZoneView, choice: ForwardingChoice, to: Address): Hop[] {
+  const { zone, router, routerPort: inport } = findReceivingPort(fleet, from, choice) ?? {};
+  if (zone?.view == null || zone.view === from || inport === undefined || router === undefined) return [];
+  const { name, view } = zone;
   const input = { inport, packet: buildProbePacket(to), unknownFields: PROTOCOL_AND_SOURCE_FIELDS };
   const { blocker, choices } = decideForwarding(view, router, input);
   return (blocker?.certain === true ? [] : choices).flatMap((next) => {
     const route = view.nb.Logical_Router_Static_Route.get(next.route?.row.uuid ?? "");
-    return route === undefined ? [] : [{ zone, view, choice: next, route }];
+    return route === undefined ? [] : [{ zone: name, view, choice: next, route }];
   });
 }

@@ -1,6 +1,7 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
 import { nbctlFix, quoteCtlValue } from "#core/analysis/fixes/fixes";
 import { lookupRoutes } from "#core/analysis/routing/route-lookup";
+import { listPolicyNexthops, selectOutputPort } from "#core/deployment/next-hops";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { listInterconnectionPorts } from "#core/deployment/transit-ports";
 import type { TransitPort, ZoneView } from "#core/model/index";
@@ -110,16 +111,11 @@ function listSourceAddresses(
 /** Returns whether a route or a policy can send a packet from any of the peer's ports to a transit port. */
 function mayRouteToTransit({ view, router, routerPort }: Peer, destination: Address): boolean {
   const transitPorts = listInterconnectionPorts(view, router);
-  const isTransitNexthop = (nexthop: string) => {
-    const address = parseAddress(nexthop);
-    return (
-      address !== null && listPortAddresses(routerPort).some((network) => prefixContains(network, address))
-    );
-  };
-  if (
-    router.policies.some((uuid) => view.nb.Logical_Router_Policy.get(uuid)?.nexthops.some(isTransitNexthop))
-  )
-    return true;
+  const isRerouted = router.policies
+    .flatMap((uuid) => view.nb.Logical_Router_Policy.get(uuid) ?? [])
+    .flatMap(listPolicyNexthops)
+    .some((nexthop) => selectOutputPort([routerPort], { nexthop, output_port: null }) !== undefined);
+  if (isRerouted) return true;
   return listRouterPorts(view, router).some((inport) => {
     const source =
       listPortAddresses(inport).find(({ family }) => family === destination.family) ?? destination;

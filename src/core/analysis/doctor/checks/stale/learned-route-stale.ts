@@ -4,11 +4,13 @@ import { evaluateAdvertising, listFailedRules } from "#core/analysis/explain/ind
 import { deleteRouteFix } from "#core/analysis/fixes/automatic-fixes";
 import { uniqueNameOrUuid } from "#core/analysis/fixes/fixes";
 import { isAggregateDiscardRow } from "#core/analysis/routing/aggregate-discards";
+import { hasAdjacentPort, resolveNextHop, selectOutputPort } from "#core/deployment/next-hops";
 import type { FleetState, LoadedZone } from "#core/deployment/state/fleet-state";
 import { withMemoization } from "#core/deployment/state/fleet-state";
 import type { RowRef, ZoneView } from "#core/model/index";
-import { findRoutersByStaticRoute, isTrue, networkKey } from "#core/model/index";
-import { hostKey, hostKeys } from "#core/net/port-addresses";
+import { findRoutersByStaticRoute, isTrue, listRouterPorts, networkKey } from "#core/model/index";
+import { parseNexthop } from "#core/net/prefix";
+import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 
 export const learnedRouteStale = defineStaleRowCheck({
   code: "IC0701",
@@ -34,7 +36,7 @@ export const learnedRouteStale = defineStaleRowCheck({
     if (unread !== undefined)
       return [{ ...fix, condition: `zone ${unread.name} no longer has this network` }];
     return [
-      isAddressInUse(view, route.nexthop)
+      hasNextHopPort(view, router, route)
         ? { ...fix, condition: "the route no longer carries traffic" }
         : fix,
     ];
@@ -42,16 +44,17 @@ export const learnedRouteStale = defineStaleRowCheck({
 });
 
 /**
- * Returns whether the given address belongs to a port in IC-SB or in the zone's NB. A route via such a port
- * may still work.
+ * Returns whether a port in IC-SB or in the zone's NB has a route's next hop address. Such a route may still
+ * work.
  */
-function isAddressInUse({ nb, icSbIndexes }: ZoneView, address: string): boolean {
-  const key = hostKey(address) ?? "";
-  return (
-    icSbIndexes.portByAddress.has(key) ||
-    [...nb.Logical_Switch_Port].some(({ addresses }) => hostKeys(addresses).includes(key)) ||
-    [...nb.Logical_Router_Port].some(({ networks }) => networks.some((network) => hostKey(network) === key))
-  );
+function hasNextHopPort(view: ZoneView, router: LogicalRouter, route: LogicalRouterStaticRoute): boolean {
+  const [port, address] = [
+    selectOutputPort(listRouterPorts(view, router), route),
+    parseNexthop(route.nexthop),
+  ];
+  if (port === undefined || address === null) return false;
+  const { kind } = resolveNextHop(view, port, address);
+  return (kind !== "absent" && kind !== "local") || hasAdjacentPort(view, port, address);
 }
 
 /**

@@ -3,7 +3,7 @@
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import type { FleetFixture } from "../fleet-fixture.ts";
 import type { CheckCase, FixtureMutation } from "./mutations.ts";
-import { nbUuid, setZoneOptions } from "./mutations.ts";
+import { addOtherTenantPort, nbUuid, setZoneOptions } from "./mutations.ts";
 
 const combine =
   (...changes: readonly FixtureMutation[]): FixtureMutation =>
@@ -263,6 +263,12 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
     combine(setNorthdRelease("23.03.1"), setRouteTable),
   ],
   ["IC0608", addReturnRoute("10.0.1.9", "10.0.2.0/24"), [], addReturnRoute("169.254.100.2", "10.0.2.0/24")],
+  [
+    "IC0608",
+    combine(addReturnRoute("10.0.1.9", "10.0.2.0/24"), addOtherTenantPort("10.0.1.9")),
+    [],
+    addOtherTenantPort("10.0.1.9"),
+  ],
   [
     "IC0619",
     addReturnRoute("169.254.100.2"),

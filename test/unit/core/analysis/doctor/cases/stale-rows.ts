@@ -3,7 +3,7 @@
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import type { FleetFixture } from "../fleet-fixture.ts";
 import type { CheckCase } from "./mutations.ts";
-import { nbUuid, noChange, setZoneOptions } from "./mutations.ts";
+import { addOtherTenantPort, nbUuid, noChange, setZoneOptions } from "./mutations.ts";
 
 /**
  * Sets `ic-vxlan_mode` on the transit switch, and sets ovn-northd's tunnel key limit (`max_tunid`) to `keys`.
@@ -63,6 +63,19 @@ export const STALE_ROW_CASES: readonly CheckCase[] = [
     "IC0701",
     (fixture) =>
       fixture
+        .drop("ic.sb", "Route", "az2")
+        .set("az2.nb", "Logical_Router_Port", "lr2-ls1", { networks: ["10.0.9.1/24"] })
+        .set("az1.nb", "Logical_Router_Static_Route", "10.0.2.1/24", { nexthop: "169.254.100.9" }),
+    [
+      `az1: ovn-nbctl remove Logical_Router lr1 static_routes ${nbUuid("Logical_Router_Static_Route", "10.0.2.1/24")}`,
+    ],
+    noChange,
+  ],
+  [
+    // Only a port on another transit switch has the address of the next hop.
+    "IC0701",
+    (fixture) =>
+      addOtherTenantPort("169.254.100.9")(fixture)
         .drop("ic.sb", "Route", "az2")
         .set("az2.nb", "Logical_Router_Port", "lr2-ls1", { networks: ["10.0.9.1/24"] })
         .set("az1.nb", "Logical_Router_Static_Route", "10.0.2.1/24", { nexthop: "169.254.100.9" }),

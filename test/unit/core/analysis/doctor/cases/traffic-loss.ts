@@ -45,6 +45,18 @@ const addPeerRoute = (prefix: string, nexthop: string) => (fixture: FleetFixture
     .add("az2.nb", "Logical_Router_Static_Route", { _uuid: "back", ip_prefix: prefix, nexthop })
     .set("az2.nb", "Logical_Router", "lr2", { static_routes: ["10.0.1.1/24", "back"] });
 
+/** Reroutes the replies with a policy that uses the deprecated `nexthop` column. */
+const addPeerPolicy = (nexthop: string) => (fixture: FleetFixture) =>
+  addTransitSnat({})(fixture)
+    .add("az2.nb", "Logical_Router_Policy", {
+      _uuid: "back",
+      priority: 10,
+      match: "ip4.dst == 198.51.100.1",
+      action: "reroute",
+      nexthop,
+    })
+    .set("az2.nb", "Logical_Router", "lr2", { policies: ["back"] });
+
 const addAcl = (direction: string, match: string) => (fixture: FleetFixture) =>
   fixture
     .add("az1.nb", "ACL", { _uuid: "acl", direction, match, action: "drop", priority: 1000 })
@@ -136,6 +148,7 @@ export const TRAFFIC_LOSS_CASES: readonly CheckCase[] = [
     (fixture) => fixture.add("az1.nb", "Logical_Router", { name: "edge", options: { chassis: "gw1" } }),
   ],
   ["IC0627", addTransitSnat({}), USE_TRANSIT_ADDRESS, addTransitSnat({ external_ip: "169.254.100.1" })],
+  ["IC0627", addPeerPolicy("10.0.2.9"), USE_TRANSIT_ADDRESS, addPeerPolicy("169.254.100.1")],
   [
     "IC0627",
     addPeerRoute("0.0.0.0/0", "10.0.2.9"),
