@@ -1,13 +1,12 @@
 /** Traces, router by router, the path of traffic to a network that is within an aggregate. */
 
+import { findReceivingPort } from "#core/deployment/next-hops";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import type { ZoneView } from "#core/model/index";
-import { resolveTransitPort } from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
 import type { ForwardingChoice } from "../routing/route-lookup.ts";
 import { lookupCoveringRoutes } from "../routing/route-lookup.ts";
-import { findNexthopBinding } from "../routing/transit-routes.ts";
 
 /**
  * The maximum number of transit switches that `leadsToAggregator` crosses. The limit ensures that the search
@@ -27,15 +26,14 @@ export function leadsToAggregator(
   aggregate: Route,
   hops = MAX_TRANSIT_HOPS,
 ): boolean {
-  const binding = findNexthopBinding(view, choice);
-  if (binding === undefined || hops === 0) return false;
-  if (binding.external_ids.get("router-id") === aggregate.external_ids.get("lr-id")) return true;
-  const zone = fleet.ic.icSb.Availability_Zone.get(binding.availability_zone)?.name ?? "";
-  const nextView = fleet.zones.get(zone)?.view ?? null;
-  const port = nextView === null ? undefined : resolveTransitPort(nextView, binding);
-  if (nextView === null || port === undefined) return false;
-  const table = port.routerPort.options.get("route_table") ?? "";
-  const choices = lookupCoveringRoutes(nextView, port.router, network, table);
+  const port = findReceivingPort(fleet, view, choice);
+  if (port === undefined || hops === 0) return false;
+  if (port.binding?.external_ids.get("router-id") === aggregate.external_ids.get("lr-id")) return true;
+  const { router, routerPort } = port;
+  const nextView = port.zone?.view ?? null;
+  if (nextView === null || router === undefined || routerPort === undefined) return false;
+  const table = routerPort.options.get("route_table") ?? "";
+  const choices = lookupCoveringRoutes(nextView, router, network, table);
   return (
     choices.length > 0 &&
     choices.every((next) => leadsToAggregator(fleet, nextView, next, network, aggregate, hops - 1))

@@ -3,6 +3,7 @@
  * advertising rules, followed by the learning rules of each router that could learn the route.
  */
 
+import { findOutputPort } from "#core/deployment/next-hops";
 import type { FleetState, UnavailableDatabase } from "#core/deployment/state/fleet-state";
 import { listUnavailableDatabases, withMemoization } from "#core/deployment/state/fleet-state";
 import { isOnTransitSwitch } from "#core/deployment/transit-ports";
@@ -17,7 +18,6 @@ import {
 import { parseAddress } from "#core/net/prefix";
 import type { BestRouteSelection } from "../routing/best-route.ts";
 import { selectBestRoute } from "../routing/best-route.ts";
-import { findOutputPort } from "#core/deployment/next-hops";
 import type { AdvertisedCandidate, AdvertiseResult } from "./advertise-results.ts";
 import { evaluateAdvertising } from "./advertise-results.ts";
 import type { RelatedAggregate } from "./aggregates.ts";

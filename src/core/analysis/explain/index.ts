@@ -2,7 +2,6 @@
 
 export { selectBestRoute } from "../routing/best-route.ts";
 export { detectNorthdRelease } from "../routing/northd-release.ts";
-export { findOutputPort } from "#core/deployment/next-hops";
 export type { AdvertiseResult } from "./advertise-results.ts";
 export { evaluateAdvertising } from "./advertise-results.ts";
 export { leadsToAggregator } from "./aggregate-paths.ts";

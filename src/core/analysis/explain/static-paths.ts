@@ -1,15 +1,11 @@
 /** Finds the routers that reach a network in another zone through a manually added route. */
 
+import { findReceivingPort } from "#core/deployment/next-hops";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import type { RowRef } from "#core/model/index";
 import { formatAddress, parsePrefix, prefixContains } from "#core/net/prefix";
 import { lookupRoutes } from "../routing/route-lookup.ts";
-import {
-  buildProbePacket,
-  findNexthopBinding,
-  listProbeAddresses,
-  listTransitRoutes,
-} from "../routing/transit-routes.ts";
+import { buildProbePacket, listProbeAddresses, listTransitRoutes } from "../routing/transit-routes.ts";
 import type { RouterSelector } from "./learn-results.ts";
 import { matchesSelector } from "./learn-results.ts";
 import type { RouteOverride } from "./route-overrides.ts";
@@ -40,10 +36,9 @@ export function listStaticPaths(
   to: RouterSelector | null,
   parts: ReadonlySet<string>,
 ): StaticPath[] {
-  const { ic, zones } = fleet;
   const asked = parsePrefix(network);
   if (asked === null) return [];
-  return [...zones.values()].flatMap(({ name: zone, view }) => {
+  return [...fleet.zones.values()].flatMap(({ name: zone, view }) => {
     if (view === null) return [];
     const routers = [...view.nb.Logical_Router].filter(({ name }) => matchesSelector(to, zone, name));
     return routers.flatMap((router) =>
@@ -52,10 +47,9 @@ export function listStaticPaths(
         const choice = listProbeAddresses(asked)
           .flatMap((address) => lookupRoutes(view, router, buildProbePacket(address), route.route_table))
           .find((one) => one.route?.row.uuid === route._uuid);
-        const binding = choice && findNexthopBinding(view, choice);
-        if (choice?.route == null || binding === undefined) return [];
-        const peer = ic.icSb.Availability_Zone.get(binding.availability_zone)?.name ?? "";
-        if (prefix.length < asked.length && !owners.has(peer)) return [];
+        const peer = choice && findReceivingPort(fleet, view, choice);
+        if (choice?.route == null || peer === undefined) return [];
+        if (prefix.length < asked.length && !owners.has(peer.zone?.name ?? "")) return [];
         const overrides = findRouteOverrides(view, router, network, parts, choice.route.network);
         const nexthop = formatAddress(choice.nexthop);
         return [{ zone, router: router.name, row: choice.route.row, nexthop, overrides }];

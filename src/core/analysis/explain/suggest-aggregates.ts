@@ -1,16 +1,15 @@
 /** Finds the aggregates that reduce the number of advertised routes without changing where traffic goes. */
 
+import { findAdvertisingPort } from "#core/deployment/next-hops";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { withMemoization } from "#core/deployment/state/fleet-state";
 import type { TransitPort, ZoneView } from "#core/model/index";
 import {
   AGGREGATE_OPTION,
-  addressKey,
   describeController,
   detectController,
   groupByKeys,
   isAggregateRoute,
-  joinKey,
   listAttachedTransitSwitches,
   listTransitPorts,
   parseAggregates,
@@ -18,7 +17,6 @@ import {
   routerRef,
   supportsOption,
 } from "#core/model/index";
-import { hostKeys } from "#core/net/port-addresses";
 import type { Prefix } from "#core/net/prefix";
 import { clearHostBits, formatPrefix, isDefaultRoute, parseNetwork } from "#core/net/prefix";
 import { parsePrefixList, prefixListMatches } from "#core/net/prefix-list";
@@ -86,11 +84,10 @@ export function suggestAggregates(rawFleet: FleetState, zoneNames?: readonly str
 }
 
 function suggestForZone(fleet: FleetState, zone: string, view: ZoneView): RouterSuggestion[] {
-  const byNexthop = groupByKeys(view.icSbIndexes.routeByZone.find(view.zone ?? ""), (route) => [
-    joinKey(route.transit_switch, addressKey(route.nexthop)),
+  const byPort = groupByKeys(view.icSbIndexes.routeByZone.find(view.zone ?? ""), (route) => [
+    findAdvertisingPort(view, route)?.logical_port ?? "",
   ]);
-  const listAdvertised = ({ transitSwitch, binding }: TransitPort) =>
-    hostKeys([binding.address]).flatMap((address) => byNexthop.get(joinKey(transitSwitch, address)) ?? []);
+  const listAdvertised = ({ binding }: TransitPort) => byPort.get(binding.logical_port) ?? [];
   const routers = [...view.nb.Logical_Router].sort((a, b) => compareNatural(a.name, b.name));
   return routers.flatMap((router) => {
     const ports = listAttachedTransitSwitches(view, router._uuid)

@@ -4,6 +4,7 @@
  * releases.
  */
 
+import { findOutputPort } from "#core/deployment/next-hops";
 import type { RowRef, ZoneView } from "#core/model/index";
 import {
   isLearnedRoute,
@@ -17,7 +18,6 @@ import {
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import type { NorthdRelease } from "./northd-release.ts";
 import { detectNorthdRelease } from "./northd-release.ts";
-import { findOutputPort } from "#core/deployment/next-hops";
 
 /** One of a router's routes to a prefix. */
 export interface CompetingRoute {

@@ -1,4 +1,5 @@
 /** Finds the policies and src-ip routes that prevent local hosts from reaching other zones. */
+import { findAdjacentRouterPort, listPolicyNexthops } from "#core/deployment/next-hops";
 import { isOnTransitSwitch } from "#core/deployment/transit-ports";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { isLearnedRoute, listStaticRoutes } from "#core/model/index";
@@ -13,7 +14,6 @@ import {
   evaluatePolicies,
   getRouteTable,
   listPolicies,
-  listPolicyNexthops,
   PROTOCOL_AND_SOURCE_FIELDS,
   PROTOCOL_FIELDS,
   resolveRerouteNexthops,
@@ -223,8 +223,9 @@ function followChoices(
   const local = choices.filter(({ port }) => !isOnTransitSwitch(view, port));
   if (local.length === 0) return "transit";
   // Another logical router may have its own path to the destination.
-  const { routerPortByAddress, routerByPort } = view.nbIndexes;
-  const isOtherRouter = ({ nexthop }: ForwardingChoice) =>
-    routerPortByAddress.find(formatAddress(nexthop)).some(({ _uuid }) => routerByPort.get(_uuid) !== router);
+  const isOtherRouter = ({ port, nexthop }: ForwardingChoice) => {
+    const next = port === null ? undefined : findAdjacentRouterPort(view, port, nexthop);
+    return next !== undefined && !router.ports.includes(next._uuid);
+  };
   return local.every(isOtherRouter) ? "uncertain" : "lost";
 }

@@ -1,5 +1,6 @@
 /** Looks up routes with the same precedence rules as ovn-northd. */
 
+import { findOutputPort } from "#core/deployment/next-hops";
 import type { ZoneView } from "#core/model/index";
 import { networkKey, STATIC_ROUTES_BY_NETWORK } from "#core/model/index";
 import type { Address, Prefix } from "#core/net/prefix";
@@ -8,7 +9,6 @@ import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { CompetingRoute } from "./best-route.ts";
 import { DISCARD_NEXTHOP, selectBestRoute } from "./best-route.ts";
 import { detectNorthdRelease } from "./northd-release.ts";
-import { findOutputPort } from "#core/deployment/next-hops";
 import type { TracePacket } from "./packet.ts";
 
 /** One way in which a router can forward a packet. */

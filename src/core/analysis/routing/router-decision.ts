@@ -1,11 +1,11 @@
 /** A router's forwarding decision: the route lookup, followed by the router's policies. */
+import { listPolicyNexthops, selectOutputPort } from "#core/deployment/next-hops";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { memoizeByRow } from "#core/model/index";
 import { parseNexthop } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterPolicy, LogicalRouterPort } from "#core/schema/nb";
 import type { MatchRule, MatchRuleOutcome } from "./match-rules.ts";
 import { evaluateMatchRules } from "./match-rules.ts";
-import { isOnPortNetwork } from "#core/deployment/next-hops";
 import type { TracePacket } from "./packet.ts";
 import { buildMatchContext } from "./packet.ts";
 import type { ForwardingChoice } from "./route-lookup.ts";
@@ -91,11 +91,6 @@ const toPolicyRule = memoizeByRow((policy: LogicalRouterPolicy): PolicyRule => {
   return { ...policy, place: -Number(priority), row };
 });
 
-/** Lists the next hops of a reroute policy, as stored. */
-export function listPolicyNexthops({ nexthop, nexthops }: LogicalRouterPolicy): readonly string[] {
-  return nexthops.length > 0 || nexthop === null ? nexthops : [nexthop];
-}
-
 /**
  * Lists the policy next hops that are on one of the router's networks. ovn-northd ignores a policy that has
  * no such next hop.
@@ -108,7 +103,7 @@ export function resolveRerouteNexthops(
   const ports = router.ports.flatMap((uuid) => nb.Logical_Router_Port.get(uuid) ?? []);
   return listPolicyNexthops(policy).flatMap((text) => {
     const address = parseNexthop(text);
-    const port = address === null ? undefined : ports.find((one) => isOnPortNetwork(one, address));
+    const port = selectOutputPort(ports, { nexthop: text, output_port: null });
     return address === null || port === undefined ? [] : [{ port, nexthop: address, route: null }];
   });
 }

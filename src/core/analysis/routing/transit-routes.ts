@@ -2,16 +2,15 @@
  * Finds routes whose next hop is on a transit switch. Learned routes and manually added routes are treated
  * alike.
  */
-import { findTransitSwitchOfRouterPort, isOnTransitSwitch } from "#core/deployment/transit-ports";
+
+import { findOutputPort } from "#core/deployment/next-hops";
+import { isOnTransitSwitch } from "#core/deployment/transit-ports";
 import type { ZoneView } from "#core/model/index";
 import { listOwnStaticRoutes, listStaticRoutes } from "#core/model/index";
-import { hostKey } from "#core/net/port-addresses";
 import type { Address, Prefix } from "#core/net/prefix";
-import { clearHostBits, formatAddress, parseRoutePrefix } from "#core/net/prefix";
+import { clearHostBits, parseRoutePrefix } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
-import { findOutputPort } from "#core/deployment/next-hops";
 import type { TracePacket } from "./packet.ts";
-import type { ForwardingChoice } from "./route-lookup.ts";
 
 /** A destination-based route to another zone. */
 export interface TransitRoute {
@@ -40,14 +39,6 @@ export function* listTransitRoutes(
     const prefix = isTransit ? parseRoutePrefix(route.ip_prefix) : null;
     if (prefix !== null) yield { route, prefix: clearHostBits(prefix) };
   }
-}
-
-/** Finds the IC-SB Port_Binding of a next hop. Returns undefined unless the next hop is a transit port. */
-export function findNexthopBinding(view: ZoneView, { port, nexthop }: ForwardingChoice) {
-  const transitSwitch = port === null ? undefined : findTransitSwitchOfRouterPort(view, port);
-  return view.icSbIndexes.portByAddress
-    .find(hostKey(formatAddress(nexthop)) ?? "")
-    .find((binding) => binding.transit_switch === transitSwitch);
 }
 
 /**
