@@ -1,18 +1,20 @@
 /** Distinguishes a deployment that uses static routes from a deployment that lacks a route option. */
 
+import { resolveRouteNextHop } from "#core/deployment/next-hops";
 import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
-import { isDrained, isLearnedRoute } from "#core/model/index";
-import { hostKey, hostKeys } from "#core/net/port-addresses";
+import { findRoutersByStaticRoute, isDrained, isLearnedRoute } from "#core/model/index";
 import type { DoctorProblem } from "../doctor/index.ts";
 
 /** Counts a zone's manually configured routes that use another zone's transit port as the next hop. */
 export function countStaticTransitRoutes({ view }: ZoneState): number {
   if (view === null) return 0;
   const routes = [...view.nb.Logical_Router_Static_Route].filter((route) => !isLearnedRoute(route));
-  if (routes.length === 0) return 0;
-  const remotePorts = [...view.icSb.Port_Binding].filter((port) => port.availability_zone !== view.zone);
-  const addresses = new Set(hostKeys(remotePorts.map(({ address }) => address)));
-  return routes.filter(({ nexthop }) => addresses.has(hostKey(nexthop) ?? "")).length;
+  return routes.filter((route) =>
+    findRoutersByStaticRoute(view, route).some((router) => {
+      const hop = resolveRouteNextHop(view, router, route);
+      return hop.kind === "transit-switch" && hop.binding.availability_zone !== view.zone;
+    }),
+  ).length;
 }
 
 /**

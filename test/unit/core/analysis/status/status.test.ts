@@ -1,14 +1,17 @@
 // Tests the zone status that is computed from fixture rows. In addition, checks.test.ts compares `status`
 // with `doctor` for every check.
+
 import { expect, test } from "vitest";
 import { selectPalette } from "#commands/shared/colours";
 import { formatStatus } from "#commands/status/format";
 import { applyMutes, DOCTOR_CHECKS, runChecks } from "#core/analysis/doctor/index";
+import { countStaticTransitRoutes } from "#core/analysis/status/route-exchange";
 import { computeStatus, deriveStatus } from "#core/analysis/status/status";
 import type { FleetDumps } from "#core/deployment/state/fleet-state";
 import { FleetState } from "#core/deployment/state/fleet-state";
 import { readSnapshot, writeSnapshot } from "#core/deployment/state/snapshot";
 import { buildUnreachable } from "#test/unit/core/deployment/state/dump-fixtures";
+import { addOtherTenantPort } from "../doctor/cases/mutations.ts";
 import { FleetFixture } from "../doctor/fleet-fixture.ts";
 
 const getStatus = (dumps: FleetDumps) => computeStatus(new FleetState(dumps));
@@ -123,6 +126,18 @@ test("zones that exchange no routes are degraded, and healthy once they have sta
   }
   const healthy = { state: "healthy", text: "1 gateway, 1 port, 1 static route" };
   expect(getStatus(fixture.dumps).zones).toMatchObject([healthy, healthy]);
+});
+
+test("a local static route does not count as a transit route if another tenant's port has its next hop", () => {
+  const fixture = addOtherTenantPort("10.0.1.9")(withoutRoutes())
+    .add("az1.nb", "Logical_Router_Static_Route", {
+      _uuid: "local",
+      ip_prefix: "0.0.0.0/0",
+      nexthop: "10.0.1.9",
+    })
+    .set("az1.nb", "Logical_Router", "lr1", { static_routes: ["local"] });
+  const counts = [...new FleetState(fixture.dumps).zones.values()].map(countStaticTransitRoutes);
+  expect(counts).toEqual([0, 0]);
 });
 
 /**
