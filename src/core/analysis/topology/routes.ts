@@ -1,8 +1,9 @@
 /** Builds the topology's routes, including the ports that advertise and learn each route. */
 
+import { findAdvertisingPort } from "#core/deployment/next-hops";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { withMemoization } from "#core/deployment/state/fleet-state";
-import { addressKey, joinKey } from "#core/model/index";
+import { joinKey } from "#core/model/index";
 import type { LearnResult, RuleResult } from "../explain/index.ts";
 import {
   findNextFailedRule,
@@ -30,7 +31,9 @@ export function buildTransitRoutes(fleet: FleetState, transits: readonly Transit
         zone,
         router: router ?? route?.external_ids.get("lr-id") ?? null,
         transitSwitch,
-        port: ports.findNexthopPort(transitSwitch, zone, router, route?.nexthop),
+        port:
+          (route && findAdvertisingPort(fleet.ic, route)?.logical_port) ??
+          ports.findRouterPort(transitSwitch, zone, router),
         state: getRouteState(advertisement),
         ...(isAggregate === undefined ? {} : { isAggregate }),
         ...(suppressedBy === undefined ? {} : { suppressedBy }),
@@ -82,9 +85,8 @@ class RuleChainTable {
   }
 }
 
-/** Finds transit switch ports by address, router or router port. */
+/** Finds transit switch ports by router or router port. */
 class PortFinder {
-  readonly #byAddress = new Map<string, string>();
   readonly #byRouter = new Map<string, string>();
   readonly #byRouterPort = new Map<string, string>();
 
@@ -93,28 +95,15 @@ class PortFinder {
       if (kind === "switch") for (const port of ports) this.#add(name, port);
   }
 
-  #add(transitSwitch: string, { name, zone, router, routerPort, addresses }: TopologyPort): void {
-    for (const address of addresses) {
-      const [host = ""] = address.split("/");
-      this.#byAddress.set(joinKey(transitSwitch, addressKey(host)), name);
-    }
+  #add(transitSwitch: string, { name, zone, router, routerPort }: TopologyPort): void {
     const ofRouter = joinKey(transitSwitch, zone, router ?? "");
     if (!this.#byRouter.has(ofRouter)) this.#byRouter.set(ofRouter, name);
     this.#byRouterPort.set(joinKey(transitSwitch, zone, routerPort ?? ""), name);
   }
 
-  /**
-   * Finds the port that has the next hop address. If no port has that address, returns any port of the
-   * router.
-   */
-  findNexthopPort(
-    transitSwitch: string,
-    zone: string,
-    router: string | null,
-    nexthop: string | undefined,
-  ): string | null {
-    const byAddress = this.#byAddress.get(joinKey(transitSwitch, addressKey(nexthop ?? "")));
-    return byAddress ?? this.#byRouter.get(joinKey(transitSwitch, zone, router ?? "")) ?? null;
+  /** Finds any port of a router, for a route that is not advertised or whose next hop belongs to no port. */
+  findRouterPort(transitSwitch: string, zone: string, router: string | null): string | null {
+    return this.#byRouter.get(joinKey(transitSwitch, zone, router ?? "")) ?? null;
   }
 
   findLearningPort(transitSwitch: string, { zone, port }: LearnResult): string | undefined {
