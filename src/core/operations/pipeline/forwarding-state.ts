@@ -4,11 +4,18 @@
  * appears in the live databases.
  */
 
+import type { NextHopColumns } from "#core/deployment/next-hops";
+import {
+  findAdvertisingPort,
+  findTransitRouterOfLink,
+  listPolicyNexthops,
+  resolveNextHop,
+  selectOutputPort,
+} from "#core/deployment/next-hops";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { findTransitSwitchOfRouterPort } from "#core/deployment/transit-ports";
 import type { ZoneView } from "#core/model/index";
 import {
-  addressKey,
   getLearnedRouteSource,
   isLearnedRoute,
   joinKey,
@@ -17,7 +24,7 @@ import {
   networkKey,
 } from "#core/model/index";
 import { hostKeys } from "#core/net/port-addresses";
-import { parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
+import { parseNexthop } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { AggregateContents, FindContents } from "./aggregate-contents.ts";
 import { createContentsFinder } from "./aggregate-contents.ts";
@@ -80,9 +87,6 @@ export interface ForwardingDiff {
 
 type AddEntry = (entry: ForwardingEntry, ...identity: readonly string[]) => void;
 
-/** Returns the name of the transit port that has the given address. */
-type FindPort = (transitSwitch: string, address: string) => string | undefined;
-
 /** Lists the entries of the IC databases and of all zones that were read. */
 export function summarizeForwarding(fleet: FleetState): ForwardingState {
   const zones = [...fleet.zones.values()].flatMap(({ name, view }) =>
@@ -98,9 +102,10 @@ export function summarizeZoneForwarding(view: ZoneView): ForwardingState {
 
 /** @param zones each `id` identifies a zone even if the zone is renamed */
 function summarizeViews(
-  { icSb }: ZoneView,
+  ic: ZoneView,
   zones: readonly { readonly name: string; readonly id: number; readonly view: ZoneView }[],
 ): ForwardingState {
+  const { icSb } = ic;
   const entries = new Map<string, ForwardingEntry>();
   const add: AddEntry = (entry, ...identity) =>
     entries.set(
@@ -108,14 +113,9 @@ function summarizeViews(
       entry,
     );
   const getZoneName = (uuid: string) => icSb.Availability_Zone.get(uuid)?.name ?? "";
-  const portsByAddress = new Map<string, string>();
-  const findPort: FindPort = (transitSwitch, address) =>
-    portsByAddress.get(joinKey(transitSwitch, addressKey(address)));
   const findContents = createContentsFinder(zones.map(({ view }) => view));
 
   for (const { name } of icSb.Availability_Zone) add({ kind: "zone", zone: name, name });
-  // If two ports have the same address, the order determines which port is used. The order must therefore be
-  // the same in a simulation and in a replica.
   for (const binding of [...icSb.Port_Binding].sort((a, b) => (a.logical_port < b.logical_port ? -1 : 1))) {
     const { logical_port: name, transit_switch: transitSwitch, address, gateway } = binding;
     const port = { zone: getZoneName(binding.availability_zone), name, transitSwitch };
@@ -123,19 +123,22 @@ function summarizeViews(
     // OVN 26.03 leaves the binding of a deleted transit router port in IC-SB, where it has no effect.
     if (binding.type !== "transit-router-port") add({ kind: "port", ...port }, ...addresses);
     if (gateway !== "") add({ kind: "gateway", ...port, location: gateway }, gateway);
-    for (const key of addresses) portsByAddress.set(joinKey(transitSwitch, key), name);
   }
   for (const route of icSb.Route) {
     const { transit_switch: transitSwitch, nexthop, route_table: routeTable } = route;
     const [zone, name] = [getZoneName(route.availability_zone), networkKey(route.ip_prefix)];
-    const path = { transitSwitch, nexthop, nexthopPort: findPort(transitSwitch, nexthop), routeTable };
+    const path = {
+      transitSwitch,
+      nexthop,
+      nexthopPort: findAdvertisingPort(ic, route)?.logical_port,
+      routeTable,
+    };
     add({ kind: "advertisement", zone, name, ...path, contents: findContents(route) }, routeTable);
   }
   for (const { name: zone, id, view } of zones) {
     const addInZone: AddEntry = (entry, ...identity) => add(entry, String(id), ...identity);
     addTransitSwitches(zone, view, addInZone);
-    for (const router of view.nb.Logical_Router)
-      addRouter(zone, view, router, { findPort, findContents }, addInZone);
+    for (const router of view.nb.Logical_Router) addRouter(zone, view, router, findContents, addInZone);
   }
   return entries;
 }
@@ -155,7 +158,7 @@ function addRouter(
   zone: string,
   view: ZoneView,
   router: LogicalRouter,
-  { findPort, findContents }: { readonly findPort: FindPort; readonly findContents: FindContents },
+  findContents: FindContents,
   add: AddEntry,
 ) {
   if (router.enabled === false) return;
@@ -171,33 +174,23 @@ function addRouter(
   }
 
   const links = ports.flatMap((port) => {
-    const transitRouter = findTransitRouterOfLink(view, port);
-    const transitSwitch = transitRouter ?? findTransitSwitchOfRouterPort(view, port);
-    if (transitSwitch === undefined || port.enabled === false) return [];
-    const networks = port.networks.flatMap((network) => parsePrefix(network) ?? []);
-    return [{ port, transitSwitch, networks, isPointToPoint: transitRouter !== undefined }];
+    const transitSwitch = findTransitRouterOfLink(view, port) ?? findTransitSwitchOfRouterPort(view, port);
+    return transitSwitch === undefined || port.enabled === false ? [] : { port, transitSwitch };
   });
   if (router.options.has("interconn-tr"))
     for (const { port, transitSwitch } of links)
       for (const network of port.networks)
         add({ kind: "connected-route", ...location, name: networkKey(network), transitSwitch }, port.name);
   if (links.length === 0) return;
-  /** Returns the transit switch and the remote port of a next hop, or null if the router cannot reach it. */
-  const resolveNexthop = (nexthop: string, outputPort: string | null) => {
-    const address = parseAddress(nexthop);
-    const link = links.find(({ port, networks }) =>
-      outputPort === null
-        ? address !== null && networks.some((network) => prefixContains(network, address))
-        : port.name === outputPort,
-    );
-    const peer = link?.isPointToPoint ? link.port.name : link && findPort(link.transitSwitch, nexthop);
-    return link === undefined || peer === undefined ? null : { transitSwitch: link.transitSwitch, peer };
-  };
+  const findPath = createPathFinder(
+    view,
+    links.map(({ port }) => port),
+  );
   const portTables = [...new Set(ports.flatMap(({ options }) => options.get("route_table") || []))];
   for (const route of router.static_routes.flatMap(
     (uuid) => view.nb.Logical_Router_Static_Route.get(uuid) ?? [],
   )) {
-    const path = resolveNexthop(route.nexthop, route.output_port);
+    const path = findPath(route);
     if (path === null) continue;
     const kind = isLearnedRoute(route) ? "learned-route" : "static-route";
     // The controller updates the next hop of a learned route, but a static route keeps its next hop.
@@ -219,8 +212,8 @@ function addRouter(
   }
   for (const policy of router.policies.flatMap((uuid) => view.nb.Logical_Router_Policy.get(uuid) ?? [])) {
     if (policy.action !== "reroute") continue;
-    for (const nexthop of policy.nexthops.length > 0 ? policy.nexthops : [policy.nexthop ?? ""]) {
-      const path = resolveNexthop(nexthop, null);
+    for (const nexthop of listPolicyNexthops(policy)) {
+      const path = findPath({ nexthop, output_port: null });
       if (path === null) continue;
       const entry = {
         ...location,
@@ -234,11 +227,33 @@ function addRouter(
   }
 }
 
-/** Returns the name of the transit router that owns the given port or the port's peer. */
-function findTransitRouterOfLink({ nbIndexes }: ZoneView, port: LogicalRouterPort): string | undefined {
-  return [port, nbIndexes.routerPortByName.get(port.peer ?? "")]
-    .map((end) => end && nbIndexes.routerByPort.get(end._uuid)?.options.get("interconn-tr"))
-    .find((name) => name !== undefined);
+/** The link over which a router reaches a next hop. */
+interface TransitPath {
+  readonly transitSwitch: string;
+  /** The remote port on a transit switch, or the router's own port on a point-to-point link. */
+  readonly peer: string;
+}
+
+/**
+ * Returns a function that resolves a next hop, or returns null if none of `ports` leads to it. The results are
+ * cached, because a router can have 100,000 routes that share a few next hops.
+ */
+function createPathFinder(view: ZoneView, ports: readonly LogicalRouterPort[]) {
+  const paths = new Map<string, TransitPath | null>();
+  const resolve = (route: NextHopColumns): TransitPath | null => {
+    const port = selectOutputPort(ports, route);
+    if (port === undefined) return null;
+    const hop = resolveNextHop(view, port, parseNexthop(route.nexthop));
+    if (hop.kind === "transit-router") return { transitSwitch: hop.transit, peer: port.name };
+    return hop.kind === "transit-switch"
+      ? { transitSwitch: hop.transit, peer: hop.binding.logical_port }
+      : null;
+  };
+  return (route: NextHopColumns): TransitPath | null => {
+    const key = joinKey(route.nexthop, route.output_port ?? "");
+    if (!paths.has(key)) paths.set(key, resolve(route));
+    return paths.get(key) ?? null;
+  };
 }
 
 /** Returns the entries that were added and removed between two states. */
