@@ -1,7 +1,7 @@
 import { buildBackendZoneArgs } from "#core/analysis/fixes/fixes";
+import { resolveRouteNextHop } from "#core/deployment/next-hops";
 import type { FleetState } from "#core/deployment/state/fleet-state";
-import { getLearnedRouteSource } from "#core/model/index";
-import { hostKey } from "#core/net/port-addresses";
+import { findRoutersByStaticRoute, getLearnedRouteSource } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { summarizeNames } from "#core/util/summarize-names";
 import { summarizeForwarding } from "../pipeline/index.ts";
@@ -16,8 +16,8 @@ export interface ZoneDependents {
    */
   readonly learned: ReadonlyMap<string, number>;
   /**
-   * Whether any zone still has a stale route. A route is stale if it was withdrawn and its next hop is
-   * outside all registered zones.
+   * Whether any zone still has a stale route. A route is stale if it was withdrawn and no registered port on
+   * its transit switch has its next hop address.
    */
   readonly hasStaleRoutes: boolean;
   /** The load balancer backends located in this zone, grouped by the zone that monitors their health. */
@@ -45,9 +45,11 @@ export function findZoneDependents({ ic, zones }: FleetState, name: string): Zon
       else if (!advertised.has(from)) {
         // The route has been withdrawn, so the advertising zone can be identified only by the route's next
         // hop.
-        const ports = ic.icSbIndexes.portByAddress.find(hostKey(route.nexthop) ?? "");
-        if (ports.some((port) => port.availability_zone === row?._uuid)) many++;
-        hasStaleRoutes ||= ports.length === 0;
+        const hops = findRoutersByStaticRoute(view, route).map((router) =>
+          resolveRouteNextHop(view, router, route),
+        );
+        if (hops.some((hop) => hop.kind === "transit-switch" && hop.zone === name)) many++;
+        hasStaleRoutes ||= hops.some(({ kind }) => kind === "absent" || kind === "unknown");
       }
     }
     if (many > 0) learned.set(other, many);

@@ -1,7 +1,14 @@
 import { expect, test } from "vitest";
-import { listBackendRenameCommands } from "#core/operations/zone/dependents";
+import { FleetState } from "#core/deployment/state/fleet-state";
+import {
+  describeNexthopDependents,
+  findZoneDependents,
+  listBackendRenameCommands,
+} from "#core/operations/zone/dependents";
 import { toFleetState } from "#test/harness/memory/dumps";
 import { MemoryZone } from "#test/harness/memory/memory-zone";
+import { addOtherTenantPort } from "#test/unit/core/analysis/doctor/cases/mutations";
+import { FleetFixture } from "#test/unit/core/analysis/doctor/fleet-fixture";
 
 test("lists load balancers that reference a renamed zone, each with a command to update it", () => {
   const monitor = { ip: "10.0.2.5", port: 80, logical_port: "vm2", src_ip: "10.0.2.9", remote: true };
@@ -30,4 +37,32 @@ test("lists load balancers that reference a renamed zone, each with a command to
     ["az1", [...set, 'ip_port_mappings:10.0.2.5="vm2:10.0.2.9:rome"']],
   ]);
   expect(listBackendRenameCommands(toFleetState(fleet), "az4", "rome")).toEqual([]);
+});
+
+test.each([
+  ["the zone's port", "169.254.100.2", { learned: new Map([["az1", 1]]), hasStaleRoutes: false }],
+  [
+    "an address that the zone has on another switch",
+    "169.254.100.9",
+    { learned: new Map(), hasStaleRoutes: true },
+  ],
+])("attributes a withdrawn route via %s", (_title, nexthop, expected) => {
+  const fixture = addOtherTenantPort("169.254.100.9")(new FleetFixture())
+    .drop("ic.sb", "Route", "az2")
+    .set("az1.nb", "Logical_Router_Static_Route", "10.0.2.1/24", { nexthop });
+  const { learned, hasStaleRoutes } = findZoneDependents(new FleetState(fixture.dumps), "az2");
+  expect({ learned, hasStaleRoutes }).toEqual(expected);
+});
+
+test("a static route whose next hop has a prefix length depends on the zone", () => {
+  const fixture = new FleetFixture()
+    .add("az1.nb", "Logical_Router_Static_Route", {
+      _uuid: "own",
+      ip_prefix: "10.9.0.0/16",
+      nexthop: "169.254.100.2/32",
+    })
+    .set("az1.nb", "Logical_Router", "lr1", { static_routes: ["10.0.2.1/24", "own"] });
+  expect(describeNexthopDependents(new FleetState(fixture.dumps), "az2")).toEqual([
+    "az1 has static route 10.9.0.0/16 with a next hop in az2",
+  ]);
 });
