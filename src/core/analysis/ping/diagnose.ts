@@ -1,5 +1,6 @@
 // Derives a verdict, and the next things to check, from the measurements.
 
+import { canCarryDatapathKey, getTunnelOverhead } from "#core/deployment/tunnels";
 import { formatAddress, parseAddress } from "#core/net/prefix";
 import { shellQuote } from "#core/util/printable";
 import type { LocalGateway, TunnelPort } from "./local-gateway.ts";
@@ -7,7 +8,6 @@ import type { PingMeasurement } from "./measure.ts";
 import { MAX_TESTED_MTU } from "./path-mtu.ts";
 
 const STANDARD_UNDERLAY_MTU = 1500;
-const MAX_VXLAN_SWITCH_KEY = 0xfff;
 
 /** The verdicts, from worst to best. */
 export const PING_VERDICTS = ["failed", "degraded", "unknown", "healthy"] as const;
@@ -111,7 +111,7 @@ function listNoReplyHints(
       RUN_DOCTOR,
     ];
   const filters = `check that ICMP is not dropped by an ACL on ${transitSwitch} or by a policy on the remote router`;
-  if (tunnel.type === "vxlan" && switchKey > MAX_VXLAN_SWITCH_KEY)
+  if (!canCarryDatapathKey(tunnel.type, switchKey))
     return [
       `the tunnel key of ${transitSwitch} (${switchKey}) is too large for VXLAN; use Geneve on both gateways`,
     ];
@@ -154,7 +154,7 @@ function diagnoseMtu(
   const fix = `in this zone, run: ovn-nbctl set Logical_Router_Port ${shellQuote([port])} options:gateway_mtu=${smallest}`;
   const reason = `packets larger than ${path} bytes are dropped, and gateway_mtu of ${port} is ${gateway ?? "not set"}`;
   // Without gateway_mtu, VMs are assumed to have the usual MTU: that of a standard underlay minus the headers.
-  const overhead = (tunnel.type === "vxlan" ? 50 : 58) + (tunnel.remoteIp.includes(":") ? 20 : 0);
+  const overhead = getTunnelOverhead(tunnel.type, tunnel.remoteIp);
   if (gateway === null && path >= STANDARD_UNDERLAY_MTU - overhead)
     return diagnosis("healthy", reason, `if a VM has a larger MTU, then ${fix}`);
   return diagnosis(

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import type { OvsSchema, Row, TlsOptions } from "ovsdb-client-ts";
 import { OvsdbClient, OvsdbError } from "ovsdb-client-ts";
 import type { DatabaseEndpoint } from "#core/deployment/state/endpoints";
+import { getTunnelPort } from "#core/deployment/tunnels";
 import { ProblemError } from "#core/util/problem";
 
 const STRING = { type: "string" } as const;
@@ -120,7 +121,7 @@ function toTunnelPort(
     type,
     localIp: options.get("local_ip") ?? encapIp,
     remoteIp: options.get("remote_ip") ?? "",
-    udpPort: Number(options.get("dst_port") ?? (type === "vxlan" ? 4789 : 6081)),
+    udpPort: getTunnelPort(type, options),
     ofport: Number(ofport) > 0 ? Number(ofport) : null,
     error: error ?? null,
   };
