@@ -1,0 +1,174 @@
+/**
+ * Detects the releases of a zone's ovn-northd and controller, and checks how they behave. All comparisons of
+ * OVN releases are in this file, and their data is in `release-table.ts`.
+ */
+import type { ZoneView } from "#core/model/index";
+import { getRecordedIcNbUuid, isAggregateRoute, memoizePerPass } from "#core/model/index";
+import { isLinkLocalNexthop, parseAddress } from "#core/net/prefix";
+import type { Route } from "#core/schema/ic-sb";
+import { compareNatural } from "#core/util/natural-order";
+import type { ReleaseRange } from "./release-table.ts";
+import {
+  CONTROLLER_BEHAVIORS,
+  NORTHD_BEHAVIORS,
+  OLDEST_TESTED_RELEASE,
+  OPTION_RELEASES,
+  RELEASE_BY_NB_SCHEMA,
+  RELEASE_OF_OLD_NB_SCHEMA,
+} from "./release-table.ts";
+
+/** The name of a behavior of the interconnection controller. */
+export type ControllerBehavior = keyof typeof CONTROLLER_BEHAVIORS;
+
+/** The name of a behavior of ovn-northd or of the interconnection controller. */
+export type Behavior = keyof typeof NORTHD_BEHAVIORS | ControllerBehavior;
+
+const BEHAVIORS: Readonly<Record<Behavior, ReleaseRange>> = { ...NORTHD_BEHAVIORS, ...CONTROLLER_BEHAVIORS };
+
+/**
+ * Checks whether a zone's ovn-northd or controller has a behavior.
+ *
+ * If the release is unknown, the result is an estimate. The release of ovn-northd is then inferred from the NB
+ * schema, OVN's controller is assumed to lack the behavior, and a zone without a controller is assumed to get
+ * this project's. A caller that needs certainty also checks `detectNorthdRelease` or `detectController`.
+ *
+ * @example if (!hasBehavior(view, "advertises-discard-routes")) return [];
+ */
+export function hasBehavior(view: ZoneView, behavior: Behavior): boolean {
+  if (behavior in NORTHD_BEHAVIORS) return isInRange(detectNorthdRelease(view).release, BEHAVIORS[behavior]);
+  const { kind, release } = detectController(view);
+  return kind !== "ovn" || (release !== null && isInRange(release, BEHAVIORS[behavior]));
+}
+
+/** Returns the first OVN release that has a behavior, such as `25.03`, for use in messages. */
+export function getFirstRelease(behavior: Behavior): ReleaseRange["first"] {
+  return BEHAVIORS[behavior].first;
+}
+
+/** Lists the first version with a behavior on each branch, oldest first, such as `24.03.8` and `26.03.0`. */
+export function listFirstVersions(behavior: Behavior): string[] {
+  const { first, backports = [] } = BEHAVIORS[behavior];
+  return typeof first === "string" ? [...backports, `${first}.0`] : [];
+}
+
+/** Checks whether a version, such as `24.03.8`, or a release, such as `24.03`, is in a range. */
+function isInRange(version: string, { first, last, backports = [] }: ReleaseRange): boolean {
+  const release = getRelease(version);
+  if (first === null || (last !== undefined && release > last)) return false;
+  if (first === undefined || release >= first) return true;
+  return backports.some((one) => getRelease(one) === release && compareNatural(version, one) >= 0);
+}
+
+/** OVN sets the patch number of its main branch to 90 after it branches a release. */
+const MIN_DEVELOPMENT_PATCH = 90;
+
+/** OVN had four releases a year until this one, and has had two since. */
+const LAST_QUARTERLY_RELEASE = "23.09";
+
+/** Returns the release (`YY.MM`) of a version. A development version belongs to the next release. */
+function getRelease(version: string): string {
+  const [year = "", month = "", patch = "0"] = version.split(".");
+  const branch = `${year}.${month}`;
+  if (Number(patch) < MIN_DEVELOPMENT_PATCH) return branch;
+  const next = Number(month) + (branch < LAST_QUARTERLY_RELEASE ? 3 : 6);
+  const parts = next > 12 ? [Number(year) + 1, next - 12] : [year, next];
+  return parts.map((part) => String(part).padStart(2, "0")).join(".");
+}
+
+/** The OVN release of a zone's ovn-northd. */
+export interface NorthdRelease {
+  /** For example, `26.03`. A development version belongs to the next release: 26.03.90 is `26.09`. */
+  readonly release: string;
+  /** false if ovn-northd did not report its version and the release was inferred from the NB schema. */
+  readonly certain: boolean;
+}
+
+/** Detects the release of a zone's ovn-northd. */
+export const detectNorthdRelease = memoizePerPass((view: ZoneView): NorthdRelease => {
+  const version = getNorthdVersion(view);
+  if (version !== null) return { release: getRelease(version), certain: true };
+  const actual = view.schemas.version("nb") ?? "";
+  const known = RELEASE_BY_NB_SCHEMA.find(({ schema }) => compareNatural(actual, schema) >= 0);
+  return { release: known?.release ?? RELEASE_OF_OLD_NB_SCHEMA, certain: false };
+});
+
+/** Returns the version of the zone's ovn-northd, such as `23.03.1`, or null if it has not reported one. */
+export function getNorthdVersion({ options }: ZoneView): string | null {
+  return /^\d{2}\.\d{2}\.\d+/.exec(options.get("northd_internal_version") ?? "")?.[0] ?? null;
+}
+
+/** The interconnection controller of a zone. */
+export interface ZoneController {
+  /** `unknown` if no controller has registered the zone. */
+  readonly kind: "ovn-ic-tools" | "ovn" | "unknown";
+  /**
+   * The version of OVN's controller, such as `23.03.1`. Null if the zone runs a different controller or the
+   * release is unknown.
+   */
+  readonly release: string | null;
+}
+
+/**
+ * Infers a zone's controller type from the rows that the controller wrote. The result does not indicate
+ * whether the controller is running.
+ *
+ * This project's controller stores the IC-NB UUID in NB_Global as a marker. The marker remains if OVN's
+ * controller takes over. A takeover is therefore detected by looking for routes that only OVN's controller
+ * writes. If there are no such routes, the takeover is not detected until the marker is removed.
+ *
+ * OVN's controller does not report its release, so the release of the zone's ovn-northd is used.
+ */
+export const detectController = memoizePerPass((view: ZoneView): ZoneController => {
+  const routes = view.zone === null ? [] : view.icSbIndexes.routeByZone.find(view.zone);
+  const isOld = routes.some(lacksRouterId);
+  const isWrittenByOvn = (route: Route) => hasLinkLocalNexthop(route) || advertisesDiscardRoute(view, route);
+  if (getRecordedIcNbUuid(view) !== null && !isOld && !routes.some(isWrittenByOvn))
+    return { kind: "ovn-ic-tools", release: null };
+  if (view.zone === null) return { kind: "unknown", release: null };
+  const release = getNorthdVersion(view);
+  const isOlderThanNorthd = isOld && release !== null && isInRange(release, BEHAVIORS["router-id-in-routes"]);
+  return { kind: "ovn", release: isOlderThanNorthd ? null : release };
+});
+
+function lacksRouterId({ external_ids: ids }: Route): boolean {
+  return ids.has("nb-id") && !ids.has("lr-id");
+}
+
+/** OVN's controller advertises a link-local next hop if the transit port has no IPv6 address. */
+function hasLinkLocalNexthop({ nexthop, external_ids: ids }: Route): boolean {
+  const address = ids.has("nb-id") && nexthop.includes(":") ? parseAddress(nexthop) : null;
+  return address !== null && isLinkLocalNexthop(address);
+}
+
+/** OVN's controller advertises the discard route of an aggregate like any other static route. */
+function advertisesDiscardRoute({ nb }: ZoneView, { external_ids: ids }: Route): boolean {
+  const source = nb.Logical_Router_Static_Route.get(ids.get("nb-id") ?? "");
+  return source !== undefined && isAggregateRoute(source);
+}
+
+/** Formats a controller as a noun phrase, such as `OVN's ovn-ic 23.03.1`. */
+export function describeController({ kind, release }: ZoneController): string {
+  if (kind === "ovn") return `OVN's ovn-ic ${release ?? "(release unknown)"}`;
+  return kind === "unknown" ? "an unknown controller" : kind;
+}
+
+/**
+ * Returns the first OVN release that supports an option in the given table. Returns null if the option is one
+ * of this project's extensions. Returns undefined if the option is unrelated to interconnection.
+ */
+export function getOptionRelease(option: string, table: string): string | null | undefined {
+  return option === "ic-route-deny-learn" && table === "NB_Global" ? null : OPTION_RELEASES.get(option);
+}
+
+/** Checks whether a controller supports an option in a table. Returns null if that is unknown. */
+export function supportsOption(
+  { kind, release }: ZoneController,
+  option: string,
+  table: string,
+): boolean | null {
+  const since = getOptionRelease(option, table);
+  if (since === undefined || since === OLDEST_TESTED_RELEASE || kind === "ovn-ic-tools") return true;
+  if (kind === "unknown") return null;
+  if (since === null) return false;
+  return release === null ? null : isInRange(release, { first: since });
+}
