@@ -1,17 +1,15 @@
 /** Builders for the commands in suggested fixes. */
 
 import { isUuid } from "ovsdb-client-ts";
+import { detectController, hasBehavior, supportsOption } from "#core/deployment/releases";
 import type { LoadedZone } from "#core/deployment/state/fleet-state";
 import type { RowRef, ZoneView } from "#core/model/index";
 import {
-  detectController,
   findRoutersByStaticRoute,
-  hasOvnBehavior,
   listTransitPorts,
   nbGlobalRef,
   networkKey,
   routerPortRef,
-  supportsOption,
 } from "#core/model/index";
 import { isDefaultRoute, parseRoutePrefix, prefixContains } from "#core/net/prefix";
 import type { LogicalRouter } from "#core/schema/nb";
@@ -197,9 +195,8 @@ export function denyRouteFixes(
 /** Builds the command that stops a zone from both advertising and learning a network and its subnets. */
 function denyInZoneFixes(zone: FixZone, network: string): Fix[] {
   const { view } = zone;
-  // Before 24.03, OVN compares only the prefix length of an IPv6 deny list entry, so the entry would block
-  // unrelated routes.
-  if (network.includes(":") && !hasOvnBehavior(detectController(view), "24.03")) return [];
+  // An IPv6 entry that matches only by prefix length would block unrelated routes.
+  if (network.includes(":") && !hasBehavior(view, "ipv6-deny-list-matches-address")) return [];
   const option = view.options.get("ic-route-denylist") ? "ic-route-denylist" : "ic-route-blacklist";
   const denied = view.options.get(option);
   const fix = setOptionFix(zone, nbGlobalRef(view), option, denied ? `${denied},${network}` : network);

@@ -4,14 +4,14 @@
  */
 import { isRejectionEnforced } from "#core/analysis/explain/index";
 import { isAggregateDiscardRow } from "#core/analysis/routing/aggregate-discards";
+import type { ControllerBehavior } from "#core/deployment/releases";
+import { hasBehavior } from "#core/deployment/releases";
 import type { ZoneView } from "#core/model/index";
 import {
-  detectController,
   findIcRoutesOnSwitch,
   findRoutersByStaticRoute,
   getLearnedRouteSource,
   getZoneFilter,
-  hasOvnBehavior,
   listTransitPorts,
   networkKey,
 } from "#core/model/index";
@@ -21,12 +21,9 @@ import { evaluateOffers } from "#core/sync/reconcilers/index";
 
 type Change = Omit<RowDescription, "database">;
 
-/**
- * A kind of database change, together with the first OVN release that makes such changes. `since` is null if
- * no OVN release makes them.
- */
+/** A kind of database change that a controller makes only if it has a certain behavior. */
 interface Difference {
-  readonly since: string | null;
+  readonly behavior: ControllerBehavior;
   readonly matches: (change: Change, view: ZoneView) => boolean;
 }
 
@@ -36,34 +33,36 @@ const isPlannedBy =
     why?.startsWith(`${reconciler}:`) === true;
 
 const DIFFERENCES: readonly Difference[] = [
-  { since: "25.09", matches: isPlannedBy("service-monitors") },
-  { since: "26.03", matches: isPlannedBy("transit-routers") },
-  { since: "26.03", matches: isPlannedBy("transit-router-ports") },
-  { since: "26.09", matches: isPlannedBy("transit-switch-ports") },
-  { since: "24.03", matches: isPlannedBy("sequence-numbers") },
-  { since: "24.03", matches: isBlockedByIpv6DenyList },
-  { since: "26.03", matches: isSecondAdvertisement },
-  { since: "26.03", matches: isDiscardAdvertisement },
+  { behavior: "service-monitors", matches: isPlannedBy("service-monitors") },
+  { behavior: "transit-routers", matches: isPlannedBy("transit-routers") },
+  { behavior: "transit-routers", matches: isPlannedBy("transit-router-ports") },
+  { behavior: "transit-switch-ports", matches: isPlannedBy("transit-switch-ports") },
+  { behavior: "sequence-numbers", matches: isPlannedBy("sequence-numbers") },
+  { behavior: "ipv6-deny-list-matches-address", matches: isBlockedByIpv6DenyList },
+  { behavior: "advertises-on-every-port", matches: isSecondAdvertisement },
+  { behavior: "advertises-discard-routes", matches: isDiscardAdvertisement },
   {
-    since: "26.09",
+    behavior: "connected-routes-in-route-tables",
     matches: ({ table, action, columns }) =>
       table === "Route" &&
       action === "insert" &&
       columns.origin?.new === "connected" &&
       Boolean(columns.route_table?.new),
   },
-  { since: null, matches: isMaintainedLearnedRoute },
-  { since: null, matches: isUnusableAdvertisement },
-  { since: null, matches: isAdvertisedAggregateDiscard },
-  { since: null, matches: ({ action, name }) => action === "insert" && name.startsWith("::ffff:") },
-  { since: null, matches: isUnmaintainedUpdate },
-  { since: null, matches: isPortWithoutRouterPort },
+  { behavior: "deletes-duplicate-learned-routes", matches: isMaintainedLearnedRoute },
+  { behavior: "withdraws-unusable-routes", matches: isUnusableAdvertisement },
+  { behavior: "withholds-aggregate-discard-routes", matches: isAdvertisedAggregateDiscard },
+  {
+    behavior: "ipv4-mapped-prefixes",
+    matches: ({ action, name }) => action === "insert" && name.startsWith("::ffff:"),
+  },
+  { behavior: "updates-all-columns", matches: isUnmaintainedUpdate },
+  { behavior: "registers-port-without-router-port", matches: isPortWithoutRouterPort },
 ];
 
 /** Returns the changes that the zone's own controller would also make. */
 export function omitOvnDifferences<C extends Change>(view: ZoneView, changes: readonly C[]): readonly C[] {
-  const controller = detectController(view);
-  const differences = DIFFERENCES.filter(({ since }) => !hasOvnBehavior(controller, since));
+  const differences = DIFFERENCES.filter(({ behavior }) => !hasBehavior(view, behavior));
   return changes.filter((change) => !differences.some(({ matches }) => matches(change, view)));
 }
 

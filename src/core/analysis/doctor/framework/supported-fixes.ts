@@ -1,5 +1,10 @@
+import {
+  detectController,
+  getNorthdVersion,
+  getOptionRelease,
+  supportsOption,
+} from "#core/deployment/releases";
 import type { FleetState } from "#core/deployment/state/fleet-state";
-import { detectController, getNorthdVersion, getOptionRelease, supportsOption } from "#core/model/index";
 import type { Fix } from "#core/util/problem";
 
 /**

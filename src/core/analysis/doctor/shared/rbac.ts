@@ -1,5 +1,5 @@
+import { detectController } from "#core/deployment/releases";
 import type { RowOf, RowRef, ZoneOwnedTable, ZoneView } from "#core/model/index";
-import { detectController } from "#core/model/index";
 import { getRowName } from "#core/sync/plan/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import type { Fix } from "#core/util/problem";

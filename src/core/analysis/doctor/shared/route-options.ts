@@ -1,13 +1,8 @@
 import { setOptionFix, undrainFix } from "#core/analysis/fixes/fixes";
+import { OPTION_RELEASES } from "#core/deployment/release-table";
+import { detectController, supportsOption } from "#core/deployment/releases";
 import type { FleetState, LoadedZone } from "#core/deployment/state/fleet-state";
-import {
-  detectController,
-  isDrained,
-  isTrue,
-  nbGlobalRef,
-  OPTION_RELEASES,
-  supportsOption,
-} from "#core/model/index";
+import { isDrained, isTrue, nbGlobalRef } from "#core/model/index";
 import type { Fix } from "#core/util/problem";
 
 /** All route options, in any table, that are supported by this controller or by OVN's ovn-ic. */

@@ -2,9 +2,14 @@ import type { FleetCheck } from "#core/analysis/doctor/framework/check";
 import { toRowRef } from "#core/analysis/doctor/framework/diagnostic-check";
 import { listIgnoredOptions } from "#core/analysis/explain/index";
 import { removeOptionFix, setOptionFix } from "#core/analysis/fixes/fixes";
+import {
+  describeController,
+  detectController,
+  getOptionRelease,
+  hasBehavior,
+} from "#core/deployment/releases";
 import type { LoadedZone } from "#core/deployment/state/fleet-state";
 import type { OptionRef } from "#core/model/index";
-import { describeController, detectController, getOptionRelease, hasOvnBehavior } from "#core/model/index";
 import type { Fix } from "#core/util/problem";
 
 export const optionUnsupported: FleetCheck = {
@@ -37,9 +42,8 @@ export const optionUnsupported: FleetCheck = {
 
 function suggestFixes(zone: Pick<LoadedZone, "name" | "view">, ignored: OptionRef): Fix[] {
   const remove = removeOptionFix(zone, ignored, ignored.option);
-  // Before 24.03, OVN compares only the prefix length of an IPv6 entry, so the entry would block unrelated
-  // routes.
-  const isMisread = ignored.value.includes(":") && !hasOvnBehavior(detectController(zone.view), "24.03");
+  // An IPv6 entry that matches only by prefix length would block unrelated routes.
+  const isMisread = ignored.value.includes(":") && !hasBehavior(zone.view, "ipv6-deny-list-matches-address");
   if (ignored.option !== "ic-route-denylist" || ignored.table !== "NB_Global" || isMisread)
     return [{ ...remove, condition: "the option is not needed" }];
   const entries = `${zone.view.options.get("ic-route-blacklist") ?? ""},${ignored.value}`.split(",");

@@ -1,17 +1,15 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
-import { detectNorthdRelease } from "#core/analysis/explain/index";
+import { detectNorthdRelease, hasBehavior } from "#core/deployment/releases";
 import { isLearnedRoute, listStaticRoutes, networkKey, routerRef } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 
-/** Since 25.03, ovn-northd does not form ECMP groups from learned routes with origin `connected`. */
 export const ecmpNotUsed: ZoneCheck = {
   code: "IC0611",
   name: "ecmp-not-used",
   severity: "info",
   title: "a prefix is learned over multiple transit switches, but only one path is used",
   *findIn({ name, view }) {
-    const { release, certain } = detectNorthdRelease(view);
-    if (release < "25.03" || !certain) return;
+    if (!detectNorthdRelease(view).certain || !hasBehavior(view, "no-ecmp-for-connected-origin")) return;
     for (const router of view.nb.Logical_Router) {
       const seen = new Map<string, number>();
       for (const route of listStaticRoutes(view, router)) {

@@ -1,12 +1,11 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
 import { loadBalancerRef } from "#core/analysis/doctor/shared/load-balancers";
-import { detectNorthdRelease } from "#core/analysis/explain/index";
 import { isGatewayRouter } from "#core/deployment/chassis";
+import { detectNorthdRelease, getFirstRelease, hasBehavior } from "#core/deployment/releases";
 import { listInterconnectionPorts } from "#core/deployment/transit-ports";
 import { hasGatewayChassis, listLoadBalancers, listRouterPorts, routerRef } from "#core/model/index";
 
-/** The oldest release that was observed to serve a load balancer on all gateway ports. */
-const FIRST_FIXED_RELEASE = "25.03";
+const FIXED_BEHAVIOR = "load-balancer-on-all-gateway-ports";
 
 export const loadBalancerOnOnePort: ZoneCheck = {
   code: "IC0624",
@@ -14,9 +13,9 @@ export const loadBalancerOnOnePort: ZoneCheck = {
   severity: "error",
   title: "ovn-northd serves a load balancer on only one of a router's gateway ports",
   *findIn({ name: zone, view }) {
+    if (hasBehavior(view, FIXED_BEHAVIOR)) return;
     const { release, certain } = detectNorthdRelease(view);
-    if (release >= FIRST_FIXED_RELEASE) return;
-    const northd = `ovn-northd ${certain ? release : `before ${FIRST_FIXED_RELEASE}`}`;
+    const northd = `ovn-northd ${certain ? release : `before ${getFirstRelease(FIXED_BEHAVIOR)}`}`;
     for (const router of view.nb.Logical_Router) {
       if (isGatewayRouter(router)) continue;
       const ports = listRouterPorts(view, router).filter(hasGatewayChassis);

@@ -1,9 +1,8 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
-import { detectNorthdRelease } from "#core/analysis/explain/index";
+import { detectNorthdRelease, hasBehavior } from "#core/deployment/releases";
 import { isLearnedRoute, listStaticRoutes, networkKey, routerRef } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 
-/** Origin `connected-dynamic` was added in 26.09. Older ovn-northd releases rank unknown origins lowest. */
 export const originUnknown: ZoneCheck = {
   code: "IC0615",
   name: "origin-unknown",
@@ -11,7 +10,7 @@ export const originUnknown: ZoneCheck = {
   title: "ovn-northd treats learned routes with an unsupported origin as static",
   *findIn({ name, view }) {
     const { release, certain } = detectNorthdRelease(view);
-    if (release >= "26.09" || !certain) return;
+    if (!certain || hasBehavior(view, "connected-dynamic-origin")) return;
     for (const router of view.nb.Logical_Router) {
       const found = listStaticRoutes(view, router).filter(
         (route) => route.options.get("origin") === "connected-dynamic" && isLearnedRoute(route),

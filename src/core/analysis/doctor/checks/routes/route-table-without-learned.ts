@@ -1,6 +1,5 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
 import { removeOptionFix } from "#core/analysis/fixes/fixes";
-import { detectNorthdRelease } from "#core/analysis/routing/northd-release";
 import { lookupRoutes } from "#core/analysis/routing/route-lookup";
 import { getRouteTable } from "#core/analysis/routing/router-decision";
 import type { TransitRoute } from "#core/analysis/routing/transit-routes";
@@ -9,6 +8,7 @@ import {
   listProbeAddresses,
   listTransitRoutes,
 } from "#core/analysis/routing/transit-routes";
+import { detectNorthdRelease } from "#core/deployment/releases";
 import { isOnTransitSwitch } from "#core/deployment/transit-ports";
 import type { ZoneView } from "#core/model/index";
 import { networkKey, routerPortRef, routerRef } from "#core/model/index";
