@@ -1,12 +1,12 @@
 /** Evaluates the ACLs of a logical switch. */
 
+import { hasBehavior } from "#core/deployment/releases";
 import type { ZoneView } from "#core/model/index";
 import { isTrue, listLoadBalancers, memoizePerPass, zoneOptionRef } from "#core/model/index";
 import type { ACL, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import { evaluateMatch } from "../routing/match-expression.ts";
 import type { MatchRule, MatchRuleOutcome } from "../routing/match-rules.ts";
 import { evaluateMatchRules } from "../routing/match-rules.ts";
-import { detectNorthdRelease } from "../routing/northd-release.ts";
 import type { TracePacket } from "../routing/packet.ts";
 import { buildMatchContext, reversePacket } from "../routing/packet.ts";
 
@@ -134,8 +134,7 @@ const PRIORITIES_PER_TIER = 0x8000;
 
 /**
  * Builds the implicit drop rule that options:default_acl_drop adds to every stage. The rule normally does not
- * apply to a switch without ACLs. Before OVN 23.06, it does apply if the switch has a load balancer
- * (findings/default-acl-drop-balancer.sh).
+ * apply to a switch without ACLs. Before OVN 23.06, it does apply if the switch has a load balancer.
  */
 function buildDefaultDropRules(
   view: ZoneView,
@@ -146,7 +145,7 @@ function buildDefaultDropRules(
   const option = "default_acl_drop";
   if (!isTrue(view.options.get(option))) return [];
   const isOld =
-    detectNorthdRelease(view).release < "23.06" &&
+    hasBehavior(view, "default-acl-drop-without-acls") &&
     listLoadBalancers(view, ls).some(({ vips }) => vips.size > 0);
   if (!hasAcls && (!isOld || stage === "after-lb")) return [];
   const last = Number.POSITIVE_INFINITY;

@@ -1,14 +1,15 @@
 /**
  * Simulates a router's NAT and load balancer stages. The functions follow the logical flows of ovn-northd
- * 23.03 and 26.03. The comments use the stage names that `ovn-sbctl lflow-list` prints.
+ * 23.03 and 26.03. If these give different results, the result for any intermediate release is unknown. The
+ * comments use the stage names that `ovn-sbctl lflow-list` prints.
  */
 
 import { findRedirectChassis, isGatewayRouter } from "#core/deployment/chassis";
+import { detectNorthdRelease, hasBehavior } from "#core/deployment/releases";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { hasGatewayChassis, listLoadBalancers, listRouterPorts } from "#core/model/index";
 import { isSameAddress, prefixContains } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
-import { detectNorthdRelease } from "../routing/northd-release.ts";
 import {
   applyConnection,
   commitConnection,
@@ -23,13 +24,6 @@ import type { NatRule } from "./nat-rules.ts";
 import { listNatRules, selectNatRule } from "./nat-rules.ts";
 import type { TraceState } from "./trace-state.ts";
 import { reportUnsupported } from "./unsupported-settings.ts";
-
-/**
- * The two releases whose logical flows are simulated. If they give different results, the result for any
- * intermediate release is unknown.
- */
-const OLD_RELEASE = "23.03";
-const NEW_RELEASE = "26.03";
 
 /**
  * Translates a packet that enters a router (lr_in_unsnat, lr_in_dnat). Returns one state per backend if a
@@ -197,8 +191,8 @@ function checkGatewayPortCount(trail: TraceState, router: LogicalRouter, { row }
  * flows.
  */
 function requireNewRelease(trail: TraceState, row: RowRef, text: string): TraceState {
+  if (hasBehavior(trail.zone.view, "nat-tracks-inbound")) return trail;
   const { release, certain } = detectNorthdRelease(trail.zone.view);
-  if (release >= NEW_RELEASE) return trail;
   return reportUnsupported(
     trail,
     row,
@@ -225,7 +219,7 @@ function sharesConnectionTable(view: ZoneView, router: LogicalRouter): boolean {
 }
 
 function isOldRelease(view: ZoneView): boolean {
-  return detectNorthdRelease(view).release <= OLD_RELEASE;
+  return hasBehavior(view, "nat-shares-connection-table");
 }
 
 function hasStatefulSnat({ nat, isStateless }: NatRule): boolean {

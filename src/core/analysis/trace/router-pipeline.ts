@@ -1,5 +1,6 @@
 /** Simulates the logical router pipeline. */
 
+import { hasBehavior } from "#core/deployment/releases";
 import { findRedirectBinding, findRedirectChassis, getPinnedChassis } from "#core/deployment/chassis";
 import { hasAdjacentPort } from "#core/deployment/next-hops";
 import type { FleetState } from "#core/deployment/state/fleet-state";
@@ -12,7 +13,6 @@ import { formatAddress, isSameAddress, parsePrefix, prefixContains } from "#core
 import type { LogicalRouter, LogicalRouterPort, LogicalRouterStaticRoute } from "#core/schema/nb";
 import { nbctlFix, uniqueNameOrUuid } from "../fixes/fixes.ts";
 import { isAggregateDiscard } from "../routing/aggregate-discards.ts";
-import { detectNorthdRelease } from "../routing/northd-release.ts";
 import type { ForwardingChoice } from "../routing/route-lookup.ts";
 import { lookupRoutes } from "../routing/route-lookup.ts";
 import { findMatchingVip } from "./load-balancers.ts";
@@ -197,7 +197,7 @@ function reportNatOnIngressPort(
   router: LogicalRouter,
   port: LogicalRouterPort,
 ): TraceState {
-  if (detectNorthdRelease(trail.zone.view).release <= "23.03") return trail;
+  if (!hasBehavior(trail.zone.view, "nat-on-ingress-port-unreliable")) return trail;
   const text = `router ${router.name} translates the packet and returns it through port ${port.name}, which may lose it`;
   return addObstacle(trail, { cause: "unsupported", text, row: routerRef(router), certain: false });
 }

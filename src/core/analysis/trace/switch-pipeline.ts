@@ -1,5 +1,6 @@
 /** Simulates the logical switch pipeline. */
 
+import { hasBehavior } from "#core/deployment/releases";
 import { findBoundChassis, findRedirectBinding, findRedirectChassis } from "#core/deployment/chassis";
 import type { Neighbor } from "#core/deployment/next-hops";
 import { resolveNeighbor } from "#core/deployment/next-hops";
@@ -17,7 +18,6 @@ import { clearHostBits, formatAddress, formatPrefix, isSameAddress, prefixContai
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { Fix } from "#core/util/problem";
 import { changeNexthopFix, nbctlFix, restartNorthdFix } from "../fixes/fixes.ts";
-import { detectNorthdRelease } from "../routing/northd-release.ts";
 import type { AclStage } from "./acls.ts";
 import { evaluateAcls, isStateless, tracksConnections } from "./acls.ts";
 import { applyConnection, commitConnection, getConnectionTable, isTrackedReply } from "./connections.ts";
@@ -181,7 +181,7 @@ function checkRecirculation(trail: TraceState, ls: LogicalSwitch): TraceState {
     steps.filter(({ kind }) => kind === "nat").length > 1 &&
     !steps.some(({ kind }) => kind === "tunnel") &&
     tracksConnections(zone.view, ls) &&
-    detectNorthdRelease(zone.view).release > "23.03";
+    hasBehavior(zone.view, "nat-may-exceed-recirculation-limit");
   if (!isAtRisk) return trail;
   const text = `NAT and connection tracking on ${ls.name} may exceed the recirculation limit of the userspace datapath on chassis ${chassis.name}`;
   return addObstacle(trail, { cause: "unsupported", text, row: switchRef(ls), certain: false });
