@@ -28,7 +28,6 @@ export type { RouteOverride } from "./analysis/explain/route-overrides.ts";
 export type { RuleResult } from "./analysis/explain/rule-results.ts";
 export type { StaticPath } from "./analysis/explain/static-paths.ts";
 export type { BestRouteSelection, CompetingRoute } from "./analysis/routing/best-route.ts";
-export type { NorthdRelease } from "./analysis/routing/northd-release.ts";
 export type { StatusStage, ZoneMode } from "./analysis/status/stages.ts";
 export type {
   FleetStatus,
@@ -41,6 +40,7 @@ export type {
 export { computeStatus } from "./analysis/status/status.ts";
 export type { ZoneVersions } from "./analysis/status/versions.ts";
 export type { DrainedGateway, GatewayDrainState } from "./deployment/gateway-drains.ts";
+export type { NorthdRelease } from "./deployment/releases.ts";
 export type {
   DatabaseDump,
   DumpOptions,

@@ -1,18 +1,17 @@
 /** Adapts the route learning rules to the behavior of a zone's controller. */
+
+import type { ControllerBehavior } from "#core/deployment/releases";
+import { hasBehavior } from "#core/deployment/releases";
 import type { ReasonCode, ZoneView } from "#core/model/index";
-import { detectController, hasOvnBehavior } from "#core/model/index";
 import type { RuleEvaluation } from "#core/sync/reconcilers/index";
 
-/**
- * Maps each rejection reason to the first OVN release that refuses to learn a route for that reason. The
- * value is null if no release does so.
- */
-const REJECTION_RELEASES: ReadonlyMap<ReasonCode, string | null> = new Map([
-  ["load-balancer-not-allowed", "25.09"],
-  ["own-load-balancer-wins", "25.09"],
-  ["nexthop-not-on-network", "25.09"],
-  ["dynamic-route-wins", "26.03"],
-  ["router-disabled", null],
+/** The rejection reasons that apply only if the zone's controller has a certain behavior. */
+const BEHAVIOR_BY_REJECTION: ReadonlyMap<ReasonCode, ControllerBehavior> = new Map([
+  ["load-balancer-not-allowed", "load-balancer-routes"],
+  ["own-load-balancer-wins", "load-balancer-routes"],
+  ["nexthop-not-on-network", "checks-nexthop-network"],
+  ["dynamic-route-wins", "prefers-dynamic-routes"],
+  ["router-disabled", "disabled-router-learns-nothing"],
 ]);
 
 /**
@@ -26,8 +25,8 @@ export const UNUSABLE_ROUTE_REASONS: ReadonlySet<string> = new Set<ReasonCode>([
 
 /** Checks whether the zone's controller is known to reject routes for the given reason. */
 export function isRejectionEnforced(view: ZoneView, reason: ReasonCode): boolean {
-  const since = REJECTION_RELEASES.get(reason);
-  return since === undefined || hasOvnBehavior(detectController(view), since);
+  const behavior = BEHAVIOR_BY_REJECTION.get(reason);
+  return behavior === undefined || hasBehavior(view, behavior);
 }
 
 /**

@@ -3,18 +3,11 @@
  * zone's rows are evaluated.
  */
 import { MemoryDatabase } from "ovsdb-client-ts";
+import { detectController, supportsOption } from "#core/deployment/releases";
 import type { FleetRows } from "#core/deployment/state/fleet-state";
 import { FleetState } from "#core/deployment/state/fleet-state";
 import type { OptionRef, ZoneView } from "#core/model/index";
-import {
-  detectController,
-  memoizeByRow,
-  nbGlobalRef,
-  routerPortRef,
-  routerRef,
-  SCHEMAS,
-  supportsOption,
-} from "#core/model/index";
+import { memoizeByRow, nbGlobalRef, routerPortRef, routerRef, SCHEMAS } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 
 /** Lists the options that are set in a zone but are known to be unsupported by the zone's controller. */

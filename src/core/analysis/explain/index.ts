@@ -1,7 +1,6 @@
 /** Explains where a route is advertised and learned, and which rule rejects it. */
 
 export { selectBestRoute } from "../routing/best-route.ts";
-export { detectNorthdRelease } from "../routing/northd-release.ts";
 export type { AdvertiseResult } from "./advertise-results.ts";
 export { evaluateAdvertising } from "./advertise-results.ts";
 export { leadsToAggregator } from "./aggregate-paths.ts";

@@ -1,8 +1,9 @@
 /** Determines whether a router redistributes a learned route into a routing protocol such as BGP. */
+
+import { hasBehavior } from "#core/deployment/releases";
 import type { ZoneView } from "#core/model/index";
 import { isLearnedRoute, isTrue, STATIC_ROUTES_BY_NETWORK } from "#core/model/index";
 import type { LogicalRouter } from "#core/schema/nb";
-import { detectNorthdRelease } from "../routing/northd-release.ts";
 
 /** How a router redistributes a learned route into a dynamic routing protocol. */
 export interface Redistribution {
@@ -37,7 +38,7 @@ export function getRedistributionByOrigin(
   origin: string | undefined,
 ): Redistribution {
   const option = "dynamic-routing-redistribute";
-  const token = getRedistributeToken(origin, detectNorthdRelease(view).release);
+  const token = getRedistributeToken(view, origin);
   const ports = router.ports
     .flatMap((uuid) => view.nb.Logical_Router_Port.get(uuid) ?? [])
     .filter(({ options }) =>
@@ -52,7 +53,9 @@ export function getRedistributionByOrigin(
  * Maps a route's origin to a `dynamic-routing-redistribute` value. An unknown origin is treated as static, as
  * in ovn-northd.
  */
-function getRedistributeToken(origin: string | undefined, release: string): Redistribution["token"] {
+function getRedistributeToken(view: ZoneView, origin: string | undefined): Redistribution["token"] {
   if (origin === "connected") return "connected";
-  return origin === "connected-dynamic" && release >= "26.09" ? "hub-spoke" : "static";
+  return origin === "connected-dynamic" && hasBehavior(view, "connected-dynamic-origin")
+    ? "hub-spoke"
+    : "static";
 }

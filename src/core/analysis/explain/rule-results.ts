@@ -1,5 +1,6 @@
+import { detectController, supportsOption } from "#core/deployment/releases";
 import type { DecidingRow, ReasonCode, ZoneView } from "#core/model/index";
-import { detectController, isDrained, nbGlobalRef, supportsOption } from "#core/model/index";
+import { isDrained, nbGlobalRef } from "#core/model/index";
 import { formatPrefix, parsePrefix, prefixContains } from "#core/net/prefix";
 import { parsePrefixList } from "#core/net/prefix-list";
 import type { Rejection, RuleEvaluation } from "#core/sync/reconcilers/index";

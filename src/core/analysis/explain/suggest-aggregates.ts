@@ -1,13 +1,12 @@
 /** Finds the aggregates that reduce the number of advertised routes without changing where traffic goes. */
 
+import { describeController, detectController, supportsOption } from "#core/deployment/releases";
 import { findAdvertisingPort } from "#core/deployment/next-hops";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { withMemoization } from "#core/deployment/state/fleet-state";
 import type { TransitPort, ZoneView } from "#core/model/index";
 import {
   AGGREGATE_OPTION,
-  describeController,
-  detectController,
   groupByKeys,
   isAggregateRoute,
   listAttachedTransitSwitches,
@@ -15,7 +14,6 @@ import {
   parseAggregates,
   routerPortRef,
   routerRef,
-  supportsOption,
 } from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";
 import { clearHostBits, formatPrefix, isDefaultRoute, parseNetwork } from "#core/net/prefix";

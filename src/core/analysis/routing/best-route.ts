@@ -16,8 +16,8 @@ import {
   STATIC_ROUTES_BY_NETWORK,
 } from "#core/model/index";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
-import type { NorthdRelease } from "./northd-release.ts";
-import { detectNorthdRelease } from "./northd-release.ts";
+import type { NorthdRelease } from "#core/deployment/releases";
+import { detectNorthdRelease, hasBehavior } from "#core/deployment/releases";
 
 /** One of a router's routes to a prefix. */
 export interface CompetingRoute {
@@ -59,7 +59,7 @@ export function selectBestRoute(
   const northd = detectNorthdRelease(view);
   const all = [
     ...rankConnectedRoutes(view, router, network),
-    ...rankStaticRoutes(view, router, network, northd.release),
+    ...rankStaticRoutes(view, router, network),
     ...rankDynamicRoutes(view, router, network),
   ].filter(({ routeTable }) => table === undefined || routeTable === null || routeTable === table);
   const sharesRouteTable = (a: RankedRoute, b: RankedRoute) =>
@@ -98,17 +98,12 @@ function rankConnectedRoutes(view: ZoneView, router: LogicalRouter, network: str
 
 /** The rank of each kind of route; a higher rank wins. Releases before 25.03 have no dynamic routes. */
 const [RANK_CONNECTED, RANK_STATIC, RANK_DYNAMIC] = [6, 4, 2];
-/** The ranks of routes that have options:override-connected. This option was added in OVN 26.09. */
+/** The ranks of routes that have options:override-connected. */
 const [RANK_OVERRIDING_STATIC, RANK_OVERRIDING_CONNECTED] = [10, 8];
 
-function rankStaticRoutes(
-  view: ZoneView,
-  router: LogicalRouter,
-  network: string,
-  release: string,
-): RankedRoute[] {
+function rankStaticRoutes(view: ZoneView, router: LogicalRouter, network: string): RankedRoute[] {
   return findStaticRoutes(view, router, network).map((route) => {
-    const rank = getOriginRank(route, release);
+    const rank = getOriginRank(view, route);
     return {
       kind: isLearnedRoute(route) ? "learned" : "static",
       row: {
@@ -135,10 +130,12 @@ function findStaticRoutes(
 }
 
 /** Returns the rank that ovn-northd gives to a static route. The route with the highest rank is preferred. */
-function getOriginRank({ options }: LogicalRouterStaticRoute, release: string): number {
+function getOriginRank(view: ZoneView, { options }: LogicalRouterStaticRoute): number {
   const origin = options.get("origin");
-  const overrides = release >= "26.09" && isTrue(options.get("override-connected"));
-  const isConnected = origin === "connected" || (origin === "connected-dynamic" && release >= "26.09");
+  const overrides = isTrue(options.get("override-connected")) && hasBehavior(view, "override-connected");
+  const isConnected =
+    origin === "connected" ||
+    (origin === "connected-dynamic" && hasBehavior(view, "connected-dynamic-origin"));
   if (isConnected) return overrides ? RANK_OVERRIDING_CONNECTED : RANK_CONNECTED;
   return overrides ? RANK_OVERRIDING_STATIC : RANK_STATIC;
 }

@@ -8,7 +8,7 @@ import { clearHostBits, formatPrefix, parseNexthop } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { CompetingRoute } from "./best-route.ts";
 import { DISCARD_NEXTHOP, selectBestRoute } from "./best-route.ts";
-import { detectNorthdRelease } from "./northd-release.ts";
+import { hasBehavior } from "#core/deployment/releases";
 import type { TracePacket } from "./packet.ts";
 
 /** One way in which a router can forward a packet. */
@@ -82,9 +82,8 @@ function lookupSourceRoutes(
   destination: Address,
   table: string,
 ): ForwardingChoice[] {
-  // Before OVN 25.03, a src-ip route that does not specify a route table applies to all tables.
   const isInTable = (name: string) =>
-    name === table || (name === "" && detectNorthdRelease(view).release < "25.03");
+    name === table || (name === "" && hasBehavior(view, "source-route-in-all-tables"));
   return STATIC_ROUTES_BY_NETWORK.find(view, router, network)
     .filter((route) => route.policy === "src-ip" && isInTable(route.route_table))
     .flatMap((route) => {
