@@ -146,15 +146,6 @@ export {
   listTransitPorts,
   resolveTransitPort,
 } from "./transit-ports.ts";
-export {
-  describeController,
-  detectController,
-  getNorthdVersion,
-  getOptionRelease,
-  hasOvnBehavior,
-  OPTION_RELEASES,
-  supportsOption,
-} from "./zone-controller.ts";
 export { isSameIdentity } from "./zone-identity.ts";
 export type { OptionRef, PrefixFilter } from "./zone-options.ts";
 export {

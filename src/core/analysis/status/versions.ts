@@ -1,7 +1,7 @@
+import { describeController, detectController, getNorthdVersion } from "#core/deployment/releases";
 import type { DumpResult } from "#core/deployment/state/database-dump";
 import { isDatabaseDump } from "#core/deployment/state/database-dump";
 import type { ZoneState } from "#core/deployment/state/fleet-state";
-import { describeController, detectController } from "#core/model/index";
 
 /** A zone's software versions. A value is null if it is unknown. */
 export interface ZoneVersions {
@@ -19,7 +19,7 @@ export function detectVersions(zone: ZoneState): ZoneVersions {
   const controller = view === null ? null : detectController(view);
   return {
     controller: controller === null || controller.kind === "unknown" ? null : describeController(controller),
-    northd: /^\d+\.\d+\.\d+/.exec(view?.options.get("northd_internal_version") ?? "")?.[0] ?? null,
+    northd: view === null ? null : getNorthdVersion(view),
     nbSchema: getSchemaVersion(dumps?.nb),
     sbSchema: getSchemaVersion(dumps?.sb),
   };

@@ -1,9 +1,10 @@
 import { ROUTE_TABLES } from "#core/analysis/explain/index";
+import { detectController } from "#core/deployment/releases";
 import { dumpFleet } from "#core/deployment/state/dump-fleet";
 import type { ZoneState } from "#core/deployment/state/fleet-state";
 import { FleetState } from "#core/deployment/state/fleet-state";
 import type { TableSelection } from "#core/deployment/state/table-selection";
-import { detectController, IC_NB_UUID_KEY } from "#core/model/index";
+import { IC_NB_UUID_KEY } from "#core/model/index";
 import { RBAC_RESTRICTED_OPTION } from "#core/model/rbac/index";
 import type { RbacConnection } from "./database.ts";
 
