@@ -1,7 +1,7 @@
 /** Finds the aggregates that reduce the number of advertised routes without changing where traffic goes. */
 
-import { describeController, detectController, supportsOption } from "#core/deployment/releases";
 import { findAdvertisingPort } from "#core/deployment/next-hops";
+import { describeController, detectController, supportsOption } from "#core/deployment/releases";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { withMemoization } from "#core/deployment/state/fleet-state";
 import type { TransitPort, ZoneView } from "#core/model/index";

@@ -5,6 +5,8 @@
  */
 
 import { findOutputPort } from "#core/deployment/next-hops";
+import type { NorthdRelease } from "#core/deployment/releases";
+import { detectNorthdRelease, hasBehavior } from "#core/deployment/releases";
 import type { RowRef, ZoneView } from "#core/model/index";
 import {
   isLearnedRoute,
@@ -16,8 +18,6 @@ import {
   STATIC_ROUTES_BY_NETWORK,
 } from "#core/model/index";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
-import type { NorthdRelease } from "#core/deployment/releases";
-import { detectNorthdRelease, hasBehavior } from "#core/deployment/releases";
 
 /** One of a router's routes to a prefix. */
 export interface CompetingRoute {

@@ -1,6 +1,7 @@
 /** Looks up routes with the same precedence rules as ovn-northd. */
 
 import { findOutputPort } from "#core/deployment/next-hops";
+import { hasBehavior } from "#core/deployment/releases";
 import type { ZoneView } from "#core/model/index";
 import { networkKey, STATIC_ROUTES_BY_NETWORK } from "#core/model/index";
 import type { Address, Prefix } from "#core/net/prefix";
@@ -8,7 +9,6 @@ import { clearHostBits, formatPrefix, parseNexthop } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { CompetingRoute } from "./best-route.ts";
 import { DISCARD_NEXTHOP, selectBestRoute } from "./best-route.ts";
-import { hasBehavior } from "#core/deployment/releases";
 import type { TracePacket } from "./packet.ts";
 
 /** One way in which a router can forward a packet. */

@@ -1,8 +1,8 @@
 /** Simulates the logical router pipeline. */
 
-import { hasBehavior } from "#core/deployment/releases";
 import { findRedirectBinding, findRedirectChassis, getPinnedChassis } from "#core/deployment/chassis";
 import { hasAdjacentPort } from "#core/deployment/next-hops";
+import { hasBehavior } from "#core/deployment/releases";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { findPortSwitch } from "#core/deployment/switch-ports";
 import type { ZoneView } from "#core/model/index";

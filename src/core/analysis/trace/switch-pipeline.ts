@@ -1,9 +1,9 @@
 /** Simulates the logical switch pipeline. */
 
-import { hasBehavior } from "#core/deployment/releases";
 import { findBoundChassis, findRedirectBinding, findRedirectChassis } from "#core/deployment/chassis";
 import type { Neighbor } from "#core/deployment/next-hops";
 import { resolveNeighbor } from "#core/deployment/next-hops";
+import { hasBehavior } from "#core/deployment/releases";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import {
   findPeerRouterPort,
