@@ -9,6 +9,8 @@ import { makeCertificates, startCluster, startStandalone } from "ovsdb-client-ts
 import { expect, onTestFinished, test } from "vitest";
 import { IC_NB_UUID_KEY } from "#core/model/index";
 import { OWNER_COLUMN, RBAC_RESTRICTED_OPTION, ZONE_ROLE } from "#core/model/rbac/index";
+import type { EnableRbacSpec } from "#core/operations/rbac/enable";
+import { enableRbac } from "#core/operations/rbac/enable";
 import { getRestrictedAccess } from "#sandbox/index";
 import { chooseRestrictedPorts, formatTlsArgs } from "#sandbox/rbac";
 import { getDatabaseFile } from "#test/harness/databases/database-clients";
@@ -335,6 +337,55 @@ test("enable refuses unsuitable listeners, and fails if a server does not accept
   expect(await rbac(...enable, "--force")).toMatchObject(
     failure(2, /IC-NB: .* TLS handshake.*IC-SB: .* is not open/s),
   );
+});
+
+test("enable writes nothing without confirmation, and reports the step that fails", async () => {
+  const { nb, directory, enable, rbac } = await startIcDatabases();
+  expect(await rbac(...enable.filter((word) => word !== "--yes"))).toMatchObject({
+    status: 1,
+    stderr: "ovn-icctl rbac enable: cannot prompt without a terminal; use --yes\n",
+  });
+  const failed = await rbac(...enable, `--schema-dir=${join(directory, "missing")}`, "--json");
+  expect(failed).toMatchObject({
+    status: 1,
+    stderr: expect.stringMatching(
+      /could not be written.*\nCompleted 0 of \d+ steps\.\nhint: correct the cause/,
+    ),
+  });
+  expect(parseJsonOutput(failed.stdout)).toMatchObject({
+    status: "failed",
+    steps: expect.arrayContaining([
+      expect.objectContaining({ action: "write-schema", written: null }),
+      expect.objectContaining({ action: "convert", written: false }),
+    ]),
+  });
+  expect(await nb.hasStockSchema()).toBe(true);
+});
+
+test("enableRbac writes nothing if its plan is declined or changes during the confirmation", async () => {
+  const { nb, sb, ports } = await startIcDatabases();
+  const endpoints = {
+    icNb: { remotes: nb.remote, tls: {} },
+    icSb: { remotes: sb.remote, tls: {} },
+    zones: [],
+  };
+  const files = new Map<string, string>();
+  const spec: EnableRbacSpec = {
+    icNbListen: `pssl:${ports.icNb}:127.0.0.1`,
+    icSbListen: `pssl:${ports.icSb}:127.0.0.1`,
+    schemas: {
+      locate: (name) => name,
+      read: (path) => files.get(path) ?? null,
+      write: (path, text) => void files.set(path, text),
+    },
+  };
+  const enable = (confirm: () => boolean) =>
+    enableRbac({ endpoints, timeout: 30_000 }, spec, { reporter: { confirm } });
+  expect(await enable(() => false)).toMatchObject({ status: "planned", verification: null });
+  const addFile = () => files.set("ovn-ic-nb-rbac.ovsschema", "{}").size > 0;
+  await expect(enable(addFile)).rejects.toThrow("the databases changed after planning");
+  expect(await nb.hasStockSchema()).toBe(true);
+  expect(await enable(() => true)).toMatchObject({ status: "applied", verification: { result: "verified" } });
 });
 
 testIf(RUN_ALL)("enable and disable finish although they are killed after every write", async () => {
