@@ -3,7 +3,6 @@
 import { existsSync } from "node:fs";
 import type { Command } from "commander";
 import { ConnectionError, parseRemotes } from "ovsdb-client-ts";
-import { ClientPool } from "#core/deployment/state/client-pool";
 import type { DatabaseEndpoint, FleetEndpoints, ZoneEndpoints } from "#core/deployment/state/endpoints";
 import type { DatabaseName } from "#core/model/index";
 import type { Environment } from "#core/util/default-remotes";
@@ -61,23 +60,6 @@ export function resolveFleetEndpoints(options: EndpointOptions, environment: Env
     zones: all.map(({ name, nb, sb }) => ({ name, nb: nb && complete(nb), sb: sb && complete(sb) })),
     locateLabel: (label) => locateLabel(options.config ?? getDefaultConfigPath(environment), label),
   };
-}
-
-/**
- * Runs `work` with a client pool, and closes the pool afterwards.
- *
- * @throws CommandError if an option or the config file is invalid
- */
-export async function withClients<T>(
-  options: EndpointOptions,
-  work: (clients: ClientPool, endpoints: FleetEndpoints) => Promise<T>,
-): Promise<T> {
-  const clients = new ClientPool(options);
-  try {
-    return await work(clients, resolveFleetEndpoints(options, process.env));
-  } finally {
-    await clients.close();
-  }
 }
 
 function locateLabel(configPath: string, label: string): string {
