@@ -41,6 +41,8 @@ export { computeStatus } from "./analysis/status/status.ts";
 export type { ZoneVersions } from "./analysis/status/versions.ts";
 export type { DrainedGateway, GatewayDrainState } from "./deployment/gateway-drains.ts";
 export type { NorthdRelease } from "./deployment/releases.ts";
+export type { DomainDatapath, RoutingDomain, RoutingDomainMember } from "./deployment/routing-domains.ts";
+export { findRoutingDomain, listRoutingDomains } from "./deployment/routing-domains.ts";
 export type {
   DatabaseDump,
   DumpOptions,

@@ -2,11 +2,11 @@
  * Detects the releases of a zone's ovn-northd and controller, and checks how they behave. All comparisons of
  * OVN releases are in this file, and their data is in `release-table.ts`.
  */
-import type { ZoneView } from "#core/model/index";
-import { getRecordedIcNbUuid, isAggregateRoute, memoizePerPass } from "#core/model/index";
-import { isLinkLocalNexthop, parseAddress } from "#core/net/prefix";
-import type { Route } from "#core/schema/ic-sb";
-import { compareNatural } from "#core/util/natural-order";
+import type { ZoneView } from "../model/index.ts";
+import { getRecordedIcNbUuid, isAggregateRoute, memoizePerPass } from "../model/index.ts";
+import { isLinkLocalNexthop, parseAddress } from "../net/prefix.ts";
+import type { Route } from "../schema/ic-sb.ts";
+import { compareNatural } from "../util/natural-order.ts";
 import type { ReleaseRange } from "./release-table.ts";
 import {
   CONTROLLER_BEHAVIORS,

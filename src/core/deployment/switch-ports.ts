@@ -1,5 +1,6 @@
 /** Looks up switch ports, their peers and their addresses. */
 
+import { setHas } from "ovsdb-client-ts";
 import type { ZoneView } from "../model/index.ts";
 import { hostKeys } from "../net/port-addresses.ts";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "../schema/nb.ts";
@@ -30,4 +31,13 @@ export function findPortsByAddressKey({ nb }: ZoneView, key: string): readonly L
 /** Lists the ports of a logical switch. */
 export function listSwitchPorts({ nb }: ZoneView, { ports }: LogicalSwitch): LogicalSwitchPort[] {
   return ports.flatMap((uuid) => nb.Logical_Switch_Port.get(uuid) ?? []);
+}
+
+/** Checks whether a switch has a localnet port, which connects it to a physical network. */
+export function hasLocalnetPort({ nb, nbIndexes }: ZoneView, { ports }: LogicalSwitch): boolean {
+  // Search the shorter list. Neutron has one uplink switch with a port for each tenant, and Incus has a
+  // localnet port for each tenant.
+  return ports.length <= nbIndexes.switchPortByType.count("localnet")
+    ? ports.some((uuid) => nb.Logical_Switch_Port.get(uuid)?.type === "localnet")
+    : nbIndexes.switchPortByType.find("localnet").some(({ _uuid }) => setHas(ports, _uuid));
 }
