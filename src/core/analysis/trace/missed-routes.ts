@@ -4,7 +4,7 @@
  */
 
 import type { FleetState } from "#core/deployment/state/fleet-state";
-import { findPortSwitch, listSwitchPorts } from "#core/deployment/switch-ports";
+import { findPortSwitch, hasLocalnetPort } from "#core/deployment/switch-ports";
 import { isOnTransitSwitch } from "#core/deployment/transit-ports";
 import type { ZoneView } from "#core/model/index";
 import { memoizeByRow } from "#core/model/index";
@@ -97,9 +97,7 @@ function isOnPhysicalNetwork(
   const ports = own
     ? [own]
     : routerPorts.flatMap(({ name }) => view.nbIndexes.switchPortByRouterPort.find(name));
-  return ports
-    .flatMap((port) => findPortSwitch(view, port) ?? [])
-    .some((ls) => listSwitchPorts(view, ls).some(({ type }) => type === "localnet"));
+  return ports.flatMap((port) => findPortSwitch(view, port) ?? []).some((ls) => hasLocalnetPort(view, ls));
 }
 
 function getPrefixLength(network: string): number {

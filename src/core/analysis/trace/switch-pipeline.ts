@@ -8,8 +8,8 @@ import type { FleetState } from "#core/deployment/state/fleet-state";
 import {
   findPeerRouterPort,
   findPortSwitch,
+  hasLocalnetPort,
   listPortAddresses,
-  listSwitchPorts,
 } from "#core/deployment/switch-ports";
 import { listLoadBalancers, nbGlobalRef, switchPortRef, switchRef } from "#core/model/index";
 import { hostKey, parsePortAddresses } from "#core/net/port-addresses";
@@ -156,8 +156,7 @@ function checkGatewayAccess(
   const { chassis, zone } = trail;
   const gateway = findRedirectChassis(zone.view, routerPort.name);
   if (chassis === null || gateway === undefined || gateway._uuid === chassis._uuid) return trail;
-  const hasLocalnet = listSwitchPorts(zone.view, ls).some(({ type }) => type === "localnet");
-  if (hasLocalnet || findRedirectBinding(zone.view, port.name) !== undefined) return trail;
+  if (hasLocalnetPort(zone.view, ls) || findRedirectBinding(zone.view, port.name) !== undefined) return trail;
   const text =
     `router port ${routerPort.name} accepts packets only on chassis ${gateway.name}, ` +
     `and switch ${ls.name} has no localnet port to reach that chassis from ${chassis.name}`;
