@@ -45,11 +45,6 @@ export class RowLayout {
   readonly #defaultRow: Record<string, Datum> = { _uuid: "" };
   /** The requested columns that exist on the server. */
   readonly monitored: readonly string[];
-  /**
-   * A string that identifies the layout. Two layouts with the same signature decode the same JSON to equal
-   * rows.
-   */
-  readonly signature: string;
 
   /**
    * @param described the client's table schema
@@ -71,12 +66,19 @@ export class RowLayout {
     for (const { column, initial } of this.columns) this.#defaultRow[column.name] = initial;
     this.#byName = new Map(this.columns.map((columnLayout) => [columnLayout.column.name, columnLayout]));
     this.monitored = this.columns.filter(({ server }) => server !== null).map(({ column }) => column.name);
+  }
+
+  /**
+   * A string that identifies the layout. Two layouts with the same signature decode the same JSON to equal
+   * rows.
+   */
+  get signature(): string {
     const types = this.columns.map(({ column, server }) => [
       column.name,
       describeType(column),
       server === null ? "-" : describeType(server),
     ]);
-    this.signature = types.join(" ");
+    return types.join(" ");
   }
 
   /** Checks whether a column is monitored. */
