@@ -3,6 +3,7 @@ import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
 import type { TestSpecification } from "vitest/node";
 import { BaseSequencer } from "vitest/node";
+import { plainExports } from "./scripts/plain-exports.ts";
 import { listFilesOutsideTier } from "./test/tiers.ts";
 
 // The custom export condition "source" resolves `ovsdb-client-ts` to its sources.
@@ -77,6 +78,7 @@ class LongestFirst extends BaseSequencer {
 }
 
 export default defineConfig({
+  plugins: [plainExports],
   resolve: { conditions },
   ssr: { resolve: { conditions } },
   define: { __OVN_IC_TOOLS_VERSION__: JSON.stringify(version) },
