@@ -13,10 +13,18 @@ export const WAIT_TIMEOUT_MS = 60_000;
  */
 export const HOUR_MS = 3_600_000;
 
+/** The polling intervals for files, processes and external programs, which do not send change notifications. */
+const [MIN_POLL_INTERVAL_MS, MAX_POLL_INTERVAL_MS] = [10, 100];
+
 /**
- * The polling interval for files, processes and external programs, which do not send change notifications.
+ * Pauses between two polls. The pause grows with the length of the wait, because a poll often starts a process.
+ *
+ * @param startedAt the start of the wait, from `performance.now()`
  */
-const POLL_INTERVAL_MS = 10;
+export function pauseBetweenPolls(startedAt: number): Promise<void> {
+  const interval = (performance.now() - startedAt) / 5;
+  return delay(Math.min(Math.max(interval, MIN_POLL_INTERVAL_MS), MAX_POLL_INTERVAL_MS));
+}
 
 /**
  * Waits until a condition is true.
@@ -28,11 +36,11 @@ export async function waitUntil(
   description: string,
   timeoutMs = WAIT_TIMEOUT_MS,
 ): Promise<void> {
-  const deadline = performance.now() + timeoutMs;
+  const startedAt = performance.now();
   while (!(await condition())) {
-    if (performance.now() > deadline)
+    if (performance.now() - startedAt > timeoutMs)
       throw new Error(`timed out after ${timeoutMs / 1000} s waiting until: ${description}`);
-    await delay(POLL_INTERVAL_MS);
+    await pauseBetweenPolls(startedAt);
   }
 }
 
@@ -42,14 +50,14 @@ export async function waitUntil(
  * @throws AssertionError on timeout. The error includes the last result.
  */
 export async function expectEventually<T>(poll: () => Promise<T>, expected: T): Promise<void> {
-  const deadline = performance.now() + WAIT_TIMEOUT_MS;
+  const startedAt = performance.now();
   for (;;) {
     const actual = await poll();
     try {
       return deepStrictEqual(actual, expected);
     } catch (error) {
-      if (performance.now() > deadline) throw error;
+      if (performance.now() - startedAt > WAIT_TIMEOUT_MS) throw error;
     }
-    await delay(POLL_INTERVAL_MS);
+    await pauseBetweenPolls(startedAt);
   }
 }

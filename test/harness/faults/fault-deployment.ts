@@ -9,6 +9,7 @@ import { DatabaseClients } from "../databases/database-clients.ts";
 import { getSandboxRemotes, getZoneRemotes, toDatabaseName } from "../databases/names.ts";
 import { diffRows, normalizeContents } from "../databases/normalize.ts";
 import type { JsonRow } from "../databases/transact.ts";
+import { pauseBetweenPolls } from "../wait.ts";
 import { SCHEMA_DIRECTORY } from "./controller-under-test.ts";
 import type { Northd } from "./northd.ts";
 import { startNorthd } from "./northd.ts";
@@ -22,7 +23,6 @@ export type FaultZoneName = (typeof ZONES)[number];
 
 /** Time allowed for recovery from a fault. */
 const CONVERGENCE_TIMEOUT_MS = 40_000;
-const POLL_INTERVAL_MS = 10;
 
 export class FaultDeployment {
   readonly sandbox: Sandbox;
@@ -145,7 +145,7 @@ export class FaultDeployment {
           if (all.length === 0) return performance.now() - startedAt;
         }
         this.#lastMissing = missing;
-        await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
+        await pauseBetweenPolls(startedAt);
       }
       throw new Error(`not converged after ${timeoutMs} ms:\n${this.#lastMissing.slice(0, 20).join("\n")}`);
     } finally {
