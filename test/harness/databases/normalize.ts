@@ -96,14 +96,19 @@ export function normalizeContents(contents: DatabaseContents, newer = true): str
   const lines: string[] = [];
   for (const [database, tables] of contents) {
     for (const [table, rows] of tables) {
+      const ignored = createIgnoredColumnFilter(database, table);
       for (const row of rows)
-        lines.push(`${database} ${table} ${JSON.stringify(normalizeRow(database, table, row))}`);
+        lines.push(`${database} ${table} ${JSON.stringify(normalizeRow(database, table, row, ignored))}`);
     }
   }
   return lines.sort();
 
-  function normalizeRow(database: DatabaseId, table: string, row: JsonRow): JsonRow {
-    const ignored = createIgnoredColumnFilter(database, table);
+  function normalizeRow(
+    database: DatabaseId,
+    table: string,
+    row: JsonRow,
+    ignored: (column: string) => boolean,
+  ): JsonRow {
     const old = !newer && database === "ic.sb" && TYPED_TABLES.has(table) ? NEWER_COLUMNS : new Set<string>();
     const ownName = row.name || row.logical_port || row.transit_switch || "";
     const name =
@@ -172,7 +177,8 @@ export function diffRows(
 }
 
 function isEmpty(value: JsonValue): boolean {
-  return value === "" || value === 0 || value === false || /^(\[\]|\{\})$/.test(JSON.stringify(value));
+  if (typeof value === "object" && value !== null) return Object.keys(value).length === 0;
+  return value === "" || value === 0 || value === false;
 }
 
 function buildUuidLabels(contents: DatabaseContents): Map<string, string> {

@@ -82,6 +82,8 @@ export class Lab {
   readonly newer: boolean;
   readonly #databases: DatabaseClients;
   readonly #controllers: Controller[] = [];
+  /** The read-only controllers of `dryRun`, keyed by zone. Following updates is cheaper than reconnecting. */
+  readonly #readers = new Map<string, Controller>();
   #written: string[] = [];
   readonly #upstreamDaemons: UpstreamDaemon[] = [];
   /** The sandboxes that host the zones. The first sandbox also hosts the IC databases. */
@@ -113,6 +115,7 @@ export class Lab {
 
   async stop(): Promise<void> {
     await this.stopControllers();
+    await Promise.all([...this.#readers.values()].map((reader) => reader.close()));
     await Promise.all([...this.#shells.values()].map((shell) => shell.stop()));
     await this.#databases.close();
     await Promise.all(this.#sandboxes.map((one) => one.stop()));
@@ -279,6 +282,16 @@ export class Lab {
    * used instead of a timeout, so that the result does not depend on machine speed.
    */
   async settle(): Promise<void> {
+    await this.#settle();
+  }
+
+  /** Waits until the lab is idle, and returns the contents of its databases. */
+  async settledContents(): Promise<DatabaseContents> {
+    return (await this.#settle()).contents ?? this.contents();
+  }
+
+  /** Implements `settle`, and returns the last sample. */
+  async #settle(): Promise<ActivitySample> {
     const hasUpstream = this.#upstreamDaemons.length > 0;
     const overall = AbortSignal.timeout(WAIT_TIMEOUT_MS);
     // Run the controllers first and wait for northd afterwards, because most of the controllers' work does
@@ -292,9 +305,10 @@ export class Lab {
       await this.waitForNorthd();
       await this.#drainControllers(SETTLE_BARRIERS, signal);
       const now = await this.#sampleActivity();
-      if (isSameSample(before, now)) return;
+      if (isSameSample(before, now)) return now;
       before = now;
     }
+    return before;
   }
 
   /**
@@ -345,22 +359,25 @@ export class Lab {
    */
   async dryRun(): Promise<string[]> {
     const plans = this.#active.map(async (zone) => {
-      const controller = new Controller({
-        remotes: getZoneRemotes(zone, (database) => this.#databases.remote(database)),
-        rules: { ...CONTROLLER_RULES, conditions: [] },
-        readOnly: true,
-      });
-      controller.start();
-      try {
-        const isLoaded = () => controller.state !== "connecting" && controller.caughtUp;
-        await controller.waitUntil(isLoaded, AbortSignal.timeout(WAIT_TIMEOUT_MS));
-        const { transactions, problems } = await simulate(controller.sources, CONTROLLER_RULES.reconcilers);
-        return [...describePlan(transactions), ...problems.map(({ text }) => text)];
-      } finally {
-        await controller.close();
-      }
+      const reader = this.#readers.get(zone) ?? this.#startReader(zone);
+      await waitForReplicas(reader);
+      const isLoaded = () => reader.state !== "connecting" && reader.caughtUp;
+      await reader.waitUntil(isLoaded, AbortSignal.timeout(WAIT_TIMEOUT_MS));
+      const { transactions, problems } = await simulate(reader.sources, CONTROLLER_RULES.reconcilers);
+      return [...describePlan(transactions), ...problems.map(({ text }) => text)];
     });
     return (await Promise.all(plans)).flat();
+  }
+
+  #startReader(zone: string): Controller {
+    const reader = new Controller({
+      remotes: getZoneRemotes(zone, (database) => this.#databases.remote(database)),
+      rules: { ...CONTROLLER_RULES, conditions: [] },
+      readOnly: true,
+    });
+    reader.start();
+    this.#readers.set(zone, reader);
+    return reader;
   }
 
   #listActiveDatabases(): DatabaseId[] {

@@ -41,13 +41,18 @@ export type AnyEdit =
   | { readonly delete: string; readonly uuid: string };
 
 const labelsByUuid = new Map<string, string>();
+const uuidsByKey = new Map<string, Uuid>();
 
 /** Returns the deterministic UUID for a label. If the label is already a UUID, it is returned unchanged. */
 export function labelToUuid(database: DatabaseName, table: string, label: string): Uuid {
   if (isUuid(label)) return label;
-  const hex = createHash("sha1").update(`${database} ${table} ${label}`).digest("hex");
+  const key = `${database} ${table} ${label}`;
+  const known = uuidsByKey.get(key);
+  if (known !== undefined) return known;
+  const hex = createHash("sha1").update(key).digest("hex");
   const uuid = hex.replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*$/, "$1-$2-$3-$4-$5");
   labelsByUuid.set(uuid, label);
+  uuidsByKey.set(key, uuid);
   return uuid;
 }
 

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { programShellCommand } from "#test/harness/programs/built-programs";
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
+import { shareSandbox } from "#test/harness/zones/shared-sandbox";
 import { startTestSandbox, startTwoSyncedZones } from "#test/harness/zones/zones";
 
 test("status of a new sandbox shows no registered zones and the next step", async () => {
@@ -98,6 +99,8 @@ test("no zone is reported healthy while an IC database is unreachable", async ()
   expect(stdout).toMatch(/^Next: check that the database servers are running/m);
 });
 
+const getEmptyZone = shareSandbox({ azs: ["az1"], northd: false });
+
 test.each<[what: string, args: string[], said: RegExp]>([
   ["an unknown zone", ["status", "az9"], /unknown zone "az9"\nhint: did you mean "az1"/],
   ["a zone without databases", ["status", "--az", "az1"], /--az az1: missing databases; expected NAME,nb=/],
@@ -110,7 +113,7 @@ test.each<[what: string, args: string[], said: RegExp]>([
   ["an unknown option", ["status", "--nix"], /unknown option '--nix'/],
   ["an unknown severity", ["status", "--fail-on=nix"], /Allowed choices are info, warning, error, never/],
 ])("%s: exits 1 with an error", async (_, args, output) => {
-  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  const sandbox = await getEmptyZone();
   const result = await runOvnIc(sandbox, ...args);
   expect(result).toMatchObject({ status: 1, stdout: "" });
   expect(result.stderr).toMatch(output);

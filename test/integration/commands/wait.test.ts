@@ -6,6 +6,7 @@ import { SCHEMAS, ZONE_LOCK } from "#core/model/index";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { OVN_IC_COMMAND, runOvnIc } from "#test/harness/programs/ic-daemon";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
+import { shareSandbox } from "#test/harness/zones/shared-sandbox";
 import { startTestSandbox, startTwoSyncedZones } from "#test/harness/zones/zones";
 
 test("wait returns immediately for a met condition and exits 4 naming an unmet one", async () => {
@@ -123,6 +124,8 @@ test("wait reports an unreadable database without a verdict", async () => {
   });
 });
 
+const getEmptyZone = shareSandbox({ azs: ["az1"], northd: false });
+
 test.each<[what: string, args: string[], said: RegExp]>([
   ["nothing", [], /nothing to wait for: name a zone, or use --all/],
   ["a route without a zone", ["--route=10.0.0.0/8"], /--route 10\.0\.0\.0\/8: expected PREFIX@ZONE/],
@@ -135,7 +138,7 @@ test.each<[what: string, args: string[], said: RegExp]>([
   ["--except an unknown zone", ["--all", "--except=az9"], /unknown zone "az9"/],
   ["--except without --all", ["--except=az1"], /--except requires --all/],
 ])("%s: exits 1 with an error", async (_, args, output) => {
-  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  const sandbox = await getEmptyZone();
   const result = await runOvnIc(sandbox, "wait", ...args);
   expect(result).toMatchObject({ status: 1, stdout: "" });
   expect(result.stderr).toMatch(output);

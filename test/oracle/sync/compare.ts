@@ -37,9 +37,8 @@ export async function applyToBothLabs(
   commands: readonly string[],
 ): Promise<ComparedRows> {
   await Promise.all([ours.run(commands), upstream.run(commands)]);
-  await Promise.all([ours.settle(), upstream.settle()]);
+  const [, contents] = await Promise.all([ours.settle(), upstream.settledContents()]);
   expect(ours.listPendingWrites(), commands.join("\n")).toEqual([]);
-  const contents = await upstream.contents();
   const theirRows = normalizeContents(contents, upstream.newer);
   maskKnownDifferences(contents);
   return {

@@ -2,6 +2,7 @@
  * A healthy two-zone fleet for the doctor tests to modify. Rows are identified by name, as in
  * test/harness/memory.
  */
+import { serialize } from "node:v8";
 import type { OvsSchema } from "ovsdb-client-ts";
 import type { DatabaseDump } from "#core/deployment/state/database-dump";
 import type { FleetDumps } from "#core/deployment/state/fleet-state";
@@ -243,7 +244,7 @@ export class FleetFixture {
   /** The rows as database dumps. */
   get dumps(): FleetDumps {
     const read = (database: DatabaseId, name: DatabaseName) =>
-      buildDump(name, this.#tables.get(database) ?? {}, this.#hasRbac);
+      getDump(name, this.#tables.get(database) ?? {}, this.#hasRbac);
     return {
       icNb: read("ic.nb", "icNb"),
       icSb: read("ic.sb", "icSb"),
@@ -280,6 +281,16 @@ const SERVER_STATE = {
   sid: null,
   index: null,
 };
+
+/** The dumps of earlier fixtures. Most cases change only one or two of the six databases. */
+const dumpsByRows = new Map<string, DatabaseDump>();
+
+function getDump(database: DatabaseName, given: Tables, hasRbac: boolean): DatabaseDump {
+  const key = serialize([database, given, hasRbac]).toString("latin1");
+  const dump = dumpsByRows.get(key) ?? buildDump(database, given, hasRbac);
+  dumpsByRows.set(key, dump);
+  return dump;
+}
 
 /** Builds the dump that a server with the newest schema would return. */
 function buildDump(database: DatabaseName, given: Tables, hasRbac: boolean): DatabaseDump {
