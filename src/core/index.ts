@@ -1,6 +1,6 @@
 /**
- * `ovn-ic-tools/core`: run or simulate an interconnection controller, and inspect the state and the routes of
- * all zones. See docs/library.md for examples.
+ * `ovn-ic-tools/core`: inspect and change an OVN Interconnection deployment, and run or simulate its
+ * controller. See docs/library.md for examples.
  *
  * Only the exports of this module are public. Every type that appears in a public signature must also be
  * exported here.
@@ -8,6 +8,8 @@
  * @packageDocumentation
  */
 
+export type { CheckCode, CheckGroup } from "./analysis/doctor/framework/check.ts";
+export type { DoctorProblem, DoctorReport, SkippedChecks } from "./analysis/doctor/run-checks.ts";
 export type { AdvertiseResult } from "./analysis/explain/advertise-results.ts";
 export type { RelatedAggregate } from "./analysis/explain/aggregates.ts";
 export type {
@@ -28,6 +30,10 @@ export type { RouteOverride } from "./analysis/explain/route-overrides.ts";
 export type { RuleResult } from "./analysis/explain/rule-results.ts";
 export type { StaticPath } from "./analysis/explain/static-paths.ts";
 export type { BestRouteSelection, CompetingRoute } from "./analysis/routing/best-route.ts";
+export type { TraceService } from "./analysis/routing/packet.ts";
+export type { ChosenRoute } from "./analysis/routing/route-lookup.ts";
+export type { GatewayList, ListedGateway, ListedTransitPort } from "./analysis/status/gateways.ts";
+export { listGateways } from "./analysis/status/gateways.ts";
 export type { StatusStage, ZoneMode } from "./analysis/status/stages.ts";
 export type {
   FleetStatus,
@@ -38,7 +44,32 @@ export type {
   ZoneStatus,
 } from "./analysis/status/status.ts";
 export { computeStatus } from "./analysis/status/status.ts";
+export type { FleetVerdict } from "./analysis/status/verdict.ts";
 export type { ZoneVersions } from "./analysis/status/versions.ts";
+export type {
+  LearnOutcome,
+  PortGateway,
+  RuleChain,
+  Topology,
+  TopologyChangeKind,
+  TopologyElement,
+  TopologyGateway,
+  TopologyPort,
+  TopologyZone,
+  TransitDatapath,
+  TransitRoute,
+} from "./analysis/topology/model.ts";
+export type {
+  ObstacleCause,
+  TraceObstacle,
+  TraceStep,
+  TraceStepDetails,
+  TraceStepKind,
+  TunnelEnd,
+} from "./analysis/trace/steps.ts";
+export type { PacketPath, TraceDirection, TraceResult, TraceVerdict } from "./analysis/trace/trace.ts";
+export type { TraceQuery } from "./analysis/trace/trace-traffic.ts";
+export { traceTraffic } from "./analysis/trace/trace-traffic.ts";
 export type { DrainedGateway, GatewayDrainState } from "./deployment/gateway-drains.ts";
 export type { NorthdRelease } from "./deployment/releases.ts";
 export type { DomainDatapath, RoutingDomain, RoutingDomainMember } from "./deployment/routing-domains.ts";
@@ -68,11 +99,47 @@ export type {
 export type { Snapshot, SnapshotReports } from "./deployment/state/snapshot.ts";
 export { readSnapshot } from "./deployment/state/snapshot.ts";
 export type { DatabaseSelection, RowSelection } from "./deployment/state/table-selection.ts";
-export { createController, simulateZone } from "./library.ts";
+export { computeTopology, createController, diagnoseFleet, simulateZone } from "./library.ts";
 export type { DatabaseName, IcNb, IcSb, Nb, RowOf, Sb, Schemas, TableOf } from "./model/databases.ts";
 export { DATABASE_NAMES, SCHEMAS } from "./model/databases.ts";
 export type { DecidingRow, Diagnostic, RowRef } from "./model/diagnostic.ts";
+export type { GatewayPriority } from "./model/gateway-ports.ts";
 export type { ReasonCode } from "./model/reason-codes.ts";
+export { attachRouter } from "./operations/attach/attach-router.ts";
+export { detachRouter } from "./operations/attach/detach-router.ts";
+export type { AttachRouterSpec, RouterChangeResult, RouterLink } from "./operations/attach/router-spec.ts";
+export type { AddressAllocation } from "./operations/ipam/address-pool.ts";
+export type { ReservationResult, ReservationSpec } from "./operations/ipam/reservations.ts";
+export { listAllocations, releaseAddresses, reserveAddresses } from "./operations/ipam/reservations.ts";
+export type { ApplyManifestOptions, ApplyManifestResult } from "./operations/manifest/apply-manifest.ts";
+export { applyManifest } from "./operations/manifest/apply-manifest.ts";
+export { exportManifest } from "./operations/manifest/export.ts";
+export type {
+  AttachmentManifest,
+  ChassisPriorities,
+  KeyValue,
+  KeyValues,
+  Manifest,
+  ManifestSection,
+  TransitRouterManifest,
+  TransitSwitchManifest,
+  ZoneManifest,
+} from "./operations/manifest/manifest.ts";
+export type { ForwardingKind } from "./operations/pipeline/forwarding-state.ts";
+export type { Impact } from "./operations/pipeline/impact.ts";
+export type { SessionOptions } from "./operations/pipeline/open-session.ts";
+export { openSession } from "./operations/pipeline/open-session.ts";
+export type {
+  ChangeOptions,
+  ChangeReporter,
+  ChangeResult,
+  EditPlan,
+  EditStep,
+  PreparedPlan,
+  Verification,
+} from "./operations/pipeline/run-types.ts";
+export { ChangeError } from "./operations/pipeline/run-types.ts";
+export type { ChangeSession } from "./operations/pipeline/session.ts";
 export type {
   Controller,
   ControllerConnectOptions,
@@ -90,4 +157,6 @@ export type {
 } from "./sync/plan/index.ts";
 export { describeProblem, describeRows } from "./sync/plan/index.ts";
 export type { Simulation } from "./sync/simulation/index.ts";
-export type { Fix } from "./util/problem.ts";
+export type { Fix, Hint, Problem, ProblemErrorOptions } from "./util/problem.ts";
+export { formatHint, ProblemError } from "./util/problem.ts";
+export type { Severity } from "./util/severity.ts";

@@ -1,7 +1,12 @@
 /**
- * Public library functions that run the built-in reconcilers. The reconcilers themselves are not part of the
- * public API.
+ * Public library functions that run the built-in reconcilers and checks. The reconcilers and the checks themselves
+ * are not part of the public API.
  */
+import type { DoctorReport } from "./analysis/doctor/index.ts";
+import { DOCTOR_CHECKS, runChecks } from "./analysis/doctor/index.ts";
+import type { Topology } from "./analysis/topology/index.ts";
+import { buildTopology } from "./analysis/topology/index.ts";
+import type { FleetState } from "./deployment/state/fleet-state.ts";
 import type { ControllerConnectOptions, ControllerOptions } from "./sync/controller/index.ts";
 import { Controller } from "./sync/controller/index.ts";
 import { CONTROLLER_RULES, SIMULATION_RULES } from "./sync/reconcilers/index.ts";
@@ -40,4 +45,22 @@ export async function simulateZone(
   } finally {
     await controller.close();
   }
+}
+
+/**
+ * Runs all checks of `ovn-icctl doctor`. No findings are muted.
+ *
+ * @example for (const { code, zone, text } of diagnoseFleet(fleet).problems) console.log(code, zone, text);
+ */
+export function diagnoseFleet(fleet: FleetState): DoctorReport {
+  return runChecks(fleet, DOCTOR_CHECKS);
+}
+
+/**
+ * Builds the document that `ovn-icctl topology --format json` prints.
+ *
+ * @example const { zones, transits } = computeTopology(fleet);
+ */
+export function computeTopology(fleet: FleetState): Topology {
+  return buildTopology(fleet, diagnoseFleet(fleet));
 }

@@ -1,4 +1,5 @@
 // Packs a fresh checkout and installs the tarballs without a registry.
+
 import { execFile } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -8,6 +9,8 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vit
 import { DOCTOR_CHECKS, getCheckGroup } from "#core/analysis/doctor/index";
 import { startSandbox } from "#sandbox/index";
 import { copyCheckout } from "../harness/programs/checkout.ts";
+import { claimGatewayPorts } from "../harness/zones/gateway-claims.ts";
+import { addRouter, createTestController, settle } from "../harness/zones/zones.ts";
 
 const run = promisify(execFile);
 const repository = join(import.meta.dirname, "../..");
@@ -215,8 +218,17 @@ test(
     const zone = sandbox.azs.get("az1");
     const env = { ...process.env, ...sandbox.env, OVN_NB_DB: zone?.nb, OVN_SB_DB: zone?.sb };
     const outputs: string[] = [];
-    for (const i of codes.keys())
+    for (const [i, code] of codes.entries()) {
+      // The earlier examples show an empty zone.
+      if (code.includes("attachRouter")) {
+        await addRouter(sandbox, "az1", 1);
+        await claimGatewayPorts(sandbox, "az1", "gw1");
+        const controller = createTestController(sandbox, "az1");
+        controller.start();
+        await settle(sandbox, controller);
+      }
       outputs.push((await run(process.execPath, [`example${i}.js`], { cwd: project, env })).stdout);
+    }
     const printed = text.replace(
       EXAMPLE_PATTERN,
       (_whole, code: string) => `\`\`\`ts\n${code}\`\`\`\n\n\`\`\`text\n${outputs.shift()}\`\`\`\n`,

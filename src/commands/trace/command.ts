@@ -1,11 +1,9 @@
 import { Command, InvalidArgumentError } from "commander";
-import type { TraceEndpoint, TraceResult, TraceService } from "#core/analysis/trace/index";
-import { findTraceEndpoints, TRACE_TABLES, tracePacket } from "#core/analysis/trace/index";
+import type { TraceResult, TraceService } from "#core/analysis/trace/index";
+import { TRACE_TABLES, traceTraffic } from "#core/analysis/trace/index";
 import { createNameAnnotator } from "#core/deployment/neutron-names";
 import { isDatabaseDump } from "#core/deployment/state/database-dump";
 import type { FleetState } from "#core/deployment/state/fleet-state";
-import { listUnavailableDatabases } from "#core/deployment/state/fleet-state";
-import { requireKnownNames } from "#core/util/known-names";
 import { toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
 import { resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
@@ -63,12 +61,7 @@ async function runTrace(source: string, target: string, options: TraceCommandOpt
   if (options.ovnTrace === true && options.from !== undefined)
     throw new CommandError("--ovn-trace cannot be used with --from: snapshots contain no logical flows");
   const fleet = (await readFleet(options, process.env, TRACE_TABLES)).withOptionalIc();
-  const [from, to] = [requireTraceEndpoint(fleet, source), requireTraceEndpoint(fleet, target)];
-  const found = tracePacket(fleet, from, to, service);
-  if (found === null)
-    throw new CommandError(
-      `${toPrintable(source)} and ${toPrintable(target)} have no address family in common`,
-    );
+  const found = traceTraffic(fleet, { source, target, service });
   const compared = options.ovnTrace === true ? await runOvnTraceComparison(fleet, found, options) : null;
   if (options.json === true) printJson("trace", { ...found, ovnTrace: compared });
   else {
@@ -112,30 +105,4 @@ function parseServiceOptions({ tcp, udp }: TraceCommandOptions): TraceService | 
     throw new CommandError("--tcp and --udp are mutually exclusive");
   if (tcp !== undefined) return { protocol: "tcp", port: tcp };
   return udp === undefined ? null : { protocol: "udp", port: udp };
-}
-
-/** @throws CommandError unless the text identifies exactly one endpoint */
-function requireTraceEndpoint(fleet: FleetState, text: string): TraceEndpoint {
-  const [first, ...others] = findTraceEndpoints(fleet, text);
-  if (first === undefined) {
-    const zone = /^([^/]+)\/\D/.exec(text)?.[1];
-    if (zone !== undefined && fleet.isAvailable("icSb"))
-      requireKnownNames("zone", [zone], fleet.zones.keys());
-    const unavailable = listUnavailableDatabases(fleet).map(
-      ({ zone, reason }) => `${zone ?? "IC databases"} (${reason})`,
-    );
-    throw new CommandError(
-      toPrintable(
-        unavailable.length === 0
-          ? `unknown port or router "${text}"`
-          : `cannot locate ${text}: cannot read ${unavailable.join(", ")}`,
-      ),
-    );
-  }
-  if (others.length > 0) {
-    const names = [first, ...others].map(({ at }) => `${at?.zone}/${at?.row.name} (${at?.row.table})`);
-    throw new CommandError(toPrintable(`${text} is ambiguous: it matches ${names.join(", ")}`));
-  }
-  if (first.addresses.length === 0) throw new CommandError(`${toPrintable(text)} has no IP address`);
-  return first;
 }

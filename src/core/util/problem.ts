@@ -56,6 +56,7 @@ export interface ProblemJson extends Pick<Problem, "zone" | "text" | "code"> {
   readonly hint?: string;
 }
 
+/** The hints and the cause of a `ProblemError`. */
 export interface ProblemErrorOptions extends ErrorOptions {
   /** The next things to check or to do, in order. Default: none. */
   readonly hints?: readonly Hint[];
@@ -68,8 +69,10 @@ export interface ProblemErrorOptions extends ErrorOptions {
  * @example throw new ProblemError('unknown zone "az9"', { hints: [{ argv: ["ovn-icctl", "az", "list"] }] });
  */
 export class ProblemError extends Error {
+  /** The next things to check or to do, in order. `formatHint` converts each to text. */
   readonly hints: readonly Hint[];
 
+  /** @param message what failed and why, in lower case */
   constructor(message: string, options: ProblemErrorOptions = {}) {
     super(message, options);
     this.hints = options.hints ?? [];

@@ -48,6 +48,7 @@ export interface SkippedChecks {
   readonly checks: readonly CheckCode[];
 }
 
+/** The findings of the checks, and the checks that ran or were skipped. */
 export interface DoctorReport {
   /** Deduplicated problems, most severe first. */
   readonly problems: readonly DoctorProblem[];

@@ -3,6 +3,7 @@ import type { ZoneView } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
 import type { FieldValue, MatchContext } from "./match-expression.ts";
 
+/** The protocol and the destination port of a traced request. */
 export interface TraceService {
   readonly protocol: "tcp" | "udp";
   readonly port: number;

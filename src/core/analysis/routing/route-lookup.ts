@@ -11,13 +11,18 @@ import type { CompetingRoute } from "./best-route.ts";
 import { DISCARD_NEXTHOP, selectBestRoute } from "./best-route.ts";
 import type { TracePacket } from "./packet.ts";
 
+/** The route with which a router forwards a packet. */
+export interface ChosenRoute extends Pick<CompetingRoute, "kind" | "row"> {
+  readonly network: string;
+}
+
 /** One way in which a router can forward a packet. */
 export interface ForwardingChoice {
   /** null for a discard route. */
   readonly port: LogicalRouterPort | null;
   readonly nexthop: Address;
   /** null if a policy chose the next hop. */
-  readonly route: (Pick<CompetingRoute, "kind" | "row"> & { readonly network: string }) | null;
+  readonly route: ChosenRoute | null;
 }
 
 /** Looks up the best routes for a packet. Returns several for ECMP, and none if no route matches. */

@@ -93,7 +93,11 @@ export interface GatewayList {
 
 type PortVerdict = Pick<ListedTransitPort, "state" | "text">;
 
-/** Lists the gateways and transit ports of all zones. Uses IC-SB for zones whose databases were not read. */
+/**
+ * Lists the gateways and transit ports of all zones. Uses IC-SB for zones whose databases were not read.
+ *
+ * @example for (const { name, active, state } of listGateways(fleet).ports) console.log(name, active, state);
+ */
 export function listGateways(fleet: FleetState): GatewayList {
   const zones = [...fleet.zones.values()].map((zone) => {
     const ports = listZonePorts(fleet, zone).sort((a, b) => (a.name < b.name ? -1 : 1));

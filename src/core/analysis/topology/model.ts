@@ -9,12 +9,14 @@ import type { FleetVerdict } from "../status/verdict.ts";
 /** How an element differs from an earlier topology. */
 export type TopologyChangeKind = "added" | "removed" | "changed";
 
+/** The members that all elements of a `Topology` have. */
 export interface TopologyElement {
   /** Indexes into `Topology.problems`. */
   readonly problems: readonly number[];
   readonly change?: TopologyChangeKind;
 }
 
+/** An interconnection gateway of a zone. */
 export interface TopologyGateway {
   readonly name: string;
   readonly hostname: string;
@@ -33,6 +35,7 @@ export interface PortGateway extends Pick<TopologyGateway, "name" | "drained"> {
   readonly published: boolean;
 }
 
+/** A zone, with its health and its gateways. */
 export interface TopologyZone extends TopologyElement {
   readonly name: string;
   /** Whether the zone's databases were read. Learned routes are known only if they were. */
@@ -43,6 +46,7 @@ export interface TopologyZone extends TopologyElement {
   readonly gateways: readonly TopologyGateway[];
 }
 
+/** A zone's port on a transit switch or transit router. */
 export interface TopologyPort extends TopologyElement {
   /** The port's unique name in IC-SB. */
   readonly name: string;
@@ -121,6 +125,7 @@ export interface TopologyChanges {
   readonly unknown: readonly string[];
 }
 
+/** The zones, transit switches, transit routers and routes of a deployment. See json-schema/topology.json. */
 export interface Topology {
   /** Time of the latest dump, ISO 8601; null if no database was read. */
   readonly timestamp: string | null;
@@ -134,6 +139,7 @@ export interface Topology {
   readonly problems: readonly DoctorProblem[];
   /** The databases that are missing from the topology. */
   readonly unavailable: readonly { readonly zone: string | null; readonly reason: string }[];
+  /** @internal Set only by `overlayTopologies`. */
   readonly changes?: TopologyChanges;
 }
 

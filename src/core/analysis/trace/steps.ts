@@ -3,7 +3,7 @@
 import type { DecidingRow, RowRef } from "#core/model/index";
 import type { Fix } from "#core/util/problem";
 import type { RouteExplanation } from "../explain/index.ts";
-import type { ForwardingChoice } from "../routing/route-lookup.ts";
+import type { ChosenRoute } from "../routing/route-lookup.ts";
 
 /** One end of a tunnel. */
 export interface TunnelEnd {
@@ -11,14 +11,15 @@ export interface TunnelEnd {
   readonly address: string;
 }
 
-type StepDetails = {
+/** The members that each kind of `TraceStep` adds. */
+export type TraceStepDetails = {
   /** The packet enters from a switch port. */
   readonly port: { readonly switch: string; readonly chassis: string | null };
   /** A router forwards the packet. */
   readonly router: {
     /** The ingress port; null if the router is the source. */
     readonly from: string | null;
-    readonly route: ForwardingChoice["route"];
+    readonly route: ChosenRoute | null;
     readonly nexthop: string;
     readonly port: string;
     /** The egress port's options:gateway_mtu, if set. */
@@ -47,7 +48,8 @@ type StepDetails = {
   readonly delivery: { readonly chassis: string | null };
 };
 
-export type TraceStepKind = keyof StepDetails;
+/** The `kind` of a `TraceStep`. */
+export type TraceStepKind = keyof TraceStepDetails;
 
 /** One step of a packet's path, together with the corresponding database row. */
 export type TraceStep = {
@@ -55,7 +57,7 @@ export type TraceStep = {
     readonly kind: K;
     readonly zone: string;
     readonly row: RowRef;
-  } & StepDetails[K];
+  } & TraceStepDetails[K];
 }[TraceStepKind];
 
 /**
@@ -103,8 +105,10 @@ export const OBSTACLE_CAUSES = [
   "duplicate-address",
   "address-unknown",
 ] as const;
+/** The reason code of a `TraceObstacle`. */
 export type ObstacleCause = (typeof OBSTACLE_CAUSES)[number];
 
+/** A problem that stops a traced packet, or that may stop it. */
 export interface TraceObstacle {
   readonly cause: ObstacleCause;
   /**

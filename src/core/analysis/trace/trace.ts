@@ -22,6 +22,7 @@ import type { ZoneSegment } from "./zone-segments.ts";
  * means that the required information is unavailable or is not stored in the databases.
  */
 export const TRACE_VERDICTS = ["reachable", "unreachable", "ambiguous", "unknown"] as const;
+/** The result of a trace: `ambiguous` if only some paths arrive, and `unknown` if the databases cannot decide. */
 export type TraceVerdict = (typeof TRACE_VERDICTS)[number];
 
 /** One path that a packet can take. With ECMP or load balancers, a packet can have several paths. */
@@ -33,10 +34,11 @@ export interface PacketPath {
    * after the earlier problems are fixed.
    */
   readonly obstacles: readonly TraceObstacle[];
-  /** The per-zone results, for cross-checking with ovn-trace(8). */
+  /** @internal The per-zone results, for cross-checking with ovn-trace(8). */
   readonly segments: readonly ZoneSegment[];
 }
 
+/** All paths of a request or of a reply. */
 export interface TraceDirection {
   readonly verdict: TraceVerdict;
   readonly source: string;
@@ -44,6 +46,7 @@ export interface TraceDirection {
   readonly paths: readonly PacketPath[];
 }
 
+/** The paths of a request and of its reply. */
 export interface TraceResult {
   /** The worse of two verdicts: the request's verdict and the reply's verdict. */
   readonly verdict: TraceVerdict;

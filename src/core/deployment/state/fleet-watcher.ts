@@ -28,11 +28,16 @@ export class FleetWatcher {
   #hasChanges = false;
   #wake: () => void = () => {};
 
-  constructor(clients: FleetClients, selection?: TableSelection) {
+  /**
+   * @param listsRows whether batches list the changed rows. The list grows until `next` is called, so disable it
+   * for a watcher that can be idle for long.
+   */
+  constructor(clients: FleetClients, selection?: TableSelection, listsRows = true) {
     this.follower = new FleetMonitor(
       clients,
       {
-        rowChanged: (database, table, uuid) => this.#markChanged(database, table, uuid),
+        rowChanged: (database, table, uuid) =>
+          listsRows ? this.#markChanged(database, table, uuid) : this.#notifyChange(),
         loaded: (database) => {
           this.#loaded.push(database);
           this.#notifyChange();

@@ -16,6 +16,7 @@ import { formatAddress, formatPrefix, isMulticast, parsePrefix } from "#core/net
 import type { TransitSwitch } from "#core/schema/ic-nb";
 import type { PortBinding } from "#core/schema/ic-sb";
 
+/** An address that is in use on a transit switch, in CIDR notation. */
 export interface AddressAllocation {
   readonly address: string;
   /** The port that has the address, or the owner of the reservation. */

@@ -13,7 +13,7 @@ import { getUndrainedOptions, isOwnershipKey } from "./ownership.ts";
  * Exports the current configuration as a manifest, like `ovn-icctl export`. Omits unnamed and unavailable zones.
  *
  * @throws ProblemError if IC-NB is unavailable
- * @example const manifest = exportManifest(session.fleet());
+ * @example const manifest = exportManifest(await session.read());
  */
 export function exportManifest(fleet: FleetState): Manifest {
   // Refuse to export if IC-NB is unavailable. The manifest would be incomplete, and `apply --prune` would

@@ -1,6 +1,7 @@
 /** The manifest format. Keep it in sync with `json-schema/interconnection.json`. */
 
-type Named<T> = Readonly<Record<string, T | null>>;
+/** The objects of a manifest, by name. Null declares an object without settings. */
+export type ManifestSection<T> = Readonly<Record<string, T | null>>;
 
 /** The value of a map key. A list is joined with commas, and null means that the key must not be set. */
 export type KeyValue = string | number | boolean | readonly (string | number)[] | null;
@@ -8,10 +9,11 @@ export type KeyValue = string | number | boolean | readonly (string | number)[] 
 /** The keys that a manifest declares in a map column, such as `options`. */
 export type KeyValues = Readonly<Record<string, KeyValue>>;
 
+/** A transit switch and the ports that IC-NB declares on it. */
 export interface TransitSwitchManifest {
   readonly other_config?: KeyValues;
   readonly external_ids?: KeyValues;
-  readonly ports?: Named<{
+  readonly ports?: ManifestSection<{
     readonly type?: string;
     readonly peer?: string;
     readonly chassis?: string;
@@ -21,10 +23,11 @@ export interface TransitSwitchManifest {
   }>;
 }
 
+/** A transit router and its ports. */
 export interface TransitRouterManifest {
   readonly other_config?: KeyValues;
   readonly external_ids?: KeyValues;
-  readonly ports?: Named<{
+  readonly ports?: ManifestSection<{
     readonly mac?: string;
     readonly chassis?: string;
     readonly networks?: readonly string[];
@@ -35,6 +38,7 @@ export interface TransitRouterManifest {
 /** Priority by chassis name. The chassis with the highest priority is active. */
 export type ChassisPriorities = Readonly<Record<string, number>>;
 
+/** A router's port on a transit switch. */
 export interface AttachmentManifest {
   readonly router_port?: string;
   readonly switch_port?: string;
@@ -46,27 +50,29 @@ export interface AttachmentManifest {
   readonly options?: KeyValues;
 }
 
+/** A zone's route options, HA chassis groups and attached routers. */
 export interface ZoneManifest {
   readonly options?: KeyValues;
-  readonly ha_chassis_groups?: Named<ChassisPriorities>;
-  readonly routers?: Named<{
+  readonly ha_chassis_groups?: ManifestSection<ChassisPriorities>;
+  readonly routers?: ManifestSection<{
     readonly options?: KeyValues;
     /**
      * The router's attachments, by transit switch name. The value is an array if the router has several ports
      * on that switch.
      */
-    readonly transit_switches?: Named<AttachmentManifest | readonly AttachmentManifest[]>;
+    readonly transit_switches?: ManifestSection<AttachmentManifest | readonly AttachmentManifest[]>;
   }>;
 }
 
+/** The desired state of a deployment. See json-schema/interconnection.json. */
 export interface Manifest {
   readonly version: 1;
   /** Identifies the manifest as the owner of rows and keys. */
   readonly name?: string;
   readonly options?: KeyValues;
-  readonly transit_switches?: Named<TransitSwitchManifest>;
-  readonly transit_routers?: Named<TransitRouterManifest>;
-  readonly zones?: Named<ZoneManifest>;
+  readonly transit_switches?: ManifestSection<TransitSwitchManifest>;
+  readonly transit_routers?: ManifestSection<TransitRouterManifest>;
+  readonly zones?: ManifestSection<ZoneManifest>;
 }
 
 /** Returns the name that identifies a manifest as the owner of rows and keys. */

@@ -4,10 +4,11 @@
 import type { Replica } from "ovsdb-client-ts";
 import { ClientPool } from "#core/deployment/state/client-pool";
 import { isControllerRunning } from "#core/deployment/state/controller-lock";
+import { dumpFleet } from "#core/deployment/state/dump-fleet";
 import type { FleetEndpoints, ZoneEndpoints } from "#core/deployment/state/endpoints";
 import { createUnconfiguredZoneError } from "#core/deployment/state/endpoints";
 import type { IcClients } from "#core/deployment/state/fleet-monitor";
-import type { FleetState } from "#core/deployment/state/fleet-state";
+import { FleetState } from "#core/deployment/state/fleet-state";
 import { FleetWatcher } from "#core/deployment/state/fleet-watcher";
 import type { TableSelection } from "#core/deployment/state/table-selection";
 import { requireMatchingLabel } from "#core/deployment/state/zone-name";
@@ -35,27 +36,38 @@ interface SessionSettings {
   readonly icTables?: IcTableSelection | undefined;
 }
 
-/** Live replicas of the IC databases and of all configured zones that are reachable. */
+/**
+ * The connections to a deployment: live replicas of the IC databases and of all configured zones that are
+ * reachable. `openSession` creates a session, and every operation takes one.
+ *
+ * @example const status = computeStatus(await session.read());
+ */
 export class ChangeSession {
+  /** @internal */
   readonly endpoints: FleetEndpoints;
+  /** @internal */
   readonly watcher: FleetWatcher;
-  /** The time limit for each server response, in milliseconds. */
+  /** @internal The time limit for each server response, in milliseconds. */
   readonly timeout: number;
   readonly #clients: ClientPool;
+  readonly #maxMessageSize: number | undefined;
 
+  /** Use `openSession`. */
   private constructor(endpoints: FleetEndpoints, { timeout, maxMessageSize, icTables }: SessionSettings) {
     this.endpoints = icTables === undefined ? endpoints : { ...endpoints, zones: [] };
     this.timeout = timeout;
+    this.#maxMessageSize = maxMessageSize;
     this.#clients = new ClientPool({ maxMessageSize });
     // Do not retry the first connection: an interactive command should fail at once.
     this.watcher = new FleetWatcher(
       this.#clients.openAll(this.endpoints, false),
       icTables && { ...icTables, nb: {}, sb: {} },
+      false,
     );
   }
 
   /**
-   * Connects to all databases and waits for their contents. Unreachable zones are marked as such.
+   * @internal Connects to all databases and waits for their contents. Unreachable zones are marked as such.
    *
    * @throws ProblemError if an IC database cannot be read
    */
@@ -72,28 +84,38 @@ export class ChangeSession {
     }
   }
 
+  /**
+   * Reads all databases, and probes their servers and the zones' controllers. The result is the input of the
+   * analyses, and does not change afterwards. Unreachable databases are marked as such.
+   */
+  async read(): Promise<FleetState> {
+    return new FleetState(
+      await dumpFleet(this.endpoints, { timeout: this.timeout, maxMessageSize: this.#maxMessageSize }),
+    );
+  }
+
   /** Closes all connections. */
   close(): Promise<void> {
     return this.#clients.close();
   }
 
-  /** Returns the current contents of all databases. */
+  /** @internal Returns the contents of the replicas. The result is valid until their next change. */
   fleet(): FleetState {
     return this.watcher.follower.fleet();
   }
 
-  /** @throws ProblemError if the database cannot be read */
+  /** @internal @throws ProblemError if the database cannot be read */
   get icNb(): OpenDatabase<"icNb"> {
     return this.#open("icNb", null);
   }
 
-  /** @throws ProblemError if the database cannot be read */
+  /** @internal @throws ProblemError if the database cannot be read */
   get icSb(): OpenDatabase<"icSb"> {
     return this.#open("icSb", null);
   }
 
   /**
-   * Returns the NB or SB of the zone whose `NB_Global.name` is `zone`.
+   * @internal Returns the NB or SB of the zone whose `NB_Global.name` is `zone`.
    *
    * @throws ProblemError if the zone is not configured or the database cannot be read
    */
@@ -111,7 +133,7 @@ export class ChangeSession {
   }
 
   /**
-   * Returns the target database of an edit.
+   * @internal Returns the target database of an edit.
    *
    * @throws ProblemError if the database cannot be read, or if its zone is configured under another name
    */
@@ -122,17 +144,17 @@ export class ChangeSession {
     return this.#open(database, this.fleet().getConfigIndex(zone));
   }
 
-  /** Returns the configured endpoints of the zone whose `NB_Global.name` is `zone`. */
+  /** @internal Returns the configured endpoints of the zone whose `NB_Global.name` is `zone`. */
   getZoneEndpoints(zone: string): ZoneEndpoints | undefined {
     return this.endpoints.zones[this.fleet().getConfigIndex(zone)];
   }
 
-  /** Opens separate connections to the IC databases. They are closed with the session. */
+  /** @internal Opens separate connections to the IC databases. They are closed with the session. */
   openIcClients(): IcClients {
     return this.#clients.openIc(this.endpoints, false);
   }
 
-  /** Checks whether a controller is active in a zone. Returns null if the zone's SB cannot be reached. */
+  /** @internal Checks whether a controller is active in a zone. Returns null if the zone's SB cannot be reached. */
   async isControllerRunning(zone: string): Promise<boolean | null> {
     const sb = this.getZoneEndpoints(zone)?.sb ?? null;
     return sb && isControllerRunning({ ...sb, timeout: this.timeout });

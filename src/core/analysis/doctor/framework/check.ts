@@ -18,8 +18,10 @@ export const CHECK_GROUPS = [
   "servers",
 ] as const;
 
+/** The subject of a doctor check, which is derived from its code. */
 export type CheckGroup = (typeof CHECK_GROUPS)[number];
 
+/** The code of a doctor check, such as `IC0408`. */
 export type CheckCode = `IC0${number}`;
 
 export function getCheckGroup(code: CheckCode): CheckGroup {

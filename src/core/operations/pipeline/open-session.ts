@@ -1,0 +1,61 @@
+import type { TlsOptions } from "ovsdb-client-ts";
+import { parseRemotes } from "ovsdb-client-ts";
+import type { DatabaseEndpoint } from "#core/deployment/state/endpoints";
+import { ChangeSession } from "./session.ts";
+
+/** The locations of a deployment's databases. Each is a comma-separated list of remotes, as in ovsdb(7). */
+export interface SessionOptions {
+  /** The remotes of IC-NB. */
+  readonly icNb: string;
+  /** The remotes of IC-SB. */
+  readonly icSb: string;
+  /**
+   * The remotes of each zone's NB and SB, by the zone's `NB_Global.name`. A zone's `tls` replaces the common one.
+   * A change that affects an omitted zone is refused unless it is forced. Default: no zones.
+   */
+  readonly zones?: Readonly<
+    Record<string, { readonly nb: string; readonly sb: string; readonly tls?: TlsOptions }>
+  >;
+  /** Credentials for `ssl:` remotes. */
+  readonly tls?: TlsOptions;
+  /** The time limit for each server response and for verification, in milliseconds. Default: 30,000. */
+  readonly timeout?: number;
+  /** The size limit for a message from a server, in bytes. */
+  readonly maxMessageSize?: number;
+}
+
+const DEFAULT_TIMEOUT_MS = 30_000;
+
+/**
+ * Connects to a deployment and loads its databases. The caller must close the session. A lost connection is
+ * reestablished, but operations cannot use a zone that was unreachable when the session was opened.
+ *
+ * @throws ProblemError if an IC database cannot be read
+ * @throws OvsdbError if a remote is invalid
+ * @example const session = await openSession({ icNb, icSb, zones: { az1: { nb, sb } } });
+ */
+export async function openSession(options: SessionOptions): Promise<ChangeSession> {
+  const {
+    icNb,
+    icSb,
+    zones = {},
+    tls: commonTls = {},
+    timeout = DEFAULT_TIMEOUT_MS,
+    maxMessageSize,
+  } = options;
+  const toEndpoint = (remotes: string, tls = commonTls): DatabaseEndpoint => {
+    // Reject an invalid remote before any connection is open.
+    parseRemotes(remotes);
+    return { remotes, tls };
+  };
+  const endpoints = {
+    icNb: toEndpoint(icNb),
+    icSb: toEndpoint(icSb),
+    zones: Object.entries(zones).map(([name, { nb, sb, tls }]) => ({
+      name,
+      nb: toEndpoint(nb, tls),
+      sb: toEndpoint(sb, tls),
+    })),
+  };
+  return ChangeSession.open(endpoints, { timeout, maxMessageSize });
+}

@@ -1,0 +1,92 @@
+// The operations and analyses of `ovn-ic-tools/core`, called in this process.
+import { expect, onTestFinished, test } from "vitest";
+import * as core from "#core/index";
+import type { Sandbox } from "#sandbox/index";
+import { claimGatewayPorts } from "#test/harness/zones/gateway-claims";
+import { listLearnedRoutes, startTestSandbox, startTwoZones } from "#test/harness/zones/zones";
+
+function getSessionOptions({ env, azs }: Sandbox): core.SessionOptions {
+  const zones = Object.fromEntries([...azs].map(([name, { nb, sb }]) => [name, { nb, sb }]));
+  return { icNb: env["OVN_IC_NB_DB"] ?? "", icSb: env["OVN_IC_SB_DB"] ?? "", zones };
+}
+
+async function openTwoZones() {
+  const zones = await startTwoZones();
+  for (const n of [1, 2]) {
+    await claimGatewayPorts(zones.sandbox, `az${n}`, `gw${n}`);
+    await zones.nbctl(`az${n}`, "--wait=sb", "lrp-set-gateway-chassis", "lr1-ts1", `gw${n}`);
+  }
+  const session = await core.openSession(getSessionOptions(zones.sandbox));
+  onTestFinished(() => session.close());
+  await zones.settled();
+  return { ...zones, session };
+}
+
+const link = { zone: "az1", router: "lr1", transit: "ts1" };
+
+test("one session detaches a router, attaches it from a reviewed plan and analyses the result", async () => {
+  const { sandbox, session, settled } = await openTwoZones();
+  expect(await core.detachRouter(session, link)).toMatchObject({
+    status: "applied",
+    verification: { result: "verified" },
+  });
+  expect(await listLearnedRoutes(sandbox, "az2")).toEqual([]);
+
+  const spec = { ...link, addresses: ["169.254.100.9/24"] };
+  const preview = await core.attachRouter(session, spec, { dryRun: true });
+  expect(preview).toMatchObject({ status: "planned", verification: null });
+  const applied = await core.attachRouter(session, spec, { expectedDigest: preview.plan.digest });
+  expect(applied.steps.map(({ step, written }) => [step.database, written])).toEqual([
+    ["icNb", true],
+    ["nb", true],
+  ]);
+  await settled();
+  expect(await listLearnedRoutes(sandbox, "az2")).toHaveLength(1);
+
+  const fleet = await session.read();
+  expect(core.diagnoseFleet(fleet).problems.filter(({ severity }) => severity === "error")).toEqual([]);
+  expect(core.listGateways(fleet).ports.map(({ active }) => active)).toEqual(["gw1", "gw2"]);
+  expect(core.traceTraffic(fleet, { source: "10.0.1.1", target: "10.0.2.1" }).verdict).toBe("reachable");
+  expect(core.computeTopology(fleet).transits.map(({ name }) => name)).toEqual(["ts1"]);
+  expect(await core.applyManifest(session, core.exportManifest(fleet), { dryRun: true })).toMatchObject({
+    plan: { impact: [], errors: [] },
+  });
+
+  const reservation = await core.reserveAddresses(session, { transitSwitch: "ts1", owner: "vpc7" });
+  expect(reservation.addresses).toEqual(["169.254.100.1/24"]);
+  await core.releaseAddresses(session, { transitSwitch: "ts1", addressOrOwner: "vpc7" });
+  expect(core.listAllocations(session, "ts1").allocations.map(({ owner }) => owner)).not.toContain("vpc7");
+});
+
+test("a refused plan throws a ChangeError, and invalid arguments throw a ProblemError", async () => {
+  const { session } = await openTwoZones();
+  const refusal = core.attachRouter(session, { ...link, mac: "01:00:00:00:00:01" });
+  await expect(refusal).rejects.toBeInstanceOf(core.ChangeError);
+  await expect(refusal).rejects.toMatchObject({ result: { status: "refused", steps: [{ written: false }] } });
+  for (const [change, message] of [
+    [{ router: "lr9" }, 'unknown router "lr9"'],
+    [{ zone: undefined }, "exists in several zones"],
+    [{ addresses: ["169.254.100.9"] }, "invalid address"],
+    [{ mac: "0a" }, "invalid MAC address"],
+  ] as const) {
+    const failure = core.attachRouter(session, { ...link, ...change });
+    await expect(failure).rejects.toBeInstanceOf(core.ProblemError);
+    await expect(failure).rejects.toThrow(message);
+  }
+});
+
+test("a closed session and a session that fails to open leave no sockets", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  const countSockets = () => process.getActiveResourcesInfo().filter((name) => name === "PipeWrap").length;
+  const before = countSockets();
+  const options = getSessionOptions(sandbox);
+  const session = await core.openSession(options);
+  expect(countSockets()).toBeGreaterThan(before);
+  await session.read();
+  await session.close();
+  await expect(core.openSession({ ...options, icSb: "unix:/nonexistent" })).rejects.toThrow(
+    "cannot read OVN_IC_Southbound",
+  );
+  await expect(core.openSession({ ...options, icSb: "nonsense" })).rejects.toThrow("nonsense");
+  await expect.poll(countSockets).toBeLessThanOrEqual(before);
+});
