@@ -108,6 +108,7 @@ export type { ReasonCode } from "./model/reason-codes.ts";
 export { attachRouter } from "./operations/attach/attach-router.ts";
 export { detachRouter } from "./operations/attach/detach-router.ts";
 export type { AttachRouterSpec, RouterChangeResult, RouterLink } from "./operations/attach/router-spec.ts";
+export { drainGateway, undrainGateway } from "./operations/gateway/drain.ts";
 export type { AddressAllocation } from "./operations/ipam/address-pool.ts";
 export type { ReservationResult, ReservationSpec } from "./operations/ipam/reservations.ts";
 export { listAllocations, releaseAddresses, reserveAddresses } from "./operations/ipam/reservations.ts";
@@ -140,6 +141,23 @@ export type {
 } from "./operations/pipeline/run-types.ts";
 export { ChangeError } from "./operations/pipeline/run-types.ts";
 export type { ChangeSession } from "./operations/pipeline/session.ts";
+export type { RbacPlan, RbacStep } from "./operations/rbac/change.ts";
+export { disableRbac } from "./operations/rbac/disable.ts";
+export type { RbacVerdict } from "./operations/rbac/drift.ts";
+export type { EnableRbacSpec, SchemaStore } from "./operations/rbac/enable.ts";
+export { enableRbac } from "./operations/rbac/enable.ts";
+export type { RbacStatus } from "./operations/rbac/status.ts";
+export { readRbacStatus } from "./operations/rbac/status.ts";
+export type { ZoneAccess } from "./operations/rbac/zones.ts";
+export type { PreparedRestore, RestoreSpec } from "./operations/snapshot/restore-snapshot.ts";
+export { prepareRestore, restoreSnapshot } from "./operations/snapshot/restore-snapshot.ts";
+export {
+  adoptZone,
+  decommissionZone,
+  drainZone,
+  renameZone,
+  undrainZone,
+} from "./operations/zone/lifecycle.ts";
 export type {
   Controller,
   ControllerConnectOptions,

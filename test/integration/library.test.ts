@@ -58,6 +58,16 @@ test("one session detaches a router, attaches it from a reviewed plan and analys
   expect(core.listAllocations(session, "ts1").allocations.map(({ owner }) => owner)).not.toContain("vpc7");
 });
 
+test("a session drains and undrains a zone, and reads the state of RBAC", async () => {
+  const { sandbox, session } = await openTwoZones();
+  expect(await core.drainZone(session, "az1")).toMatchObject({ status: "applied" });
+  expect(await listLearnedRoutes(sandbox, "az2")).toEqual([]);
+  expect(await core.undrainZone(session, "az1")).toMatchObject({ verification: { result: "verified" } });
+  expect(await listLearnedRoutes(sandbox, "az2")).toHaveLength(1);
+  expect(await core.readRbacStatus(session)).toMatchObject({ state: "disabled" });
+  expect(await core.disableRbac(session)).toMatchObject({ status: "unchanged" });
+});
+
 test("a refused plan throws a ChangeError, and invalid arguments throw a ProblemError", async () => {
   const { session } = await openTwoZones();
   const refusal = core.attachRouter(session, { ...link, mac: "01:00:00:00:00:01" });

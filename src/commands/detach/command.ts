@@ -3,8 +3,7 @@ import { detachRouter } from "#core/operations/attach/detach-router";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { addWriteOptions } from "../shared/change/options.ts";
 import { parseRouterArgument } from "../shared/change/router-argument.ts";
-import { runOperation } from "../shared/change/run-change.ts";
-import { withChangeSession } from "../shared/change/with-session.ts";
+import { runInSession } from "../shared/change/run-change.ts";
 import { runSubcommand } from "../shared/output.ts";
 
 interface DetachOptions extends WriteOptions {
@@ -25,8 +24,8 @@ export function detachCommand(): Command {
 }
 
 function runDetach(target: string, transit: string, options: DetachOptions): Promise<number> {
-  return withChangeSession(options, async (session) => {
-    const link = { ...parseRouterArgument(session, target), transit, routerPort: options.routerPort };
-    return (await runOperation("detach", options, (run) => detachRouter(session, link, run))).exitStatus;
-  });
+  const { routerPort } = options;
+  return runInSession("detach", options, (session, run) =>
+    detachRouter(session, { ...parseRouterArgument(session, target), transit, routerPort }, run),
+  );
 }

@@ -28,8 +28,8 @@ import { setGatewayDrained } from "./gateway-drain.ts";
 const MAX_GATEWAY_RESPONSE_MS = 10_000;
 
 /**
- * Moves all transit ports off a gateway, and waits until every other zone has the new bindings, like `ovn-
- * icctl gateway drain`. `name` is the chassis name or the hostname.
+ * Moves all transit ports off a gateway, and waits until every other zone has the new bindings, like
+ * `ovn-icctl gateway drain`. `name` is the chassis name or the hostname.
  *
  * @throws ChangeError if the plan is refused or cannot be committed
  * @throws ProblemError if the name is unknown or ambiguous, or the gateway's zone cannot be read

@@ -49,14 +49,15 @@ export class ChangeSession {
   readonly watcher: FleetWatcher;
   /** @internal The time limit for each server response, in milliseconds. */
   readonly timeout: number;
+  /** @internal The size limit for a message from a server, in bytes. */
+  readonly maxMessageSize: number | undefined;
   readonly #clients: ClientPool;
-  readonly #maxMessageSize: number | undefined;
 
   /** Use `openSession`. */
   private constructor(endpoints: FleetEndpoints, { timeout, maxMessageSize, icTables }: SessionSettings) {
     this.endpoints = icTables === undefined ? endpoints : { ...endpoints, zones: [] };
     this.timeout = timeout;
-    this.#maxMessageSize = maxMessageSize;
+    this.maxMessageSize = maxMessageSize;
     this.#clients = new ClientPool({ maxMessageSize });
     // Do not retry the first connection: an interactive command should fail at once.
     this.watcher = new FleetWatcher(
@@ -90,7 +91,7 @@ export class ChangeSession {
    */
   async read(): Promise<FleetState> {
     return new FleetState(
-      await dumpFleet(this.endpoints, { timeout: this.timeout, maxMessageSize: this.#maxMessageSize }),
+      await dumpFleet(this.endpoints, { timeout: this.timeout, maxMessageSize: this.maxMessageSize }),
     );
   }
 

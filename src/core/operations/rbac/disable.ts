@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { JsonObject } from "ovsdb-client-ts";
 import { RBAC_ENABLED_OPTION, reduceSchema } from "#core/model/rbac/index";
 import type { Problem } from "#core/util/problem";
-import type { ChangeOptions, ChangeResult } from "../pipeline/index.ts";
+import type { ChangeOptions, ChangeResult, ChangeSession } from "../pipeline/index.ts";
 import type { RbacPlan, RbacStep } from "./change.ts";
 import { applyRbacChange } from "./change.ts";
 import type { IcDatabase, Listener, RbacConnection, RbacState } from "./database.ts";
@@ -22,8 +22,17 @@ const POLL_INTERVAL_MS = 250;
  *
  * @throws ChangeError if the plan is refused or cannot be committed
  * @throws ProblemError if an IC database cannot be read, or is reached through a restricted listener
- * @example await disableRbac({ endpoints, timeout: 30_000 });
+ * @example await disableRbac(session);
  */
+export function disableRbac(
+  session: ChangeSession,
+  options?: ChangeOptions<RbacPlan>,
+): Promise<ChangeResult<RbacPlan>>;
+/** @internal RBAC uses no replicas, so the command opens no session. */
+export function disableRbac(
+  connection: RbacConnection,
+  options?: ChangeOptions<RbacPlan>,
+): Promise<ChangeResult<RbacPlan>>;
 export function disableRbac(
   connection: RbacConnection,
   options: ChangeOptions<RbacPlan> = {},

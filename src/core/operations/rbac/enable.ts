@@ -12,7 +12,7 @@ import {
 import { formatCountedNoun } from "#core/util/counted-noun";
 import type { Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
-import type { ChangeOptions, ChangeResult } from "../pipeline/index.ts";
+import type { ChangeOptions, ChangeResult, ChangeSession } from "../pipeline/index.ts";
 import type { RbacPlan, RbacStep, RbacSteps } from "./change.ts";
 import { applyRbacChange } from "./change.ts";
 import type { IcDatabase, Listener, RbacConnection, RbacState, UnownedRow } from "./database.ts";
@@ -57,8 +57,19 @@ export function isRestrictableTarget(target: string): boolean {
  *
  * @throws ChangeError if the plan is refused or cannot be committed
  * @throws ProblemError if a listener is invalid, its port is in use, or an IC database cannot be administered
- * @example await enableRbac(connection, { icNbListen: "pssl:6655", icSbListen: "pssl:6656", schemas });
+ * @example await enableRbac(session, { icNbListen: "pssl:6655", icSbListen: "pssl:6656", schemas });
  */
+export function enableRbac(
+  session: ChangeSession,
+  spec: EnableRbacSpec,
+  options?: ChangeOptions<RbacPlan>,
+): Promise<ChangeResult<RbacPlan>>;
+/** @internal RBAC uses no replicas, so the command opens no session. */
+export function enableRbac(
+  connection: RbacConnection,
+  spec: EnableRbacSpec,
+  options?: ChangeOptions<RbacPlan>,
+): Promise<ChangeResult<RbacPlan>>;
 export async function enableRbac(
   connection: RbacConnection,
   { icNbListen, icSbListen, schemas }: EnableRbacSpec,

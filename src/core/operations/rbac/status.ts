@@ -1,4 +1,5 @@
 import { formatCountedNoun } from "#core/util/counted-noun";
+import type { ChangeSession } from "../pipeline/index.ts";
 import type { RbacConnection, RbacState } from "./database.ts";
 import { readRbacStates } from "./database.ts";
 import type { RbacVerdict } from "./drift.ts";
@@ -19,8 +20,11 @@ export interface RbacStatus {
  * `ovn-icctl rbac status`.
  *
  * @throws ProblemError if an IC database cannot be read
- * @example const { state, problems } = await readRbacStatus({ endpoints, timeout: 30_000 });
+ * @example const { state, problems } = await readRbacStatus(session);
  */
+export function readRbacStatus(session: ChangeSession): Promise<RbacStatus>;
+/** @internal RBAC uses no replicas, so the command opens no session. */
+export function readRbacStatus(connection: RbacConnection): Promise<RbacStatus>;
 export async function readRbacStatus(connection: RbacConnection): Promise<RbacStatus> {
   const [nb, sb] = await readRbacStates(connection);
   const sbVerdict = assessDatabase(sb).verdict;

@@ -36,8 +36,8 @@ const KUBE_OVN_HINT =
   "set auto-route to false in kube-ovn's ovn-ic-config ConfigMap; this also stops route learning";
 
 /**
- * Withdraws a zone's routes and waits until those routes have been removed from all other zones, like `ovn-
- * icctl az drain`.
+ * Withdraws a zone's routes and waits until those routes have been removed from all other zones, like
+ * `ovn-icctl az drain`.
  *
  * @throws ChangeError if the plan is refused or cannot be committed
  * @throws ProblemError if the zone's NB is not configured or cannot be read
@@ -182,8 +182,8 @@ export async function decommissionZone(
 }
 
 /**
- * Changes `NB_Global.name`, and waits until the zone's controller has renamed the zone in IC-SB, like `ovn-
- * icctl az rename`.
+ * Changes `NB_Global.name`, and waits until the zone's controller has renamed the zone in IC-SB, like
+ * `ovn-icctl az rename`.
  *
  * @throws ChangeError if the plan is refused or cannot be committed
  * @throws ProblemError if the new name is empty or in use, or the zone's NB cannot be read
