@@ -98,7 +98,14 @@ async function compile(project: string): Promise<void> {
     typeRoots: [join(repository, "node_modules/@types")],
   };
   writeFileSync(join(project, "tsconfig.json"), JSON.stringify({ compilerOptions }));
-  await run(join(repository, "node_modules/.bin/tsc"), ["-p", project, "--checkers", "1"]);
+  // The compiler prints its errors on standard output, which a rejection does not show.
+  const result = await run(join(repository, "node_modules/.bin/tsc"), [
+    "-p",
+    project,
+    "--checkers",
+    "1",
+  ]).catch((error: { stdout?: string }) => ({ stdout: error.stdout || String(error) }));
+  expect(result.stdout).toBe("");
 }
 
 describe("ovn-ic-tools", () => {

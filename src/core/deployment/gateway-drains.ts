@@ -50,10 +50,11 @@ export function listGatewayDrains(fleet: FleetState, view: ZoneView): DrainedGat
  * is the other zone, or null for IC-SB.
  */
 export function findGatewayUse(
-  { ic, zones }: FleetState,
+  fleet: FleetState,
   own: ZoneView,
   gateway: string,
 ): { readonly zone: string | null; readonly port: string } | undefined {
+  const { ic, zones } = fleet;
   const published = ic.icSbIndexes.portByZone.find(own.zone ?? "").find((port) => port.gateway === gateway);
   if (published !== undefined) return { zone: null, port: published.logical_port };
   for (const { name, view } of zones.values()) {

@@ -73,9 +73,11 @@ export function prepareRestore(dumps: FleetDumps, spec: RestoreSpec = {}): Prepa
  */
 export function restoreSnapshot(
   session: ChangeSession,
-  { snapshot, rows, spec: { only, except = [] } }: PreparedRestore,
+  restore: PreparedRestore,
   options: ChangeOptions = {},
 ): Promise<ChangeResult> {
+  const { snapshot, rows } = restore;
+  const { only, except = [] } = restore.spec;
   const isWanted = (table: string) => only === undefined || only.includes(table);
   const buildRequest = async (): Promise<ChangeRequest> => {
     const edits: DatabaseEdit[] = [];
