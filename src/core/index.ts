@@ -99,6 +99,15 @@ export type {
 export type { Snapshot, SnapshotReports } from "./deployment/state/snapshot.ts";
 export { readSnapshot } from "./deployment/state/snapshot.ts";
 export type { DatabaseSelection, RowSelection } from "./deployment/state/table-selection.ts";
+export type {
+  Tunnel,
+  TunnelEndpoints,
+  TunnelProblem,
+  TunnelQuery,
+  TunnelResult,
+  UnknownTunnel,
+} from "./deployment/tunnels.ts";
+export { describeTunnelProblem, resolveTunnel } from "./deployment/tunnels.ts";
 export { computeTopology, createController, diagnoseFleet, simulateZone } from "./library.ts";
 export type { DatabaseName, IcNb, IcSb, Nb, RowOf, Sb, Schemas, TableOf } from "./model/databases.ts";
 export { DATABASE_NAMES, SCHEMAS } from "./model/databases.ts";

@@ -168,7 +168,11 @@ export function findTunnel(view: ZoneView, from: Chassis, to: Chassis): TunnelRe
     : unusable({ reason: "port-mismatch", ...ends, port: pair.port, peerPort: pair.peerPort });
 }
 
-/** Describes a problem in a sentence that starts in lower case and has no final period. */
+/**
+ * Describes a problem in a sentence that starts in lower case and has no final period.
+ *
+ * @example if (result.state === "unusable") console.log(describeTunnelProblem(result.problem));
+ */
 export function describeTunnelProblem(problem: TunnelProblem): string {
   const { chassis, peer } = problem;
   const both = `chassis ${chassis} and ${peer}`;

@@ -105,7 +105,8 @@ test("every type in an exported signature is exported", () => {
 test("no scheduler, connection or reconciler type is exported", () => {
   const internal = exported.filter(
     ({ file, name }) =>
-      file.startsWith(join(output, "scheduler")) || /^(DatabaseConnections?|Reconciler|ZoneView)$/.test(name),
+      file.startsWith(join(output, "sync/scheduler")) ||
+      /^(DatabaseConnections?|Reconciler|ZoneView)$/.test(name),
   );
   expect(internal.map(({ name }) => name)).toEqual([]);
 });
