@@ -85,6 +85,19 @@ export const STALE_ROW_CASES: readonly CheckCase[] = [
     noChange,
   ],
   [
+    // The next hop exists, but the router has no port in its subnet, so ovn-northd ignores the route.
+    "IC0701",
+    (fixture) =>
+      fixture
+        .drop("ic.sb", "Route", "az2")
+        .set("az2.nb", "Logical_Router_Port", "lr2-ls1", { networks: ["10.0.9.1/24"] })
+        .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { networks: ["169.254.200.1/24"] }),
+    [
+      `az1: ovn-nbctl remove Logical_Router lr1 static_routes ${nbUuid("Logical_Router_Static_Route", "10.0.2.1/24")}`,
+    ],
+    noChange,
+  ],
+  [
     "IC0702",
     (fixture) =>
       fixture
