@@ -12,6 +12,7 @@ import { buildRbacOperations, chooseRestrictedPorts, formatTlsArgs } from "#sand
 import { GLOBAL_TABLES, SCHEMA_FILES } from "#test/harness/databases/names";
 import { transact } from "#test/harness/databases/transact";
 import { ensureSidOvn, INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
+import { shareSandbox } from "#test/harness/zones/shared-sandbox";
 import { startTestSandbox } from "#test/harness/zones/zones";
 import { createTestDirectory } from "../sandbox-helpers.ts";
 import { expectPermissionMatrix, listUnclassified, TESTED_ZONE } from "./permission-matrix.ts";
@@ -75,13 +76,15 @@ describe.each(RELEASES)("the IC schemas of OVN %s", (release) => {
   });
 });
 
+/** A sandbox that provides only the certificates. */
+const getCertificateSandbox = shareSandbox(SANDBOX_OPTIONS);
+
 it.each([
   ["icSb", "leader"],
   ["icSb", "follower"],
   ["icNb", "follower"],
 ] as const)("a clustered %s lets a zone make only the expected writes on the %s", async (name, role) => {
-  // The sandbox provides only the certificates.
-  const { layout } = await startTestSandbox(SANDBOX_OPTIONS);
+  const { layout } = await getCertificateSandbox();
   const schema = extendSchema(readSchemas(RELEASES.at(-1) ?? "")[name]);
   const extraArgs = formatTlsArgs(getCredentials(layout.icDir, layout.icDir));
   const cluster = await startCluster({ schema, extraArgs, electionTimer: 300_000 });

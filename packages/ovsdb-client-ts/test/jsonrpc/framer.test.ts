@@ -1,3 +1,4 @@
+import { deepStrictEqual } from "node:assert/strict";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { FramerOptions } from "../../src/jsonrpc/framer.ts";
@@ -100,14 +101,15 @@ describe("large messages, decoded in batches", () => {
   test.each([1_000, 4_093, 65_536, 1_000_003, bytes.length])("in chunks of %i bytes", (size) => {
     expect(bytes.length).toBeGreaterThan(1_000_000);
     const [first, second, ...more] = frame(cut(Buffer.concat([bytes, small, bytes]), [size]));
-    expect(first).toEqual(value);
+    // For values of this size, deepStrictEqual is much faster than toEqual.
+    deepStrictEqual(first, value);
     expect(second).toEqual({ id: 2, result: 9007199254740993n });
-    expect(more).toEqual([value]);
+    deepStrictEqual(more, [value]);
   });
 
   test("with whitespace everywhere", () => {
     const spaced = JSON.stringify(JSON.parse(bytes.toString()), null, " ");
-    expect(frame(cut(Buffer.from(spaced), [60_000]))).toEqual([parseJson(spaced)]);
+    deepStrictEqual(frame(cut(Buffer.from(spaced), [60_000])), [parseJson(spaced)]);
   });
 
   test("with a single long string or key", () => {
@@ -170,7 +172,7 @@ describe("large messages, decoded in batches", () => {
           expect(delivered).toEqual([]);
           return;
         }
-        expect(frame(cut(Buffer.from(mutated), [size]))).toEqual([expected]);
+        deepStrictEqual(frame(cut(Buffer.from(mutated), [size])), [expected]);
       },
     );
     fc.assert(property, { numRuns: 400 });
