@@ -1,22 +1,10 @@
 import { Command, Option } from "commander";
-import { OvsdbError } from "ovsdb-client-ts";
 import { explainRoute, findBlockingOption, resolveRouterSelector } from "#core/analysis/explain/index";
-import type { ControllerLiveness, WaitCondition, WaitResult } from "#core/analysis/status/wait-conditions";
-import {
-  portBoundCondition,
-  routePresentCondition,
-  zoneReadyCondition,
-  zoneRemovedCondition,
-} from "#core/analysis/status/wait-conditions";
+import type { AwaitedRoute } from "#core/analysis/status/wait";
+import { buildWaitConditions, waitForConditions } from "#core/analysis/status/wait";
+import type { WaitResult } from "#core/analysis/status/wait-conditions";
 import { ClientPool } from "#core/deployment/state/client-pool";
-import { isControllerRunning } from "#core/deployment/state/controller-lock";
-import type { DatabaseEndpoint, FleetEndpoints } from "#core/deployment/state/endpoints";
-import { createUnconfiguredZoneError } from "#core/deployment/state/endpoints";
-import type { IcClients } from "#core/deployment/state/fleet-monitor";
-import { readRegisteredZones } from "#core/deployment/state/read-names";
-import { readZoneName } from "#core/deployment/state/zone-name";
 import { parsePrefix } from "#core/net/prefix";
-import { requireKnownNames } from "#core/util/known-names";
 import { toPrintable } from "#core/util/printable";
 import type { EndpointOptions } from "../shared/databases/endpoints.ts";
 import { addEndpointOptions, resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
@@ -68,12 +56,23 @@ async function runWait(zones: readonly string[], options: WaitCommandOptions): P
   const signals = new TerminationSignals();
   const began = performance.now();
   try {
-    const goals = await buildGoals(zones, options, endpoints, clients, signals.abortSignal);
+    const limits = { timeout: toTimeoutMs(options.timeout), signal: signals.abortSignal };
+    const targets = {
+      zones,
+      allZonesExcept: options.all === true ? options.except : null,
+      routes: options.route.map(parseRouteOption),
+      ports: options.port,
+      removedZones: options.gone,
+    };
+    const goals = await buildWaitConditions(endpoints, clients, targets, limits);
     if (goals.length === 0)
       throw new CommandError("nothing to wait for: name a zone, or use --all, --route, --port or --gone");
-    const end = await waitForGoals(goals, options, signals.abortSignal, () =>
-      findUnsatisfiableReason(options),
-    );
+    const end = await waitForConditions(goals, {
+      ...limits,
+      any: options.any === true,
+      findUnsatisfiableReason: () => findUnsatisfiableReason(options),
+      onUnmet: (text) => writeEscaped(2, `ovn-icctl wait: ${toPrintable(text)}\n`),
+    });
     if (signals.firstSignal !== undefined) return signals.exitStatus;
     const met = end === "met";
     const seconds = (performance.now() - began) / 1000;
@@ -96,32 +95,8 @@ async function runWait(zones: readonly string[], options: WaitCommandOptions): P
   }
 }
 
-async function buildGoals(
-  zones: readonly string[],
-  options: WaitCommandOptions,
-  endpoints: FleetEndpoints,
-  clients: ClientPool,
-  signal: AbortSignal,
-): Promise<WaitCondition[]> {
-  const ic = clients.openIc(endpoints);
-  const registered = options.all === true ? await listRegisteredZones(ic, options, signal) : [];
-  requireKnownNames("zone", options.except, registered);
-  const names = new Set([...zones, ...registered.filter((name) => !options.except.includes(name))]);
-  const routeGoals: WaitCondition[] = [];
-  for (const { prefix, zone, router } of options.route.map(parseRouteOption)) {
-    const nb = await requireNbEndpoint(endpoints, zone, { timeout: toTimeoutMs(options.timeout), signal });
-    routeGoals.push(routePresentCondition(clients.open("nb", nb), prefix, zone, router));
-  }
-  return [
-    ...[...names].map((zone) => zoneReadyCondition(ic, zone, () => probeController(endpoints, zone, signal))),
-    ...routeGoals,
-    ...options.port.map((port) => portBoundCondition(ic, port)),
-    ...options.gone.map((zone) => zoneRemovedCondition(ic, zone)),
-  ];
-}
-
 /** @throws CommandError */
-function parseRouteOption(text: string): { prefix: string; zone: string; router: string | null } {
+function parseRouteOption(text: string): AwaitedRoute {
   const [, prefix = "", zone = "", router = null] = /^([^@]+)@([^/]+)(?:\/(.+))?$/.exec(text) ?? [];
   if (zone === "")
     throw new CommandError(`invalid --route ${text}: expected PREFIX@ZONE or PREFIX@ZONE/ROUTER`);
@@ -149,143 +124,6 @@ async function findUnsatisfiableReason(options: WaitCommandOptions): Promise<str
     if (stop !== null) return `${route} is blocked by the configuration: ${formatCause(stop)}`;
   }
   return null;
-}
-
-async function listRegisteredZones(
-  { icSb }: IcClients,
-  { timeout }: WaitCommandOptions,
-  signal: AbortSignal,
-): Promise<string[]> {
-  try {
-    return await readRegisteredZones(icSb, { signal, timeout: toTimeoutMs(timeout) });
-  } catch (error) {
-    throw error instanceof OvsdbError ? new CommandError(`--all: ${error.message}`) : error;
-  }
-}
-
-/**
- * Returns a zone's NB. If the zone's label is wrong, the wait condition reports the mismatch when it checks
- * the zone name in the NB.
- *
- * @throws CommandError if the zone is not configured
- */
-async function requireNbEndpoint(
-  { zones }: FleetEndpoints,
-  zone: string,
-  limits: Parameters<typeof readZoneName>[1],
-): Promise<DatabaseEndpoint> {
-  // The local zone has no label.
-  const labelled = zones.find(({ name }) => name === zone) ?? zones.find(({ name }) => name === null);
-  if (labelled?.nb != null) return labelled.nb;
-  // A renamed zone may still be configured under its old name.
-  const names = await Promise.all(zones.map(({ nb }) => nb && readZoneName(nb, limits)));
-  const renamed = zones[names.indexOf(zone)]?.nb;
-  if (renamed != null) return renamed;
-  throw createUnconfiguredZoneError(zone, zones);
-}
-
-/** The timeout for each request that is sent while probing a controller. A failed probe is retried. */
-const PROBE_TIMEOUT_MS = 10_000;
-
-/** Checks whether a zone's controller is running. The zone is found by its label, or else by its name in NB. */
-async function probeController(
-  { zones }: FleetEndpoints,
-  zone: string,
-  signal: AbortSignal,
-): Promise<ControllerLiveness> {
-  const timeout = PROBE_TIMEOUT_MS;
-  let found = zones.find(({ name }) => name === zone);
-  if (found === undefined) {
-    const names = await Promise.all(zones.map(({ nb }) => nb && readZoneName(nb, { timeout, signal })));
-    found = zones[names.indexOf(zone)];
-    if (found === undefined && names.some((name) => name instanceof Error)) return "unreachable";
-  }
-  if (found?.sb == null) return "unconfigured";
-  const isRunning = await isControllerRunning({ ...found.sb, timeout });
-  if (isRunning === null) return "unreachable";
-  return isRunning ? "running" : "stopped";
-}
-
-/** How long a database may take to respond before it is reported as unreachable. */
-const CONNECT_GRACE_MS = 1000;
-
-/**
- * The command periodically checks whether the configuration blocks a requested route. This is the maximum
- * interval between those checks.
- */
-const MAX_RECHECK_INTERVAL_MS = 60_000;
-
-type WaitOutcome = "met" | "timeout" | "unsatisfiable";
-
-/**
- * Waits until the conditions are met or the timeout expires. Stops early if the conditions become impossible
- * to meet. Logs each unmet condition whenever its status changes.
- */
-function waitForGoals(
-  goals: readonly WaitCondition[],
-  { any, timeout }: WaitCommandOptions,
-  signal: AbortSignal,
-  findUnsatisfiableReason: () => Promise<string | null>,
-): Promise<WaitOutcome> {
-  return new Promise((resolve, reject) => {
-    const lastMessages = new Map<WaitCondition, string>();
-    let inGracePeriod = true;
-    let finished = false;
-    const cleanups: (() => void)[] = [];
-    const finish = (end: WaitOutcome) => {
-      finished = true;
-      for (const stop of cleanups) stop();
-      resolve(end);
-    };
-    const evaluateGoals = () => {
-      const evaluations = goals.map((goal) => [goal, goal.evaluate()] as const);
-      const reached = evaluations.filter(([, { state }]) => state === "reached").length;
-      if (any === true ? reached > 0 : reached === goals.length) return finish("met");
-      const isHopeless = evaluations.every(
-        ([, { state, isFinal }]) => state === "reached" || isFinal === true,
-      );
-      for (const [goal, { state, text }] of evaluations) {
-        if (lastMessages.get(goal) === text || (state === "unknown" && inGracePeriod && !isHopeless))
-          continue;
-        lastMessages.set(goal, text);
-        if (state !== "reached") writeEscaped(2, `ovn-icctl wait: ${toPrintable(text)}\n`);
-      }
-      if (isHopeless) finish("timeout");
-    };
-    const giveUp = () => finish("timeout");
-    const timeUp = () => {
-      // Report unresponsive databases even if the grace period has not ended.
-      inGracePeriod = false;
-      evaluateGoals();
-      giveUp();
-    };
-    const after = (milliseconds: number, work: () => void) => {
-      const timer = setTimeout(work, milliseconds);
-      cleanups.push(() => clearTimeout(timer));
-    };
-    // Check repeatedly whether the configuration blocks a requested route, because the configuration can
-    // change at any time. Use exponential backoff, because each check reads the databases.
-    const checkSatisfiable = (pause: number) => {
-      findUnsatisfiableReason().then((text) => {
-        if (finished) return;
-        if (text === null)
-          return after(pause, () => checkSatisfiable(Math.min(2 * pause, MAX_RECHECK_INTERVAL_MS)));
-        writeEscaped(2, `ovn-icctl wait: ${toPrintable(text)}\n`);
-        // With --any, another condition can still be met.
-        if (any !== true) finish("unsatisfiable");
-      }, reject);
-    };
-    after(CONNECT_GRACE_MS, () => {
-      inGracePeriod = false;
-      evaluateGoals();
-      checkSatisfiable(2 * CONNECT_GRACE_MS);
-    });
-    if (timeout > 0) after(toTimeoutMs(timeout), timeUp);
-    signal.addEventListener("abort", giveUp);
-    cleanups.push(() => signal.removeEventListener("abort", giveUp));
-    for (const goal of goals) cleanups.push(goal.subscribe(evaluateGoals));
-    evaluateGoals();
-  });
 }
 
 /** Prints the result. Unmet conditions were already logged. */

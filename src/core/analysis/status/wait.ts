@@ -1,0 +1,205 @@
+/** Waits until zones, routes and ports are ready. `wait-conditions.ts` evaluates each condition. */
+import { OvsdbError } from "ovsdb-client-ts";
+import type { ClientPool } from "#core/deployment/state/client-pool";
+import { isControllerRunning } from "#core/deployment/state/controller-lock";
+import type { DatabaseEndpoint, FleetEndpoints } from "#core/deployment/state/endpoints";
+import { createUnconfiguredZoneError } from "#core/deployment/state/endpoints";
+import { readRegisteredZones } from "#core/deployment/state/read-names";
+import { readZoneName } from "#core/deployment/state/zone-name";
+import { requireKnownNames } from "#core/util/known-names";
+import { ProblemError } from "#core/util/problem";
+import type { ControllerLiveness, WaitCondition } from "./wait-conditions.ts";
+import {
+  portBoundCondition,
+  routePresentCondition,
+  zoneReadyCondition,
+  zoneRemovedCondition,
+} from "./wait-conditions.ts";
+
+/** A route that a zone must have. If `router` is null, any router of the zone counts. */
+export interface AwaitedRoute {
+  readonly prefix: string;
+  readonly zone: string;
+  readonly router: string | null;
+}
+
+/** The objects to wait for. */
+export interface WaitTargets {
+  /** The zones whose controllers must be running and up to date. */
+  readonly zones: readonly string[];
+  /** Adds all registered zones to `zones`, except for those in this list. Null adds none. */
+  readonly allZonesExcept: readonly string[] | null;
+  readonly routes: readonly AwaitedRoute[];
+  /** The transit ports that must be bound to a gateway. */
+  readonly ports: readonly string[];
+  /** The zones that must no longer be registered. */
+  readonly removedZones: readonly string[];
+}
+
+/** The options of `waitForConditions`. */
+export interface WaitOptions {
+  /** Whether one met condition is enough. */
+  readonly any: boolean;
+  /** The time limit in milliseconds. */
+  readonly timeout: number;
+  readonly signal: AbortSignal;
+  /** Returns why the configuration prevents a condition from being met, or null. Called periodically. */
+  findUnsatisfiableReason(): Promise<string | null>;
+  /** Receives the status of an unmet condition whenever it changes. */
+  onUnmet(text: string): void;
+}
+
+export type WaitOutcome = "met" | "timeout" | "unsatisfiable";
+
+/**
+ * Builds one condition for each target, and opens the databases that the conditions monitor.
+ *
+ * @throws ProblemError if a zone is unknown or not configured, or if the registered zones cannot be read
+ */
+export async function buildWaitConditions(
+  endpoints: FleetEndpoints,
+  clients: ClientPool,
+  { zones, allZonesExcept: except, routes, ports, removedZones }: WaitTargets,
+  { timeout, signal }: Pick<WaitOptions, "timeout" | "signal">,
+): Promise<WaitCondition[]> {
+  const ic = clients.openIc(endpoints);
+  const names = new Set(zones);
+  if (except !== null) {
+    const registered = await readRegisteredZones(ic.icSb, { signal, timeout }).catch((error: unknown) => {
+      throw error instanceof OvsdbError ? new ProblemError(`--all: ${error.message}`) : error;
+    });
+    requireKnownNames("zone", except, registered);
+    for (const name of registered) if (!except.includes(name)) names.add(name);
+  }
+  const routeConditions: WaitCondition[] = [];
+  for (const { prefix, zone, router } of routes) {
+    const nb = await requireNbEndpoint(endpoints, zone, { timeout, signal });
+    routeConditions.push(routePresentCondition(clients.open("nb", nb), prefix, zone, router));
+  }
+  return [
+    ...[...names].map((zone) => zoneReadyCondition(ic, zone, () => probeController(endpoints, zone, signal))),
+    ...routeConditions,
+    ...ports.map((port) => portBoundCondition(ic, port)),
+    ...removedZones.map((zone) => zoneRemovedCondition(ic, zone)),
+  ];
+}
+
+/**
+ * Returns a zone's NB. If the zone's label is wrong, the wait condition reports the mismatch when it checks
+ * the zone name in the NB.
+ *
+ * @throws ProblemError if the zone is not configured
+ */
+async function requireNbEndpoint(
+  { zones }: FleetEndpoints,
+  zone: string,
+  limits: Parameters<typeof readZoneName>[1],
+): Promise<DatabaseEndpoint> {
+  // The local zone has no label.
+  const labelled = zones.find(({ name }) => name === zone) ?? zones.find(({ name }) => name === null);
+  if (labelled?.nb != null) return labelled.nb;
+  // A renamed zone may still be configured under its old name.
+  const names = await Promise.all(zones.map(({ nb }) => nb && readZoneName(nb, limits)));
+  const renamed = zones[names.indexOf(zone)]?.nb;
+  if (renamed != null) return renamed;
+  throw createUnconfiguredZoneError(zone, zones);
+}
+
+/** The timeout for each request that is sent while probing a controller. A failed probe is retried. */
+const PROBE_TIMEOUT_MS = 10_000;
+
+/** Checks whether a zone's controller is running. The zone is found by its label, or else by its name in NB. */
+async function probeController(
+  { zones }: FleetEndpoints,
+  zone: string,
+  signal: AbortSignal,
+): Promise<ControllerLiveness> {
+  const timeout = PROBE_TIMEOUT_MS;
+  let found = zones.find(({ name }) => name === zone);
+  if (found === undefined) {
+    const names = await Promise.all(zones.map(({ nb }) => nb && readZoneName(nb, { timeout, signal })));
+    found = zones[names.indexOf(zone)];
+    if (found === undefined && names.some((name) => name instanceof Error)) return "unreachable";
+  }
+  if (found?.sb == null) return "unconfigured";
+  const isRunning = await isControllerRunning({ ...found.sb, timeout });
+  if (isRunning === null) return "unreachable";
+  return isRunning ? "running" : "stopped";
+}
+
+/** How long a database may take to respond before it is reported as unreachable. */
+const CONNECT_GRACE_MS = 1000;
+
+/**
+ * The maximum interval between two calls of `findUnsatisfiableReason`.
+ */
+const MAX_RECHECK_INTERVAL_MS = 60_000;
+
+/**
+ * Waits until the conditions are met or the timeout expires. Stops early if the conditions become impossible
+ * to meet. If `signal` is aborted, the result is `timeout`.
+ */
+export function waitForConditions(
+  goals: readonly WaitCondition[],
+  { any, timeout, signal, findUnsatisfiableReason, onUnmet }: WaitOptions,
+): Promise<WaitOutcome> {
+  return new Promise((resolve, reject) => {
+    const lastMessages = new Map<WaitCondition, string>();
+    let inGracePeriod = true;
+    let finished = false;
+    const cleanups: (() => void)[] = [];
+    const finish = (end: WaitOutcome) => {
+      finished = true;
+      for (const stop of cleanups) stop();
+      resolve(end);
+    };
+    const evaluateGoals = () => {
+      const evaluations = goals.map((goal) => [goal, goal.evaluate()] as const);
+      const reached = evaluations.filter(([, { state }]) => state === "reached").length;
+      if (any ? reached > 0 : reached === goals.length) return finish("met");
+      const isHopeless = evaluations.every(
+        ([, { state, isFinal }]) => state === "reached" || isFinal === true,
+      );
+      for (const [goal, { state, text }] of evaluations) {
+        if (lastMessages.get(goal) === text || (state === "unknown" && inGracePeriod && !isHopeless))
+          continue;
+        lastMessages.set(goal, text);
+        if (state !== "reached") onUnmet(text);
+      }
+      if (isHopeless) finish("timeout");
+    };
+    const giveUp = () => finish("timeout");
+    const timeUp = () => {
+      // Report unresponsive databases even if the grace period has not ended.
+      inGracePeriod = false;
+      evaluateGoals();
+      giveUp();
+    };
+    const after = (milliseconds: number, work: () => void) => {
+      const timer = setTimeout(work, milliseconds);
+      cleanups.push(() => clearTimeout(timer));
+    };
+    // Check repeatedly whether the configuration blocks a requested route, because the configuration can
+    // change at any time. Use exponential backoff, because each check reads the databases.
+    const checkSatisfiable = (pause: number) => {
+      findUnsatisfiableReason().then((text) => {
+        if (finished) return;
+        if (text === null)
+          return after(pause, () => checkSatisfiable(Math.min(2 * pause, MAX_RECHECK_INTERVAL_MS)));
+        onUnmet(text);
+        // With `any`, another condition can still be met.
+        if (!any) finish("unsatisfiable");
+      }, reject);
+    };
+    after(CONNECT_GRACE_MS, () => {
+      inGracePeriod = false;
+      evaluateGoals();
+      checkSatisfiable(2 * CONNECT_GRACE_MS);
+    });
+    after(timeout, timeUp);
+    signal.addEventListener("abort", giveUp);
+    cleanups.push(() => signal.removeEventListener("abort", giveUp));
+    for (const goal of goals) cleanups.push(goal.subscribe(evaluateGoals));
+    evaluateGoals();
+  });
+}
