@@ -1,13 +1,12 @@
 import { Command } from "commander";
 import type { GatewayList } from "#core/analysis/status/gateways";
-import { GATEWAY_TABLES, listGateways } from "#core/analysis/status/gateways";
-import { isControllerRunning } from "#core/deployment/state/controller-lock";
+import { findGatewaySeverity, GATEWAY_TABLES, listGateways } from "#core/analysis/status/gateways";
 import { describeUnreachable, isDatabaseDump } from "#core/deployment/state/database-dump";
+import { probeControllers } from "#core/deployment/state/dump-fleet";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { listUnavailableDatabases } from "#core/deployment/state/fleet-state";
 import { requireKnownNames } from "#core/util/known-names";
 import { toPrintable } from "#core/util/printable";
-import type { Severity } from "#core/util/severity";
 import { selectPalette } from "../shared/colours.ts";
 import { resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
@@ -63,7 +62,7 @@ async function runGatewayList(options: GatewayListOptions): Promise<number> {
   );
   for (const dump of unreachable)
     writeEscaped(2, `ovn-icctl gateway list: ${toPrintable(describeUnreachable(dump))}\n`);
-  const severity = findWorstSeverity(list);
+  const severity = findGatewaySeverity(list);
   const status =
     unreachable.length > 0
       ? EXIT_STATUS.unknown
@@ -74,27 +73,10 @@ async function runGatewayList(options: GatewayListOptions): Promise<number> {
   return reportUnreadableZones("gateway list", { zones }, status);
 }
 
-/**
- * Reads the gateway tables and probes each zone's controller. A partial dump alone does not probe the
- * controllers.
- */
+/** Reads the gateway tables and, unless they come from a file, probes each zone's controller. */
 async function readGatewayState(options: FleetOptions): Promise<FleetState> {
   const dumps = await readDatabases(options, process.env, GATEWAY_TABLES);
   if (options.from !== undefined) return buildFleetState(dumps);
   const endpoints = resolveFleetEndpoints(options, process.env);
-  const zones = dumps.zones.map(async (zone, i) => {
-    const sb = endpoints.zones[i]?.sb;
-    if (sb == null || !isDatabaseDump(zone.sb)) return zone;
-    const controllerRunning = await isControllerRunning({ ...sb, timeout: toTimeoutMs(options.timeout) });
-    return controllerRunning === null ? zone : { ...zone, sb: { ...zone.sb, controllerRunning } };
-  });
-  return buildFleetState({ ...dumps, zones: await Promise.all(zones) });
-}
-
-function findWorstSeverity({ gateways, ports }: GatewayList): Severity | null {
-  if (ports.some(({ state }) => state === "down")) return "error";
-  const hasWarning =
-    ports.some(({ state }) => state !== "redundant") ||
-    gateways.some(({ drain }) => drain !== "none" && drain !== "drained");
-  return hasWarning ? "warning" : null;
+  return buildFleetState(await probeControllers(endpoints, dumps, toTimeoutMs(options.timeout)));
 }

@@ -26,6 +26,7 @@ import { hasGatewayChassis } from "#core/model/index";
 import type { PortBinding } from "#core/schema/ic-sb";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { findGatewayMisconfiguration } from "#core/sync/reconcilers/index";
+import type { Severity } from "#core/util/severity";
 
 /** The tables that `listGateways` needs. */
 export const GATEWAY_TABLES: TableSelection = {
@@ -107,6 +108,15 @@ export function listGateways(fleet: FleetState): GatewayList {
     gateways: zones.flatMap(({ gateways }) => gateways),
     ports: [...zones.flatMap(({ ports }) => ports), ...listUnboundTransitRouterPorts(fleet)],
   };
+}
+
+/** Returns the severity of the worst state in a list, or null if all ports are redundant and all drains hold. */
+export function findGatewaySeverity({ gateways, ports }: GatewayList): Severity | null {
+  if (ports.some(({ state }) => state === "down")) return "error";
+  const hasWarning =
+    ports.some(({ state }) => state !== "redundant") ||
+    gateways.some(({ drain }) => drain !== "none" && drain !== "drained");
+  return hasWarning ? "warning" : null;
 }
 
 function listZonePorts(fleet: FleetState, zone: ZoneState): ListedTransitPort[] {

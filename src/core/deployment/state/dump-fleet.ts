@@ -1,4 +1,5 @@
 import type { DatabaseName } from "#core/model/index";
+import { isControllerRunning } from "./controller-lock.ts";
 import type { DumpResult } from "./database-dump.ts";
 import { dumpDatabase, isDatabaseDump } from "./database-dump.ts";
 import type { DatabaseEndpoint, FleetEndpoints } from "./endpoints.ts";
@@ -47,4 +48,23 @@ export async function dumpFleet(
     ...zones,
   ]);
   return { icNb, icSb, zones: rest };
+}
+
+/**
+ * Records in each zone's SB dump whether a controller is active. A dump of selected tables does not include this.
+ *
+ * @param timeout the time limit for each server response, in milliseconds
+ */
+export async function probeControllers(
+  endpoints: FleetEndpoints,
+  dumps: FleetDumps,
+  timeout: number,
+): Promise<FleetDumps> {
+  const zones = dumps.zones.map(async (zone, i) => {
+    const sb = endpoints.zones[i]?.sb;
+    if (sb == null || !isDatabaseDump(zone.sb)) return zone;
+    const controllerRunning = await isControllerRunning({ ...sb, timeout });
+    return controllerRunning === null ? zone : { ...zone, sb: { ...zone.sb, controllerRunning } };
+  });
+  return { ...dumps, zones: await Promise.all(zones) };
 }

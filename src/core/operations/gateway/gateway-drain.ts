@@ -5,7 +5,9 @@
  * A row whose priority differs from the configured priority stores both values in `external_ids`. Gateways can
  * therefore be drained and undrained in any order, and a write by another client can be detected.
  */
+
 import type { Transaction, Uuid } from "ovsdb-client-ts";
+import { compareGateways } from "#core/deployment/gateways";
 import type { Schemas } from "#core/model/index";
 import { formatGatewayDrainOption, listDrainedGateways } from "#core/model/index";
 import type { HAChassis } from "#core/schema/nb";
@@ -106,9 +108,8 @@ function computePriorities(
   isDrained: (row: PriorityRow) => boolean,
 ): Map<PriorityRow, number> {
   // The drained gateways keep their current order, so that a port never moves from one of them to another.
-  const lowered = rows
-    .filter(isDrained)
-    .sort((a, b) => a.priority - b.priority || (a.chassis_name < b.chassis_name ? -1 : 1));
+  const toGateway = ({ chassis_name: chassis, priority }: PriorityRow) => ({ chassis, priority });
+  const lowered = rows.filter(isDrained).sort((a, b) => compareGateways(toGateway(b), toGateway(a)));
   const priorities = new Map(lowered.map((row, rank) => [row, rank]));
   const others = rows.filter((row) => !isDrained(row));
   let previous = lowered.length - 1;
