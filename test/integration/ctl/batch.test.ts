@@ -176,6 +176,26 @@ test("a batch on stdin prints each result before reading the next line", async (
   expect(status).toBe(1);
 });
 
+test("a batch reads more tables on demand, and sees the writes of another client between lines", async () => {
+  const { remote } = await startServer();
+  const { stderr, status } = await batchFromStdin(remote, async (write, output) => {
+    write("ts-add ts0 -- get Transit_Switch ts0 name\n");
+    expect(await output()).toBe("ts0\n");
+    await nbctl(remote, "ts-add", "ts1", "--", "set-connection", "ptcp:0:127.0.0.1");
+    write("wait-until Transit_Switch ts1 -- get Transit_Switch ts1 name\n");
+    expect(await output()).toBe("ts1\n");
+    write("get-connection\n");
+    expect(await output()).toBe("ptcp:0:127.0.0.1\n");
+    await nbctl(remote, "set", "Transit_Switch", "ts1", "other_config:a=b");
+    write("wait-until Transit_Switch ts1 other_config:a=b -- get Transit_Switch ts1 other_config\n");
+    expect(await output()).toBe("{a=b}\n");
+    await nbctl(remote, "ts-del", "ts1", "--", "ts-add", "ts2");
+    write("wait-until Transit_Switch ts2 -- get Transit_Switch ts1 name\n");
+  });
+  expect(stderr).toContain('no row "ts1"');
+  expect(status).toBe(1);
+});
+
 test("a 2,000-line batch gives the same state and output as unbatched commands", async () => {
   const [one, other] = [await startServer(), await startServer()];
   const commands = (i: number) => [

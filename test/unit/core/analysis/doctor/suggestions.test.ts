@@ -59,6 +59,14 @@ test("does not suggest a drained gateway for an unclaimed port", () => {
   expect(listManualCommands(fixture, "IC0404")).toEqual(["lrp-set-gateway-chassis lr1-ts1 CHASSIS 19"]);
 });
 
+test("suggests a placeholder for a zone that has neither a name nor a label", () => {
+  const { dumps } = new FleetFixture().set("az1.nb", "NB_Global", "az1", { name: "" });
+  const fleet = new FleetState({ ...dumps, zones: dumps.zones.map((zone) => ({ ...zone, name: null })) });
+  expect(runChecks(fleet, DOCTOR_CHECKS).problems.find(({ code }) => code === "IC0201")?.fix).toEqual([
+    { zone: "(no name)", argv: ["ovn-nbctl", "set", "NB_Global", ".", "name=NAME"], placeholders: ["NAME"] },
+  ]);
+});
+
 test("keeps NAT at the external port when it suggests a second gateway port", () => {
   expect(listManualCommands(assignGateway(buildNatRouter(), "lr1-ls1", "gw1"), "IC0403")).toEqual([
     `lrp-set-gateway-chassis lr1-ts1 gw1 -- set NAT ${nbUuid("NAT", "snat")} gateway_port=${nbUuid("Logical_Router_Port", "lr1-ls1")}`,
