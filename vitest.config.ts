@@ -3,7 +3,6 @@ import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
 import type { TestSpecification } from "vitest/node";
 import { BaseSequencer } from "vitest/node";
-import { plainExports } from "./scripts/plain-exports.ts";
 import { listFilesOutsideTier } from "./test/tiers.ts";
 
 // The custom export condition "source" resolves `ovsdb-client-ts` to its sources.
@@ -78,7 +77,6 @@ class LongestFirst extends BaseSequencer {
 }
 
 export default defineConfig({
-  plugins: [plainExports],
   resolve: { conditions },
   ssr: { resolve: { conditions } },
   define: { __OVN_IC_TOOLS_VERSION__: JSON.stringify(version) },

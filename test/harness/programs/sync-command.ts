@@ -4,26 +4,21 @@ import { spawn } from "node:child_process";
 import { onTestFinished } from "vitest";
 import type { Sandbox } from "#sandbox/index";
 import { programCommand } from "./built-programs.ts";
-import type { ProgramResult } from "./ic-daemon.ts";
-import { runProgram } from "./ic-daemon.ts";
-
-function getEnv(sandbox: Sandbox): NodeJS.ProcessEnv {
-  const zone = sandbox.azs.get("az1");
-  return { ...process.env, ...sandbox.env, OVN_NB_DB: zone?.nb, OVN_SB_DB: zone?.sb };
-}
 
 export function startSyncCommand(sandbox: Sandbox, args: readonly string[]): ChildProcess {
+  const zone = sandbox.azs.get("az1");
+  const env = { ...process.env, ...sandbox.env, OVN_NB_DB: zone?.nb, OVN_SB_DB: zone?.sb };
   const [file, ...words] = programCommand("ovn-icctl");
   const child = spawn(file, [...words, "sync", ...args], {
-    env: getEnv(sandbox),
+    env,
     stdio: ["ignore", "pipe", "pipe"],
   });
   onTestFinished(() => void child.kill("SIGKILL"));
   return child;
 }
 
-export function runSyncCommand(sandbox: Sandbox, ...args: string[]): Promise<ProgramResult> {
-  return runProgram([...programCommand("ovn-icctl"), "sync", ...args], getEnv(sandbox));
+export async function runSyncCommand(sandbox: Sandbox, ...args: string[]) {
+  return collectOutput(startSyncCommand(sandbox, args));
 }
 
 export async function collectOutput(

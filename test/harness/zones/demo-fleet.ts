@@ -8,7 +8,6 @@ import { promisify } from "node:util";
 import type { Sandbox } from "#sandbox/index";
 import { startSandbox } from "#sandbox/index";
 import { joinCtlCommands } from "../command-line.ts";
-import { runHosted } from "../programs/hosted-programs.ts";
 
 const execute = promisify(execFile);
 
@@ -51,10 +50,7 @@ export async function startDemoFleet(root: string): Promise<Sandbox> {
 export async function syncAllZones(sandbox: Sandbox, root: string): Promise<void> {
   for (const zone of DEMO_ZONES) {
     const env = { ...process.env, ...sandbox.env, ...getZoneEnv(sandbox, zone) };
-    const args = [join(root, "bin/ovn-ic"), "sync"];
-    const hosted = await runHosted([process.execPath, ...args], env);
-    if (hosted === undefined) await execute(process.execPath, args, { env });
-    else if (hosted.status !== 0) throw new Error(`sync failed in zone ${zone}: ${hosted.stderr}`);
+    await execute(process.execPath, [join(root, "bin/ovn-ic"), "sync"], { env });
   }
 }
 

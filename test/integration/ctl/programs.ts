@@ -1,7 +1,6 @@
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
 import { programCommand } from "#test/harness/programs/built-programs";
-import { runHosted } from "#test/harness/programs/hosted-programs";
 
 export interface CtlProcessResult {
   readonly stdout: string;
@@ -44,6 +43,5 @@ export function startCtl(
 
 /** Runs `ovn-ic-nbctl` and waits for it to exit. */
 export function nbctl(remote: string, ...args: string[]): Promise<CtlProcessResult> {
-  const hosted = runHosted([...programCommand("ovn-ic-nbctl"), `--db=${remote}`, ...args]);
-  return hosted ?? startCtl("ovn-ic-nbctl", remote, ...args).ended;
+  return startCtl("ovn-ic-nbctl", remote, ...args).ended;
 }

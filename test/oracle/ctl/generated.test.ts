@@ -15,7 +15,7 @@ import type { IcDatabaseKind } from "./fixture.ts";
 import { databases } from "./fixture.ts";
 import type { GeneratedLine } from "./generator.ts";
 import { lineArbitrary } from "./generator.ts";
-import { spawningRunner } from "./implementation.ts";
+import { builtProgramRunner } from "./implementation.ts";
 import { inProcessRunner } from "./in-process.ts";
 import { findRelease } from "./release.ts";
 import type { CtlResult } from "./result.ts";
@@ -36,7 +36,7 @@ let pools: readonly ComparisonPool[] = [];
 beforeAll(async () => {
   pools = await Promise.all(
     shares.map(({ release, runner }) =>
-      ComparisonPool.start(release, runner === "published" ? spawningRunner : inProcessRunner, 2),
+      ComparisonPool.start(release, runner === "published" ? builtProgramRunner : inProcessRunner, 2),
     ),
   );
 }, INSTALL_TIMEOUT_MS);

@@ -8,7 +8,6 @@ import { join } from "node:path";
 import { ServerProcess } from "#client/src/testing/server-process";
 import { makeTempDirectory, runProgram } from "#client/test/fixtures/index";
 import { programCommand } from "#test/harness/programs/built-programs";
-import { runHosted } from "#test/harness/programs/hosted-programs";
 import type { OvnRelease } from "#test/harness/programs/ovn-sid";
 import type { IcDatabaseKind } from "./fixture.ts";
 import { databases, getFixtureOperations, getFixtureTables } from "./fixture.ts";
@@ -33,21 +32,9 @@ export function createUpstreamRunner(files: ReleaseFiles): CtlRunner {
     run([files.program(databases[which].program), ...args], environment, databases[which].program);
 }
 
-/** Runs this project's built programs, each command in a new process. */
-export const spawningRunner: CtlRunner = (which, args, environment) =>
+/** Runs this project's built programs. */
+export const builtProgramRunner: CtlRunner = (which, args, environment) =>
   run([...programCommand(databases[which].program), ...args], environment);
-
-/** Runs this project's built programs, in a host if possible. */
-export const builtProgramRunner: CtlRunner = async (which, args, environment) => {
-  const hosted = runHosted([...programCommand(databases[which].program), ...args], environment);
-  if (hosted === undefined) return spawningRunner(which, args, environment);
-  const { stdout, stderr, status, signal } = await hosted;
-  return { stdout, stderr, status: toShellStatus(status, signal) };
-};
-
-function toShellStatus(code: number | null, signal: NodeJS.Signals | null): number {
-  return signal === null ? (code ?? -1) : 128 + constants.signals[signal];
-}
 
 /** A program and two databases. The databases are reset to the fixture data for each command. */
 export class CtlImplementation {
@@ -162,7 +149,7 @@ function run(
     child.once("error", reject);
     child.once("close", (code, signal) => {
       clearTimeout(impatient);
-      resolve({ ...texts, status: toShellStatus(code, signal) });
+      resolve({ ...texts, status: signal === null ? (code ?? -1) : 128 + constants.signals[signal] });
     });
   });
 }

@@ -9,7 +9,7 @@ import { sbctl } from "#commands/sbctl/program";
 import { IS_NATIVE } from "#test/harness/programs/built-programs";
 import { outputCapture } from "./captured-output.ts";
 import type { CtlRunner } from "./implementation.ts";
-import { spawningRunner } from "./implementation.ts";
+import { builtProgramRunner } from "./implementation.ts";
 
 /** Runs a command in this process. The command must not block forever, because it cannot be killed. */
 export const inProcessRunner: CtlRunner = async (which, args, environment) => {
@@ -36,6 +36,6 @@ export function createSamplingRunner(oneIn: number): CtlRunner {
   return (which, args, environment) => {
     const published =
       IS_NATIVE || args.some((word) => NEEDS_PROCESS.test(word)) || args.join(" ").length % oneIn === 0;
-    return (published ? spawningRunner : inProcessRunner)(which, args, environment);
+    return (published ? builtProgramRunner : inProcessRunner)(which, args, environment);
   };
 }
