@@ -38,6 +38,7 @@ const FAST_TIER = [
   "test/integration/daemon/startup.test.ts",
   "test/integration/daemon/unixctl-commands.test.ts",
   "test/integration/docs/scripted-sync.test.ts",
+  "test/integration/library.test.ts",
   "test/integration/rbac/controller.test.ts",
   "test/integration/sandbox/sandbox.test.ts",
   "test/integration/sync/address-sets.test.ts",

@@ -69,7 +69,7 @@ test("a session drains and undrains a zone, and reads the state of RBAC", async 
 });
 
 test("a refused plan throws a ChangeError, and invalid arguments throw a ProblemError", async () => {
-  const { session } = await openTwoZones();
+  const { sandbox, session } = await openTwoZones();
   const refusal = core.attachRouter(session, { ...link, mac: "01:00:00:00:00:01" });
   await expect(refusal).rejects.toBeInstanceOf(core.ChangeError);
   await expect(refusal).rejects.toMatchObject({ result: { status: "refused", steps: [{ written: false }] } });
@@ -78,10 +78,21 @@ test("a refused plan throws a ChangeError, and invalid arguments throw a Problem
     [{ zone: undefined }, "exists in several zones"],
     [{ addresses: ["169.254.100.9"] }, "invalid address"],
     [{ mac: "0a" }, "invalid MAC address"],
+    [{ transit: "" }, "transit switch or transit router must not be empty"],
+    [{ routerPort: "" }, "router port must not be empty"],
+    [{ switchPort: "" }, "switch port must not be empty"],
+    [{ gateways: [{ chassis: "gw1", priority: 32768 }] }, "invalid priority 32768"],
+    [{ gateways: [{ chassis: "gw1", priority: 1.5 }] }, "invalid priority 1.5"],
   ] as const) {
     const failure = core.attachRouter(session, { ...link, ...change });
     await expect(failure).rejects.toBeInstanceOf(core.ProblemError);
     await expect(failure).rejects.toThrow(message);
+  }
+  for (const timeout of [0, -1, Number.NaN, 2 ** 31]) {
+    await expect(core.detachRouter(session, link, { timeout })).rejects.toThrow("invalid timeout");
+    await expect(core.openSession({ ...getSessionOptions(sandbox), timeout })).rejects.toThrow(
+      "invalid timeout",
+    );
   }
 });
 
@@ -94,6 +105,9 @@ test("a closed session and a session that fails to open leave no sockets", async
   expect(countSockets()).toBeGreaterThan(before);
   await session.read();
   await session.close();
+  await expect(session.read()).rejects.toThrow("the session is closed");
+  await expect(core.detachRouter(session, link, { dryRun: true })).rejects.toThrow("the session is closed");
+  await expect(core.openSession(JSON.parse("{}"))).rejects.toThrow("no remotes are given for IC-NB");
   await expect(core.openSession({ ...options, icSb: "unix:/nonexistent" })).rejects.toThrow(
     "cannot read OVN_IC_Southbound",
   );

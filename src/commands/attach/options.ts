@@ -1,4 +1,5 @@
 import { InvalidArgumentError } from "commander";
+import { MAX_GATEWAY_PRIORITY } from "#core/deployment/gateways";
 import type { GatewayPriority } from "#core/model/index";
 import { parseAggregates } from "#core/model/index";
 import { parsePrefixList } from "#core/net/prefix-list";
@@ -93,16 +94,14 @@ export function parseAggregateList(text: string): string {
   return text;
 }
 
-const HIGHEST_PRIORITY = 32767;
-
 export function parseGateway(text: string, before: readonly GatewayPriority[] = []): GatewayPriority[] {
   if (text === "auto") return [...before];
   const [, chassis = "", number] = /^(.+?)(?::(\d+))?$/.exec(text) ?? [];
   // By default, earlier gateways get higher priorities.
   const priority = number === undefined ? Math.max(1, 20 - before.length) : Number(number);
-  if (chassis === "" || priority > HIGHEST_PRIORITY)
+  if (chassis === "" || priority > MAX_GATEWAY_PRIORITY)
     throw new InvalidArgumentError(
-      `Expected CHASSIS or CHASSIS:PRIORITY, with a priority up to ${HIGHEST_PRIORITY}.`,
+      `Expected CHASSIS or CHASSIS:PRIORITY, with a priority up to ${MAX_GATEWAY_PRIORITY}.`,
     );
   return [...before, { chassis, priority }];
 }

@@ -11,6 +11,8 @@ import {
   listGatewayChassis,
 } from "./chassis.ts";
 
+/** The highest priority that the NB schema allows for a gateway. */
+export const MAX_GATEWAY_PRIORITY = 32767;
 /** The priority of the first gateway that `suggestGateways` returns. */
 const HIGHEST_SUGGESTED_PRIORITY = 20;
 

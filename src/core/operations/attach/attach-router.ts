@@ -1,8 +1,9 @@
+import { MAX_GATEWAY_PRIORITY } from "#core/deployment/gateways";
 import { PreconditionError } from "#core/model/database-edit";
 import { parsePrefix } from "#core/net/prefix";
 import type { ChangeOptions, ChangeSession } from "../pipeline/index.ts";
 import { applyChange } from "../pipeline/index.ts";
-import { resolveAttachmentContext } from "./attachment-context.ts";
+import { requireName, resolveAttachmentContext } from "./attachment-context.ts";
 import { planTransitRouterAttach } from "./plan-transit-router.ts";
 import { planSwitchAttach } from "./plan-transit-switch.ts";
 import type { AttachRouterSpec, RouterChangeResult } from "./router-spec.ts";
@@ -13,7 +14,7 @@ import { isTransitRouter } from "./transit-router-ports.ts";
  * Reserves the addresses in IC-NB, and creates the ports and their gateway chassis in the zone's NB.
  *
  * @throws ChangeError if the plan is refused or cannot be committed
- * @throws ProblemError if a name is unknown, an address is invalid or the zone cannot be read
+ * @throws ProblemError if a name is unknown, a setting is invalid or the zone cannot be read
  * @example const { status } = await attachRouter(session, { zone: "az1", router: "lr1", transit: "ts1" });
  */
 export async function attachRouter(
@@ -21,7 +22,7 @@ export async function attachRouter(
   spec: AttachRouterSpec,
   options: ChangeOptions = {},
 ): Promise<RouterChangeResult> {
-  requireValidAddresses(spec);
+  requireValidSettings(spec);
   const context = resolveAttachmentContext(session, spec);
   const plan = isTransitRouter(context, spec.transit) ? planTransitRouterAttach : planSwitchAttach;
   const result = await applyChange(session, () => plan(context, spec.transit, spec), options);
@@ -38,11 +39,19 @@ export function isMacAddress(text: string): boolean {
   return /^([0-9a-f]{2}:){5}[0-9a-f]{2}$/i.test(text);
 }
 
-function requireValidAddresses({ addresses = [], mac }: AttachRouterSpec): void {
+function requireValidSettings({ addresses = [], mac, gateways = [], switchPort }: AttachRouterSpec): void {
+  if (switchPort !== undefined) requireName("switch port", switchPort);
+  for (const { chassis, priority } of gateways) {
+    requireName("gateway", chassis);
+    if (!Number.isInteger(priority) || priority < 0 || priority > MAX_GATEWAY_PRIORITY)
+      throw new PreconditionError(
+        `invalid priority ${priority} of gateway ${chassis}: expected an integer from 0 to ${MAX_GATEWAY_PRIORITY}`,
+      );
+  }
   const invalid = addresses.find((address) => !isPortAddress(address));
   if (invalid !== undefined)
     throw new PreconditionError(
-      `invalid address "${invalid}": expected a prefix length, e.g. 169.254.100.1/24`,
+      `invalid address "${invalid}": expected an IP address with a prefix length, e.g. 169.254.100.1/24`,
     );
   if (mac !== undefined && !isMacAddress(mac))
     throw new PreconditionError(`invalid MAC address "${mac}": expected e.g. 0a:00:00:00:00:01`);

@@ -27,10 +27,11 @@ export interface AttachmentContext {
  *
  * @throws ProblemError if the zone is unknown, ambiguous or unreadable
  */
-export function resolveAttachmentContext(
-  session: ChangeSession,
-  { router, zone = inferZone(session, router) }: RouterLink,
-): AttachmentContext {
+export function resolveAttachmentContext(session: ChangeSession, link: RouterLink): AttachmentContext {
+  requireName("router", link.router);
+  requireName("transit switch or transit router", link.transit);
+  if (link.routerPort !== undefined) requireName("router port", link.routerPort);
+  const { router, zone = inferZone(session, router) } = link;
   const nb = session.openZone("nb", zone);
   const sb = session.fleet().zones.get(zone)?.view ? session.openZone("sb", zone) : null;
   return {
@@ -42,6 +43,12 @@ export function resolveAttachmentContext(
     icNb: session.icNb,
     icSb: session.icSb,
   };
+}
+
+/** @throws PreconditionError if the name is empty, or if a JavaScript caller has omitted it */
+export function requireName(subject: string, name: unknown): void {
+  if (typeof name !== "string" || name === "")
+    throw new PreconditionError(`the name of the ${subject} must not be empty`);
 }
 
 function hasSwitch(nb: OpenDatabase<"nb">, name: string): boolean {

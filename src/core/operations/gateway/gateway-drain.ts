@@ -7,7 +7,7 @@
  */
 
 import type { Transaction, Uuid } from "ovsdb-client-ts";
-import { compareGateways } from "#core/deployment/gateways";
+import { compareGateways, MAX_GATEWAY_PRIORITY } from "#core/deployment/gateways";
 import type { Schemas } from "#core/model/index";
 import { formatGatewayDrainOption, listDrainedGateways } from "#core/model/index";
 import type { HAChassis } from "#core/schema/nb";
@@ -22,8 +22,6 @@ type PriorityRow = Pick<HAChassis, "chassis_name" | "priority" | "external_ids">
 const SAVED_PRIORITY_KEY = "ovn-ic-saved-priority";
 /** The `external_ids` key of the priority that `gateway drain` wrote. */
 const DRAIN_PRIORITY_KEY = "ovn-ic-drain-priority";
-/** The highest priority that the NB schema allows. */
-const MAX_PRIORITY = 32767;
 
 /** The rows whose priorities are compared with each other to select the active gateway of a port. */
 interface PriorityList {
@@ -36,7 +34,7 @@ interface PriorityList {
 /** Returns the saved priority of a row, unless another client has set the priority since the drain. */
 function findSavedPriority({ priority, external_ids }: PriorityRow): number | undefined {
   const saved = external_ids.get(SAVED_PRIORITY_KEY) ?? "";
-  const isValid = /^\d+$/.test(saved) && Number(saved) <= MAX_PRIORITY;
+  const isValid = /^\d+$/.test(saved) && Number(saved) <= MAX_GATEWAY_PRIORITY;
   return isValid && external_ids.get(DRAIN_PRIORITY_KEY) === String(priority) ? Number(saved) : undefined;
 }
 

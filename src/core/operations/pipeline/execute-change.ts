@@ -6,7 +6,7 @@ import { ConflictError } from "#core/model/database-edit";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { ProblemError } from "#core/util/problem";
 import type { ChangeOptions, ChangeResult, PreparedPlan, Verification } from "./run-types.ts";
-import { ChangeError } from "./run-types.ts";
+import { ChangeError, requireValidTimeout } from "./run-types.ts";
 
 /** The maximum number of planning attempts. Planning is repeated after a concurrent change. */
 const MAX_PLAN_ATTEMPTS = 100;
@@ -65,7 +65,8 @@ class ChangeRun<Plan extends PreparedPlan> {
   }
 
   async run(): Promise<ChangeResult<Plan>> {
-    const { expectedDigest, reporter } = this.#options;
+    const { expectedDigest, reporter, timeout } = this.#options;
+    requireValidTimeout(timeout);
     const canReplan = this.#driver.canReplan && expectedDigest === undefined;
     for (let attempt = 1; ; attempt++) {
       try {

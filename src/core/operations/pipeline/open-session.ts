@@ -1,6 +1,8 @@
 import type { TlsOptions } from "ovsdb-client-ts";
 import { parseRemotes } from "ovsdb-client-ts";
 import type { DatabaseEndpoint } from "#core/deployment/state/endpoints";
+import { ProblemError } from "#core/util/problem";
+import { requireValidTimeout } from "./run-types.ts";
 import { ChangeSession } from "./session.ts";
 
 /** The locations of a deployment's databases. Each is a comma-separated list of remotes, as in ovsdb(7). */
@@ -30,7 +32,7 @@ const DEFAULT_TIMEOUT_MS = 30_000;
  * Connects to a deployment and loads its databases. The caller must close the session. A lost connection is
  * reestablished, but operations cannot use a zone that was unreachable when the session was opened.
  *
- * @throws ProblemError if an IC database cannot be read
+ * @throws ProblemError if an option is missing or invalid, or if an IC database cannot be read
  * @throws OvsdbError if a remote is invalid
  * @example const session = await openSession({ icNb, icSb, zones: { az1: { nb, sb } } });
  */
@@ -43,18 +45,20 @@ export async function openSession(options: SessionOptions): Promise<ChangeSessio
     timeout = DEFAULT_TIMEOUT_MS,
     maxMessageSize,
   } = options;
-  const toEndpoint = (remotes: string, tls = commonTls): DatabaseEndpoint => {
+  requireValidTimeout(timeout);
+  const toEndpoint = (database: string, remotes: unknown, tls = commonTls): DatabaseEndpoint => {
+    if (typeof remotes !== "string") throw new ProblemError(`no remotes are given for ${database}`);
     // Reject an invalid remote before any connection is open.
     parseRemotes(remotes);
     return { remotes, tls };
   };
   const endpoints = {
-    icNb: toEndpoint(icNb),
-    icSb: toEndpoint(icSb),
+    icNb: toEndpoint("IC-NB", icNb),
+    icSb: toEndpoint("IC-SB", icSb),
     zones: Object.entries(zones).map(([name, { nb, sb, tls }]) => ({
       name,
-      nb: toEndpoint(nb, tls),
-      sb: toEndpoint(sb, tls),
+      nb: toEndpoint(`the NB of zone ${name}`, nb, tls),
+      sb: toEndpoint(`the SB of zone ${name}`, sb, tls),
     })),
   };
   return ChangeSession.open(endpoints, { timeout, maxMessageSize });

@@ -103,6 +103,15 @@ export interface ChangeOptions<Plan extends PreparedPlan = EditPlan> {
   readonly reporter?: ChangeReporter<Plan> | undefined;
 }
 
+/** The longest delay that a Node.js timer supports. */
+const MAX_TIMER_DELAY_MS = 2 ** 31 - 1;
+
+/** @internal @throws ProblemError if a timeout is given and a timer cannot wait for that many milliseconds */
+export function requireValidTimeout(timeout: number | undefined): void {
+  if (timeout !== undefined && !(Number.isInteger(timeout) && timeout > 0 && timeout <= MAX_TIMER_DELAY_MS))
+    throw new ProblemError(`invalid timeout ${timeout}: expected 1 to ${MAX_TIMER_DELAY_MS} milliseconds`);
+}
+
 /** The outcome of a change. */
 export interface ChangeResult<Plan extends PreparedPlan = EditPlan> {
   /**

@@ -52,6 +52,7 @@ export class ChangeSession {
   /** @internal The size limit for a message from a server, in bytes. */
   readonly maxMessageSize: number | undefined;
   readonly #clients: ClientPool;
+  #isClosed = false;
 
   /** Use `openSession`. */
   private constructor(endpoints: FleetEndpoints, { timeout, maxMessageSize, icTables }: SessionSettings) {
@@ -90,18 +91,21 @@ export class ChangeSession {
    * analyses, and does not change afterwards. Unreachable databases are marked as such.
    */
   async read(): Promise<FleetState> {
+    this.#requireOpen();
     return new FleetState(
       await dumpFleet(this.endpoints, { timeout: this.timeout, maxMessageSize: this.maxMessageSize }),
     );
   }
 
-  /** Closes all connections. */
+  /** Closes all connections. Later operations on the session throw a `ProblemError`. */
   close(): Promise<void> {
+    this.#isClosed = true;
     return this.#clients.close();
   }
 
   /** @internal Returns the contents of the replicas. The result is valid until their next change. */
   fleet(): FleetState {
+    this.#requireOpen();
     return this.watcher.follower.fleet();
   }
 
@@ -172,7 +176,13 @@ export class ChangeSession {
     requireMatchingLabel(this.endpoints, { label, name: global?.name ?? "", remotes: nb?.remotes ?? "" });
   }
 
+  /** The replicas of a closed session keep their last rows, which must not be reported as current. */
+  #requireOpen(): void {
+    if (this.#isClosed) throw new ProblemError("the session is closed");
+  }
+
   #open<D extends DatabaseName>(database: D, zone: number | null): OpenDatabase<D> {
+    this.#requireOpen();
     const monitored = this.watcher.follower.find(database, zone);
     const replica = monitored.getReplica(database);
     if (replica === null) {
