@@ -1,7 +1,9 @@
 // The operations and analyses of `ovn-ic-tools/core`, called in this process.
+import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import * as core from "#core/index";
 import type { Sandbox } from "#sandbox/index";
+import { waitUntil } from "#test/harness/wait";
 import { claimGatewayPorts } from "#test/harness/zones/gateway-claims";
 import { listLearnedRoutes, startTestSandbox, startTwoZones } from "#test/harness/zones/zones";
 
@@ -98,11 +100,13 @@ test("a refused plan throws a ChangeError, and invalid arguments throw a Problem
 
 test("a closed session and a session that fails to open leave no sockets", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
-  const countSockets = () => process.getActiveResourcesInfo().filter((name) => name === "PipeWrap").length;
-  const before = countSockets();
+  // Other test files share this process, so the server counts the connections.
+  const control = join(sandbox.layout.icDir, "ovn_ic_nb_db.ctl");
+  const countSockets = async () =>
+    Number(/sessions:(\d+)/.exec(await sandbox.run("ovs-appctl", ["-t", control, "memory/show"]))?.[1] ?? 0);
   const options = getSessionOptions(sandbox);
   const session = await core.openSession(options);
-  expect(countSockets()).toBeGreaterThan(before);
+  expect(await countSockets()).toBeGreaterThan(0);
   await session.read();
   await session.close();
   await expect(session.read()).rejects.toThrow("the session is closed");
@@ -112,5 +116,5 @@ test("a closed session and a session that fails to open leave no sockets", async
     "cannot read OVN_IC_Southbound",
   );
   await expect(core.openSession({ ...options, icSb: "nonsense" })).rejects.toThrow("nonsense");
-  await expect.poll(countSockets).toBeLessThanOrEqual(before);
+  await waitUntil(async () => (await countSockets()) === 0, "IC-NB has no connections");
 });
