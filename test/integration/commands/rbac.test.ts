@@ -11,6 +11,7 @@ import { IC_NB_UUID_KEY } from "#core/model/index";
 import { OWNER_COLUMN, RBAC_RESTRICTED_OPTION, ZONE_ROLE } from "#core/model/rbac/index";
 import type { EnableRbacSpec } from "#core/operations/rbac/enable";
 import { enableRbac } from "#core/operations/rbac/enable";
+import { readZoneAccess } from "#core/operations/rbac/zones";
 import { getRestrictedAccess } from "#sandbox/index";
 import { chooseRestrictedPorts, formatTlsArgs } from "#sandbox/rbac";
 import { getDatabaseFile } from "#test/harness/databases/database-clients";
@@ -428,6 +429,26 @@ testIf(RUN_ALL)("enable and disable finish although they are killed after every 
   expect((await rbac("status")).stdout).toMatch(/^RBAC is enabled/);
   expect(await countKills(["disable", "--yes"])).toEqual({ status: 0, kills: 6 });
   for (const { hasStockSchema } of [nb, sb]) expect(await hasStockSchema()).toBe(true);
+});
+
+test("the access of an unrestricted zone is read without a connection to the zone's SB", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", `options:${RBAC_RESTRICTED_OPTION}=false`], "az1");
+  const path = join(sandbox.dir, "counting.sock");
+  let connections = 0;
+  const listener = createServer((socket) => {
+    connections++;
+    socket.destroy();
+  }).listen(path);
+  onTestFinished(() => void listener.close());
+  await once(listener, "listening");
+  const toEndpoint = (remotes = "") => ({ remotes, tls: {} });
+  const zone = { name: "az1", nb: toEndpoint(sandbox.azs.get("az1")?.nb), sb: toEndpoint(`unix:${path}`) };
+  const endpoints = { icNb: toEndpoint(sandbox.icNb), icSb: toEndpoint(sandbox.icSb), zones: [zone] };
+  expect(await readZoneAccess(["az1"], { endpoints, timeout: 30_000 })).toEqual([
+    { name: "az1", connection: "unrestricted" },
+  ]);
+  expect(connections).toBe(0);
 });
 
 test("schema extends an IC schema so that ovsdb-tool accepts it, and rejects another schema", async () => {

@@ -24,17 +24,18 @@ function getGlobalRow(zone: ZoneState | undefined) {
   return global?.name === zone?.name ? global : undefined;
 }
 
+/** Reads only the NB_Global row of each zone, so that an unresponsive SB does not delay the result. */
+async function readGlobalRows({ endpoints, ...limits }: RbacConnection): Promise<FleetState> {
+  const zones = endpoints.zones.map((zone) => ({ ...zone, sb: null }));
+  return new FleetState(await dumpFleet({ ...endpoints, zones }, { ...limits, tables: GLOBAL_ROWS }));
+}
+
 /**
  * Reads whether this project's controller has run in each zone, keyed by zone name. A zone whose NB cannot be
  * read has no entry.
  */
-export async function readOwnerSupport({
-  endpoints,
-  ...limits
-}: RbacConnection): Promise<ReadonlyMap<string, boolean>> {
-  // An unreachable SB must not delay the result.
-  const zones = endpoints.zones.map((zone) => ({ ...zone, sb: null }));
-  const fleet = new FleetState(await dumpFleet({ ...endpoints, zones }, { ...limits, tables: GLOBAL_ROWS }));
+export async function readOwnerSupport(connection: RbacConnection): Promise<ReadonlyMap<string, boolean>> {
+  const fleet = await readGlobalRows(connection);
   const globals = [...fleet.zones.values()].flatMap((zone) => getGlobalRow(zone) ?? []);
   return new Map(globals.map(({ name, external_ids }) => [name, external_ids.has(IC_NB_UUID_KEY)]));
 }
@@ -42,12 +43,12 @@ export async function readOwnerSupport({
 /** Reads from the NB of each named zone whether its controller uses a restricted listener. */
 export async function readZoneAccess(
   names: readonly string[],
-  { endpoints, ...limits }: RbacConnection,
+  connection: RbacConnection,
 ): Promise<ZoneAccess[]> {
-  // The routes show which controller runs a zone.
-  const { zones } = new FleetState(await dumpFleet(endpoints, { ...limits, tables: ROUTE_TABLES }));
+  const { endpoints, ...limits } = connection;
+  const globals = await readGlobalRows(connection);
   const reports = names.map((name): ZoneAccess => {
-    const global = getGlobalRow(zones.get(name));
+    const global = getGlobalRow(globals.zones.get(name));
     const value = global?.options.get(RBAC_RESTRICTED_OPTION);
     if (value === "true") return { name, connection: "restricted" };
     if (value === "false") return { name, connection: "unrestricted" };
@@ -59,8 +60,9 @@ export async function readZoneAccess(
       reason: global === undefined ? unread : "not reported by its controller",
     };
   });
-  if (reports.every(({ connection }) => connection !== "restricted")) return reports;
-  // The report remains in NB after OVN's controller has taken over the zone.
+  if (reports.every((report) => report.connection !== "restricted")) return reports;
+  // The report remains in NB after OVN's controller has taken over the zone. Only the routes show a takeover.
+  const { zones } = new FleetState(await dumpFleet(endpoints, { ...limits, tables: ROUTE_TABLES }));
   return reports.map((report) => {
     const view = zones.get(report.name)?.view;
     return view != null && detectController(view).kind === "ovn"
