@@ -21,7 +21,7 @@ import { measureCommands, measurePeakMemory } from "./ctl/measure.ts";
 import { findUpstreamProgram } from "./ctl/scenarios.ts";
 import { DatabaseTemplate, stopAll } from "./sync/databases.ts";
 
-const COMMANDS = ["status", "status -v", "wait --all", "doctor", "route explain 10.0.0.9", "route list"];
+const COMMANDS = ["status", "status -v", "doctor", "route explain 10.0.0.9", "route list"];
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -45,11 +45,10 @@ function listVariants(name: string, args: readonly string[]): CommandUnderTest[]
 }
 
 function listLiveVariants(line: string): CommandUnderTest[] {
-  return listVariants(line, [...line.split(" "), ...(line.startsWith("wait") ? [] : ["--fail-on=never"])]);
+  return listVariants(line, [...line.split(" "), "--fail-on=never"]);
 }
 
 function listSnapshotVariants(line: string, file: string): CommandUnderTest[] {
-  if (line.startsWith("wait")) return [];
   return listVariants(`${line} --from FILE`, [...line.split(" "), "--fail-on=never", "--from", file]);
 }
 
