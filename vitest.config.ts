@@ -85,9 +85,9 @@ export default defineConfig({
     // Making V8 optimize less eagerly saves 2 to 3% of CPU time. Node.js versions after 20 do not have this
     // option.
     execArgv: process.versions.node.startsWith("20.") ? ["--interrupt-budget=800000"] : [],
-    // Many tests wait for timers, so one worker per core would leave cores idle. More than two would not help,
-    // because a waiting test has up to twenty child processes that also need CPU time.
-    maxWorkers: Math.min(2 * availableParallelism(), 12),
+    // Use only slightly more workers than CPU cores. A test that is waiting usually has up to twenty child
+    // processes running, and those processes also need CPU time.
+    maxWorkers: Math.min(Math.ceil(1.5 * availableParallelism()), 12),
     sequence: { sequencer: LongestFirst },
     // The timeout is meant only to detect hangs, so it is long enough for a busy machine.
     testTimeout: 120_000,
