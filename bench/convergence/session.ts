@@ -64,7 +64,8 @@ export async function measureConvergence(run: ConvergenceRun): Promise<Sample[]>
 
     /** Times `change` until NB has the expected number of routes, and until SB has their flows. */
     const measure = async (step: string, change: () => Promise<void>, isLast: boolean) => {
-      const [begin, cpuBefore] = [performance.now(), readNorthdCpuMs()];
+      const [northdCpuBefore, controllerCpuBefore] = [readNorthdCpuMs(), controller?.cpu ?? 0];
+      const begin = performance.now();
       await change();
       controller ??= new ControllerProcess(variant, servers);
       const written = Promise.all([
@@ -80,7 +81,8 @@ export async function measureConvergence(run: ConvergenceRun): Promise<Sample[]>
       samples.push(
         { metric: `${step}, until written to NB`, unit: "ms", value: writtenMs },
         { metric: `${step}, time to flows`, unit: "ms", value: flowsMs },
-        { metric: `${step}, northd CPU`, unit: "ms", value: readNorthdCpuMs() - cpuBefore },
+        { metric: `${step}, northd CPU`, unit: "ms", value: readNorthdCpuMs() - northdCpuBefore },
+        { metric: `${step}, controller CPU`, unit: "ms", value: controller.cpu - controllerCpuBefore },
         { metric: `${step}, peak memory`, unit: "MiB", value: controller.memory.peak },
       );
       if (!isLast) await controller.waitUntilIdle();

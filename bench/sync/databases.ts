@@ -58,18 +58,18 @@ export class DatabaseTemplate {
     original: (name: DatabaseName) => string | undefined,
     extraArgs?: readonly string[],
   ): Promise<Servers> {
-    const started: [DatabaseName, Server][] = [];
-    for (const name of DATABASE_NAMES) {
+    const started = DATABASE_NAMES.map(async (name): Promise<[DatabaseName, Server]> => {
       const schema = join(this.#schemas, `${SCHEMA_FILES[name]}.ovsschema`);
       const server = await startStandalone({ schema, extraArgs });
-      started.push([name, server]);
       const file = original(name);
-      if (file === undefined) continue;
-      await server.kill("SIGTERM");
-      copyFileSync(file, join(server.dir, "s.db"));
-      await server.restart();
-    }
-    return Object.fromEntries(started) as Record<DatabaseName, Server>;
+      if (file !== undefined) {
+        await server.kill("SIGTERM");
+        copyFileSync(file, join(server.dir, "s.db"));
+        await server.restart();
+      }
+      return [name, server];
+    });
+    return Object.fromEntries(await Promise.all(started)) as Record<DatabaseName, Server>;
   }
 }
 
