@@ -12,8 +12,17 @@ export type { PlanOptions } from "./plan.ts";
 export { Plan } from "./plan.ts";
 export type { DesiredRow } from "./reconcile-rows.ts";
 export { isUpdateApplied, reconcileRows, updateRow } from "./reconcile-rows.ts";
-export type { ControllerRules, FailoverReconciler, Reconciler, Watch, WorkKeys } from "./reconciler.ts";
+export type {
+  ControllerRules,
+  FailoverReconciler,
+  Reconciler,
+  ReplacementRule,
+  Watch,
+  WorkKeys,
+} from "./reconciler.ts";
 export { ALL_KEYS, getWatchedTables, lazyKeys } from "./reconciler.ts";
+export type { Replacement } from "./replacements.ts";
+export { findMissingReplacement, isReplacementMissing } from "./replacements.ts";
 export {
   findDatapathsSharingKeys,
   findDatapathsSharingKeysByOwner,

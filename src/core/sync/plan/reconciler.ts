@@ -8,6 +8,7 @@
  * that case, the row that held the reference is also in the batch, and the watch for that row finds the key.
  * `batch.getOldRow` returns the rows that are no longer reachable.
  */
+import type { Uuid } from "ovsdb-client-ts";
 import type {
   ChangeBatchContext,
   DatabaseName,
@@ -20,6 +21,7 @@ import type {
 } from "#core/model/index";
 import { DATABASE_NAMES, memoizeByRow } from "#core/model/index";
 import type { MonitorCondition } from "./monitor-condition.ts";
+import type { ColumnValues, UntypedRow } from "./operations.ts";
 import type { Plan } from "./plan.ts";
 
 /** Selects every work item of a reconciler. */
@@ -48,6 +50,20 @@ export type Watches = {
   readonly [D in DatabaseName]?: { readonly [T in TableOf<D>]?: Watch<RowOf<D, T>> };
 };
 
+/**
+ * Defines the rows that replace a deleted row: those that one of the listed work items inserts in the same
+ * scope. See `replacements.ts`.
+ */
+export interface ReplacementRule {
+  /**
+   * Returns the keys of the work items that may insert a replacement for a row that the item `key` deletes.
+   * Returns no keys if the deletion must not wait.
+   */
+  listKeys(key: string, uuid: Uuid, view: ZoneView): Iterable<string>;
+  /** Returns a value that a row and its replacements have in common. */
+  getScope(row: ColumnValues | UntypedRow, view: ZoneView): string;
+}
+
 export interface Reconciler {
   readonly name: string;
   /**
@@ -70,9 +86,11 @@ export interface Reconciler {
   readonly features?: readonly SchemaFeature[];
   /**
    * Whether the work items are independent of each other's writes. If so, the scheduler collects their writes
-   * into large transactions, and commits no deletion before the insertions of the same change.
+   * into large transactions.
    */
   readonly independent?: boolean;
+  /** The rule for make-before-break. A deletion is committed together with its replacements, or after them. */
+  readonly replacements?: ReplacementRule;
   /**
    * The tables that may be incomplete during planning. If a work item could depend on missing rows, the
    * reconciler must check `ZoneView.incompleteTables` and call `Plan.waitForRows`.

@@ -8,7 +8,6 @@ import type { BackoffQueue } from "./backoff-queue.ts";
 import { computeBackoffMs } from "./backoff-queue.ts";
 import type { TransactionPart } from "./planning-round.ts";
 import type { ProblemReporter } from "./problem-reporter.ts";
-import { onlyDeletes } from "./staged-writes.ts";
 import type { WorkItemState } from "./work-item-state.ts";
 import {
   MAX_CONSECUTIVE_COMMITS,
@@ -199,10 +198,7 @@ export class CommitOutcomeHandler {
     for (const item of items) recordRejected(item, database);
     const groups = [...groupByKeys(parts, (part) => [getPermissionKey(part)]).values()];
     if (groups.length > 1) {
-      // Deletions are retried last, so that a route is not withdrawn before its replacement is advertised.
-      const rank = ([part]: readonly TransactionPart[]) => Number(onlyDeletes(part?.operations ?? []));
-      for (const group of groups.sort((a, b) => rank(a) - rank(b)))
-        this.#backoff.retryTogether(database, listItems(group));
+      for (const group of groups) this.#backoff.retryTogether(database, listItems(group));
       return;
     }
     const times = 1 + items.reduce((most, item) => Math.max(most, this.#denials.get(item) ?? 0), 0);
@@ -234,10 +230,10 @@ export class CommitOutcomeHandler {
   ): void {
     this.#counters.refused++;
     const items = parts.map(({ item }) => item);
-    const repeated = parts.filter(({ item }) => item.rejectedBy.includes(database));
+    const isRepeated = items.some((item) => item.rejectedBy.includes(database));
     for (const item of items) recordRejected(item, database);
     const [first] = items;
-    if (first === undefined || repeated.length === 0) return;
+    if (first === undefined || !isRepeated) return;
     const losers = parts
       .filter(({ operations }) => operations.some((one) => hasTunnelKeyConflict(this.#options.view, one)))
       .map(({ item }) => item);
@@ -250,16 +246,6 @@ export class CommitOutcomeHandler {
       this.#options.problems.report([first], `${database}: ${outcome.text ?? outcome.status}`);
       return;
     }
-    // Leave the deletions of independent reconcilers in the queue, where they wait for the insertions.
-    const isDeletion = ({ item, operations }: TransactionPart) =>
-      item.reconciler.independent === true && onlyDeletes(operations);
-    const others = parts.filter((part) => !isDeletion(part));
-    // If only deletions were rejected twice, bisect them too, after the other items. Otherwise a steady stream
-    // of insertions would prevent a rejected deletion from ever being isolated.
-    for (const batch of repeated.every(isDeletion) ? [others, repeated] : [others])
-      this.#backoff.bisect(
-        database,
-        batch.map(({ item }) => item),
-      );
+    this.#backoff.bisect(database, items);
   }
 }

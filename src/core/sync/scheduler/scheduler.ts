@@ -14,8 +14,7 @@
  * - Each database has at most one transaction in flight, and no item that writes to it is planned meanwhile,
  *   so each plan reflects all earlier commits. An independent reconciler is planned meanwhile, but its
  *   writes are staged (`staged-writes.ts`).
- * - An independent reconciler commits no deletion before the insertions of the same change, unless those
- *   insertions are stalled or dampened, or changes keep arriving faster than they are planned.
+ * - A deletion is committed together with its replacements, or after them (`Reconciler.replacements`).
  */
 import type { ChangeSet, OvsSchema, Uuid } from "ovsdb-client-ts";
 import type {
@@ -46,6 +45,7 @@ import {
   ALL_KEYS,
   ChangeBatch,
   collectAffectedKeys,
+  findMissingReplacement,
   getWatchedTables,
   isUpdateApplied,
   runWithObservers,
@@ -55,14 +55,15 @@ import type { SchedulerCounters } from "./commit-outcomes.ts";
 import { CommitOutcomeHandler } from "./commit-outcomes.ts";
 import { DatabaseResetGuard } from "./database-reset-guard.ts";
 import { DuplicateZoneDetector } from "./duplicate-zone-detector.ts";
+import { HeldDeletions } from "./held-deletions.ts";
 import { KeyEnumerator } from "./key-enumerator.ts";
 import { freesTunnelKeys, ParkedItems } from "./parked-items.ts";
 import { InFlightTransactions, PlanningRound } from "./planning-round.ts";
 import { ProblemReporter } from "./problem-reporter.ts";
-import type { PlanningProgress } from "./staged-writes.ts";
+import type { ItemWrites } from "./staged-writes.ts";
 import { StagedWrites } from "./staged-writes.ts";
 import type { WorkItemState } from "./work-item-state.ts";
-import { isDue, isStalled, markPlanning, setPersistent } from "./work-item-state.ts";
+import { isDue, markPlanning, setPersistent } from "./work-item-state.ts";
 import { WorkQueue } from "./work-queue.ts";
 import { WriteConflictDamper } from "./write-conflict-damper.ts";
 
@@ -134,9 +135,8 @@ export class Scheduler {
    * rows to arrive.
    */
   readonly #parkedForRows = new ParkedItems();
+  readonly #heldDeletions = new HeldDeletions();
   readonly #damper = new WriteConflictDamper();
-  /** The work items whose last plan was postponed, for example because the item is flapping. */
-  readonly #postponed = new WeakSet<WorkItemState>();
   readonly #duplicateZoneDetector: DuplicateZoneDetector;
   readonly #resetGuard: DatabaseResetGuard;
   readonly #problems: ProblemReporter;
@@ -287,6 +287,7 @@ export class Scheduler {
     this.#interrupted = this.#enumerator.pending;
     if (this.#interrupted) return [];
     this.#backoff.expire(now);
+    for (const { reconciler, key } of this.#heldDeletions.release(this.#view)) this.#enqueue(reconciler, key);
     for (;;) {
       const round = new PlanningRound(this.#view, this.#options);
       this.#planGroups(round, now);
@@ -314,7 +315,9 @@ export class Scheduler {
 
   /** Whether all tables are complete and no work is pending. */
   get settled(): boolean {
-    return this.#hasAllRows && !this.#enumerator.pending && this.#queue.size === 0;
+    return (
+      this.#hasAllRows && !this.#enumerator.pending && this.#queue.size === 0 && this.#heldDeletions.isEmpty
+    );
   }
 
   /**
@@ -464,25 +467,51 @@ export class Scheduler {
   /** Adds the staged writes that are ready to the transactions of the planning round. */
   #addStaged(round: PlanningRound, reconciler: Reconciler, staged: StagedWrites, now: number): void {
     if (reconciler.writes.some((database) => this.#inFlight.has(database))) return;
-    const getProgress = (items: Iterable<WorkItemState>): PlanningProgress => {
-      let progress: PlanningProgress = "complete";
-      for (const item of items) {
-        if (staged.has(item) || isStalled(item)) continue;
-        if (isDue(item, now) && item.commits === 0) return "planning";
-        // A flapping route must not delay the withdrawal of other routes.
-        if (isDue(item, now) || !this.#postponed.has(item)) progress = "retrying";
-      }
-      return progress;
-    };
-    // A deletion that also belongs to a large change must wait for the insertions of that change.
-    const items = [...this.#queue.urgentItemsFor(reconciler)].filter(
-      (item) => !staged.isDeletion(item) || this.#queue.isOnlyUrgent(item),
+    const isUnplanned = (item: WorkItemState) => isDue(item, now) && !staged.has(item);
+    const urgent = [...this.#queue.urgentItemsFor(reconciler)];
+    const taken = staged.take(
+      urgent.some(isUnplanned) ? [] : urgent,
+      this.#queue.some(reconciler, isUnplanned),
     );
-    let progress = getProgress(this.#queue.itemsFor(reconciler));
-    // A work item that is parked until more rows arrive may insert rows.
-    if (progress === "complete" && this.#hasIncompleteTables(reconciler)) progress = "retrying";
-    for (const [item, writes] of staged.take({ items, progress: getProgress(items) }, progress))
-      round.addWrites(item, writes);
+    // If no other work can insert a row, every missing replacement is in this transaction. An ordinary
+    // withdrawal then needs no lookup, and a small replacement is atomic.
+    const hasAllInsertions =
+      !this.#hasIncompleteTables(reconciler) &&
+      !this.#queue.some(reconciler, (item) => !taken.has(item) && !staged.isDeletion(item));
+    for (const [item, writes] of taken)
+      round.addWrites(item, hasAllInsertions ? writes : this.#holdDeletions(item, writes));
+  }
+
+  /**
+   * Returns a work item's writes without the deletions that must wait for a replacement. If no write remains,
+   * the item leaves the queue until the replacement exists or is no longer desired.
+   */
+  #holdDeletions(item: WorkItemState, writes: ItemWrites): ItemWrites {
+    const { reconciler } = item;
+    const deletes = writes.some(([, operations]) => operations.some(({ kind }) => kind === "delete"));
+    if (reconciler.replacements === undefined || !deletes) return writes;
+    const hold = (operation: PlannedOperation): boolean => {
+      // The rows that have not been replicated yet may include a replacement.
+      if (operation.kind === "delete" && this.#hasIncompleteTables(reconciler)) {
+        this.#parkedForRows.add(item);
+        return true;
+      }
+      const replacement = findMissingReplacement(this.#view, item, operation);
+      if (replacement !== null) this.#heldDeletions.add(item, replacement);
+      return replacement !== null;
+    };
+    try {
+      const ready = writes
+        .map(([database, operations]) => [database, operations.filter((one) => !hold(one))] as const)
+        .filter(([, operations]) => operations.length > 0);
+      if (ready.length > 0) return ready;
+      this.#queue.remove(item);
+    } catch (error) {
+      this.#handlePlanError(item, error);
+    }
+    // Other staged writes can now take the item's place in the transaction.
+    this.#interrupted = true;
+    return [];
   }
 
   /**
@@ -568,9 +597,7 @@ export class Scheduler {
         isConflict ||= pause.isConflict;
       }
     }
-    if (wait > 0) this.#postponed.add(item);
-    else this.#postponed.delete(item);
-    if (staged === undefined) round.addWrites(item, writes);
+    if (staged === undefined) round.addWrites(item, this.#holdDeletions(item, writes));
     else if (wait === 0) staged.add(item, writes);
     if (isConflict) this.#delayConflictingItem(item, wait, now);
     else if (wait > 0) this.#backoff.add(item, wait);

@@ -7,8 +7,6 @@ export class WorkQueue {
   readonly #items: ReadonlyMap<Reconciler, Map<string, WorkItemState>>;
   /** The work items that are marked as urgent. */
   readonly #urgent: ReadonlyMap<Reconciler, Set<WorkItemState>>;
-  /** The urgent work items that no large change and no full pass has enqueued. */
-  readonly #onlyUrgent = new Set<WorkItemState>();
 
   /** @param reconcilers in planning order */
   constructor(reconcilers: readonly Reconciler[]) {
@@ -42,11 +40,6 @@ export class WorkQueue {
     return this.#urgent.get(item.reconciler)?.has(item) === true;
   }
 
-  /** Checks whether a work item was enqueued only by small changes. */
-  isOnlyUrgent(item: WorkItemState): boolean {
-    return this.#onlyUrgent.has(item);
-  }
-
   some(reconciler: Reconciler, condition: (item: WorkItemState) => boolean): boolean {
     for (const item of this.itemsFor(reconciler)) if (condition(item)) return true;
     return false;
@@ -62,10 +55,8 @@ export class WorkQueue {
     if (item === undefined) {
       item = createItemState({ reconciler, key });
       items?.set(key, item);
-      if (isUrgent) this.#onlyUrgent.add(item);
     }
     if (isUrgent) this.#urgent.get(reconciler)?.add(item);
-    else this.#onlyUrgent.delete(item);
     return item;
   }
 
@@ -76,7 +67,6 @@ export class WorkQueue {
   remove(item: WorkItemState): void {
     this.#items.get(item.reconciler)?.delete(item.key);
     this.#urgent.get(item.reconciler)?.delete(item);
-    this.#onlyUrgent.delete(item);
   }
 
   get size(): number {

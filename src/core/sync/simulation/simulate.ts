@@ -9,7 +9,12 @@ import type {
   WorkItemOperations,
   WorkItemProblem,
 } from "../plan/index.ts";
-import { describeSimulatedRows, formatWorkItemName, planFullPass } from "../plan/index.ts";
+import {
+  describeSimulatedRows,
+  findMissingReplacement,
+  formatWorkItemName,
+  planFullPass,
+} from "../plan/index.ts";
 import { bindRemotePorts } from "./simulated-northd.ts";
 import { copyDatabases, SimulatedZone } from "./simulated-zone.ts";
 
@@ -92,8 +97,8 @@ class SimulationRun {
   omitRejected(planned: readonly PlannedTransaction[]): PlannedTransaction[] {
     if (this.#rejectedItems.size === 0) return [...planned];
     return planned.flatMap(({ database, parts }) => {
-      const left = parts.filter(
-        ({ item }) => !this.#rejectedItems.has(`${item.reconciler.name} ${item.key}`),
+      const left = this.#omitHeldDeletions(
+        parts.filter(({ item }) => !this.#rejectedItems.has(`${item.reconciler.name} ${item.key}`)),
       );
       return left.length === 0 ? [] : [{ database, parts: left }];
     });
@@ -119,8 +124,19 @@ class SimulationRun {
       return;
     }
     const half = parts.length >> 1;
-    await this.write(database, parts.slice(0, half));
-    await this.write(database, parts.slice(half));
+    for (const batch of [parts.slice(0, half), parts.slice(half)])
+      await this.write(database, this.#omitHeldDeletions(batch));
+  }
+
+  /** Omits the deletions whose replacements are missing. They are planned again in the next round. */
+  #omitHeldDeletions(parts: readonly WorkItemOperations[]): WorkItemOperations[] {
+    const { view } = this.zone;
+    return view.passCache.run(() =>
+      parts.flatMap(({ item, operations }) => {
+        const ready = operations.filter((one) => findMissingReplacement(view, item, one) === null);
+        return ready.length === 0 ? [] : [{ item, operations: ready }];
+      }),
+    );
   }
 
   #record(transaction: PlannedTransaction): void {

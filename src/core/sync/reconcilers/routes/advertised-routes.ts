@@ -71,6 +71,7 @@ import {
 } from "./advertising-rules.ts";
 import { keysForChangedOptions } from "./option-changes.ts";
 import { buildAdvertisement, getIcRouteKey, listRouteCandidates } from "./route-candidates.ts";
+import { ADVERTISED_ROUTE_REPLACEMENTS } from "./route-replacements.ts";
 import { getRouteIndexes, ROUTE_CONDITIONS, usesAggregation } from "./tables.ts";
 
 /** The name of each kind of route source, as shown in the warning about duplicate routes. */
@@ -88,6 +89,7 @@ export const advertisedRouteReconciler: Reconciler = {
   writes: ["icSb"],
   dependsOnLeader: false,
   independent: true,
+  replacements: ADVERTISED_ROUTE_REPLACEMENTS,
   watches: {
     nb: {
       NB_Global: (change, view) =>

@@ -29,6 +29,7 @@ import { DISCARD_WARNINGS, describeRejection } from "../shared/rejection.ts";
 import { keysForAllOffers, keysForOrphanRoutes, LEARNED_ROUTE_WATCHES } from "./learned-route-watches.ts";
 import { findLearnRejection, isLearningEnabled } from "./learning-rules.ts";
 import { checkNexthopNotOwn, overridesConnected, ROUTE_QUOTA } from "./route-guards.ts";
+import { LEARNED_ROUTE_REPLACEMENTS } from "./route-replacements.ts";
 import { ROUTE_CONDITIONS } from "./tables.ts";
 
 export const learnedRouteReconciler: Reconciler = {
@@ -37,6 +38,7 @@ export const learnedRouteReconciler: Reconciler = {
   writes: ["nb"],
   dependsOnLeader: false,
   independent: true,
+  replacements: LEARNED_ROUTE_REPLACEMENTS,
   // Replicating 100,000 routes takes seconds, so start learning routes before all rows have arrived.
   partialTables: ["icSb.Route"],
   watches: LEARNED_ROUTE_WATCHES,

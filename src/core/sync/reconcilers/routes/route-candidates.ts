@@ -217,7 +217,8 @@ function createDynamicCandidates(view: ZoneView, route: LearnedRoute, port: Tran
   return [main, ...copyToPortRouteTable(view, main)];
 }
 
-const groupAggregatesByPrefix = memoizePerPass((view: ZoneView, transitSwitch: string) => {
+/** Returns the aggregates of the local ports on a transit switch, by canonical prefix. */
+export const groupAggregatesByPrefix = memoizePerPass((view: ZoneView, transitSwitch: string) => {
   const all = listAttachedRouters(view, transitSwitch)
     .flatMap((uuid) => view.nb.Logical_Router.get(uuid) ?? [])
     .flatMap((router) => listTransitPorts(view, router, transitSwitch))

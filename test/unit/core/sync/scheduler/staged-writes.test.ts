@@ -15,7 +15,10 @@ import {
   useScheduler,
 } from "./scripted-scheduler.ts";
 
-/** The work keys of the next change. A key that starts with "del" deletes a row, and other keys insert one. */
+/**
+ * The work keys of the next change. A key that starts with "del" deletes a row, and other keys insert one. The
+ * keys that start with "new" replace every deleted row.
+ */
 let affected: readonly string[] = [];
 
 const createKeys = (prefix: string, count: number) => Array.from({ length: count }, (_, n) => prefix + n);
@@ -49,6 +52,12 @@ beforeEach(() => {
     {
       ...script.reconciler,
       independent: true,
+      replacements: {
+        listKeys: function* () {
+          for (const key of script.wanted) if (key.startsWith("new")) yield key;
+        },
+        getScope: () => "",
+      },
       partialTables: ["icSb.Route"],
       watches: { icSb: { Gateway: () => affected, Route: () => [] } },
       plan(key, view, plan) {
@@ -67,7 +76,7 @@ describe("one change with insertions and deletions", () => {
     [1, 4000],
     [4000, 1],
     [1, 20],
-    [1, MAX_BULK_ITEMS],
+    [1, MAX_BULK_ITEMS - 1],
   ])("is one transaction: %i insertions, %i deletions", (insertions, deletions) => {
     change([...createKeys("del", deletions), ...createKeys("new", insertions)]);
     expect(commitNext()).toHaveLength(insertions + deletions);
@@ -84,16 +93,23 @@ describe("one change with insertions and deletions", () => {
     expectInsertionsFirst(transactions.flat(), 2 * count);
   });
 
-  it("is sent whole and first if it is small and a large change is queued", () => {
-    change(createKeys("bulk", 4000));
+  it("is sent first if it is small and a large change is queued", () => {
+    change(createKeys("bulk", 7000));
     change(["del", "new"]);
-    expect(commitNext()).toEqual(["new", "del"]);
+    expect(commitNext()).toEqual(["new"]);
+    expect(runUntilIdle(new Set())).toContain("del");
   });
 
   it("keeps its order if a later small change affects one of its deletions", () => {
     change(["del", ...createKeys("new", 4000)]);
     change(["del"]);
-    expect(commitNext()).toHaveLength(4001);
+    expectInsertionsFirst(runUntilIdle(new Set()), 4001);
+  });
+
+  it("keeps its order if the deletion arrives as a small change of its own", () => {
+    change(createKeys("new", 7000));
+    change(["del"]);
+    expectInsertionsFirst(runUntilIdle(new Set()), 7001);
   });
 
   it("commits the insertions first while a rejected row is isolated", () => {
@@ -101,10 +117,40 @@ describe("one change with insertions and deletions", () => {
     expectInsertionsFirst(runUntilIdle(new Set(["del7"])), 199);
   });
 
-  it("holds the deletions while an insertion is retried, until the insertion is stalled", () => {
+  it("holds the deletions while an insertion is rejected, and is stuck but not settled meanwhile", () => {
     change(["del", "new"]);
     const bad = new Set(["new"]);
-    expect([0, 100, 300].map((now) => runUntilIdle(bad, now))).toEqual([[], [], ["del"]]);
+    expect([0, 100, 300, 1000, 60_000].flatMap((now) => runUntilIdle(bad, now))).toEqual([]);
+    expect(scheduler).toMatchObject({ stuck: true, settled: false });
+    expect(runUntilIdle(new Set(), 120_000)).toEqual(["new", "del"]);
+    expect(scheduler.settled).toBe(true);
+  });
+
+  it("sends the deletions when a rejected insertion is no longer desired", () => {
+    change(["del", "new"]);
+    expect(runUntilIdle(new Set(["new"]))).toEqual([]);
+    script.wanted.delete("new");
+    expect(commitNext()).toEqual(["del"]);
+  });
+
+  it("holds the deletions while an insertion is dampened", () => {
+    do {
+      script.version = (script.version + 1) % 2;
+      change(["new"]);
+    } while (commitNext().length > 0);
+    change(["del"]);
+    expect(commitNext()).toEqual([]);
+    expect(runUntilIdle(new Set(), 1000)).toEqual(["new", "del"]);
+  });
+
+  it("plans held deletions again only when their replacement exists, and sends them together", () => {
+    change(["new", ...createKeys("del", 4000)]);
+    runUntilIdle(new Set(["new"]));
+    const { planned } = scheduler.counters;
+    for (const now of [100, 300, 1000]) runUntilIdle(new Set(["new"]), now);
+    expect(scheduler.counters.planned - planned).toBe(3);
+    expect(commitNext(undefined, 60_000)).toEqual(["new"]);
+    expect(commitNext(undefined, 60_000)).toHaveLength(4000);
   });
 
   it("holds the deletions while the first transaction of a split change backs off", () => {
@@ -127,7 +173,7 @@ describe("during continuous changes", () => {
   it("a rejected deletion does not block the other deletions", () => {
     change(createKeys("del", 100));
     for (let turn = 0; turn < 100; turn++) {
-      change([`new${turn}`]);
+      change([`other${turn}`]);
       const [keys = []] = listKeys(planNext(0));
       const isRejected = keys.includes("del7");
       if (!isRejected) for (const key of keys) script.wanted.delete(key);
@@ -164,17 +210,17 @@ describe("during continuous changes", () => {
 });
 
 it("one rejected row in a full transaction costs less than five times the operations", () => {
-  change([...createKeys("del", 100), ...createKeys("new", MAX_BULK_ITEMS - 100)]);
+  change([...createKeys("del", 100), ...createKeys("other", MAX_BULK_ITEMS - 100)]);
   let operations = 0;
   for (let now = 0; now < 1000; now += 10) {
     for (const keys of listKeys(planNext(now))) {
       operations += keys.length;
-      const isRejected = keys.includes("new7");
+      const isRejected = keys.includes("other7");
       if (!isRejected) for (const key of keys) script.wanted.delete(key);
       completeOldest(isRejected ? { status: "error", text: "no" } : { status: "committed" }, now);
     }
   }
-  expect([...script.wanted]).toEqual(["new7"]);
+  expect([...script.wanted]).toEqual(["other7"]);
   expect(operations).toBeLessThan(5 * MAX_BULK_ITEMS);
 });
 

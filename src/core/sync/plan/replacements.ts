@@ -1,0 +1,58 @@
+/**
+ * Make-before-break: finds the deletions that must wait for a row that is desired but not yet in the replica.
+ *
+ * The rule reads only the replicas, so it does not depend on why the replacement is missing, on the size of
+ * transactions, or on state that a restart loses. Only deletions wait, and only for insertions, so no cycle
+ * can form. The result is valid only while no transaction of the reconciler is in flight, because such a
+ * transaction may delete a replacement that is still in the replica.
+ */
+import type { ZoneView } from "#core/model/index";
+import { DATABASE_NAMES, memoizePerPass } from "#core/model/index";
+import type { PlannedOperation } from "./operations.ts";
+import { Plan } from "./plan.ts";
+import type { Reconciler } from "./reconciler.ts";
+import { TunnelKeyAllocator } from "./tunnel-keys.ts";
+import type { WorkItem } from "./work-item.ts";
+
+/** A row that can replace a deleted row: the work item that inserts the row, and the row's scope. */
+export interface Replacement extends WorkItem {
+  /** See `ReplacementRule.getScope`. */
+  readonly scope: string;
+}
+
+/** Returns a missing replacement for which an operation must wait, or null if the operation can be sent. */
+export function findMissingReplacement(
+  view: ZoneView,
+  { reconciler, key }: WorkItem,
+  operation: PlannedOperation,
+): Replacement | null {
+  const rule = reconciler.replacements;
+  if (rule === undefined || operation.kind !== "delete") return null;
+  const scope = rule.getScope(operation.old, view);
+  for (const other of rule.listKeys(key, operation.old._uuid, view)) {
+    const replacement = { reconciler, key: other, scope };
+    if (isReplacementMissing(view, replacement)) return replacement;
+  }
+  return null;
+}
+
+/** Checks whether a replacement is desired and not in the replica. */
+export function isReplacementMissing(view: ZoneView, { reconciler, key, scope }: Replacement): boolean {
+  return listInsertedScopes(view, reconciler, key).includes(scope);
+}
+
+/** Plans a work item without reporting diagnostics, and returns the scopes of the rows that it inserts. */
+const listInsertedScopes = memoizePerPass((view: ZoneView, reconciler: Reconciler, key: string): string[] => {
+  const plan = new Plan({
+    warn: () => {},
+    explain: null,
+    finding: null,
+    tunnelKeys: new TunnelKeyAllocator(view),
+    columnOf: view.schemas.columnOf,
+    owner: view.rowOwner,
+  });
+  reconciler.plan(key, view, plan);
+  return DATABASE_NAMES.flatMap((database) => plan.operations[database]).flatMap((operation) =>
+    operation.kind === "insert" ? (reconciler.replacements?.getScope(operation.columns, view) ?? []) : [],
+  );
+});
