@@ -10,15 +10,8 @@ import type { Datum, Uuid } from "../schema/atom.ts";
 import { datumEquals } from "../schema/atom.ts";
 import type { ColumnSchema, DatabaseSchema, TableSchema } from "../schema/schema.ts";
 import { ProtocolError } from "../support/errors.ts";
-import {
-  applyDiff,
-  decodeDatum,
-  defaultDatum,
-  describeType,
-  encodeDatum,
-  encodeUuid,
-  jsonEqualsDatum,
-} from "../wire/datum.ts";
+import { applyDiff, defaultDatum, describeType, encodeDatum, encodeUuid } from "../wire/datum.ts";
+import { ColumnDecoder } from "./column-decoder.ts";
 
 /** A row whose columns are not known at compile time. */
 export type AnyRow = { readonly _uuid: Uuid; readonly [column: string]: Datum };
@@ -28,8 +21,7 @@ interface ColumnLayout {
   /** The server's column schema; null if the column is missing, incompatible or not requested. */
   readonly server: ColumnSchema | null;
   readonly initial: Datum;
-  /** The most recently decoded value. */
-  last: Datum;
+  readonly decoder: ColumnDecoder;
 }
 
 export class RowLayout {
@@ -61,7 +53,7 @@ export class RowLayout {
         isReadableAs(serverColumn, column) &&
         (wanted?.includes(column.name) ?? true);
       const initial = defaultDatum(column);
-      return { column, server: usable ? serverColumn : null, initial, last: initial };
+      return { column, server: usable ? serverColumn : null, initial, decoder: new ColumnDecoder(column) };
     });
     for (const { column, initial } of this.columns) this.#defaultRow[column.name] = initial;
     this.#byName = new Map(this.columns.map((columnLayout) => [columnLayout.column.name, columnLayout]));
@@ -161,17 +153,9 @@ export class RowLayout {
     return row as AnyRow;
   }
 
-  /**
-   * Decodes a column value. If the previously decoded row has an equal value, the two rows share one copy.
-   * Consecutive rows often have equal values, such as a route's zone and options. With 100,000 routes,
-   * sharing reduces memory use by a third.
-   */
-  #decodeColumn(uuid: Uuid, value: unknown, columnLayout: ColumnLayout): Datum {
-    if (jsonEqualsDatum(value, columnLayout.last, columnLayout.column)) return columnLayout.last;
+  #decodeColumn(uuid: Uuid, value: unknown, { decoder }: ColumnLayout): Datum {
     try {
-      const datum = decodeDatum(value, columnLayout.column);
-      if (!datumEquals(datum, columnLayout.last)) columnLayout.last = datum;
-      return columnLayout.last;
+      return decoder.decode(value);
     } catch (cause) {
       const text = cause instanceof Error ? cause.message : String(cause);
       throw new ProtocolError(`table ${this.table}, row ${uuid}: ${text}`, { cause });
@@ -184,7 +168,8 @@ export class RowLayout {
  * "constructor".
  */
 function getOwnMember(json: Readonly<Record<string, unknown>>, name: string): unknown {
-  return Object.hasOwn(json, name) ? json[name] : undefined;
+  const value = json[name];
+  return value !== undefined && Object.hasOwn(json, name) ? value : undefined;
 }
 
 /** Returns the server's table schema, modified to use the client's type for each compatible column. */

@@ -126,7 +126,6 @@ async function sendTransaction(
 ): Promise<CommitResult> {
   const { rows } = sent.payload;
   const insertTracker = host.trackInserts();
-  const inserted = new Set(rows.filter(({ kind }) => kind === "insert").map(({ table }) => table.name));
   try {
     const operations = sent.dryRun ? [...sent.operations, { op: "abort" }] : sent.operations;
     const reply = await connection.request("transact", [host.database, ...operations], options);
@@ -141,6 +140,7 @@ async function sendTransaction(
       error instanceof ProtocolError ||
       error instanceof TransactionError
     ) {
+      const inserted = new Set(rows.filter(({ kind }) => kind === "insert").map(({ table }) => table.name));
       const before = insertTracker.rowsBefore(inserted);
       const resolve = (wait: WaitOptions = {}) =>
         resolveOutcome(host, { rows, before, uuids: sent.uuids }, wait);
@@ -172,7 +172,8 @@ function isInsertWithUuid(operation: unknown): boolean {
 function parseTransactReply(reply: JsonValue, sent: CommitRequest): CommitResult {
   const { payload, operations, dryRun } = sent;
   if (!isJsonArray(reply)) throw new ProtocolError("transact: the result must be an array");
-  for (const [index, result] of reply.entries()) {
+  for (let index = 0; index < reply.length; index++) {
+    const result = reply[index];
     if (!isJsonObject(result) || typeof result.error !== "string") continue;
     if (dryRun && index === operations.length && result.error === "aborted") break;
     const failure = parseOperationError(result, index, operations);
@@ -232,12 +233,15 @@ function parseInsertedUuids(
   operations: readonly JsonValue[],
   rows: readonly PendingRow[],
 ): ReadonlyMap<Uuid, Uuid> {
-  const results = operations.flatMap((operation, index) =>
-    isJsonObject(operation) && operation.op === "insert" ? [reply[index]] : [],
-  );
+  const results = reply.filter((_, index) => {
+    const operation = operations[index];
+    return isJsonObject(operation) && operation.op === "insert";
+  });
+  const uuids = new Map<Uuid, Uuid>();
   // Insert operations are in the same order as their rows.
-  const inserted = rows.filter(({ kind }) => kind === "insert");
-  return new Map(inserted.map((row, index) => [row.uuid, parseInsertedUuid(results[index])]));
+  for (const { kind, uuid } of rows)
+    if (kind === "insert") uuids.set(uuid, parseInsertedUuid(results[uuids.size]));
+  return uuids;
 }
 
 function parseInsertedUuid(result: JsonValue | undefined): Uuid {

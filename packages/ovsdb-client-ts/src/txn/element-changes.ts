@@ -26,6 +26,11 @@ interface ConditionalMutation {
   readonly pairs: Map<Atom, Atom | null>;
 }
 
+interface NetChanges {
+  readonly added: Elements;
+  readonly removed: ReadonlySet<Atom>;
+}
+
 export class ElementChanges {
   readonly #column: ColumnSchema;
   /** The column's value before the changes; undefined if the value is unknown. */
@@ -50,6 +55,8 @@ export class ElementChanges {
    */
   #result: Datum | undefined;
   readonly #dirtyKeys = new Set<Atom>();
+  /** A cache of `net`, which a commit reads several times. */
+  #net: NetChanges | null = null;
 
   constructor(column: ColumnSchema, base: Datum | undefined) {
     this.#column = column;
@@ -59,11 +66,10 @@ export class ElementChanges {
   /** Adds elements or pairs. An existing key keeps its value (RFC 7047 §5.1) unless `replace` is set. */
   insert(elements: Elements, replace: boolean): void {
     for (const [key, element] of elements) {
-      const now = this.#state(key);
       if (replace) this.#overwrite(key);
       if (element === null) this.#addElement(key);
-      else if (replace || now === ABSENT) this.#setDesired(key, element);
-      else if (now === undefined) this.#addConditional("insert", key, element);
+      else if (replace || this.#state(key) === ABSENT) this.#setDesired(key, element);
+      else if (this.#state(key) === undefined) this.#addConditional("insert", key, element);
       else this.#hasNoOpChange = true;
     }
   }
@@ -126,7 +132,12 @@ export class ElementChanges {
    * The net additions and removals after all changes are merged. Changes that depend on the server's current
    * value are excluded. Removals apply before additions.
    */
-  get net(): { readonly added: Elements; readonly removed: ReadonlySet<Atom> } {
+  get net(): NetChanges {
+    this.#net ??= this.#computeNet();
+    return this.#net;
+  }
+
+  #computeNet(): NetChanges {
     const added = new Map<Atom, Atom | null>();
     const removed = new Set<Atom>();
     for (const [key, desired] of this.#desired) {
@@ -162,11 +173,13 @@ export class ElementChanges {
   #setDesired(key: Atom, desired: DesiredElement): void {
     this.#desired.set(key, desired);
     this.#dirtyKeys.add(key);
+    this.#net = null;
   }
 
   #overwrite(key: Atom): void {
     this.#overwritten.add(key);
     this.#exactDeletes.delete(key);
+    this.#net = null;
   }
 
   #addElement(key: Atom): void {

@@ -3,64 +3,118 @@
  * an earlier update or insert. Deleting the row discards all earlier writes and cancels a pending insert.
  */
 
-import type { JsonValue } from "../jsonrpc/json.ts";
+import type { JsonObject, JsonValue } from "../jsonrpc/json.ts";
 import type { AnyRow } from "../replica/row-layout.ts";
 import type { Datum, Uuid } from "../schema/atom.ts";
 import type { DatumInput } from "../schema/infer.ts";
-import type { TableSchema } from "../schema/schema.ts";
+import type { ColumnSchema, TableSchema } from "../schema/schema.ts";
 import { SchemaError } from "../support/errors.ts";
 import type { EncodeUuid } from "../wire/datum.ts";
-import { defaultDatum, encodeDatum, normalizeDatum } from "../wire/datum.ts";
+import { decodeDatum, defaultDatum, encodeDatum, encodeInput, normalizeDatum } from "../wire/datum.ts";
 import { ColumnWrite } from "./column-write.ts";
 
 export type RowKind = "insert" | "update" | "delete";
 
-export interface PendingRowOptions {
-  readonly table: TableSchema;
-  /** The row schema that the client exposes, including columns that the server lacks. */
-  readonly rowSchema: TableSchema;
-  readonly uuid: Uuid;
+/** The schemas and cached rows on which a transaction's writes are based. */
+export interface PendingRowHost {
   /**
-   * The "uuid-name" of an inserted row (RFC 7047 §5.1 `<id>`). Other operations use this name to refer to the
-   * row.
+   * Returns the server's table schema, modified to use the client's type for each compatible column.
+   *
+   * @throws SchemaError if the server has no such table; ConnectionError before the first connection.
    */
-  readonly name: string;
-  readonly kind: RowKind;
-  readonly old: AnyRow | undefined;
-  /** Whether the caller specified the inserted row's UUID. */
-  readonly hasExplicitUuid?: boolean;
+  table(name: string): TableSchema;
   /**
-   * Checks whether the replica monitors a column. If so, the column's cached value matches the value on the
+   * Returns the schema of a table's rows. Uses the client schema if the client has one. Otherwise, uses the
+   * server's schema.
+   */
+  rowSchema(name: string): TableSchema;
+  /**
+   * Returns a row as it was before this transaction's writes, or undefined if the row is not in the replica.
+   */
+  row(table: string, uuid: Uuid): AnyRow | undefined;
+  /**
+   * Checks whether a column is monitored. If so, the column's values in the replica match the values on the
    * server. A write to an unmonitored column is never skipped as a no-op.
    */
-  isMonitored(column: string): boolean;
+  isMonitored(table: string, column: string): boolean;
 }
+
+/** The identity of a pending row, and the first write to it. */
+export interface PendingRowOptions {
+  readonly table: string;
+  readonly uuid: Uuid;
+  /** A number that is unique within the transaction. */
+  readonly number: number;
+  /** The columns of an inserted row; null for a row that already exists. */
+  readonly inserted: ColumnInputs | null;
+  /** Whether the caller specified the inserted row's UUID. */
+  readonly hasExplicitUuid: boolean;
+}
+
+/** Column values by name. Undefined values are ignored. */
+export type ColumnInputs = { readonly [column: string]: DatumInput | undefined };
 
 export class PendingRow {
   readonly table: TableSchema;
   readonly uuid: Uuid;
-  readonly name: string;
   readonly hasExplicitUuid: boolean;
   kind: RowKind;
   /** The row as it was read from the replica; undefined if the row is new or not in the replica. */
   readonly old: AnyRow | undefined;
+  readonly #host: PendingRowHost;
+  /** The row schema that the client exposes, including columns that the server lacks. */
+  readonly #rowSchema: TableSchema;
+  readonly #number: number;
+  /**
+   * The columns of an inserted row in wire format, until `#writes` replaces them. Most inserted rows are sent
+   * without being read or changed, and then need no `ColumnWrite` or `Datum`.
+   */
+  #encoded: JsonObject | null;
+  #writes: ColumnWrite[] | null = null;
+
+  /** @throws SchemaError for a table or column that the server lacks, or a value of the wrong type. */
+  constructor(host: PendingRowHost, { table, uuid, number, inserted, hasExplicitUuid }: PendingRowOptions) {
+    this.table = host.table(table);
+    this.uuid = uuid;
+    this.hasExplicitUuid = hasExplicitUuid;
+    this.kind = inserted === null ? "update" : "insert";
+    this.old = inserted === null ? host.row(table, uuid) : undefined;
+    this.#host = host;
+    this.#rowSchema = host.rowSchema(table);
+    this.#number = number;
+    this.#encoded = inserted === null ? null : this.#encodeInputs(inserted);
+  }
+
+  /**
+   * The "uuid-name" of an inserted row (RFC 7047 §5.1 `<id>`). Other operations use this name to refer to the
+   * row.
+   */
+  get name(): string {
+    return `row${this.#number}`;
+  }
+
   /**
    * One entry for each column that the transaction has written. A transaction writes only a few columns per
    * row, so an array uses less memory than a Map.
    */
-  readonly writes: ColumnWrite[] = [];
-  readonly #rowSchema: TableSchema;
-  readonly #isMonitored: (column: string) => boolean;
+  get writes(): ColumnWrite[] {
+    if (this.#writes !== null) return this.#writes;
+    this.#writes = [];
+    for (const [name, json] of Object.entries(this.#encoded ?? {})) {
+      const write = this.#newWrite(name);
+      write.overwrite(decodeDatum(json, write.column));
+    }
+    this.#encoded = null;
+    return this.#writes;
+  }
 
-  constructor(row: PendingRowOptions) {
-    this.table = row.table;
-    this.uuid = row.uuid;
-    this.name = row.name;
-    this.hasExplicitUuid = row.hasExplicitUuid ?? false;
-    this.kind = row.kind;
-    this.old = row.old;
-    this.#rowSchema = row.rowSchema;
-    this.#isMonitored = row.isMonitored;
+  #encodeInputs(columns: ColumnInputs): JsonObject {
+    const row: Record<string, JsonValue> = {};
+    for (const name of Object.keys(columns)) {
+      const value = columns[name];
+      if (value !== undefined) row[name] = encodeInput(value, this.#getColumn(name));
+    }
+    return row;
   }
 
   findWrite(name: string): ColumnWrite | undefined {
@@ -81,20 +135,27 @@ export class PendingRow {
     return write;
   }
 
-  /** Overwrites a column. @throws SchemaError for an unknown column or a value of the wrong type. */
-  overwrite(name: string, value: DatumInput): void {
-    const write = this.findWrite(name) ?? this.#newWrite(name);
-    write.overwrite(normalizeDatum(value, write.column));
+  /** Overwrites columns. @throws SchemaError for an unknown column or a value of the wrong type. */
+  overwrite(columns: ColumnInputs): void {
+    for (const name of Object.keys(columns)) {
+      const value = columns[name];
+      if (value === undefined) continue;
+      const write = this.findWrite(name) ?? this.#newWrite(name);
+      write.overwrite(normalizeDatum(value, write.column));
+    }
   }
 
   #newWrite(name: string): ColumnWrite {
-    const column = this.table.columns.get(name);
-    if (column === undefined) {
-      throw new SchemaError(`table ${this.table.name} on the server has no column ${name}`);
-    }
-    const write = new ColumnWrite(column, this.old && this.#isMonitored(name) ? this.old[name] : undefined);
+    const known = this.old && this.#host.isMonitored(this.table.name, name) ? this.old[name] : undefined;
+    const write = new ColumnWrite(this.#getColumn(name), known);
     this.writes.push(write);
     return write;
+  }
+
+  #getColumn(name: string): ColumnSchema {
+    const column = this.table.columns.get(name);
+    if (column !== undefined) return column;
+    throw new SchemaError(`table ${this.table.name} on the server has no column ${name}`);
   }
 
   /** Whether the transaction has nothing to send for this row. */
@@ -132,28 +193,28 @@ export class PendingRow {
     return column === undefined ? undefined : (this.old?.[name] ?? defaultDatum(column));
   }
 
-  /** Encodes the row's operations (RFC 7047 §5.2). @param uuids whether an insert specifies its UUID */
-  operations(uuid: EncodeUuid, uuids: boolean): JsonValue[] {
+  /**
+   * Appends the row's operations (RFC 7047 §5.2) to a list.
+   *
+   * @param uuids whether an insert specifies its UUID. If so, `uuid` must not return named UUIDs.
+   */
+  appendOperations(operations: JsonValue[], uuid: EncodeUuid, uuids: boolean): void {
     const table = this.table.name;
     if (this.kind === "insert") {
-      const row = this.#encodeReplacements(uuid);
-      return this.hasExplicitUuid || uuids
-        ? [{ op: "insert", table, row, uuid: this.uuid }]
-        : [{ op: "insert", table, row, "uuid-name": this.name }];
+      const row = (uuids ? this.#encoded : null) ?? this.#encodeReplacements(uuid);
+      if (this.hasExplicitUuid || uuids) operations.push({ op: "insert", table, row, uuid: this.uuid });
+      else operations.push({ op: "insert", table, row, "uuid-name": this.name });
+      return;
     }
     const where: JsonValue = [["_uuid", "==", ["uuid", this.uuid]]];
-    switch (this.kind) {
-      case "delete":
-        return [{ op: "delete", table, where }];
-      case "update": {
-        const row = this.#encodeReplacements(uuid);
-        const mutations = this.writes.flatMap((write) => write.mutations(uuid));
-        return [
-          ...(Object.keys(row).length > 0 ? [{ op: "update", table, where, row }] : []),
-          ...(mutations.length > 0 ? [{ op: "mutate", table, where, mutations }] : []),
-        ];
-      }
+    if (this.kind === "delete") {
+      operations.push({ op: "delete", table, where });
+      return;
     }
+    const row = this.#encodeReplacements(uuid);
+    if (Object.keys(row).length > 0) operations.push({ op: "update", table, where, row });
+    const mutations = this.writes.flatMap((write) => write.mutations(uuid));
+    if (mutations.length > 0) operations.push({ op: "mutate", table, where, mutations });
   }
 
   #encodeReplacements(uuid: EncodeUuid): Record<string, JsonValue> {

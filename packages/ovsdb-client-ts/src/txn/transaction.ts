@@ -11,7 +11,6 @@ import { isUuid } from "../schema/atom.ts";
 import type {
   CollectionColumn,
   ColumnName,
-  DatumInput,
   DeleteElements,
   Insert,
   InsertElements,
@@ -22,7 +21,7 @@ import type {
   TableName,
   Update,
 } from "../schema/infer.ts";
-import type { OvsSchema, TableSchema } from "../schema/schema.ts";
+import type { OvsSchema } from "../schema/schema.ts";
 import { OvsdbError, SchemaError } from "../support/errors.ts";
 import type { ArithmeticMutator } from "../wire/arithmetic.ts";
 import type { Condition } from "../wire/condition.ts";
@@ -33,36 +32,17 @@ import type { CommitOptions, TransactionPayload } from "./commit-host.ts";
 import type { Mutator } from "./mutation.ts";
 import { mutate, removeKeys, setKey } from "./mutation.ts";
 import { PendingIndex } from "./pending-index.ts";
+import type { ColumnInputs, PendingRowHost } from "./pending-row.ts";
 import { PendingRow } from "./pending-row.ts";
 import { newUuid, rewriteUuids } from "./uuids.ts";
 import { buildWaitOperation } from "./wait-operation.ts";
 
 /** The owner of a transaction: a client, a replica or an in-memory database. */
-export interface TransactionHost {
+export interface TransactionHost extends PendingRowHost {
   commit(payload: TransactionPayload, options: CommitOptions): Promise<CommitResult>;
-  /**
-   * Returns the server's table schema, modified to use the client's type for each compatible column.
-   *
-   * @throws SchemaError if the server has no such table; ConnectionError before the first connection.
-   */
-  table(name: string): TableSchema;
-  /**
-   * Returns the schema of a table's rows. Uses the client schema if the client has one. Otherwise, uses the
-   * server's schema.
-   */
-  rowSchema(name: string): TableSchema;
-  /**
-   * Returns a row as it was before this transaction's writes, or undefined if the row is not in the replica.
-   */
-  row(table: string, uuid: Uuid): AnyRow | undefined;
   rows(table: string): Iterable<AnyRow>;
   /** Returns the replicated rows that have `value` in `column`. */
   find(table: string, column: string, value: IndexKey): Iterable<AnyRow>;
-  /**
-   * Checks whether a column is monitored. If so, the column's values in the replica match the values on the
-   * server.
-   */
-  isMonitored(table: string, column: string): boolean;
 }
 
 export class Transaction<S extends OvsSchema = OvsSchema> {
@@ -107,8 +87,7 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
     if (!isUuid(uuid)) throw new SchemaError(`table ${table}: "${uuid}" is not a uuid`);
     if (this.#rows.has(uuid))
       throw new OvsdbError("transaction", `table ${table}: row ${uuid} is already in this transaction`);
-    const row = this.#createPendingRow(table, uuid, "insert", options.uuid !== undefined);
-    overwriteAll(row, columns);
+    const row = this.#createPendingRow(table, uuid, columns, options.uuid !== undefined);
     this.#rows.set(uuid, row);
     this.#touched.push(row);
     return uuid;
@@ -123,7 +102,7 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
    * @example txn.update("Gateway", gw1, { hostname: "host1" });
    */
   update<T extends TableName<S>>(table: T, uuid: Uuid<T>, columns: Update<S, T>): void {
-    overwriteAll(this.#getPendingRow(table, uuid), columns);
+    this.#getPendingRow(table, uuid).overwrite(columns);
   }
 
   /**
@@ -410,10 +389,12 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
       const row = uuids ? undefined : this.#rows.get(one);
       return row?.kind === "insert" && !row.hasExplicitUuid ? ["named-uuid", row.name] : encodeUuid(one);
     };
+    const writes: JsonValue[] = [];
+    for (const row of rows) row.appendOperations(writes, uuid, uuids);
     return [
       ...[...this.#locks].map((lock) => ({ op: "assert", lock })),
       ...this.#waits,
-      ...rows.flatMap((row) => row.operations(uuid, uuids)),
+      ...writes,
       ...this.#incrementOperations(uuid),
       ...(this.#comments.length > 0 ? [{ op: "comment", comment: this.#comments.join("\n") }] : []),
       ...this.#rawOperations.map((operation) => rewriteUuids(operation, uuid)),
@@ -447,18 +428,15 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
   #createPendingRow(
     table: string,
     uuid: Uuid,
-    kind: "insert" | "update",
+    inserted: ColumnInputs | null,
     hasExplicitUuid = false,
   ): PendingRow {
-    return new PendingRow({
-      table: this.#host.table(table),
-      rowSchema: this.#host.rowSchema(table),
+    return new PendingRow(this.#host, {
+      table,
       uuid,
-      name: `row${this.#touched.length}`,
+      number: this.#touched.length,
+      inserted,
       hasExplicitUuid,
-      kind,
-      old: kind === "insert" ? undefined : this.#host.row(table, uuid),
-      isMonitored: (column) => this.#host.isMonitored(table, column),
     });
   }
 
@@ -467,7 +445,7 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
     const known = this.#rows.get(uuid);
     if (known?.kind === "delete")
       throw new OvsdbError("transaction", `table ${table}: row ${uuid} was deleted in this transaction`);
-    const row = known ?? this.#createPendingRow(table, uuid, "update");
+    const row = known ?? this.#createPendingRow(table, uuid, null);
     this.#rows.set(uuid, row);
     this.#touched.push(row);
     return row;
@@ -485,12 +463,5 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
       { op: "mutate", table, where, mutations: [[column, "+=", 1]] },
       { op: "select", table, where, columns: [column] },
     ];
-  }
-}
-
-function overwriteAll(row: PendingRow, columns: { readonly [column: string]: DatumInput | undefined }): void {
-  for (const name of Object.keys(columns)) {
-    const value = columns[name];
-    if (value !== undefined) row.overwrite(name, value);
   }
 }

@@ -113,11 +113,12 @@ export class Replica<S extends OvsSchema = OvsSchema> extends ReadReplica<S> {
   }
 
   #trackInserts(): InsertTracker {
-    const arrived = new Set<Uuid>();
+    const inserted: Uuid[] = [];
     const end = this.subscribe((changes) => {
-      for (const change of changes) if (change.old === null) arrived.add(change.uuid);
+      for (const change of changes) if (change.old === null) inserted.push(change.uuid);
     });
     const rowsBefore = (tables: Iterable<string>) => {
+      const arrived = new Set(inserted);
       const before = new Set<Uuid>();
       for (const table of tables) {
         for (const { _uuid } of this.store(table) ?? []) if (!arrived.has(_uuid)) before.add(_uuid);

@@ -271,6 +271,21 @@ export function encodeDatum(datum: Datum, column: ColumnSchema, uuid: EncodeUuid
   return encodeAtom(datum as Atom, column.key, uuid);
 }
 
+/**
+ * Validates caller input and encodes it for a request. The result equals that of `normalizeDatum` followed by
+ * `encodeDatum`, but a map of strings is not copied first.
+ *
+ * @throws SchemaError if the input does not have the column's type.
+ * @example encodeInput({ b: "2", a: "1" }, externalIds); // ["map", [["a", "1"], ["b", "2"]]]
+ */
+export function encodeInput(input: unknown, column: ColumnSchema): JsonValue {
+  const { key, value } = column;
+  if (key.type !== "string" || value?.type !== "string")
+    return encodeDatum(normalizeDatum(input, column), column);
+  const pairs = checkPairs(input, column);
+  return ["map", pairs.length < 2 ? pairs : pairs.sort((a, b) => compareAtoms(a[0], b[0]))];
+}
+
 function encodeAtom(atom: Atom, base: BaseType, uuid: EncodeUuid): JsonValue {
   return base.type === "uuid" && typeof atom === "string" ? uuid(atom) : atom;
 }
@@ -283,22 +298,7 @@ function encodeAtom(atom: Atom, base: BaseType, uuid: EncodeUuid): JsonValue {
  * @example normalizeDatum({ b: "2", a: "1" }, externalIds); // Map { "a" => "1", "b" => "2" }
  */
 export function normalizeDatum(input: unknown, column: ColumnSchema): Datum {
-  if (column.kind === "map") {
-    const { key, value } = column;
-    if (
-      typeof input !== "object" ||
-      input === null ||
-      Array.isArray(input) ||
-      input instanceof Set ||
-      value === null
-    ) {
-      throw wrongTypeError(input, column);
-    }
-    const pairs = input instanceof Map ? input : Object.entries(input as Readonly<Record<string, Atom>>);
-    const map = new Map<Atom, Atom>();
-    for (const [k, v] of pairs) map.set(checkAtom(k, key, column), checkAtom(v, value, column));
-    return makeMap(map);
-  }
+  if (column.kind === "map") return makeMap(checkPairs(input, column));
   if (column.kind === "set") {
     const elements =
       Array.isArray(input) || input instanceof Set ? [...input] : input === null ? [] : [input];
@@ -311,6 +311,16 @@ export function normalizeDatum(input: unknown, column: ColumnSchema): Datum {
     if (more.length === 0) return checkAtom(element, column.key, column);
   }
   return checkAtom(input, column.key, column);
+}
+
+/** Returns the validated pairs of a Map or an object, in their original order. */
+function checkPairs(input: unknown, column: ColumnSchema): [Atom, Atom][] {
+  const { key, value } = column;
+  const isObject = typeof input === "object" && input !== null;
+  if (!isObject || Array.isArray(input) || input instanceof Set || value === null)
+    throw wrongTypeError(input, column);
+  const pairs: [unknown, unknown][] = input instanceof Map ? [...input] : Object.entries(input);
+  return pairs.map((pair) => [checkAtom(pair[0], key, column), checkAtom(pair[1], value, column)]);
 }
 
 function checkAtom(value: unknown, base: BaseType, column: ColumnSchema): Atom {
