@@ -3,13 +3,14 @@
  * controller and databases, and all zones share one transit switch.
  *
  *     npm run bench -- fleet [--zones=N,N] [--routes=N] [--runs=N] [--relays=N] [--against=PATH]...
- *       [--alone] [--nice] [--full] [--json]
+ *       [--alone] [--nice] [--quick] [--full] [--json]
  *
+ * `--quick` measures only the cold start, and runs each checkout only once: as its executable if that is built.
  * `--nice` runs the zones' processes at the lowest priority, which approximates dedicated CPUs for the IC-SB
  * server and its relays. `--full` measures 4, 16 and 50 zones and writes bench/FLEET.md, in about 20 minutes.
  */
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { statSync, writeFileSync } from "node:fs";
+import { basename, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { runFleet } from "./fleet/session.ts";
 import type { FleetResult } from "./results/fleet.ts";
@@ -30,6 +31,7 @@ const { values } = parseArgs({
     against: { type: "string", multiple: true, default: ["/usr/bin/ovn-ic"] },
     alone: { type: "boolean", default: false },
     nice: { type: "boolean", default: false },
+    quick: { type: "boolean", default: false },
     full: { type: "boolean", default: false },
     json: { type: "boolean", default: false },
   },
@@ -52,13 +54,19 @@ if (values.full) {
   writeFileSync(join(directory, "fleet.svg"), renderFleetPlot(results));
 } else {
   const all = [
-    ...ownControllers,
+    ...(values.quick ? ownControllers.slice(-1) : ownControllers),
     ...withRelayVariants(Number(values.relays)),
-    ...(values.alone ? [] : values.against.map(variantFromPath)),
+    ...(values.alone ? [] : values.against.map(selectVariant)),
   ];
   for (const zones of values.zones.split(",")) await measure(Number(zones), all);
 }
 console.log(values.json ? JSON.stringify({ machine, results }) : `\n${machine}`);
+
+/** Returns the controller variant for an `--against` path. */
+function selectVariant(path: string): ControllerVariant {
+  const [native] = values.quick && statSync(path).isDirectory() ? findNativeVariants(path) : [];
+  return native === undefined ? variantFromPath(path) : { ...native, name: basename(resolve(path)) };
+}
 
 /**
  * Returns a controller variant that reads from `relays` relays, or an empty list if `relays` is 0. The
@@ -76,7 +84,7 @@ async function measure(zones: number, variants: readonly ControllerVariant[]): P
     for (const [i, variant] of variants.entries()) {
       process.stderr.write(`${zones} zones, run ${run}: ${variant.name}\n`);
       const limit = Number(values.limit) * 1000;
-      const one = await runFleet(variant, { zones, routes, limit, nice: values.nice });
+      const one = await runFleet(variant, { zones, routes, limit, nice: values.nice, coldStartOnly: values.quick });
       runs[i]?.push(one);
       if (one.failure !== null) faults.push(`${variant.name}: ${one.failure}`);
     }

@@ -22,6 +22,8 @@ export interface FleetSize {
   readonly limit: number;
   /** Whether the zones' controllers and servers run at the lowest priority. */
   readonly nice: boolean;
+  /** Whether to skip all steps after the cold start. */
+  readonly coldStartOnly: boolean;
 }
 
 export async function runFleet(variant: ControllerVariant, size: FleetSize): Promise<SessionResult> {
@@ -78,6 +80,7 @@ class FleetSession {
         for (const zone of before) this.#start(zone);
       },
     );
+    if (this.#size.coldStartOnly) return;
     await this.#measure(
       "last zone joins",
       () => this.#everywhere(zones, zones.length),
