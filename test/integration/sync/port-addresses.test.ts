@@ -94,6 +94,25 @@ describe("addresses of ports of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, 
     expect(Math.max(...warnings("port-address-invalid").map((text) => text.length))).toBeLessThan(300);
   });
 
+  it("cause the port to be rejected by ic-port-address-check if they are invalid", async () => {
+    const { settled, say, remote, nbctl, warnings } = await startSingleController();
+    await nbctl("set", "NB_Global", ".", "options:ic-port-address-check=true");
+    for (const [address, expected] of [
+      ["nonsense", null],
+      ["unknown", "unknown"],
+      [`${ADDRESS} nonsense`, null],
+      ["", []],
+      ["AA:aa:aa:aa:aa:2 169.254.100.2/24 FD00::0:2/64", "AA:aa:aa:aa:aa:2 169.254.100.2/24 FD00::0:2/64"],
+    ] as const) {
+      await say(address);
+      await settled();
+      expect(await remote(), address).toEqual(expected);
+    }
+    expect(warnings("port-address-invalid")[0]).toBe(
+      'remote port ts1-az2 on ts1: invalid address "nonsense"; ignoring the port',
+    );
+  });
+
   it("that duplicate an existing remote port's address are rejected until the address is free", async () => {
     const { sandbox, settled, say, remote, nbctl, warnings } = await startSingleController();
     await nbctl("set", "NB_Global", ".", "options:ic-port-address-check=true");

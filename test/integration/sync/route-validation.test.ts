@@ -56,6 +56,24 @@ const REJECTED_ROUTE_CASES: [
     },
   ],
   [
+    "a next hop that is not a plain address",
+    {
+      route: ["10.9.0.0/16", "169.254.100.9/24"],
+      steps: [STRICT_ON],
+      undo: [STRICT_OFF],
+      reason: "invalid-nexthop",
+    },
+  ],
+  [
+    "a malformed prefix length while an unrelated prefix is denied",
+    {
+      route: ["10.9.0.0/+16"],
+      steps: [["set", "NB_Global", ".", "options:ic-route-deny-learn=192.0.2.0/24"]],
+      undo: [["remove", "NB_Global", ".", "options", "ic-route-deny-learn"]],
+      reason: "invalid-prefix",
+    },
+  ],
+  [
     "a local route in another notation",
     {
       route: ["10.050.0.0/16"],

@@ -54,6 +54,14 @@ describe("service monitors requested by other zones", { timeout: 2 * WAIT_TIMEOU
     expect(await syncOnce(sandbox, "az2")).toEqual([]);
   });
 
+  it("are rejected in strict mode if an address is not a plain IP address", async () => {
+    const { ask, monitored, settled, nbctl } = await startServiceMonitorZone();
+    await nbctl("set", "NB_Global", ".", "options:ic-strict=true");
+    await ask("az1", {}, { port: 81, ip: "10.0.2.5/24" }, { port: 82, src_ip: "0a:00:00:00:00:01" });
+    await settled();
+    expect(monitored()).toEqual(["vm2:80"]);
+  });
+
   it("lose unknown options when ic-strict is set", async () => {
     const { az2, ask, settled, nbctl, warnings } = await startServiceMonitorZone();
     const known = { interval: "5", timeout: "2", success_count: "3", failure_count: "4", "az-name": "az2" };

@@ -1,5 +1,5 @@
 /** Validates the addresses of remote ports and detects conflicts with other ports. */
-import type { RowChange, ZoneView } from "#core/model/index";
+import type { Diagnostic, RowChange, ZoneView } from "#core/model/index";
 import {
   defineIndexes,
   icPortRef,
@@ -22,8 +22,8 @@ const MAX_ADDRESS_CHARS = 4096;
 const MAX_LOGGED_ADDRESS_CHARS = 80;
 
 /**
- * The NB_Global option that makes the controller reject a remote port if its address conflicts with the
- * address of a local port, or of a remote port that had the address first.
+ * The NB_Global option that makes the controller reject a remote port if its address is invalid, or conflicts
+ * with the address of a local port or of a remote port that had the address first.
  */
 export const ADDRESS_CHECK_OPTION = "ic-port-address-check";
 
@@ -33,18 +33,27 @@ export const ADDRESS_CHECK_OPTION = "ic-port-address-check";
  * `unknown`, so that northd does not act on keywords such as `dynamic`.
  */
 export function sanitizeRemoteAddresses(view: ZoneView, plan: Plan, binding: IcPortBinding): string[] {
-  const { address, logical_port: name, transit_switch: on } = binding;
+  const { address } = binding;
   if (address === "") return [];
-  if (address === "unknown" || !isStrict(view)) return [address];
-  if (address.length <= MAX_ADDRESS_CHARS && parsePortAddressesStrict(address) !== null) return [address];
+  if (!isStrict(view) || (address.length <= MAX_ADDRESS_CHARS && isValidAddress(address))) return [address];
+  plan.reject(describeInvalidAddress(binding, 'using "unknown"'));
+  return ["unknown"];
+}
+
+/** Checks whether an IC-SB port's address has one of the forms that controllers publish. */
+function isValidAddress(address: string): boolean {
+  return address === "" || address === "unknown" || parsePortAddressesStrict(address) !== null;
+}
+
+function describeInvalidAddress(binding: IcPortBinding, outcome: string): Diagnostic {
+  const { address, logical_port: name, transit_switch: on } = binding;
   const shown =
     address.length > MAX_LOGGED_ADDRESS_CHARS ? `${address.slice(0, MAX_LOGGED_ADDRESS_CHARS)}…` : address;
-  plan.reject({
+  return {
     reason: "port-address-invalid",
-    text: `remote port ${name} on ${on}: invalid address ${JSON.stringify(shown)}; using "unknown"`,
+    text: `remote port ${name} on ${on}: invalid address ${JSON.stringify(shown)}; ${outcome}`,
     subject: icPortRef(binding),
-  });
-  return ["unknown"];
+  };
 }
 
 /** An address of a remote port, and the switch port that already has the address. */
@@ -57,7 +66,10 @@ function isAddressCheckEnabled(view: ZoneView): boolean {
   return isTrue(view.options.get(ADDRESS_CHECK_OPTION));
 }
 
-/** Checks another zone's port for an address conflict on a switch. Returns null if the port is allowed. */
+/**
+ * Checks another zone's port for an address conflict on a switch. If the check is enabled, also rejects an
+ * invalid address, because a conflict cannot be ruled out for it. Returns null if the port is allowed.
+ */
 export function checkPortAddress(
   view: ZoneView,
   plan: Plan,
@@ -65,6 +77,10 @@ export function checkPortAddress(
   on: LogicalSwitch,
 ): Rejection | null {
   const shouldReject = isAddressCheckEnabled(view);
+  if (shouldReject && !isValidAddress(binding.address)) {
+    plan.reject(describeInvalidAddress(binding, "ignoring the port"));
+    return { reason: "port-address-invalid", decidedBy: zoneOptionRef(view, ADDRESS_CHECK_OPTION) };
+  }
   const conflict =
     findAddressConflict(view, binding, on) ??
     (shouldReject ? findRemoteAddressConflict(view, binding, on) : null);

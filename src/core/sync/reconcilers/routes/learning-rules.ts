@@ -16,13 +16,7 @@ import {
   zoneOptionRef,
 } from "#core/model/index";
 import type { Address, Prefix } from "#core/net/prefix";
-import {
-  isLinkLocalNexthop,
-  isSameNetwork,
-  parseNexthop,
-  parseRoutePrefix,
-  unmapIpv4,
-} from "#core/net/prefix";
+import { isLinkLocalNexthop, isSameNetwork, unmapIpv4 } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
 import type { LogicalRouterStaticRoute } from "#core/schema/nb";
 import type { Rejection, WarningSink } from "../shared/rejection.ts";
@@ -34,6 +28,7 @@ import {
   checkNexthopNotOwn,
   checkNexthopZone,
   checkPrefixLength,
+  getRouteParsers,
   ROUTE_QUOTA,
 } from "./route-guards.ts";
 
@@ -128,8 +123,9 @@ function checkLearningEnabled({ view }: RouteOffer): Rejection | null {
 }
 
 function parseOffer({ view, plan, port, route, own }: RouteOffer): ParsedOffer | Rejection {
-  const prefix = parseRoutePrefix(route.ip_prefix);
-  const nexthop = parseNexthop(route.nexthop);
+  const parsers = getRouteParsers(view, port);
+  const prefix = parsers.prefix(route.ip_prefix);
+  const nexthop = parsers.nexthop(route.nexthop);
   if (prefix !== null && nexthop !== null && !isLinkLocalNexthop(nexthop))
     return { view, plan, port, route, own, prefix, nexthop: unmapIpv4(nexthop) };
   const reason =

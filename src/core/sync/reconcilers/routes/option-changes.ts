@@ -5,7 +5,7 @@
  */
 import type { RowChange } from "#core/model/index";
 import { isOptionChanged, symmetricDifference } from "#core/model/index";
-import { parseRoutePrefix } from "#core/net/prefix";
+import { parsePrefix } from "#core/net/prefix";
 import { parsePrefixList, prefixListMatches } from "#core/net/prefix-list";
 import type { NBGlobal } from "#core/schema/nb";
 import type { WorkKeys } from "#core/sync/plan/index";
@@ -37,8 +37,9 @@ export function keysForChangedOptions(
   // while a route is being planned.
   if (entries.invalid.length > 0) return ALL_KEYS;
   return getKeys((text) => {
-    const prefix = parseRoutePrefix(text);
-    return prefix !== null && prefixListMatches(entries, prefix);
+    // A deny list can enable strict parsing, which affects every prefix that is not strictly valid.
+    const prefix = parsePrefix(text);
+    return prefix === null || prefixListMatches(entries, prefix);
   });
 }
 

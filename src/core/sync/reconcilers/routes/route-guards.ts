@@ -6,6 +6,7 @@
 import type { OptionRef, RowRef, TransitPort, ZoneView } from "#core/model/index";
 import {
   getTransitPortNetworks,
+  isStrict,
   isTrue,
   joinKey,
   listTransitPorts,
@@ -16,13 +17,23 @@ import {
   routerPortRef,
   routerRef,
 } from "#core/model/index";
-import { parsePortAddresses } from "#core/net/port-addresses";
+import { parsePortAddressesStrict } from "#core/net/port-addresses";
 import type { Address, Prefix } from "#core/net/prefix";
-import { formatAddress, isDefaultRoute, isSameAddress, parsePrefix, prefixesOverlap } from "#core/net/prefix";
+import {
+  formatAddress,
+  isDefaultRoute,
+  isSameAddress,
+  parseAddress,
+  parseNexthop,
+  parsePrefix,
+  parseRoutePrefix,
+  prefixesOverlap,
+} from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
 import type { LogicalRouter } from "#core/schema/nb";
 import { Quota } from "../shared/quota.ts";
 import type { Rejection, WarningSink } from "../shared/rejection.ts";
+import { DENY_LEARN_OPTION } from "./route-filters.ts";
 import { getRouteIndexes } from "./tables.ts";
 
 /** Rejects prefixes that overlap one of the router's connected networks. */
@@ -96,6 +107,26 @@ function resolveOption(
   return null;
 }
 
+/** The parsers for the columns of an IC-SB route. Each returns null if the text is invalid. */
+interface RouteParsers {
+  readonly prefix: (text: string) => Prefix | null;
+  readonly nexthop: (text: string) => Address | null;
+}
+
+/**
+ * Returns the parsers for the routes that are offered to a port. By default, they are as lenient as OVN's. A
+ * column that a guard inspects is parsed strictly, so that the guard and northd read the same value.
+ */
+export const getRouteParsers = memoizePerPass((view: ZoneView, port: TransitPort): RouteParsers => {
+  const { protectConnected, checkNexthop, minLength } = getRouteGuards(view, port);
+  const guardsPrefix = (protectConnected ?? minLength[4] ?? minLength[6]) !== null;
+  const hasDenyList = (view.options.get(DENY_LEARN_OPTION) ?? "") !== "";
+  return {
+    prefix: isStrict(view) || guardsPrefix || hasDenyList ? parsePrefix : parseRoutePrefix,
+    nexthop: isStrict(view) || checkNexthop !== null ? parseAddress : parseNexthop,
+  };
+});
+
 export function checkPrefixLength(
   view: ZoneView,
   plan: WarningSink,
@@ -148,7 +179,7 @@ export function checkNexthopZone(
 const indexSwitchAddresses = memoizePerPass((view: ZoneView, transitSwitch: string): ReadonlySet<string> => {
   const keys = new Set<string>();
   for (const port of view.icSbIndexes.portBySwitch.find(transitSwitch)) {
-    const addresses = parsePortAddresses(port.address);
+    const addresses = parsePortAddressesStrict(port.address);
     for (const one of [...(addresses?.ipv4 ?? []), ...(addresses?.ipv6 ?? [])])
       keys.add(joinKey(port.availability_zone, formatAddress(one)));
   }

@@ -1,7 +1,7 @@
 /** Schema feature, indexes and monitor conditions of the service monitor reconciler. */
 import type { SchemaFeature } from "#core/model/index";
 import { defineIndexes, joinKey } from "#core/model/index";
-import { hostKey } from "#core/net/port-addresses";
+import { formatAddress, parseAddress } from "#core/net/prefix";
 import type { MonitorCondition } from "#core/sync/plan/index";
 import {
   identityWatches,
@@ -48,9 +48,13 @@ export function monitorKey(monitor: {
   return joinKey(logical_port, String(port), type, ip, src_ip, monitor.protocol ?? "");
 }
 
-/** Returns the index key of a monitor address. northd may enclose an IPv6 address in brackets. */
+/**
+ * Returns the index key of a monitor address, or null unless the text is exactly one IP address. northd may
+ * enclose an IPv6 address in brackets.
+ */
 export function monitorHostKey(text: string): string | null {
-  return hostKey(text.replace(/^\[(.*)\]$/, "$1"));
+  const address = parseAddress(text.replace(/^\[(.*:.*)\]$/, "$1"));
+  return address && formatAddress(address);
 }
 
 /**
