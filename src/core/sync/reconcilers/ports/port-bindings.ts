@@ -164,7 +164,17 @@ export const portBindingReconciler: Reconciler = {
     if (view.pendingPorts.has(name)) return plan.waitForRows();
     const port = view.nbIndexes.switchPortByName.get(name);
     const binding = view.icSbIndexes.portByName.get(name);
-    if (isIcNbManagedPort(view, name, binding)) return;
+    if (isIcNbManagedPort(view, name, binding)) {
+      // Another zone can change the type of an imported port. The switch port must not remain, because it would
+      // no longer be subject to the guards.
+      if (
+        port !== undefined &&
+        !port.options.has("interconn-tsp") &&
+        !view.icNbIndexes.transitSwitchPortByName.has(name)
+      )
+        planRemotePort(view, plan, { port, transitSwitch: undefined }, undefined);
+      return;
+    }
     if (port?.options.has("interconn-tsp")) {
       // The port was deleted from IC-NB. Delete only the IC-SB binding here, because the transit-switch-ports
       // reconciler deletes the NB switch port.

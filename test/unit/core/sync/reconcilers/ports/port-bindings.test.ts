@@ -290,6 +290,11 @@ describe("a remote port on a transit switch", () => {
       operations: ["nb - Logical_Switch_Port p2 in Logical_Switch ts1"],
     },
     {
+      name: "is deleted if its zone turns it into a transit router port, which no quota counts",
+      given: mergeRows(twoZones(), remotePort(), foreignBinding({ type: "transit-router-port" })),
+      operations: ["nb - Logical_Switch_Port p2 in Logical_Switch ts1"],
+    },
+    {
       name: "has its address and tunnel key updated",
       given: mergeRows(
         twoZones(),
