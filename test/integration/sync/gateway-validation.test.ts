@@ -100,8 +100,44 @@ describe("gateways of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(await listChassis(zones, "az1")).toEqual({ ...BASELINE_CHASSIS, host9: ["10.255.0.9"] });
     expect(listRejectionReasons(zones.az1)).toEqual(["encap-ip-taken"]);
     await zones.sbctl("az1", "chassis-del", "host9");
+    await zones.nbctl("az1", "remove", "NB_Global", ".", "external_ids", "interconn-chassis-host9");
     await zones.settled();
     expect(await listChassis(zones, "az1")).toEqual({ ...BASELINE_CHASSIS, gw9: ["10.255.0.9"] });
+  });
+
+  it("cannot take the name or address of a stopped chassis in strict mode until it is released", async () => {
+    const zones = await startTwoZones();
+    const { sandbox, nbctl, sbctl } = zones;
+    const az9 = await createFakeRemoteZone(sandbox);
+    await nbctl("az1", "set", "NB_Global", ".", "options:ic-strict=true");
+    const startHypervisor = () => sbctl("az1", "chassis-add", "hv1", "geneve", "192.0.2.50");
+    await startHypervisor();
+    await zones.settled();
+
+    // The claims arrive while both the hypervisor and the controller are restarting.
+    await zones.az1.close();
+    await sbctl("az1", "chassis-del", "hv1");
+    await az9.gateway("gw9", ["geneve", "192.0.2.50"]);
+    await az9.gateway("hv1", ["geneve", "192.0.2.51"]);
+    const az1 = createTestController(sandbox, "az1");
+    az1.start();
+    const settled = () => settle(sandbox, az1, zones.az2);
+    await settled();
+    expect(await listChassis(zones, "az1")).toEqual(BASELINE_CHASSIS);
+    expect(listRejectionReasons(az1)).toEqual(["chassis-reserved", "chassis-reserved"]);
+    const release = "remove NB_Global . external_ids interconn-chassis-hv1";
+    expect(listWarnings(az1)).toEqual(Array(2).fill(expect.stringContaining(`ovn-nbctl ${release}`)));
+    await startHypervisor();
+
+    await sbctl("az1", "chassis-del", "hv1");
+    await settled();
+    await nbctl("az1", ...release.split(" "));
+    await settled();
+    const moved = { gw9: ["192.0.2.50"], hv1: ["192.0.2.51"] };
+    expect(await listChassis(zones, "az1")).toEqual({ ...BASELINE_CHASSIS, ...moved });
+    await nbctl("az1", "remove", "NB_Global", ".", "options", "ic-strict");
+    await settled();
+    expect(await nbctl("az1", "get", "NB_Global", ".", "external_ids")).not.toContain("interconn-chassis");
   });
 
   it("lose only the encap that conflicts with a local gateway, and regain it afterwards", async () => {

@@ -3,6 +3,7 @@
 import type { ControllerRules, Reconciler } from "../plan/index.ts";
 import { addressSetReconciler } from "./address-sets/address-sets.ts";
 import { availabilityZoneReconciler } from "./availability-zone/availability-zone.ts";
+import { chassisReservationReconciler } from "./gateways/chassis-reservations.ts";
 import { gatewayReconciler } from "./gateways/gateways.ts";
 import { icNbUuidReconciler, icSbUuidReconciler } from "./interconnection/ic-database-uuids.ts";
 import { gatewayMoveReconciler, newGatewayReconciler } from "./ports/gateway-failover.ts";
@@ -38,11 +39,12 @@ export const RECONCILERS: readonly Reconciler[] = [
 
 /**
  * This controller's reconcilers and monitor conditions. The reconcilers implement the behavior of OVN's
- * ovn-ic, support RBAC and record the UUIDs of the IC databases.
+ * ovn-ic, support RBAC, and record the local chassis and the UUIDs of the IC databases.
  */
 export const CONTROLLER_RULES: ControllerRules = {
   reconcilers: [
     ...RECONCILERS,
+    chassisReservationReconciler,
     rowOwnerReconciler,
     restrictedOptionReconciler,
     icNbUuidReconciler,

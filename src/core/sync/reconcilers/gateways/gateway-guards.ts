@@ -2,15 +2,14 @@
 import type { Diagnostic, RowChange, RowRef, ZoneView } from "#core/model/index";
 import {
   addressKey,
-  defineIndexes,
   getZoneFilter,
   isColumnChanged,
   isStrict,
-  isTrue,
   memoizePerPass,
   oldAndNewRows,
   zoneOptionRef,
 } from "#core/model/index";
+import { OWNER_COLUMN } from "#core/model/rbac/index";
 import type { Address } from "#core/net/prefix";
 import { isLoopback, isUnicast, parseAddress, unmapIpv4 } from "#core/net/prefix";
 import { prefixListMatches } from "#core/net/prefix-list";
@@ -20,13 +19,8 @@ import type { Plan } from "#core/sync/plan/index";
 import { Quota } from "../shared/quota.ts";
 import type { Rejection } from "../shared/rejection.ts";
 import { warnInvalidFilterEntries } from "../shared/rejection.ts";
-
-/** Returns the indexes that are used only by the code in this directory. */
-export const getGatewayIndexes = defineIndexes(({ sb, icSb }) => ({
-  sbChassisByEncap: sb.Chassis.index("encaps"),
-  sbEncapByAddress: sb.Encap.indexBy("address", (row) => addressKey(row.ip)),
-  icSbEncapByAddress: icSb.Encap.indexBy("address", (row) => addressKey(row.ip)),
-}));
+import { describeReservation, findAddressReservation } from "./chassis-reservations.ts";
+import { getGatewayIndexes, isRemoteChassis } from "./tables.ts";
 
 export const ENCAP_FILTER_OPTION = "ic-encap-filter";
 
@@ -41,11 +35,6 @@ export const GATEWAY_QUOTA = new Quota<Gateway>({
     return chassis !== undefined && isRemoteChassis(chassis);
   },
 });
-
-/** Checks whether a chassis represents a remote gateway. `is-interconn` takes precedence over `is-remote`. */
-export function isRemoteChassis({ other_config: config }: Pick<Chassis, "other_config">): boolean {
-  return isTrue(config.get("is-remote")) && !isTrue(config.get("is-interconn"));
-}
 
 /**
  * Checks a remote gateway's encap and reports any problem with the encap's IP address. Returns null if the
@@ -92,6 +81,8 @@ function findEncapProblem(view: ZoneView, encap: TunnelEndpoint): EncapProblem |
       text: `is already used by local chassis ${owner.name}`,
       decidedBy: { database: "sb", table: "Chassis", uuid: owner._uuid, name: owner.name },
     };
+  const reservedFor = findAddressReservation(view, encap.ip);
+  if (reservedFor !== undefined) return describeReservation(view, reservedFor);
   const other = findCanonicalDuplicate(view, encap);
   if (other === undefined) return null;
   return {
@@ -213,6 +204,18 @@ export function isTunnelEndpointFree(
   return false;
 }
 
+/**
+ * Finds this zone's Encap row for a tunnel endpoint if only misowned gateways refer to the row. Such a row has
+ * outlived its own gateway. It must be reused, because endpoints are unique and this zone cannot remove the
+ * references.
+ */
+export function findSurvivingEncap(view: ZoneView, { type, ip }: TunnelEndpoint): IcEncap | undefined {
+  if (!view.hasRbac) return undefined;
+  const encap = getGatewayIndexes(view).unfilteredEncapByEndpoint.get(type, ip);
+  if (encap === undefined || encap[OWNER_COLUMN] !== view.rowOwner) return undefined;
+  return view.icSb.Encap.get(encap._uuid) === undefined ? encap : undefined;
+}
+
 /** Returns the names of the chassis that have one of the tunnel addresses. */
 export function findChassisByTunnelAddress(view: ZoneView, encaps: readonly Pick<IcEncap, "ip">[]): string[] {
   return encaps.flatMap(({ ip }) =>
@@ -232,6 +235,6 @@ export function findChassisAffectedByGateway(view: ZoneView, change: RowChange<G
   const uuids = oldAndNewRows(change).flatMap((row) => [...row.encaps]);
   return findChassisByTunnelAddress(
     view,
-    uuids.flatMap((uuid) => view.icSb.Encap.get(uuid) ?? []),
+    uuids.flatMap((uuid) => view.unfilteredIcSb.Encap.get(uuid) ?? []),
   );
 }

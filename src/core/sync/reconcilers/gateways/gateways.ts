@@ -10,7 +10,13 @@ import type { Plan, Reconciler } from "#core/sync/plan/index";
 import { ALL_KEYS, reconcileRows, updateRow } from "#core/sync/plan/index";
 import { reportReclaimedRow } from "../shared/diagnostics.ts";
 import { createKeyListMapper } from "../shared/quota.ts";
+import type { Rejection } from "../shared/rejection.ts";
 import { describeRejection } from "../shared/rejection.ts";
+import {
+  describeReservation,
+  isChassisNameReserved,
+  listChangedReservations,
+} from "./chassis-reservations.ts";
 import {
   checkTunnelAddress,
   ENCAP_FILTER_OPTION,
@@ -18,11 +24,11 @@ import {
   findChassisByTunnelAddress,
   findGatewaysAffectedByChassis,
   findGatewaysByTunnelAddress,
+  findSurvivingEncap,
   GATEWAY_QUOTA,
-  getGatewayIndexes,
-  isRemoteChassis,
   isTunnelEndpointFree,
 } from "./gateway-guards.ts";
+import { getGatewayIndexes, isRemoteChassis } from "./tables.ts";
 
 type AnyEncap = Pick<IcEncap | Encap, "type" | "ip" | "options">;
 
@@ -32,10 +38,16 @@ export const gatewayReconciler: Reconciler = {
   dependsOnLeader: false,
   watches: {
     nb: {
-      NB_Global: (change) =>
+      NB_Global: (change, view) =>
         [STRICT_OPTION, ENCAP_FILTER_OPTION, GATEWAY_QUOTA.option].some((key) => isOptionChanged(change, key))
           ? ALL_KEYS
-          : [],
+          : listChangedReservations(change).flatMap(({ name, addresses }) => [
+              name,
+              ...findGatewaysByTunnelAddress(
+                view,
+                addresses.map((ip) => ({ ip })),
+              ),
+            ]),
     },
     sb: {
       Chassis: (change, view) => [
@@ -137,6 +149,8 @@ function planLocalGateway(
   }
   if (wanted === undefined || view.zone === null) {
     if (gateway === undefined) return;
+    // Under RBAC, the row is what prevents other zones from registering a stopped gateway's name and addresses.
+    if (chassis === undefined && view.hasRbac && isChassisNameReserved(view, gateway.name)) return;
     plan.delete("icSb", "Gateway", gateway, {
       why: `gateways: no local chassis ${gateway.name} with is-interconn`,
     });
@@ -154,7 +168,8 @@ function planLocalGateway(
   // the transaction and the error is reported.
   const usable = free.length > 0 ? free : possible;
   const uuids = usable.map((encap) => {
-    const same = current.find((candidate) => isSameEncap(candidate, encap));
+    const same =
+      current.find((candidate) => isSameEncap(candidate, encap)) ?? findSurvivingEncap(view, encap);
     const columns = { type: encap.type, ip: encap.ip, options: encap.options, gateway_name: wanted.name };
     if (same === undefined) return plan.insert("icSb", "Encap", columns, { why });
     updateRow(view, plan, "icSb", "Encap", same, { columns, why });
@@ -201,9 +216,7 @@ function planRemoteChassis(view: ZoneView, plan: Plan, gateway: Gateway, chassis
     return;
   }
   const subject = gatewayRef(gateway);
-  const rejection = GATEWAY_QUOTA.check(view, plan, gateway);
-  if (rejection !== null)
-    plan.explain?.({ ...rejection, text: `remote gateway ${gateway.name} is ignored`, subject });
+  const rejection = checkRemoteGateway(view, plan, gateway);
   const rejections = encaps.map((encap) => rejection ?? checkTunnelAddress(view, plan, encap, subject));
   const allowed = encaps.filter((_, i) => rejections[i] === null);
   if (allowed.length === 0) {
@@ -236,6 +249,21 @@ function planRemoteChassis(view: ZoneView, plan: Plan, gateway: Gateway, chassis
       },
     ],
   });
+}
+
+/** Checks that a remote gateway's name is not reserved, and applies the quota. Returns null if it is allowed. */
+function checkRemoteGateway(view: ZoneView, plan: Plan, gateway: Gateway): Rejection | null {
+  const subject = gatewayRef(gateway);
+  if (isChassisNameReserved(view, gateway.name)) {
+    const reserved = describeReservation(view, gateway.name);
+    const text = `Gateway ${gateway.name} of another zone: the name ${reserved.text}; ignoring it`;
+    plan.reject({ ...reserved, text, subject });
+    return reserved;
+  }
+  const rejection = GATEWAY_QUOTA.check(view, plan, gateway);
+  if (rejection !== null)
+    plan.explain?.({ ...rejection, text: `remote gateway ${gateway.name} is ignored`, subject });
+  return rejection;
 }
 
 function isSameEncap(a: AnyEncap, b: AnyEncap): boolean {

@@ -21,8 +21,8 @@ import type { PortBinding as IcPortBinding } from "#core/schema/ic-sb";
 import type { Chassis, PortBinding } from "#core/schema/sb";
 import type { FailoverReconciler } from "#core/sync/plan/index";
 import { updateRow } from "#core/sync/plan/index";
-import { isRemoteChassis } from "../gateways/gateway-guards.ts";
 import { gatewayReconciler } from "../gateways/gateways.ts";
+import { isRemoteChassis } from "../gateways/tables.ts";
 import { getPortIndexes, PORT_ENCAPS_FEATURE } from "./tables.ts";
 
 /**

@@ -7,7 +7,7 @@ export const gatewayFiltered = defineDiagnosticCheck({
   name: "gateway-filtered",
   severity: "warning",
   title: "a zone's gateway filter or limit rejects a remote gateway",
-  reasons: ["encap-filter", "too-many-gateways"],
+  reasons: ["encap-filter", "too-many-gateways", "chassis-reserved"],
   formatMessage: insertZoneName,
   // The configuration explicitly rejects the gateway, so this is not an error even if a port loses
   // connectivity.

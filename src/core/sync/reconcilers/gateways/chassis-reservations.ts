@@ -1,0 +1,118 @@
+/**
+ * Reserves the names and tunnel addresses of local chassis in strict mode. ovn-controller deletes its Chassis
+ * row when it stops, and cannot register again if a remote chassis has taken its name or address in the
+ * meantime.
+ *
+ * Each reservation is a key in NB_Global.external_ids, so it also survives a restart or failover of this
+ * controller, and the loss of SB. The controller cannot distinguish a stopped chassis from a removed one, so a
+ * reservation lasts until an administrator removes the key or disables strict mode.
+ */
+import type { DecidingRow, RowChange, ZoneView } from "#core/model/index";
+import {
+  addressKey,
+  isOptionChanged,
+  isStrict,
+  memoizePerPass,
+  nbGlobalRef,
+  oldAndNewRows,
+  STRICT_OPTION,
+} from "#core/model/index";
+import type { NBGlobal } from "#core/schema/nb";
+import type { Reconciler } from "#core/sync/plan/index";
+import { ALL_KEYS, updateRow } from "#core/sync/plan/index";
+import { shellQuote } from "#core/util/printable";
+import { getGatewayIndexes, isRemoteChassis } from "./tables.ts";
+
+/** A reservation's key is this prefix and the chassis name. Its value is a comma-separated list of addresses. */
+const KEY_PREFIX = "interconn-chassis-";
+
+/** The name of a local chassis, and its tunnel addresses in canonical form. */
+export interface ChassisReservation {
+  readonly name: string;
+  readonly addresses: readonly string[];
+}
+
+/** Records the reservations in NB. Work keys are chassis names. */
+export const chassisReservationReconciler: Reconciler = {
+  name: "chassis-reservations",
+  writes: ["nb"],
+  dependsOnLeader: false,
+  watches: {
+    nb: {
+      NB_Global: (change) =>
+        isOptionChanged(change, STRICT_OPTION) ? ALL_KEYS : listChangedReservations(change).map(getName),
+    },
+    sb: {
+      Chassis: (change, view) => (isStrict(view) ? oldAndNewRows(change).map(getName) : []),
+      Encap: ({ new: encap }, view) =>
+        encap !== null && isStrict(view)
+          ? getGatewayIndexes(view).sbChassisByEncap.find(encap._uuid).map(getName)
+          : [],
+    },
+  },
+  keys: (view) =>
+    [...listReservations(view.nb.NB_Global.first()), ...(isStrict(view) ? view.sb.Chassis : [])].map(getName),
+  plan(name, view, plan) {
+    const global = view.nb.NB_Global.first();
+    if (global === undefined) return;
+    const record = (value: string | null, why: string) =>
+      updateRow(view, plan, "nb", "NB_Global", global, {
+        columns: {},
+        mapKeys: { external_ids: { [KEY_PREFIX + name]: value } },
+        why: `chassis-reservations: ${why}`,
+      });
+    if (!isStrict(view)) return record(null, `${STRICT_OPTION} is not enabled`);
+    const chassis = view.sbIndexes.chassisByName.get(name);
+    if (chassis === undefined || isRemoteChassis(chassis)) return;
+    const encaps = chassis.encaps.flatMap((uuid) => view.sb.Encap.get(uuid) ?? []);
+    const addresses = new Set(encaps.map(({ ip }) => addressKey(ip)));
+    record([...addresses].sort().join(), `Chassis ${name} is local`);
+  },
+};
+
+const getName = ({ name }: { readonly name: string }) => name;
+
+/** Checks whether a name is reserved for a local chassis. Always false unless strict mode is on. */
+export function isChassisNameReserved(view: ZoneView, name: string): boolean {
+  return isStrict(view) && view.nb.NB_Global.first()?.external_ids.has(KEY_PREFIX + name) === true;
+}
+
+/** Returns the name of the local chassis for which a tunnel address is reserved, in any notation. */
+export function findAddressReservation(view: ZoneView, ip: string): string | undefined {
+  return isStrict(view) ? indexReservedAddresses(view).get(addressKey(ip)) : undefined;
+}
+
+const indexReservedAddresses = memoizePerPass(
+  (view: ZoneView): ReadonlyMap<string, string> =>
+    new Map(
+      listReservations(view.nb.NB_Global.first()).flatMap(({ name, addresses }) =>
+        addresses.map((address) => [address, name] as const),
+      ),
+    ),
+);
+
+/** Describes a reservation in a rejection. `text` completes the sentence "the name or address ...". */
+export function describeReservation(
+  view: ZoneView,
+  name: string,
+): { readonly reason: "chassis-reserved"; readonly text: string; readonly decidedBy: DecidingRow } {
+  const command = shellQuote(["ovn-nbctl", "remove", "NB_Global", ".", "external_ids", KEY_PREFIX + name]);
+  return {
+    reason: "chassis-reserved",
+    text: `is reserved for local chassis ${name} (if that chassis has left this zone, run: ${command})`,
+    decidedBy: nbGlobalRef(view),
+  };
+}
+
+/** Returns the old and new versions of the reservations that a change adds, modifies or removes. */
+export function listChangedReservations({ old, new: now }: RowChange<NBGlobal>): ChassisReservation[] {
+  const isChanged = ({ name }: ChassisReservation) =>
+    old?.external_ids.get(KEY_PREFIX + name) !== now?.external_ids.get(KEY_PREFIX + name);
+  return [...listReservations(old), ...listReservations(now)].filter(isChanged);
+}
+
+function listReservations(global: NBGlobal | null | undefined): ChassisReservation[] {
+  return [...(global?.external_ids ?? [])]
+    .filter(([key]) => key.startsWith(KEY_PREFIX))
+    .map(([key, value]) => ({ name: key.slice(KEY_PREFIX.length), addresses: value.split(",") }));
+}

@@ -1,0 +1,17 @@
+/** Indexes and row predicates of the gateway reconcilers. */
+import { addressKey, defineIndexes, isTrue } from "#core/model/index";
+import type { Chassis } from "#core/schema/sb";
+
+/** Returns the indexes that are used only by the code in this directory. */
+export const getGatewayIndexes = defineIndexes(({ sb, icSb, unfilteredIcSb }) => ({
+  sbChassisByEncap: sb.Chassis.index("encaps"),
+  sbEncapByAddress: sb.Encap.indexBy("address", (row) => addressKey(row.ip)),
+  icSbEncapByAddress: icSb.Encap.indexBy("address", (row) => addressKey(row.ip)),
+  /** Includes the rows that only misowned gateways refer to. */
+  unfilteredEncapByEndpoint: unfilteredIcSb.Encap.index("type", "ip"),
+}));
+
+/** Checks whether a chassis represents a remote gateway. `is-interconn` takes precedence over `is-remote`. */
+export function isRemoteChassis({ other_config: config }: Pick<Chassis, "other_config">): boolean {
+  return isTrue(config.get("is-remote")) && !isTrue(config.get("is-interconn"));
+}
