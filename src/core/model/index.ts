@@ -108,7 +108,13 @@ export {
   oldAndNewRowsIfUpdated,
   symmetricDifference,
 } from "./row-changes.ts";
-export { changesMisownedRows, isMisowned, listMisownedRows } from "./row-owners.ts";
+export {
+  changesMisownedRows,
+  describeMisownership,
+  getRowZoneName,
+  isMisowned,
+  listMisownedRows,
+} from "./row-owners.ts";
 export type { SchemaFeature } from "./schema-features.ts";
 export {
   findMissingFeatures,

@@ -37,7 +37,7 @@ export function listMisownedRows({ unfilteredIcSb, icSbRows }: OwnerView): Misow
     if (!unfilteredIcSb[table].has(OWNER_COLUMN)) continue;
     for (const row of unfilteredIcSb[table])
       if (isMisowned(icSbRows, row))
-        found.push({ table, row, owner: row[OWNER_COLUMN], zone: getZoneName(icSbRows, row) });
+        found.push({ table, row, owner: row[OWNER_COLUMN], zone: getRowZoneName(icSbRows, row) });
   }
   return found;
 }
@@ -46,7 +46,7 @@ export function listMisownedRows({ unfilteredIcSb, icSbRows }: OwnerView): Misow
 export function isMisowned(icSb: IcSbRows, row: ZoneTableRow): boolean {
   const owner = row[OWNER_COLUMN];
   if (owner === "") return false;
-  if (owner !== getZoneName(icSb, row)) return true;
+  if (owner !== getRowZoneName(icSb, row)) return true;
   return "encaps" in row && row.encaps.some((uuid) => isForeignEncap(icSb, row, uuid));
 }
 
@@ -66,7 +66,13 @@ export function changesMisownedRows<S extends OvsSchema>(view: OwnerView, change
   });
 }
 
-function getZoneName(icSb: IcSbRows, row: ZoneOwnerColumn): string {
+/** Completes the sentence "OWNER has published a row ..." for the `owner` and `zone` of a `MisownedRow`. */
+export function describeMisownership(owner: string, zone: string): string {
+  return owner === zone ? "with another zone's Encap row" : `in the name of zone ${zone}`;
+}
+
+/** Returns the name of the zone that a row refers to. */
+export function getRowZoneName(icSb: IcSbRows, row: ZoneOwnerColumn): string {
   if ("source_availability_zone" in row) return row.source_availability_zone;
   return icSb.table("Availability_Zone").get(row.availability_zone)?.name ?? "";
 }

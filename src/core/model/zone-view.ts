@@ -89,6 +89,11 @@ export class ZoneView {
    * this tracker up to date.
    */
   readonly reassignedRows = new ReassignedRowTracker();
+  /**
+   * Whether the monitor conditions also select every IC-SB row that has an owner, so that the controller finds
+   * all misowned rows. The controller keeps this flag up to date.
+   */
+  monitorsOwnedRows = false;
   readonly #prefixLists = new Map<string, PrefixList>();
   #context: ReconcileContext;
   #identity: ZoneIdentity = NO_IDENTITY;

@@ -12,6 +12,7 @@ import {
   listAdvertisedRoutes,
   listLearnedRoutes,
   selectRows,
+  settle,
   startTwoZones,
 } from "#test/harness/zones/zones";
 
@@ -61,7 +62,8 @@ it("restricted and unrestricted controllers own their rows, until RBAC is lost",
   expect([az1.view.leader, az2.view.leader]).toEqual([true, false]);
   expect(denied).toEqual([]);
 
-  // A route that az3 owns is neither learned as a route of az1 nor deleted by az1.
+  // A route that az3 owns is not learned as a route of az1. The controller of az1 would delete it.
+  az1.pause();
   const route = {
     transit_switch: "ts1",
     ip_prefix: "10.9.0.0/24",
@@ -73,10 +75,11 @@ it("restricted and unrestricted controllers own their rows, until RBAC is lost",
     table: "Route",
     row: { ...route, availability_zone: ["uuid", az1.view.zone], rbac_owner: "az3" },
   });
-  await settled();
+  await settle(sandbox, az2);
   expect(listMisownedRows(az2.view)).toMatchObject([{ table: "Route", owner: "az3", zone: "az1" }]);
   expect(await listLearnedRoutes(sandbox, "az2")).toEqual(["10.0.1.1/24 169.254.100.1"]);
   await transact({ op: "delete", table: "Route", where: [["rbac_owner", "==", "az3"]] });
+  az1.resume();
 
   // Only az1 can restore its owners. Zone az2 cannot withdraw its route, but can still advertise another route.
   await transact({ op: "update", table: "Route", where: [], row: { rbac_owner: "" } });

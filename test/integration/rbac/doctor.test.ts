@@ -6,16 +6,18 @@ import { reduceSchema } from "#core/model/rbac/index";
 import { getRestrictedAccess } from "#sandbox/index";
 import { formatTlsArgs } from "#sandbox/rbac";
 import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
-import { listLearnedRoutes, startTwoZones } from "#test/harness/zones/zones";
+import { listLearnedRoutes, settle, startTwoZones } from "#test/harness/zones/zones";
 
 const CHECK_RBAC = ["doctor", "--check=IC0217,IC0218,IC0219,IC0913"];
 
 test("reports a misowned route, a refused change and a conversion that removes RBAC", async () => {
-  const { sandbox, settled } = await startTwoZones({}, { rbac: true });
+  const { sandbox, az1, az2 } = await startTwoZones({}, { rbac: true });
   const run = (...args: string[]) => runOvnIc(sandbox, ...args);
   const directory = createTempDirectory();
   expect(await run(...CHECK_RBAC, "--fail-on=warning")).toMatchObject({ status: 0 });
 
+  // The administrative controller would delete the route.
+  az1.pause();
   const zone = await sandbox.run("ovn-ic-sbctl", ["get", "Availability_Zone", "az2", "_uuid"]);
   const row = {
     transit_switch: "ts1",
@@ -28,12 +30,14 @@ test("reports a misowned route, a refused change and a conversion that removes R
   const insert = JSON.stringify(["OVN_IC_Southbound", { op: "insert", table: "Route", row }]);
   const reply = await sandbox.run("ovsdb-client", ["transact", sandbox.icSb, insert]);
   const route: string = JSON.parse(reply)[0].uuid[1];
-  await settled();
-  expect(await listLearnedRoutes(sandbox, "az1")).toHaveLength(1);
+  await settle(sandbox, az2);
   expect((await run(...CHECK_RBAC)).stdout).toContain(`destroy Route ${route}`);
   expect((await run("route", "list")).stdout).not.toContain("10.0.9.0/24");
   expect((await run("route", "explain", "10.0.9.0/24")).stdout).not.toContain("169.254.100.2");
-  await sandbox.run("ovn-ic-sbctl", ["destroy", "Route", route]);
+  az1.resume();
+  await settle(sandbox, az1, az2);
+  expect(await listLearnedRoutes(sandbox, "az1")).toHaveLength(1);
+  expect(await run(...CHECK_RBAC, "--fail-on=warning")).toMatchObject({ status: 0 });
 
   const { icNb, icSb, tls } = getRestrictedAccess(sandbox.layout, "az2");
   const manifest = join(directory, "manifest.json");

@@ -41,6 +41,9 @@ import type { ZoneLockLease } from "./zone-lock-lease.ts";
  */
 const NORTHBOUND_WAIT_MS = 1000;
 
+/** How long an administrative controller that is never idle postpones the search for misowned rows. */
+const MAX_OWNED_ROWS_DELAY_MS = 60_000;
+
 /**
  * The phases of the controller's lifecycle. In the `reconnecting` phase, an active controller has lost a
  * connection but still holds the zone lock; its public state is `connecting`. The scheduler keeps tracking
@@ -88,6 +91,7 @@ export class Controller {
   #tickScheduled = false;
   #timer: NodeJS.Timeout | null = null;
   #northboundWaitOver = false;
+  #ownedRowsDeadline: number | null = null;
 
   /** @internal */
   constructor(options: ControllerConfig) {
@@ -460,6 +464,7 @@ export class Controller {
       this.#reportRbacErrors();
       this.#confirmSequenceNumber();
       this.#plan();
+      this.#updateOwnedRowMonitoring();
       this.#setTimer();
       this.#notify();
     });
@@ -474,6 +479,24 @@ export class Controller {
     // More work items may become ready before these transactions complete. Plan those items in the next turn
     // of the event loop, so that incoming messages are processed first.
     if (transactions.length > 0 || this.scheduler.interrupted) this.#scheduleTick();
+  }
+
+  /**
+   * Extends the monitor conditions of an administrative controller to the rows of all zones, so that it can
+   * delete misowned rows. The additional rows are requested after the initial work, which they would delay.
+   */
+  #updateOwnedRowMonitoring(): void {
+    const { view, scheduler } = this;
+    const isAdministrative = view.hasRbac && view.access?.restricted === false;
+    if (view.monitorsOwnedRows === isAdministrative) return;
+    if (isAdministrative) {
+      if (this.state !== "active") return;
+      this.#ownedRowsDeadline ??= performance.now() + MAX_OWNED_ROWS_DELAY_MS;
+      if (!scheduler.settled && !scheduler.stuck && performance.now() < this.#ownedRowsDeadline) return;
+    }
+    view.monitorsOwnedRows = isAdministrative;
+    this.#conditions.invalidateAll();
+    this.#scheduleTick();
   }
 
   #confirmSequenceNumber(): void {

@@ -3,7 +3,12 @@ import type { Condition } from "ovsdb-client-ts";
 import type { SchemaFeature, ZoneView } from "#core/model/index";
 import { defineIndexes, isColumnChanged, isTrue, parsePortGroupSetName } from "#core/model/index";
 import type { MonitorCondition } from "#core/sync/plan/index";
-import { identityWatches, listOwnZoneUuids, matchAnyOf } from "../shared/monitor-conditions.ts";
+import {
+  identityWatches,
+  listOwnZoneUuids,
+  matchAnyOf,
+  matchOwnedRows,
+} from "../shared/monitor-conditions.ts";
 
 /** The schema feature for advertising and learning address sets. */
 export const ADDRESS_SETS_FEATURE: SchemaFeature = {
@@ -27,7 +32,9 @@ const icAddressSetCondition: MonitorCondition = {
     nb: { NB_Global: (change) => isColumnChanged(change, "options") || isColumnChanged(change, "name") },
   },
   where: (view) =>
-    isTrue(view.options.get("ic-as-learn")) ? true : matchAnyOf("availability_zone", listOwnZoneUuids(view)),
+    isTrue(view.options.get("ic-as-learn"))
+      ? true
+      : [...matchAnyOf("availability_zone", listOwnZoneUuids(view)), ...matchOwnedRows(view)],
 };
 
 const nbAddressSetCondition: MonitorCondition = {

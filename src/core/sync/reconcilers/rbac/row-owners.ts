@@ -1,26 +1,38 @@
 /**
- * Maintains the owner column of this zone's existing IC-SB rows; `Plan.insert` sets the owner of new rows.
- * A work key consists of a table name and a row UUID.
+ * Maintains the owner column of this zone's existing IC-SB rows, and deletes misowned rows. `Plan.insert` sets
+ * the owner of new rows. A work key consists of a table name and a row UUID.
  */
 import type { Uuid } from "ovsdb-client-ts";
 import type { RowChange, ZoneOwnedTable, ZoneTableRow, ZoneView } from "#core/model/index";
-import { isMisowned, isOwnedByZone, joinKey, splitKey, ZONE_OWNED_TABLES } from "#core/model/index";
+import {
+  describeMisownership,
+  getRowZoneName,
+  isColumnChanged,
+  isMisowned,
+  isOwnedByZone,
+  joinKey,
+  splitKey,
+  ZONE_OWNED_TABLES,
+} from "#core/model/index";
 import { OWNER_COLUMN } from "#core/model/rbac/index";
 import type { Plan, Reconciler } from "#core/sync/plan/index";
-import { updateRow } from "#core/sync/plan/index";
+import { ALL_KEYS, updateRow } from "#core/sync/plan/index";
 
 export const rowOwnerReconciler: Reconciler = {
   name: "row-owners",
   writes: ["icSb"],
   dependsOnLeader: false,
   watches: {
-    icSb: Object.fromEntries(
-      ZONE_OWNED_TABLES.map((table) => [
-        table,
-        ({ new: row }: RowChange<ZoneTableRow>, view: ZoneView) =>
-          row === null || selectAction(view, row) === null ? [] : [joinKey(table, row._uuid)],
-      ]),
-    ),
+    icSb: {
+      ...Object.fromEntries(ZONE_OWNED_TABLES.map((table) => [table, watchTable(table)])),
+      // `isOwnerWrong` depends on the registered zones and on the owners of their gateways.
+      Availability_Zone: (change, view) =>
+        isAdministrative(view) && isColumnChanged(change, "name") ? ALL_KEYS : [],
+      Gateway: (change, view) =>
+        isAdministrative(view) && isColumnChanged(change, OWNER_COLUMN)
+          ? ALL_KEYS
+          : watchTable("Gateway")(change, view),
+    },
   },
   *keys(view) {
     if (!view.hasRbac) return;
@@ -38,21 +50,64 @@ export const rowOwnerReconciler: Reconciler = {
       setRowOwner(view, plan, table, row, view.zoneName, "row-owners: the row has no owner");
     else if (action === "delete")
       plan.delete("icSb", table, row, { why: "row-owners: this zone's row refers to another zone" });
+    else if (action === "evict") evictRow(view, plan, table, row);
   },
 };
+
+function watchTable(table: ZoneOwnedTable) {
+  return ({ new: row }: RowChange<ZoneTableRow>, view: ZoneView): string[] =>
+    row === null || selectAction(view, row) === null ? [] : [joinKey(table, row._uuid)];
+}
+
+/** Checks whether IC-SB has RBAC and the controller may write the rows of all zones. */
+function isAdministrative(view: ZoneView): boolean {
+  return view.hasRbac && !view.restricted;
+}
 
 /**
  * Decides whether a row needs an owner or must be deleted. A misowned row of this zone is deleted, because
  * every controller ignores the row and no other restricted zone may delete it. Such a row results when OVN's
  * controller takes over a port and leaves the owner unchanged.
+ *
+ * An administrative controller also evicts the misowned rows of other zones, because they can occupy a third
+ * zone's unique keys or keep its rows alive. This does not require the IC-SB lock, which any zone can steal.
  */
-function selectAction(view: ZoneView, row: ZoneTableRow): "claim" | "delete" | null {
+function selectAction(view: ZoneView, row: ZoneTableRow): "claim" | "delete" | "evict" | null {
   if (!view.hasRbac || view.zone === null) return null;
   const zone = view.icSb.Availability_Zone.get(view.zone);
   // Owners and zone names can differ while a rename is pending.
   if (zone?.name !== view.identity.name) return null;
   if (row[OWNER_COLUMN] === "") return !view.restricted && isOwnedByZone(row, zone) ? "claim" : null;
-  return row[OWNER_COLUMN] === zone.name && isMisowned(view.icSbRows, row) ? "delete" : null;
+  if (row[OWNER_COLUMN] === zone.name) return isMisowned(view.icSbRows, row) ? "delete" : null;
+  return isAdministrative(view) && isMisowned(view.icSbRows, row) && isOwnerWrong(view, row) ? "evict" : null;
+}
+
+/**
+ * Checks that a misowned row is not merely the result of renaming an Availability_Zone row by hand, which
+ * `ovn-icctl az adopt` repairs without deleting rows. After such a rename, no zone has the owner's name, and no
+ * gateway has the zone's new name as its owner.
+ */
+function isOwnerWrong(view: ZoneView, row: ZoneTableRow): boolean {
+  const { zoneByName, gatewayByZone } = view.icSbIndexes;
+  if (zoneByName.has(row[OWNER_COLUMN])) return true;
+  if (!("availability_zone" in row)) return false;
+  return gatewayByZone.find(row.availability_zone).some((gateway) => gateway[OWNER_COLUMN] !== "");
+}
+
+function evictRow(view: ZoneView, plan: Plan, table: ZoneOwnedTable, row: ZoneTableRow): void {
+  const owner = row[OWNER_COLUMN];
+  const problem = describeMisownership(owner, getRowZoneName(view.icSbRows, row));
+  plan.warn({
+    reason: "row-misowned",
+    // The text omits the row, so that the log suppresses the repetitions for a large number of rows.
+    text: `${owner} has published a ${table} row ${problem}: deleting it; if this recurs, revoke the certificate of ${owner}`,
+    subject: { database: "icSb", table, uuid: row._uuid, name: row._uuid },
+  });
+  // An administrator may correct the owner before the transaction arrives.
+  plan.delete("icSb", table, row, {
+    why: `row-owners: ${owner} has published the row ${problem}`,
+    verify: [OWNER_COLUMN],
+  });
 }
 
 /** Plans to set the owner of a row and, for a gateway, of its Encap rows. */

@@ -38,7 +38,7 @@ import { ALL_KEYS, lazyKeys } from "#core/sync/plan/index";
 import { createKeyListMapper } from "../shared/quota.ts";
 import { isLearningEnabled } from "./learning-rules.ts";
 import { keysForChangedOptions } from "./option-changes.ts";
-import { hasRouteGuard, ROUTE_QUOTA } from "./route-guards.ts";
+import { freesRouteQuota, hasRouteGuard, ROUTE_QUOTA } from "./route-guards.ts";
 import { getRouteIndexes } from "./tables.ts";
 
 export const LEARNED_ROUTE_WATCHES: Reconciler["watches"] = {
@@ -81,18 +81,20 @@ export const LEARNED_ROUTE_WATCHES: Reconciler["watches"] = {
   },
   icSb: {
     Port_Binding: (change, view) =>
-      (affectsRoutes(change) ? oldAndNewRows(change) : []).flatMap((row) =>
-        findLocalRouterIds(view, row)
-          .flatMap((uuid) => [
-            keysForRouter(view, uuid),
-            ...keysForDetachedSwitch(view, uuid, row.transit_switch),
-          ])
-          .concat(
-            affectsNexthopCheck(change)
-              ? findRoutersCheckingNexthops(view, row).map((uuid) => keysForRouter(view, uuid))
-              : [],
+      freesRouteQuota(view, change)
+        ? ALL_KEYS
+        : (affectsRoutes(change) ? oldAndNewRows(change) : []).flatMap((row) =>
+            findLocalRouterIds(view, row)
+              .flatMap((uuid) => [
+                keysForRouter(view, uuid),
+                ...keysForDetachedSwitch(view, uuid, row.transit_switch),
+              ])
+              .concat(
+                affectsNexthopCheck(change)
+                  ? findRoutersCheckingNexthops(view, row).map((uuid) => keysForRouter(view, uuid))
+                  : [],
+              ),
           ),
-      ),
     Route: (change, view, batch) => [
       ...oldAndNewRows(change).flatMap((route) => keysForIcRoute(view, route)),
       ...keysForIcRoutes(view, ...ROUTE_QUOTA.findRowsAffectedByChange(view, change, batch)),

@@ -3,9 +3,10 @@
  * an option on the router port, the router or NB_Global, in that order of precedence. All guards are off by
  * default. OVN's ovn-ic has no guards.
  */
-import type { OptionRef, RowRef, TransitPort, ZoneView } from "#core/model/index";
+import type { OptionRef, RowChange, RowRef, TransitPort, ZoneView } from "#core/model/index";
 import {
   getTransitPortNetworks,
+  isColumnChanged,
   isStrict,
   isTrue,
   joinKey,
@@ -29,12 +30,12 @@ import {
   parseRoutePrefix,
   prefixesOverlap,
 } from "#core/net/prefix";
-import type { Route } from "#core/schema/ic-sb";
+import type { PortBinding, Route } from "#core/schema/ic-sb";
 import type { LogicalRouter } from "#core/schema/nb";
 import { Quota } from "../shared/quota.ts";
 import type { Rejection, WarningSink } from "../shared/rejection.ts";
 import { DENY_LEARN_OPTION } from "./route-filters.ts";
-import { getRouteIndexes } from "./tables.ts";
+import { getRouteIndexes, listAttachedSwitchNames } from "./tables.ts";
 
 /** Rejects prefixes that overlap one of the router's connected networks. */
 const PROTECT_CONNECTED_OPTION = "ic-route-learn-protect-connected";
@@ -53,13 +54,28 @@ export const ROUTE_QUOTA = new Quota<Route>({
   resource: "routes",
   option: "ic-max-routes",
   countRows: (view, zone) => view.icSbIndexes.routeByZone.count(zone),
-  listRows: (view, zone) => view.icSbIndexes.routeByZone.find(zone),
+  listRows: (view, zone) => {
+    const routes = view.icSbIndexes.routeByZone.find(zone);
+    // Normally, the monitor condition already excludes the other transit switches.
+    if (!view.monitorsOwnedRows) return routes;
+    const attached = new Set(listAttachedSwitchNames(view));
+    return routes.filter((route) => attached.has(route.transit_switch));
+  },
   identityColumns: ["ip_prefix"],
   isImported: (view, route) =>
     getRouteIndexes(view)
       .nbRouteBySource.find(route._uuid)
       .some((own) => networkKey(own.ip_prefix) === networkKey(route.ip_prefix)),
 });
+
+/**
+ * Checks whether a port change may detach this zone from a transit switch whose routes remain in the replica.
+ * Those routes then no longer count toward the limit.
+ */
+export function freesRouteQuota(view: ZoneView, change: RowChange<PortBinding>): boolean {
+  if (!view.monitorsOwnedRows || !ROUTE_QUOTA.isSet(view)) return false;
+  return change.old?.availability_zone === view.zone && isColumnChanged(change, "transit_switch");
+}
 
 /**
  * The optional safety checks on the routes that are learned through a transit port. A field is null if its

@@ -15,6 +15,7 @@ import {
   listLocalTransitPorts,
   listOwnZoneUuids,
   matchAnyOf,
+  matchOwnedRows,
 } from "../shared/monitor-conditions.ts";
 
 /** Returns the indexes that are used only by the code in this directory. */
@@ -75,6 +76,7 @@ const icRouteCondition: MonitorCondition = {
     listOwnZoneUuids(view).length > 0 && [
       ...matchAnyOf("availability_zone", listOwnZoneUuids(view)),
       ...matchAnyOf("transit_switch", listAttachedSwitchNames(view)),
+      ...matchOwnedRows(view),
     ],
 };
 
@@ -83,7 +85,7 @@ const icRouteCondition: MonitorCondition = {
  * port is not yet registered in IC-SB. This avoids another change to the monitor condition after the port is
  * registered.
  */
-function* listAttachedSwitchNames(view: ZoneView): Generator<string, void, void> {
+export function* listAttachedSwitchNames(view: ZoneView): Generator<string, void, void> {
   if (view.zone === null) return;
   for (const binding of view.icSbIndexes.portByZone.find(view.zone)) yield binding.transit_switch;
   for (const { transitSwitch, row } of listLocalTransitPorts(view))

@@ -2,6 +2,7 @@
 import type { Condition, Uuid } from "ovsdb-client-ts";
 import type { RowChange, RowOf, ZoneView } from "#core/model/index";
 import { isColumnChanged, isPortLinkChanged, memoizePerPass, oldAndNewRows } from "#core/model/index";
+import { OWNER_COLUMN } from "#core/model/rbac/index";
 import type { LogicalSwitchPort } from "#core/schema/nb";
 import type { ConditionWatches } from "#core/sync/plan/index";
 
@@ -24,6 +25,11 @@ export const identityWatches: Pick<ConditionWatches, "nb" | "icSb"> = {
 export function listOwnZoneUuids(view: ZoneView): string[] {
   const uuid = view.zone ?? view.identity.retired;
   return uuid === null ? [] : [uuid];
+}
+
+/** Returns the clause that selects all IC-SB rows with an owner, if the controller needs those rows. */
+export function matchOwnedRows(view: ZoneView): Condition[] {
+  return view.hasRbac && view.monitorsOwnedRows ? [[OWNER_COLUMN, "!=", ""]] : [];
 }
 
 export function isTransitSwitchChanged(change: RowChange<RowOf<"nb", "Logical_Switch">>): boolean {

@@ -16,6 +16,8 @@ import { itPlans, mergeRows, twoZones } from "./support/table-tests.ts";
 const UNRESTRICTED = { rbac: true, access: { restricted: false, clientName: null } };
 const RESTRICTED = { rbac: true, access: { restricted: true, clientName: "az1" } };
 
+const THIRD_ZONE: FixtureRows = { icSb: { Availability_Zone: [{ name: "az3" }] } };
+
 function gateway(zone: string, owner: string, encapOwner = owner): FixtureRows {
   return mergeRows(twoZones(), {
     icSb: {
@@ -85,6 +87,28 @@ describe("row owners", () => {
       ...RESTRICTED,
       given: mergeRows(twoZones(), port("az2", "az1")),
       operations: ["icSb - Port_Binding p1"],
+    },
+    {
+      name: "an unrestricted controller deletes a row that another zone has published in a third zone",
+      ...UNRESTRICTED,
+      given: mergeRows(twoZones(), THIRD_ZONE, port("az2", "az3")),
+      operations: ["icSb - Port_Binding p1 if rbac_owner"],
+      messages: [expect.stringMatching(/^warn: row-misowned/)],
+    },
+    {
+      name: "a restricted controller leaves that row",
+      ...RESTRICTED,
+      given: mergeRows(twoZones(), THIRD_ZONE, port("az2", "az3")),
+    },
+    {
+      name: "a gateway without an owner is kept although it uses another zone's Encap",
+      ...UNRESTRICTED,
+      given: mergeRows(THIRD_ZONE, gateway("az2", "", "az3")),
+    },
+    {
+      name: "the rows of a zone that was renamed by hand are kept",
+      ...UNRESTRICTED,
+      given: mergeRows(gateway("az2", "former"), port("az2", "former")),
     },
   ]);
 });

@@ -1,7 +1,7 @@
 import type { FleetCheck } from "#core/analysis/doctor/framework/check";
 import { MAX_OWNER_FINDING_ROWS, ownedRowRef, summarizeRows } from "#core/analysis/doctor/shared/rbac";
 import { icSbctlFix } from "#core/analysis/fixes/fixes";
-import { joinKey, listMisownedRows } from "#core/model/index";
+import { describeMisownership, joinKey, listMisownedRows } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 
 export const rowOwnerMismatch: FleetCheck = {
@@ -17,7 +17,7 @@ export const rowOwnerMismatch: FleetCheck = {
       const { owner = "", zone = "" } = group[0] ?? {};
       const all = group.map(({ table, row }) => ownedRowRef(table, row));
       const rows = all.slice(0, MAX_OWNER_FINDING_ROWS);
-      const problem = owner === zone ? "with another zone's Encap row" : `in the name of zone ${zone}`;
+      const problem = describeMisownership(owner, zone);
       yield {
         zone: null,
         text: `${owner} has published ${summarizeRows(all)} ${problem}: such rows are ignored, except by OVN's controller`,
