@@ -101,8 +101,8 @@ export class CountedTable<R extends { readonly _uuid: Uuid }, C extends string> 
     }
   }
 
-  index(...columns: readonly C[]): CountedIndex<R> {
-    return new CountedIndex(this.#table.index(columns), this.#reads, this.#filter);
+  index(column: C): CountedIndex<R> {
+    return new CountedIndex(this.#table.index([column]), this.#reads, this.#filter);
   }
 
   indexBy(name: string, key: (row: R) => IndexKey | readonly IndexKey[] | undefined): CountedIndex<R> {
@@ -110,6 +110,7 @@ export class CountedTable<R extends { readonly _uuid: Uuid }, C extends string> 
   }
 }
 
+/** An index with one key per lookup. Use `joinKey` to index several columns. */
 export class CountedIndex<R> {
   readonly #index: Index<R>;
   readonly #reads: ReadCounter;
@@ -121,39 +122,36 @@ export class CountedIndex<R> {
     this.#filter = filter;
   }
 
-  get(...values: readonly IndexKey[]): R | undefined {
+  get(key: IndexKey): R | undefined {
     this.#reads.rows++;
-    return this.#getVisible(values);
+    return this.#getVisible(key);
   }
 
-  find(...values: readonly IndexKey[]): readonly R[] {
-    const found = this.#findVisible(values);
+  find(key: IndexKey): readonly R[] {
+    const found = this.#findVisible(key);
     this.#reads.rows += found.length;
     return found;
   }
 
   /** Yields the same rows as `find`, but counts only the rows that the caller consumes. */
-  *iterate(...values: readonly IndexKey[]): Generator<R, void, void> {
-    for (const row of this.#index.find(...values)) {
+  *iterate(key: IndexKey): Generator<R, void, void> {
+    for (const row of this.#index.find(key)) {
       this.#reads.rows++;
       if (!this.#filter.hides(row)) yield row;
     }
   }
 
-  /**
-   * Checks whether any row has the given values in the indexed columns. The call does not increment the
-   * counter of rows read.
-   */
-  has(...values: readonly IndexKey[]): boolean {
-    return this.#getVisible(values) !== undefined;
+  /** Checks whether any row has the key. The call does not increment the counter of rows read. */
+  has(key: IndexKey): boolean {
+    return this.#getVisible(key) !== undefined;
   }
 
   /**
-   * Counts the rows that have the given values in the indexed columns, including hidden rows. The call does
-   * not increment the counter of rows read.
+   * Counts the rows that have the key, including hidden rows. The call does not increment the counter of rows
+   * read.
    */
-  count(...values: readonly IndexKey[]): number {
-    return this.#index.count(...values);
+  count(key: IndexKey): number {
+    return this.#index.count(key);
   }
 
   keys(): Iterable<IndexKey> {
@@ -161,14 +159,14 @@ export class CountedIndex<R> {
     return this.#filter.isActive() ? [...keys].filter((key) => this.has(key)) : keys;
   }
 
-  #getVisible(values: readonly IndexKey[]): R | undefined {
-    const row = this.#index.get(...values);
-    return row !== undefined && this.#filter.hides(row) ? this.#findVisible(values)[0] : row;
+  #getVisible(key: IndexKey): R | undefined {
+    const row = this.#index.get(key);
+    return row !== undefined && this.#filter.hides(row) ? this.#findVisible(key)[0] : row;
   }
 
-  #findVisible(values: readonly IndexKey[]): readonly R[] {
-    const found = this.#index.find(...values);
+  #findVisible(key: IndexKey): readonly R[] {
+    const found = this.#index.find(key);
     const { isActive, hides } = this.#filter;
-    return isActive() && found.some(hides) ? found.filter((row) => !hides(row)) : found;
+    return found.length > 0 && isActive() && found.some(hides) ? found.filter((row) => !hides(row)) : found;
   }
 }

@@ -108,7 +108,9 @@ export function createIcSbIndexes(
     portByName: tables.Port_Binding.index("logical_port"),
     portBySwitch: tables.Port_Binding.index("transit_switch"),
     /** This index includes misowned ports, because their tunnel keys are in use too. */
-    portBySwitchAndKey: unfiltered.Port_Binding.index("transit_switch", "tunnel_key"),
+    portBySwitchAndKey: unfiltered.Port_Binding.indexBy("switch and tunnel key", (row) =>
+      joinKey(row.transit_switch, String(row.tunnel_key)),
+    ),
     portByZone: tables.Port_Binding.index("availability_zone"),
     portByAddress: tables.Port_Binding.indexBy("address", (row) => hostKeys([row.address])),
     portByRouter: tables.Port_Binding.indexBy("router-id", (row) => row.external_ids.get("router-id")),

@@ -319,8 +319,12 @@ function checkPairs(input: unknown, column: ColumnSchema): [Atom, Atom][] {
   const isObject = typeof input === "object" && input !== null;
   if (!isObject || Array.isArray(input) || input instanceof Set || value === null)
     throw wrongTypeError(input, column);
-  const pairs: [unknown, unknown][] = input instanceof Map ? [...input] : Object.entries(input);
-  return pairs.map((pair) => [checkAtom(pair[0], key, column), checkAtom(pair[1], value, column)]);
+  const pairs: [Atom, Atom][] = [];
+  const add = (v: unknown, k: unknown) =>
+    pairs.push([checkAtom(k, key, column), checkAtom(v, value, column)]);
+  if (input instanceof Map) input.forEach(add);
+  else for (const [k, v] of Object.entries(input)) add(v, k);
+  return pairs;
 }
 
 function checkAtom(value: unknown, base: BaseType, column: ColumnSchema): Atom {

@@ -7,7 +7,7 @@
  * set of transactions.
  */
 import type { ZoneView } from "#core/model/index";
-import { sortByTunnelKey } from "#core/model/index";
+import { joinKey, sortByTunnelKey } from "#core/model/index";
 import type { DatapathBinding } from "#core/schema/ic-sb";
 import type { PlannedOperation } from "./operations.ts";
 
@@ -51,7 +51,7 @@ export class TunnelKeyAllocator {
    */
   allocatePortKey(transitSwitch: string, options: RowOptions): number | null {
     const { portBySwitchAndKey } = this.#view.icSbIndexes;
-    const used = (key: number) => portBySwitchAndKey.has(transitSwitch, key);
+    const used = (key: number) => portBySwitchAndKey.has(joinKey(transitSwitch, String(key)));
     return this.#allocate(`port ${transitSwitch}`, PORT_KEY_RANGE, used, options);
   }
 
@@ -90,7 +90,7 @@ export function hasTunnelKeyConflict(view: ZoneView, operation: PlannedOperation
   if (operation.kind !== "insert" || operation.table !== "Port_Binding") return false;
   const { transit_switch: name, tunnel_key: key } = operation.columns;
   if (typeof name !== "string" || typeof key !== "number") return false;
-  return view.icSbIndexes.portBySwitchAndKey.has(name, key);
+  return view.icSbIndexes.portBySwitchAndKey.has(joinKey(name, String(key)));
 }
 
 /**

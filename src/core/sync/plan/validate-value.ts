@@ -26,14 +26,12 @@ export function validateColumnValue(value: DatumInput, column: ColumnSchema): st
 function validateMap(value: object | null, column: ColumnSchema): string | null {
   if (value === null || value instanceof Set || Array.isArray(value))
     return `${formatValue(value)} is not a map`;
-  const pairs: readonly (readonly [Atom, Atom])[] = value instanceof Map ? [...value] : Object.entries(value);
-  const countError = validateCount(pairs.length, column);
-  if (countError !== null) return countError;
-  for (const [key, one] of pairs) {
-    const error = validateAtom(key, column.key) ?? (column.value && validateAtom(one, column.value));
-    if (error !== null) return error;
-  }
-  return null;
+  const map: ReadonlyMap<Atom, Atom> = value instanceof Map ? value : new Map(Object.entries(value));
+  let error = validateCount(map.size, column);
+  map.forEach((one, key) => {
+    error ??= validateAtom(key, column.key) ?? (column.value && validateAtom(one, column.value));
+  });
+  return error;
 }
 
 function validateCount(count: number, { min, max }: ColumnSchema): string | null {
