@@ -30,7 +30,7 @@ const updateSb = (update: string, uuid: string, row: AnyColumns): RandomChange =
 });
 /** Configures aggregates that equal or cover many of the random prefixes. */
 const ENABLE_AGGREGATES = [
-  updateNb("NB_Global", "az1", { options: { "ic-route-adv": "true", "ic-route-learn": "true" } }),
+  updateNb("NB_Global", "NB_Global", { options: { "ic-route-adv": "true", "ic-route-learn": "true" } }),
   updateNb("Logical_Router", "lr1", { options: { "ic-route-aggregate": "10.0.0.0/8,fd02::/16,fd00::/8" } }),
   updateNb("Logical_Router_Port", "lr2-ts1", {
     options: { "ic-route-aggregate": "10.2.0.0/15,168.0.0.0/6" },
@@ -47,7 +47,33 @@ const DIRECTED_SCENARIOS: Readonly<Record<string, readonly RandomChange[]>> = {
     { database: "sb", edits: [{ update: "Port_Binding", uuid: "cr-lr1-ts2", row: { chassis: null } }] },
     { database: "nb", edits: [{ update: "Logical_Router", uuid: "lr1", row: { enabled: true } }] },
   ],
-  // Each kind of local route to the aggregate replaces the discard route.
+  // A dynamic route suppresses a learned route when its datapath is assigned to the router.
+  "learned-routes sb.Datapath_Binding": [
+    updateNb("NB_Global", "NB_Global", { options: { "ic-route-learn": "true" } }),
+    updateNb("Logical_Router", "lr1", { load_balancer: [], load_balancer_group: [], static_routes: [] }),
+    {
+      database: "icSb",
+      edits: [
+        {
+          update: "Route",
+          uuid: "r0",
+          row: { transit_switch: "ts2", nexthop: "169.254.2.21", origin: "static" },
+        },
+      ],
+    },
+    updateSb("Datapath_Binding", "ts2", { nb_uuid: fixtureUuid("nb", "Logical_Router", "lr1") }),
+  ],
+  // In strict mode, a service monitor must not use the address of a local router port as its source.
+  "service-monitors nb.Logical_Router_Port": [
+    updateNb("NB_Global", "NB_Global", { options: { "ic-strict": "true" } }),
+    updateNb("Logical_Router_Port", "lr1-net", { networks: ["10.9.0.1/24"] }),
+  ],
+  // A transit router port is bound in this zone only while its chassis exists.
+  "transit-router-ports sb.Chassis": [
+    { database: "icNb", edits: [{ update: "Transit_Router_Port", uuid: "trp1", row: { chassis: "gw9" } }] },
+    updateSb("Chassis", "gw1", { name: "gw9" }),
+  ],
+  // A static or connected route to the aggregate replaces the discard route, but a dynamic route does not.
   "discard-routes": [
     ...ENABLE_AGGREGATES,
     updateNb("Logical_Router_Static_Route", "s1", { ip_prefix: "10.0.0.0/8" }),
@@ -97,6 +123,7 @@ const UNWATCHED_TABLES = new Map([
   ["gateways icSb.Availability_Zone", "the zone's name is in a text"],
   ["learned-routes icSb.Availability_Zone", "the zone's name is in a text"],
   ["port-bindings icSb.Availability_Zone", "the zone's name is in a text"],
+  ["transit-switches nb.Logical_Router", "routers are counted only for a write, and never cause one"],
   ["availability-zone icSb.Encap", "for what another row holds, see above; the same goes for those below"],
   ["availability-zone nb.Logical_Router", ""],
   ["availability-zone nb.Logical_Router_Port", ""],

@@ -58,7 +58,7 @@ export function runDirectedWalk(
   const walker = new RandomWalker(seed, reconcilers);
   for (const change of changes) {
     walker.settle();
-    walker.apply(change);
+    if (!walker.apply(change)) throw new Error(`invalid change: ${describeChange(change)}`);
   }
   return walker;
 }
@@ -110,13 +110,14 @@ class RandomWalker implements WalkResult {
     this.apply(this.#changes.next());
   }
 
-  apply(change: RandomChange): void {
-    this.#change(change.database, change.edits, describeChange(change));
+  /** Returns false if a server would reject the change. */
+  apply(change: RandomChange): boolean {
+    return this.#change(change.database, change.edits, describeChange(change));
   }
 
-  #change(database: DatabaseName, edits: readonly AnyEdit[], description: string): void {
+  #change(database: DatabaseName, edits: readonly AnyEdit[], description: string): boolean {
     const update = this.#edit(database, edits);
-    if (update === null || update.changes.length === 0) return;
+    if (update === null || update.changes.length === 0) return update !== null;
     this.steps++;
     for (const missed of this.tracker.handleChanges(update))
       this.missedUpdates.push({
@@ -124,6 +125,7 @@ class RandomWalker implements WalkResult {
         seed: this.#seed,
         change: description,
       });
+    return true;
   }
 
   /** Returns null if a server would reject the change. */
