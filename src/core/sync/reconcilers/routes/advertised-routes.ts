@@ -468,7 +468,9 @@ function buildDesiredRoutes(
     const key = getIcRouteKey(candidate, nexthop);
     const winner = winners.get(key);
     if (winner === undefined) winners.set(key, { candidate, nexthop });
-    else if (candidate.kind !== "aggregate") warnDuplicate(plan, candidate, winner.candidate, text);
+    // Several ports can have the same aggregate, and a routing protocol can return it. Neither is a mistake.
+    else if (candidate.kind !== "aggregate" && winner.candidate.kind !== "aggregate")
+      warnDuplicate(plan, candidate, winner.candidate, text);
   }
   return [...winners].map(([key, { candidate, nexthop }]) => ({
     keys: [key],

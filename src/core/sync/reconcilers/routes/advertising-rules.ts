@@ -21,7 +21,7 @@ import { findFirstRejection } from "../shared/rules.ts";
 import type { PrefixRuleContext } from "./route-filters.ts";
 import { createPrefixRules } from "./route-filters.ts";
 
-export type RouteSourceKind = "static" | "connected" | "loadbalancer" | "dynamic" | "aggregate";
+export type RouteSourceKind = "static" | "connected" | "loadbalancer" | "aggregate" | "dynamic";
 
 /**
  * A route that could be advertised. If several candidates map to the same IC-SB row, the order of

@@ -7,12 +7,9 @@ import type { Uuid } from "ovsdb-client-ts";
 import type { ChangeBatchContext, RowChange, ZoneView } from "#core/model/index";
 import {
   AGGREGATE_KEY,
-  DYNAMIC_ROUTES_BY_NETWORK,
   defineIndexes,
   findCoveringAggregate,
-  findOldAndNewRouterIds,
   findRoutersByStaticRoute,
-  findRoutesAffectedByDatapath,
   isAggregateRoute,
   isColumnChanged,
   isLearnedRoute,
@@ -71,18 +68,6 @@ export const discardRouteReconciler: Reconciler = {
             : [],
         ),
     },
-    sb: {
-      Learned_Route: (change, view, batch) =>
-        oldAndNewRows(change).flatMap((route) =>
-          findOldAndNewRouterIds(view, batch, route.datapath).flatMap((router) =>
-            keysIfAggregated(view, router, route.ip_prefix),
-          ),
-        ),
-      Datapath_Binding: (change, view) =>
-        findRoutesAffectedByDatapath(view, change).flatMap(({ router, prefix }) =>
-          keysIfAggregated(view, router, prefix),
-        ),
-    },
     icSb: {
       Route: (change, view) =>
         oldAndNewRows(change).flatMap((route) =>
@@ -132,11 +117,12 @@ export const discardRouteReconciler: Reconciler = {
 
 /**
  * Returns the route tables of the transit ports on which a router advertises an aggregate. The result is
- * empty if the router has a connected or dynamic route to the same network.
+ * empty if the router is connected to the same network. A dynamic route does not replace the discard route,
+ * because it may be the aggregate itself, which would send the packets back to another zone.
  */
 function listUnprotectedTables(view: ZoneView, router: LogicalRouter, network: string): string[] {
   const prefix = parsePrefix(network);
-  if (prefix === null || DYNAMIC_ROUTES_BY_NETWORK.find(view, router, network).length > 0) return [];
+  if (prefix === null) return [];
   const tables = new Set<string>();
   for (const route of getIndexes(view).aggregates.find(makeWorkKey(router._uuid, network))) {
     const routerPort = view.nb.Logical_Router_Port.get(route.external_ids.get("nb-id") ?? "");

@@ -37,12 +37,16 @@ import { passesFilters } from "./advertising-rules.ts";
 import { listCoveredPrefixes } from "./covered-prefixes.ts";
 import { usesAggregation } from "./tables.ts";
 
+/**
+ * Configured routes precede dynamic routes. A routing protocol can return a route that this zone advertises,
+ * and the advertisement would oscillate if the returned route could replace it.
+ */
 const SOURCE_PRIORITY: Readonly<Record<RouteSourceKind, number>> = {
   static: 0,
   connected: 1,
   loadbalancer: 2,
-  dynamic: 3,
-  aggregate: 4,
+  aggregate: 3,
+  dynamic: 4,
 };
 
 const getAttachedRouterSet = memoizePerPass(

@@ -106,6 +106,13 @@ const remoteRoutes = (...prefixes: string[]): FixtureRows => ({
     })),
   },
 });
+const dynamicRoute = (ip_prefix: string): FixtureRows => ({
+  sb: {
+    Datapath_Binding: [{ _uuid: "d1", tunnel_key: 1, nb_uuid: ROUTER_ID }],
+    Port_Binding: [{ logical_port: "x", datapath: "d1", tunnel_key: 1 }],
+    Learned_Route: [{ datapath: "d1", logical_port: "x", ip_prefix }],
+  },
+});
 const AGGREGATED = ["aggregate 10.1.0.0/16", "discard 10.1.0.0/16"];
 
 const CASES: readonly (readonly [string, RouterFixture, readonly string[]])[] = [
@@ -177,6 +184,21 @@ const CASES: readonly (readonly [string, RouterFixture, readonly string[]])[] = 
     "lets the router learn a more specific route, but not an equal one",
     { routes: ["10.1.2.0/24"], more: remoteRoutes("10.1.0.0/16", "10.1.7.0/24") },
     [...AGGREGATED, "learned 10.1.7.0/24"],
+  ],
+  [
+    "and its discard route take precedence over an equal dynamic route",
+    { routes: ["10.1.2.0/24"], more: dynamicRoute("10.1.0.0/16") },
+    AGGREGATED,
+  ],
+  [
+    "takes precedence over an equal dynamic route in both route tables",
+    { networks: ["10.1.1.1/24"], port: { route_table: "red" }, more: dynamicRoute("10.1.0.0/16") },
+    ["aggregate 10.1.0.0/16", "aggregate 10.1.0.0/16 red", "discard 10.1.0.0/16 red"],
+  ],
+  [
+    "without a contributor does not suppress an equal dynamic route",
+    { more: dynamicRoute("10.1.0.0/16") },
+    ["connected-dynamic 10.1.0.0/16"],
   ],
   ["does not count a learned route", { more: remoteRoutes("10.1.7.0/24") }, ["learned 10.1.7.0/24"]],
   [
