@@ -3,6 +3,7 @@ import { randomUUID } from "node:crypto";
 import { describe, expect, it } from "vitest";
 import { icNb } from "#core/schema/ic-nb";
 import { icSb } from "#core/schema/ic-sb";
+import { ensureSidOvn, INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import { createTestController, settle, startTestSandbox, writeDatabase } from "#test/harness/zones/zones";
@@ -117,4 +118,29 @@ describe("tunnel keys", { timeout: 4 * WAIT_TIMEOUT_MS }, () => {
     expect(datapaths()).toEqual(before);
     expect([...warnings]).toEqual([]);
   });
+});
+
+it("a new transit switch does not limit ovn-northd 26.03 after ic-vxlan_mode was removed, or in a large zone", {
+  timeout: INSTALL_TIMEOUT_MS,
+}, async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], ovnRoot: (await ensureSidOvn()).root });
+  const az1 = createTestController(sandbox, "az1");
+  const nbctl = (...args: string[]) => sandbox.run("ovn-nbctl", ["--wait=sb", ...args], "az1");
+  const getLimitAfter = async (...command: string[]) => {
+    await sandbox.run("ovn-ic-nbctl", command);
+    await settle(sandbox, az1);
+    await nbctl("sync");
+    return Number(JSON.parse(await nbctl("get", "NB_Global", ".", "options:max_tunid")));
+  };
+  az1.start();
+  expect(await getLimitAfter("ts-add", "ts1")).toBe(1023);
+  await nbctl("remove", "Logical_Switch", "ts1", "other_config", "ic-vxlan_mode");
+  expect(await getLimitAfter("ts-add", "ts2")).toBeGreaterThan(1023);
+
+  await getLimitAfter("ts-del", "ts1", "--", "ts-del", "ts2");
+  await nbctl(...Array.from({ length: 1024 }, (_, i) => ["--", "ls-add", `ls${i}`]).flat());
+  expect(await getLimitAfter("ts-add", "ts3")).toBeGreaterThan(1023);
+  await nbctl("ls-add", "last");
+  const find = ["--bare", "--columns=tunnel_key", "find", "Datapath_Binding", "external_ids:name=last"];
+  expect(await sandbox.run("ovn-sbctl", find, "az1")).toMatch(/^\d+/);
 });

@@ -26,6 +26,7 @@ import {
   selectDatapathKey,
   sortDatapathsByPreference,
 } from "#core/sync/plan/index";
+import { selectVxlanModeValue, VXLAN_MODE_KEY } from "./vxlan-mode.ts";
 
 export const transitSwitchReconciler: Reconciler = {
   name: "transit-switches",
@@ -175,12 +176,10 @@ function planSwitch(
   const others = transitSwitch === undefined ? [...redundant, ...foreign] : redundant;
   const desired: DesiredRow<"nb", "Logical_Switch">[] = [];
   if (transitSwitch !== undefined) {
-    const keys: Record<string, string> = { "interconn-ts": name };
+    const keys: Record<string, string | null> = { "interconn-ts": name };
     if (datapath !== undefined) keys["requested-tnl-key"] = String(datapath.tunnel_key);
-    const vxlanMode = view.vxlanMode;
-    if (chosen === undefined || isTrue(chosen.other_config.get("ic-vxlan_mode")) !== vxlanMode) {
-      keys["ic-vxlan_mode"] = String(vxlanMode);
-    }
+    if (chosen === undefined || isTrue(chosen.other_config.get(VXLAN_MODE_KEY)) !== view.vxlanMode)
+      keys[VXLAN_MODE_KEY] = selectVxlanModeValue(view, name);
     desired.push({
       keys: [""],
       columns: {},

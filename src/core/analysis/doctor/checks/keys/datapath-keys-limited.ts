@@ -3,9 +3,7 @@ import { getMaxDatapathKeys } from "#core/analysis/doctor/shared/tunnel-keys";
 import { removeKeyFix } from "#core/analysis/fixes/automatic-fixes";
 import { recomputeNorthdFix, uniqueNameOrUuid } from "#core/analysis/fixes/fixes";
 import { switchRef } from "#core/model/index";
-
-/** ovn-northd enables VXLAN mode if this key is set on any switch. The key's value is ignored. */
-const VXLAN_MODE_KEY = "ic-vxlan_mode";
+import { VXLAN_MODE_KEY } from "#core/sync/reconcilers/index";
 
 const VXLAN_DATAPATH_KEY_LIMIT = 4096;
 

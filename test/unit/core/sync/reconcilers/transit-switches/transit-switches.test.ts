@@ -1,7 +1,8 @@
-import { describe } from "vitest";
+import { describe, expect, it } from "vitest";
 import { transitSwitchReconciler } from "#core/sync/reconcilers/transit-switches/transit-switches";
 import type { FixtureRow, FixtureRows } from "#test/harness/memory/memory-zone";
-import { fixtureUuid } from "#test/harness/memory/memory-zone";
+import { fixtureUuid, MemoryZone } from "#test/harness/memory/memory-zone";
+import { formatPlan, planItem } from "../support/plan-summary.ts";
 import { itPlans, mergeRows, twoZones } from "../support/table-tests.ts";
 
 const icNbSwitch: FixtureRows = { icNb: { Transit_Switch: [{ name: "ts1" }] } };
@@ -208,4 +209,43 @@ describe("a datapath without a transit switch", () => {
       given: mergeRows(twoZones(), datapath({ transit_switch: "", type: "transit-router" })),
     },
   ]);
+});
+
+describe("ic-vxlan_mode of transit switch ts1", () => {
+  const transitSwitch = (name: string, value?: string): FixtureRows => {
+    const key: Record<string, string> = value === undefined ? {} : { "ic-vxlan_mode": value };
+    return { nb: { Logical_Switch: [{ name, other_config: { "interconn-ts": name, ...key } }] } };
+  };
+  const router = (row: FixtureRow<"nb", "Logical_Router"> = {}): FixtureRows => ({
+    nb: { Logical_Router: [{ name: "lr1", ...row }] },
+  });
+  const allKeysUsed: FixtureRows = {
+    nb: { Logical_Switch: Array.from({ length: 1023 }, (_, i) => ({ name: `ls${i}` })) },
+  };
+
+  it.each([
+    ["false", "the zone needs exactly 1,023 keys", [allKeysUsed, transitSwitch("ts2", "false")]],
+    [null, "the zone needs 1,024 keys", [allKeysUsed, router(), transitSwitch("ts2", "false")]],
+    ["false", "the 1,024th datapath is a disabled router", [allKeysUsed, router({ enabled: false })]],
+    [
+      "false",
+      "the 1,024th datapath is a transit router",
+      [allKeysUsed, router({ options: { "interconn-tr": "tr1" } })],
+    ],
+    [null, "no other transit switch has the key", [transitSwitch("ts2"), transitSwitch("ts3")]],
+    ["false", "one other transit switch has the key", [transitSwitch("ts2"), transitSwitch("ts3", "false")]],
+    ["true", "VXLAN mode is on", [allKeysUsed, router(), transitSwitch("ts2"), vxlan]],
+    ["false", "VXLAN mode ends", [transitSwitch("ts1", "true")]],
+    [
+      null,
+      "VXLAN mode ends in a zone that needs 1,024 keys",
+      [transitSwitch("ts1", "true"), allKeysUsed, router()],
+    ],
+  ])("is %s if %s", (expected, _, rows) => {
+    const { view } = new MemoryZone(mergeRows(twoZones(), icNbSwitch, ...rows));
+    const { plan } = planItem(transitSwitchReconciler, "ts1", view, false);
+    const operations = formatPlan(plan).filter((line) => line.startsWith("nb "));
+    expect(operations).toHaveLength(1);
+    expect(/ic-vxlan_mode=(true|false)/.exec(operations.join())?.[1] ?? null).toBe(expected);
+  });
 });

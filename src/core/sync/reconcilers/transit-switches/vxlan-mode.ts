@@ -1,0 +1,44 @@
+/** Decides whether a transit switch gets the key that limits ovn-northd's datapath tunnel keys. */
+import type { ZoneView } from "#core/model/index";
+import { memoizePerPass } from "#core/model/index";
+
+/**
+ * The key in Logical_Switch.other_config that enables VXLAN mode in ovn-northd 25.03 and later. ovn-northd
+ * ignores the value, so `false` also limits the zone to `MAX_VXLAN_DATAPATH_KEYS`.
+ */
+export const VXLAN_MODE_KEY = "ic-vxlan_mode";
+
+/** The number of tunnel keys for a zone's own switches and routers in VXLAN mode. */
+const MAX_VXLAN_DATAPATH_KEYS = 1023;
+
+/**
+ * Returns the value of `VXLAN_MODE_KEY` for a new transit switch, or for one whose mode changes. Returns null
+ * if the key must be absent.
+ *
+ * OVN's controller always writes the key. This controller omits `false` if the zone already exceeds the limit,
+ * or if an administrator has lifted the limit by removing the key from all other transit switches.
+ */
+export function selectVxlanModeValue(view: ZoneView, transitSwitch: string): "true" | "false" | null {
+  if (view.vxlanMode) return "true";
+  const { localKeys, marked, unmarked } = countDatapaths(view);
+  const hasOther = (names: ReadonlySet<string>) => names.size > Number(names.has(transitSwitch));
+  return localKeys > MAX_VXLAN_DATAPATH_KEYS || (hasOther(unmarked) && !hasOther(marked)) ? null : "false";
+}
+
+/**
+ * Counts the datapaths that need a local tunnel key, and groups the names of the transit switches by whether
+ * they have `VXLAN_MODE_KEY`.
+ */
+const countDatapaths = memoizePerPass((view: ZoneView) => {
+  const [marked, unmarked] = [new Set<string>(), new Set<string>()];
+  let localKeys = 0;
+  for (const { other_config } of view.nb.Logical_Switch) {
+    const name = other_config.get("interconn-ts");
+    if (name === undefined) localKeys++;
+    else (other_config.has(VXLAN_MODE_KEY) ? marked : unmarked).add(name);
+  }
+  // ovn-northd creates no datapath for a disabled router.
+  for (const { enabled, options } of view.nb.Logical_Router)
+    if (enabled !== false && !options.has("interconn-tr")) localKeys++;
+  return { localKeys, marked, unmarked };
+});
