@@ -236,6 +236,18 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
   }
 
   /**
+   * Replaces the list of remotes; see `Session.setRemotes`. If the `readFrom` option is set, the new list also
+   * applies to replication while no relay is usable.
+   *
+   * @throws ConnectionError for an invalid remote. The old remotes then stay in effect.
+   * @example client.setRemotes(remotes.filter((remote) => remote !== client.session.remote));
+   */
+  setRemotes(remotes: string | readonly string[]): void {
+    this.session.setRemotes(remotes);
+    this.#relayReader?.relays.setSourceRemotes(parseRemotes(remotes).map(formatRemote));
+  }
+
+  /**
    * The session that the replicas use. Same as `session` unless `readFrom` is set.
    * @example client.replicationSession.onStateChange((state) => console.log(state));
    */

@@ -38,6 +38,7 @@ export type LoggingCallbacks = Required<
     | "onCommitted"
     | "onRejected"
     | "onLockChange"
+    | "onHandover"
     | "onFeaturesDisabled"
     | "onRbacError"
     | "log"
@@ -81,6 +82,7 @@ export function createLoggingCallbacks(
       if (!held && (isShuttingDown() || controller().paused)) return;
       log.info("ovn_ic", held ? LOCK_MESSAGES[lock].got : LOCK_MESSAGES[lock].lost);
     },
+    onHandover: (message) => log.warn("ovn_ic", toPrintable(message)),
     onFeaturesDisabled: (features) => {
       for (const feature of features) log.info("ovn_ic", feature);
     },

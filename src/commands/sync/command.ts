@@ -70,6 +70,7 @@ async function syncOnce(options: SyncCommandOptions, signals: TerminationSignals
     finding: findings.finding,
     onCommitted: (transaction) => record.transactions.push(transaction),
     warn: (note) => record.warn(note),
+    onHandover: (message) => record.printWarning(message),
     onProblem: (problem) => record.printWarning(describeProblem(problem)),
   });
   return runControllerUntil(

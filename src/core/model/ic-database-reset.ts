@@ -16,6 +16,12 @@ import type { ZoneView } from "./zone-view.ts";
 export const IC_NB_UUID_KEY = "interconn-nb";
 export const IC_SB_UUID_KEY = "interconn-sb";
 
+/** The name of an IC database. */
+export type IcDatabaseName = "icNb" | "icSb";
+
+/** For each IC database, the table whose only row identifies the database. */
+export const IC_GLOBAL_TABLES = { icNb: "IC_NB_Global", icSb: "IC_SB_Global" } as const;
+
 /** The names of local resources that are missing from IC-NB after the database was replaced. */
 export interface OrphanedResources {
   readonly switches: readonly string[];
@@ -51,7 +57,7 @@ export const findOrphans = memoizePerPass((view: ZoneView): OrphanedResources | 
  * in the zone's NB.
  */
 export function isIcNbReplaced(view: ZoneView): boolean {
-  return isReplaced(view, IC_NB_UUID_KEY, view.icNb.IC_NB_Global.first());
+  return isReplaced(view, "icNb");
 }
 
 /**
@@ -59,21 +65,32 @@ export function isIcNbReplaced(view: ZoneView): boolean {
  * in the zone's NB. After a replacement, other zones may not have registered in the new database yet.
  */
 export function isIcSbReplaced(view: ZoneView): boolean {
-  return isReplaced(view, IC_SB_UUID_KEY, view.icSb.IC_SB_Global.first());
+  return isReplaced(view, "icSb");
 }
 
-function isReplaced(view: ZoneView, key: string, globalRow: { readonly _uuid: string } | undefined): boolean {
-  const uuid = getRecordedUuid(view, key);
-  return uuid !== undefined && uuid !== globalRow?._uuid;
+function isReplaced(view: ZoneView, database: IcDatabaseName): boolean {
+  const { recorded, current } = getIcDatabaseIdentity(view, database);
+  return recorded !== null && recorded !== current;
 }
 
-function getRecordedUuid({ nb }: ZoneView, key: string): string | undefined {
-  return nb.NB_Global.first()?.external_ids.get(key);
+/**
+ * Returns the UUID of an IC database's global row, as recorded in the zone's NB and as found in the database.
+ * A missing UUID is null.
+ */
+export function getIcDatabaseIdentity(
+  { nb, icNb, icSb }: ZoneView,
+  database: IcDatabaseName,
+): Record<"recorded" | "current", string | null> {
+  const [key, globalRow] =
+    database === "icNb"
+      ? [IC_NB_UUID_KEY, icNb.IC_NB_Global.first()]
+      : [IC_SB_UUID_KEY, icSb.IC_SB_Global.first()];
+  return { recorded: nb.NB_Global.first()?.external_ids.get(key) ?? null, current: globalRow?._uuid ?? null };
 }
 
 /** Returns the recorded UUID of IC_NB_Global, or null. */
 export function getRecordedIcNbUuid(view: ZoneView): string | null {
-  return getRecordedUuid(view, IC_NB_UUID_KEY) ?? null;
+  return getIcDatabaseIdentity(view, "icNb").recorded;
 }
 
 function findMissingNames(
@@ -129,6 +146,28 @@ export function describeIcSbReset(view: ZoneView, seconds: number): Diagnostic {
     text:
       `IC-SB was recreated: deletions are delayed for ${seconds} seconds ` +
       "so that other zones can register again",
+    subject: nbGlobalRef(view),
+  };
+}
+
+/**
+ * Explains why the controller avoids some remotes of an IC database.
+ *
+ * @param uuid the UUID of the global row in the database that the zone uses
+ */
+export function describeClusterSplit(
+  view: ZoneView,
+  database: IcDatabaseName,
+  uuid: string,
+  avoidedRemotes: readonly string[],
+): Diagnostic {
+  const summary =
+    `the ${database === "icNb" ? "IC-NB" : "IC-SB"} remotes belong to different clusters: ` +
+    `ignoring ${avoidedRemotes.join(", ")}, where ${IC_GLOBAL_TABLES[database]} is not ${uuid}`;
+  return {
+    reason: "ic-cluster-split",
+    text: `${summary}. Join the ignored servers to the cluster again. If they replace the cluster, stop its remaining servers`,
+    summary,
     subject: nbGlobalRef(view),
   };
 }

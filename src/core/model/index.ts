@@ -38,13 +38,16 @@ export {
   listPortGroupSetNames,
   parsePortGroupSetName,
 } from "./generated-address-sets.ts";
-export type { OrphanedResources } from "./ic-database-reset.ts";
+export type { IcDatabaseName, OrphanedResources } from "./ic-database-reset.ts";
 export {
+  describeClusterSplit,
   describeIcSbReset,
   describeOrphans,
   findOrphans,
   formatOrphans,
+  getIcDatabaseIdentity,
   getRecordedIcNbUuid,
+  IC_GLOBAL_TABLES,
   IC_NB_RESET_REASON,
   IC_NB_UUID_KEY,
   IC_SB_UUID_KEY,

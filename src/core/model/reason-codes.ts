@@ -10,6 +10,8 @@ export const REASON_CODES = {
   "zone-not-registered": "The zone's controller has not registered the zone in IC-SB.",
   "ic-sb-recreated": "IC-SB was recreated, and other zones may not have registered again.",
   "ic-nb-recreated": "IC-NB was recreated; the zone keeps its transit switches, routers and ports.",
+  "ic-cluster-split":
+    "The remotes of an IC database belong to different clusters; the zone ignores some of them.",
   "no-zone-name": "NB_Global.name is empty; the zone's IC-SB rows are no longer updated.",
   "former-zone-owns-rows": "The zone's gateways or ports are still registered under its former name.",
   "row-reassigned": "Another client reassigned a row of this zone to another zone.",

@@ -93,6 +93,7 @@ export class RelayManager {
   /** Maximum allowed relay lag, and the interval between lag checks. */
   #maxLagMs: number;
   readonly #retryIntervalMs: number;
+  #sourceRemotes: readonly string[];
   #usingRelay = true;
   /** The time at which `#usingRelay` was last set, as a `monotonicNow` timestamp. */
   #switchedAt = monotonicNow();
@@ -120,6 +121,7 @@ export class RelayManager {
 
   constructor(options: RelayManagerOptions) {
     this.#options = options;
+    this.#sourceRemotes = options.source;
     const { writeSession: to, readSession: from, timing } = options;
     this.#maxLagMs = getMaxLagMs(timing.probeInterval);
     this.#retryIntervalMs = timing.relayRetryInterval ?? RETRY_INTERVAL_MS;
@@ -143,6 +145,12 @@ export class RelayManager {
     const isSooner = getMaxLagMs(milliseconds) < this.#maxLagMs;
     this.#maxLagMs = getMaxLagMs(milliseconds);
     if (isSooner && this.#run !== null && this.#timer !== undefined) this.#scheduleLagCheck(this.#run.signal);
+  }
+
+  /** Replaces the remotes from which the client replicates while no relay is usable. */
+  setSourceRemotes(remotes: readonly string[]): void {
+    this.#sourceRemotes = remotes;
+    if (!this.#usingRelay) this.#options.readSession.setRemotes(remotes);
   }
 
   /**
@@ -370,7 +378,8 @@ export class RelayManager {
     this.#failures = 0;
     // Do not count the intentional disconnect as a failure.
     this.#previousState = "void";
-    const { readSession: from, relays, source, log } = this.#options;
+    const { readSession: from, relays, log } = this.#options;
+    const source = this.#sourceRemotes;
     if (!relayed)
       log("warn", "ovsdb_cs", `no usable relay in ${relays.join()}; reading from ${source.join()}`);
     from.setRemotes(relayed ? relays : source);

@@ -21,6 +21,7 @@ import {
 import type { CommitOutcome, FailoverReconciler, PlannedTransaction } from "../plan/index.ts";
 import { Scheduler } from "../scheduler/index.ts";
 import { AccessProbe } from "./access-probe.ts";
+import { ClusterSelector } from "./cluster-selector.ts";
 import { commitPlanned } from "./commit.ts";
 import { ConditionManager } from "./condition-manager.ts";
 import type { DatabaseConnections } from "./connections.ts";
@@ -32,6 +33,7 @@ import type { ControllerConfig, ControllerState, ControllerStatus } from "./opti
 import { ProbeIntervalUpdater } from "./probe-intervals.ts";
 import { RoleProbe } from "./role-probe.ts";
 import { SequenceBarrier } from "./sequence-barrier.ts";
+import { ZoneHandover } from "./zone-handover.ts";
 import type { ZoneLockLease } from "./zone-lock-lease.ts";
 
 /**
@@ -77,6 +79,9 @@ export class Controller {
   readonly #probes: ProbeIntervalUpdater;
   readonly #conditions: ConditionManager;
   readonly #locks: ControllerLocks;
+  readonly #handover: ZoneHandover;
+  readonly #clusterSelectors: ReadonlyMap<DatabaseName, ClusterSelector>;
+  readonly #commitsInFlight = new Set<PlannedTransaction>();
   /** Null for a read-only controller, which sends no writes. */
   readonly #accessProbe: AccessProbe | null;
   readonly #roleProbes: ReadonlyMap<"icNb" | "icSb", RoleProbe>;
@@ -134,6 +139,23 @@ export class Controller {
             ),
             this.#createFailoverQueue(failover.moves, () => this.#failoverRole()),
           ];
+    this.#handover = new ZoneHandover({
+      connections: this.connections,
+      zoneLock: this.#locks.zoneLock,
+      handlesGatewayFailover: failover !== undefined,
+      isUsable: (name) => this.#isUsable(name),
+      describeCertificateProblem: () =>
+        this.#areRowsComplete() ? (describeNameMismatch(this.view)?.summary ?? null) : null,
+      isCommitting: () =>
+        [...this.#commitsInFlight].some(({ database }) => this.connections[database].client.connected),
+      onHandover: (message) => options.onHandover?.(message),
+    });
+    this.#clusterSelectors = new Map(
+      (["icNb", "icSb"] as const).map((name) => [
+        name,
+        new ClusterSelector(name, this.connections, this.view, options, () => this.#updateState()),
+      ]),
+    );
     this.#roleProbes = new Map(
       (["icNb", "icSb"] as const).map((name) => [
         name,
@@ -209,6 +231,7 @@ export class Controller {
   start(): void {
     this.#requestLocks();
     for (const name of DATABASE_NAMES) this.connections[name].client.start();
+    if (this.#options.readOnly !== true) this.#handover.start();
     setTimeout(() => {
       this.#northboundWaitOver = true;
       this.#scheduleTick();
@@ -282,7 +305,11 @@ export class Controller {
     this.scheduler.setEnabled(false);
     if (this.#timer !== null) clearTimeout(this.#timer);
     this.#locks.cancelGracePeriod();
-    await Promise.all(DATABASE_NAMES.map((name) => this.connections[name].client.close()));
+    this.#handover.stop();
+    await Promise.all([
+      ...DATABASE_NAMES.map((name) => this.connections[name].client.close()),
+      ...[...this.#clusterSelectors.values()].map((selector) => selector.stopPolling()),
+    ]);
   }
 
   get #isClosed(): boolean {
@@ -396,10 +423,17 @@ export class Controller {
     if (disabled.length > 0) this.#options.onFeaturesDisabled?.(disabled);
   }
 
-  /** Checks whether every replica has received its initial dump, and the access to IC-SB is known. */
+  /** Checks whether a replica is in sync with its server, and that server belongs to the right cluster. */
+  #isUsable(name: DatabaseName): boolean {
+    return (
+      this.connections[name].replica.complete && (this.#clusterSelectors.get(name)?.acceptsReplica ?? true)
+    );
+  }
+
+  /** Checks whether every replica is usable, and the access to IC-SB is known. */
   #areRowsComplete(): boolean {
     if (this.#accessProbe?.pending === true) return false;
-    return DATABASE_NAMES.every((name) => this.connections[name].replica.complete);
+    return DATABASE_NAMES.every((name) => this.#isUsable(name));
   }
 
   /**
@@ -439,8 +473,7 @@ export class Controller {
   }
 
   #failoverRole(): FailoverRole {
-    const { sb, icSb } = this.connections;
-    if (this.#isStopped || !sb.replica.complete || !icSb.replica.complete) return "off";
+    if (this.#isStopped || !this.#isUsable("sb") || !this.#isUsable("icSb")) return "off";
     return this.#locks.ownsZone ? "active" : "standby";
   }
 
@@ -459,6 +492,7 @@ export class Controller {
     setImmediate(() => {
       this.#tickScheduled = false;
       if (this.#isClosed) return;
+      for (const selector of this.#clusterSelectors.values()) selector.update();
       this.#refreshState();
       this.#runFailover();
       this.#reportRbacErrors();
@@ -531,7 +565,9 @@ export class Controller {
     verifyRows: boolean,
   ): Promise<CommitOutcome> {
     const began = performance.now();
+    this.#commitsInFlight.add(planned);
     const outcome = await commitPlanned(this.connections, lease, planned, verifyRows);
+    this.#commitsInFlight.delete(planned);
     if (outcome.denied === true && !this.view.restricted) void this.#accessProbe?.run();
     this.#options.onOutcome?.(planned, outcome, performance.now() - began);
     if (outcome.status === "committed") this.#options.onCommitted?.(planned);

@@ -36,20 +36,20 @@ interface LockListeners extends Pick<ControllerOptions, "onLockChange"> {
 
 export class ControllerLocks {
   readonly lease: ZoneLockLease;
+  readonly zoneLock: Lock;
   readonly #connections: DatabaseConnections;
-  readonly #zoneLock: Lock;
   readonly #icLock: Lock;
   #takeoverComplete = false;
   #graceTimer: NodeJS.Timeout | null = null;
 
   constructor(connections: DatabaseConnections, listeners: LockListeners) {
     this.#connections = connections;
-    this.#zoneLock = connections.sb.client.lock(ZONE_LOCK);
+    this.zoneLock = connections.sb.client.lock(ZONE_LOCK);
     this.#icLock = connections.icSb.client.lock(IC_SB_LOCK);
-    this.lease = new ZoneLockLease(connections.sb.client.session, this.#zoneLock);
-    this.#zoneLock.onChange((held) => {
+    this.lease = new ZoneLockLease(connections.sb.client.session, this.zoneLock);
+    this.zoneLock.onChange((held) => {
       listeners.onLockChange?.(ZONE_LOCK, held);
-      void this.#completeTakeover(this.#zoneLock, (acquired) => {
+      void this.#completeTakeover(this.zoneLock, (acquired) => {
         this.#takeoverComplete = acquired;
         listeners.onZoneOwnerChange();
       });
@@ -61,7 +61,7 @@ export class ControllerLocks {
   }
 
   get holdsZoneLock(): boolean {
-    return this.#zoneLock.held;
+    return this.zoneLock.held;
   }
 
   /**
@@ -69,17 +69,17 @@ export class ControllerLocks {
    * holder.
    */
   get ownsZone(): boolean {
-    return this.#zoneLock.held && this.#takeoverComplete;
+    return this.zoneLock.held && this.#takeoverComplete;
   }
 
   request(): void {
-    this.#zoneLock.request();
+    this.zoneLock.request();
     this.#icLock.request();
   }
 
   release(): void {
     this.cancelGracePeriod();
-    void this.#zoneLock.release();
+    void this.zoneLock.release();
     void this.#icLock.release();
   }
 
@@ -94,13 +94,10 @@ export class ControllerLocks {
     isActive,
     isRestricted,
   }: Record<"canWrite" | "isActive" | "isRestricted", boolean>): void {
-    if (this.#zoneLock.held && canWrite && !isRestricted) {
+    if (this.zoneLock.held && canWrite && !isRestricted) {
       this.cancelGracePeriod();
       this.#icLock.request();
-    } else if (
-      isRestricted ||
-      (!this.#zoneLock.held && (isActive || this.#connections.sb.replica.complete))
-    ) {
+    } else if (isRestricted || (!this.zoneLock.held && (isActive || this.#connections.sb.replica.complete))) {
       this.cancelGracePeriod();
       void this.#icLock.release();
     } else this.#graceTimer ??= setTimeout(() => void this.#icLock.release(), IC_LOCK_GRACE_MS).unref();

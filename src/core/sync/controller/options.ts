@@ -80,6 +80,11 @@ export interface ControllerOptions extends ControllerConnectOptions {
   /** Called when the zone lock (`ovn_ic`) or the IC-SB lock (`ovn_ic_sb`) is acquired or lost. */
   readonly onLockChange?: (lock: "ovn_ic" | "ovn_ic_sb", held: boolean) => void;
   /**
+   * Called before the controller releases the zone lock because it has lost a database that a standby can
+   * use. The callback receives one line of text with the reason.
+   */
+  readonly onHandover?: (message: string) => void;
+  /**
    * Called whenever the list of disabled features changes. The callback receives one line of text for each
    * feature that the servers' schemas do not support.
    */

@@ -1,0 +1,145 @@
+/**
+ * Keeps the controller on the right cluster if the remotes of an IC database belong to different clusters.
+ * This happens when a member loses its files and creates a cluster of its own.
+ *
+ * The identity of a database is the UUID of its global row, which the controller records in NB. As long as
+ * the replica has the recorded identity, the selector sends nothing. Otherwise the replica is unusable, and
+ * the selector polls every remote:
+ * - If a remote has the recorded identity, the client avoids the remotes that have another one. Polling
+ *   continues until no such remote is left.
+ * - If no remote has it, the database was recreated, and `DatabaseResetGuard` protects the zone. Polling
+ *   continues while a remote is unreachable, because the previous cluster may return.
+ */
+import { formatRemote, parseRemotes } from "ovsdb-client-ts";
+import type { IcDatabaseName, ZoneView } from "#core/model/index";
+import { describeClusterSplit, getIcDatabaseIdentity, IC_GLOBAL_TABLES, SCHEMAS } from "#core/model/index";
+import type { DatabaseConnections } from "./connections.ts";
+import type { ControllerOptions } from "./options.ts";
+import type { ServerIdentity } from "./server-identity-probe.ts";
+import { ServerIdentityProbe } from "./server-identity-probe.ts";
+
+/** Selects the remotes of one IC database. It has no effect if the database has a single remote. */
+export class ClusterSelector {
+  readonly #database: IcDatabaseName;
+  readonly #connection: DatabaseConnections[IcDatabaseName];
+  readonly #view: ZoneView;
+  readonly #options: ControllerOptions;
+  readonly #onChange: () => void;
+  readonly #remotes: readonly string[];
+  /** One probe for each remote while polling; otherwise empty. */
+  #probes: readonly ServerIdentityProbe[] = [];
+  /** The identity that was recorded when the probes were started. */
+  #recordedUuid: string | null = null;
+  /** The identity that was recorded when the controller accepted another one without a reply from all remotes. */
+  #previousUuid: string | null = null;
+  /** The warning that was last reported; null if the remotes agree. */
+  #warning: string | null = null;
+
+  /** @param onChange called when `update` must be called again */
+  constructor(
+    database: IcDatabaseName,
+    connections: DatabaseConnections,
+    view: ZoneView,
+    options: ControllerOptions,
+    onChange: () => void,
+  ) {
+    this.#database = database;
+    this.#connection = connections[database];
+    this.#view = view;
+    this.#options = options;
+    this.#onChange = onChange;
+    this.#remotes = [...new Set(parseRemotes(options.remotes[database]).map(formatRemote))];
+  }
+
+  /** Whether the controller may act on the replica, provided that the replica is complete. */
+  get acceptsReplica(): boolean {
+    const { recorded, current } = getIcDatabaseIdentity(this.#view, this.#database);
+    if (recorded === null || this.#remotes.length === 1) return true;
+    const preferred = this.#findPreferredUuid(recorded);
+    if (this.#writesToAnotherServer) return this.#hasPolledAll && (preferred ?? current) === current;
+    if (preferred !== null) return current === preferred;
+    return current === recorded || this.#hasPolledAll;
+  }
+
+  /** Starts or stops polling, and restricts the client's remotes. Call it after each change of a replica. */
+  update(): void {
+    if (this.#remotes.length === 1) return;
+    const { recorded, current } = getIcDatabaseIdentity(this.#view, this.#database);
+    const isSuspect =
+      this.#connection.replica.complete && (current !== recorded || this.#writesToAnotherServer);
+    if (this.#probes.length === 0 && (recorded === null || !isSuspect)) return;
+    if (this.#probes.length === 0 || recorded !== this.#recordedUuid) this.#restartPolling(recorded);
+    const preferred = recorded === null ? null : this.#findPreferredUuid(recorded);
+    const avoided = preferred === null ? [] : this.#listRemotes(({ uuid }) => uuid !== preferred);
+    this.#updatePreviousUuid(recorded, preferred);
+    this.#reportSplit(preferred, avoided);
+    const isResolved =
+      this.#hasPolledAll && !isSuspect && avoided.length === 0 && this.#previousUuid === null;
+    if (recorded === null || isResolved) void this.stopPolling();
+    this.#connection.client.setRemotes(this.#remotes.filter((remote) => !avoided.includes(remote)));
+  }
+
+  /** Closes the connections of the probes. */
+  async stopPolling(): Promise<void> {
+    const probes = this.#probes;
+    this.#probes = [];
+    await Promise.all(probes.map((probe) => probe.close()));
+  }
+
+  /** Discards all results, because those from before a new identity was recorded would look like a split. */
+  #restartPolling(recorded: string | null): void {
+    void this.stopPolling();
+    this.#recordedUuid = recorded;
+    const { tls, maxMessageSize } = this.#options;
+    const target = { database: SCHEMAS[this.#database].name, table: IC_GLOBAL_TABLES[this.#database] };
+    this.#probes = this.#remotes.map(
+      (remote) => new ServerIdentityProbe({ remote, ...target, tls, maxMessageSize }, this.#onChange),
+    );
+  }
+
+  get #hasPolledAll(): boolean {
+    return this.#probes.length > 0 && this.#probes.every(({ result }) => result !== "pending");
+  }
+
+  /**
+   * Whether the replica shows nothing about the server that receives transactions. A client without a usable
+   * relay selects a server for reading independently. With a relay, the client compares the two itself.
+   */
+  get #writesToAnotherServer(): boolean {
+    const { replicationSource: source, session } = this.#connection.client;
+    return source !== null && !source.isRelay && source.remote !== session.remote;
+  }
+
+  #listRemotes(matches: (identity: ServerIdentity) => boolean): string[] {
+    return this.#probes.flatMap(({ remote, result }) =>
+      typeof result === "object" && matches(result) ? [remote] : [],
+    );
+  }
+
+  /** Returns the identity to use, or null if no remote has reported the recorded or the previous one. */
+  #findPreferredUuid(recorded: string): string | null {
+    const previous = this.#previousUuid;
+    // A single leftover member of a replaced cluster must not take the zone out of service.
+    const hasReturned = ({ uuid, hasQuorum }: ServerIdentity) => uuid === previous && hasQuorum;
+    if (previous !== null && this.#listRemotes(hasReturned).length > 0) return previous;
+    return this.#listRemotes(({ uuid }) => uuid === recorded).length > 0 ? recorded : null;
+  }
+
+  #updatePreviousUuid(recorded: string | null, preferred: string | null): void {
+    const previous = this.#previousUuid;
+    const isRecordedAgain = previous === recorded && preferred === recorded;
+    const isGone =
+      this.#listRemotes(({ uuid }) => uuid !== (previous ?? recorded)).length === this.#remotes.length;
+    if (recorded === null || isRecordedAgain || isGone) this.#previousUuid = null;
+    else if (preferred === null && this.#hasPolledAll) this.#previousUuid ??= recorded;
+  }
+
+  #reportSplit(preferred: string | null, avoided: readonly string[]): void {
+    const warning =
+      preferred === null || avoided.length === 0
+        ? null
+        : describeClusterSplit(this.#view, this.#database, preferred, avoided);
+    if (warning !== null && warning.text !== this.#warning) this.#options.warn?.(warning);
+    this.#warning = warning?.text ?? null;
+  }
+}
