@@ -5,15 +5,28 @@
  * on several rows. Rows are immutable, so use `memoizeByRow` for values that depend on a single row.
  */
 type CacheKey = string | number | object;
-type Compute = (view: never, ...args: never[]) => unknown;
 
 interface HasPassCache {
   readonly passCache: PassCache;
 }
 
+/**
+ * The results of one function in one pass. A router's routes are planned one after the other, so most calls
+ * repeat the arguments of the previous call. These calls need no lookup in `values`.
+ */
+interface CachedResults {
+  readonly values: Map<CacheKey, unknown>;
+  lastA: CacheKey | undefined;
+  lastB: CacheKey | undefined;
+  lastValue: unknown;
+}
+
+/** The number of functions that are memoized per pass. Each of them is identified by its position. */
+let functionCount = 0;
+
 /** The memoized values of one view. */
 export class PassCache {
-  #entries: Map<Compute | CacheKey, unknown> | null = null;
+  #entries: (CachedResults | undefined)[] | null = null;
 
   /**
    * Runs `work` with an empty cache, and discards the cache afterwards. A nested call shares the cache of the
@@ -21,7 +34,7 @@ export class PassCache {
    */
   run<R>(work: () => R): R {
     if (this.#entries !== null) return work();
-    this.#entries = new Map();
+    this.#entries = new Array(functionCount);
     try {
       return work();
     } finally {
@@ -29,9 +42,11 @@ export class PassCache {
     }
   }
 
-  /** Returns the cached results of `compute`, or null outside a pass. */
-  getEntries(compute: Compute): Map<CacheKey, unknown> | null {
-    return this.#entries === null ? null : getOrCreateMap(this.#entries, compute);
+  /** Returns the cached results of a memoized function, or null outside a pass. */
+  getResults(id: number): CachedResults | null {
+    if (this.#entries === null) return null;
+    this.#entries[id] ??= { values: new Map(), lastA: undefined, lastB: undefined, lastValue: undefined };
+    return this.#entries[id];
   }
 }
 
@@ -62,16 +77,23 @@ export function memoizePerPass<S extends HasPassCache, V, A extends CacheKey, B 
 export function memoizePerPass<V>(
   compute: (view: HasPassCache, a: CacheKey, b: CacheKey) => V,
 ): (view: HasPassCache, a?: CacheKey, b?: CacheKey) => V {
+  const id = functionCount++;
   return (view, a = NO_ARGUMENT, b) => {
-    const all = view.passCache.getEntries(compute);
-    if (all === null) return compute(view, a, b ?? NO_ARGUMENT);
-    const entries = b === undefined ? all : getOrCreateMap(all, a);
-    const key = b ?? a;
-    const known = entries.get(key);
-    if (known !== undefined || entries.has(key)) return known as V; // The cast is safe because every entry in this cache was returned by `compute`.
-    const value = compute(view, a, b ?? NO_ARGUMENT);
-    entries.set(key, value);
-    return value;
+    const results = view.passCache.getResults(id);
+    if (results === null) return compute(view, a, b ?? NO_ARGUMENT);
+    if (results.lastA !== a || results.lastB !== b) {
+      const values = b === undefined ? results.values : getOrCreateMap(results.values, a);
+      const key = b ?? a;
+      let value = values.get(key);
+      if (value === undefined && !values.has(key)) {
+        value = compute(view, a, b ?? NO_ARGUMENT);
+        values.set(key, value);
+      }
+      results.lastA = a;
+      results.lastB = b;
+      results.lastValue = value;
+    }
+    return results.lastValue as V; // The cast is safe because every cached value was returned by `compute`.
   };
 }
 

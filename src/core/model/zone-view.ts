@@ -370,5 +370,5 @@ const getZoneOptions = memoizePerPass(
 
 /** Checks whether an option value is `true`, ignoring case. */
 export function isTrue(value: string | undefined): boolean {
-  return value?.toLowerCase() === "true";
+  return value === "true" || value?.toLowerCase() === "true";
 }

@@ -6,12 +6,12 @@ export type { FullPassOptions } from "./full-pass.ts";
 export { planFullPass } from "./full-pass.ts";
 export type { ConditionWatches, MonitorCondition, RowSelector } from "./monitor-condition.ts";
 export { getTableKey, listConditionalTables } from "./monitor-condition.ts";
-export type { ParentRef, PlannedOperation } from "./operations.ts";
+export type { InsertOperation, ParentRef, PlannedOperation } from "./operations.ts";
 export { getRowName, isPlaceholder } from "./operations.ts";
 export type { PlanOptions } from "./plan.ts";
 export { Plan } from "./plan.ts";
 export type { DesiredRow } from "./reconcile-rows.ts";
-export { isUpdateApplied, reconcileRows, updateRow } from "./reconcile-rows.ts";
+export { isInsertionApplied, isUpdateApplied, reconcileRows, updateRow } from "./reconcile-rows.ts";
 export type {
   ControllerRules,
   FailoverReconciler,
@@ -34,6 +34,7 @@ export {
   sortDatapathsByPreference,
   TunnelKeyAllocator,
 } from "./tunnel-keys.ts";
+export type { WatchListener } from "./watches.ts";
 export { ChangeBatch, collectAffectedKeys } from "./watches.ts";
 export type {
   CommitOutcome,

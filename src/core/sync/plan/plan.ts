@@ -1,7 +1,7 @@
 /** The output of planning one work item: operations for each database, and diagnostics. */
 import type { ColumnSchema, DatumInput, Insert, Uuid } from "ovsdb-client-ts";
 import type { DatabaseName, Diagnostic, RowOf, Schemas, TableOf } from "#core/model/index";
-import { DATABASE_NAMES, SCHEMAS } from "#core/model/index";
+import { SCHEMAS } from "#core/model/index";
 import { OWNER_COLUMN } from "#core/model/rbac/index";
 import type { ColumnValues, MapKeyChanges, ParentRef, PlannedOperation, UntypedRow } from "./operations.ts";
 import { createPlaceholder, getRowName, isPlaceholder } from "./operations.ts";
@@ -43,7 +43,7 @@ export class Plan {
   readonly #columnOf: PlanOptions["columnOf"];
   readonly #owner: string | null;
   /** The UUID placeholders of new rows that failed validation. */
-  readonly #invalidPlaceholders = new Set<string>();
+  #invalidPlaceholders: Set<string> | null = null;
   #inserted = 0;
   #waitsForRows = false;
 
@@ -63,7 +63,8 @@ export class Plan {
   }
 
   get isEmpty(): boolean {
-    return DATABASE_NAMES.every((name) => this.operations[name].length === 0);
+    const { nb, sb, icNb, icSb } = this.operations;
+    return nb.length + sb.length + icNb.length + icSb.length === 0;
   }
 
   /** Defers the work item until more rows have arrived and the reconciler's tables are complete. */
@@ -89,6 +90,7 @@ export class Plan {
   ): Uuid<T> {
     const uuid = createPlaceholder<T>(this.#inserted++);
     if (!this.#validate(database, table, columns as ColumnValues, {}, metadata, null)) {
+      this.#invalidPlaceholders ??= new Set();
       this.#invalidPlaceholders.add(uuid);
       return uuid;
     }
@@ -98,7 +100,8 @@ export class Plan {
       uuid,
       columns: this.#addOwner(database, table, columns as ColumnValues),
       parent: metadata.parent ?? null,
-      ...toOperationBase(metadata),
+      why: metadata.why,
+      leader: metadata.leader ?? false,
     });
     return uuid;
   }
@@ -205,7 +208,7 @@ export class Plan {
   ): { readonly column: string; readonly text: string | null } | null {
     for (const column in columns) {
       const value = columns[column] ?? null;
-      if (this.#invalidPlaceholders.size > 0 && this.#refersToInvalidRow(value))
+      if (this.#invalidPlaceholders !== null && refersToAny(value, this.#invalidPlaceholders))
         return { column, text: null };
       const schema = this.#columnOf(database, table, column);
       const text = schema === undefined ? null : validateColumnValue(value, schema);
@@ -222,13 +225,11 @@ export class Plan {
     }
     return null;
   }
+}
 
-  #refersToInvalidRow(value: DatumInput): boolean {
-    if (isPlaceholder(value)) return this.#invalidPlaceholders.has(value);
-    return (
-      Array.isArray(value) && value.some((atom) => isPlaceholder(atom) && this.#invalidPlaceholders.has(atom))
-    );
-  }
+function refersToAny(value: DatumInput, placeholders: ReadonlySet<string>): boolean {
+  if (isPlaceholder(value)) return placeholders.has(value);
+  return Array.isArray(value) && value.some((atom) => isPlaceholder(atom) && placeholders.has(atom));
 }
 
 function toOperationBase(metadata: OperationMetadata): { why: string; leader: boolean } {

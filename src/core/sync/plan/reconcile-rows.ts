@@ -9,7 +9,13 @@ import type { Datum, DatumInput, Insert } from "ovsdb-client-ts";
 import { datumEquals, makeMap, makeSet } from "ovsdb-client-ts";
 import type { DatabaseName, RowOf, Schemas, TableOf, ZoneView } from "#core/model/index";
 import { groupByKeys } from "#core/model/index";
-import type { ColumnValues, MapKeyChanges, ParentRef, UpdateOperation } from "./operations.ts";
+import type {
+  ColumnValues,
+  InsertOperation,
+  MapKeyChanges,
+  ParentRef,
+  UpdateOperation,
+} from "./operations.ts";
 import { isPlaceholder } from "./operations.ts";
 import type { Plan } from "./plan.ts";
 
@@ -102,6 +108,11 @@ export function isUpdateApplied(
     ([, value]) => !(Array.isArray(value) ? value.some(isPlaceholder) : isPlaceholder(value)),
   );
   return diffColumns(row, Object.fromEntries(known)) === null && diffMapKeys(row, keys) === null;
+}
+
+/** Checks whether a row has the values of an insertion. Returns false if a value is a UUID placeholder. */
+export function isInsertionApplied(row: object, { columns }: InsertOperation): boolean {
+  return diffColumns(row, columns) === null;
 }
 
 function updateMatchedRow<D extends DatabaseName, T extends TableOf<D>>(

@@ -32,7 +32,17 @@ export const ALL_KEYS: unique symbol = Symbol("all keys");
  * only once per batch of changes, even if the watch returns the same list for many changes. Use `lazyKeys`
  * for long lists.
  */
-export type WorkKeys = readonly (string | Iterable<string>)[] | typeof ALL_KEYS;
+export type WorkKeys = readonly (string | Iterable<string> | NewRowKey)[] | typeof ALL_KEYS;
+
+/**
+ * The key of a work item that is affected by a new row, where the item may have inserted that row itself. If it
+ * has, the scheduler does not plan the item again. The reconciler must be `independent`, and its plan must be
+ * empty once all planned insertions are applied.
+ */
+export interface NewRowKey {
+  readonly key: string;
+  readonly row: object;
+}
 
 /**
  * Creates a lazy list of work keys. The list is computed only when it is iterated, possibly in a later turn

@@ -3,8 +3,8 @@
  *
  * The rule reads only the replicas, so it does not depend on why the replacement is missing, on the size of
  * transactions, or on state that a restart loses. Only deletions wait, and only for insertions, so no cycle
- * can form. The result is valid only while no transaction of the reconciler is in flight, because such a
- * transaction may delete a replacement that is still in the replica.
+ * can form. The result is valid only while no deletion or update of the reconciler is in flight, because it may
+ * remove a replacement that is still in the replica.
  */
 import type { ZoneView } from "#core/model/index";
 import { DATABASE_NAMES, memoizePerPass } from "#core/model/index";

@@ -9,8 +9,16 @@ import type {
   ZoneView,
 } from "#core/model/index";
 import type { UntypedRow } from "./operations.ts";
-import type { Reconciler, Watch } from "./reconciler.ts";
+import type { NewRowKey, Reconciler, Watch } from "./reconciler.ts";
 import { ALL_KEYS } from "./reconciler.ts";
+
+/** Callbacks with which the scheduler distinguishes a reconciler's own insertions from other changes. */
+export interface WatchListener {
+  /** Returns true if the work item has inserted the row. The key is then omitted from the result. */
+  isOwnInsertion(newRow: NewRowKey): boolean;
+  /** Called if the result includes a list that is computed only when it is iterated. */
+  onLazyKeys(): void;
+}
 
 /**
  * Returns the work keys affected by a batch of changes, or `ALL_KEYS`. The result may contain duplicates.
@@ -20,6 +28,7 @@ export function collectAffectedKeys<S extends OvsSchema>(
   reconciler: Reconciler,
   view: ZoneView,
   batch: ChangeBatch<S>,
+  listener?: WatchListener,
 ): Iterable<string> | typeof ALL_KEYS {
   const keys = new Set<string>();
   const lists = new Set<Iterable<string>>();
@@ -30,10 +39,12 @@ export function collectAffectedKeys<S extends OvsSchema>(
       if (affected === ALL_KEYS) return ALL_KEYS;
       for (const one of affected) {
         if (typeof one === "string") keys.add(one);
-        else lists.add(one);
+        else if (!("row" in one)) lists.add(one);
+        else if (listener?.isOwnInsertion(one) !== true) keys.add(one.key);
       }
     }
   }
+  if ([...lists].some((list) => !Array.isArray(list))) listener?.onLazyKeys();
   // Row updates arrive in no particular order. Sorting the work keys keeps the routes of one router together
   // in the same transaction. Each transaction then makes the server rewrite and broadcast only a few router
   // rows instead of hundreds.

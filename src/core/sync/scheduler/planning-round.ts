@@ -78,8 +78,8 @@ export class PlanningRound {
 
 /**
  * The transactions that are waiting for a reply. There is at most one per database, so that each plan reflects
- * all earlier commits. A reconciler that is marked `independent` can plan its next transaction while the
- * server commits the previous one.
+ * all earlier commits. A reconciler that is marked `independent` is exempt: it plans its next transaction while
+ * the server commits the previous one, and may send it too (`canPipeline`).
  */
 export class InFlightTransactions {
   readonly #transactions = new Map<PlannedTransaction, readonly TransactionPart[]>();
@@ -97,6 +97,20 @@ export class InFlightTransactions {
 
   has(database: DatabaseName): boolean {
     return this.#listForDatabase(database).length > 0;
+  }
+
+  /**
+   * Checks whether a full transaction of an independent reconciler can be sent now. It may follow one other
+   * transaction, so that the server is not idle while the controller reads the reply. That transaction must only
+   * insert rows, because make-before-break relies on the rows in the replica (`replacements.ts`).
+   */
+  canPipeline(database: DatabaseName): boolean {
+    const [first, second] = this.#listForDatabase(database);
+    if (first === undefined) return true;
+    return (
+      second === undefined &&
+      first.parts.every(({ operations }) => operations.every(({ kind }) => kind === "insert"))
+    );
   }
 
   /**

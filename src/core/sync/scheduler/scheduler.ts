@@ -12,8 +12,8 @@
  *   deletions. A reconciler with `partialTables` defers the affected items itself (`Plan.waitForRows`).
  * - A `runsLast` reconciler is planned only when all other items are done or stalled.
  * - Each database has at most one transaction in flight, and no item that writes to it is planned meanwhile,
- *   so each plan reflects all earlier commits. An independent reconciler is planned meanwhile, but its
- *   writes are staged (`staged-writes.ts`).
+ *   so each plan reflects all earlier commits. An independent reconciler is planned meanwhile. Its writes
+ *   are staged (`staged-writes.ts`), and a full transaction may follow one that only inserts rows.
  * - A deletion is committed together with its replacements, or after them (`Reconciler.replacements`).
  */
 import type { ChangeSet, OvsSchema, Uuid } from "ovsdb-client-ts";
@@ -39,6 +39,7 @@ import type {
   PlannedTransaction,
   PlanObserver,
   Reconciler,
+  WatchListener,
   WorkItemProblem,
 } from "../plan/index.ts";
 import {
@@ -56,6 +57,7 @@ import { CommitOutcomeHandler } from "./commit-outcomes.ts";
 import { DatabaseResetGuard } from "./database-reset-guard.ts";
 import { DuplicateZoneDetector } from "./duplicate-zone-detector.ts";
 import { HeldDeletions } from "./held-deletions.ts";
+import { InsertionTracker } from "./insertion-tracker.ts";
 import { KeyEnumerator } from "./key-enumerator.ts";
 import { freesTunnelKeys, ParkedItems } from "./parked-items.ts";
 import { InFlightTransactions, PlanningRound } from "./planning-round.ts";
@@ -126,6 +128,7 @@ export class Scheduler {
   readonly #inFlight = new InFlightTransactions();
   /** The unsent writes of each independent reconciler. */
   readonly #staged = new Map<Reconciler, StagedWrites>();
+  readonly #insertions = new InsertionTracker();
   readonly #enumerator: KeyEnumerator;
   readonly #backoff = new BackoffQueue();
   /** Work items that are waiting for a tunnel key to become free. */
@@ -251,7 +254,12 @@ export class Scheduler {
     this.#view.passCache.run(() => {
       const affected: [Reconciler, Iterable<string>][] = [];
       for (const reconciler of this.#queue.reconcilers) {
-        const keys = collectAffectedKeys(reconciler, this.#view, batch);
+        const keys = collectAffectedKeys(
+          reconciler,
+          this.#view,
+          batch,
+          this.#createWatchListener(reconciler),
+        );
         if (keys === ALL_KEYS) this.#startFullPass(reconciler);
         else affected.push([reconciler, keys]);
       }
@@ -260,6 +268,17 @@ export class Scheduler {
     if (!this.#parkedForTunnelKey.isEmpty && freesTunnelKeys(database, changes))
       for (const [reconciler, keys] of this.#parkedForTunnelKey.take(() => true))
         this.#enqueueKeys(reconciler, keys);
+  }
+
+  #createWatchListener(reconciler: Reconciler): WatchListener {
+    return {
+      isOwnInsertion: ({ key, row }) => {
+        const item = this.#queue.get(reconciler, key);
+        return item !== undefined && this.#insertions.receive(item, row);
+      },
+      // A lazy list is computed from the replica, so it may omit an item whose row has not arrived yet.
+      onLazyKeys: () => this.#insertions.forgetAll(reconciler),
+    };
   }
 
   /** Plans and returns the next transactions to send. `now` is monotonic time in milliseconds. */
@@ -302,6 +321,9 @@ export class Scheduler {
     const parts = this.#inFlight.take(transaction);
     if (transaction.database === "icSb" && this.#identityRefreshPending) this.#resolveIdentity(outcome);
     this.#outcomeHandler.handle(transaction, parts, outcome, now);
+    for (const { item } of parts)
+      if (this.#insertions.finish(item) && outcome.status === "committed" && isDue(item, now))
+        this.#queue.remove(item);
   }
 
   /**
@@ -403,12 +425,14 @@ export class Scheduler {
 
   #startFullPass(reconciler: Reconciler): void {
     this.#staged.get(reconciler)?.clear();
+    this.#insertions.forgetAll(reconciler);
     this.#enumerator.startFullPass(reconciler);
   }
 
   #enqueue(reconciler: Reconciler, key: string, isUrgent = false): void {
     const item = this.#queue.add(reconciler, key, isUrgent);
     this.#staged.get(reconciler)?.discard(item);
+    this.#insertions.forget(item);
     this.#backoff.cancelDelay(item);
     this.#parkedForRows.remove(item);
     this.counters.enqueued++;
@@ -454,8 +478,8 @@ export class Scheduler {
    */
   #stageDue(round: PlanningRound, reconciler: Reconciler, staged: StagedWrites, now: number): void {
     let budget = MAX_ITEMS_PER_TICK;
-    for (const item of this.#queue.itemsFor(reconciler)) {
-      if (!isDue(item, now) || staged.has(item) || (staged.isFull && !this.#queue.isUrgent(item))) continue;
+    for (const item of this.#queue.itemsFor(reconciler, () => staged.isFull)) {
+      if (!isDue(item, now) || staged.has(item)) continue;
       if (budget-- <= 0) {
         this.#interrupted = true;
         return;
@@ -466,7 +490,9 @@ export class Scheduler {
 
   /** Adds the staged writes that are ready to the transactions of the planning round. */
   #addStaged(round: PlanningRound, reconciler: Reconciler, staged: StagedWrites, now: number): void {
-    if (reconciler.writes.some((database) => this.#inFlight.has(database))) return;
+    const isBusy = (database: DatabaseName) =>
+      staged.isFull ? !this.#inFlight.canPipeline(database) : this.#inFlight.has(database);
+    if (reconciler.writes.some(isBusy)) return;
     const isUnplanned = (item: WorkItemState) => isDue(item, now) && !staged.has(item);
     const urgent = [...this.#queue.urgentItemsFor(reconciler)];
     const taken = staged.take(
@@ -598,7 +624,10 @@ export class Scheduler {
       }
     }
     if (staged === undefined) round.addWrites(item, this.#holdDeletions(item, writes));
-    else if (wait === 0) staged.add(item, writes);
+    else if (wait === 0) {
+      staged.add(item, writes);
+      if (writes.length === 1) this.#insertions.track(item, writes[0]?.[1] ?? []);
+    }
     if (isConflict) this.#delayConflictingItem(item, wait, now);
     else if (wait > 0) this.#backoff.add(item, wait);
   }

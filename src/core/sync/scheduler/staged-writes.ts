@@ -1,7 +1,7 @@
 /**
  * Collects the writes of an `independent` reconciler across turns of the event loop.
  *
- * ovn-northd recomputes all routes after each NB transaction, so a large change is sent in few transactions.
+ * ovn-northd recomputes all routes after each NB transaction, so a change is not sent item by item.
  * Insertions fill the transactions first, so that few deletions have to wait for their replacements.
  */
 import type { DatabaseName } from "#core/model/index";
@@ -14,6 +14,13 @@ import type { WorkItemState } from "./work-item-state.ts";
  * transaction also delays small changes, which wait for the transaction in flight. See bench/NOTES.md.
  */
 export const MAX_BULK_ITEMS = 5000;
+
+/**
+ * The number of additions that fill a transaction. The controller, the server and ovn-northd then work on
+ * successive parts of a large change at the same time, and little of the change is in memory at once.
+ * Deletions are cheap to plan and to commit, so they gain nothing from smaller transactions.
+ */
+export const MAX_BULK_ADDITIONS = 1000;
 
 /**
  * The maximum number of event loop turns that staged writes wait while other work items are planned. The
@@ -53,7 +60,7 @@ export class StagedWrites {
 
   /** Whether the staged additions fill a transaction. */
   get isFull(): boolean {
-    return this.#additions.size >= MAX_BULK_ITEMS;
+    return this.#additions.size >= MAX_BULK_ADDITIONS;
   }
 
   /**
@@ -64,9 +71,10 @@ export class StagedWrites {
    */
   take(urgent: readonly WorkItemState[], isPlanning: boolean): Map<WorkItemState, ItemWrites> {
     const ready = new Map<WorkItemState, ItemWrites>();
+    const limit = this.isFull ? MAX_BULK_ADDITIONS : MAX_BULK_ITEMS;
     const select = (staged: Map<WorkItemState, ItemWrites>, items: Iterable<WorkItemState>) => {
       for (const item of items) {
-        if (ready.size >= MAX_BULK_ITEMS) return;
+        if (ready.size >= limit) return;
         const writes = staged.get(item);
         if (writes === undefined) continue;
         ready.set(item, writes);

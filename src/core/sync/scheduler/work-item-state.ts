@@ -7,7 +7,7 @@
  *   stays queued.
  * - in flight: the item is waiting for its transactions. After the last reply (`markCompleted`), the item is
  *   quarantined or queued. It is queued even on success, because only an empty plan proves that the item is
- *   up to date.
+ *   up to date. `insertion-tracker.ts` defines the exception.
  * - quarantined: the item was part of a batch that was rejected twice. Its group is planned separately from
  *   other items (`backoff-queue.ts`), and planning returns the item to the queued phase (`markPlanning`).
  *
@@ -117,11 +117,10 @@ export function markPlanning(item: WorkItemState): void {
 export function markSent(item: WorkItemState, transaction: PlannedTransaction): void {
   const { phase } = item;
   if (phase.name === "quarantined") throw createTransitionError(item, "sent");
-  const before = phase.name === "queued" ? [] : phase.transactions;
   const next: WorkItemPhase = {
     name: "in flight",
     from: 0,
-    transactions: [...before, transaction],
+    transactions: phase.name === "queued" ? [transaction] : [...phase.transactions, transaction],
     group: null,
   };
   asMutable(item).phase = next;
@@ -135,9 +134,9 @@ export function markCompleted(item: WorkItemState, transaction: PlannedTransacti
   const { phase } = item;
   if (phase.name !== "in flight" || !phase.transactions.includes(transaction))
     throw createTransitionError(item, "completed");
-  const transactions = phase.transactions.filter((one) => one !== transaction);
-  const { from, group } = phase;
-  if (transactions.length > 0) asMutable(item).phase = { ...phase, transactions };
+  const { from, group, transactions } = phase;
+  if (transactions.length > 1)
+    asMutable(item).phase = { ...phase, transactions: transactions.filter((one) => one !== transaction) };
   else if (group !== null) asMutable(item).phase = { name: "quarantined", from, group };
   else asMutable(item).phase = from === 0 ? DUE_NOW : { name: "queued", from };
 }

@@ -21,23 +21,24 @@ export class WorkQueue {
   /**
    * Yields a reconciler's work items, alternating between the urgent items and the oldest items so that
    * neither group is starved. An urgent item may be yielded twice.
+   *
+   * @param skipsOthers once this function returns true, only urgent items are yielded
    */
-  *itemsFor(reconciler: Reconciler): Generator<WorkItemState, void, void> {
+  *itemsFor(reconciler: Reconciler, skipsOthers = () => false): Generator<WorkItemState, void, void> {
     const oldest = this.#items.get(reconciler)?.values();
     for (const item of this.#urgent.get(reconciler) ?? []) {
       yield item;
-      const next = oldest?.next().value;
+      const next = skipsOthers() ? undefined : oldest?.next().value;
       if (next !== undefined) yield next;
     }
-    yield* oldest ?? [];
+    for (const item of oldest ?? []) {
+      if (skipsOthers()) return;
+      yield item;
+    }
   }
 
   urgentItemsFor(reconciler: Reconciler): Iterable<WorkItemState> {
     return this.#urgent.get(reconciler) ?? [];
-  }
-
-  isUrgent(item: WorkItemState): boolean {
-    return this.#urgent.get(item.reconciler)?.has(item) === true;
   }
 
   some(reconciler: Reconciler, condition: (item: WorkItemState) => boolean): boolean {
@@ -58,6 +59,10 @@ export class WorkQueue {
     }
     if (isUrgent) this.#urgent.get(reconciler)?.add(item);
     return item;
+  }
+
+  get(reconciler: Reconciler, key: string): WorkItemState | undefined {
+    return this.#items.get(reconciler)?.get(key);
   }
 
   has(item: WorkItemState): boolean {

@@ -72,6 +72,7 @@ import {
 import { keysForChangedOptions } from "./option-changes.ts";
 import { buildAdvertisement, getIcRouteKey, listRouteCandidates } from "./route-candidates.ts";
 import { ADVERTISED_ROUTE_REPLACEMENTS } from "./route-replacements.ts";
+import { findChangedStaticRoutes } from "./static-route-changes.ts";
 import { getRouteIndexes, ROUTE_CONDITIONS, usesAggregation } from "./tables.ts";
 
 /** The name of each kind of route source, as shown in the warning about duplicate routes. */
@@ -419,12 +420,7 @@ function keysForChangedRouter(
   if (old === null || now === null || isColumnChanged(change, "options")) {
     return oldAndNewRows(change).map((router) => keysForRouter(view, router._uuid));
   }
-  const routes = symmetricDifference(old.static_routes, now.static_routes).flatMap((uuid) => {
-    const route =
-      view.nb.Logical_Router_Static_Route.get(uuid) ??
-      batch.getOldRow("nb", "Logical_Router_Static_Route", uuid);
-    return route === undefined || isLearnedRoute(route) ? [] : [prefixKey(route.ip_prefix)];
-  });
+  const routes = findChangedStaticRoutes(view, change, batch).own.map((route) => prefixKey(route.ip_prefix));
   const ports = symmetricDifference(old.ports, now.ports).flatMap((uuid) => {
     const port = view.nb.Logical_Router_Port.get(uuid) ?? batch.getOldRow("nb", "Logical_Router_Port", uuid);
     return port === undefined ? [] : keysForRouterPort(view, now, port);

@@ -20,7 +20,6 @@ import {
   PORTS_BY_PREFIX,
   STATIC_ROUTES_BY_NETWORK,
   splitKey,
-  symmetricDifference,
 } from "#core/model/index";
 import { parsePrefix } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
@@ -28,6 +27,7 @@ import type { LogicalRouter, LogicalRouterPort, LogicalRouterStaticRoute } from 
 import type { Reconciler } from "#core/sync/plan/index";
 import { reconcileRows } from "#core/sync/plan/index";
 import { listCoveredPrefixes } from "./covered-prefixes.ts";
+import { findChangedStaticRoutes } from "./static-route-changes.ts";
 import { ROUTE_CONDITIONS, usesAggregation } from "./tables.ts";
 
 const getIndexes = defineIndexes(({ icSb }) => ({
@@ -184,14 +184,11 @@ function keysForChangedRouter(
   view: ZoneView,
   batch: ChangeBatchContext,
 ): string[] {
-  const { old, new: now } = change;
+  const { new: now } = change;
   if (now === null) return [];
-  const routeKeys = symmetricDifference(old?.static_routes, now.static_routes).flatMap((uuid) => {
-    const route =
-      view.nb.Logical_Router_Static_Route.get(uuid) ??
-      batch.getOldRow("nb", "Logical_Router_Static_Route", uuid);
-    return route !== undefined && isRelevant(view, route) ? keysForRoute(view, now._uuid, route) : [];
-  });
+  const routeKeys = findChangedStaticRoutes(view, change, batch).own.flatMap((route) =>
+    isRelevant(view, route) ? keysForRoute(view, now._uuid, route) : [],
+  );
   const affectsAll = isColumnChanged(change, "options") || isColumnChanged(change, "ports");
   return affectsAll ? [...routeKeys, ...keysForAggregatesOf(view, now._uuid)] : routeKeys;
 }

@@ -3,6 +3,7 @@
  * to remove existing learned routes, so advertised routes produce no work keys.
  */
 import type { Uuid } from "ovsdb-client-ts";
+import { setHas } from "ovsdb-client-ts";
 import type { ChangeBatchContext, RowChange, ZoneView } from "#core/model/index";
 import {
   affectsRoutes,
@@ -39,6 +40,7 @@ import { createKeyListMapper } from "../shared/quota.ts";
 import { isLearningEnabled } from "./learning-rules.ts";
 import { keysForChangedOptions } from "./option-changes.ts";
 import { freesRouteQuota, hasRouteGuard, ROUTE_QUOTA } from "./route-guards.ts";
+import { findChangedStaticRoutes } from "./static-route-changes.ts";
 import { getRouteIndexes } from "./tables.ts";
 
 export const LEARNED_ROUTE_WATCHES: Reconciler["watches"] = {
@@ -55,12 +57,7 @@ export const LEARNED_ROUTE_WATCHES: Reconciler["watches"] = {
         const affectsAllRoutes = hasRegisteredPeer(view, port) || hasRouteGuard(view, router, "connected");
         return affectsAllRoutes ? [...peerKeys, keysForRouter(view, router._uuid)] : peerKeys;
       }),
-    Logical_Router_Static_Route: (change, view, batch) => [
-      ...oldAndNewRowsIfUpdated(change).flatMap((route) =>
-        findRoutersByStaticRoute(view, route).map((router) => makeWorkKey(router._uuid, route.ip_prefix)),
-      ),
-      ...keysForIcRoutes(view, ...findQuotaCompetitors(view, change, batch)),
-    ],
+    Logical_Router_Static_Route: keysForChangedStaticRoute,
     Load_Balancer: (change, view) =>
       diffVips(change).flatMap((loadBalancer) => {
         const prefixes = listCoveringPrefixes(loadBalancer);
@@ -95,10 +92,7 @@ export const LEARNED_ROUTE_WATCHES: Reconciler["watches"] = {
                   : [],
               ),
           ),
-    Route: (change, view, batch) => [
-      ...oldAndNewRows(change).flatMap((route) => keysForIcRoute(view, route)),
-      ...keysForIcRoutes(view, ...ROUTE_QUOTA.findRowsAffectedByChange(view, change, batch)),
-    ],
+    Route: keysForChangedIcRoute,
   },
   sb: {
     Learned_Route: (change, view, batch) =>
@@ -130,6 +124,31 @@ function keysForChangedZoneOptions(change: RowChange<NBGlobal>, view: ZoneView):
   });
 }
 
+function keysForChangedIcRoute(
+  change: RowChange<Route>,
+  view: ZoneView,
+  batch: ChangeBatchContext,
+): WorkKeys {
+  // A new route has the lowest priority within a quota, so it affects no other route.
+  if (change.old === null) return change.new === null ? [] : keysForIcRoute(view, change.new);
+  return [
+    ...oldAndNewRows(change).flatMap((route) => keysForIcRoute(view, route)),
+    ...keysForIcRoutes(view, ...ROUTE_QUOTA.findRowsAffectedByChange(view, change, batch)),
+  ];
+}
+
+function keysForChangedStaticRoute(
+  change: RowChange<LogicalRouterStaticRoute>,
+  view: ZoneView,
+  batch: ChangeBatchContext,
+): WorkKeys {
+  const keys = oldAndNewRowsIfUpdated(change).flatMap((route) =>
+    findRoutersByStaticRoute(view, route).map((router) => makeWorkKey(router._uuid, route.ip_prefix)),
+  );
+  if (!ROUTE_QUOTA.isSet(view)) return keys;
+  return [...keys, ...keysForIcRoutes(view, ...findQuotaCompetitors(view, change, batch))];
+}
+
 function keysForIcRoute(view: ZoneView, route: Route): string[] {
   if (!isLearningEnabled(view)) return [];
   return listAttachedRouters(view, route.transit_switch).map((uuid) => makeWorkKey(uuid, route.ip_prefix));
@@ -146,7 +165,6 @@ function findQuotaCompetitors(
   change: RowChange<LogicalRouterStaticRoute>,
   batch: ChangeBatchContext,
 ): (readonly Route[])[] {
-  if (!ROUTE_QUOTA.isSet(view)) return [];
   const [before, after] = [change.old, change.new].map((row) => {
     const uuid = row === null ? undefined : getLearnedRouteSource(row);
     return uuid === undefined ? undefined : view.icSb.Route.get(uuid);
@@ -250,11 +268,9 @@ function keysForChangedRouter(
     ...findChangedLoadBalancers(change, view, batch),
     ...findLoadBalancersOfChangedGroups(change, view, batch),
   ];
-  const routes = symmetricDifference(old.static_routes, now.static_routes).flatMap((uuid) => {
-    const route =
-      view.nb.Logical_Router_Static_Route.get(uuid) ??
-      batch.getOldRow("nb", "Logical_Router_Static_Route", uuid);
-    return route === undefined ? [] : makeWorkKey(now._uuid, route.ip_prefix);
+  const routes = findChangedStaticRoutes(view, change, batch).all.map((row) => {
+    const key = makeWorkKey(now._uuid, row.ip_prefix);
+    return setHas(now.static_routes, row._uuid) ? { key, row } : key;
   });
   if (loadBalancers.length === 0) return routes;
   return [

@@ -12,6 +12,7 @@ import {
   isLearnedRoute,
   joinKey,
   listTransitPorts,
+  memoizePerPass,
   networkKey,
   routerPortRef,
   STATIC_ROUTES_BY_NETWORK,
@@ -77,7 +78,7 @@ export const learnedRouteReconciler: Reconciler = {
       // If only the UUID of the IC-SB route changed, update the learned route in place. An in-place update
       // does not disturb the data plane.
       matchKeys: (route) => getLearnedRouteMatchKeys(view, route, accepted),
-      desired: accepted.map(({ port, route }) => buildDesiredRoute(view, port, route)),
+      desired: accepted.map((one) => buildDesiredRoute(view, one, learned.length > 0)),
       deletionReason: (row) => `learned-routes: ${describeRemoval(view, router, row, own)}`,
       parent: () => ({ table: "Logical_Router", uuid: router._uuid, column: "static_routes" }),
     });
@@ -231,14 +232,15 @@ function matchesAcceptedRoute(
   );
 }
 
+/** @param needsKeys false if there is no learned route to match */
 function buildDesiredRoute(
   view: ZoneView,
-  port: TransitPort,
-  route: Route,
+  { port, route }: AcceptedRoute,
+  needsKeys: boolean,
 ): DesiredRow<"nb", "Logical_Router_Static_Route"> {
   const zone = view.icSb.Availability_Zone.get(route.availability_zone)?.name ?? "?";
   return {
-    keys: buildMatchKeys(route, route.origin, route._uuid),
+    keys: needsKeys ? buildMatchKeys(route, route.origin, route._uuid) : [],
     columns: { ip_prefix: route.ip_prefix, nexthop: route.nexthop, route_table: route.route_table },
     mapKeys: {
       external_ids: { "ic-learned-route": route._uuid },
@@ -291,10 +293,14 @@ function reportMisconfiguration(
  * anyway.
  */
 function warnOfOwnNexthop(view: ZoneView, plan: Plan, port: TransitPort, route: Route): void {
-  const nexthop = plan.finding === null ? null : parseNexthop(route.nexthop);
-  const rejection = nexthop && checkNexthopNotOwn(view, port, unmapIpv4(nexthop));
+  const rejection = plan.finding === null ? null : checkNexthopTextNotOwn(view, port, route.nexthop);
   if (rejection !== null) reportMisconfiguration(view, plan, port, rejection.reason, route, "learns");
 }
+
+const checkNexthopTextNotOwn = memoizePerPass((view: ZoneView, port: TransitPort, text: string) => {
+  const nexthop = parseNexthop(text);
+  return nexthop && checkNexthopNotOwn(view, port, unmapIpv4(nexthop));
+});
 
 function explainRejection(plan: Plan, port: TransitPort, route: Route, rejection: Rejection): void {
   const subject = icRouteRef(route);

@@ -1,7 +1,7 @@
 /** The size and order of the transactions of an independent reconciler. */
 import { beforeEach, describe, expect, it } from "vitest";
 import type { CommitOutcome } from "#core/sync/plan/work-item";
-import { MAX_BULK_ITEMS } from "#core/sync/scheduler/staged-writes";
+import { MAX_BULK_ADDITIONS, MAX_BULK_ITEMS } from "#core/sync/scheduler/staged-writes";
 import {
   completeOldest,
   emitGatewayChange,
@@ -74,7 +74,7 @@ beforeEach(() => {
 describe("one change with insertions and deletions", () => {
   it.each([
     [1, 4000],
-    [4000, 1],
+    [MAX_BULK_ADDITIONS - 1, 1],
     [1, 20],
     [1, MAX_BULK_ITEMS - 1],
   ])("is one transaction: %i insertions, %i deletions", (insertions, deletions) => {
@@ -86,17 +86,19 @@ describe("one change with insertions and deletions", () => {
     ["a change", change],
     ["a full pass", (keys: string[]) => start(...keys)],
   ])("commits the insertions first if %s exceeds the limit", (_, enqueue) => {
-    const count = MAX_BULK_ITEMS * 1.5;
-    enqueue([...createKeys("del", count), ...createKeys("new", count)]);
+    const insertions = 1.5 * MAX_BULK_ADDITIONS;
+    const deletions = 2 * MAX_BULK_ITEMS - 0.5 * MAX_BULK_ADDITIONS;
+    enqueue([...createKeys("del", deletions), ...createKeys("new", insertions)]);
     const transactions = [commitNext(), commitNext(), commitNext()];
-    expect(transactions.map(({ length }) => length)).toEqual(Array(3).fill(MAX_BULK_ITEMS));
-    expectInsertionsFirst(transactions.flat(), 2 * count);
+    const sizes = transactions.map(({ length }) => length);
+    expect(sizes).toEqual([MAX_BULK_ADDITIONS, MAX_BULK_ITEMS, MAX_BULK_ITEMS]);
+    expectInsertionsFirst(transactions.flat(), insertions + deletions);
   });
 
-  it("is sent first if it is small and a large change is queued", () => {
+  it("is in the first transaction if it is small and a large change is queued", () => {
     change(createKeys("bulk", 7000));
     change(["del", "new"]);
-    expect(commitNext()).toEqual(["new"]);
+    expect(commitNext().filter((key) => !key.startsWith("bulk"))).toEqual(["new"]);
     expect(runUntilIdle(new Set())).toContain("del");
   });
 
@@ -154,10 +156,10 @@ describe("one change with insertions and deletions", () => {
   });
 
   it("holds the deletions while the first transaction of a split change backs off", () => {
-    change([...createKeys("del", 1000), ...createKeys("new", MAX_BULK_ITEMS)]);
+    change([...createKeys("del", 1000), ...createKeys("new", MAX_BULK_ADDITIONS)]);
     commitNext({ status: "notLocked" });
     expect(commitNext()).toEqual([]);
-    expectInsertionsFirst(runUntilIdle(new Set(), 100), MAX_BULK_ITEMS + 1000);
+    expectInsertionsFirst(runUntilIdle(new Set(), 100), MAX_BULK_ADDITIONS + 1000);
   });
 });
 
@@ -222,6 +224,40 @@ it("one rejected row in a full transaction costs less than five times the operat
   }
   expect([...script.wanted]).toEqual(["other7"]);
   expect(operations).toBeLessThan(5 * MAX_BULK_ITEMS);
+});
+
+describe("a large change", () => {
+  /** Plans until the scheduler has to wait, and returns the sizes of the transactions that it sends. */
+  function sendAll(): number[] {
+    const sizes: number[] = [];
+    for (;;) {
+      const transactions = planNext(0);
+      if (transactions.length === 0 && !scheduler.interrupted) return sizes;
+      sizes.push(...transactions.map(({ parts }) => parts.length));
+    }
+  }
+
+  it("has two transactions of insertions in flight, and plans only one more", () => {
+    const { planned } = scheduler.counters;
+    change(createKeys("new", 10 * MAX_BULK_ADDITIONS));
+    expect(sendAll()).toEqual([MAX_BULK_ADDITIONS, MAX_BULK_ADDITIONS]);
+    expect(scheduler.counters.planned - planned).toBe(3 * MAX_BULK_ADDITIONS);
+  });
+
+  it("waits for a transaction in flight that deletes a row", () => {
+    change(["del"]);
+    expect(sendAll()).toEqual([1]);
+    change(createKeys("other", 2 * MAX_BULK_ADDITIONS));
+    expect(sendAll()).toEqual([]);
+  });
+
+  it("commits every other row once if both transactions in flight are rejected", () => {
+    change(createKeys("other", 3 * MAX_BULK_ADDITIONS));
+    for (const _ of sendAll()) completeOldest({ status: "error", text: "no" }, 0);
+    const committed = runUntilIdle(new Set(["other1", "other2001"]));
+    expect(committed).toHaveLength(3 * MAX_BULK_ADDITIONS - 2);
+    expect([...script.wanted]).toEqual(["other1", "other2001"]);
+  });
 });
 
 describe("while a transaction is in flight", () => {
