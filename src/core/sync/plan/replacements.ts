@@ -12,7 +12,7 @@ import type { PlannedOperation } from "./operations.ts";
 import { Plan } from "./plan.ts";
 import type { Reconciler } from "./reconciler.ts";
 import { TunnelKeyAllocator } from "./tunnel-keys.ts";
-import type { WorkItem } from "./work-item.ts";
+import type { WorkItem, WorkItemOperations } from "./work-item.ts";
 
 /** A row that can replace a deleted row: the work item that inserts the row, and the row's scope. */
 export interface Replacement extends WorkItem {
@@ -34,6 +34,19 @@ export function findMissingReplacement(
     if (isReplacementMissing(view, replacement)) return replacement;
   }
   return null;
+}
+
+/** Returns planned operations without the deletions that must wait for a replacement. */
+export function omitHeldDeletions(
+  view: ZoneView,
+  parts: readonly WorkItemOperations[],
+): WorkItemOperations[] {
+  return view.passCache.run(() =>
+    parts.flatMap(({ item, operations }) => {
+      const ready = operations.filter((one) => findMissingReplacement(view, item, one) === null);
+      return ready.length === 0 ? [] : [{ item, operations: ready }];
+    }),
+  );
 }
 
 /** Checks whether a replacement is desired and not in the replica. */

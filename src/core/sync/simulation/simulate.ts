@@ -9,12 +9,7 @@ import type {
   WorkItemOperations,
   WorkItemProblem,
 } from "../plan/index.ts";
-import {
-  describeSimulatedRows,
-  findMissingReplacement,
-  formatWorkItemName,
-  planFullPass,
-} from "../plan/index.ts";
+import { describeSimulatedRows, formatWorkItemName, omitHeldDeletions, planFullPass } from "../plan/index.ts";
 import { bindRemotePorts } from "./simulated-northd.ts";
 import { copyDatabases, SimulatedZone } from "./simulated-zone.ts";
 
@@ -97,7 +92,8 @@ class SimulationRun {
   omitRejected(planned: readonly PlannedTransaction[]): PlannedTransaction[] {
     if (this.#rejectedItems.size === 0) return [...planned];
     return planned.flatMap(({ database, parts }) => {
-      const left = this.#omitHeldDeletions(
+      const left = omitHeldDeletions(
+        this.zone.view,
         parts.filter(({ item }) => !this.#rejectedItems.has(`${item.reconciler.name} ${item.key}`)),
       );
       return left.length === 0 ? [] : [{ database, parts: left }];
@@ -124,19 +120,9 @@ class SimulationRun {
       return;
     }
     const half = parts.length >> 1;
+    // A deletion that is omitted here is planned again in the next round.
     for (const batch of [parts.slice(0, half), parts.slice(half)])
-      await this.write(database, this.#omitHeldDeletions(batch));
-  }
-
-  /** Omits the deletions whose replacements are missing. They are planned again in the next round. */
-  #omitHeldDeletions(parts: readonly WorkItemOperations[]): WorkItemOperations[] {
-    const { view } = this.zone;
-    return view.passCache.run(() =>
-      parts.flatMap(({ item, operations }) => {
-        const ready = operations.filter((one) => findMissingReplacement(view, item, one) === null);
-        return ready.length === 0 ? [] : [{ item, operations: ready }];
-      }),
-    );
+      await this.write(database, omitHeldDeletions(this.zone.view, batch));
   }
 
   #record(transaction: PlannedTransaction): void {

@@ -2,7 +2,7 @@ import { isRejectionEnforced, UNUSABLE_ROUTE_REASONS } from "#core/analysis/expl
 import type { DatabaseName, Diagnostic, ReasonCode, ZoneView } from "#core/model/index";
 import { joinKey, normalizeRouteName } from "#core/model/index";
 import type { RowDescription } from "#core/sync/plan/index";
-import { describeRows, planFullPass } from "#core/sync/plan/index";
+import { describeRows, omitHeldDeletions, planFullPass } from "#core/sync/plan/index";
 import { RECONCILERS } from "#core/sync/reconcilers/index";
 import { omitOvnDifferences } from "./ovn-differences.ts";
 
@@ -54,8 +54,9 @@ export function dryRunZone(view: ZoneView): ZoneDryRun {
   // Plan as if this zone's controller held the IC-SB lock. The result then also includes changes that are
   // made only by the leader.
   const transactions = planFullPass(view, RECONCILERS, { warn: keep, finding: keep, explain, leader: true });
+  // A route whose replacement is missing still carries traffic, so it must not be reported as stale.
   const changes = transactions.flatMap((transaction) =>
-    transaction.parts.flatMap((part) => {
+    omitHeldDeletions(view, transaction.parts).flatMap((part) => {
       const needsLeader = part.operations.some(({ leader }) => leader);
       return describeRows([{ ...transaction, parts: [part] }]).map((row) => ({
         ...row,

@@ -127,12 +127,18 @@ function listUnprotectedTables(view: ZoneView, router: LogicalRouter, network: s
   for (const route of getIndexes(view).aggregates.find(makeWorkKey(router._uuid, network))) {
     const routerPort = view.nb.Logical_Router_Port.get(route.external_ids.get("nb-id") ?? "");
     if (routerPort === undefined || !isOwnAggregate(view, route)) continue;
-    // Any zone can write to IC-SB, so an IC-SB row must not be sufficient to make the router discard traffic.
+    const table = routerPort.options.get("route_table") ?? "";
     const aggregate = findCoveringAggregate({ router, routerPort }, prefix);
-    if (aggregate?.text !== network) continue;
+    if (aggregate?.text !== network) {
+      // Any zone can write to IC-SB, so an IC-SB row must not be sufficient to create a discard route. An
+      // existing discard route stays, because a removed aggregate is advertised until its replacements exist.
+      const routes = STATIC_ROUTES_BY_NETWORK.find(view, router, network);
+      if (routes.some((row) => isDiscardRoute(row) && row.route_table === table)) tables.add(table);
+      continue;
+    }
     for (const text of listCoveredPrefixes(view, aggregate, "equal"))
       if (PORTS_BY_PREFIX.find(view, router, text).length > 0) return [];
-    tables.add(routerPort.options.get("route_table") ?? "");
+    tables.add(table);
   }
   return [...tables].sort();
 }

@@ -60,7 +60,19 @@ const markAz1RouteAsAggregate = (prefix: string) => (fixture: FleetFixture) =>
 
 const REMOVE_IN_AZ2 = "az2: ovn-nbctl remove Logical_Router lr2 options ic-route-aggregate ?";
 
+/** Removes the aggregate of az2 from its configuration, but not yet from IC-SB. */
+const unsetAggregateInAz2 = (fixture: FleetFixture) =>
+  aggregateInAz2(fixture).set("az2.nb", "Logical_Router", "lr2", { options: {} });
+
 export const AGGREGATE_CASES: readonly CheckCase[] = [
+  // The aggregate is stale only if no route replaces it.
+  [
+    "IC0703",
+    (fixture) =>
+      unsetAggregateInAz2(fixture).set("az2.nb", "Logical_Router_Port", "lr2-ls1", { networks: [] }),
+    [`ic: ovn-ic-sbctl --if-exists destroy Route ${labelToUuid("icSb", "Route", "az2")}`],
+    unsetAggregateInAz2,
+  ],
   [
     "IC0633",
     setPortOptions({ "ic-route-aggregate": "10.8.0.0/16,10.9.0.1/16" }),
@@ -106,7 +118,13 @@ export const AGGREGATE_CASES: readonly CheckCase[] = [
   ],
   [
     "IC0637",
-    (fixture) => aggregateInAz2(fixture).runOvnController("az2", "26.03.1"),
+    // OVN 26.03 takes over the IC-SB row as the advertisement of the discard route.
+    (fixture) =>
+      aggregateInAz2(fixture)
+        .runOvnController("az2", "26.03.1")
+        .set("ic.sb", "Route", "az2", {
+          external_ids: { "nb-id": nbUuid("Logical_Router_Static_Route", "discard") },
+        }),
     [
       `az2: ovn-nbctl remove Logical_Router lr2 static_routes ${nbUuid("Logical_Router_Static_Route", "discard")}`,
     ],
