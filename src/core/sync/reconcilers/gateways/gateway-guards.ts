@@ -5,6 +5,7 @@ import {
   getZoneFilter,
   isColumnChanged,
   isStrict,
+  joinKey,
   memoizePerPass,
   oldAndNewRows,
   zoneOptionRef,
@@ -211,7 +212,7 @@ export function isTunnelEndpointFree(
  */
 export function findSurvivingEncap(view: ZoneView, { type, ip }: TunnelEndpoint): IcEncap | undefined {
   if (!view.hasRbac) return undefined;
-  const encap = getGatewayIndexes(view).unfilteredEncapByEndpoint.get(type, ip);
+  const encap = getGatewayIndexes(view).unfilteredEncapByEndpoint.get(joinKey(type, ip));
   if (encap === undefined || encap[OWNER_COLUMN] !== view.rowOwner) return undefined;
   return view.icSb.Encap.get(encap._uuid) === undefined ? encap : undefined;
 }

@@ -1,5 +1,5 @@
 /** Indexes and row predicates of the gateway reconcilers. */
-import { addressKey, defineIndexes, isTrue } from "#core/model/index";
+import { addressKey, defineIndexes, isTrue, joinKey } from "#core/model/index";
 import type { Chassis } from "#core/schema/sb";
 
 /** Returns the indexes that are used only by the code in this directory. */
@@ -8,7 +8,7 @@ export const getGatewayIndexes = defineIndexes(({ sb, icSb, unfilteredIcSb }) =>
   sbEncapByAddress: sb.Encap.indexBy("address", (row) => addressKey(row.ip)),
   icSbEncapByAddress: icSb.Encap.indexBy("address", (row) => addressKey(row.ip)),
   /** Includes the rows that only misowned gateways refer to. */
-  unfilteredEncapByEndpoint: unfilteredIcSb.Encap.index("type", "ip"),
+  unfilteredEncapByEndpoint: unfilteredIcSb.Encap.indexBy("endpoint", (row) => joinKey(row.type, row.ip)),
 }));
 
 /** Checks whether a chassis represents a remote gateway. `is-interconn` takes precedence over `is-remote`. */
