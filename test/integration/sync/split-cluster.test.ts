@@ -1,7 +1,13 @@
 /** The remotes of an IC database belong to different clusters, and only one has the zone's recorded identity. */
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { Server } from "#client/test/fixtures/index";
-import { runProgram, startCluster, startStandalone, transact } from "#client/test/fixtures/index";
+import {
+  NO_ELECTIONS,
+  runProgram,
+  startCluster,
+  startStandalone,
+  transact,
+} from "#client/test/fixtures/index";
 import { SCHEMAS } from "#core/model/databases";
 import type { Diagnostic } from "#core/model/diagnostic";
 import type { IcDatabaseName } from "#core/model/ic-database-reset";
@@ -152,6 +158,33 @@ it("the controller waits for a cluster that has the recorded identity but no quo
   await leader.restart();
   await controller.waitUntil(() => controller.settled, deadline());
   expect(controller.written).toEqual([]);
+});
+
+it("a new identity is accepted although a member of the same cluster still has the recorded one", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"] });
+  const cluster = await startCluster({ schema: await readSchema(sandbox.icNb), electionTimer: NO_ELECTIONS });
+  onTestFinished(() => cluster.stop());
+  const leader = await cluster.leader();
+  await initializeDatabase(leader.remote, "icNb");
+  const remotes = cluster.members.map(({ remote }) => remote);
+  const { controller, splits } = startController(sandbox, "icNb", remotes);
+  await settle(sandbox, controller);
+  const before = getIcDatabaseIdentity(controller.view, "icNb").recorded;
+
+  const lagging = cluster.members.find((member) => member !== leader);
+  await lagging?.appctl("cluster/failure-test", "stop-raft-rpc");
+  const table = IC_GLOBAL_TABLES.icNb;
+  await transact(
+    leader.remote,
+    leader.database,
+    { op: "delete", table, where: [] },
+    { op: "insert", table, row: {} },
+  );
+  await controller.waitUntil(
+    () => getIcDatabaseIdentity(controller.view, "icNb").recorded !== before,
+    deadline(),
+  );
+  expect(splits).toEqual([]);
 });
 
 it("the controller switches back if the previous IC-NB returns after another one was recorded", async () => {

@@ -51,6 +51,7 @@ async function startInstance(sandbox: Sandbox, options: Partial<ControllerConfig
       stalled.delete(name);
       proxies[name].resume();
       await controller.connections[name].replica.synced({ signal: deadline() });
+      await controller.connections[name].client.sync();
     },
     /** Completes a round trip on each working connection. */
     async sync() {
@@ -127,12 +128,16 @@ it("the lock stays during short outages, and during a common outage that ends ea
 });
 
 it("if the instances lose different databases, the lock moves once, to the instance with IC-SB", async () => {
-  const { first, second } = await startActiveAndStandby();
+  const { sandbox, first, second } = await startActiveAndStandby();
   await Promise.all([first.disconnect("icSb"), second.disconnect("icNb")]);
   await runChecks(30, first, second);
   expect(first.handovers).toEqual([expect.stringContaining("a standby that can handle gateway failover")]);
   expect(second.handovers).toEqual([]);
   expect(listLockHolders(first, second)).toEqual([false, true]);
+
+  // Without IC-NB, only the holder of the zone lock publishes a gateway to which a port could move.
+  await addRouter(sandbox, "az1", 1);
+  await expectEventually(() => selectRows(sandbox, "ic.sb", "Gateway", "name"), [["gw1"]]);
 });
 
 it("a standby that has also lost the database passes the lock on to a third instance", async () => {

@@ -110,10 +110,20 @@ export class ClusterSelector {
     return source !== null && !source.isRelay && source.remote !== session.remote;
   }
 
+  /**
+   * Lists the remotes whose identity is known and matches. A member counts as having the identity of its
+   * leader, because it may not have received the restore of a backup yet.
+   */
   #listRemotes(matches: (identity: ServerIdentity) => boolean): string[] {
-    return this.#probes.flatMap(({ remote, result }) =>
-      typeof result === "object" && matches(result) ? [remote] : [],
+    const known = this.#probes.flatMap(({ remote, result }) =>
+      typeof result === "object" ? [{ remote, ...result }] : [],
     );
+    const leaders = known.filter(
+      ({ isLeader, hasQuorum, clusterId }) => isLeader && hasQuorum && clusterId !== null,
+    );
+    return known
+      .filter((server) => matches(leaders.find(({ clusterId }) => clusterId === server.clusterId) ?? server))
+      .map(({ remote }) => remote);
   }
 
   /** Returns the identity to use, or null if no remote has reported the recorded or the previous one. */

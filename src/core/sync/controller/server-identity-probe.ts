@@ -15,6 +15,9 @@ export interface ServerIdentity {
   readonly uuid: string | null;
   /** False for a cluster member that has no quorum. */
   readonly hasQuorum: boolean;
+  /** The Raft cluster ID; null for a standalone server. */
+  readonly clusterId: string | null;
+  readonly isLeader: boolean;
 }
 
 /** The server to poll, and the table whose only row identifies the database. */
@@ -72,20 +75,20 @@ export class ServerIdentityProbe {
   async #readIdentity(): Promise<ServerIdentity | "unknown"> {
     const { database, table } = this.#options;
     const [[status], [globalRow]] = await Promise.all([
-      this.#select(SERVER_DATABASE, "Database", [["name", "==", database]], "connected"),
-      this.#select(database, table, [], "_uuid"),
+      this.#select(SERVER_DATABASE, "Database", [["name", "==", database]], ["connected", "cid", "leader"]),
+      this.#select(database, table, [], ["_uuid"]),
     ]);
     const hasQuorum = status?.["connected"] === true;
-    const cell = globalRow?.["_uuid"];
-    const uuid = Array.isArray(cell) && typeof cell[1] === "string" ? cell[1] : null;
+    const uuid = decodeUuid(globalRow?.["_uuid"]);
     // A restarted member applies its log only after it has found a leader, and may look empty until then.
-    return uuid === null && !hasQuorum ? "unknown" : { uuid, hasQuorum };
+    if (uuid === null && !hasQuorum) return "unknown";
+    return { uuid, hasQuorum, clusterId: decodeUuid(status?.["cid"]), isLeader: status?.["leader"] === true };
   }
 
-  async #select(database: string, table: string, where: JsonValue, column: string): Promise<JsonObject[]> {
+  async #select(database: string, table: string, where: JsonValue, columns: string[]): Promise<JsonObject[]> {
     const reply = await this.#session.request(
       "transact",
-      [database, { op: "select", table, where, columns: [column] }],
+      [database, { op: "select", table, where, columns }],
       { wait: true, timeout: POLL_TIMEOUT_MS },
     );
     const [result] = Array.isArray(reply) ? reply : [];
@@ -93,4 +96,9 @@ export class ServerIdentityProbe {
     if (Array.isArray(rows)) return rows.filter(isJsonObject);
     throw new OvsdbError("select", `${this.remote}: cannot read table ${table}`);
   }
+}
+
+/** Decodes `["uuid", UUID]` (RFC 7047 §5.1). Returns null for an empty set or a missing column. */
+function decodeUuid(cell: JsonValue | undefined): string | null {
+  return Array.isArray(cell) && typeof cell[1] === "string" ? cell[1] : null;
 }
