@@ -70,6 +70,20 @@ export async function startDataplaneZones(
   return { sandbox, underlay, chassis: new Map(chassis.map((one) => [one.name, one])) };
 }
 
+/** Returns the `ovn-nbctl` commands that create transit switch tsK in zone azN and attach router lrN to it. */
+export function attachRouterCommands(n: number, k: number): string[] {
+  const [port, peer] = [`lr${n}-ts${k}`, `ts${k}-az${n}`];
+  return [
+    `ls-add ts${k}`,
+    `set Logical_Switch ts${k} other_config:interconn-ts=ts${k}`,
+    `lrp-add lr${n} ${port} aa:aa:aa:aa:aa:${k - 1}${n} 169.254.${99 + k}.${n}/24`,
+    `lsp-add ts${k} ${peer}`,
+    `lsp-set-type ${peer} router`,
+    `lsp-set-addresses ${peer} router`,
+    `lsp-set-options ${peer} router-port=${port}`,
+  ];
+}
+
 /** Creates a zone's network and router, and attaches the router to ts1, as a CMS would. */
 export async function addTopology(sandbox: Sandbox, n: number, gateways: readonly string[]): Promise<void> {
   const zone = `az${n}`;
@@ -86,13 +100,7 @@ export async function addTopology(sandbox: Sandbox, n: number, gateways: readonl
       `lsp-set-options ls${n}-${router} router-port=${router}-ls${n}`,
       `lsp-add ls${n} vm${n}`,
       `lsp-set-addresses vm${n} 'aa:aa:aa:aa:0${n}:10 10.0.${n}.10'`,
-      "ls-add ts1",
-      "set Logical_Switch ts1 other_config:interconn-ts=ts1",
-      `lrp-add ${router} ${router}-ts1 aa:aa:aa:aa:aa:0${n} 169.254.100.${n}/24`,
-      `lsp-add ts1 ts1-${zone}`,
-      `lsp-set-type ts1-${zone} router`,
-      `lsp-set-addresses ts1-${zone} router`,
-      `lsp-set-options ts1-${zone} router-port=${router}-ts1`,
+      ...attachRouterCommands(n, 1),
     ),
     zone,
   );
@@ -114,10 +122,11 @@ export async function startControllers(sandbox: Sandbox): Promise<void> {
   await waitForTunnelKeys(sandbox);
 }
 
-/** Waits until both zones use the IC-SB tunnel keys for ts1 and its ports. */
-export async function waitForTunnelKeys(sandbox: Sandbox): Promise<void> {
-  await waitForTunnelKey(sandbox, "Datapath_Binding", "transit_switch", "ts1");
-  for (const zone of ZONES) await waitForTunnelKey(sandbox, "Port_Binding", "logical_port", `ts1-${zone}`);
+/** Waits until both zones use the IC-SB tunnel keys for a transit switch and its ports. */
+export async function waitForTunnelKeys(sandbox: Sandbox, name = "ts1"): Promise<void> {
+  await waitForTunnelKey(sandbox, "Datapath_Binding", "transit_switch", name);
+  for (const zone of ZONES)
+    await waitForTunnelKey(sandbox, "Port_Binding", "logical_port", `${name}-${zone}`);
 }
 
 /**

@@ -7,13 +7,21 @@
  * - `resolveNeighbor` uses the sending zone's NB. It identifies the port to which that zone delivers a packet.
  */
 import type { ZoneView } from "#core/model/index";
-import { defineIndexes, joinKey, listLoadBalancers, listRouterPorts, memoizeByRow } from "#core/model/index";
+import {
+  defineIndexes,
+  joinKey,
+  listLoadBalancers,
+  listRouterPorts,
+  memoizeByRow,
+  memoizePerPass,
+} from "#core/model/index";
 import { hostKeys } from "#core/net/port-addresses";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, parseNexthop, parsePrefix, prefixContains, unmapIpv4 } from "#core/net/prefix";
 import { listVipPrefixes } from "#core/net/vips";
 import type { PortBinding, Route } from "#core/schema/ic-sb";
 import type {
+  BFD,
   LogicalRouter,
   LogicalRouterPolicy,
   LogicalRouterPort,
@@ -21,6 +29,7 @@ import type {
   LogicalSwitch,
   LogicalSwitchPort,
 } from "#core/schema/nb";
+import { detectNorthdRelease, hasBehavior } from "./releases.ts";
 import type { FleetState } from "./state/fleet-state.ts";
 import {
   findPeerRouterPort,
@@ -70,6 +79,9 @@ export type Neighbor =
 /** The columns of a static route that select its output port. A policy has no `output_port`. */
 export type NextHopColumns = Pick<LogicalRouterStaticRoute, "nexthop" | "output_port">;
 
+/** The next hop of a static route that drops packets. */
+export const DISCARD_NEXTHOP = "discard";
+
 const getIndexes = defineIndexes(({ icSb }) => ({
   // A transit router can have the same name as a transit switch.
   portBySwitchAndAddress: icSb.Port_Binding.indexBy("switch and address", (row) =>
@@ -89,16 +101,43 @@ export function listPolicyNexthops({ nexthop, nexthops }: LogicalRouterPolicy): 
 }
 
 /**
- * Finds a static route's output port. Returns undefined if no port matches or the route's BFD session is
- * down. In both cases, ovn-northd ignores the route.
+ * Finds a static route's output port. Returns undefined if ovn-northd ignores the route: no port matches, the
+ * route's BFD session is down, or the address family of the next hop is unusable. The port may be disabled.
  */
 export function findOutputPort(
   view: ZoneView,
   router: LogicalRouter,
   route: LogicalRouterStaticRoute,
 ): LogicalRouterPort | undefined {
-  if (route.bfd !== null && view.nb.BFD.get(route.bfd)?.status === "down") return undefined;
-  return selectOutputPort(listRouterPorts(view, router), route);
+  if (findDownBfdSession(view, route) !== undefined || hasUnsupportedFamily(view, route)) return undefined;
+  const port = selectOutputPort(getRouterPorts(view, router), route);
+  if (port === undefined || parseNexthop(route.nexthop)?.family !== 4) return port;
+  // The port needs a source address for ARP. For IPv6, every port has a link-local address.
+  return getPortNetworks(port).some(({ family }) => family === 4) ? port : undefined;
+}
+
+const getRouterPorts = memoizePerPass(listRouterPorts);
+
+function hasUnsupportedFamily(
+  view: ZoneView,
+  { ip_prefix: prefix, nexthop }: LogicalRouterStaticRoute,
+): boolean {
+  if (nexthop === "" || prefix.includes(":") === nexthop.includes(":")) return false;
+  return detectNorthdRelease(view).certain && !hasBehavior(view, "nexthop-of-other-family");
+}
+
+/**
+ * Finds the BFD session that keeps a static route out of the flows. ovn-northd uses a route while its session is
+ * `up` or `init`, and disregards a session with another address than the next hop (observed in 23.03.1 and 26.03.1).
+ */
+export function findDownBfdSession(
+  { nb }: ZoneView,
+  { bfd, nexthop }: LogicalRouterStaticRoute,
+): BFD | undefined {
+  const session = bfd === null ? undefined : nb.BFD.get(bfd);
+  return session?.dst_ip === nexthop && session.status !== "up" && session.status !== "init"
+    ? session
+    : undefined;
 }
 
 /** Selects the port that `output_port` names, or else the first port whose network contains the next hop. */

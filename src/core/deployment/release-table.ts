@@ -45,6 +45,8 @@ export const NORTHD_BEHAVIORS = {
   "source-route-in-all-tables": { last: "24.09" },
   /** Learned routes of origin `connected` do not form an ECMP group (observed in `lr_in_ip_routing`). */
   "no-ecmp-for-connected-origin": { first: "25.03" },
+  /** A static route can have a next hop of the other address family (observed in 26.03.1, not in 23.03.1). */
+  "nexthop-of-other-family": { first: "25.03" },
   /**
    * A route of origin `connected-dynamic` ranks as connected and is redistributed as `hub-spoke`, instead of
    * counting as static (ovn-nb(5), `dynamic-routing-redistribute`).
@@ -140,6 +142,7 @@ export const OPTION_RELEASES: ReadonlyMap<string, string | null> = new Map([
   ["ic-route-learn-min-plen", null],
   ["ic-route-learn-min-plen-ipv6", null],
   ["ic-route-learn-protect-connected", null],
+  ["ic-route-usable-only", null],
   ["ic-strict", null],
   ["ic-svc-monitor-deny", null],
   ["ic-svc-monitor-learn", null],

@@ -38,6 +38,7 @@ export {
   listPortGroupSetNames,
   parsePortGroupSetName,
 } from "./generated-address-sets.ts";
+export type { GraceSubject } from "./grace-timers.ts";
 export type { IcDatabaseName, OrphanedResources } from "./ic-database-reset.ts";
 export {
   describeClusterSplit,
@@ -153,6 +154,7 @@ export {
   listAttachedRouters,
   listAttachedTransitSwitches,
   listTransitPorts,
+  resolveOwnTransitPort,
   resolveTransitPort,
 } from "./transit-ports.ts";
 export { isSameIdentity } from "./zone-identity.ts";
@@ -168,6 +170,7 @@ export {
   nbGlobalRef,
   parseOptionNumber,
   STRICT_OPTION,
+  USABLE_ONLY_OPTION,
   zoneOptionRef,
 } from "./zone-options.ts";
 export type { ZoneOwnedTable, ZoneOwnerColumn, ZoneTableRow } from "./zone-owned-rows.ts";

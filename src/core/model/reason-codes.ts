@@ -53,6 +53,8 @@ export const REASON_CODES = {
 
   // Routes, both directions
   "router-disabled": "The router is disabled.",
+  "transit-port-disabled": "The transit port is disabled, and ic-route-usable-only is set.",
+  "transit-port-without-gateway": "The transit port has no gateway, and ic-route-usable-only is set.",
   "default-route-not-allowed": "Advertising or learning of default routes is disabled in the zone.",
   "load-balancer-not-allowed": "Advertising or learning of load balancer VIPs is disabled in the zone.",
   "deny-list": "The prefix matches a deny list.",
@@ -79,9 +81,12 @@ export const REASON_CODES = {
   "link-local-nexthop": "The next hop is link-local.",
   "no-ipv4-address-on-port": "The router's transit port has no IPv4 address to use as the next hop.",
   "no-ipv6-address-on-port": "The router's transit port has no IPv6 address to use as the next hop.",
+  "bfd-down": "The route's BFD session is down, and ic-route-usable-only is set.",
+  "no-output-port": "No router port leads to the route's next hop, and ic-route-usable-only is set.",
+  "output-port-disabled": "The port that leads to the network is disabled, and ic-route-usable-only is set.",
   "duplicate-route": "The router advertises another route to the same prefix instead.",
   aggregated: "The router advertises an aggregate that covers the prefix instead.",
-  "no-contributor": "The aggregate covers no connected or static route that passes the filters.",
+  "no-contributor": "The aggregate covers no connected or static route that could be advertised.",
   "invalid-aggregate": "An entry of ic-route-aggregate is invalid and is ignored.",
   "schema-too-old": "The IC-SB schema does not support this route origin.",
 

@@ -58,6 +58,12 @@ export function isStrict(view: ZoneView): boolean {
   return isTrue(view.options.get(STRICT_OPTION));
 }
 
+/**
+ * The option of NB_Global, a router or a transit port that restricts route exchange to the routes and ports that
+ * can forward traffic. See the USABLE ROUTES section of ovn-ic(8).
+ */
+export const USABLE_ONLY_OPTION = "ic-route-usable-only";
+
 /** Returns a numeric NB_Global option, or null if it is unset or invalid. */
 export function getNumericZoneOption(view: ZoneView, option: string): number | null {
   return parseOptionNumber(view.options.get(option));

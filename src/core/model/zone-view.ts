@@ -13,6 +13,7 @@ import { sb } from "../schema/sb.ts";
 import type { CountedTables, ReadCounter, RowSource } from "./counted-tables.ts";
 import { createCountedTables } from "./counted-tables.ts";
 import type { DatabaseName, Schemas, TableKey, TableOf } from "./databases.ts";
+import { GraceTimers } from "./grace-timers.ts";
 import { createIcNbIndexes, createIcSbIndexes, createNbIndexes, createSbIndexes } from "./indexes.ts";
 import { memoizeByRow, memoizePerPass, PassCache } from "./memoize.ts";
 import { OWNER_COLUMN, RBAC_RESTRICTED_OPTION } from "./rbac/index.ts";
@@ -94,6 +95,8 @@ export class ZoneView {
    * all misowned rows. The controller keeps this flag up to date.
    */
   monitorsOwnedRows = false;
+  /** The timers of the faults that reconcilers tolerate for a short time. The scheduler advances them. */
+  readonly graceTimers = new GraceTimers();
   readonly #prefixLists = new Map<string, PrefixList>();
   #context: ReconcileContext;
   #identity: ZoneIdentity = NO_IDENTITY;

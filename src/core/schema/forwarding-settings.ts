@@ -70,8 +70,8 @@ export const COLUMN_CLASSES: Readonly<Record<string, SettingClasses>> = {
     unsupported: "external_mac",
   },
   "nb.BFD": {
-    modelled: "status",
-    irrelevant: "logical_port dst_ip min_tx min_rx detect_mult external_ids options",
+    modelled: "dst_ip status",
+    irrelevant: "logical_port min_tx min_rx detect_mult external_ids options",
   },
   "sb.Chassis": {
     modelled: "name encaps other_config transport_zones",

@@ -227,6 +227,12 @@ export class Lab {
     for (const { database, words } of batches) await this.#runCtl(database, words);
   }
 
+  /** Runs one ctl command, in the syntax of `run`, and returns its output. */
+  query(command: string): Promise<string> {
+    const [target = "", ...words] = splitCommandLine(command);
+    return this.#runCtl(parseDatabaseTarget(target), words);
+  }
+
   async #runCtl(database: DatabaseId, words: readonly string[]): Promise<string> {
     const program = CTL_PROGRAMS[toDatabaseName(database)];
     const zone = getDatabaseZone(database);

@@ -20,6 +20,7 @@ const BEHAVIOR_BY_REJECTION: ReadonlyMap<ReasonCode, ControllerBehavior> = new M
 export const UNUSABLE_ROUTE_REASONS: ReadonlySet<string> = new Set<ReasonCode>([
   "nexthop-not-on-network",
   "router-disabled",
+  "transit-port-disabled",
   "no-address-on-port",
 ]);
 

@@ -1,6 +1,6 @@
 /** Suggests a fix for a rejected route, provided that the fix requires changing only one column. */
 
-import type { DecidingRow, ZoneView } from "#core/model/index";
+import type { DecidingRow, ReasonCode, ZoneView } from "#core/model/index";
 import { isDrained } from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";
 import { clearHostBits, formatPrefix, parsePrefix } from "#core/net/prefix";
@@ -57,6 +57,13 @@ const FIXES_BY_REASON: Readonly<
   "too-many-routes": ({ option: name }, _, routes) => optionChange(name, String(routes + 1)),
 };
 
+/** The rejection reasons whose deciding row has `enabled=false`. */
+const DISABLED_ROW_REASONS: ReadonlySet<ReasonCode> = new Set([
+  "router-disabled",
+  "transit-port-disabled",
+  "output-port-disabled",
+]);
+
 function enableOption({ option: name }: OptionDecision): ColumnChange {
   return optionChange(name, "true");
 }
@@ -81,12 +88,11 @@ export function suggestRouteFix(
   const prefix = parsePrefix(rejected.prefix);
   if (decidedBy === undefined || decidedBy.database !== "nb" || prefix === null) return null;
   const { table, uuid, option: name } = decidedBy;
-  const change =
-    reason === "router-disabled"
-      ? { column: "enabled", key: null, value: "true" }
-      : name === undefined
-        ? null
-        : (FIXES_BY_REASON[reason]?.({ ...decidedBy, option: name }, prefix, rejected.routes ?? 0) ?? null);
+  const change = DISABLED_ROW_REASONS.has(reason)
+    ? { column: "enabled", key: null, value: "true" }
+    : name === undefined
+      ? null
+      : (FIXES_BY_REASON[reason]?.({ ...decidedBy, option: name }, prefix, rejected.routes ?? 0) ?? null);
   if (change === null) return null;
   const isWithdrawn = reason === "advertising-off" && isDrained(view.options);
   const command = isWithdrawn ? undrainFix(decidedBy.name).argv : buildFixCommand(view, decidedBy, change);
@@ -108,6 +114,7 @@ function buildFixCommand(
 /** Formats the record argument for ovn-nbctl: the name if it is unique, otherwise the UUID. */
 function formatRecordArg({ nb }: ZoneView, { table, uuid: _uuid, name }: DecidingRow): string {
   if (table === "NB_Global") return ".";
+  if (table === "Logical_Switch_Port") return name;
   return uniqueNameOrUuid(
     { _uuid, name },
     table === "Logical_Router" ? nb.Logical_Router : nb.Logical_Router_Port,

@@ -22,11 +22,11 @@ export const ROUTE_TABLES: TableSelection = {
     Logical_Router_Port: true,
     Logical_Router_Static_Route: true,
     Logical_Router_Policy: true,
-    BFD: ["status"],
+    BFD: ["dst_ip", "status"],
     Load_Balancer: true,
     Load_Balancer_Group: true,
     Logical_Switch: true,
-    Logical_Switch_Port: ["name", "type", "options", "addresses", "dynamic_addresses"],
+    Logical_Switch_Port: ["name", "type", "options", "addresses", "dynamic_addresses", "enabled"],
   },
   sb: {
     Chassis: true,

@@ -4,7 +4,7 @@
  * releases.
  */
 
-import { findOutputPort } from "#core/deployment/next-hops";
+import { DISCARD_NEXTHOP, findOutputPort } from "#core/deployment/next-hops";
 import type { NorthdRelease } from "#core/deployment/releases";
 import { detectNorthdRelease, hasBehavior } from "#core/deployment/releases";
 import type { RowRef, ZoneView } from "#core/model/index";
@@ -73,9 +73,6 @@ export function selectBestRoute(
   });
   return { northd, candidates };
 }
-
-/** The next hop of a static route that drops packets. */
-export const DISCARD_NEXTHOP = "discard";
 
 /** Whether ovn-northd installs a flow for the route. */
 function isInstalled({ port, nexthop }: Pick<CompetingRoute, "port" | "nexthop">): boolean {

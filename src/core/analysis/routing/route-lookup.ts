@@ -1,6 +1,6 @@
 /** Looks up routes with the same precedence rules as ovn-northd. */
 
-import { findOutputPort } from "#core/deployment/next-hops";
+import { DISCARD_NEXTHOP, findOutputPort } from "#core/deployment/next-hops";
 import { hasBehavior } from "#core/deployment/releases";
 import type { ZoneView } from "#core/model/index";
 import { networkKey, STATIC_ROUTES_BY_NETWORK } from "#core/model/index";
@@ -8,7 +8,7 @@ import type { Address, Prefix } from "#core/net/prefix";
 import { clearHostBits, formatPrefix, parseNexthop } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { CompetingRoute } from "./best-route.ts";
-import { DISCARD_NEXTHOP, selectBestRoute } from "./best-route.ts";
+import { selectBestRoute } from "./best-route.ts";
 import type { TracePacket } from "./packet.ts";
 
 /** The route with which a router forwards a packet. */

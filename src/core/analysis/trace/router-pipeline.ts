@@ -1,7 +1,7 @@
 /** Simulates the logical router pipeline. */
 
 import { findRedirectBinding, findRedirectChassis, getPinnedChassis } from "#core/deployment/chassis";
-import { hasAdjacentPort } from "#core/deployment/next-hops";
+import { findDownBfdSession, hasAdjacentPort } from "#core/deployment/next-hops";
 import { hasBehavior } from "#core/deployment/releases";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import { findPortSwitch } from "#core/deployment/switch-ports";
@@ -114,14 +114,14 @@ export function routePacket(
 
 /** Finds a matching static route that ovn-northd ignores because its BFD session is down. */
 function findBfdDownRoute(
-  { nb }: ZoneView,
+  view: ZoneView,
   { static_routes: uuids }: LogicalRouter,
   destination: Address,
 ): LogicalRouterStaticRoute | undefined {
   return uuids
-    .flatMap((uuid) => nb.Logical_Router_Static_Route.get(uuid) ?? [])
-    .find(({ bfd, ip_prefix: text }) => {
-      const prefix = bfd !== null && nb.BFD.get(bfd)?.status === "down" ? parsePrefix(text) : null;
+    .flatMap((uuid) => view.nb.Logical_Router_Static_Route.get(uuid) ?? [])
+    .find((route) => {
+      const prefix = findDownBfdSession(view, route) === undefined ? null : parsePrefix(route.ip_prefix);
       return prefix !== null && prefixContains(prefix, destination);
     });
 }

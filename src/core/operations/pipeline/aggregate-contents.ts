@@ -3,7 +3,7 @@
  * aggregate.
  */
 
-import { DISCARD_NEXTHOP } from "#core/analysis/routing/best-route";
+import { DISCARD_NEXTHOP } from "#core/deployment/next-hops";
 import type { ZoneView } from "#core/model/index";
 import {
   getPortAggregates,

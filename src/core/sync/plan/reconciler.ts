@@ -12,6 +12,7 @@ import type { Uuid } from "ovsdb-client-ts";
 import type {
   ChangeBatchContext,
   DatabaseName,
+  GraceSubject,
   RowChange,
   RowOf,
   SchemaFeature,
@@ -74,6 +75,17 @@ export interface ReplacementRule {
   getScope(row: ColumnValues | UntypedRow, view: ZoneView): string;
 }
 
+/** A fault that a reconciler tolerates for a short time. The plan reads the state from `ZoneView.graceTimers`. */
+interface GracePeriod {
+  /**
+   * Lists the objects that can have the fault. The scheduler calls this function before every planning round, so
+   * it must be fast. Reconcilers that share the function also share the timers.
+   */
+  readonly listSubjects: (view: ZoneView) => readonly GraceSubject[];
+  /** Returns the lists of work keys to plan again when a subject's timer expires. */
+  readonly keysForSubject: (view: ZoneView, name: string) => readonly Iterable<string>[];
+}
+
 export interface Reconciler {
   readonly name: string;
   /**
@@ -84,6 +96,8 @@ export interface Reconciler {
   /** Whether the reconciler plans different operations when this controller holds the IC-SB lock. */
   readonly dependsOnLeader: boolean;
   readonly watches: Watches;
+  /** The input of the reconciler that changes with time instead of with rows. */
+  readonly gracePeriod?: GracePeriod;
   /**
    * The monitor conditions for large tables. A table without a condition is replicated in full. A table can
    * have only one condition, so that condition must cover the needs of all reconcilers.

@@ -56,6 +56,7 @@ import type { SchedulerCounters } from "./commit-outcomes.ts";
 import { CommitOutcomeHandler } from "./commit-outcomes.ts";
 import { DatabaseResetGuard } from "./database-reset-guard.ts";
 import { DuplicateZoneDetector } from "./duplicate-zone-detector.ts";
+import { advanceGraceTimers } from "./grace-periods.ts";
 import { HeldDeletions } from "./held-deletions.ts";
 import { InsertionTracker } from "./insertion-tracker.ts";
 import { KeyEnumerator } from "./key-enumerator.ts";
@@ -184,6 +185,8 @@ export class Scheduler {
   /** Enables or suspends planning. Transactions in flight are not cancelled. */
   setEnabled(enabled: boolean): void {
     this.#enabled = enabled;
+    // The replicas of a disabled scheduler may miss the end of one fault and the start of the next.
+    if (!enabled) this.#view.graceTimers.clear();
   }
 
   /**
@@ -285,7 +288,11 @@ export class Scheduler {
   planNext(now: number): PlannedTransaction[] {
     this.#interrupted = false;
     if (!this.#enabled || describeNameMismatch(this.#view) !== null) return [];
-    return this.#view.passCache.run(() => (this.#resetGuard.mayWrite(now) ? this.#planRounds(now) : []));
+    return this.#view.passCache.run(() => {
+      const expired = advanceGraceTimers(this.#view, this.#options.reconcilers, now);
+      if (expired.length > 0) this.#enumerator.add(expired, MAX_ITEMS_PER_TICK);
+      return this.#resetGuard.mayWrite(now) ? this.#planRounds(now) : [];
+    });
   }
 
   /**
@@ -327,18 +334,20 @@ export class Scheduler {
   }
 
   /**
-   * The time at which the next delayed work item can be planned. Null if no item is delayed or if planning is
-   * suspended.
+   * The time at which the next delayed work item can be planned or the next grace timer expires. Null if there
+   * is neither, or if planning is suspended.
    */
   get deadline(): number | null {
     const isBlocked = this.#resetGuard.isBlocked || describeNameMismatch(this.#view) !== null;
-    return this.#enabled && !isBlocked ? this.#backoff.deadline : null;
+    if (!this.#enabled || isBlocked) return null;
+    const [retry, expiry] = [this.#backoff.deadline, this.#view.graceTimers.deadline];
+    return retry === null || expiry === null ? (retry ?? expiry) : Math.min(retry, expiry);
   }
 
   /** Whether all tables are complete and no work is pending. */
   get settled(): boolean {
     return (
-      this.#hasAllRows && !this.#enumerator.pending && this.#queue.size === 0 && this.#heldDeletions.isEmpty
+      this.#hasAllRows && !this.#expectsMoreKeys && this.#queue.size === 0 && this.#heldDeletions.isEmpty
     );
   }
 
@@ -349,8 +358,13 @@ export class Scheduler {
   get stuck(): boolean {
     const isUnwritable = (reconciler: Reconciler) => this.#backoff.getOutage(reconciler)?.persistent === true;
     return (
-      this.#hasAllRows && (this.isBlocked || (!this.#enumerator.pending && this.#queue.isStuck(isUnwritable)))
+      this.#hasAllRows && (this.isBlocked || (!this.#expectsMoreKeys && this.#queue.isStuck(isUnwritable)))
     );
+  }
+
+  /** Whether work items may be enqueued even if no row changes. */
+  get #expectsMoreKeys(): boolean {
+    return this.#enumerator.pending || this.#view.graceTimers.deadline !== null;
   }
 
   get #hasAllRows(): boolean {

@@ -36,7 +36,8 @@ export interface Simulation {
 type SimulationOptions = Omit<FullPassOptions, "leader">;
 
 /**
- * Simulates reconciliation on copies of the databases. Performs no I/O.
+ * Simulates reconciliation on copies of the databases. Performs no I/O. The result includes the changes that a
+ * controller would make after its grace timers have expired.
  *
  * @param sources must not change during the simulation
  */
@@ -45,10 +46,12 @@ export function simulate(
   reconcilers: readonly Reconciler[],
   options: SimulationOptions = {},
 ): Promise<Simulation> {
-  return simulateInPlace(new SimulatedZone(copyDatabases(sources)), reconcilers, options);
+  const zone = new SimulatedZone(copyDatabases(sources));
+  zone.view.graceTimers.assumeExpired();
+  return simulateInPlace(zone, reconcilers, options);
 }
 
-/** Like `simulate`, but modifies the caller's simulated zone. */
+/** Like `simulate`, but modifies the caller's simulated zone, and leaves its grace timers as they are. */
 export async function simulateInPlace(
   zone: SimulatedZone,
   reconcilers: readonly Reconciler[],

@@ -131,13 +131,15 @@ test.each<[string, FixtureMutation, string, string, OmitDumps?]>([
 
 test.each([
   ["up", "lr1-ts1"],
+  ["init", "lr1-ts1"],
   ["down", undefined],
+  ["admin_down", undefined],
 ])(
   "a route whose BFD session is %s has output port %s, and keeps its configured next hop",
   (status, expected) => {
     const { view, getRouter } = load((fixture) =>
       fixture
-        .add("az1.nb", "BFD", { _uuid: "session", status })
+        .add("az1.nb", "BFD", { _uuid: "session", dst_ip: "169.254.100.2", status })
         .set("az1.nb", "Logical_Router_Static_Route", "10.0.2.1/24", { bfd: "session" }),
     );
     const route = required(view.nb.Logical_Router_Static_Route.first());

@@ -4,6 +4,7 @@
  * consists of a transit switch and a canonical prefix, and covers every router that has that prefix.
  */
 import type { Uuid } from "ovsdb-client-ts";
+import { selectOutputPort } from "#core/deployment/next-hops";
 import type { ChangeBatchContext, RowChange, ZoneView } from "#core/model/index";
 import {
   AGGREGATE_OPTION,
@@ -12,7 +13,6 @@ import {
   findChangedLoadBalancers,
   findContendedTransitSwitch,
   findCoveringAggregate,
-  findIcRoutesOnSwitch,
   findLoadBalancersOfChangedGroups,
   findLocalRouterIds,
   findOldAndNewRouterIds,
@@ -59,13 +59,14 @@ import type {
   LogicalSwitchPort,
 } from "#core/schema/nb";
 import type { DesiredRow, Plan, Reconciler, WorkKeys } from "#core/sync/plan/index";
-import { lazyKeys, reconcileRows } from "#core/sync/plan/index";
+import { ALL_KEYS, lazyKeys, reconcileRows } from "#core/sync/plan/index";
 import { DISCARD_WARNINGS, describeRejection } from "../shared/rejection.ts";
 import { findFirstRejection } from "../shared/rules.ts";
 import type { RouteCandidate, RouteSourceKind } from "./advertising-rules.ts";
 import {
   ADVERTISING_RULES,
   checkAdvertisingEnabled,
+  findOwnIcRoutes,
   isAdvertisable,
   selectNexthop,
 } from "./advertising-rules.ts";
@@ -73,7 +74,14 @@ import { keysForChangedOptions } from "./option-changes.ts";
 import { buildAdvertisement, getIcRouteKey, listRouteCandidates } from "./route-candidates.ts";
 import { ADVERTISED_ROUTE_REPLACEMENTS } from "./route-replacements.ts";
 import { findChangedStaticRoutes } from "./static-route-changes.ts";
-import { getRouteIndexes, ROUTE_CONDITIONS, usesAggregation } from "./tables.ts";
+import { getRouteIndexes, ROUTE_CONDITIONS, usesAggregation, usesUsableOnly } from "./tables.ts";
+import {
+  findPortsToggledByPeer,
+  findRoutersBySubject,
+  findRoutersRestoredByGateway,
+  findRoutersRestoredByPort,
+  listGatewaySubjects,
+} from "./usable-routes.ts";
 
 /** The name of each kind of route source, as shown in the warning about duplicate routes. */
 const SOURCE_NAMES: Readonly<Record<RouteSourceKind, string>> = {
@@ -91,29 +99,32 @@ export const advertisedRouteReconciler: Reconciler = {
   dependsOnLeader: false,
   independent: true,
   replacements: ADVERTISED_ROUTE_REPLACEMENTS,
+  gracePeriod: {
+    listSubjects: listGatewaySubjects,
+    keysForSubject: (view, name) => findRoutersBySubject(view, name).map((uuid) => keysForRouter(view, uuid)),
+  },
   watches: {
     nb: {
       NB_Global: (change, view) =>
-        keysForChangedOptions(change, (isAffected) =>
-          [...view.nb.Logical_Router].flatMap((router) =>
-            keysForPrefixes(
-              view,
-              router._uuid,
-              [...listAdvertisablePrefixes(view, router)].filter(isAffected),
+        // The release of ovn-northd determines which static routes are usable.
+        isOptionChanged(change, "northd_internal_version") && usesUsableOnly(view)
+          ? ALL_KEYS
+          : keysForChangedOptions(change, (isAffected) =>
+              [...view.nb.Logical_Router].flatMap((router) =>
+                keysForPrefixes(
+                  view,
+                  router._uuid,
+                  [...listAdvertisablePrefixes(view, router)].filter(isAffected),
+                ),
+              ),
             ),
-          ),
-        ),
       Logical_Router: keysForChangedRouter,
       Logical_Router_Port: (change, view) =>
-        oldAndNewRows(change).flatMap((port) => {
-          const router = view.nbIndexes.routerByPort.get(port._uuid);
-          return [
-            ...(router === undefined ? [] : keysForRouterPort(view, router, port)),
-            // The port's IC-SB binding may still refer to a different router, so requeue that router's routes
-            // too.
-            ...findRouterIdsByRouterPort(view, port).map((uuid) => keysForRouter(view, uuid)),
-          ];
-        }),
+        oldAndNewRows(change).flatMap((port) => keysForChangedPort(view, port)),
+      BFD: (change, view) =>
+        oldAndNewRows(change)
+          .flatMap(({ _uuid }) => view.nb.Logical_Router_Static_Route.index("bfd").find(_uuid))
+          .flatMap((route) => keysForStaticRoute(view, route)),
       Logical_Router_Static_Route: (change, view) =>
         oldAndNewRowsIfUpdated(change).flatMap((route) => {
           // Skip learned routes. They are never advertised, and a router may have far more learned routes
@@ -140,6 +151,7 @@ export const advertisedRouteReconciler: Reconciler = {
       ],
       Logical_Switch_Port: (change, view) => [
         ...findRoutersAffectedByPort(view, change).map((uuid) => keysForRouter(view, uuid)),
+        ...findPortsToggledByPeer(view, change).flatMap((port) => keysForChangedPort(view, port)),
         ...keysForPeerNetworks(view, [
           ...(isPortLinkChanged(change) || isOptionChanged(change, "interconn-tsp")
             ? oldAndNewRows(change)
@@ -167,8 +179,12 @@ export const advertisedRouteReconciler: Reconciler = {
           : [],
     },
     icSb: {
-      Port_Binding: (change, view) =>
-        (affectsRoutes(change) ? oldAndNewRows(change) : []).flatMap((row) => keysForBinding(view, row)),
+      Gateway: (change, view) =>
+        findRoutersRestoredByGateway(view, change).map((uuid) => keysForRouter(view, uuid)),
+      Port_Binding: (change, view) => [
+        ...findRoutersRestoredByPort(view, change).map((uuid) => keysForRouter(view, uuid)),
+        ...(affectsRoutes(change) ? oldAndNewRows(change) : []).flatMap((row) => keysForBinding(view, row)),
+      ],
       Route: (change, view) =>
         oldAndNewRows(change).flatMap((route) =>
           route.availability_zone === view.zone ? [keyForIcRoute(route)] : [],
@@ -263,16 +279,6 @@ function keyForIcRoute(route: Route): string {
 function keysForStaticRoute(view: ZoneView, route: LogicalRouterStaticRoute): string[] {
   return findRoutersByStaticRoute(view, route).flatMap(({ _uuid }) =>
     keysForPrefixes(view, _uuid, [prefixKey(route.ip_prefix)]),
-  );
-}
-
-/**
- * Returns this zone's IC-SB routes for the given prefix and transit switch. The prefix must be in canonical
- * form.
- */
-function findOwnIcRoutes(view: ZoneView, transitSwitch: string, prefix: string): Route[] {
-  return findIcRoutesOnSwitch(view, transitSwitch, networkKey(prefix)).filter(
-    (route) => route.availability_zone === view.zone && prefixKey(route.ip_prefix) === prefix,
   );
 }
 
@@ -417,7 +423,8 @@ function keysForChangedRouter(
   batch: ChangeBatchContext,
 ): WorkKeys {
   const { old, new: now } = change;
-  if (old === null || now === null || isColumnChanged(change, "options")) {
+  const isToggled = isColumnChanged(change, "enabled") && usesUsableOnly(view);
+  if (old === null || now === null || isColumnChanged(change, "options") || isToggled) {
     return oldAndNewRows(change).map((router) => keysForRouter(view, router._uuid));
   }
   const routes = findChangedStaticRoutes(view, change, batch).own.map((route) => prefixKey(route.ip_prefix));
@@ -435,9 +442,19 @@ function keysForChangedRouter(
   ];
 }
 
+function keysForChangedPort(view: ZoneView, port: LogicalRouterPort): (string | Iterable<string>)[] {
+  const router = view.nbIndexes.routerByPort.get(port._uuid);
+  return [
+    ...(router === undefined ? [] : keysForRouterPort(view, router, port)),
+    // The port's IC-SB binding may still refer to a different router, so requeue that router's routes too.
+    ...findRouterIdsByRouterPort(view, port).map((uuid) => keysForRouter(view, uuid)),
+  ];
+}
+
 /**
  * Returns the work keys that depend on a router port. For a transit port, the keys cover all of the router's
- * routes. For any other port, the keys cover only the port's networks.
+ * routes. For any other port, the keys cover the port's networks and, with `ic-route-usable-only`, the static
+ * routes that can use the port.
  */
 function keysForRouterPort(
   view: ZoneView,
@@ -446,7 +463,11 @@ function keysForRouterPort(
 ): (string | Iterable<string>)[] {
   // If the port is no longer a transit port, its networks are also covered by `keysForRouter`.
   if (hasRegisteredPeer(view, port)) return [keysForRouter(view, router._uuid)];
-  return keysForPrefixes(view, router._uuid, port.networks.map(prefixKey));
+  const routes = usesUsableOnly(view) ? listOwnStaticRoutes(view, router) : [];
+  const prefixes = routes.flatMap((route) =>
+    selectOutputPort([port], route) === undefined ? [] : route.ip_prefix,
+  );
+  return keysForPrefixes(view, router._uuid, [...port.networks, ...prefixes].map(prefixKey));
 }
 
 function buildDesiredRoutes(

@@ -2,9 +2,12 @@
 import type { Aggregate, RowRef, TransitPort, ZoneView } from "#core/model/index";
 import {
   findCoveringAggregate,
+  findIcRoutesOnSwitch,
   getPortAggregates,
   isTrue,
   memoizeByRow,
+  networkKey,
+  prefixKey,
   routerPortRef,
   routerRef,
   zoneOptionRef,
@@ -12,7 +15,8 @@ import {
 import { parsePortAddresses } from "#core/net/port-addresses";
 import type { Prefix } from "#core/net/prefix";
 import { formatAddress, isLinkLocalNexthop, parseNexthop, parsePrefix } from "#core/net/prefix";
-import type { LogicalRouterStaticRoute } from "#core/schema/nb";
+import type { Route } from "#core/schema/ic-sb";
+import type { LogicalRouterPort, LogicalRouterStaticRoute } from "#core/schema/nb";
 import type { Plan } from "#core/sync/plan/index";
 import type { Rejection, WarningSink } from "../shared/rejection.ts";
 import { MAX_REPORTED_ENTRIES } from "../shared/rejection.ts";
@@ -20,6 +24,7 @@ import type { RejectionRule } from "../shared/rules.ts";
 import { findFirstRejection } from "../shared/rules.ts";
 import type { PrefixRuleContext } from "./route-filters.ts";
 import { createPrefixRules } from "./route-filters.ts";
+import { checkOutputPortUsable, checkPortUsable, checkStaticRouteUsable } from "./usable-routes.ts";
 
 export type RouteSourceKind = "static" | "connected" | "loadbalancer" | "aggregate" | "dynamic";
 
@@ -36,6 +41,8 @@ export interface RouteCandidate {
   readonly override: boolean;
   /** The NB static route that would be advertised. Undefined if the source is not a static route. */
   readonly route?: LogicalRouterStaticRoute;
+  /** The router port whose network would be advertised. Undefined if the source is not a router port. */
+  readonly connectedPort?: LogicalRouterPort;
   /** The aggregate that would be advertised. Undefined for the other kinds. */
   readonly aggregate?: AggregateState;
 }
@@ -53,6 +60,13 @@ export interface AdvertiseContext extends PrefixRuleContext {
   /** The prefix as text. */
   readonly text: string;
 }
+
+const USABLE_PORT_RULE: RejectionRule<AdvertiseContext> = {
+  name: "usable-port",
+  check: (context) => checkPortUsable(context, isAdvertised),
+};
+
+const USABLE_ROUTE_RULE: RejectionRule<AdvertiseContext> = { name: "usable-route", check: checkRouteUsable };
 
 /** The advertising rules that apply to all kinds of route source, in evaluation order. */
 const COMMON_RULES: readonly RejectionRule<AdvertiseContext>[] = [
@@ -95,6 +109,7 @@ const SUPPRESSION_RULE: RejectionRule<AdvertiseContext> = { name: "aggregate", c
 const AGGREGATE_RULES: readonly RejectionRule<AdvertiseContext>[] = [
   { name: "advertising-enabled", check: ({ view }) => checkAdvertisingEnabled(view) },
   { name: "port-address", check: checkPortHasAddress },
+  USABLE_PORT_RULE,
   {
     name: "contributor",
     check: ({ candidate: { aggregate } }) =>
@@ -115,17 +130,43 @@ const AGGREGATE_RULES: readonly RejectionRule<AdvertiseContext>[] = [
 export const ADVERTISING_RULES: Readonly<
   Record<RouteSourceKind, readonly RejectionRule<AdvertiseContext>[]>
 > = {
-  static: [...STATIC_RULES, ...COMMON_RULES, SUPPRESSION_RULE],
-  connected: [...COMMON_RULES, SUPPRESSION_RULE],
-  loadbalancer: [...LOAD_BALANCER_RULES, ...COMMON_RULES],
-  dynamic: COMMON_RULES,
+  static: [...STATIC_RULES, ...COMMON_RULES, USABLE_ROUTE_RULE, SUPPRESSION_RULE, USABLE_PORT_RULE],
+  connected: [...COMMON_RULES, USABLE_ROUTE_RULE, SUPPRESSION_RULE, USABLE_PORT_RULE],
+  loadbalancer: [...LOAD_BALANCER_RULES, ...COMMON_RULES, USABLE_PORT_RULE],
+  dynamic: [...COMMON_RULES, USABLE_PORT_RULE],
   aggregate: AGGREGATE_RULES,
 };
 
-/** Checks whether a route would be advertised if the port had no aggregates. */
+/** Checks whether a route would be advertised if the port were usable and had no aggregates. */
 export function passesFilters(context: AdvertiseContext): boolean {
   const rules = ADVERTISING_RULES[context.candidate.kind];
-  return rules.every((rule) => rule === SUPPRESSION_RULE || rule.check(context) === null);
+  return rules.every(
+    (rule) => rule === SUPPRESSION_RULE || rule === USABLE_PORT_RULE || rule.check(context) === null,
+  );
+}
+
+function checkRouteUsable({ view, port, candidate }: AdvertiseContext): Rejection | null {
+  const { route, connectedPort } = candidate;
+  if (route !== undefined) return checkStaticRouteUsable(view, port, route);
+  return connectedPort === undefined ? null : checkOutputPortUsable(view, port, connectedPort);
+}
+
+/** Checks whether IC-SB has the row that a candidate would be advertised as. */
+function isAdvertised({ view, port, candidate, text, prefix }: AdvertiseContext): boolean {
+  const nexthop = prefix && selectNexthop(port, prefix);
+  return findOwnIcRoutes(view, port.transitSwitch, text).some(
+    (route) => route.nexthop === nexthop && route.route_table === candidate.routeTable,
+  );
+}
+
+/**
+ * Returns this zone's IC-SB routes for the given prefix and transit switch. The prefix must be in canonical
+ * form.
+ */
+export function findOwnIcRoutes(view: ZoneView, transitSwitch: string, prefix: string): Route[] {
+  return findIcRoutesOnSwitch(view, transitSwitch, networkKey(prefix)).filter(
+    (route) => route.availability_zone === view.zone && prefixKey(route.ip_prefix) === prefix,
+  );
 }
 
 function checkNotAggregated({ plan, port, prefix }: AdvertiseContext): Rejection | null {

@@ -42,6 +42,19 @@ import { keysForChangedOptions } from "./option-changes.ts";
 import { freesRouteQuota, hasRouteGuard, ROUTE_QUOTA } from "./route-guards.ts";
 import { findChangedStaticRoutes } from "./static-route-changes.ts";
 import { getRouteIndexes } from "./tables.ts";
+import {
+  findPortsToggledByPeer,
+  findRoutersBySubject,
+  findRoutersRestoredByGateway,
+  findRoutersRestoredByPort,
+  listGatewaySubjects,
+} from "./usable-routes.ts";
+
+/** Requeues the routes of a router when one of its transit ports has had no gateway for the grace period. */
+export const LEARNED_ROUTE_GRACE_PERIOD: Reconciler["gracePeriod"] = {
+  listSubjects: listGatewaySubjects,
+  keysForSubject: (view, name) => findRoutersBySubject(view, name).map((uuid) => keysForRouter(view, uuid)),
+};
 
 export const LEARNED_ROUTE_WATCHES: Reconciler["watches"] = {
   nb: {
@@ -74,24 +87,15 @@ export const LEARNED_ROUTE_WATCHES: Reconciler["watches"] = {
     Logical_Switch: (change, view, batch) =>
       findRoutersAffectedBySwitch(view, change, batch).map((uuid) => keysForRouter(view, uuid)),
     Logical_Switch_Port: (change, view) =>
-      findRoutersAffectedByPort(view, change).map((uuid) => keysForRouter(view, uuid)),
+      [
+        ...findRoutersAffectedByPort(view, change),
+        ...findPortsToggledByPeer(view, change).flatMap((port) => findRouterIdsByRouterPort(view, port)),
+      ].map((uuid) => keysForRouter(view, uuid)),
   },
   icSb: {
-    Port_Binding: (change, view) =>
-      freesRouteQuota(view, change)
-        ? ALL_KEYS
-        : (affectsRoutes(change) ? oldAndNewRows(change) : []).flatMap((row) =>
-            findLocalRouterIds(view, row)
-              .flatMap((uuid) => [
-                keysForRouter(view, uuid),
-                ...keysForDetachedSwitch(view, uuid, row.transit_switch),
-              ])
-              .concat(
-                affectsNexthopCheck(change)
-                  ? findRoutersCheckingNexthops(view, row).map((uuid) => keysForRouter(view, uuid))
-                  : [],
-              ),
-          ),
+    Gateway: (change, view) =>
+      findRoutersRestoredByGateway(view, change).map((uuid) => keysForRouter(view, uuid)),
+    Port_Binding: keysForChangedBinding,
     Route: keysForChangedIcRoute,
   },
   sb: {
@@ -147,6 +151,23 @@ function keysForChangedStaticRoute(
   );
   if (!ROUTE_QUOTA.isSet(view)) return keys;
   return [...keys, ...keysForIcRoutes(view, ...findQuotaCompetitors(view, change, batch))];
+}
+
+function keysForChangedBinding(change: RowChange<PortBinding>, view: ZoneView): WorkKeys {
+  if (freesRouteQuota(view, change)) return ALL_KEYS;
+  const keys = (affectsRoutes(change) ? oldAndNewRows(change) : []).flatMap((row) =>
+    findLocalRouterIds(view, row)
+      .flatMap((uuid) => [
+        keysForRouter(view, uuid),
+        ...keysForDetachedSwitch(view, uuid, row.transit_switch),
+      ])
+      .concat(
+        affectsNexthopCheck(change)
+          ? findRoutersCheckingNexthops(view, row).map((uuid) => keysForRouter(view, uuid))
+          : [],
+      ),
+  );
+  return [...keys, ...findRoutersRestoredByPort(view, change).map((uuid) => keysForRouter(view, uuid))];
 }
 
 function keysForIcRoute(view: ZoneView, route: Route): string[] {

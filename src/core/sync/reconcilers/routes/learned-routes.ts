@@ -27,7 +27,12 @@ import { listFormerZonePorts } from "../availability-zone/former-zone.ts";
 import { prefixWithZone } from "../shared/diagnostics.ts";
 import type { Rejection } from "../shared/rejection.ts";
 import { DISCARD_WARNINGS, describeRejection } from "../shared/rejection.ts";
-import { keysForAllOffers, keysForOrphanRoutes, LEARNED_ROUTE_WATCHES } from "./learned-route-watches.ts";
+import {
+  keysForAllOffers,
+  keysForOrphanRoutes,
+  LEARNED_ROUTE_GRACE_PERIOD,
+  LEARNED_ROUTE_WATCHES,
+} from "./learned-route-watches.ts";
 import { findLearnRejection, isLearningEnabled } from "./learning-rules.ts";
 import { checkNexthopNotOwn, overridesConnected, ROUTE_QUOTA } from "./route-guards.ts";
 import { LEARNED_ROUTE_REPLACEMENTS } from "./route-replacements.ts";
@@ -43,6 +48,7 @@ export const learnedRouteReconciler: Reconciler = {
   // Replicating 100,000 routes takes seconds, so start learning routes before all rows have arrived.
   partialTables: ["icSb.Route"],
   watches: LEARNED_ROUTE_WATCHES,
+  gracePeriod: LEARNED_ROUTE_GRACE_PERIOD,
   formatKey(key, view) {
     const [uuid = "", text = ""] = splitKey(key);
     return `${text} of router ${view.nb.Logical_Router.get(uuid)?.name ?? uuid}`;

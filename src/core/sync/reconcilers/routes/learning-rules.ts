@@ -8,11 +8,13 @@ import {
   getTransitPortNetworks,
   icRouteRef,
   isAggregateRoute,
+  isLearnedRoute,
   isStrict,
   isTrue,
   networkKey,
   routerPortRef,
   routerRef,
+  STATIC_ROUTES_BY_NETWORK,
   zoneOptionRef,
 } from "#core/model/index";
 import type { Address, Prefix } from "#core/net/prefix";
@@ -31,6 +33,7 @@ import {
   getRouteParsers,
   ROUTE_QUOTA,
 } from "./route-guards.ts";
+import { checkPortUsable } from "./usable-routes.ts";
 
 /** A route offer, which is an IC-SB route that a router could learn through one of its ports. */
 export interface RouteOffer {
@@ -84,6 +87,7 @@ const LEARNING_RULES: readonly RejectionRule<ParsedOffer>[] = [
   },
   { name: "own-load-balancer", check: checkLoadBalancerConflict },
   { name: "dynamic-route", check: checkDynamicRouteConflict },
+  { name: "usable-port", check: (offer) => checkPortUsable(offer, isLearned) },
   { name: "route-limit", check: ({ view, plan, route }) => ROUTE_QUOTA.check(view, plan, route) },
 ];
 
@@ -144,6 +148,17 @@ function checkPortHasAddress({ port: { binding, router, routerPort } }: RouteOff
   // northd ignores the ports of a disabled router, so those ports have no addresses.
   if (router.enabled === false) return { reason: "router-disabled", decidedBy: routerRef(router) };
   return { reason: "no-address-on-port", decidedBy: routerPortRef(routerPort) };
+}
+
+/** Checks whether the router already has a learned copy of the route. */
+function isLearned({ view, port, route }: RouteOffer): boolean {
+  return STATIC_ROUTES_BY_NETWORK.find(view, port.router, networkKey(route.ip_prefix)).some(
+    (row) =>
+      isLearnedRoute(row) &&
+      row.ip_prefix === route.ip_prefix &&
+      row.nexthop === route.nexthop &&
+      row.route_table === route.route_table,
+  );
 }
 
 function checkNotOwnRoute({ view, port: { router }, route }: RouteOffer): Rejection | null {

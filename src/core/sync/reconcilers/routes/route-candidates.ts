@@ -175,6 +175,7 @@ function createConnectedCandidates(
     source: routerPortRef(routerPort),
     routeTable: "",
     override: false,
+    connectedPort: routerPort,
   };
   return [main, ...copyToPortRouteTable(view, main)];
 }

@@ -89,11 +89,7 @@ interface RouteGuards {
 }
 
 const getRouteGuards = memoizePerPass((view: ZoneView, port: TransitPort): RouteGuards => {
-  const setting = (option: string) =>
-    resolveOption(view, port.router, option, {
-      subject: routerPortRef(port.routerPort),
-      value: port.routerPort.options.get(option),
-    });
+  const setting = (option: string) => resolvePortOption(view, port, option);
   const onlyTrue = (found: OptionRef | null) => (isTrue(found?.value) ? found : null);
   return {
     protectConnected: onlyTrue(setting(PROTECT_CONNECTED_OPTION)),
@@ -102,6 +98,14 @@ const getRouteGuards = memoizePerPass((view: ZoneView, port: TransitPort): Route
     minLength: { 4: setting(MIN_LENGTH_OPTIONS[4]), 6: setting(MIN_LENGTH_OPTIONS[6]) },
   };
 });
+
+/** Returns an option of a transit port, its router or NB_Global, in that order, or null if none of them has it. */
+export function resolvePortOption(view: ZoneView, port: TransitPort, option: string): OptionRef | null {
+  return resolveOption(view, port.router, option, {
+    subject: routerPortRef(port.routerPort),
+    value: port.routerPort.options.get(option),
+  });
+}
 
 interface PortOption {
   readonly subject: RowRef;

@@ -5,7 +5,10 @@ import {
   defineIndexes,
   getLearnedRouteSource,
   isColumnChanged,
+  isOptionChanged,
+  isTrue,
   listLoadBalancerUuids,
+  USABLE_ONLY_OPTION,
 } from "#core/model/index";
 import type { MonitorCondition } from "#core/sync/plan/index";
 import {
@@ -30,6 +33,8 @@ export const getRouteIndexes = defineIndexes(({ nb, icSb }) => ({
   nbRouteBySource: nb.Logical_Router_Static_Route.indexBy("ic-learned-route", getLearnedRouteSource),
   nbRouterByAggregation: nb.Logical_Router.indexBy(AGGREGATE_OPTION, getAggregationKey),
   nbRouterPortByAggregation: nb.Logical_Router_Port.indexBy(AGGREGATE_OPTION, getAggregationKey),
+  nbRouterByUsableOnly: nb.Logical_Router.indexBy(USABLE_ONLY_OPTION, getUsableOnlyKey),
+  nbRouterPortByUsableOnly: nb.Logical_Router_Port.indexBy(USABLE_ONLY_OPTION, getUsableOnlyKey),
   icSbRouteBySwitch: icSb.Route.index("transit_switch"),
 }));
 
@@ -42,6 +47,33 @@ export function usesAggregation(view: ZoneView): boolean {
   const { nbRouterByAggregation, nbRouterPortByAggregation } = getRouteIndexes(view);
   return nbRouterByAggregation.has(AGGREGATE_OPTION) || nbRouterPortByAggregation.has(AGGREGATE_OPTION);
 }
+
+function getUsableOnlyKey(row: { readonly options: ReadonlyMap<string, string> }): string | undefined {
+  return isTrue(row.options.get(USABLE_ONLY_OPTION)) ? USABLE_ONLY_OPTION : undefined;
+}
+
+/** Checks whether NB_Global, any router or any router port of the zone has `ic-route-usable-only=true`. */
+export function usesUsableOnly(view: ZoneView): boolean {
+  const { nbRouterByUsableOnly, nbRouterPortByUsableOnly } = getRouteIndexes(view);
+  return (
+    isTrue(view.options.get(USABLE_ONLY_OPTION)) ||
+    nbRouterByUsableOnly.has(USABLE_ONLY_OPTION) ||
+    nbRouterPortByUsableOnly.has(USABLE_ONLY_OPTION)
+  );
+}
+
+const nbBfdCondition: MonitorCondition = {
+  database: "nb",
+  table: "BFD",
+  watches: {
+    nb: {
+      NB_Global: (change) => isOptionChanged(change, USABLE_ONLY_OPTION),
+      Logical_Router: (change) => isOptionChanged(change, USABLE_ONLY_OPTION),
+      Logical_Router_Port: (change) => isOptionChanged(change, USABLE_ONLY_OPTION),
+    },
+  },
+  where: usesUsableOnly,
+};
 
 /**
  * Selects all static routes, but only after the initial NB dump has arrived. The monitor condition for IC-SB
@@ -156,12 +188,13 @@ function listAttachedRouterIds(view: ZoneView): string[] {
 }
 
 /**
- * Selects the routes and load balancers that are needed for advertising and learning routes on the attached
+ * Selects the routes, load balancers and BFD sessions that are needed for advertising and learning routes on the attached
  * routers.
  */
 export const ROUTE_CONDITIONS: readonly MonitorCondition[] = [
   nbStaticRouteCondition,
   icRouteCondition,
   nbLoadBalancerCondition,
+  nbBfdCondition,
   sbLearnedRouteCondition,
 ];

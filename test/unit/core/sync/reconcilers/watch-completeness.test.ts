@@ -12,6 +12,7 @@ import { SEED } from "#test/harness/random";
 import type { RandomChange } from "./random/change-generator.ts";
 import type { MissedUpdate, WalkResult } from "./random/random-walk.ts";
 import { runDirectedWalk, runRandomWalk } from "./random/random-walk.ts";
+import { USABLE_ROUTE_GENERATORS } from "./random/value-generators.ts";
 
 /**
  * The seeds for a set of random walks that covers every watch. If the reconcilers change, a failing test
@@ -35,6 +36,14 @@ const ENABLE_AGGREGATES = [
   updateNb("Logical_Router_Port", "lr2-ts1", {
     options: { "ic-route-aggregate": "10.2.0.0/15,168.0.0.0/6" },
   }),
+];
+/** Enables `ic-route-usable-only`, and gives a static route a BFD session. */
+const ENABLE_USABLE_ONLY: readonly RandomChange[] = [
+  updateNb("NB_Global", "NB_Global", {
+    options: { "ic-route-adv": "true", "ic-route-learn": "true", "ic-route-usable-only": "true" },
+  }),
+  { database: "nb", edits: [{ insert: "BFD", row: { _uuid: "b1", dst_ip: "10.1.0.7", status: "up" } }] },
+  updateNb("Logical_Router_Static_Route", "s1", { bfd: "b1" }),
 ];
 /**
  * Handwritten scenarios for watches that are rarely triggered by random changes. The scenarios do not depend
@@ -72,6 +81,33 @@ const DIRECTED_SCENARIOS: Readonly<Record<string, readonly RandomChange[]>> = {
   "transit-router-ports sb.Chassis": [
     { database: "icNb", edits: [{ update: "Transit_Router_Port", uuid: "trp1", row: { chassis: "gw9" } }] },
     updateSb("Chassis", "gw1", { name: "gw9" }),
+  ],
+  "ic-route-usable-only": [
+    ...ENABLE_USABLE_ONLY,
+    updateNb("BFD", "b1", { status: "down" }),
+    updateNb("BFD", "b1", { status: "up" }),
+    {
+      database: "icSb",
+      edits: [
+        {
+          insert: "Route",
+          row: {
+            availability_zone: "az2",
+            transit_switch: "ts2",
+            ip_prefix: "10.7.0.0/24",
+            nexthop: "169.254.2.21",
+            origin: "static",
+          },
+        },
+      ],
+    },
+    // A port whose gateway is not registered stays without routes when it is enabled again.
+    updateSb("Port_Binding", "cr-lr1-ts2", { chassis: "gw1" }),
+    updateSb("Chassis", "gw1", { other_config: {} }),
+    updateNb("Logical_Switch_Port", "ts2-lr1", { enabled: false }),
+    updateNb("Logical_Switch_Port", "ts2-lr1", { enabled: true }),
+    updateSb("Chassis", "gw1", { other_config: { "is-interconn": "true" } }),
+    updateNb("Logical_Router", "lr1", { enabled: false }),
   ],
   // A static or connected route to the aggregate replaces the discard route, but a dynamic route does not.
   "discard-routes": [
@@ -169,6 +205,8 @@ describe("under random changes", () => {
     for (const seed of RANDOM_SEEDS) {
       runSeed(seed);
       record(runRandomWalk(seed, STEPS, RECONCILERS, ENABLE_AGGREGATES));
+      const setup = [...(seed % 2 === 0 ? ENABLE_AGGREGATES : []), ...ENABLE_USABLE_ONLY];
+      record(runRandomWalk(seed, STEPS, RECONCILERS, setup, USABLE_ROUTE_GENERATORS));
     }
     const isUrgent = ({ before, after }: MissedUpdate) =>
       after.some((line) => !before.includes(line) && !DEFERRABLE_WARNINGS.some((one) => one.test(line)));

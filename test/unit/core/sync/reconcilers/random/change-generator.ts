@@ -5,6 +5,7 @@ import type { AnyEdit } from "#test/harness/memory/fixture-database";
 import { uuidToLabel } from "#test/harness/memory/fixture-database";
 import type { MemoryZone } from "#test/harness/memory/memory-zone";
 import type { RandomSource } from "./random-source.ts";
+import type { ValueGenerators } from "./value-generators.ts";
 import { VALUE_GENERATORS } from "./value-generators.ts";
 
 export interface RandomChange {
@@ -36,9 +37,11 @@ const HIGH_FANOUT_TABLES = ["NB_Global", "Chassis", "Transit_Switch", "Transit_S
 export class ChangeGenerator {
   readonly #rng: RandomSource;
   readonly #memoryZone: MemoryZone;
+  readonly #generators: ValueGenerators;
   #insertCount = 0;
 
-  constructor(rng: RandomSource, memoryZone: MemoryZone) {
+  constructor(rng: RandomSource, memoryZone: MemoryZone, generators = VALUE_GENERATORS) {
+    this.#generators = generators;
     this.#rng = rng;
     this.#memoryZone = memoryZone;
   }
@@ -64,7 +67,7 @@ export class ChangeGenerator {
   #edits(database: DatabaseName): readonly AnyEdit[] {
     const rng = this.#rng;
     // Generators are looked up by table and column name.
-    const tables = Object.entries(VALUE_GENERATORS[database]) as [
+    const tables = Object.entries(this.#generators[database]) as [
       string,
       Readonly<Record<string, AnyValueGenerator>>,
     ][];

@@ -15,6 +15,7 @@ import { ChangeGenerator, describeChange } from "./change-generator.ts";
 import { generateInitialRows } from "./initial-state.ts";
 import { OperationConverter } from "./operation-converter.ts";
 import { RandomSource } from "./random-source.ts";
+import type { ValueGenerators } from "./value-generators.ts";
 
 /** A missed change: the change affected a work item, but no watch enqueued that item. */
 export interface MissedUpdate extends MissedItem {
@@ -38,8 +39,9 @@ export function runRandomWalk(
   steps: number,
   reconcilers: readonly Reconciler[],
   setup: readonly RandomChange[] = [],
+  generators?: ValueGenerators,
 ): WalkResult {
-  const walker = new RandomWalker(seed, reconcilers);
+  const walker = new RandomWalker(seed, reconcilers, generators);
   for (const change of setup) walker.apply(change);
   walker.settle();
   for (let i = 0; i < steps; i++) walker.step();
@@ -74,7 +76,7 @@ class RandomWalker implements WalkResult {
   readonly #changes: ChangeGenerator;
   readonly #writer: OperationConverter;
 
-  constructor(seed: number, reconcilers: readonly Reconciler[]) {
+  constructor(seed: number, reconcilers: readonly Reconciler[], generators?: ValueGenerators) {
     this.#seed = seed;
     this.#rng = new RandomSource(seed);
     const recorder = new ReadRecorder();
@@ -87,7 +89,7 @@ class RandomWalker implements WalkResult {
     this.#rng.memoryZone = this.#memoryZone;
     this.#writer = new OperationConverter(this.#memoryZone.databases);
     this.view = this.#memoryZone.view;
-    this.#changes = new ChangeGenerator(this.#rng, this.#memoryZone);
+    this.#changes = new ChangeGenerator(this.#rng, this.#memoryZone, generators);
     this.tracker = new DependencyTracker(this.#memoryZone.view, recorder, reconcilers);
   }
 

@@ -9,7 +9,7 @@ type ValueGenerator<D extends DatabaseName, T extends TableOf<D>, C extends Colu
   now: Row<Schemas[D], T>[C] | undefined,
 ) => Insert<Schemas[D], T>[C] | null;
 
-type ValueGenerators = {
+export type ValueGenerators = {
   readonly [D in DatabaseName]: {
     readonly [T in TableOf<D>]?: {
       readonly [C in ColumnName<Schemas[D], T>]?: ValueGenerator<D, T, C>;
@@ -369,5 +369,47 @@ export const VALUE_GENERATORS: ValueGenerators = {
       addresses: (c) => c.pickSome(ELEMENTS),
       availability_zone: zone,
     },
+  },
+};
+
+const maybeDisabled = (c: RandomSource) => c.pickOne([true, false, null]);
+const toggleUsableOnly = (c: RandomSource, now: ReadonlyMap<string, string> | undefined) =>
+  c.mutateMap({ "ic-route-usable-only": MOSTLY_TRUE }, now);
+
+/** Generators that concentrate on the inputs of `ic-route-usable-only`. */
+export const USABLE_ROUTE_GENERATORS: ValueGenerators = {
+  nb: {
+    NB_Global: {
+      options: (c, now) =>
+        c.mutateMap(
+          { "ic-route-usable-only": MOSTLY_TRUE, northd_internal_version: ["23.03.1", "26.03.1"] },
+          now,
+        ),
+    },
+    Logical_Router: { enabled: maybeDisabled, options: toggleUsableOnly },
+    Logical_Router_Port: {
+      ...VALUE_GENERATORS.nb.Logical_Router_Port,
+      enabled: maybeDisabled,
+      options: toggleUsableOnly,
+    },
+    Logical_Switch_Port: { ...VALUE_GENERATORS.nb.Logical_Switch_Port, enabled: maybeDisabled },
+    Logical_Router_Static_Route: {
+      ip_prefix: (c) => c.pickOne(PREFIXES),
+      nexthop: (c) => c.pickOne(["10.1.0.7", "10.3.0.7", "fd03::7", "discard"]),
+      output_port: (c) => c.pickOne([null, null, "lr1-net", "lr2-net"]),
+      bfd: (c) => maybeNull(c, c.pickUuid("nb", "BFD")),
+    },
+    BFD: {
+      logical_port: (c) => c.pickOne(LRPS),
+      dst_ip: (c) => c.pickOne(["10.1.0.7", "10.3.0.7"]),
+      status: (c) => c.pickOne(["up", "down", null] as const),
+    },
+  },
+  sb: { Chassis: { ...VALUE_GENERATORS.sb.Chassis }, Port_Binding: { ...VALUE_GENERATORS.sb.Port_Binding } },
+  icNb: { Transit_Switch: { ...VALUE_GENERATORS.icNb.Transit_Switch } },
+  icSb: {
+    Gateway: { ...VALUE_GENERATORS.icSb.Gateway },
+    Port_Binding: { ...VALUE_GENERATORS.icSb.Port_Binding },
+    Route: { ...VALUE_GENERATORS.icSb.Route },
   },
 };
