@@ -11,7 +11,7 @@ import { joinCtlCommands } from "#test/harness/command-line";
 import { getSchemaName } from "#test/harness/databases/names";
 import { insert, namedUuid, transact } from "#test/harness/databases/transact";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
-import { expectEventually } from "#test/harness/wait";
+import { expectEventually, waitUntil } from "#test/harness/wait";
 import { listLearnedRoutes, selectRows, settle, startTwoZones } from "#test/harness/zones/zones";
 
 const ADD_GW2 = joinCtlCommands(
@@ -66,7 +66,7 @@ it("rows in another zone's name are deleted, which frees that zone's keys and le
   az1.pause();
   await forge();
   await nbctl("az2", "lr-route-add", "lr1", "10.2.0.0/24", "10.0.2.9");
-  await expectEventually(async () => az2.stuck, true);
+  await waitUntil(() => az2.status.problems.length > 0, "the server rejects a write of az2");
   expect(listMisownedRows(az2.view)).toHaveLength(5);
   az1.resume();
   await expectEventually(listAllOwners, ["az1", "az2"]);
@@ -79,6 +79,9 @@ it("rows in another zone's name are deleted, which frees that zone's keys and le
   await write(route(inAz3, "ts1", "10.3.0.0/24", "169.254.100.3"));
   await settled();
   expect(await listLearnedRoutes(sandbox, "az1")).toContain("10.3.0.0/24 169.254.100.3");
+  // Only the administrative controller replicates those routes.
+  const replicatesTs9 = [az1, az2].map(({ view }) => view.icSb.Route.index("transit_switch").has("ts9"));
+  expect(replicatesTs9).toEqual([true, false]);
   await write({ op: "delete", table: "Route", where: [["rbac_owner", "==", "az3"]] });
 
   // The rows are also deleted if their owner is not registered.
@@ -88,14 +91,14 @@ it("rows in another zone's name are deleted, which frees that zone's keys and le
   await write({ op: "delete", table: "Availability_Zone", where: [["name", "==", "az3"]] });
   await forge();
   await nbctl("az2", "set", "NB_Global", ".", 'name=""');
-  await expectEventually(async () => az2.stuck, true);
+  await waitUntil(() => az2.status.problems.length > 0, "the server rejects a write of az2");
   az1.resume();
   await expectEventually(() => selectRows(sandbox, "ic.sb", "Availability_Zone", "name"), [["az1"]]);
   expect(await listAllOwners()).toEqual(["az1"]);
 });
 
 it("a gateway registers again although another zone keeps its Encap row alive", async () => {
-  const { sandbox, az1, az2, settled, sbctl, write, inAz3, listOwners } = await startHostileZone();
+  const { sandbox, az1, settled, sbctl, write, inAz3, listOwners } = await startHostileZone();
   const listEncaps = () => selectRows(sandbox, "ic.sb", "Encap", "gateway_name,_uuid");
   const encaps = await listEncaps();
   az1.pause();
@@ -105,8 +108,7 @@ it("a gateway registers again although another zone keeps its Encap row alive", 
   await sbctl("az2", "chassis-del", "gw2");
   await expectEventually(() => listOwners("Gateway"), ["az1", "az3"]);
   await sbctl("az2", ...ADD_GW2);
-  await expectEventually(async () => az2.stuck || (await listOwners("Gateway")).includes("az2"), true);
-  expect(await listOwners("Gateway")).toEqual(["az1", "az2", "az3"]);
+  await expectEventually(() => listOwners("Gateway"), ["az1", "az2", "az3"]);
   az1.resume();
   await settled();
   expect(await listOwners("Gateway")).toEqual(["az1", "az2"]);
