@@ -9,7 +9,7 @@ const RECONCILERS = [gatewayReconciler, chassisReservationReconciler];
 
 const updateGlobal = (row: Record<string, Record<string, string>>): RandomChange => ({
   database: "nb",
-  edits: [{ update: "NB_Global", uuid: "az1", row }],
+  edits: [{ update: "NB_Global", uuid: "NB_Global", row }],
 });
 const ENABLE_STRICT = updateGlobal({ options: { "ic-strict": "true" } });
 
