@@ -46,7 +46,11 @@ class TransactionBuilder {
   readonly #deleted: ReadonlySet<Uuid>;
   readonly #verifyRows: boolean;
   readonly #deletesAdded = new Set<Uuid>();
-  readonly #inserted = new Map<string, Uuid>();
+  /**
+   * The UUIDs of the rows that the current work item has inserted, by placeholder. Null if the item has only one
+   * operation, which cannot refer to another.
+   */
+  #inserted: Map<string, Uuid> | null = null;
   /**
    * The references to be added or removed, for each parent row. The changes are merged per row, because one
    * row may have thousands of changes.
@@ -64,7 +68,7 @@ class TransactionBuilder {
    * passed in the same call.
    */
   addOperations(operations: readonly PlannedOperation[]): void {
-    this.#inserted.clear();
+    this.#inserted = operations.length > 1 ? new Map() : null;
     for (const operation of operations) this.#apply(operation);
   }
 
@@ -112,7 +116,7 @@ class TransactionBuilder {
     const { parent } = operation;
     if (parent !== null && this.#deleted.has(parent.uuid)) return;
     const uuid = this.#transaction.insert(operation.table, this.#resolveAll(operation.columns));
-    this.#inserted.set(operation.uuid, uuid);
+    this.#inserted?.set(operation.uuid, uuid);
     if (parent !== null) this.#getReferenceChanges(parent).added.push(uuid);
   }
 
@@ -144,16 +148,16 @@ class TransactionBuilder {
 
   #resolveAll(columns: ColumnValues): ColumnValues {
     // A placeholder can refer only to a row that was inserted earlier by the same work item.
-    if (this.#inserted.size === 0) return columns;
+    const inserted = this.#inserted;
+    if (inserted === null || inserted.size === 0) return columns;
     const resolved: Record<string, DatumInput> = {};
-    for (const column in columns) resolved[column] = this.#resolve(columns[column] ?? null);
+    for (const column in columns) resolved[column] = resolvePlaceholders(columns[column] ?? null, inserted);
     return resolved;
   }
+}
 
-  #resolve(value: DatumInput): DatumInput {
-    if (isPlaceholder(value)) return this.#inserted.get(value) ?? value;
-    if (Array.isArray(value))
-      return value.map((atom) => (isPlaceholder(atom) ? (this.#inserted.get(atom) ?? atom) : atom));
-    return value;
-  }
+function resolvePlaceholders(value: DatumInput, inserted: ReadonlyMap<string, Uuid>): DatumInput {
+  if (isPlaceholder(value)) return inserted.get(value) ?? value;
+  if (Array.isArray(value)) return value.map((atom) => (isPlaceholder(atom) ? (inserted.get(atom) ?? atom) : atom));
+  return value;
 }
