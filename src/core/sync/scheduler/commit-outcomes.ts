@@ -118,7 +118,7 @@ export class CommitOutcomeHandler {
     const conflicting: WorkItemState[] = [];
     for (const { item, operations } of parts) {
       recordAccepted(item, database);
-      if (damper.recordCommit(item, database, operations, now)) conflicting.push(item);
+      if (damper.recordCommit(item, database, operations, now, parts.length)) conflicting.push(item);
       else if (item.commits > MAX_CONSECUTIVE_COMMITS && !damper.isAlternating(item, database, now)) {
         this.#backoff.add(item, now + computeBackoffMs(item.commits - MAX_CONSECUTIVE_COMMITS));
         this.#options.problems.report(

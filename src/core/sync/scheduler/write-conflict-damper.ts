@@ -33,10 +33,10 @@ const MAX_TRACKED_FINGERPRINTS = 8;
 const TICK_MS = 1000;
 const MAX_DELAY_MS = 60_000;
 
-/**
- * The last write of a work item. The record is kept small, because after startup there is one record for each
- * route.
- */
+/** The minimum number of work items in a transaction whose insertions are recorded only by their hashes. */
+const MIN_BULK_ITEMS = 100;
+
+/** The last write of a work item. */
 interface WriteRecord {
   readonly hash: number;
   readonly at: number;
@@ -80,11 +80,18 @@ export class WriteConflictDamper {
    * from oldest to newest write.
    */
   readonly #lastWrites = new Map<Reconciler, Record<DatabaseName, Map<string, WriteRecord>>>();
+  /**
+   * The commit times of the insertions of large transactions, by hash and from oldest to newest. A cold start
+   * inserts every route once, and a `WriteRecord` and work key for each would take a sixth of the heap. A
+   * hash collision counts as one repeat, which causes no delay.
+   */
+  readonly #bulkInsertions = new Map<number, number>();
 
   /**
    * Records a committed write.
    *
    * @param now monotonic time in milliseconds
+   * @param itemCount the number of work items in the transaction
    * @returns whether the write is in conflict
    */
   recordCommit(
@@ -92,12 +99,17 @@ export class WriteConflictDamper {
     database: DatabaseName,
     operations: readonly PlannedOperation[],
     now: number,
+    itemCount: number,
   ): boolean {
     const records = this.#getRecords(item, database);
     this.#prune(now);
     const { key } = item;
-    const known = records.get(key);
     const hash = fingerprint(operations);
+    const known = records.get(key) ?? this.#takeBulkInsertion(hash);
+    if (known === undefined && itemCount >= MIN_BULK_ITEMS && operations.every(isInsertion)) {
+      this.#bulkInsertions.set(hash, now);
+      return false;
+    }
     const last = known === undefined || isExpired(known, now) ? null : known;
     const history =
       last?.hash === hash
@@ -184,6 +196,13 @@ export class WriteConflictDamper {
     return known[database];
   }
 
+  #takeBulkInsertion(hash: number): WriteRecord | undefined {
+    const at = this.#bulkInsertions.get(hash);
+    if (at === undefined) return undefined;
+    this.#bulkInsertions.delete(hash);
+    return { hash, at, history: EMPTY_HISTORY };
+  }
+
   /**
    * Deletes the expired records of past writes. This runs at most once per second, because finding the first
    * entry of a Map requires scanning all preceding deleted entries.
@@ -192,11 +211,19 @@ export class WriteConflictDamper {
     if (now - this.#lastPrunedAt < TICK_MS) return;
     this.#lastPrunedAt = now;
     for (const records of this.#allRecords()) pruneExpired(records, now);
+    for (const [hash, at] of this.#bulkInsertions) {
+      if (now - at <= CONFLICT_WINDOW_MS) break;
+      this.#bulkInsertions.delete(hash);
+    }
   }
 
   #allRecords(): Map<string, WriteRecord>[] {
     return [...this.#lastWrites.values()].flatMap((databases) => Object.values(databases));
   }
+}
+
+function isInsertion({ kind }: PlannedOperation): boolean {
+  return kind === "insert";
 }
 
 const EMPTY_HISTORY: WriteHistory = {

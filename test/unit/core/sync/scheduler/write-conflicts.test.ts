@@ -58,6 +58,15 @@ describe("a work item whose write is reverted", () => {
     expect([1000, 2000].flatMap((now) => runUntilIdle(new Set(), now))).toHaveLength(3500);
   });
 
+  it("does not count a large change from more than a minute ago as a repeat", () => {
+    const names = Array.from({ length: 200 }, (_, i) => `u${i}`);
+    const writeAt = (now: number) => {
+      start(...names);
+      return runUntilIdle(new Set(), now).length;
+    };
+    expect([0, 61_000, 61_001, 61_002, 61_003, 61_004].map(writeAt)).toEqual([200, 200, 200, 200, 200, 0]);
+  });
+
   it("does not delay other items", () => {
     start("a");
     revertWrites(["a"], 0, 5000);
