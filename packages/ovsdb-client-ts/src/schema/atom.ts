@@ -164,5 +164,7 @@ export function findSetPosition(set: readonly Atom[], atom: Atom, from = 0): num
 export function toElementMap(value: Datum): ReadonlyMap<Atom, Atom | null> {
   if (value instanceof Map) return value;
   const atoms: readonly Atom[] = Array.isArray(value) ? value : value === null ? [] : [value as Atom];
-  return new Map(atoms.map((atom) => [atom, null]));
+  const elements = new Map<Atom, null>();
+  for (const atom of atoms) elements.set(atom, null);
+  return elements;
 }

@@ -273,13 +273,14 @@ export function encodeDatum(datum: Datum, column: ColumnSchema, uuid: EncodeUuid
 
 /**
  * Validates caller input and encodes it for a request. The result equals that of `normalizeDatum` followed by
- * `encodeDatum`, but a map of strings is not copied first.
+ * `encodeDatum`, but scalars and maps of strings take a shorter path.
  *
  * @throws SchemaError if the input does not have the column's type.
  * @example encodeInput({ b: "2", a: "1" }, externalIds); // ["map", [["a", "1"], ["b", "2"]]]
  */
 export function encodeInput(input: unknown, column: ColumnSchema): JsonValue {
   const { key, value } = column;
+  if (column.kind === "scalar") return encodeAtom(checkAtom(input, key, column), key, encodeUuid);
   if (key.type !== "string" || value?.type !== "string")
     return encodeDatum(normalizeDatum(input, column), column);
   const pairs = checkPairs(input, column);

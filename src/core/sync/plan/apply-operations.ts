@@ -158,6 +158,7 @@ class TransactionBuilder {
 
 function resolvePlaceholders(value: DatumInput, inserted: ReadonlyMap<string, Uuid>): DatumInput {
   if (isPlaceholder(value)) return inserted.get(value) ?? value;
-  if (Array.isArray(value)) return value.map((atom) => (isPlaceholder(atom) ? (inserted.get(atom) ?? atom) : atom));
+  if (Array.isArray(value))
+    return value.map((atom) => (isPlaceholder(atom) ? (inserted.get(atom) ?? atom) : atom));
   return value;
 }
