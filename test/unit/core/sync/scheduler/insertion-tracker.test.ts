@@ -2,22 +2,20 @@
 import { describe, expect, it } from "vitest";
 import type { DatabaseName } from "#core/model/index";
 import { planFullPass } from "#core/sync/plan/full-pass";
-import type { CommitOutcome, PlannedTransaction } from "#core/sync/plan/index";
+import type { CommitOutcome, PlannedTransaction, Reconciler } from "#core/sync/plan/index";
+import { lazyKeys } from "#core/sync/plan/index";
 import { learnedRouteReconciler } from "#core/sync/reconcilers/routes/learned-routes";
 import { Scheduler } from "#core/sync/scheduler/scheduler";
 import { MAX_BULK_ADDITIONS } from "#core/sync/scheduler/staged-writes";
-import type { AnyEdit } from "#test/harness/memory/fixture-database";
-import { FixtureError } from "#test/harness/memory/fixture-database";
+import type { AnyColumns, AnyEdit } from "#test/harness/memory/fixture-database";
 import type { FixtureRows } from "#test/harness/memory/memory-zone";
 import { fixtureUuid, MemoryZone } from "#test/harness/memory/memory-zone";
 import { SEED } from "#test/harness/random";
-import { ChangeGenerator } from "../reconcilers/random/change-generator.ts";
-import { generateInitialRows } from "../reconcilers/random/initial-state.ts";
 import { OperationConverter } from "../reconcilers/random/operation-converter.ts";
 import { RandomSource } from "../reconcilers/random/random-source.ts";
 import { mergeRows, twoZones } from "../reconcilers/support/table-tests.ts";
 
-const RANDOM_ZONE_COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 50);
+const RANDOM_ZONE_COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 100);
 const LONGER_THAN_ANY_DELAY_MS = 120_000;
 
 /** A scheduler for learned routes. The test decides when a transaction is applied and when it is answered. */
@@ -27,23 +25,12 @@ class LearningZone {
   readonly #converter: OperationConverter;
   #now = 0;
 
-  constructor(given: FixtureRows) {
+  constructor(given: FixtureRows, reconciler: Reconciler) {
     this.memory = new MemoryZone(given);
     this.#converter = new OperationConverter(this.memory.databases);
-    this.scheduler = new Scheduler({ sources: this.memory.databases, reconcilers: [learnedRouteReconciler] });
+    this.scheduler = new Scheduler({ sources: this.memory.databases, reconcilers: [reconciler] });
     this.scheduler.enqueueAll();
     this.scheduler.setEnabled(true);
-  }
-
-  /** Changes rows, and returns false if a server would reject the change. */
-  tryEdit(database: DatabaseName, edits: readonly AnyEdit[]): boolean {
-    try {
-      this.edit(database, edits);
-      return true;
-    } catch (error) {
-      if (error instanceof FixtureError) return false;
-      throw error;
-    }
   }
 
   edit(database: DatabaseName, edits: readonly AnyEdit[]): void {
@@ -97,7 +84,7 @@ const NEXTHOP = "169.254.1.2";
 const OTHER_NEXTHOP = "169.254.1.3";
 
 /** Creates a zone with one router, to which another zone advertises the routes r0, r1 and so on. */
-function createZone(routeCount: number): LearningZone {
+function createZone(routeCount: number, reconciler = learnedRouteReconciler): LearningZone {
   return new LearningZone(
     mergeRows(twoZones({ "ic-route-learn": "true" }), {
       nb: {
@@ -127,6 +114,7 @@ function createZone(routeCount: number): LearningZone {
         })),
       },
     }),
+    reconciler,
   );
 }
 
@@ -140,9 +128,9 @@ it("a cold start plans each route once, and fills its transactions", () => {
 
 const withdraw = (zone: LearningZone) => zone.edit("icSb", [{ delete: "Route", uuid: "r0" }]);
 
-function disableLearning(zone: LearningZone, name = "az1"): void {
+function setZoneOptions(zone: LearningZone, options: Record<string, string>, name = "az1"): void {
   const uuid = zone.memory.view.nb.NB_Global.first()?._uuid ?? "";
-  zone.edit("nb", [{ update: "NB_Global", uuid, row: { name, options: {} } }]);
+  zone.edit("nb", [{ update: "NB_Global", uuid, row: { name, options } }]);
 }
 
 describe.each(["before", "after"])("while an insertion is in flight, %s its row arrives", (moment) => {
@@ -161,12 +149,12 @@ describe.each(["before", "after"])("while an insertion is in flight, %s its row 
     [
       "disabling learning and a withdrawal remove the route",
       (zone) => {
-        disableLearning(zone);
+        setZoneOptions(zone, {});
         withdraw(zone);
       },
       [],
     ],
-    ["a full pass with learning disabled removes the route", (zone) => disableLearning(zone, "az3"), []],
+    ["a full pass with learning disabled removes the route", (zone) => setZoneOptions(zone, {}, "az3"), []],
   ])("%s", (_, change, nexthops) => {
     const zone = createZone(1);
     const sent = zone.send();
@@ -228,24 +216,63 @@ it("a staged route is not inserted if another client inserts it first", () => {
   expect(zone.converge()).toEqual([]);
 });
 
-it("random changes during the first transactions leave nothing for a full pass", () => {
+it("a route in flight is planned again after a watch returns a lazy list that omits it", () => {
+  const watches = { ...learnedRouteReconciler.watches, icNb: { Transit_Switch: () => [lazyKeys(() => [])] } };
+  const zone = createZone(1, { ...learnedRouteReconciler, watches });
+  const sent = zone.send();
+  zone.edit("icNb", [{ insert: "Transit_Switch", row: { name: "ts2" } }]);
+  zone.edit("nb", zone.toEdits(sent));
+  zone.answer(sent, "committed");
+  zone.converge();
+  expect(zone.scheduler.counters.planned).toBe(2);
+});
+
+const ROUTE_COUNT = 4;
+
+/** Changes a route, the options of the zone or the port, the attachment, or the router's static routes. */
+function changeRandomly(zone: LearningZone, random: RandomSource): void {
+  const n = random.below(ROUTE_COUNT);
+  const prefix = `10.0.${random.below(ROUTE_COUNT)}.0/24`;
+  const transit_switch = random.pickOne(["ts1", "ts1", "ts2"]);
+  const someOf = (options: Record<string, string>) =>
+    Object.fromEntries(random.pickSome(Object.entries(options)));
+  const updateRoute = (row: AnyColumns) => () => zone.edit("icSb", [{ update: "Route", uuid: `r${n}`, row }]);
+  random.pickOne([
+    updateRoute({ nexthop: random.pickOne([NEXTHOP, OTHER_NEXTHOP]) }),
+    // The host bits keep the rows unique when several routes have the same network.
+    updateRoute({ ip_prefix: prefix.replace(".0/", `.${n + 1}/`) }),
+    updateRoute({ transit_switch }),
+    () => zone.edit("icSb", [{ update: "Port_Binding", uuid: "lsp1", row: { transit_switch } }]),
+    () =>
+      setZoneOptions(zone, {
+        "ic-route-learn": String(random.withProbability(0.7)),
+        ...someOf({ "ic-route-denylist": prefix, "ic-max-routes": "2" }),
+      }),
+    () => {
+      const options = someOf({ "ic-route-deny-learn": prefix });
+      zone.edit("nb", [{ update: "Logical_Router_Port", uuid: "lrp1", row: { options } }]);
+    },
+    () => {
+      const static_routes = random.pickSome(zone.memory.view.nb.Logical_Router.first()?.static_routes ?? []);
+      zone.edit("nb", [{ update: "Logical_Router", uuid: "lr1", row: { static_routes } }]);
+    },
+  ])();
+}
+
+it("random changes while transactions are in flight leave nothing for a full pass", () => {
   for (let seed = SEED * 1000; seed < SEED * 1000 + RANDOM_ZONE_COUNT; seed++) {
     const random = new RandomSource(seed);
-    const zone = new LearningZone(generateInitialRows(random));
-    random.memoryZone = zone.memory;
-    const generator = new ChangeGenerator(random, zone.memory);
-    const changeRandomly = () => {
-      for (let left = random.below(8); left > 0; left--) {
-        const { database, edits } = generator.next();
-        zone.tryEdit(database, edits);
-      }
+    const zone = createZone(ROUTE_COUNT);
+    const changeSometimes = () => {
+      while (random.withProbability(0.5)) changeRandomly(zone, random);
     };
-    for (let round = 0; round < 3; round++) {
+    for (let rounds = 1 + random.below(4); rounds > 0; rounds--) {
       const sent = zone.send();
-      changeRandomly();
-      const isCommitted = zone.tryEdit("nb", zone.toEdits(sent));
-      changeRandomly();
-      zone.answer(sent, isCommitted ? "committed" : "tryAgain");
+      const isApplied = random.withProbability(0.8);
+      changeSometimes();
+      if (isApplied) zone.edit("nb", zone.toEdits(sent));
+      changeSometimes();
+      zone.answer(sent, isApplied && random.withProbability(0.8) ? "committed" : "unknown");
     }
     zone.converge();
     expect(planFullPass(zone.memory.view, [learnedRouteReconciler]), `seed ${seed}`).toEqual([]);
