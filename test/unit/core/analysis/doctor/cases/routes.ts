@@ -134,6 +134,12 @@ export const ROUTE_CASES: readonly CheckCase[] = [
     setZoneOptions({ "ic-route-adv": "No" }),
   ],
   [
+    "IC0510",
+    setPortOptions({ "ic-route-usable-only": "yes" }),
+    ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-usable-only=true ?"],
+    setPortOptions({ "ic-route-usable-only": "true" }),
+  ],
+  [
     "IC0601",
     setZoneOptions({ "ic-route-adv": "no" }),
     ["az1: ovn-nbctl set NB_Global . options:ic-route-adv=true ?"],

@@ -1,0 +1,22 @@
+// Tests how `route explain` reports the ports that `ic-route-usable-only` excludes.
+import { expect, test } from "vitest";
+import { formatRouteVerdict, suggestRouteCommands } from "#commands/shared/format/route-explanation";
+import { explainRoute } from "#core/analysis/explain/index";
+import { FleetState } from "#core/deployment/state/fleet-state";
+import { setPortOptions } from "../doctor/cases/mutations.ts";
+import { FleetFixture } from "../doctor/fleet-fixture.ts";
+
+test.each([
+  ["Logical_Router_Port", "lr1-ts1"],
+  ["Logical_Switch_Port", "ts1-az1"],
+])("names the disabled %s %s, and suggests enabling it", (table, name) => {
+  const { dumps } = setPortOptions({ "ic-route-usable-only": "true" })(new FleetFixture())
+    .set("az1.nb", table, name, { enabled: false })
+    .drop("az1.nb", "Logical_Router_Static_Route")
+    .set("az1.nb", "Logical_Router", "lr1", { static_routes: [] });
+  const found = explainRoute(new FleetState(dumps), { text: "10.0.2.0/24", from: null, to: null });
+  expect(formatRouteVerdict(found)).toBe(
+    `10.0.2.0/24 from az2/lr2 is not learned by az1/lr1: transit-port-disabled (${table} ${name}).`,
+  );
+  expect(suggestRouteCommands(found)).toEqual([`Next, in az1: ovn-nbctl set ${table} ${name} enabled=true`]);
+});
