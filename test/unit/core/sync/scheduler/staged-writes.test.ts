@@ -20,6 +20,8 @@ import {
  * keys that start with "new" replace every deleted row.
  */
 let affected: readonly string[] = [];
+/** The number of times that the scheduler has searched for the replacements of a deleted row. */
+let lookups = 0;
 
 const createKeys = (prefix: string, count: number) => Array.from({ length: count }, (_, n) => prefix + n);
 const isDeletion = (key: string) => key.startsWith("del");
@@ -48,12 +50,14 @@ function expectInsertionsFirst(keys: readonly string[], count: number): void {
 
 beforeEach(() => {
   resetScheduler();
+  lookups = 0;
   useScheduler([
     {
       ...script.reconciler,
       independent: true,
       replacements: {
         listKeys: function* () {
+          lookups++;
           for (const key of script.wanted) if (key.startsWith("new")) yield key;
         },
         getScope: () => "",
@@ -161,6 +165,12 @@ describe("one change with insertions and deletions", () => {
     expect(commitNext()).toEqual([]);
     expectInsertionsFirst(runUntilIdle(new Set(), 100), MAX_BULK_ADDITIONS + 1000);
   });
+});
+
+it.each([1, 2 * MAX_BULK_ITEMS])("a withdrawal of %i rows does not search for replacements", (count) => {
+  change(createKeys("del", count));
+  expect(runUntilIdle(new Set())).toHaveLength(count);
+  expect(lookups).toBe(0);
 });
 
 it("the deletions of a large change wait until all rows have arrived, but its insertions do not", () => {
