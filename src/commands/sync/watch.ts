@@ -34,6 +34,7 @@ export async function runSyncWatch(options: SyncCommandOptions, signals: Termina
     finding: findings.finding,
     onCommitted: (transaction) => printCommit(options, controller, transaction),
     warn: (note) => warnRateLimited(note.text),
+    onHandover: printSyncWarning,
     onProblem: (problem) => warnRateLimited(describeProblem(problem)),
     onStateChange: (state) => {
       if (state !== "active") findings.clear();

@@ -1,6 +1,7 @@
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { isControllerRunning } from "#core/deployment/state/controller-lock";
 import type { Sandbox } from "#sandbox/index";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { countTransactions } from "#test/harness/databases/transaction-log";
@@ -96,6 +97,19 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     active.kill("SIGKILL");
     await ended;
     expect((await runSyncCommand(sandbox)).status).toBe(0);
+  });
+
+  it("--watch prints the reason when it hands over to a standby", async () => {
+    const sandbox = await startTestSandbox({ azs: ["az1"] });
+    const child = startSyncCommand(sandbox, ["--watch", "--ic-sb-db=unix:/nonexistent"]);
+    const ended = collectOutput(child);
+    const probe = { remotes: sandbox.azs.get("az1")?.sb ?? "", tls: {}, timeout: WAIT_TIMEOUT_MS };
+    await waitUntil(async () => (await isControllerRunning(probe)) === true, "sync holds the zone lock");
+    const standby = createTestController(sandbox, "az1");
+    standby.start();
+    await standby.waitUntil(() => standby.state === "active", AbortSignal.timeout(WAIT_TIMEOUT_MS));
+    child.kill("SIGTERM");
+    expect((await ended).stderr).toContain("releasing the zone lock to a standby that can use all databases");
   });
 
   it("reports which database is unreachable", async () => {
