@@ -36,7 +36,7 @@ export interface OrphanedResources {
  * exist.
  */
 export const findOrphans = memoizePerPass((view: ZoneView): OrphanedResources | null => {
-  if (!isIcNbReplaced(view)) return null;
+  if (!isIcDatabaseReplaced(view, "icNb")) return null;
   const { icNbIndexes: ic, nbIndexes: local } = view;
   const switches = findMissingNames(local.switchByTransitSwitch, ic.transitSwitchByName);
   // Ignore resource types that are not in the IC-NB schema, because the controller never deletes resources of
@@ -53,22 +53,10 @@ export const findOrphans = memoizePerPass((view: ZoneView): OrphanedResources | 
 });
 
 /**
- * Checks whether IC-NB was replaced, that is, whether the UUID of IC_NB_Global differs from the UUID recorded
- * in the zone's NB.
- */
-export function isIcNbReplaced(view: ZoneView): boolean {
-  return isReplaced(view, "icNb");
-}
-
-/**
- * Checks whether IC-SB was replaced, that is, whether the UUID of IC_SB_Global differs from the UUID recorded
+ * Checks whether an IC database has been replaced, by comparing the UUID of its global row with the UUID recorded
  * in the zone's NB. After a replacement, other zones may not have registered in the new database yet.
  */
-export function isIcSbReplaced(view: ZoneView): boolean {
-  return isReplaced(view, "icSb");
-}
-
-function isReplaced(view: ZoneView, database: IcDatabaseName): boolean {
+export function isIcDatabaseReplaced(view: ZoneView, database: IcDatabaseName): boolean {
   const { recorded, current } = getIcDatabaseIdentity(view, database);
   return recorded !== null && recorded !== current;
 }

@@ -52,8 +52,7 @@ export {
   IC_NB_RESET_REASON,
   IC_NB_UUID_KEY,
   IC_SB_UUID_KEY,
-  isIcNbReplaced,
-  isIcSbReplaced,
+  isIcDatabaseReplaced,
 } from "./ic-database-reset.ts";
 export {
   addressKey,

@@ -3,14 +3,23 @@
  * trigger the periodic connection checks themselves, so the results do not depend on the machine's speed.
  */
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
+import { runProgram, startStandalone } from "#client/test/fixtures/index";
 import type { DatabaseName } from "#core/model/databases";
 import { DATABASE_NAMES, SCHEMAS, ZONE_LOCK } from "#core/model/databases";
+import { isIcDatabaseReplaced } from "#core/model/ic-database-reset";
 import type { ControllerConfig } from "#core/sync/controller/options";
 import type { Sandbox } from "#sandbox/index";
 import { getSandboxRemotes } from "#test/harness/databases/names";
 import { startZoneProxies } from "#test/harness/faults/zone-proxies";
 import { expectEventually, WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
-import { addRouter, createTestController, selectRows, startTestSandbox } from "#test/harness/zones/zones";
+import {
+  addRouter,
+  createTestController,
+  listLearnedRoutes,
+  selectRows,
+  startTestSandbox,
+  startTwoSyncedZones,
+} from "#test/harness/zones/zones";
 
 const deadline = () => AbortSignal.timeout(WAIT_TIMEOUT_MS);
 
@@ -31,7 +40,11 @@ async function startInstance(sandbox: Sandbox, options: Partial<ControllerConfig
   const controller = createTestController(sandbox, "az1", { remotes, onHandover, ...options });
   controller.start();
   await controller.waitUntil(
-    () => controller.settled || controller.state === "standby" || controller.blockedReason !== null,
+    () =>
+      controller.settled ||
+      controller.state === "standby" ||
+      controller.blockedReason !== null ||
+      (controller.state === "active" && isIcDatabaseReplaced(controller.view, "icSb")),
     deadline(),
   );
   const stall = (name: DatabaseName) => {
@@ -174,6 +187,28 @@ it("the lock is released only after a transaction in flight has completed", asyn
   await runChecks(2, first, second);
   expect(listLockHolders(first, second)).toEqual([false, true]);
 });
+
+it.each(["icNb", "icSb"] as const)(
+  "the standby takes over if the active instance uses an empty server for %s, but not if both do",
+  async (name) => {
+    const sandbox = await startTwoSyncedZones();
+    const schema = JSON.parse(await runProgram("ovsdb-client", ["get-schema", sandbox[name]]));
+    const empty = await startStandalone({ schema });
+    onTestFinished(() => empty.stop());
+    const { nb = "", sb = "" } = sandbox.azs.get("az1") ?? {};
+    const remotes = { nb, sb, icNb: sandbox.icNb, icSb: sandbox.icSb, [name]: empty.remote };
+    const first = await startInstance(sandbox, { remotes });
+    const second = await startInstance(sandbox, { remotes });
+    await runChecks(8, first, second);
+    expect(first.handovers).toEqual([]);
+
+    const third = await startInstance(sandbox);
+    await runChecks(12, first, second, third);
+    expect(listLockHolders(first, second, third)).toEqual([false, false, true]);
+    expect(first.handovers).toEqual([expect.stringContaining(`${SCHEMAS[name].name} has another identity`)]);
+    expect(await listLearnedRoutes(sandbox, "az1")).toHaveLength(1);
+  },
+);
 
 it("the standby takes over if the active instance has the certificate of another zone", async () => {
   const sandbox = await startTestSandbox({ rbac: true });

@@ -6,7 +6,7 @@
 import { findInconsistentZones } from "#core/analysis/doctor/index";
 import { describeUnreachable, isDatabaseDump } from "#core/deployment/state/database-dump";
 import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
-import { hasGatewayDrainRecord, IC_NB_UUID_KEY, isIcNbReplaced } from "#core/model/index";
+import { hasGatewayDrainRecord, IC_NB_UUID_KEY, isIcDatabaseReplaced } from "#core/model/index";
 import type { RowDescription } from "#core/sync/plan/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote } from "#core/util/printable";
@@ -208,6 +208,8 @@ export function findOtherIcNbErrors(fleet: FleetState, retiredZones: readonly st
     argv: ["ovn-nbctl", "remove", "NB_Global", ".", "external_ids", IC_NB_UUID_KEY],
   };
   return [...fleet.zones.values()].flatMap(({ name: zone, view }) =>
-    view !== null && !skipped.has(zone) && isIcNbReplaced(view) ? { zone, text, hints: [hint] } : [],
+    view !== null && !skipped.has(zone) && isIcDatabaseReplaced(view, "icNb")
+      ? { zone, text, hints: [hint] }
+      : [],
   );
 }

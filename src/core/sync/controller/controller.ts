@@ -14,6 +14,7 @@ import {
   describeNameMismatch,
   describeOrphans,
   findMissingFeatures,
+  isIcDatabaseReplaced,
   isRbacEnabled,
   SCHEMAS,
   SEQUENCE_NUMBERS_FEATURE,
@@ -144,6 +145,10 @@ export class Controller {
       zoneLock: this.#locks.zoneLock,
       handlesGatewayFailover: failover !== undefined,
       isUsable: (name) => this.#isUsable(name),
+      listForeignDatabases: () =>
+        (["icNb", "icSb"] as const).filter(
+          (name) => this.connections[name].replica.complete && isIcDatabaseReplaced(this.view, name),
+        ),
       describeCertificateProblem: () =>
         this.#areRowsComplete() ? (describeNameMismatch(this.view)?.summary ?? null) : null,
       isCommitting: () =>

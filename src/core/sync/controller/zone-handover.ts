@@ -12,7 +12,7 @@
  * - The zone lock itself is never stolen. Its holder stops writing before it releases the lock.
  */
 import type { Lock } from "ovsdb-client-ts";
-import type { DatabaseName } from "#core/model/index";
+import type { DatabaseName, IcDatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
 import { ConnectionHealth } from "./connection-health.ts";
 import type { DatabaseConnections } from "./connections.ts";
@@ -22,6 +22,12 @@ const CHECK_INTERVAL_MS = 1000;
 
 /** The number of checks after an announcement during which the holder of the zone lock sends echo requests. */
 const ECHO_CHECKS_PER_ANNOUNCEMENT = 3;
+
+/**
+ * The number of checks for which the holder of the zone lock may use an IC database with another identity. This
+ * is enough to switch to a reachable cluster, and shorter than the time to give up on an unreachable one.
+ */
+const FOREIGN_CHECKS_UNTIL_LOST = 3;
 
 /** The databases that an instance can lose without losing the zone lock, which is in SB. */
 const CHECKED_DATABASES = ["nb", "icNb", "icSb"] as const;
@@ -33,6 +39,8 @@ interface Capability {
   readonly databases: readonly CheckedDatabase[];
   /** Whether the work is suspended while the certificate does not match the zone's name. */
   readonly needsZoneCertificate: boolean;
+  /** Whether the IC databases must be those that the zone has recorded. */
+  readonly needsRecordedIdentity: boolean;
   /** The end of the sentence "a standby can ...". */
   readonly description: string;
 }
@@ -41,13 +49,23 @@ const RECONCILIATION: Capability = {
   signalLock: "ovn_ic_standby",
   databases: CHECKED_DATABASES,
   needsZoneCertificate: true,
+  needsRecordedIdentity: false,
   description: "use all databases",
+};
+
+/** This capability is separate, because a standby must also be able to take over on a recreated database. */
+const RECONCILIATION_WITHOUT_RESET: Capability = {
+  ...RECONCILIATION,
+  signalLock: "ovn_ic_standby_identity",
+  needsRecordedIdentity: true,
+  description: "use the recorded IC databases",
 };
 
 const GATEWAY_FAILOVER: Capability = {
   signalLock: "ovn_ic_standby_failover",
   databases: ["icSb"],
   needsZoneCertificate: false,
+  needsRecordedIdentity: false,
   description: "handle gateway failover",
 };
 
@@ -58,6 +76,8 @@ export interface HandoverHost {
   readonly handlesGatewayFailover: boolean;
   /** Checks whether the replica is complete and contains the expected database. */
   isUsable(database: DatabaseName): boolean;
+  /** Lists the IC databases whose replica is complete and does not have the identity that is recorded in NB. */
+  listForeignDatabases(): IcDatabaseName[];
   /** Describes why RBAC denies writes under the zone's name. Returns null if it does not. */
   describeCertificateProblem(): string | null;
   /** Checks whether a transaction is in flight on a connection that is still open. */
@@ -74,6 +94,8 @@ export class ZoneHandover {
   #timer: NodeJS.Timeout | undefined;
   /** A holder without a standby sends no echo requests, so that it causes no traffic while it is idle. */
   #echoChecksLeft = 0;
+  /** The number of consecutive checks at which an IC database did not have the recorded identity. */
+  #foreignChecks = 0;
 
   constructor(host: HandoverHost) {
     this.#host = host;
@@ -83,7 +105,9 @@ export class ZoneHandover {
       icNb: new ConnectionHealth(icNb.client),
       icSb: new ConnectionHealth(icSb.client),
     };
-    for (const capability of [RECONCILIATION, ...(host.handlesGatewayFailover ? [GATEWAY_FAILOVER] : [])]) {
+    const capabilities = [RECONCILIATION, RECONCILIATION_WITHOUT_RESET];
+    if (host.handlesGatewayFailover) capabilities.push(GATEWAY_FAILOVER);
+    for (const capability of capabilities) {
       const lock = sb.client.lock(capability.signalLock);
       this.#signalLocks.set(capability, lock);
       lock.onChange((held) => {
@@ -113,6 +137,7 @@ export class ZoneHandover {
     const sendEcho = isWaiting || this.#echoChecksLeft > 0;
     this.#echoChecksLeft = Math.max(0, this.#echoChecksLeft - 1);
     for (const name of CHECKED_DATABASES) this.#health[name].check(host.isUsable(name), sendEcho);
+    this.#foreignChecks = host.listForeignDatabases().length > 0 ? this.#foreignChecks + 1 : 0;
 
     for (const [capability, lock] of this.#signalLocks) {
       if (held) lock.request();
@@ -124,12 +149,18 @@ export class ZoneHandover {
     }
   }
 
-  #hasCapability({ databases, needsZoneCertificate }: Capability): boolean {
+  #hasCapability({ databases, needsZoneCertificate, needsRecordedIdentity }: Capability): boolean {
+    if (needsRecordedIdentity && this.#foreignChecks > 0) return false;
     if (needsZoneCertificate && this.#host.describeCertificateProblem() !== null) return false;
     return databases.every((name) => this.#health[name].isStable);
   }
 
-  #handleAnnouncement({ databases, needsZoneCertificate, description }: Capability): void {
+  #handleAnnouncement({
+    databases,
+    needsZoneCertificate,
+    needsRecordedIdentity,
+    description,
+  }: Capability): void {
     const host = this.#host;
     this.#echoChecksLeft = ECHO_CHECKS_PER_ANNOUNCEMENT;
     const lost = CHECKED_DATABASES.filter((name) => this.#health[name].isLost);
@@ -142,6 +173,9 @@ export class ZoneHandover {
     if (missing.length > 0) for (const name of lost) this.#health[name].reconnectIfSilent();
     const certificateProblem = needsZoneCertificate ? host.describeCertificateProblem() : null;
     if (certificateProblem !== null) problems.push(certificateProblem);
+    if (needsRecordedIdentity && this.#foreignChecks >= FOREIGN_CHECKS_UNTIL_LOST)
+      for (const name of host.listForeignDatabases())
+        problems.push(`${SCHEMAS[name].name} has another identity`);
     if (problems.length === 0 || host.isCommitting()) return;
 
     host.onHandover(`releasing the zone lock to a standby that can ${description}: ${problems.join("; ")}`);

@@ -4,7 +4,7 @@
  * re-register.
  */
 import type { DatabaseName, Diagnostic, ZoneView } from "#core/model/index";
-import { describeIcSbReset, describeOrphans, isIcSbReplaced } from "#core/model/index";
+import { describeIcSbReset, describeOrphans, isIcDatabaseReplaced } from "#core/model/index";
 import type { PlannedOperation } from "../plan/index.ts";
 import type { WriteDelay } from "./write-conflict-damper.ts";
 
@@ -36,7 +36,7 @@ export class DatabaseResetGuard {
       this.#graceDeadline = null;
       return false;
     }
-    if (!isIcSbReplaced(this.#view)) this.#graceDeadline = null;
+    if (!isIcDatabaseReplaced(this.#view, "icSb")) this.#graceDeadline = null;
     else if (this.#graceDeadline === null) {
       this.#graceDeadline = now + REREGISTRATION_GRACE_MS;
       this.#warn(describeIcSbReset(this.#view, REREGISTRATION_GRACE_MS / 1000));
