@@ -39,7 +39,6 @@ import type {
   PlannedTransaction,
   PlanObserver,
   Reconciler,
-  WatchListener,
   WorkItemProblem,
 } from "../plan/index.ts";
 import {
@@ -129,7 +128,7 @@ export class Scheduler {
   readonly #inFlight = new InFlightTransactions();
   /** The unsent writes of each independent reconciler. */
   readonly #staged = new Map<Reconciler, StagedWrites>();
-  readonly #insertions = new InsertionTracker();
+  readonly #insertions: InsertionTracker;
   readonly #enumerator: KeyEnumerator;
   readonly #backoff = new BackoffQueue();
   /** Work items that are waiting for a tunnel key to become free. */
@@ -155,6 +154,7 @@ export class Scheduler {
     this.#observers = options.observers ?? [];
     this.#view = new ZoneView(options.sources, this.#context);
     this.#queue = new WorkQueue(options.reconcilers);
+    this.#insertions = new InsertionTracker(this.#queue);
     for (const reconciler of options.reconcilers)
       if (reconciler.independent === true) this.#staged.set(reconciler, new StagedWrites());
     this.#enumerator = new KeyEnumerator(this.#view, (reconciler, key, isUrgent) =>
@@ -261,7 +261,7 @@ export class Scheduler {
           reconciler,
           this.#view,
           batch,
-          this.#createWatchListener(reconciler),
+          this.#insertions.createListener(reconciler),
         );
         if (keys === ALL_KEYS) this.#startFullPass(reconciler);
         else affected.push([reconciler, keys]);
@@ -271,17 +271,6 @@ export class Scheduler {
     if (!this.#parkedForTunnelKey.isEmpty && freesTunnelKeys(database, changes))
       for (const [reconciler, keys] of this.#parkedForTunnelKey.take(() => true))
         this.#enqueueKeys(reconciler, keys);
-  }
-
-  #createWatchListener(reconciler: Reconciler): WatchListener {
-    return {
-      isOwnInsertion: ({ key, row }) => {
-        const item = this.#queue.get(reconciler, key);
-        return item !== undefined && this.#insertions.receive(item, row);
-      },
-      // A lazy list is computed from the replica, so it may omit an item whose row has not arrived yet.
-      onLazyKeys: () => this.#insertions.forgetAll(reconciler),
-    };
   }
 
   /** Plans and returns the next transactions to send. `now` is monotonic time in milliseconds. */
@@ -328,9 +317,7 @@ export class Scheduler {
     const parts = this.#inFlight.take(transaction);
     if (transaction.database === "icSb" && this.#identityRefreshPending) this.#resolveIdentity(outcome);
     this.#outcomeHandler.handle(transaction, parts, outcome, now);
-    for (const { item } of parts)
-      if (this.#insertions.finish(item) && outcome.status === "committed" && isDue(item, now))
-        this.#queue.remove(item);
+    for (const { item } of parts) this.#insertions.finish(item, outcome, now);
   }
 
   /**
@@ -560,12 +547,7 @@ export class Scheduler {
    */
   #reserve(round: PlanningRound, now: number): void {
     for (const reconciler of this.#queue.reconcilers) {
-      if (
-        reconciler.independent === true ||
-        this.#mayPlan(round, reconciler) ||
-        this.#isReconcilerBlocked(reconciler)
-      )
-        continue;
+      if (this.#mayPlan(round, reconciler) || this.#isReconcilerBlocked(reconciler)) continue;
       if (!this.#queue.some(reconciler, (item) => isDue(item, now))) continue;
       for (const database of reconciler.writes) round.reserved.add(database);
     }
@@ -640,7 +622,7 @@ export class Scheduler {
     if (staged === undefined) round.addWrites(item, this.#holdDeletions(item, writes));
     else if (wait === 0) {
       staged.add(item, writes);
-      if (writes.length === 1) this.#insertions.track(item, writes[0]?.[1] ?? []);
+      this.#insertions.track(item, writes);
     }
     if (isConflict) this.#delayConflictingItem(item, wait, now);
     else if (wait > 0) this.#backoff.add(item, wait);

@@ -9,8 +9,10 @@ import {
   planNext,
   resetScheduler,
   runUntilIdle,
+  ScriptedReconciler,
   scheduler,
   script,
+  sent,
   start,
   useScheduler,
 } from "./scripted-scheduler.ts";
@@ -211,9 +213,9 @@ describe("during continuous changes", () => {
     for (let turn = 0; turn < 600 && script.wanted.size > 0; turn++) {
       script.planned.length = 0;
       emitGatewayChange("any");
-      for (const sent of listKeys(planNext(0))) {
-        for (const key of sent) script.wanted.delete(key);
-        committed.push(...sent);
+      for (const part of listKeys(planNext(0))) {
+        for (const key of part) script.wanted.delete(key);
+        committed.push(...part);
         completeOldest({ status: "committed" }, 0);
       }
     }
@@ -259,6 +261,22 @@ describe("a large change", () => {
     expect(sendAll()).toEqual([1]);
     change(createKeys("other", 2 * MAX_BULK_ADDITIONS));
     expect(sendAll()).toEqual([]);
+  });
+
+  it("does not delay another independent reconciler until it is complete", () => {
+    const bulk = { ...script.reconciler, independent: true, watches: { icSb: { Gateway: () => affected } } };
+    const other = new ScriptedReconciler();
+    useScheduler([bulk, { ...other.reconciler, independent: true }]);
+    start(...createKeys("new", 10 * MAX_BULK_ADDITIONS));
+    sendAll();
+    affected = [];
+    other.wanted.add("small");
+    emitGatewayChange("small");
+    for (let replies = 0; replies < 2; replies++) {
+      completeOldest({ status: "committed" }, 0);
+      sendAll();
+    }
+    expect(listKeys(sent).flat().includes("small")).toBe(true);
   });
 
   it("commits every other row once if both transactions in flight are rejected", () => {
