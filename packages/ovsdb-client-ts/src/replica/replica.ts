@@ -26,6 +26,7 @@ import { Monitor } from "./monitor.ts";
 import type { RefRows } from "./references.ts";
 import { extractReferences, getPreviousRows, getReferencedTable } from "./references.ts";
 import { RowLayout } from "./row-layout.ts";
+import { SentRows } from "./sent-rows.ts";
 import { Snapshot } from "./snapshot.ts";
 import type { TableStore } from "./table.ts";
 import type {
@@ -47,6 +48,8 @@ const emptyTableSchema = (name: string): TableSchema => ({
 });
 
 export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink {
+  /** @internal */
+  readonly sentRows = new SentRows();
   readonly #host: ReplicaHost;
   readonly #requests: ReadonlyMap<string, TableRequest>;
   readonly #tables = new Map<string, TableStore>();
@@ -364,6 +367,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
       this.#host.describedTable(name) ?? server ?? emptyTableSchema(name),
       server,
       this.#requests.get(name)?.columns,
+      this.sentRows,
     );
   }
 

@@ -12,6 +12,8 @@ import type { ColumnSchema, DatabaseSchema, TableSchema } from "../schema/schema
 import { ProtocolError } from "../support/errors.ts";
 import { applyDiff, defaultDatum, describeType, encodeDatum, encodeUuid } from "../wire/datum.ts";
 import { ColumnDecoder } from "./column-decoder.ts";
+import type { SentRows } from "./sent-rows.ts";
+import { preferSentValue } from "./sent-rows.ts";
 
 /** A row whose columns are not known at compile time. */
 export type AnyRow = { readonly _uuid: Uuid; readonly [column: string]: Datum };
@@ -29,6 +31,7 @@ export class RowLayout {
   /** Whether the server has the table. */
   readonly exists: boolean;
   readonly columns: readonly ColumnLayout[];
+  readonly #sent: SentRows | undefined;
   readonly #byName: ReadonlyMap<string, ColumnLayout>;
   /**
    * A template row with default values. Each new row starts as a copy of the template, so that all properties
@@ -42,8 +45,15 @@ export class RowLayout {
    * @param described the client's table schema
    * @param server the server's table schema; undefined if the server lacks the table
    * @param wanted columns to monitor. Default: all columns of `described`.
+   * @param sent the rows whose strings the decoded rows share
    */
-  constructor(described: TableSchema, server: TableSchema | undefined, wanted?: readonly string[]) {
+  constructor(
+    described: TableSchema,
+    server: TableSchema | undefined,
+    wanted?: readonly string[],
+    sent?: SentRows,
+  ) {
+    this.#sent = sent;
     this.table = described.name;
     this.exists = server !== undefined;
     this.columns = [...described.columns.values()].map((column) => {
@@ -86,11 +96,14 @@ export class RowLayout {
   /** Decodes a row. Omitted columns get their default values. */
   decode(uuid: Uuid, json: Readonly<Record<string, unknown>>): AnyRow {
     const row = { ...this.#defaultRow };
-    row._uuid = uuid;
+    const sent = this.#sent?.get(uuid);
+    row._uuid = sent?.uuid ?? uuid;
     for (const columnLayout of this.columns) {
       const { name } = columnLayout.column;
       const value = columnLayout.server === null ? undefined : getOwnMember(json, name);
-      if (value !== undefined) row[name] = this.#decodeColumn(uuid, value, columnLayout);
+      if (value === undefined) continue;
+      const shared = sent === undefined ? value : preferSentValue(value, sent.encoded?.[name]);
+      row[name] = this.#decodeColumn(uuid, shared, columnLayout);
     }
     return row as AnyRow;
   }
@@ -155,7 +168,8 @@ export class RowLayout {
 
   #decodeColumn(uuid: Uuid, value: unknown, { decoder }: ColumnLayout): Datum {
     try {
-      return decoder.decode(value);
+      const datum = decoder.decode(value);
+      return this.#sent?.shareUuids(datum) ?? datum;
     } catch (cause) {
       const text = cause instanceof Error ? cause.message : String(cause);
       throw new ProtocolError(`table ${this.table}, row ${uuid}: ${text}`, { cause });

@@ -131,7 +131,9 @@ function forEachRow(
       if (!isObject(update))
         throw new ProtocolError(`table ${table}, row ${uuid}: the update must be a JSON object`);
       const old = store.get(uuid) ?? null;
-      visit(store, uuid, old, decode(store.layout, uuid, old, update));
+      const row = decode(store.layout, uuid, old, update);
+      // The row may have another copy of the UUID, and only one copy should stay in memory.
+      visit(store, row?._uuid ?? uuid, old, row);
     }
   }
 }

@@ -108,6 +108,11 @@ export class PendingRow {
     return this.#writes;
   }
 
+  /** The columns of an inserted row in wire format; null once the row has been read or changed. */
+  get encoded(): JsonObject | null {
+    return this.#encoded;
+  }
+
   #encodeInputs(columns: ColumnInputs): JsonObject {
     const row: Record<string, JsonValue> = {};
     for (const name of Object.keys(columns)) {

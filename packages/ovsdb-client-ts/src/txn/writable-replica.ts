@@ -81,7 +81,7 @@ export class Replica<S extends OvsSchema = OvsSchema> extends ReadReplica<S> {
       commit: async (...work) => {
         if (closeReplica) return this.#closeAndCommit(...work);
         const startedAt = monotonicNow();
-        const result = await commit(host, ...work);
+        const result = await this.sentRows.keepDuring(work[0].rows, () => commit(host, ...work));
         if (committed === undefined || result.status !== "committed") return result;
         const { signal, timeout } = withRemainingTimeout(work[1], startedAt);
         const rows = work[0].rows.map(({ table, uuid }) => ({
