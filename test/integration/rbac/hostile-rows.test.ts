@@ -4,7 +4,7 @@
  */
 import type { JsonObject, JsonValue } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { listMisownedRows } from "#core/model/index";
 import { getRestrictedAccess } from "#sandbox/index";
 import { joinCtlCommands } from "#test/harness/command-line";
@@ -12,7 +12,14 @@ import { getSchemaName } from "#test/harness/databases/names";
 import { insert, namedUuid, transact } from "#test/harness/databases/transact";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { expectEventually, waitUntil } from "#test/harness/wait";
-import { listLearnedRoutes, selectRows, settle, startTwoZones } from "#test/harness/zones/zones";
+import {
+  createTestController,
+  listLearnedRoutes,
+  selectRows,
+  settle,
+  startTestSandbox,
+  startTwoZones,
+} from "#test/harness/zones/zones";
 
 const ADD_GW2 = joinCtlCommands(
   "chassis-add gw2 geneve 10.255.0.2",
@@ -128,4 +135,34 @@ it("with ic-strict, another zone cannot register a stopped gateway's name or add
   await write(...gateway(inAz3, "gw2", "10.255.0.2"));
   await settled();
   expect(await sbctl("az2", "get", "Chassis", "gw2", "other_config:is-remote")).toContain("true");
+});
+
+it("with ic-strict, a gateway with a new name and the address of a stopped gateway replaces that gateway", async () => {
+  const { sandbox, az2, settled, nbctl, sbctl } = await startHostileZone();
+  await nbctl("az2", "set", "NB_Global", ".", "options:ic-strict=true");
+  await settled();
+  await sbctl("az2", "chassis-del", "gw2");
+  await settled();
+  await sbctl("az2", ...ADD_GW2.map((word) => (word === "gw2" ? "new2" : word)));
+  await expectEventually(() => selectRows(sandbox, "ic.sb", "Gateway", "name"), [["gw1"], ["new2"]]);
+  await settled();
+  expect(az2.status.problems).toEqual([]);
+  const reservations = await nbctl("az2", "get", "NB_Global", ".", "external_ids");
+  expect(reservations.match(/interconn-chassis-\w+/g)).toEqual(["interconn-chassis-new2"]);
+});
+
+it("an administrative controller that is never idle replicates the rows of all zones after a minute", async () => {
+  const sandbox = await startTestSandbox({ rbac: true, azs: ["az1"] });
+  const az1 = createTestController(sandbox, "az1");
+  vi.spyOn(az1.scheduler, "settled", "get").mockReturnValue(false);
+  vi.spyOn(az1.scheduler, "stuck", "get").mockReturnValue(false);
+  az1.start();
+  await waitUntil(() => az1.view.zone !== null, "az1 is registered");
+  expect(az1.view.monitorsOwnedRows).toBe(false);
+
+  const now = performance.now.bind(performance);
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => now() + 60_000);
+  onTestFinished(() => clock.mockRestore());
+  await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
+  await waitUntil(() => az1.view.monitorsOwnedRows, "az1 requests the rows of all zones");
 });

@@ -5,7 +5,8 @@
  *
  * Each reservation is a key in NB_Global.external_ids, so it also survives a restart or failover of this
  * controller, and the loss of SB. The controller cannot distinguish a stopped chassis from a removed one, so a
- * reservation lasts until an administrator removes the key or disables strict mode.
+ * reservation lasts until another local chassis takes over one of its addresses, or an administrator removes the
+ * key or disables strict mode.
  */
 import type { DecidingRow, RowChange, ZoneView } from "#core/model/index";
 import {
@@ -18,10 +19,12 @@ import {
   STRICT_OPTION,
 } from "#core/model/index";
 import type { NBGlobal } from "#core/schema/nb";
+import type { Chassis } from "#core/schema/sb";
 import type { Reconciler } from "#core/sync/plan/index";
 import { ALL_KEYS, updateRow } from "#core/sync/plan/index";
+import { groupByKeys } from "#core/util/group-by";
 import { shellQuote } from "#core/util/printable";
-import { getGatewayIndexes, isRemoteChassis } from "./tables.ts";
+import { findLocalChassisByAddress, getGatewayIndexes, isRemoteChassis } from "./tables.ts";
 
 /** A reservation's key is this prefix and the chassis name. Its value is a comma-separated list of addresses. */
 const KEY_PREFIX = "interconn-chassis-";
@@ -43,11 +46,16 @@ export const chassisReservationReconciler: Reconciler = {
         isOptionChanged(change, STRICT_OPTION) ? ALL_KEYS : listChangedReservations(change).map(getName),
     },
     sb: {
-      Chassis: (change, view) => (isStrict(view) ? oldAndNewRows(change).map(getName) : []),
-      Encap: ({ new: encap }, view) =>
-        encap !== null && isStrict(view)
-          ? getGatewayIndexes(view).sbChassisByEncap.find(encap._uuid).map(getName)
-          : [],
+      Chassis: (change, view) =>
+        (isStrict(view) ? oldAndNewRows(change) : []).flatMap((chassis) => [
+          chassis.name,
+          ...listAddresses(view, chassis).flatMap((ip) => listAddressReservations(view, ip)),
+        ]),
+      Encap: (change, view) =>
+        (isStrict(view) ? oldAndNewRows(change) : []).flatMap(({ _uuid, ip }) => [
+          ...getGatewayIndexes(view).sbChassisByEncap.find(_uuid).map(getName),
+          ...listAddressReservations(view, ip),
+        ]),
     },
   },
   keys: (view) =>
@@ -63,32 +71,34 @@ export const chassisReservationReconciler: Reconciler = {
       });
     if (!isStrict(view)) return record(null, `${STRICT_OPTION} is not enabled`);
     const chassis = view.sbIndexes.chassisByName.get(name);
-    if (chassis === undefined || isRemoteChassis(chassis)) return;
-    const encaps = chassis.encaps.flatMap((uuid) => view.sb.Encap.get(uuid) ?? []);
-    const addresses = new Set(encaps.map(({ ip }) => addressKey(ip)));
-    record([...addresses].sort().join(), `Chassis ${name} is local`);
+    if (chassis !== undefined && !isRemoteChassis(chassis))
+      return record(listAddresses(view, chassis).join(), `Chassis ${name} is local`);
+    const reserved = global.external_ids.get(KEY_PREFIX + name)?.split(",") ?? [];
+    const [successor] = reserved.flatMap((ip) => findLocalChassisByAddress(view, ip) ?? []);
+    if (successor !== undefined) record(null, `Chassis ${successor.name} has replaced ${name}`);
   },
 };
 
 const getName = ({ name }: { readonly name: string }) => name;
+
+/** Returns the distinct tunnel addresses of a chassis, sorted and in canonical form. */
+function listAddresses(view: ZoneView, chassis: Chassis): string[] {
+  const encaps = chassis.encaps.flatMap((uuid) => view.sb.Encap.get(uuid) ?? []);
+  return [...new Set(encaps.map(({ ip }) => addressKey(ip)))].sort();
+}
 
 /** Checks whether a name is reserved for a local chassis. Always false unless strict mode is on. */
 export function isChassisNameReserved(view: ZoneView, name: string): boolean {
   return isStrict(view) && view.nb.NB_Global.first()?.external_ids.has(KEY_PREFIX + name) === true;
 }
 
-/** Returns the name of the local chassis for which a tunnel address is reserved, in any notation. */
-export function findAddressReservation(view: ZoneView, ip: string): string | undefined {
-  return isStrict(view) ? indexReservedAddresses(view).get(addressKey(ip)) : undefined;
+/** Returns the names of the local chassis for which a tunnel address is reserved, in any notation. */
+export function listAddressReservations(view: ZoneView, ip: string): string[] {
+  return isStrict(view) ? (indexReservedAddresses(view).get(addressKey(ip)) ?? []).map(getName) : [];
 }
 
-const indexReservedAddresses = memoizePerPass(
-  (view: ZoneView): ReadonlyMap<string, string> =>
-    new Map(
-      listReservations(view.nb.NB_Global.first()).flatMap(({ name, addresses }) =>
-        addresses.map((address) => [address, name] as const),
-      ),
-    ),
+const indexReservedAddresses = memoizePerPass((view: ZoneView) =>
+  groupByKeys(listReservations(view.nb.NB_Global.first()), ({ addresses }) => addresses),
 );
 
 /** Describes a reservation in a rejection. `text` completes the sentence "the name or address ...". */

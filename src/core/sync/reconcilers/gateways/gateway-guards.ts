@@ -6,7 +6,6 @@ import {
   isColumnChanged,
   isStrict,
   joinKey,
-  memoizePerPass,
   oldAndNewRows,
   zoneOptionRef,
 } from "#core/model/index";
@@ -20,8 +19,8 @@ import type { Plan } from "#core/sync/plan/index";
 import { Quota } from "../shared/quota.ts";
 import type { Rejection } from "../shared/rejection.ts";
 import { warnInvalidFilterEntries } from "../shared/rejection.ts";
-import { describeReservation, findAddressReservation } from "./chassis-reservations.ts";
-import { getGatewayIndexes, isRemoteChassis } from "./tables.ts";
+import { describeReservation, listAddressReservations } from "./chassis-reservations.ts";
+import { findLocalChassisByAddress, getGatewayIndexes, isRemoteChassis } from "./tables.ts";
 
 export const ENCAP_FILTER_OPTION = "ic-encap-filter";
 
@@ -75,14 +74,14 @@ function findEncapProblem(view: ZoneView, encap: TunnelEndpoint): EncapProblem |
   // for tunnels.
   if (address === null || !(isUnicast(address) || (isLoopback(address) && !isStrict(view))))
     return { reason: "encap-ip-invalid", text: "is not a valid unicast address" };
-  const owner = indexLocalTunnelAddresses(view).get(addressKey(encap.ip));
+  const owner = findLocalChassisByAddress(view, encap.ip);
   if (owner !== undefined)
     return {
       reason: "encap-ip-taken",
       text: `is already used by local chassis ${owner.name}`,
       decidedBy: { database: "sb", table: "Chassis", uuid: owner._uuid, name: owner.name },
     };
-  const reservedFor = findAddressReservation(view, encap.ip);
+  const [reservedFor] = listAddressReservations(view, encap.ip);
   if (reservedFor !== undefined) return describeReservation(view, reservedFor);
   const other = findCanonicalDuplicate(view, encap);
   if (other === undefined) return null;
@@ -143,22 +142,6 @@ function passesEncapFilter(view: ZoneView, plan: Plan, address: Address | null):
   const plain = unmapIpv4(address);
   return prefixListMatches(filter.list, { ...plain, length: plain.family === 4 ? 32 : 128 });
 }
-
-/**
- * Maps each tunnel address of a local chassis, in canonical form, to that chassis. All encapsulation types
- * are included.
- */
-const indexLocalTunnelAddresses = memoizePerPass((view: ZoneView): ReadonlyMap<string, Chassis> => {
-  const owners = new Map<string, Chassis>();
-  for (const chassis of view.sb.Chassis) {
-    if (isRemoteChassis(chassis)) continue;
-    for (const uuid of chassis.encaps) {
-      const encap = view.sb.Encap.get(uuid);
-      if (encap !== undefined) owners.set(addressKey(encap.ip), chassis);
-    }
-  }
-  return owners;
-});
 
 /** Returns the names of the IC-SB gateways that have one of the tunnel addresses. */
 export function findGatewaysByTunnelAddress(

@@ -28,7 +28,7 @@ import {
   GATEWAY_QUOTA,
   isTunnelEndpointFree,
 } from "./gateway-guards.ts";
-import { getGatewayIndexes, isRemoteChassis } from "./tables.ts";
+import { findLocalChassisByAddress, getGatewayIndexes, isRemoteChassis } from "./tables.ts";
 
 type AnyEncap = Pick<IcEncap | Encap, "type" | "ip" | "options">;
 
@@ -149,8 +149,7 @@ function planLocalGateway(
   }
   if (wanted === undefined || view.zone === null) {
     if (gateway === undefined) return;
-    // Under RBAC, the row is what prevents other zones from registering a stopped gateway's name and addresses.
-    if (chassis === undefined && view.hasRbac && isChassisNameReserved(view, gateway.name)) return;
+    if (chassis === undefined && keepsStoppedGateway(view, gateway)) return;
     plan.delete("icSb", "Gateway", gateway, {
       why: `gateways: no local chassis ${gateway.name} with is-interconn`,
     });
@@ -194,6 +193,17 @@ function planLocalGateway(
       },
     ],
   });
+}
+
+/**
+ * Checks whether a gateway stays registered without its chassis. Under RBAC, the row is what prevents other zones
+ * from registering the reserved name and addresses. It would also prevent that for a local chassis that has taken
+ * over one of the addresses.
+ */
+function keepsStoppedGateway(view: ZoneView, gateway: Gateway): boolean {
+  if (!view.hasRbac || !isChassisNameReserved(view, gateway.name)) return false;
+  const encaps = gateway.encaps.flatMap((uuid) => view.icSb.Encap.get(uuid) ?? []);
+  return encaps.every(({ ip }) => findLocalChassisByAddress(view, ip) === undefined);
 }
 
 function planRemoteChassis(view: ZoneView, plan: Plan, gateway: Gateway, chassis: Chassis | undefined): void {

@@ -1,4 +1,5 @@
 /** Indexes and row predicates of the gateway reconcilers. */
+import type { ZoneView } from "#core/model/index";
 import { addressKey, defineIndexes, isTrue, joinKey } from "#core/model/index";
 import type { Chassis } from "#core/schema/sb";
 
@@ -14,4 +15,13 @@ export const getGatewayIndexes = defineIndexes(({ sb, icSb, unfilteredIcSb }) =>
 /** Checks whether a chassis represents a remote gateway. `is-interconn` takes precedence over `is-remote`. */
 export function isRemoteChassis({ other_config: config }: Pick<Chassis, "other_config">): boolean {
   return isTrue(config.get("is-remote")) && !isTrue(config.get("is-interconn"));
+}
+
+/** Returns a local chassis that has the tunnel address, in any notation and with any encapsulation type. */
+export function findLocalChassisByAddress(view: ZoneView, ip: string): Chassis | undefined {
+  const { sbEncapByAddress, sbChassisByEncap } = getGatewayIndexes(view);
+  return sbEncapByAddress
+    .find(addressKey(ip))
+    .flatMap((encap) => sbChassisByEncap.find(encap._uuid))
+    .find((chassis) => !isRemoteChassis(chassis));
 }

@@ -89,6 +89,22 @@ test("only the automatic checks have edits, and each edit passes validation and 
   expect([...automatic].sort()).toEqual(AUTOMATIC_CHECKS);
 });
 
+test.each([
+  ["name", "gw2", "10.255.0.9"],
+  ["address", "hv1", "10.255.0.2"],
+])("reports a remote gateway with a reserved %s, and the command that releases it", (_, chassis, address) => {
+  const key = `interconn-chassis-${chassis}`;
+  const fixture = new FleetFixture();
+  fixture.set("az1.nb", "NB_Global", "az1", {
+    options: { "ic-strict": "true" },
+    external_ids: { [key]: address },
+  });
+  const problems = findProblems(fixture).filter(({ code }) => code === "IC0106");
+  expect(problems.map(({ text }) => text)).toEqual([
+    expect.stringMatching(`^Gateway gw2 of zone az2: .* ovn-nbctl remove NB_Global . external_ids ${key}`),
+  ]);
+});
+
 test("suggests readdressing only one of two ports in different subnets", () => {
   const fixture = new FleetFixture();
   fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { networks: ["169.254.101.1/24"] });

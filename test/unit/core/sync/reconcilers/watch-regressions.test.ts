@@ -495,6 +495,26 @@ describe("rows under a quota are enqueued when their admission changes", () => {
   ]);
 });
 
+describe("a controller that replicates the routes of all transit switches", () => {
+  itEnqueues(learnedRouteReconciler, [
+    {
+      name: "enqueues all routes under a quota when its zone leaves a transit switch",
+      given: mergeRows(twoZones({ ...LEARNING, "ic-max-routes": "1" }), attachedRouter, icRows, {
+        icSb: {
+          Port_Binding: [
+            { logical_port: "ts2-lr2", transit_switch: "ts2", availability_zone: "az1", tunnel_key: 1 },
+          ],
+        },
+      }),
+      change: (memoryZone) => {
+        memoryZone.view.monitorsOwnedRows = true;
+        return memoryZone.change("icSb", { delete: "Port_Binding", uuid: "ts2-lr2" });
+      },
+      enqueues: ["(all)"],
+    },
+  ]);
+});
+
 describe("rows that are already imported are enqueued when they cross a limit", () => {
   const limited = twoZones({ ...LEARNING, "ic-max-ports": "1", "ic-max-routes": "1" });
   const learnedFrom = (route: string) => ({ "ic-learned-route": fixtureUuid("icSb", "Route", route) });
