@@ -283,9 +283,8 @@ export class ZoneView {
    * different row.
    */
   #isForeignZone(zone: Uuid<"Availability_Zone">): boolean {
-    if (!this.zoneOwnsRows(zone)) return false;
     const ownGateways = this.listOwnGatewaysByZone();
-    if (ownGateways.size === 0 || ownGateways.has(zone)) return false;
+    if (ownGateways.size === 0 || ownGateways.has(zone) || !this.zoneOwnsRows(zone)) return false;
     const isOwnRouter = (id: string | undefined) =>
       id !== undefined && this.nb.Logical_Router.get(id) !== undefined;
     return ![...this.icSbIndexes.portByZone.find(zone)].some((port) =>
