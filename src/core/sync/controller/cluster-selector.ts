@@ -53,8 +53,9 @@ export class ClusterSelector {
 
   /** Whether the controller may act on the replica, provided that the replica is complete. */
   get acceptsReplica(): boolean {
+    if (this.#remotes.length === 1) return true;
     const { recorded, current } = getIcDatabaseIdentity(this.#view, this.#database);
-    if (recorded === null || this.#remotes.length === 1) return true;
+    if (recorded === null) return true;
     const preferred = this.#findPreferredUuid(recorded);
     if (this.#writesToAnotherServer) return this.#hasPolledAll && (preferred ?? current) === current;
     if (preferred !== null) return current === preferred;
