@@ -123,6 +123,11 @@ const DIRECTED_SCENARIOS: Readonly<Record<string, readonly RandomChange[]>> = {
     updateSb("Datapath_Binding", "ts2", { nb_uuid: null }),
     updateNb("Logical_Router", "lr1", { options: {} }),
   ],
+  // A discard route that another client removes from the router must be restored.
+  "discard-routes nb.Logical_Router": [
+    ...ENABLE_AGGREGATES,
+    updateNb("Logical_Router", "lr1", { static_routes: [] }),
+  ],
 };
 /** The number of additional seeds to try when searching for a walk that exercises an uncovered watch. */
 const MAX_SEARCH_SEEDS = 1000;
