@@ -76,21 +76,34 @@ export class PlanningRound {
   }
 }
 
+/** A transaction in flight, with the facts about its parts that each planning round needs. */
+interface SentTransaction extends RoundTransaction {
+  /** The reconciler of all parts, or null if there are several. */
+  readonly reconciler: Reconciler | null;
+  readonly onlyInserts: boolean;
+}
+
 /**
  * The transactions that are waiting for a reply. There is at most one per database, so that each plan reflects
  * all earlier commits. A reconciler that is marked `independent` is exempt: it plans its next transaction while
  * the server commits the previous one, and may send it too (`canPipeline`).
  */
 export class InFlightTransactions {
-  readonly #transactions = new Map<PlannedTransaction, readonly TransactionPart[]>();
+  readonly #transactions = new Map<PlannedTransaction, SentTransaction>();
 
   add(transaction: RoundTransaction): void {
-    this.#transactions.set(transaction, transaction.parts);
+    const { parts } = transaction;
+    const first = parts[0]?.item.reconciler ?? null;
+    this.#transactions.set(transaction, {
+      ...transaction,
+      reconciler: parts.every(({ item }) => item.reconciler === first) ? first : null,
+      onlyInserts: parts.every(({ operations }) => operations.every(({ kind }) => kind === "insert")),
+    });
   }
 
   /** Removes a completed transaction and returns its parts. */
   take(transaction: PlannedTransaction): readonly TransactionPart[] {
-    const parts = this.#transactions.get(transaction) ?? [];
+    const parts = this.#transactions.get(transaction)?.parts ?? [];
     this.#transactions.delete(transaction);
     return parts;
   }
@@ -106,11 +119,7 @@ export class InFlightTransactions {
    */
   canPipeline(database: DatabaseName): boolean {
     const [first, second] = this.#listForDatabase(database);
-    if (first === undefined) return true;
-    return (
-      second === undefined &&
-      first.parts.every(({ operations }) => operations.every(({ kind }) => kind === "insert"))
-    );
+    return first === undefined || (second === undefined && first.onlyInserts);
   }
 
   /**
@@ -120,10 +129,10 @@ export class InFlightTransactions {
     const transactions = this.#listForDatabase(database);
     if (transactions.length === 0) return true;
     if (reconciler.independent !== true) return false;
-    return transactions.every(({ parts }) => parts.every(({ item }) => item.reconciler === reconciler));
+    return transactions.every((sent) => sent.reconciler === reconciler);
   }
 
-  #listForDatabase(database: DatabaseName): PlannedTransaction[] {
-    return [...this.#transactions.keys()].filter((transaction) => transaction.database === database);
+  #listForDatabase(database: DatabaseName): SentTransaction[] {
+    return [...this.#transactions.values()].filter((transaction) => transaction.database === database);
   }
 }
