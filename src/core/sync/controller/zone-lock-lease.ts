@@ -10,6 +10,11 @@
 import type { Lock, Session } from "ovsdb-client-ts";
 
 const LEASE_DURATION_MS = 1000;
+/**
+ * The age at which a write renews the lease in the background. During a large change, SB is busy with the
+ * transactions of ovn-northd, and the writes to NB would otherwise wait for it once a second.
+ */
+const RENEWAL_AGE_MS = 250;
 
 export class ZoneLockLease {
   readonly #session: Session;
@@ -25,11 +30,12 @@ export class ZoneLockLease {
     });
   }
 
-  /** Checks whether the lock is held. Sends an echo if the lease has expired. */
+  /** Checks whether the lock is held. Waits for an echo only if the lease has expired. */
   async isHeld(): Promise<boolean> {
     while (this.#lock.held) {
-      if (performance.now() < this.#expiresAt) return true;
-      this.#renewal ??= this.#renew();
+      const remainingMs = this.#expiresAt - performance.now();
+      if (remainingMs < LEASE_DURATION_MS - RENEWAL_AGE_MS) this.#renewal ??= this.#renew();
+      if (remainingMs > 0) return true;
       if (!(await this.#renewal)) return false;
     }
     return false;
