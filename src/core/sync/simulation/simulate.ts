@@ -41,24 +41,37 @@ type SimulationOptions = Omit<FullPassOptions, "leader">;
  *
  * @param sources must not change during the simulation
  */
-export function simulate(
+export async function simulate(
   sources: ZoneSources,
   reconcilers: readonly Reconciler[],
   options: SimulationOptions = {},
 ): Promise<Simulation> {
-  const zone = new SimulatedZone(copyDatabases(sources));
-  zone.view.graceTimers.assumeExpired();
-  return simulateInPlace(zone, reconcilers, options);
+  const run = new SimulationRun(new SimulatedZone(copyDatabases(sources)));
+  const { view } = run.zone;
+  // The timers expire last, because the controller's own changes can end a fault.
+  const simulation = await converge(run, reconcilers, options);
+  const subjects = reconcilers.flatMap(({ gracePeriod }) => gracePeriod?.listSubjects(view) ?? []);
+  if (simulation.unfinished !== null || !subjects.some(({ isFaulty }) => isFaulty)) return simulation;
+  view.graceTimers.assumeExpired();
+  return converge(run, reconcilers, options);
 }
 
 /** Like `simulate`, but modifies the caller's simulated zone, and leaves its grace timers as they are. */
-export async function simulateInPlace(
+export function simulateInPlace(
   zone: SimulatedZone,
   reconcilers: readonly Reconciler[],
   options: SimulationOptions = {},
 ): Promise<Simulation> {
-  const run = new SimulationRun(zone);
-  const { transactions, rows, problems } = run;
+  return converge(new SimulationRun(zone), reconcilers, options);
+}
+
+/** Plans and applies changes until none remain. The result includes the earlier changes of `run`. */
+async function converge(
+  run: SimulationRun,
+  reconcilers: readonly Reconciler[],
+  options: SimulationOptions,
+): Promise<Simulation> {
+  const { zone, transactions, rows, problems } = run;
   const { view } = zone;
   const plan = () => run.omitRejected(planFullPass(view, reconcilers, { ...options, leader: true }));
   let planned = plan();

@@ -1,7 +1,8 @@
 // Tests `ic-route-usable-only` with a real scheduler, in-memory databases and a simulated clock.
 import { describe, expect, it } from "vitest";
 import type { DatabaseName } from "#core/model/index";
-import { planFullPass } from "#core/sync/plan/index";
+import type { Reconciler } from "#core/sync/plan/index";
+import { planFullPass, updateRow } from "#core/sync/plan/index";
 import { evaluateCandidates } from "#core/sync/reconcilers/index";
 import { advertisedRouteReconciler } from "#core/sync/reconcilers/routes/advertised-routes";
 import { learnedRouteReconciler } from "#core/sync/reconcilers/routes/learned-routes";
@@ -226,6 +227,23 @@ describe("a transit port without a gateway", () => {
     zone.advance(60_000).scheduler.setEnabled(true);
     expect(zone.advance(0).advance(4999).routes).toEqual(ALL_ROUTES);
     expect(zone.advance(1).routes).toEqual([]);
+  });
+
+  it("keeps its routes in a dry run that also publishes its new gateway", async () => {
+    const publishGateway: Reconciler = {
+      name: "publish-gateway",
+      writes: ["icSb"],
+      dependsOnLeader: false,
+      watches: {},
+      keys: () => ["lsp1"],
+      plan(name, view, plan) {
+        for (const row of view.icSbIndexes.portByName.find(name).filter(({ gateway }) => gateway === ""))
+          updateRow(view, plan, "icSb", "Port_Binding", row, { columns: { gateway: "gw2" }, why: "" });
+      },
+    };
+    const { databases } = new ScheduledZone().setGateway("");
+    const { rows } = await simulate(databases, [publishGateway, ...RECONCILERS]);
+    expect(rows.map(({ action, table }) => `${action} ${table}`)).toEqual(["update Port_Binding"]);
   });
 
   it("has no pending changes for doctor, whereas a dry run predicts the withdrawal", async () => {
