@@ -195,6 +195,7 @@ const DOCTOR_REASONS: ReadonlySet<string> = new Set([
   "own-load-balancer-wins",
   "no-ipv4-address-on-port",
   "no-ipv6-address-on-port",
+  "transit-port-without-gateway",
 ]);
 
 /** Returns the "Next:" lines for a route explanation. */

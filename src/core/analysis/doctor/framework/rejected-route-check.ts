@@ -23,9 +23,13 @@ interface RejectedRouteCheckSpec extends CheckMetadata {
   readonly appliesTo?: (zone: LoadedZone, fleet: FleetState) => boolean;
   /**
    * Returns true if the rejection is caused by a misconfiguration, and false if it is only temporary. By
-   * default, every rejection counts as a misconfiguration.
+   * default, every rejection counts as a misconfiguration. `all` holds all of the zone's rejections.
    */
-  readonly isPersistent?: (dropped: RejectionGroup, zone: LoadedZone) => boolean;
+  readonly isPersistent?: (
+    dropped: RejectionGroup,
+    zone: LoadedZone,
+    all: readonly RejectionGroup[],
+  ) => boolean;
   /**
    * Returns text that explains why the routes were rejected. The text is appended to the finding's message.
    */
@@ -49,7 +53,7 @@ export function defineRejectedRouteCheck({
       for (const one of dropped) {
         const { reason, decidedBy, example, count: all } = one;
         if (!reasons.includes(reason) || (option !== undefined && decidedBy?.option !== option)) continue;
-        if (isPersistent?.(one, zone) === false) continue;
+        if (isPersistent?.(one, zone, dropped) === false) continue;
         const more = all === 1 ? "" : ` (and ${formatCountedNoun(all - 1, "more route", "more routes")})`;
         const row = toRowRef(decidedBy ?? example.subject);
         yield {

@@ -20,3 +20,12 @@ test.each([
   );
   expect(suggestRouteCommands(found)).toEqual([`Next, in az1: ovn-nbctl set ${table} ${name} enabled=true`]);
 });
+
+test("suggests doctor for a transit port without a gateway", () => {
+  const { dumps } = setPortOptions({ "ic-route-usable-only": "true" })(new FleetFixture())
+    .set("ic.sb", "Port_Binding", "ts1-az1", { gateway: "" })
+    .drop("ic.sb", "Route", "az1");
+  const found = explainRoute(new FleetState(dumps), { text: "10.0.1.0/24", from: null, to: null });
+  expect(formatRouteVerdict(found)).toContain("transit-port-without-gateway");
+  expect(suggestRouteCommands(found)).toEqual(["Next: ovn-icctl doctor"]);
+});

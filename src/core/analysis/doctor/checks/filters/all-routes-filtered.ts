@@ -2,7 +2,7 @@ import { defineRejectedRouteCheck } from "#core/analysis/doctor/framework/reject
 import type { RejectionGroup } from "#core/analysis/doctor/framework/zone-dry-run";
 import { suggestRouteFix } from "#core/analysis/explain/index";
 import type { LoadedZone } from "#core/deployment/state/fleet-state";
-import type { Diagnostic } from "#core/model/index";
+import type { Diagnostic, ReasonCode } from "#core/model/index";
 import { isLearnedRoute } from "#core/model/index";
 
 export const allRoutesFiltered = defineRejectedRouteCheck({
@@ -26,11 +26,42 @@ function isRemoteRoute({ subject }: Diagnostic): boolean {
   return subject.database === "icSb";
 }
 
+/** The rejections of `ic-route-usable-only` that apply in both directions, so that one group covers both. */
+const UNUSABLE_PORT_REASONS: ReadonlySet<ReasonCode> = new Set([
+  "transit-port-disabled",
+  "transit-port-without-gateway",
+]);
+
+/** The other reasons for which `ic-route-usable-only` withdraws one of the zone's own routes. */
+const UNUSABLE_SOURCE_REASONS: ReadonlySet<ReasonCode> = new Set([
+  "router-disabled",
+  "bfd-down",
+  "no-output-port",
+  "output-port-disabled",
+]);
+
+/**
+ * Returns whether a route passed the filters and was then withdrawn as unusable. The filters are then not the
+ * reason why the zone has no routes.
+ */
+function hasUnusableRoutes(all: readonly RejectionGroup[], isLearning: boolean): boolean {
+  return all.some(
+    ({ reason, example }) =>
+      UNUSABLE_PORT_REASONS.has(reason) ||
+      (UNUSABLE_SOURCE_REASONS.has(reason) && !isLearning && !isRemoteRoute(example)),
+  );
+}
+
 /**
  * Returns whether a prefix filter blocks every route. An allow list that has no valid prefix is not counted,
  * because check IC0502 already reports it.
  */
-function blocksAllRoutes({ reason, decidedBy, example }: RejectionGroup, { view }: LoadedZone): boolean {
+function blocksAllRoutes(
+  { reason, decidedBy, example }: RejectionGroup,
+  { view }: LoadedZone,
+  all: readonly RejectionGroup[],
+): boolean {
+  if (hasUnusableRoutes(all, isRemoteRoute(example))) return false;
   if (reason === "allow-list" && view.getPrefixList(decidedBy?.value).prefixes.length === 0) return false;
   return isRemoteRoute(example)
     ? ![...view.nb.Logical_Router_Static_Route].some(isLearnedRoute)

@@ -35,7 +35,7 @@ export const aggregateEmpty: ZoneCheck = {
         if (isUsed || aggregate === undefined) continue;
         yield {
           zone,
-          text: `aggregate ${text} is not advertised: it contains no route of ${router.name} that passes the filters`,
+          text: `aggregate ${text} is not advertised: it contains no route of ${router.name} that can be advertised`,
           rows: [toRowRef(aggregate.decidedBy)],
           key: `${router._uuid} ${text}`,
           fix: [

@@ -2,7 +2,7 @@
 
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import type { FleetFixture } from "../fleet-fixture.ts";
-import type { CheckCase } from "./mutations.ts";
+import type { CheckCase, FixtureMutation } from "./mutations.ts";
 import { nbUuid, setPortOptions, setZoneOptions } from "./mutations.ts";
 
 /** Adds a route advertised by az2. */
@@ -35,6 +35,19 @@ const addLearnedRoute = (prefix: string, origin: string) => (fixture: FleetFixtu
     external_ids: { "ic-learned-route": labelToUuid("icSb", "Route", "more") },
     options: { origin },
   });
+
+/** Gives az1 a second network and a deny list, sets `ic-route-usable-only`, and withdraws az1's routes. */
+const denyAdvertising = (prefixes: string) => (fixture: FleetFixture) =>
+  setPortOptions({ "ic-route-usable-only": "true", "ic-route-deny-adv": prefixes })(fixture)
+    .add("az1.nb", "Logical_Router_Port", { name: "lr1-ls9", networks: ["10.0.9.1/24"] })
+    .set("az1.nb", "Logical_Router", "lr1", { ports: ["lr1-ts1", "lr1-ls1", "lr1-ls9"] })
+    .drop("ic.sb", "Route", "az1");
+
+/** The faults for which `ic-route-usable-only` withdraws 10.0.1.0/24. */
+const UNUSABLE_PORTS: readonly FixtureMutation[] = [
+  (fixture) => fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { enabled: false }),
+  (fixture) => fixture.set("ic.sb", "Port_Binding", "ts1-az1", { gateway: "" }),
+];
 
 export const ROUTE_CASES: readonly CheckCase[] = [
   [
@@ -109,6 +122,14 @@ export const ROUTE_CASES: readonly CheckCase[] = [
     ["az1: ovn-nbctl set NB_Global . options:ic-route-denylist=172.16.0.0/12 ?"],
     setZoneOptions({ "ic-route-denylist": "10.0.2.0/23,172.16.0.0/12" }),
   ],
+  ...UNUSABLE_PORTS.map(
+    (makeUnusable): CheckCase => [
+      "IC0508",
+      denyAdvertising("10.0.1.0/24,10.0.9.0/24"),
+      ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-adv=10.0.1.0/24 ?"],
+      (fixture) => makeUnusable(denyAdvertising("10.0.9.0/24")(fixture)),
+    ],
+  ),
   [
     "IC0509",
     setPortOptions({ "ic-route-denny-learn": "10.9.0.0/16" }),
