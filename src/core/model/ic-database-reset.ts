@@ -56,10 +56,10 @@ export const findOrphans = memoizePerPass((view: ZoneView): OrphanedResources | 
  * Checks whether an IC database has been replaced, by comparing the UUID of its global row with the UUID recorded
  * in the zone's NB. After a replacement, other zones may not have registered in the new database yet.
  */
-export function isIcDatabaseReplaced(view: ZoneView, database: IcDatabaseName): boolean {
+export const isIcDatabaseReplaced = memoizePerPass((view: ZoneView, database: IcDatabaseName): boolean => {
   const { recorded, current } = getIcDatabaseIdentity(view, database);
   return recorded !== null && recorded !== current;
-}
+});
 
 /**
  * Returns the UUID of an IC database's global row, as recorded in the zone's NB and as found in the database.

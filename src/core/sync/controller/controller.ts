@@ -375,8 +375,11 @@ export class Controller {
   #reportRbacErrors(): void {
     if (!this.#areRowsComplete()) return;
     this.#lostRbac = [...this.#roleProbes].flatMap(([name, probe]) => {
-      if (isRbacEnabled(this.view, name)) probe.start();
-      else probe.stop();
+      if (!isRbacEnabled(this.view, name)) {
+        probe.stop();
+        return [];
+      }
+      probe.start();
       return describeLostRbac(this.view, name, probe.hasZoneRole) ?? [];
     });
     const errors = this.#lostRbac.map(
