@@ -82,7 +82,7 @@ export class WriteConflictDamper {
   readonly #lastWrites = new Map<Reconciler, Record<DatabaseName, Map<string, WriteRecord>>>();
   /**
    * The commit times of the insertions of large transactions, by hash and from oldest to newest. A cold start
-   * inserts every route once, and a `WriteRecord` and work key for each would take a sixth of the heap. A
+   * inserts every route once, and a `WriteRecord` and work key for each would take a tenth of the heap. A
    * hash collision counts as one repeat, which causes no delay.
    */
   readonly #bulkInsertions = new Map<number, number>();
