@@ -84,7 +84,13 @@ async function measure(zones: number, variants: readonly ControllerVariant[]): P
     for (const [i, variant] of variants.entries()) {
       process.stderr.write(`${zones} zones, run ${run}: ${variant.name}\n`);
       const limit = Number(values.limit) * 1000;
-      const one = await runFleet(variant, { zones, routes, limit, nice: values.nice, coldStartOnly: values.quick });
+      const one = await runFleet(variant, {
+        zones,
+        routes,
+        limit,
+        nice: values.nice,
+        coldStartOnly: values.quick,
+      });
       runs[i]?.push(one);
       if (one.failure !== null) faults.push(`${variant.name}: ${one.failure}`);
     }

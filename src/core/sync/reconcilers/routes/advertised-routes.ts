@@ -198,7 +198,8 @@ export const advertisedRouteReconciler: Reconciler = {
   *keys(view) {
     if (view.zone === null) return;
     // Full passes are rare, so a scan costs less than maintaining an index of all zones' routes.
-    for (const route of view.icSb.Route) if (route.availability_zone === view.zone) yield keyForIcRoute(route);
+    for (const route of view.icSb.Route)
+      if (route.availability_zone === view.zone) yield keyForIcRoute(route);
     for (const router of view.nb.Logical_Router)
       yield* keysForPrefixes(view, router._uuid, listNonStaticPrefixes(view, router));
     // Use the index of locally configured routes instead of scanning each router, because nearly all static
