@@ -25,7 +25,15 @@ interface GraceTimer {
   readonly state: GraceState;
   /** The time at which the timer expires. Infinite if the subject is healthy or the timer has expired. */
   readonly deadline: number;
+  readonly isExtended?: true;
 }
+
+/**
+ * A timer that is checked this late indicates that the process was stopped or busy. Timers run before sockets
+ * are read, so the recovery may be waiting in a socket. The timer is then extended once, by `EXTENSION_MS`.
+ */
+const MAX_LATENESS_MS = 100;
+const EXTENSION_MS = 1000;
 
 /** If a healthy subject has a fault by now, its grace period starts with the next update. */
 const HEALTHY: GraceTimer = { state: "running", deadline: Number.POSITIVE_INFINITY };
@@ -63,6 +71,8 @@ export class GraceTimers {
       else if (old === undefined || old === HEALTHY)
         timers.set(name, { state: old?.state ?? "unknown", deadline: now + periodMs });
       else if (old.deadline > now) timers.set(name, old);
+      else if (now - old.deadline > MAX_LATENESS_MS && old.isExtended !== true)
+        timers.set(name, { state: old.state, deadline: now + EXTENSION_MS, isExtended: true });
       else {
         timers.set(name, EXPIRED);
         expired.push(name);

@@ -197,6 +197,16 @@ describe("a transit port without a gateway", () => {
     expect(zone.advance(10_000).scheduler.counters.planned).toBe(planned);
   });
 
+  it("keeps its routes if the controller is stopped during a failover, and reads the new gateway late", () => {
+    const zone = new ScheduledZone().setGateway("");
+    const { writes } = zone;
+    expect(zone.advance(6000).advance(50).setGateway("gw2").advance(10_000).writes).toBe(writes);
+  });
+
+  it("loses its routes even if every timer is late", () => {
+    expect(new ScheduledZone().setGateway("").advance(6000).advance(6000).routes).toEqual([]);
+  });
+
   it("advertises a new route during a failover", () => {
     const zone = new ScheduledZone().setGateway("");
     zone.update("Logical_Router_Static_Route", "s1", { ip_prefix: "10.1.9.0/24" });
