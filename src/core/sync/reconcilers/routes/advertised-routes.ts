@@ -109,15 +109,7 @@ export const advertisedRouteReconciler: Reconciler = {
         // The release of ovn-northd determines which static routes are usable.
         isOptionChanged(change, "northd_internal_version") && usesUsableOnly(view)
           ? ALL_KEYS
-          : keysForChangedOptions(change, (isAffected) =>
-              [...view.nb.Logical_Router].flatMap((router) =>
-                keysForPrefixes(
-                  view,
-                  router._uuid,
-                  [...listAdvertisablePrefixes(view, router)].filter(isAffected),
-                ),
-              ),
-            ),
+          : keysForChangedOptions(change, (isAffected) => keysForMatchingPrefixes(view, isAffected)),
       Logical_Router: keysForChangedRouter,
       Logical_Router_Port: (change, view) =>
         oldAndNewRows(change).flatMap((port) => keysForChangedPort(view, port)),
@@ -276,6 +268,17 @@ function describeWithdrawal(
 
 function keyForIcRoute(route: Route): string {
   return joinKey(route.transit_switch, prefixKey(route.ip_prefix));
+}
+
+/** Returns the work keys of the prefixes that satisfy a condition. */
+function keysForMatchingPrefixes(view: ZoneView, matches: (prefix: string) => boolean): string[] {
+  // A route without a source may still be waiting for its replacement, and a filter ends the wait.
+  const existing = view.zone === null ? [] : view.icSbIndexes.routeByZone.find(view.zone);
+  return [...view.nb.Logical_Router]
+    .flatMap((router) =>
+      keysForPrefixes(view, router._uuid, [...listAdvertisablePrefixes(view, router)].filter(matches)),
+    )
+    .concat(existing.filter((route) => matches(route.ip_prefix)).map(keyForIcRoute));
 }
 
 function keysForStaticRoute(view: ZoneView, route: LogicalRouterStaticRoute): string[] {

@@ -68,11 +68,14 @@ const USABLE_PORT_RULE: RejectionRule<AdvertiseContext> = {
 
 const USABLE_ROUTE_RULE: RejectionRule<AdvertiseContext> = { name: "usable-route", check: checkRouteUsable };
 
+/** The advertising rules that depend only on the prefix and the port. */
+export const ADVERTISING_FILTERS = createPrefixRules("adv");
+
 /** The advertising rules that apply to all kinds of route source, in evaluation order. */
 const COMMON_RULES: readonly RejectionRule<AdvertiseContext>[] = [
   { name: "advertising-enabled", check: ({ view }) => checkAdvertisingEnabled(view) },
   { name: "prefix", check: checkPrefixValid },
-  ...createPrefixRules("adv"),
+  ...ADVERTISING_FILTERS,
   { name: "port-address", check: checkPortHasAddress },
 ];
 

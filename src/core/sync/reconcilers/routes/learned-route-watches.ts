@@ -30,6 +30,7 @@ import {
   networkKey,
   oldAndNewRows,
   oldAndNewRowsIfUpdated,
+  splitKey,
   symmetricDifference,
 } from "#core/model/index";
 import type { PortBinding, Route } from "#core/schema/ic-sb";
@@ -124,7 +125,12 @@ function keysForChangedZoneOptions(change: RowChange<NBGlobal>, view: ZoneView):
     // within the quota.
     if (ROUTE_QUOTA.isSet(view)) return ALL_KEYS;
     const routes = [...view.icSb.Route].filter((route) => isAffected(route.ip_prefix));
-    return routes.flatMap((route) => keysForIcRoute(view, route));
+    // A withdrawn route may still be waiting for its replacement, and a filter ends the wait.
+    const withdrawn = [...view.nb.Logical_Router]
+      .flatMap((router) => [...keysForOrphanRoutes(view, router._uuid)])
+      .filter((key) => key !== null)
+      .filter((key) => isAffected(splitKey(key)[1] ?? ""));
+    return [...routes.flatMap((route) => keysForIcRoute(view, route)), ...withdrawn];
   });
 }
 

@@ -24,6 +24,7 @@ import type { LogicalRouterStaticRoute } from "#core/schema/nb";
 import type { Rejection, WarningSink } from "../shared/rejection.ts";
 import type { RejectionRule, RuleEvaluation } from "../shared/rules.ts";
 import { evaluateRules, findFirstRejection } from "../shared/rules.ts";
+import type { PrefixRuleContext } from "./route-filters.ts";
 import { createPrefixRules } from "./route-filters.ts";
 import {
   checkConnectedOverlap,
@@ -54,6 +55,24 @@ interface ParsedOffer extends RouteOffer {
   readonly nexthop: Address;
 }
 
+type FilterRule = RejectionRule<PrefixRuleContext & { readonly prefix: Prefix }>;
+
+const PREFIX_RULES = createPrefixRules("learn");
+
+const PREFIX_GUARDS: readonly FilterRule[] = [
+  {
+    name: "prefix-length",
+    check: ({ view, plan, port, prefix }) => checkPrefixLength(view, plan, port, prefix),
+  },
+  {
+    name: "connected-networks",
+    check: ({ view, port, prefix }) => checkConnectedOverlap(view, port, prefix),
+  },
+];
+
+/** The learning rules that depend only on the prefix and the port, and so also apply to a withdrawn route. */
+export const LEARNING_FILTERS: readonly FilterRule[] = [...PREFIX_RULES, ...PREFIX_GUARDS];
+
 /** The learning rules for an advertised route that has a valid prefix and next hop, in evaluation order. */
 const LEARNING_RULES: readonly RejectionRule<ParsedOffer>[] = [
   { name: "port-address", check: checkPortHasAddress },
@@ -66,21 +85,14 @@ const LEARNING_RULES: readonly RejectionRule<ParsedOffer>[] = [
     check: ({ port: { router } }) =>
       router.enabled === false ? { reason: "router-disabled", decidedBy: routerRef(router) } : null,
   },
-  ...createPrefixRules("learn"),
+  ...PREFIX_RULES,
   { name: "own-static-route", check: checkStaticRouteConflict },
   { name: "nexthop-network", check: checkNexthopOnLink },
   {
     name: "nexthop-own-address",
     check: ({ view, port, nexthop }) => (isStrict(view) ? checkNexthopNotOwn(view, port, nexthop) : null),
   },
-  {
-    name: "prefix-length",
-    check: ({ view, plan, port, prefix }) => checkPrefixLength(view, plan, port, prefix),
-  },
-  {
-    name: "connected-networks",
-    check: ({ view, port, prefix }) => checkConnectedOverlap(view, port, prefix),
-  },
+  ...PREFIX_GUARDS,
   {
     name: "nexthop-zone",
     check: ({ view, port, route, nexthop }) => checkNexthopZone(view, port, route, nexthop),
@@ -214,9 +226,13 @@ function checkStaticRouteConflict({ view, port, route, own }: RouteOffer): Rejec
   return { reason: "own-aggregate-wins", decidedBy: aggregate?.decidedBy ?? row };
 }
 
+/** Checks whether a next hop is in one of the networks of a transit port. */
+export function isNexthopOnLink(port: TransitPort, nexthop: Address): boolean {
+  return getTransitPortNetworks(port).some((network) => isSameNetwork(network, nexthop, network.length));
+}
+
 function checkNexthopOnLink({ port, nexthop }: ParsedOffer): Rejection | null {
-  if (getTransitPortNetworks(port).some((network) => isSameNetwork(network, nexthop, network.length)))
-    return null;
+  if (isNexthopOnLink(port, nexthop)) return null;
   return { reason: "nexthop-not-on-network", decidedBy: routerPortRef(port.routerPort) };
 }
 

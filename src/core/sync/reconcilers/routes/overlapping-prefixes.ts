@@ -13,8 +13,16 @@ import { clearHostBits, formatPrefix, parseRoutePrefix, prefixesOverlap } from "
 
 const BITS_PER_LEVEL = 8;
 
-/** Yields the prefixes that overlap a network, as they are written in the table. A prefix may repeat. */
-export type OverlapFinder = (view: ZoneView, network: Prefix) => Generator<string, void, void>;
+/**
+ * Yields the prefixes that overlap a network, as they are written in the table. A prefix may repeat.
+ *
+ * @param minLength the length of the shortest prefix to yield
+ */
+export type OverlapFinder = (
+  view: ZoneView,
+  network: Prefix,
+  minLength: number,
+) => Generator<string, void, void>;
 
 /** Creates the overlap lookup for a table. Invalid prefixes are ignored. */
 export function createOverlapFinder<R extends { readonly _uuid: Uuid }, C extends string>(
@@ -38,10 +46,12 @@ export function createOverlapFinder<R extends { readonly _uuid: Uuid }, C extend
       getLevel(prefix) > level ? formatBlock(prefix, level) : null,
     ),
   );
-  return function* (view, network) {
+  return function* (view, network, minLength) {
     if (getTable(view).size === 0) return;
     const select = (entries: readonly ParsedPrefix[]) =>
-      entries.filter(({ prefix }) => prefixesOverlap(prefix, network)).map(({ text }) => text);
+      entries
+        .filter(({ prefix }) => prefix.length >= minLength && prefixesOverlap(prefix, network))
+        .map(({ text }) => text);
     const ownLevel = getLevel(network);
     for (let level = 0; level <= ownLevel; level += BITS_PER_LEVEL)
       yield* select(listAtLevel(view, formatBlock(network, level)));

@@ -3,31 +3,44 @@
  * leads to the same transit port, and therefore to the same router on the same transit switch. A route that a
  * filter rejects is never inserted, so it is not a replacement. A removed or drained port has no routes to
  * insert, so its withdrawals never wait.
+ *
+ * Some routes overlap others without replacing them, so they must not delay a withdrawal: a default route
+ * overlaps every route, and VIPs and dynamic routes are advertised regardless of aggregates.
  */
-import type { ZoneView } from "#core/model/index";
+import type { TransitPort, ZoneView } from "#core/model/index";
 import {
   addressKey,
   findIcRoutesForRouter,
   isAggregateRoute,
   isLearnedRoute,
   joinKey,
+  listAttachedRouters,
+  listAttachedTransitSwitches,
   listTransitPorts,
   networkKey,
   prefixKey,
   splitKey,
 } from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";
-import { parseRoutePrefix, prefixesOverlap } from "#core/net/prefix";
-import { listVipPrefixes } from "#core/net/vips";
+import { isDefaultRoute, parseNexthop, parseRoutePrefix, prefixesOverlap, unmapIpv4 } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
+import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import type { ReplacementRule } from "#core/sync/plan/index";
 import { DISCARD_WARNINGS } from "../shared/rejection.ts";
-import { passesFilters, selectNexthop } from "./advertising-rules.ts";
+import { findFirstRejection } from "../shared/rules.ts";
+import { ADVERTISING_FILTERS, passesFilters, selectNexthop } from "./advertising-rules.ts";
 import { listCoveredPrefixes } from "./covered-prefixes.ts";
+import { findLearnRejection, isNexthopOnLink, LEARNING_FILTERS } from "./learning-rules.ts";
 import { createOverlapFinder } from "./overlapping-prefixes.ts";
 import { groupAggregatesByPrefix, listRouteCandidates } from "./route-candidates.ts";
 
-/** The overlap lookups for the tables from which routes are advertised. */
+/** The shortest prefix length of a replacement, which excludes default routes. */
+const MIN_REPLACEMENT_LENGTH = 1;
+
+/** The origins of the routes that are never aggregated. */
+const NON_REPLACING_ORIGINS: ReadonlySet<string> = new Set(["loadbalancer", "connected-dynamic"]);
+
+/** The overlap lookups for the tables whose rows can contribute to an aggregate. */
 const LOCAL_PREFIX_FINDERS = [
   createOverlapFinder(
     (view) => view.nb.Logical_Router_Static_Route,
@@ -37,20 +50,17 @@ const LOCAL_PREFIX_FINDERS = [
     (view) => view.nb.Logical_Router_Port,
     (port) => port.networks,
   ),
-  createOverlapFinder(
-    (view) => view.nb.Load_Balancer,
-    (loadBalancer) => listVipPrefixes(loadBalancer),
-  ),
-  createOverlapFinder(
-    (view) => view.sb.Learned_Route,
-    (route) => [route.ip_prefix],
-  ),
 ];
 
 const findOverlappingIcPrefixes = createOverlapFinder(
   (view) => view.icSb.Route,
-  (route) => [route.ip_prefix],
+  (route) => (NON_REPLACING_ORIGINS.has(route.origin) ? [] : [route.ip_prefix]),
 );
+
+/** Checks whether the deletion of a route may wait. A dynamic route may, because it can be a returned aggregate. */
+function isReplaceable(prefix: Prefix, origin: string | undefined): boolean {
+  return !isDefaultRoute(prefix) && origin !== "loadbalancer";
+}
 
 /** Identifies a route's table and the port behind its next hop. A port can have a next hop in each family. */
 const getScope: ReplacementRule["getScope"] = ({ route_table, nexthop }, view) => {
@@ -64,18 +74,20 @@ export const ADVERTISED_ROUTE_REPLACEMENTS: ReplacementRule = {
   *listKeys(_key, uuid, view) {
     const route = view.icSb.Route.get(uuid);
     const prefix = parseRoutePrefix(route?.ip_prefix ?? "");
-    if (route === undefined || prefix === null || isFiltered(view, route, prefix)) return;
+    if (route === undefined || prefix === null || !isReplaceable(prefix, route.origin)) return;
+    if (isFiltered(view, route, prefix)) return;
     for (const [text, [first]] of groupAggregatesByPrefix(view, route.transit_switch))
       if (first !== undefined && prefixesOverlap(first.aggregate, prefix))
         yield joinKey(route.transit_switch, text);
     for (const findOverlapping of LOCAL_PREFIX_FINDERS)
-      for (const text of findOverlapping(view, prefix)) yield joinKey(route.transit_switch, prefixKey(text));
+      for (const text of findOverlapping(view, prefix, MIN_REPLACEMENT_LENGTH))
+        yield joinKey(route.transit_switch, prefixKey(text));
   },
 };
 
 /**
- * Checks whether an advertised route is withdrawn although its source still exists, and not because of an
- * aggregate. The sources of an aggregate are the routes that it covers.
+ * Checks whether a filter rejects an advertised route. If the route's source was deleted, only its prefix can be
+ * checked. The filters do not apply to an aggregate, but to the routes that it covers.
  */
 function isFiltered(view: ZoneView, route: Route, prefix: Prefix): boolean {
   const listSources = (text: string, isAggregate: boolean) =>
@@ -88,7 +100,18 @@ function isFiltered(view: ZoneView, route: Route, prefix: Prefix): boolean {
   const text = prefixKey(route.ip_prefix);
   const sources = listSources(text, isAggregateRoute(route));
   const [first] = sources;
-  if (first === undefined) return false;
+  if (first === undefined)
+    return (
+      !isAggregateRoute(route) &&
+      listAttachedRouters(view, route.transit_switch)
+        .flatMap((uuid) => view.nb.Logical_Router.get(uuid) ?? [])
+        .flatMap((router) => listTransitPorts(view, router, route.transit_switch))
+        .filter((port) => selectNexthop(port, prefix) === route.nexthop)
+        .some(
+          (port) =>
+            findFirstRejection(ADVERTISING_FILTERS, { view, plan: DISCARD_WARNINGS, port, prefix }) !== null,
+        )
+    );
   if (first.aggregate === undefined)
     return !sources.some((candidate) =>
       passesFilters({ view, plan: DISCARD_WARNINGS, port: candidate.port, candidate, text, prefix }),
@@ -108,15 +131,42 @@ export const LEARNED_ROUTE_REPLACEMENTS: ReplacementRule = {
     const row = view.nb.Logical_Router_Static_Route.get(uuid);
     const prefix = parseRoutePrefix(network);
     if (router === undefined || row === undefined || prefix === null) return;
+    if (!isReplaceable(prefix, row.options.get("origin"))) return;
+    const offers = findIcRoutesForRouter(view, router, network)
+      .filter((route) => route.route_table === row.route_table)
+      .flatMap((route) =>
+        listTransitPorts(view, router, route.transit_switch).map((port) => ({ port, route })),
+      );
     // If the route is still advertised to the router, a learning rule has rejected it.
-    const isOffered = findIcRoutesForRouter(view, router, network).some(
-      ({ ip_prefix, nexthop, route_table, transit_switch }) =>
-        ip_prefix === row.ip_prefix &&
-        nexthop === row.nexthop &&
-        route_table === row.route_table &&
-        listTransitPorts(view, router, transit_switch).length > 0,
+    if (offers.some(({ route }) => route.ip_prefix === row.ip_prefix && route.nexthop === row.nexthop))
+      return;
+    const context = { view, plan: DISCARD_WARNINGS, prefix };
+    const ports = listNexthopPorts(view, router, row);
+    const rejects = (port: TransitPort) =>
+      findFirstRejection(LEARNING_FILTERS, { ...context, port }) !== null;
+    if (ports.length > 0 && ports.every(rejects)) return;
+    // If the network stays reachable through another next hop, a shorter prefix would not get its traffic.
+    const hasOtherPath = offers.some(
+      (offer) => findLearnRejection({ ...context, ...offer, own: [] }) === null,
     );
-    if (isOffered) return;
-    for (const text of findOverlappingIcPrefixes(view, prefix)) yield joinKey(routerId, networkKey(text));
+    for (const text of findOverlappingIcPrefixes(
+      view,
+      prefix,
+      hasOtherPath ? prefix.length : MIN_REPLACEMENT_LENGTH,
+    ))
+      yield joinKey(routerId, networkKey(text));
   },
 };
+
+/** Returns the transit ports through which a router reaches the next hop of a learned route. */
+function listNexthopPorts(
+  view: ZoneView,
+  router: LogicalRouter,
+  row: LogicalRouterStaticRoute,
+): TransitPort[] {
+  const nexthop = parseNexthop(row.nexthop);
+  if (nexthop === null) return [];
+  return listAttachedTransitSwitches(view, router._uuid)
+    .flatMap((name) => listTransitPorts(view, router, name))
+    .filter((port) => isNexthopOnLink(port, unmapIpv4(nexthop)));
+}

@@ -62,7 +62,9 @@ const REMOVE_IN_AZ2 = "az2: ovn-nbctl remove Logical_Router lr2 options ic-route
 
 /** Removes the aggregate of az2 from its configuration, but not yet from IC-SB. */
 const unsetAggregateInAz2 = (fixture: FleetFixture) =>
-  aggregateInAz2(fixture).set("az2.nb", "Logical_Router", "lr2", { options: {} });
+  aggregateInAz2(fixture).set("az2.nb", "Logical_Router", "lr2", {
+    options: { "ic-route-aggregate": undefined },
+  });
 
 export const AGGREGATE_CASES: readonly CheckCase[] = [
   // The aggregate is stale only if no route replaces it.

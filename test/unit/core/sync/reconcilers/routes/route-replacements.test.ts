@@ -1,10 +1,13 @@
 /** The deletions that wait for a replacement, in the advertising and in the learning zone. */
 import { describe, expect, it } from "vitest";
+import type { DatabaseName } from "#core/model/index";
 import type { Reconciler } from "#core/sync/plan/index";
 import { omitHeldDeletions, planFullPass } from "#core/sync/plan/index";
 import { advertisedRouteReconciler } from "#core/sync/reconcilers/routes/advertised-routes";
 import { discardRouteReconciler } from "#core/sync/reconcilers/routes/discard-routes";
 import { learnedRouteReconciler } from "#core/sync/reconcilers/routes/learned-routes";
+import { Scheduler } from "#core/sync/scheduler/scheduler";
+import type { AnyEdit } from "#test/harness/memory/fixture-database";
 import type { FixtureRow, FixtureRows } from "#test/harness/memory/memory-zone";
 import { fixtureUuid, MemoryZone } from "#test/harness/memory/memory-zone";
 import { mergeRows, twoZones } from "../support/table-tests.ts";
@@ -17,11 +20,19 @@ interface RouterFixture {
   readonly routes?: readonly StaticRoute[];
   readonly icRoutes?: readonly IcRoute[];
   readonly networks?: readonly string[];
+  readonly vips?: Readonly<Record<string, string>>;
   readonly options?: Readonly<Record<string, string>>;
   readonly zoneOptions?: Readonly<Record<string, string>>;
 }
 
 const [A15, A16, S1, S2] = ["10.0.0.0/15", "10.1.0.0/16", "10.1.1.0/24", "10.1.200.0/24"];
+const [DEFAULT, VIP] = ["0.0.0.0/0", "10.1.1.9/32"];
+const ALLOW_ALL = {
+  "ic-route-adv-default": "true",
+  "ic-route-adv-lb": "true",
+  "ic-route-learn-default": "true",
+  "ic-route-learn-lb": "true",
+};
 const ROUTER_ID = fixtureUuid("nb", "Logical_Router", "lr1");
 const aggregate = (value: string) => ({ "ic-route-aggregate": value });
 
@@ -52,14 +63,27 @@ const advertisedAggregate = (ip_prefix: string) =>
     },
   });
 
-function createZone({ routes = [], icRoutes = [], networks = [], options = {}, zoneOptions }: RouterFixture) {
+function createZone({
+  routes = [],
+  icRoutes = [],
+  networks = [],
+  vips = {},
+  options = {},
+  zoneOptions,
+}: RouterFixture) {
   const rows = routes.map((route, i) => ({ _uuid: `s${i}`, ...route }));
   const given: FixtureRows = {
     icNb: { Transit_Switch: [{ name: "ts1" }] },
     nb: {
       Logical_Router: [
-        { name: "lr1", ports: ["lrp1", "net"], static_routes: rows.map(({ _uuid }) => _uuid) },
+        {
+          name: "lr1",
+          ports: ["lrp1", "net"],
+          load_balancer: ["lb"],
+          static_routes: rows.map(({ _uuid }) => _uuid),
+        },
       ],
+      Load_Balancer: [{ name: "lb", vips }],
       Logical_Router_Port: [
         { name: "lrp1", networks: ["169.254.1.1/24", "fd01::1/64"], options },
         { name: "net", networks },
@@ -83,7 +107,10 @@ function createZone({ routes = [], icRoutes = [], networks = [], options = {}, z
     },
   };
   return new MemoryZone(
-    mergeRows(twoZones({ "ic-route-adv": "true", "ic-route-learn": "true", ...zoneOptions }), given),
+    mergeRows(
+      twoZones({ "ic-route-adv": "true", "ic-route-learn": "true", ...ALLOW_ALL, ...zoneOptions }),
+      given,
+    ),
   );
 }
 
@@ -151,6 +178,10 @@ describe("an advertised route", () => {
       "its aggregate exists",
       { routes: [local(S1)], icRoutes: [advertised(S1), advertisedAggregate(A16)], options: aggregate(A16) },
     ],
+    ["the missing route is a default route", { routes: [local(DEFAULT)], icRoutes: [advertised(S1)] }],
+    ["the missing route is a VIP", { vips: { "10.1.1.9:80": "10.9.0.1:80" }, icRoutes: [advertised(S1)] }],
+    ["it is a default route", { routes: [local(S1)], icRoutes: [advertised(DEFAULT)] }],
+    ["it is a VIP", { routes: [local(S1)], icRoutes: [advertised(VIP, { origin: "loadbalancer" })] }],
     ["the missing route does not overlap it", { routes: [local(S2)], icRoutes: [advertised(S1)] }],
     [
       "the missing route is in another table",
@@ -201,6 +232,28 @@ describe("a learned route", () => {
       "the last of the longer prefixes",
       { routes: [learned(A16), learned(S1)], icRoutes: [offered(S1), offered(S2)] },
     ],
+    [
+      "a longer prefix although another router has the same network",
+      {
+        routes: [learned(A16)],
+        icRoutes: [offered(S1), offered(A16, { _uuid: "other", nexthop: "169.254.1.3" })],
+      },
+    ],
+    [
+      "a shorter prefix if the same network from another router is filtered",
+      {
+        routes: [learned(S1)],
+        icRoutes: [
+          offered(A16),
+          offered(S1, { nexthop: "169.254.1.3", external_ids: { "ic-route-tag": "x" } }),
+        ],
+        options: { "ic-route-filter-tag": "x" },
+      },
+    ],
+    [
+      "an aggregate that takes its place within the route limit",
+      { routes: [learned(S1)], icRoutes: [offered(A16)], zoneOptions: { "ic-max-routes": "1" } },
+    ],
     ["the same network with host bits", { routes: [learned(A16)], icRoutes: [offered("10.1.0.1/16")] }],
   ])("waits for %s", (_, fixture) => {
     expect(countDeletions(learnedRouteReconciler, fixture)).toEqual({ planned: 1, ready: 0 });
@@ -208,6 +261,35 @@ describe("a learned route", () => {
 
   it.each<[string, RouterFixture]>([
     ["its replacement exists", { routes: [learned(S1), learned(A16)], icRoutes: [offered(A16)] }],
+    ["the missing route is a default route", { routes: [learned(S1)], icRoutes: [offered(DEFAULT)] }],
+    [
+      "the missing route is a VIP",
+      { routes: [learned(S1)], icRoutes: [offered(VIP, { origin: "loadbalancer" })] },
+    ],
+    [
+      "the missing route is dynamic",
+      { routes: [learned(S1)], icRoutes: [offered(A16, { origin: "connected-dynamic" })] },
+    ],
+    ["it is a default route", { routes: [learned(DEFAULT)], icRoutes: [offered(S1)] }],
+    [
+      "it is a VIP",
+      { routes: [{ ...learned(VIP), options: { origin: "loadbalancer" } }], icRoutes: [offered(S1)] },
+    ],
+    [
+      "its network has moved to another router",
+      {
+        routes: [learned(S1)],
+        icRoutes: [offered(A16), offered(S1, { _uuid: "moved", nexthop: "169.254.1.3" })],
+      },
+    ],
+    [
+      "the missing route exceeds the route limit",
+      {
+        routes: [learned(A16), learned(S1)],
+        icRoutes: [offered(S1), offered(S2)],
+        zoneOptions: { "ic-max-routes": "1" },
+      },
+    ],
     [
       "the missing route leads to another router",
       { routes: [learned(S1)], icRoutes: [offered(A16, { nexthop: "169.254.1.3" })] },
@@ -234,6 +316,75 @@ describe("a learned route", () => {
     ],
   ])("does not wait if %s", (_, fixture) => {
     expect(countDeletions(learnedRouteReconciler, fixture)).toEqual({ planned: 1, ready: 1 });
+  });
+});
+
+describe("a withdrawn route whose replacement is rejected", () => {
+  type Change = (zone: MemoryZone) => [DatabaseName, AnyEdit];
+  const setZoneOption =
+    (key: string, value: string): Change =>
+    ({ view }) => {
+      const { _uuid: uuid = "", name } = view.nb.NB_Global.first() ?? {};
+      const options = { ...Object.fromEntries(view.options), [key]: value };
+      return ["nb", { update: "NB_Global", uuid, row: { name, options } }];
+    };
+  const setPort =
+    (row: FixtureRow<"nb", "Logical_Router_Port">): Change =>
+    () => ["nb", { update: "Logical_Router_Port", uuid: "lrp1", row }];
+  const detach: Change = () => ["icSb", { delete: "Port_Binding", uuid: "lsp1" }];
+  const disablePort = setPort({ enabled: false, options: { "ic-route-usable-only": "true" } });
+
+  /** Rejects every insertion, and returns the number of committed deletions before and after a change. */
+  function countCommittedDeletions(reconciler: Reconciler, fixture: RouterFixture, change: Change): number[] {
+    const zone = createZone(fixture);
+    const scheduler = new Scheduler({ sources: zone.databases, reconcilers: [reconciler] });
+    const run = (): number => {
+      for (;;) {
+        const [transaction] = scheduler.planNext(0);
+        if (transaction === undefined && !scheduler.interrupted) return 0;
+        if (transaction === undefined) continue;
+        const operations = transaction.parts.flatMap((part) => part.operations);
+        if (operations.every(({ kind }) => kind === "delete")) return operations.length;
+        scheduler.handleOutcome(transaction, { status: "error" }, 0);
+      }
+    };
+    scheduler.enqueueAll();
+    scheduler.setEnabled(true);
+    const before = run();
+    const [database, edit] = change(zone);
+    scheduler.handleChanges(database, zone.edit(database, [edit]).changes, 0);
+    return [before, run()];
+  }
+
+  it.each<[string, Change]>([
+    ["the zone denies it", setZoneOption("ic-route-deny-learn", S1)],
+    ["the port denies it", setPort({ options: { "ic-route-deny-learn": S1 } })],
+    ["learning is turned off", setZoneOption("ic-route-learn", "false")],
+    ["the advertising zone is drained", () => ["icSb", { delete: "Route", uuid: A16 }]],
+    ["the router is detached", detach],
+    ["the port becomes unusable", disablePort],
+  ])("is deleted from a learning router when %s", (_, change) => {
+    const fixture = { routes: [learned(S1)], icRoutes: [offered(A16)] };
+    expect(countCommittedDeletions(learnedRouteReconciler, fixture, change)).toEqual([0, 1]);
+  });
+
+  it.each<[string, Change]>([
+    ["an allow list omits it", setPort({ options: { "ic-route-filter-learn": S1 } })],
+    ["its prefix becomes too short", setZoneOption("ic-route-learn-min-plen", "24")],
+  ])("is deleted from a learning router when %s but not the longer replacement", (_, change) => {
+    const fixture = { routes: [learned(A16)], icRoutes: [offered(S1)] };
+    expect(countCommittedDeletions(learnedRouteReconciler, fixture, change)).toEqual([0, 1]);
+  });
+
+  it.each<[string, Change]>([
+    ["the zone denies it", setZoneOption("ic-route-denylist", S1)],
+    ["the port denies it", setPort({ options: { "ic-route-deny-adv": S1 } })],
+    ["the zone is drained", setZoneOption("ic-route-adv", "false")],
+    ["the router is detached", detach],
+    ["the port becomes unusable", disablePort],
+  ])("is deleted from IC-SB when %s", (_, change) => {
+    const fixture = { routes: [local(A16)], icRoutes: [advertised(S1)] };
+    expect(countCommittedDeletions(advertisedRouteReconciler, fixture, change)).toEqual([0, 1]);
   });
 });
 
