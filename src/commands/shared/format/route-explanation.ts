@@ -10,6 +10,18 @@ import { shellQuote, toPrintable } from "#core/util/printable";
 
 /** Summarizes a route explanation, starting with the verdict. */
 export function formatRouteVerdict(found: RouteExplanation): string {
+  return describeVerdict(found) + describeHeldRoutes(found);
+}
+
+/** Reports the routes that wait for a replacement. */
+function describeHeldRoutes({ held }: RouteExplanation): string {
+  const [first] = held;
+  if (first === undefined) return "";
+  const names = formatTruncatedNames([...new Set(held.map(formatRouterName))]);
+  return ` The route stays in ${names} while it waits for its replacement ${toPrintable(first.replacement)}.`;
+}
+
+function describeVerdict(found: RouteExplanation): string {
   const { query, prefix, verdict, aggregate, paths } = found;
   if (prefix === null && verdict !== "unknown") return `No known prefix covers ${toPrintable(query)}.`;
   const what = toPrintable(prefix === null || query === prefix ? query : `${query} (${prefix})`);
@@ -70,7 +82,7 @@ function describeOutcome(what: string, found: RouteExplanation): string {
 }
 
 /** Reports a route that is rejected by a rule but is still advertised or learned. */
-function describeStaleRoute({ paths }: RouteExplanation): string {
+function describeStaleRoute({ paths, held }: RouteExplanation): string {
   const steps = paths.flatMap((path) => [
     ...(path.advertised === null ? [] : [path]),
     ...path.learnResults.filter(({ state }) => state === "learned"),
@@ -79,7 +91,11 @@ function describeStaleRoute({ paths }: RouteExplanation): string {
   const accepting = new Set(
     steps.filter(({ checks }) => listFailedRules(checks).length === 0).map(formatRouterName),
   );
-  const stale = steps.find((step) => !accepting.has(formatRouterName(step)));
+  const isHeld = (step: (typeof steps)[number]) =>
+    held.some(
+      ({ zone, router }) => zone === step.zone && router === ("advertised" in step ? null : step.router),
+    );
+  const stale = steps.find((step) => !accepting.has(formatRouterName(step)) && !isHeld(step));
   if (stale === undefined) return "";
   const cause = formatCause(listFailedRules(stale.checks)[0] ?? {});
   return toPrintable(` The controller of ${stale.zone} has not removed the route yet: ${cause}.`);
@@ -202,6 +218,8 @@ const DOCTOR_REASONS: ReadonlySet<string> = new Set([
 export function suggestRouteCommands(found: RouteExplanation): string[] {
   const { paths, routers, staticPaths, verdict, prefix, aggregate } = found;
   if (aggregate?.relation === "unused") return [`Next: ovn-icctl route explain ${aggregate.prefix}`];
+  const [held] = found.held;
+  if (held !== undefined) return [`Next: ${shellQuote(["ovn-icctl", "route", "explain", held.replacement])}`];
   if (verdict === "not-found" && routers.length > 0) return ["Next: ovn-icctl doctor"];
   if (verdict === "not-found" || prefix === null) return ["Next: ovn-icctl route list"];
   const overrides = [...routers, ...staticPaths].flatMap((one) => one.overrides);

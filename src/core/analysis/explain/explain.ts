@@ -4,6 +4,7 @@
  */
 
 import { findOutputPort } from "#core/deployment/next-hops";
+import { detectController } from "#core/deployment/releases";
 import type { FleetState, UnavailableDatabase } from "#core/deployment/state/fleet-state";
 import { listUnavailableDatabases, withMemoization } from "#core/deployment/state/fleet-state";
 import { isOnTransitSwitch } from "#core/deployment/transit-ports";
@@ -16,6 +17,8 @@ import {
   STATIC_ROUTES_BY_NETWORK,
 } from "#core/model/index";
 import { parseAddress } from "#core/net/prefix";
+import type { HeldRoute } from "#core/sync/reconcilers/index";
+import { listHeldRoutes } from "#core/sync/reconcilers/index";
 import type { BestRouteSelection } from "../routing/best-route.ts";
 import { selectBestRoute } from "../routing/best-route.ts";
 import type { AdvertisedCandidate, AdvertiseResult } from "./advertise-results.ts";
@@ -86,6 +89,8 @@ export interface RouteExplanation {
   readonly routers: readonly RouterOutcome[];
   /** The routers that reach the network through a static route over a transit switch. */
   readonly staticPaths: readonly StaticPath[];
+  /** The routes to the network that are deleted only after their replacements exist (make-before-break). */
+  readonly held: readonly (HeldRoute & { readonly zone: string })[];
   /**
    * Known prefixes that overlap the queried prefix. They are listed only if no zone has the queried prefix
    * itself.
@@ -178,10 +183,26 @@ export function explainRoute(
       // The overrides apply to other parts of the aggregate, not to the unused addresses.
       routers: isDiscarded ? routers.map((router) => ({ ...router, overrides: [] })) : routers,
       staticPaths,
+      held: network === null || !hasIc ? [] : findHeldRoutes(fleet, network, query),
       nearby,
       unavailable,
     };
   });
+}
+
+/** Lists the selected routes that wait for a replacement. OVN's controller never waits. */
+function findHeldRoutes(
+  { zones }: FleetState,
+  network: string,
+  { from, to }: RouteQuery,
+): RouteExplanation["held"] {
+  return [...zones.values()].flatMap(({ name: zone, view }) =>
+    view === null || detectController(view).kind === "ovn"
+      ? []
+      : listHeldRoutes(view, network)
+          .filter(({ router }) => matchesSelector(router === null ? from : to, zone, router))
+          .map((route) => ({ zone, ...route })),
+  );
 }
 
 /** Checks whether a path starts at a static route that leads to another zone. */

@@ -22,7 +22,12 @@ export type {
 } from "./reconciler.ts";
 export { ALL_KEYS, getWatchedTables, lazyKeys } from "./reconciler.ts";
 export type { Replacement } from "./replacements.ts";
-export { findMissingReplacement, isReplacementMissing, omitHeldDeletions } from "./replacements.ts";
+export {
+  findAwaitedReplacement,
+  findMissingReplacement,
+  isReplacementMissing,
+  omitHeldDeletions,
+} from "./replacements.ts";
 export {
   findDatapathsSharingKeys,
   findDatapathsSharingKeysByOwner,

@@ -54,8 +54,24 @@ export function isReplacementMissing(view: ZoneView, { reconciler, key, scope }:
   return listInsertedScopes(view, reconciler, key).includes(scope);
 }
 
-/** Plans a work item without reporting diagnostics, and returns the scopes of the rows that it inserts. */
-const listInsertedScopes = memoizePerPass((view: ZoneView, reconciler: Reconciler, key: string): string[] => {
+/** Plans a work item, and returns a missing replacement for which one of its deletions waits, or null. */
+export function findAwaitedReplacement(view: ZoneView, item: WorkItem): Replacement | null {
+  for (const operation of planSilently(view, item)) {
+    const replacement = findMissingReplacement(view, item, operation);
+    if (replacement !== null) return replacement;
+  }
+  return null;
+}
+
+/** Returns the scopes of the rows that a work item inserts. */
+const listInsertedScopes = memoizePerPass((view: ZoneView, reconciler: Reconciler, key: string): string[] =>
+  planSilently(view, { reconciler, key }).flatMap((operation) =>
+    operation.kind === "insert" ? (reconciler.replacements?.getScope(operation.columns, view) ?? []) : [],
+  ),
+);
+
+/** Plans a work item without reporting diagnostics. */
+function planSilently(view: ZoneView, { reconciler, key }: WorkItem): PlannedOperation[] {
   const plan = new Plan({
     warn: () => {},
     explain: null,
@@ -65,7 +81,5 @@ const listInsertedScopes = memoizePerPass((view: ZoneView, reconciler: Reconcile
     owner: view.rowOwner,
   });
   reconciler.plan(key, view, plan);
-  return DATABASE_NAMES.flatMap((database) => plan.operations[database]).flatMap((operation) =>
-    operation.kind === "insert" ? (reconciler.replacements?.getScope(operation.columns, view) ?? []) : [],
-  );
-});
+  return DATABASE_NAMES.flatMap((database) => plan.operations[database]);
+}

@@ -15,6 +15,8 @@ export {
 export { findGatewayMisconfiguration } from "./ports/port-misconfiguration.ts";
 export { CONTROLLER_RULES, RECONCILERS, SIMULATION_RULES } from "./registry.ts";
 export { listAdvertisablePrefixes } from "./routes/advertised-routes.ts";
+export type { HeldRoute } from "./routes/held-routes.ts";
+export { listHeldRoutes } from "./routes/held-routes.ts";
 export { listContributors } from "./routes/route-candidates.ts";
 export type { EvaluatedCandidate } from "./routes/route-evaluation.ts";
 export { evaluateCandidates, evaluateOffers } from "./routes/route-evaluation.ts";

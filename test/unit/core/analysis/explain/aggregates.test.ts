@@ -38,6 +38,46 @@ test.each([
   expect([found.verdict, formatRouteVerdict(found)]).toEqual([verdict, `${text} ${message}`]);
 });
 
+test.each<[string, () => FleetFixture, string, string, string]>([
+  [
+    "an advertised route whose aggregate is missing",
+    () =>
+      new FleetFixture().set("az2.nb", "Logical_Router", "lr2", {
+        options: { "ic-route-aggregate": "10.0.2.0/23" },
+      }),
+    "10.0.2.0/24",
+    "is learned by az1/lr1. The route stays in az2",
+    "10.0.2.0/23",
+  ],
+  [
+    "a removed aggregate whose contributor is missing",
+    () => build().set("az2.nb", "Logical_Router", "lr2", { options: { "ic-route-aggregate": undefined } }),
+    "10.0.2.0/23",
+    "It is an aggregate. The route stays in az2",
+    "10.0.2.0/24",
+  ],
+  [
+    "a learned route whose aggregate is not learned",
+    () => build().set("az1.nb", "Logical_Router_Static_Route", "10.0.2.1/24", { ip_prefix: "10.0.2.1/24" }),
+    "10.0.2.0/24",
+    "The route stays in az1/lr1",
+    "10.0.2.0/23",
+  ],
+])("explains that %s waits for its replacement", (_, create, text, message, replacement) => {
+  const found = explain(create(), text);
+  expect(formatRouteVerdict(found)).toContain(
+    `${message} while it waits for its replacement ${replacement}.`,
+  );
+  expect(suggestRouteCommands(found)).toEqual([`Next: ovn-icctl route explain ${replacement}`]);
+});
+
+test("does not report that OVN's controller waits for a replacement", () => {
+  const fixture = build()
+    .set("az1.nb", "Logical_Router_Static_Route", "10.0.2.1/24", { ip_prefix: "10.0.2.1/24" })
+    .runOvnController("az1", "26.03.1");
+  expect(explain(fixture, "10.0.2.0/24").held).toEqual([]);
+});
+
 test("lists the aggregate and the suppressed route, which blocks only a wait for the suppressed route", () => {
   const fixture = build();
   expect(listRoutes(new FleetState(fixture.dumps)).filter(({ from }) => from === "az2")).toEqual(

@@ -1,0 +1,33 @@
+/** Finds the routes that make-before-break keeps in place, for `route explain`. */
+import type { ZoneView } from "#core/model/index";
+import { joinKey, networkKey, prefixKey, splitKey } from "#core/model/index";
+import type { Reconciler } from "#core/sync/plan/index";
+import { findAwaitedReplacement } from "#core/sync/plan/index";
+import { advertisedRouteReconciler } from "./advertised-routes.ts";
+import { learnedRouteReconciler } from "./learned-routes.ts";
+
+/** A route that is no longer desired, but is not deleted until its replacement exists. */
+export interface HeldRoute {
+  /** The router that has learned the route; null for a route that the zone advertises. */
+  readonly router: string | null;
+  /** The network of one replacement that is missing. */
+  readonly replacement: string;
+}
+
+/** Lists a zone's advertised and learned routes to a network that wait for a replacement. */
+export function listHeldRoutes(view: ZoneView, network: string): HeldRoute[] {
+  const check = (reconciler: Reconciler, key: string, router: string | null): HeldRoute[] => {
+    const missing = findAwaitedReplacement(view, { reconciler, key });
+    return missing === null ? [] : [{ router, replacement: networkKey(splitKey(missing.key)[1] ?? "") }];
+  };
+  const advertised = view.icSbIndexes.routeByNetwork
+    .find(network)
+    .filter((route) => route.availability_zone === view.zone)
+    .flatMap(({ transit_switch, ip_prefix }) =>
+      check(advertisedRouteReconciler, joinKey(transit_switch, prefixKey(ip_prefix)), null),
+    );
+  const learned = [...view.nb.Logical_Router].flatMap(({ _uuid, name }) =>
+    check(learnedRouteReconciler, joinKey(_uuid, network), name),
+  );
+  return [...advertised, ...learned];
+}
