@@ -273,7 +273,7 @@ function keyForIcRoute(route: Route): string {
 /** Returns the work keys of the prefixes that satisfy a condition. */
 function keysForMatchingPrefixes(view: ZoneView, matches: (prefix: string) => boolean): string[] {
   // A route without a source may still be waiting for its replacement, and a filter ends the wait.
-  const existing = view.zone === null ? [] : view.icSbIndexes.routeByZone.find(view.zone);
+  const existing = [...view.icSb.Route].filter((route) => route.availability_zone === view.zone);
   return [...view.nb.Logical_Router]
     .flatMap((router) =>
       keysForPrefixes(view, router._uuid, [...listAdvertisablePrefixes(view, router)].filter(matches)),
