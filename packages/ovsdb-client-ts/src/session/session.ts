@@ -227,7 +227,7 @@ export class Session {
    * Otherwise, the session disconnects and tries the new remotes immediately.
    *
    * @throws ConnectionError for an invalid remote. The old remotes then stay in effect.
-   * @example client.session.setRemotes("ssl:10.0.0.1:6641,ssl:10.0.0.2:6641");
+   * @example session.setRemotes("ssl:10.0.0.1:6641,ssl:10.0.0.2:6641");
    */
   setRemotes(remotes: string | readonly string[]): void {
     this.#jsonrpc.setRemotes(remotes);

@@ -41,7 +41,7 @@ interface Capability {
   readonly needsZoneCertificate: boolean;
   /** Whether the IC databases must be those that the zone has recorded. */
   readonly needsRecordedIdentity: boolean;
-  /** The end of the sentence "a standby can ...". */
+  /** The end of the sentence "a standby that can ...". */
   readonly description: string;
 }
 

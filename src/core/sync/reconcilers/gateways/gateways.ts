@@ -197,8 +197,8 @@ function planLocalGateway(
 
 /**
  * Checks whether a gateway stays registered without its chassis. Under RBAC, the row is what prevents other zones
- * from registering the reserved name and addresses. It would also prevent that for a local chassis that has taken
- * over one of the addresses.
+ * from registering the reserved name and addresses. The row is not kept if a local chassis has taken over one of
+ * the addresses, because that chassis could then not be registered either.
  */
 function keepsStoppedGateway(view: ZoneView, gateway: Gateway): boolean {
   if (!view.hasRbac || !isChassisNameReserved(view, gateway.name)) return false;

@@ -5,7 +5,7 @@
  * insert, so its withdrawals never wait.
  *
  * Some routes overlap others without replacing them, so they must not delay a withdrawal: a default route
- * overlaps every route, and VIPs and dynamic routes are advertised regardless of aggregates.
+ * overlaps every route, and VIPs and dynamic routes are never aggregated.
  */
 import type { TransitPort, ZoneView } from "#core/model/index";
 import {
