@@ -21,7 +21,7 @@ const root = join(import.meta.dirname, "../..");
  * not treated as an error, because the output lists the failed runs. A copy of the output is saved in the
  * dist directory in case a later benchmark crashes.
  */
-function runBenchmark(part: string, name: string, ...options: readonly string[]): unknown {
+function runBenchmark(name: string, ...options: readonly string[]): unknown {
   const script = [join(root, "scripts/run-ts.mjs"), join(root, `bench/${name}.ts`)];
   const { stdout, status } = spawnSync(process.execPath, [...script, "--json", ...options], {
     encoding: "utf8",
@@ -29,7 +29,7 @@ function runBenchmark(part: string, name: string, ...options: readonly string[])
     maxBuffer: 2 ** 28,
   });
   if (stdout === "") throw new Error(`benchmark ${name} exited with status ${status} and no output`);
-  writeFileSync(join(root, `dist/bench-${part}.json`), stdout);
+  writeFileSync(join(root, `dist/bench-${name}.json`), stdout);
   return JSON.parse(stdout);
 }
 
@@ -41,11 +41,11 @@ const measured: unknown =
         date: new Date().toISOString().slice(0, 10),
         sync: runBenchmark(
           "sync",
-          "sync",
           "--full",
           ...against.map((directory) => `--against=${join(directory, "ovn-ic")}`),
         ),
-        ctl: against.map((directory, i) => runBenchmark(`ctl-${i + 1}`, "ctl", `--against=${directory}`)),
+        // The ctl programs of all OVN releases are about equally fast, so only the newest is measured.
+        ctl: runBenchmark("ctl", ...against.slice(-1).map((directory) => `--against=${directory}`)),
       }
     : JSON.parse(readFileSync(saved, "utf8"));
 writeFileSync(join(root, "dist/bench.json"), JSON.stringify(measured));

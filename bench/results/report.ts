@@ -1,13 +1,10 @@
 /** Formats the results of a full benchmark run as RESULTS.md and the accompanying plot. */
 import type { CtlBenchResult } from "../ctl/scenarios.ts";
 import type { MetricRow } from "../sync/report.ts";
-import { formatTable, isOwnVariant, NATIVE_VARIANT_NAME, NODE_VARIANT_NAME } from "../sync/report.ts";
+import { formatTable, NATIVE_VARIANT_NAME, NODE_VARIANT_NAME } from "../sync/report.ts";
 import { renderPlot } from "./plot.ts";
 
-/**
- * The `--json` output of the benchmarks: one result for the sync benchmark, and one ctl benchmark result per
- * OVN release.
- */
+/** The `--json` output of the sync and ctl benchmarks. */
 export interface FullRun {
   readonly date: string;
   readonly sync: {
@@ -22,7 +19,7 @@ export interface FullRun {
       readonly faults: readonly string[];
     }[];
   };
-  readonly ctl: readonly { readonly version: string; readonly results: readonly CtlBenchResult[] }[];
+  readonly ctl: { readonly version: string; readonly results: readonly CtlBenchResult[] };
 }
 
 export function formatReport(run: FullRun): string {
@@ -46,7 +43,8 @@ export function formatReport(run: FullRun): string {
       ...faults.map((fault) => `**Error:** ${fault}`),
     ]),
     "## ovn-ic-nbctl and ovn-ic-sbctl",
-    ...ctl.flatMap(({ version, results }) => [`### Compared with ${version}`, formatCtlTable(results)]),
+    `Compared with ${ctl.version}.`,
+    formatCtlTable(ctl.results),
   ]
     .join("\n\n")
     .concat("\n");
@@ -84,14 +82,15 @@ function formatSummaryTable({ sync, ctl }: FullRun): string {
           ],
         ];
   });
-  const ownNames = sync.names.filter(isOwnVariant);
   const commands = CTL_SUMMARY_ROWS.map(([what, label]) => {
-    const found = ctl.map(({ results }) => results.find((one) => one.what === what && one.unit === "ms"));
-    const [first] = found;
-    const own = ownNames.map((name) =>
-      name === NATIVE_VARIANT_NAME ? first?.native?.median : first?.nodejs.median,
-    );
-    return [label, ...cells([...own, ...found.map((one) => one?.upstream.median)], "ms")];
+    const found = ctl.results.find((one) => one.what === what && one.unit === "ms");
+    const summaries = new Map([
+      [NODE_VARIANT_NAME, found?.nodejs],
+      [NATIVE_VARIANT_NAME, found?.native],
+      [sync.names.at(-1), found?.upstream],
+    ]);
+    const medians = sync.names.map((name) => summaries.get(name)?.median);
+    return [label, ...cells(medians, "ms")];
   });
   const line = (row: readonly string[]) => `| ${row.join(" | ")} |`;
   return [

@@ -58,7 +58,7 @@ export const [NODE_VARIANT_NAME, NATIVE_VARIANT_NAME] = ["Node.js", "executable"
 /** The table heading for this checkout on a restricted listener. */
 export const RBAC_VARIANT_NAME = "RBAC";
 
-export function isOwnVariant(name: string): boolean {
+function isOwnVariant(name: string): boolean {
   return name === NODE_VARIANT_NAME || name === NATIVE_VARIANT_NAME || name === RBAC_VARIANT_NAME;
 }
 
