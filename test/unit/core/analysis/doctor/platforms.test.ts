@@ -40,6 +40,11 @@ const NOT_APPLICABLE: readonly SilentCases[] = [
     reason: "northd ignores Gateway_Chassis rows on a port that has an HA chassis group",
   },
   {
+    ids: ["IC0508#2", "IC0508#3"],
+    platforms: ["incus", "neutron"],
+    reason: "the zone still advertises its uplink network, so the filter does not block every route",
+  },
+  {
     ids: ["IC0616#1", "IC0616#2", "IC0616#3", "IC0631#1", "IC0631#2"],
     platforms: ["kube-ovn"],
     reason: "policy 29500 allows the learned route before the case's policies apply",
