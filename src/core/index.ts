@@ -183,6 +183,7 @@ export type {
   WorkItemProblem,
 } from "./sync/plan/index.ts";
 export { describeProblem, describeRows } from "./sync/plan/index.ts";
+export type { HeldRoute } from "./sync/reconcilers/index.ts";
 export type { Simulation } from "./sync/simulation/index.ts";
 export type { Fix, Hint, Problem, ProblemErrorOptions } from "./util/problem.ts";
 export { formatHint, ProblemError } from "./util/problem.ts";

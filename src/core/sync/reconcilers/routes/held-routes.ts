@@ -6,7 +6,11 @@ import { findAwaitedReplacement } from "#core/sync/plan/index";
 import { advertisedRouteReconciler } from "./advertised-routes.ts";
 import { learnedRouteReconciler } from "./learned-routes.ts";
 
-/** A route that is no longer desired, but is not deleted until its replacement exists. */
+/**
+ * A route that is no longer desired, but is not deleted until its replacement exists.
+ *
+ * @example const route: HeldRoute = { router: "lr1", replacement: "10.1.0.0/16" };
+ */
 export interface HeldRoute {
   /** The router that has learned the route; null for a route that the zone advertises. */
   readonly router: string | null;
