@@ -23,8 +23,8 @@
  */
 import type { ChangeSet, OvsSchema } from "ovsdb-client-ts";
 import type { DatabaseName, ZoneView } from "#core/model/index";
-import type { CommitOutcome, FailoverReconciler, PlannedTransaction } from "../plan/index.ts";
-import { ALL_KEYS, ChangeBatch, collectAffectedKeys, Plan, TunnelKeyAllocator } from "../plan/index.ts";
+import type { CommitOutcome, FailoverReconciler, Plan, PlannedTransaction } from "../plan/index.ts";
+import { ALL_KEYS, ChangeBatch, collectAffectedKeys, planSilently } from "../plan/index.ts";
 import { computeBackoffMs } from "../scheduler/index.ts";
 
 /**
@@ -184,18 +184,7 @@ export class FailoverQueue {
   }
 
   #plan({ key }: TrackedKey): Plan {
-    const { view } = this.#host;
-    // Discard warnings, because the scheduler plans the same rows and reports the same warnings.
-    const plan = new Plan({
-      warn: () => {},
-      explain: null,
-      finding: null,
-      tunnelKeys: new TunnelKeyAllocator(view),
-      columnOf: view.schemas.columnOf,
-      owner: view.rowOwner,
-    });
-    this.#reconciler.plan(key, view, plan);
-    return plan;
+    return planSilently(this.#host.view, { reconciler: this.#reconciler, key });
   }
 
   async #whileBusy(items: readonly TrackedKey[], work: () => Promise<void>): Promise<void> {

@@ -10,6 +10,7 @@ export type { InsertOperation, ParentRef, PlannedOperation } from "./operations.
 export { getRowName, isPlaceholder } from "./operations.ts";
 export type { PlanOptions } from "./plan.ts";
 export { Plan } from "./plan.ts";
+export { planSilently } from "./plan-silently.ts";
 export type { DesiredRow } from "./reconcile-rows.ts";
 export { isInsertionApplied, isUpdateApplied, reconcileRows, updateRow } from "./reconcile-rows.ts";
 export type {

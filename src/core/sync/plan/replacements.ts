@@ -9,9 +9,8 @@
 import type { ZoneView } from "#core/model/index";
 import { DATABASE_NAMES, memoizePerPass } from "#core/model/index";
 import type { PlannedOperation } from "./operations.ts";
-import { Plan } from "./plan.ts";
+import { planSilently } from "./plan-silently.ts";
 import type { Reconciler } from "./reconciler.ts";
-import { TunnelKeyAllocator } from "./tunnel-keys.ts";
 import type { WorkItem, WorkItemOperations } from "./work-item.ts";
 
 /** A row that can replace a deleted row: the work item that inserts the row, and the row's scope. */
@@ -56,7 +55,7 @@ export function isReplacementMissing(view: ZoneView, { reconciler, key, scope }:
 
 /** Plans a work item, and returns a missing replacement for which one of its deletions waits, or null. */
 export function findAwaitedReplacement(view: ZoneView, item: WorkItem): Replacement | null {
-  for (const operation of planSilently(view, item)) {
+  for (const operation of listOperations(view, item)) {
     const replacement = findMissingReplacement(view, item, operation);
     if (replacement !== null) return replacement;
   }
@@ -65,21 +64,12 @@ export function findAwaitedReplacement(view: ZoneView, item: WorkItem): Replacem
 
 /** Returns the scopes of the rows that a work item inserts. */
 const listInsertedScopes = memoizePerPass((view: ZoneView, reconciler: Reconciler, key: string): string[] =>
-  planSilently(view, { reconciler, key }).flatMap((operation) =>
+  listOperations(view, { reconciler, key }).flatMap((operation) =>
     operation.kind === "insert" ? (reconciler.replacements?.getScope(operation.columns, view) ?? []) : [],
   ),
 );
 
-/** Plans a work item without reporting diagnostics. */
-function planSilently(view: ZoneView, { reconciler, key }: WorkItem): PlannedOperation[] {
-  const plan = new Plan({
-    warn: () => {},
-    explain: null,
-    finding: null,
-    tunnelKeys: new TunnelKeyAllocator(view),
-    columnOf: view.schemas.columnOf,
-    owner: view.rowOwner,
-  });
-  reconciler.plan(key, view, plan);
-  return DATABASE_NAMES.flatMap((database) => plan.operations[database]);
+function listOperations(view: ZoneView, item: WorkItem): PlannedOperation[] {
+  const { operations } = planSilently(view, item);
+  return DATABASE_NAMES.flatMap((database) => operations[database]);
 }
