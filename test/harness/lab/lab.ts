@@ -32,7 +32,7 @@ import {
 import type { DatabaseContents } from "../databases/normalize.ts";
 import { normalizeContents } from "../databases/normalize.ts";
 import { ovsdbMap, ovsdbSet } from "../databases/transact.ts";
-import { WAIT_TIMEOUT_MS } from "../wait.ts";
+import { WAIT_TIMEOUT_MS, waitUntil } from "../wait.ts";
 import { PersistentShell } from "./persistent-shell.ts";
 import { UpstreamDaemon } from "./upstream-daemon.ts";
 
@@ -167,19 +167,12 @@ export class Lab {
       ["ovn-ic", ...databases],
       join(dir, "ovn-ic"),
     );
-    const where = [["name", "==", zone]];
-    const rows = [{ name: zone }];
-    await this.#databases.transact("ic.sb", [
-      {
-        op: "wait",
-        table: "Availability_Zone",
-        where,
-        columns: ["name"],
-        until: "==",
-        rows,
-        timeout: WAIT_TIMEOUT_MS,
-      },
-    ]);
+    // ovn-ic 23.03 occasionally goes idle before it has registered its zone, and continues when it is woken.
+    await waitUntil(async () => {
+      await controller.runMainLoop(1);
+      const zones = await this.#databases.select("ic.sb", "Availability_Zone");
+      return zones.some(({ name }) => name === zone);
+    }, `the registration of zone ${zone}`);
     return controller;
   }
 
