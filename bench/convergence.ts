@@ -11,7 +11,7 @@
  * with the targets, some of which refer to the first `--against` checkout.
  *
  * Every run measures a cold start. `--steps` selects the other steps (default: `route,withdraw`), or `none`:
- * - `route`: another zone advertises one more route. OVN's controller skips this step, which no target needs.
+ * - `route`: another zone advertises one more route.
  * - `withdraw`: another zone withdraws a tenth of its routes.
  * - `aggregates`: a cold start in which the largest number of routes arrives as one aggregate per router.
  */
@@ -87,7 +87,7 @@ async function compare(upstream: ControllerVariant, northd: Program, routes: num
     return { ...plain, name: variant.name, variant, changes, samples: [] };
   };
   const mine = createContender(own);
-  const theirs = { ...createContender(upstream), changes: changes.filter((name) => name !== "route") };
+  const theirs = createContender(upstream);
   const others = baselines.map(createContender);
   const aggregated =
     steps.includes("aggregates") && routes === Math.max(...sizes)
