@@ -1,5 +1,5 @@
 /**
- * Runs the sync and ctl benchmarks in full and writes bench/RESULTS.md. Takes about an hour on an idle machine.
+ * Runs the sync and ctl benchmarks in full and writes bench/RESULTS.md. Takes about 45 minutes on an idle machine.
  *
  *     npm run bench
  *
