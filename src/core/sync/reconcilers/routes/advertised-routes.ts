@@ -76,11 +76,10 @@ import { ADVERTISED_ROUTE_REPLACEMENTS } from "./route-replacements.ts";
 import { findChangedStaticRoutes } from "./static-route-changes.ts";
 import { getRouteIndexes, ROUTE_CONDITIONS, usesAggregation, usesUsableOnly } from "./tables.ts";
 import {
+  createGatewayGracePeriod,
   findPortsToggledByPeer,
-  findRoutersBySubject,
   findRoutersRestoredByGateway,
   findRoutersRestoredByPort,
-  listGatewaySubjects,
 } from "./usable-routes.ts";
 
 /** The name of each kind of route source, as shown in the warning about duplicate routes. */
@@ -99,10 +98,7 @@ export const advertisedRouteReconciler: Reconciler = {
   dependsOnLeader: false,
   independent: true,
   replacements: ADVERTISED_ROUTE_REPLACEMENTS,
-  gracePeriod: {
-    listSubjects: listGatewaySubjects,
-    keysForSubject: (view, name) => findRoutersBySubject(view, name).map((uuid) => keysForRouter(view, uuid)),
-  },
+  gracePeriod: createGatewayGracePeriod((view, uuid) => keysForRouter(view, uuid)),
   watches: {
     nb: {
       NB_Global: (change, view) =>
@@ -189,9 +185,7 @@ export const advertisedRouteReconciler: Reconciler = {
   },
   *keys(view) {
     if (view.zone === null) return;
-    // Full passes are rare, so a scan costs less than maintaining an index of all zones' routes.
-    for (const route of view.icSb.Route)
-      if (route.availability_zone === view.zone) yield keyForIcRoute(route);
+    for (const route of scanOwnIcRoutes(view)) yield keyForIcRoute(route);
     for (const router of view.nb.Logical_Router)
       yield* keysForPrefixes(view, router._uuid, listNonStaticPrefixes(view, router));
     // Use the index of locally configured routes instead of scanning each router, because nearly all static
@@ -270,10 +264,15 @@ function keyForIcRoute(route: Route): string {
   return joinKey(route.transit_switch, prefixKey(route.ip_prefix));
 }
 
+/** Yields this zone's IC-SB routes. This is rarely needed, so a scan costs less than an index of all zones' routes. */
+function* scanOwnIcRoutes(view: ZoneView): Generator<Route, void, void> {
+  for (const route of view.icSb.Route) if (route.availability_zone === view.zone) yield route;
+}
+
 /** Returns the work keys of the prefixes that satisfy a condition. */
 function keysForMatchingPrefixes(view: ZoneView, matches: (prefix: string) => boolean): string[] {
   // A route without a source may still be waiting for its replacement, and a filter ends the wait.
-  const existing = [...view.icSb.Route].filter((route) => route.availability_zone === view.zone);
+  const existing = [...scanOwnIcRoutes(view)];
   return [...view.nb.Logical_Router]
     .flatMap((router) =>
       keysForPrefixes(view, router._uuid, [...listAdvertisablePrefixes(view, router)].filter(matches)),

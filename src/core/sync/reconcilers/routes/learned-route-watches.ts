@@ -44,18 +44,15 @@ import { freesRouteQuota, hasRouteGuard, ROUTE_QUOTA } from "./route-guards.ts";
 import { findChangedStaticRoutes } from "./static-route-changes.ts";
 import { getRouteIndexes } from "./tables.ts";
 import {
+  createGatewayGracePeriod,
   findPortsToggledByPeer,
-  findRoutersBySubject,
   findRoutersRestoredByGateway,
   findRoutersRestoredByPort,
-  listGatewaySubjects,
 } from "./usable-routes.ts";
 
-/** Requeues the routes of a router when one of its transit ports has had no gateway for the grace period. */
-export const LEARNED_ROUTE_GRACE_PERIOD: Reconciler["gracePeriod"] = {
-  listSubjects: listGatewaySubjects,
-  keysForSubject: (view, name) => findRoutersBySubject(view, name).map((uuid) => keysForRouter(view, uuid)),
-};
+export const LEARNED_ROUTE_GRACE_PERIOD: Reconciler["gracePeriod"] = createGatewayGracePeriod((view, uuid) =>
+  keysForRouter(view, uuid),
+);
 
 export const LEARNED_ROUTE_WATCHES: Reconciler["watches"] = {
   nb: {

@@ -18,6 +18,7 @@ import {
 } from "#core/model/index";
 import type { Gateway, PortBinding } from "#core/schema/ic-sb";
 import type { LogicalRouterPort, LogicalRouterStaticRoute, LogicalSwitchPort } from "#core/schema/nb";
+import type { Reconciler } from "#core/sync/plan/index";
 import type { Rejection } from "../shared/rejection.ts";
 import { resolvePortOption } from "./route-guards.ts";
 import { usesUsableOnly } from "./tables.ts";
@@ -106,7 +107,7 @@ function hasGateway(view: ZoneView, { gateway: name }: PortBinding): boolean {
 }
 
 /** Lists the transit ports that lose their routes if they have no gateway. A subject's name is the port's name. */
-export function listGatewaySubjects(view: ZoneView): GraceSubject[] {
+function listGatewaySubjects(view: ZoneView): GraceSubject[] {
   if (view.zone === null || !usesUsableOnly(view)) return [];
   return view.icSbIndexes.portByZone.find(view.zone).flatMap((binding) => {
     const port = resolveOwnTransitPort(view, binding);
@@ -116,9 +117,18 @@ export function listGatewaySubjects(view: ZoneView): GraceSubject[] {
   });
 }
 
-/** Returns the router of the transit port with the given name, as a list with at most one UUID. */
-export function findRoutersBySubject(view: ZoneView, name: string): string[] {
-  return view.icSbIndexes.portByName.find(name).flatMap((binding) => findLocalRouterIds(view, binding));
+/** Creates the grace period that requeues a router's routes when one of its transit ports stays without a gateway. */
+export function createGatewayGracePeriod(
+  keysForRouter: (view: ZoneView, uuid: string) => Iterable<string>,
+): NonNullable<Reconciler["gracePeriod"]> {
+  return {
+    listSubjects: listGatewaySubjects,
+    keysForSubject: (view, name) =>
+      view.icSbIndexes.portByName
+        .find(name)
+        .flatMap((binding) => findLocalRouterIds(view, binding))
+        .map((uuid) => keysForRouter(view, uuid)),
+  };
 }
 
 /** Returns the router of a changed IC-SB port if the port has regained a gateway and may lack routes. */
