@@ -12,7 +12,7 @@ import { serviceMonitorReconciler } from "#core/sync/reconcilers/service-monitor
 import type { FixtureRows } from "#test/harness/memory/memory-zone";
 import { fixtureUuid, MemoryZone } from "#test/harness/memory/memory-zone";
 import { planItem } from "./support/plan-summary.ts";
-import { mergeRows, twoZones } from "./support/table-tests.ts";
+import { attachedRouter, mergeRows, twoZones } from "./support/table-tests.ts";
 
 type Options = Readonly<Record<string, string>>;
 
@@ -36,28 +36,7 @@ function deletionReasons(reconciler: Reconciler, table: string, ...fixtures: Fix
 const transitSwitch: FixtureRows = { icNb: { Transit_Switch: [{ name: "ts1" }] } };
 
 /** Router lr1, attached to ts1 through port lrp1, with static route s1. */
-function router(portOptions: Options = {}): FixtureRows {
-  return {
-    nb: {
-      Logical_Router: [{ name: "lr1", ports: ["lrp1"], static_routes: ["s1"] }],
-      Logical_Router_Port: [{ name: "lrp1", networks: ["169.254.1.1/24"], options: portOptions }],
-      Logical_Switch: [{ name: "ts1", other_config: { "interconn-ts": "ts1" }, ports: ["lsp1"] }],
-      Logical_Switch_Port: [{ name: "lsp1", type: "router", options: { "router-port": "lrp1" } }],
-    },
-    icSb: {
-      Port_Binding: [
-        {
-          logical_port: "lsp1",
-          transit_switch: "ts1",
-          availability_zone: "az1",
-          tunnel_key: 1,
-          address: "02:00:00:00:00:01 169.254.1.1/24",
-          external_ids: { "router-id": fixtureUuid("nb", "Logical_Router", "lr1") },
-        },
-      ],
-    },
-  };
-}
+const router = (portOptions: Options = {}) => attachedRouter(["s1"], portOptions);
 
 function icRoute(zone: string, nexthop: string, prefix = "10.2.0.0/24"): FixtureRows {
   const columns = { transit_switch: "ts1", availability_zone: zone, ip_prefix: prefix, nexthop };

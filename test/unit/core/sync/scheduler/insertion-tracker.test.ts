@@ -9,11 +9,11 @@ import { Scheduler } from "#core/sync/scheduler/scheduler";
 import { MAX_BULK_ADDITIONS } from "#core/sync/scheduler/staged-writes";
 import type { AnyColumns, AnyEdit } from "#test/harness/memory/fixture-database";
 import type { FixtureRows } from "#test/harness/memory/memory-zone";
-import { fixtureUuid, MemoryZone } from "#test/harness/memory/memory-zone";
+import { MemoryZone } from "#test/harness/memory/memory-zone";
 import { SEED } from "#test/harness/random";
 import { OperationConverter } from "../reconcilers/random/operation-converter.ts";
 import { RandomSource } from "../reconcilers/random/random-source.ts";
-import { mergeRows, twoZones } from "../reconcilers/support/table-tests.ts";
+import { attachedRouter, mergeRows, twoZones } from "../reconcilers/support/table-tests.ts";
 
 const RANDOM_ZONE_COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 100);
 const LONGER_THAN_ANY_DELAY_MS = 120_000;
@@ -86,24 +86,8 @@ const OTHER_NEXTHOP = "169.254.1.3";
 /** Creates a zone with one router, to which another zone advertises the routes r0, r1 and so on. */
 function createZone(routeCount: number, reconciler = learnedRouteReconciler): LearningZone {
   return new LearningZone(
-    mergeRows(twoZones({ "ic-route-learn": "true" }), {
-      nb: {
-        Logical_Router: [{ name: "lr1", ports: ["lrp1"] }],
-        Logical_Router_Port: [{ name: "lrp1", networks: ["169.254.1.1/24"] }],
-        Logical_Switch: [{ name: "ts1", other_config: { "interconn-ts": "ts1" }, ports: ["lsp1"] }],
-        Logical_Switch_Port: [{ name: "lsp1", type: "router", options: { "router-port": "lrp1" } }],
-      },
+    mergeRows(twoZones({ "ic-route-learn": "true" }), attachedRouter(), {
       icSb: {
-        Port_Binding: [
-          {
-            logical_port: "lsp1",
-            transit_switch: "ts1",
-            availability_zone: "az1",
-            tunnel_key: 1,
-            address: "02:00:00:00:00:01 169.254.1.1/24",
-            external_ids: { "router-id": fixtureUuid("nb", "Logical_Router", "lr1") },
-          },
-        ],
         Route: Array.from({ length: routeCount }, (_, n) => ({
           _uuid: `r${n}`,
           transit_switch: "ts1",

@@ -6,7 +6,7 @@ import { expect, it } from "vitest";
 import type { Reconciler } from "#core/sync/plan/index";
 import { ALL_KEYS, ChangeBatch, collectAffectedKeys, formatWorkItemName } from "#core/sync/plan/index";
 import type { AppliedChanges, FixtureRows, MemoryZoneOptions } from "#test/harness/memory/memory-zone";
-import { MemoryZone } from "#test/harness/memory/memory-zone";
+import { fixtureUuid, MemoryZone } from "#test/harness/memory/memory-zone";
 import { summarizePlans } from "./plan-summary.ts";
 
 export interface PlanCase extends MemoryZoneOptions {
@@ -89,5 +89,32 @@ export function twoZones(options: Readonly<Record<string, string>> = {}): Fixtur
   return {
     nb: { NB_Global: [{ name: "az1", options }] },
     icSb: { Availability_Zone: [{ name: "az1" }, { name: "az2" }] },
+  };
+}
+
+/** Router lr1 of zone az1, attached to ts1 through port lrp1 with the address 169.254.1.1/24. */
+export function attachedRouter(
+  staticRoutes: readonly string[] = [],
+  portOptions: Readonly<Record<string, string>> = {},
+): FixtureRows {
+  return {
+    nb: {
+      Logical_Router: [{ name: "lr1", ports: ["lrp1"], static_routes: staticRoutes }],
+      Logical_Router_Port: [{ name: "lrp1", networks: ["169.254.1.1/24"], options: portOptions }],
+      Logical_Switch: [{ name: "ts1", other_config: { "interconn-ts": "ts1" }, ports: ["lsp1"] }],
+      Logical_Switch_Port: [{ name: "lsp1", type: "router", options: { "router-port": "lrp1" } }],
+    },
+    icSb: {
+      Port_Binding: [
+        {
+          logical_port: "lsp1",
+          transit_switch: "ts1",
+          availability_zone: "az1",
+          tunnel_key: 1,
+          address: "02:00:00:00:00:01 169.254.1.1/24",
+          external_ids: { "router-id": fixtureUuid("nb", "Logical_Router", "lr1") },
+        },
+      ],
+    },
   };
 }
