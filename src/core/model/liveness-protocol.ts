@@ -1,0 +1,63 @@
+/**
+ * The evidence that a controller gives about itself: the response to a challenge, and its status in NB.
+ *
+ * A challenge is carried by OVSDB locks (RFC 7047 §4.1.8 to §4.1.10), so nothing is written:
+ *
+ * 1. The responder holds the request lock with `lock`, and therefore regains it after every theft.
+ * 2. A challenger acquires a free response lock, and then steals and releases the request lock.
+ * 3. Whenever the responder acquires the request lock, it steals and releases every response lock.
+ * 4. The server reports the theft to the challenger. Only a responder steals response locks.
+ *
+ * The active controller of a zone always responds in SB, which proves that its event loop runs. It responds
+ * in IC-SB only while it can work. Each member of a cluster has its own locks, so both sides use the leader.
+ */
+import { createHash } from "node:crypto";
+
+/** The names of the locks that carry the challenges for one responder. */
+export interface ChallengeLocks {
+  readonly request: string;
+  /** One lock for each concurrent challenger, so that a suspended challenger does not block the others. */
+  readonly responses: readonly string[];
+}
+
+const MAX_CONCURRENT_CHALLENGES = 16;
+
+function nameChallengeLocks(prefix: string): ChallengeLocks {
+  const responses = Array.from({ length: MAX_CONCURRENT_CHALLENGES }, (_, i) => `${prefix}_response_${i}`);
+  return { request: `${prefix}_request`, responses };
+}
+
+/** The challenge locks in a zone's SB. OVN's controller never holds the request lock. */
+export const SB_CHALLENGE_LOCKS = nameChallengeLocks("ovn_ic");
+
+/** Returns a zone's challenge locks in IC-SB. The name is hashed, because a lock name must be an identifier. */
+export function getIcSbChallengeLocks(zone: string): ChallengeLocks {
+  return nameChallengeLocks(`ovn_ic_${createHash("sha256").update(zone).digest("hex").slice(0, 16)}`);
+}
+
+/** The keys in `NB_Global.external_ids` under which a controller publishes its status when it changes. */
+export const CONTROLLER_STATUS_KEYS = {
+  /** Why the controller cannot work, as a phrase such as `cannot connect to IC-SB: ...`. Absent if it can. */
+  problem: "interconn-problem",
+  /** The expiry date of the controller's certificate: ISO 8601, UTC. Absent without TLS. */
+  certificateExpiry: "interconn-cert-expiry",
+  /** `cron` if the zone runs `ovn-icctl sync --once` periodically instead of a controller. */
+  mode: "interconn-mode",
+} as const;
+
+/** The status that a zone's controller has published. It can be outdated if the controller has stopped. */
+export interface PublishedControllerStatus {
+  readonly problem: string | null;
+  readonly certificateExpiry: string | null;
+  readonly runsFromCron: boolean;
+}
+
+/** Reads the published status from `NB_Global.external_ids`. An invalid date is treated as absent. */
+export function readControllerStatus(ids: ReadonlyMap<string, string> | undefined): PublishedControllerStatus {
+  const expiry = ids?.get(CONTROLLER_STATUS_KEYS.certificateExpiry) ?? "";
+  return {
+    problem: ids?.get(CONTROLLER_STATUS_KEYS.problem) || null,
+    certificateExpiry: Number.isNaN(Date.parse(expiry)) ? null : expiry,
+    runsFromCron: ids?.get(CONTROLLER_STATUS_KEYS.mode) === "cron",
+  };
+}
