@@ -19,9 +19,11 @@ import {
   SCHEMAS,
   SEQUENCE_NUMBERS_FEATURE,
 } from "#core/model/index";
+import { getIcSbChallengeLocks, SB_CHALLENGE_LOCKS } from "#core/model/liveness-protocol";
 import type { CommitOutcome, FailoverReconciler, PlannedTransaction } from "../plan/index.ts";
 import { Scheduler } from "../scheduler/index.ts";
 import { AccessProbe } from "./access-probe.ts";
+import { ChallengeResponder } from "./challenge-responder.ts";
 import { ClusterSelector } from "./cluster-selector.ts";
 import { commitPlanned } from "./commit.ts";
 import { ConditionManager } from "./condition-manager.ts";
@@ -81,6 +83,7 @@ export class Controller {
   readonly #conditions: ConditionManager;
   readonly #locks: ControllerLocks;
   readonly #handover: ZoneHandover;
+  readonly #icSbResponder: ChallengeResponder;
   readonly #clusterSelectors: ReadonlyMap<DatabaseName, ClusterSelector>;
   readonly #commitsInFlight = new Set<PlannedTransaction>();
   /** Null for a read-only controller, which sends no writes. */
@@ -130,6 +133,9 @@ export class Controller {
         this.#scheduleTick();
       },
     });
+    const sbResponder = new ChallengeResponder(sb.client.session);
+    this.#locks.zoneLock.onChange((held) => sbResponder.setLocks(held ? SB_CHALLENGE_LOCKS : null));
+    this.#icSbResponder = new ChallengeResponder(icSb.client.session);
     const failover = options.readOnly === true ? undefined : options.rules.failover;
     this.#failoverQueues =
       failover === undefined
@@ -409,6 +415,9 @@ export class Controller {
     const isActive = this.#phase.name === "active";
     if (isActive && !trackedChanges) this.scheduler.enqueueAll();
     this.scheduler.setEnabled(isActive);
+    const { name } = this.view.identity;
+    const canWork = isActive && name !== "" && !this.scheduler.isBlocked;
+    this.#icSbResponder.setLocks(canWork ? getIcSbChallengeLocks(name) : null);
     if (this.state === before) return;
     this.#options.onStateChange?.(this.state);
     if (before === "connecting") this.#reportDisabledFeatures();
