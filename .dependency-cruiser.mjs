@@ -104,7 +104,7 @@ export default {
     { from: { pathNot: "^src/web/" }, to: { dependencyTypes: ["core"] } },
   ],
   forbidden: [
-    ...ordered("src/core/deployment", [["state"]]),
+    ...ordered("src/core/deployment", [["liveness"], ["state"]]),
     ...ordered("src/core/sync", [["plan"], ["reconcilers", "scheduler", "simulation"], ["controller"]]),
     ...ordered("src/core/analysis", [
       ["routing", "fixes", "ping"],

@@ -2,15 +2,12 @@ import { Command } from "commander";
 import type { GatewayList } from "#core/analysis/status/gateways";
 import { findGatewaySeverity, GATEWAY_TABLES, listGateways } from "#core/analysis/status/gateways";
 import { describeUnreachable, isDatabaseDump } from "#core/deployment/state/database-dump";
-import { probeControllers } from "#core/deployment/state/dump-fleet";
-import type { FleetState } from "#core/deployment/state/fleet-state";
 import { listUnavailableDatabases } from "#core/deployment/state/fleet-state";
 import { requireKnownNames } from "#core/util/known-names";
 import { toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
-import { resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
-import { addFleetOptions, buildFleetState, readDatabases } from "../shared/databases/read-fleet.ts";
+import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
 import { reportUnreadableZones } from "../shared/databases/unreadable-zones.ts";
 import { writeEscaped } from "../shared/index.ts";
 import { collectNames } from "../shared/names.ts";
@@ -23,7 +20,6 @@ import {
   printJson,
   runSubcommand,
 } from "../shared/output.ts";
-import { toTimeoutMs } from "../shared/seconds.ts";
 import { formatGatewayList } from "./list-format.ts";
 
 interface GatewayListOptions extends FleetOptions {
@@ -45,7 +41,7 @@ export function gatewayListCommand(): Command {
 }
 
 async function runGatewayList(options: GatewayListOptions): Promise<number> {
-  const fleet = await readGatewayState(options);
+  const fleet = await readFleet({ ...options, liveness: "passive" }, process.env, GATEWAY_TABLES);
   if (fleet.isAvailable("icSb")) requireKnownNames("zone", options.zone, fleet.zones.keys());
   const isSelected = (zone: string | null) => options.zone?.some((name) => name === zone) ?? true;
   const all = listGateways(fleet);
@@ -71,12 +67,4 @@ async function runGatewayList(options: GatewayListOptions): Promise<number> {
         : EXIT_STATUS.ok;
   const zones = fleet.dumps.zones.filter(({ name }) => name === null || isSelected(name));
   return reportUnreadableZones("gateway list", { zones }, status);
-}
-
-/** Reads the gateway tables and, unless they come from a file, probes each zone's controller. */
-async function readGatewayState(options: FleetOptions): Promise<FleetState> {
-  const dumps = await readDatabases(options, process.env, GATEWAY_TABLES);
-  if (options.from !== undefined) return buildFleetState(dumps);
-  const endpoints = resolveFleetEndpoints(options, process.env);
-  return buildFleetState(await probeControllers(endpoints, dumps, toTimeoutMs(options.timeout)));
 }

@@ -10,6 +10,7 @@ import { Command } from "commander";
 import { OvsdbError } from "ovsdb-client-ts";
 import { buildChangeEvents, ChangeTracker } from "#core/analysis/events/index";
 import type { ActivityEntry } from "#core/analysis/topology/model";
+import { probeLiveness } from "#core/deployment/liveness/probe-liveness";
 import { ClientPool } from "#core/deployment/state/client-pool";
 import type { FleetEndpoints } from "#core/deployment/state/endpoints";
 import { FleetWatcher } from "#core/deployment/state/fleet-watcher";
@@ -230,6 +231,7 @@ class WebServer {
             await one.refreshProbe(endpoint.remotes, { tls: endpoint.tls, timeout: PROBE_TIMEOUT_MS });
         }),
       );
+      this.#watcher.follower.liveness = await probeLiveness(endpoints, { timeout: PROBE_TIMEOUT_MS });
       this.#watcher.invalidate();
     }
   }

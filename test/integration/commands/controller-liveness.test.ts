@@ -1,17 +1,9 @@
 // Tests that the zone lock in SB is used to detect a stopped controller.
-import { once } from "node:events";
-import { connect, createServer } from "node:net";
 import { join } from "node:path";
-import { Session } from "ovsdb-client-ts";
-import { startCluster } from "ovsdb-client-ts/testing";
-import { expect, onTestFinished, test } from "vitest";
-import { isControllerRunning } from "#core/deployment/state/controller-lock";
-import { SCHEMAS, ZONE_LOCK } from "#core/model/index";
+import { expect, test } from "vitest";
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
 import { waitUntil } from "#test/harness/wait";
 import { startTestSandbox, startTwoZones } from "#test/harness/zones/zones";
-
-const probe = (remotes: string) => isControllerRunning({ remotes, tls: {}, timeout: 30_000 });
 
 test("status, doctor and wait report a killed ovn-ic, and a snapshot records it", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"] });
@@ -27,7 +19,7 @@ test("status, doctor and wait report a killed ovn-ic, and a snapshot records it"
   expect(stdout).toMatch(/^az1 +OVN's ovn-ic [\d.]+( +\d+\.\d+\.\d+){3}$/m);
 
   controller.kill("SIGKILL");
-  await waitUntil(async () => (await probe(sandbox.azs.get("az1")?.sb ?? "")) === false, "the lock is free");
+  await waitUntil(async () => (await runOvnIc(sandbox, ...check)).status === 2, "the lock is free");
   const text = "no controller (ovn-ic) is running in zone az1";
   const reported = { status: 2, stdout: expect.stringContaining(text) };
   expect(await runOvnIc(sandbox, ...check)).toMatchObject(reported);
@@ -59,49 +51,4 @@ test("a stopped controller of this project is reported until it is muted, and is
     status: 1,
     stderr: expect.stringContaining("cannot check the controller of zone az1: its SB is not configured"),
   });
-}, 60_000);
-
-test("concurrent probes find no controller, and a suspended probe does not delay a controller", async () => {
-  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
-  const sb = sandbox.azs.get("az1")?.sb ?? "";
-  for (let round = 0; round < 10; round++)
-    expect(await Promise.all([sb, sb, sb, sb].map(probe))).toEqual([false, false, false, false]);
-
-  // The proxy stops forwarding after the request for the zone lock, as if the probing process were suspended.
-  const proxy = createServer((client) => {
-    const server = connect(sb.replace("unix:", ""));
-    onTestFinished(() => void [client.destroy(), server.destroy()]);
-    server.pipe(client);
-    client.on("data", (chunk) => {
-      server.write(chunk);
-      if (!chunk.includes(`["${ZONE_LOCK}"]`)) return;
-      client.pause();
-      server.unpipe(client);
-      proxy.emit("suspended");
-    });
-  });
-  const path = join(createTempDirectory(), "proxy.sock");
-  await once(proxy.listen(path), "listening");
-  onTestFinished(() => void proxy.close());
-  void probe(`unix:${path}`);
-  await once(proxy, "suspended");
-  expect(await probe(sb)).toBe(false);
-  // A controller registers its zone only while it holds the zone lock.
-  await sandbox.startController("az1", "c");
-  expect(await probe(sb)).toBe(true);
-}, 60_000);
-
-test("a probe finds the lock on the leader of a clustered SB, and is unknown with only a follower", async () => {
-  const cluster = await startCluster({ schema: SCHEMAS.sb, electionTimer: 5000 });
-  onTestFinished(() => cluster.stop());
-  const leader = await cluster.leader();
-  const followers = cluster.members.filter((member) => member !== leader).map(({ remote }) => remote);
-  const remotes = [...followers, leader.remote].join();
-  expect(await probe(remotes)).toBe(false);
-  const controller = new Session({ remotes, database: cluster.database, leaderOnly: true });
-  onTestFinished(() => controller.close());
-  controller.start();
-  await controller.lock(ZONE_LOCK).acquire();
-  expect(await probe(remotes)).toBe(true);
-  expect(await probe(followers[0] ?? "")).toBeNull();
 }, 60_000);

@@ -1,9 +1,10 @@
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { isControllerRunning } from "#core/deployment/state/controller-lock";
+import { ZONE_LOCK } from "#core/model/index";
 import type { Sandbox } from "#sandbox/index";
 import { joinCtlCommands } from "#test/harness/command-line";
+import { isSbLockHeld } from "#test/harness/databases/locks";
 import { countTransactions } from "#test/harness/databases/transaction-log";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { programShellCommand } from "#test/harness/programs/built-programs";
@@ -103,8 +104,8 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     const sandbox = await startTestSandbox({ azs: ["az1"] });
     const child = startSyncCommand(sandbox, ["--watch", "--ic-sb-db=unix:/nonexistent"]);
     const ended = collectOutput(child);
-    const probe = { remotes: sandbox.azs.get("az1")?.sb ?? "", tls: {}, timeout: WAIT_TIMEOUT_MS };
-    await waitUntil(async () => (await isControllerRunning(probe)) === true, "sync holds the zone lock");
+    const sb = sandbox.azs.get("az1")?.sb ?? "";
+    await waitUntil(() => isSbLockHeld(sb, ZONE_LOCK), "sync holds the zone lock");
     const standby = createTestController(sandbox, "az1");
     standby.start();
     await standby.waitUntil(() => standby.state === "active", AbortSignal.timeout(WAIT_TIMEOUT_MS));

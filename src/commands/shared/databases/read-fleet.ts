@@ -1,4 +1,5 @@
 import type { Command } from "commander";
+import type { LivenessMode } from "#core/deployment/state/dump-fleet";
 import { dumpFleet } from "#core/deployment/state/dump-fleet";
 import type { FleetDumps } from "#core/deployment/state/fleet-state";
 import { FleetState, filterFleetDumps, loadFleetRows } from "#core/deployment/state/fleet-state";
@@ -15,6 +16,8 @@ import { addEndpointOptions, resolveFleetEndpoints } from "./endpoints.ts";
 export interface FleetOptions extends EndpointOptions {
   readonly from?: string;
   readonly timeout: number;
+  /** Set by the command, not by an option. The default is that of `dumpFleet`. */
+  readonly liveness?: LivenessMode;
 }
 
 /**
@@ -47,9 +50,15 @@ export async function readDatabases(
 ): Promise<FleetDumps> {
   if (options.from !== undefined) return readStoredDumps(options.from, tables);
   setUpV8();
-  const { maxMessageSize } = options;
+  const { maxMessageSize, liveness } = options;
   const timeout = toTimeoutMs(options.timeout);
-  return dumpFleet(resolveFleetEndpoints(options, environment), { timeout, maxMessageSize, tables, before });
+  return dumpFleet(resolveFleetEndpoints(options, environment), {
+    timeout,
+    maxMessageSize,
+    tables,
+    before,
+    liveness,
+  });
 }
 
 async function readStoredDumps(name: string, tables?: TableSelection, loader?: IncrementalLoader) {

@@ -10,7 +10,6 @@ import {
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
 import { isZoneRoleInstalled, RBAC_POLICIES, ZONE_ROLE_QUERY } from "#core/model/rbac/index";
-import { isControllerRunning } from "./controller-lock.ts";
 import type { ProbeReport, ServerState } from "./probe-servers.ts";
 import { probeServers } from "./probe-servers.ts";
 import type { DatabaseSelection } from "./table-selection.ts";
@@ -29,8 +28,6 @@ export interface DatabaseDump {
   readonly server: ServerState | null;
   /** The status of all servers of the database, if they were probed. */
   readonly probe?: ProbeReport;
-  /** Whether a controller held the zone lock. Set only for an SB, and omitted if the state is unknown. */
-  readonly controllerRunning?: boolean;
   /** The result of `isZoneRoleInstalled`. Set only in a full dump of an IC database with RBAC tables. */
   readonly hasZoneRole?: boolean;
   /**
@@ -77,7 +74,7 @@ export interface DumpOptions {
   readonly timeout?: number;
   /**
    * The tables and columns to read. By default, all tables used by this package are read. The default also
-   * includes probing the status of each server and of the zone's controller.
+   * includes probing the status of each server.
    */
   readonly selection?: DatabaseSelection;
   /** Maximum size of a reply, in bytes. Default 128 MiB. */
@@ -123,11 +120,7 @@ export async function dumpDatabase(
   if (probe === undefined || !isFullDump) return dumpResult;
   if (!isDatabaseDump(dumpResult)) return { ...dumpResult, probe };
   const server = probe.servers.find(({ remote }) => remote === dumpResult.remote)?.state ?? null;
-  const controllerRunning =
-    database === "sb"
-      ? await isControllerRunning({ remotes: reachable?.join(",") || remotes, tls, timeout })
-      : null;
-  return { ...dumpResult, server, probe, ...(controllerRunning === null ? {} : { controllerRunning }) };
+  return { ...dumpResult, server, probe };
 }
 
 async function fetchTables(

@@ -1,7 +1,8 @@
 /** JSON encoding of database dumps, shared by snapshots and recordings. */
 import type { JsonObject, JsonValue } from "ovsdb-client-ts";
-import { isJsonObject } from "ovsdb-client-ts";
+import { isJsonObject, parseJson } from "ovsdb-client-ts";
 import { DATABASE_NAMES } from "#core/model/index";
+import type { ComponentLiveness, FleetLiveness, ZoneLiveness } from "../liveness/liveness.ts";
 import type { DatabaseDump, DumpResult } from "./database-dump.ts";
 import { isDatabaseDump } from "./database-dump.ts";
 import type {
@@ -57,11 +58,9 @@ export function decodeDumpResult(json: JsonValue | undefined): DumpResult {
   });
   const server = decodeServerState(getJsonMember(json, "server"));
   const read = { database, remote, timestamp, schema, server, tables: Object.fromEntries(rows) };
-  const controllerRunning = getJsonMember(json, "controllerRunning");
-  const liveness = typeof controllerRunning === "boolean" ? { controllerRunning } : {};
   const hasZoneRole = getJsonMember(json, "hasZoneRole");
   const role = typeof hasZoneRole === "boolean" ? { hasZoneRole } : {};
-  return { ...read, ...known, ...liveness, ...role } satisfies DatabaseDump;
+  return { ...read, ...known, ...role } satisfies DatabaseDump;
 }
 
 /** Returns undefined if the report is missing or invalid. */
@@ -112,6 +111,50 @@ function decodeCertificates(json: JsonValue): CertificateInfo[] {
     ];
     return subject === null || from === null || until === null ? [] : [{ subject, from, until }];
   });
+}
+
+/** Converts the result of the liveness analysis to JSON. */
+export function encodeLiveness(liveness: FleetLiveness): JsonValue {
+  return parseJson(JSON.stringify(liveness));
+}
+
+/** Decodes the result of `encodeLiveness`. An invalid component is `unknown`. */
+export function decodeLiveness(json: JsonValue | undefined): FleetLiveness | undefined {
+  if (!isJsonObject(json)) return undefined;
+  return { incremented: json.incremented === true, zones: getArray(json, "zones").map(decodeZoneLiveness) };
+}
+
+function decodeZoneLiveness(json: JsonValue): ZoneLiveness {
+  return {
+    zone: getString(json, "zone"),
+    configIndex: getNumber(json, "configIndex"),
+    activeController: getChoice(json, "activeController", ["ovn-ic-tools", "ovn", "cron"]),
+    controller: decodeComponentLiveness(getJsonMember(json, "controller")),
+    northd: decodeComponentLiveness(getJsonMember(json, "northd")),
+    gateways: getArray(json, "gateways").map((gateway) => ({
+      name: getString(gateway, "name") ?? "",
+      liveness: decodeComponentLiveness(getJsonMember(gateway, "liveness")),
+    })),
+  };
+}
+
+function decodeComponentLiveness(json: JsonValue | undefined): ComponentLiveness {
+  const state = getString(json, "state");
+  const text = getString(json, "text") ?? "has no valid entry in the snapshot";
+  const evidence = getChoice(json, "evidence", ["response", "passive"]);
+  if (state === "working" && evidence !== null) return { state, evidence, text };
+  const cause = getChoice(json, "cause", ["stopped", "unresponsive", "impaired"]);
+  if (state === "not-working" && cause !== null) return { state, cause, text };
+  return { state: "unknown", text, hint: getString(json, "hint") ?? "save a new snapshot" };
+}
+
+function getChoice<const T extends string>(
+  json: JsonValue | undefined,
+  name: string,
+  choices: readonly T[],
+): T | null {
+  const value = getJsonMember(json, name);
+  return choices.find((choice) => choice === value) ?? null;
 }
 
 /**

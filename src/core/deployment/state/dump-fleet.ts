@@ -1,10 +1,13 @@
 import type { DatabaseName } from "#core/model/index";
-import { isControllerRunning } from "./controller-lock.ts";
+import { probeLiveness } from "../liveness/probe-liveness.ts";
 import type { DumpResult } from "./database-dump.ts";
 import { dumpDatabase, isDatabaseDump } from "./database-dump.ts";
 import type { DatabaseEndpoint, FleetEndpoints } from "./endpoints.ts";
 import type { FleetDumps, ZoneDumps } from "./fleet-state.ts";
 import type { TableSelection } from "./table-selection.ts";
+
+/** Whether and how a read of the databases runs the liveness analysis. */
+export type LivenessMode = "none" | "passive" | "increment";
 
 /** The options of `dumpFleet`. */
 export interface DumpFleetOptions {
@@ -16,10 +19,25 @@ export interface DumpFleetOptions {
   readonly tables?: TableSelection | undefined;
   /** The result of an earlier call. Databases that were unreadable in that call are not retried. */
   readonly before?: FleetDumps | undefined;
+  /**
+   * How to run the liveness analysis. `increment` writes sequence numbers. Default: `passive` if all tables are
+   * read, and otherwise `none`.
+   */
+  readonly liveness?: LivenessMode | undefined;
 }
 
 /** Reads the IC databases and the databases of all zones concurrently. Unreadable ones are marked as such. */
-export async function dumpFleet(
+export async function dumpFleet(endpoints: FleetEndpoints, options: DumpFleetOptions): Promise<FleetDumps> {
+  const { timeout, tables, liveness: mode = tables === undefined ? "passive" : "none" } = options;
+  if (mode === "none") return dumpDatabases(endpoints, options);
+  const probe = probeLiveness(endpoints, { timeout, increment: mode === "increment" });
+  // The dumps must not contain sequence numbers whose acknowledgements are still on their way.
+  if (mode === "increment") await probe;
+  const [dumps, liveness] = await Promise.all([dumpDatabases(endpoints, options), probe]);
+  return { ...dumps, liveness };
+}
+
+async function dumpDatabases(
   endpoints: FleetEndpoints,
   { timeout, maxMessageSize, tables, before }: DumpFleetOptions,
 ): Promise<FleetDumps> {
@@ -48,23 +66,4 @@ export async function dumpFleet(
     ...zones,
   ]);
   return { icNb, icSb, zones: rest };
-}
-
-/**
- * Records in each zone's SB dump whether a controller is active. A dump of selected tables does not include this.
- *
- * @param timeout the time limit for each server response, in milliseconds
- */
-export async function probeControllers(
-  endpoints: FleetEndpoints,
-  dumps: FleetDumps,
-  timeout: number,
-): Promise<FleetDumps> {
-  const zones = dumps.zones.map(async (zone, i) => {
-    const sb = endpoints.zones[i]?.sb;
-    if (sb == null || !isDatabaseDump(zone.sb)) return zone;
-    const controllerRunning = await isControllerRunning({ ...sb, timeout });
-    return controllerRunning === null ? zone : { ...zone, sb: { ...zone.sb, controllerRunning } };
-  });
-  return { ...dumps, zones: await Promise.all(zones) };
 }

@@ -15,7 +15,7 @@ import type {
 import { isJsonObject, OvsdbError, ProtocolError } from "ovsdb-client-ts";
 import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
 import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
-import { isControllerRunning } from "./controller-lock.ts";
+import type { FleetLiveness } from "../liveness/liveness.ts";
 import type { DumpResult } from "./database-dump.ts";
 import { isDatabaseDump } from "./database-dump.ts";
 import type { FleetDumps, FleetRows } from "./fleet-state.ts";
@@ -68,6 +68,8 @@ export class FleetMonitor {
   readonly databases: readonly MonitoredDatabase[];
   /** The configured name of each zone. A null entry means that the zone's name comes from NB_Global.name. */
   readonly zones: readonly (string | null)[];
+  /** The latest result of the liveness analysis, which the owner of the monitor sets. `fleet` includes it. */
+  liveness: FleetLiveness | undefined;
 
   /**
    * Creates a monitor for the databases of the given clients.
@@ -115,6 +117,7 @@ export class FleetMonitor {
         nb: find("nb", i).dumpResult,
         sb: find("sb", i).dumpResult,
       })),
+      liveness: this.liveness,
     };
     const rows: FleetRows = {
       icNb: find("icNb").rows("icNb"),
@@ -133,7 +136,6 @@ export class MonitoredDatabase implements DatabaseId {
   #wasLoaded = false;
   #schema: JsonObject | null = null;
   #probe: ProbeReport | null = null;
-  #controllerRunning: boolean | null = null;
 
   constructor(
     where: DatabaseId,
@@ -206,23 +208,13 @@ export class MonitoredDatabase implements DatabaseId {
       schema: this.#schema ?? {},
       server: this.#probe?.servers.find((server) => server.remote === remote)?.state ?? null,
       ...probeField,
-      ...(this.#controllerRunning === null ? {} : { controllerRunning: this.#controllerRunning }),
       tables: {},
     };
   }
 
-  /**
-   * Probes all of the database's servers. For an SB database, also probes the zone's controller. `doctor`
-   * uses the results.
-   */
+  /** Probes all of the database's servers. `doctor` uses the results. */
   async refreshProbe(remotes: string, options: ProbeOptions): Promise<void> {
     this.#probe = await probeServers(SCHEMAS[this.database].name, remotes, options);
-    if (this.database !== "sb") return;
-    this.#controllerRunning = await isControllerRunning({
-      remotes,
-      tls: options.tls ?? {},
-      timeout: options.timeout,
-    });
   }
 
   rows<D extends DatabaseName>(database: D): RowSource<Schemas[D]> {

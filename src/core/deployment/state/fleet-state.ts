@@ -2,6 +2,8 @@ import type { DatabaseSchema, OvsSchema, ReplicaTable } from "ovsdb-client-ts";
 import { MemoryDatabase } from "ovsdb-client-ts";
 import type { DatabaseName, RowOf, RowSource, Schemas, ZoneSources } from "#core/model/index";
 import { SCHEMAS, ZoneView } from "#core/model/index";
+import type { FleetLiveness, ZoneLiveness } from "../liveness/liveness.ts";
+import { createUnknownZoneLiveness } from "../liveness/liveness.ts";
 import type { DatabaseDump, DumpResult } from "./database-dump.ts";
 import { filterDump, isDatabaseDump, loadDump } from "./database-dump.ts";
 import type { IncrementalLoader } from "./incremental-loader.ts";
@@ -20,6 +22,8 @@ export interface FleetDumps {
   readonly icNb: DumpResult;
   readonly icSb: DumpResult;
   readonly zones: readonly ZoneDumps[];
+  /** The result of the liveness analysis, if it ran together with the dumps. */
+  readonly liveness?: FleetLiveness | undefined;
 }
 
 /** One availability zone of a `FleetState`. */
@@ -29,6 +33,8 @@ export interface ZoneState {
   readonly row: RowOf<"icSb", "Availability_Zone"> | undefined;
   /** The zone's dumps without their rows; null if its databases are not configured. */
   readonly dumps: ZoneDumps | null;
+  /** Whether the controller, ovn-northd and the gateways are working. They are `unknown` if not probed. */
+  readonly liveness: ZoneLiveness;
   /** @internal The rows of the zone's databases. */
   readonly rows: FleetRows["zones"][number] | null;
   /**
@@ -145,14 +151,30 @@ export class FleetState {
         name,
         row: this.ic.icSbIndexes.zoneByName.get(name),
         dumps,
+        liveness: this.#findLiveness(name, i),
         rows: { nb, sb },
         view,
       });
     }
     for (const row of this.ic.icSb.Availability_Zone)
       if (!found.has(row.name))
-        found.set(row.name, { name: row.name, row, dumps: null, rows: null, view: null });
+        found.set(row.name, {
+          name: row.name,
+          row,
+          dumps: null,
+          liveness: this.#findLiveness(row.name, null),
+          rows: null,
+          view: null,
+        });
     return new Map([...found].sort(([a], [b]) => (a < b ? -1 : 1)));
+  }
+
+  #findLiveness(zone: string, configIndex: number | null): ZoneLiveness {
+    const found = this.dumps.liveness?.zones.find(
+      (one) => one.configIndex === configIndex && (configIndex !== null || one.zone === zone),
+    );
+    const hint = "run the command against the live databases";
+    return found ?? createUnknownZoneLiveness({ zone, configIndex }, "no probe result is available", hint);
   }
 }
 
@@ -200,8 +222,10 @@ export function createEmptyRowSource<D extends DatabaseName>(database: D): RowSo
 const NO_TABLES: TableSelection = { icNb: {}, icSb: {}, nb: {}, sb: {} };
 
 /** Applies `filterDump` to each database. */
-export function filterFleetDumps({ icNb, icSb, zones }: FleetDumps, selection: TableSelection): FleetDumps {
+export function filterFleetDumps(dumps: FleetDumps, selection: TableSelection): FleetDumps {
+  const { icNb, icSb, zones } = dumps;
   return {
+    ...dumps,
     icNb: filterDump(icNb, selection.icNb),
     icSb: filterDump(icSb, selection.icSb),
     zones: zones.map(({ name, nb, sb }) => ({
@@ -255,7 +279,10 @@ export function listUnavailableDatabases({ dumps, zones }: FleetState): Unavaila
   ];
 }
 
-/** Returns whether a controller was active in a zone when its SB was read, or null if that is unknown. */
-export function getControllerRunning({ dumps }: ZoneState): boolean | null {
-  return dumps !== null && isDatabaseDump(dumps.sb) ? (dumps.sb.controllerRunning ?? null) : null;
+/** Returns whether a controller was active in a zone, or null if that is unknown. */
+export function getControllerRunning({ liveness }: ZoneState): boolean | null {
+  const { activeController, controller } = liveness;
+  if (activeController === null)
+    return controller.state === "unknown" ? null : controller.state === "working";
+  return activeController !== "cron";
 }

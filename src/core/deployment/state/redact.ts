@@ -26,8 +26,10 @@ function isSecretKey(key: string): boolean {
  * Returns a redacted copy of the dumps. A map value is replaced if its key suggests that the value is a
  * secret.
  */
-export function redactDumps({ icNb, icSb, zones }: FleetDumps): FleetDumps {
+export function redactDumps(dumps: FleetDumps): FleetDumps {
+  const { icNb, icSb, zones } = dumps;
   return {
+    ...dumps,
     icNb: redactDump(icNb),
     icSb: redactDump(icSb),
     zones: zones.map((zone) => ({ ...zone, nb: redactDump(zone.nb), sb: redactDump(zone.sb) })),

@@ -14,7 +14,14 @@ import { Framer, isJsonObject, ProtocolError, stringifyJson } from "ovsdb-client
 import type { DatabaseName } from "#core/model/index";
 import type { DumpResult } from "./database-dump.ts";
 import { isDatabaseDump } from "./database-dump.ts";
-import { decodeDumpResult, encodeDumpResult, getJsonMember, SnapshotError } from "./dump-codec.ts";
+import {
+  decodeDumpResult,
+  decodeLiveness,
+  encodeDumpResult,
+  encodeLiveness,
+  getJsonMember,
+  SnapshotError,
+} from "./dump-codec.ts";
 import type { FleetDumps, ZoneDumps } from "./fleet-state.ts";
 
 const FORMAT = "ovn-ic snapshot";
@@ -51,11 +58,12 @@ export async function writeSnapshot(
 
 /** Yields all lines except the checksum, in chunks. */
 function* encodeLines(
-  { icNb, icSb, zones }: FleetDumps,
+  { icNb, icSb, zones, liveness }: FleetDumps,
   timestamp: string,
   reports: SnapshotReports,
 ): Generator<string> {
-  yield `${stringifyJson({ format: FORMAT, version: VERSION, timestamp })}\n`;
+  const probed = liveness === undefined ? null : encodeLiveness(liveness);
+  yield `${stringifyJson({ format: FORMAT, version: VERSION, timestamp, liveness: probed })}\n`;
   for (const dumpResult of [icNb, icSb]) yield* encodeDumpLine(null, dumpResult);
   for (const { name, nb, sb } of zones)
     for (const dumpResult of [nb, sb]) yield* encodeDumpLine(name ?? "", dumpResult);
@@ -128,7 +136,12 @@ export async function parseSnapshot(
   return {
     timestamp,
     reports,
-    dumps: { icNb: findIcDump("icNb"), icSb: findIcDump("icSb"), zones: groupDumpsByZone(dumps) },
+    dumps: {
+      icNb: findIcDump("icNb"),
+      icSb: findIcDump("icSb"),
+      zones: groupDumpsByZone(dumps),
+      liveness: decodeLiveness(getJsonMember(head, "liveness")),
+    },
   };
 }
 

@@ -2,6 +2,9 @@
 // connection.
 
 import type { Replica } from "ovsdb-client-ts";
+import type { FleetLiveness } from "#core/deployment/liveness/liveness";
+import type { LivenessOptions } from "#core/deployment/liveness/probe-liveness";
+import { probeLiveness } from "#core/deployment/liveness/probe-liveness";
 import { ClientPool } from "#core/deployment/state/client-pool";
 import { isControllerRunning } from "#core/deployment/state/controller-lock";
 import { dumpFleet } from "#core/deployment/state/dump-fleet";
@@ -157,6 +160,13 @@ export class ChangeSession {
   /** @internal Opens separate connections to the IC databases. They are closed with the session. */
   openIcClients(): IcClients {
     return this.#clients.openIc(this.endpoints, false);
+  }
+
+  /** @internal Runs the liveness analysis. `fleet` includes the result until the next call. */
+  async probeLiveness(options: Partial<LivenessOptions> = {}): Promise<FleetLiveness> {
+    const liveness = await probeLiveness(this.endpoints, { timeout: this.timeout, ...options });
+    this.watcher.follower.liveness = liveness;
+    return liveness;
   }
 
   /** @internal Checks whether a controller is active in a zone. Returns null if the zone's SB cannot be reached. */

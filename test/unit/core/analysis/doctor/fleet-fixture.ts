@@ -2,8 +2,10 @@
  * A healthy two-zone fleet for the doctor tests to modify. Rows are identified by name, as in
  * test/harness/memory.
  */
+
 import { serialize } from "node:v8";
 import type { OvsSchema } from "ovsdb-client-ts";
+import type { ZoneLiveness } from "#core/deployment/liveness/liveness";
 import type { DatabaseDump } from "#core/deployment/state/database-dump";
 import type { FleetDumps } from "#core/deployment/state/fleet-state";
 import type { DatabaseName } from "#core/model/index";
@@ -245,16 +247,25 @@ export class FleetFixture {
   get dumps(): FleetDumps {
     const read = (database: DatabaseId, name: DatabaseName) =>
       getDump(name, this.#tables.get(database) ?? {}, this.#hasRbac);
+    const names = ["az1", "az2"] as const;
     return {
       icNb: read("ic.nb", "icNb"),
       icSb: read("ic.sb", "icSb"),
-      zones: (["az1", "az2"] as const).map((name) => {
-        const controllerRunning = this.controllers.get(name);
-        const liveness = controllerRunning === undefined ? {} : { controllerRunning };
-        return { name, nb: read(`${name}.nb`, "nb"), sb: { ...read(`${name}.sb`, "sb"), ...liveness } };
-      }),
+      zones: names.map((name) => ({ name, nb: read(`${name}.nb`, "nb"), sb: read(`${name}.sb`, "sb") })),
+      liveness: {
+        incremented: false,
+        zones: names.flatMap((zone, i) => describeLiveness(zone, i, this.controllers.get(zone))),
+      },
     };
   }
+}
+
+function describeLiveness(zone: string, configIndex: number, isRunning: boolean | undefined): ZoneLiveness[] {
+  if (isRunning === undefined) return [];
+  const working = { state: "working", evidence: "response", text: "responded" } as const;
+  const stopped = { state: "not-working", cause: "stopped", text: "is not running" } as const;
+  const controller = isRunning ? working : stopped;
+  return [{ zone, configIndex, activeController: null, controller, northd: working, gateways: [] }];
 }
 
 function getRowName(row: Row): unknown {

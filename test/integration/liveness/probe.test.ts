@@ -1,0 +1,132 @@
+// Tests the mechanisms of the liveness probe. The commands that use it are tested for each kind of fault.
+import { once } from "node:events";
+import { statSync } from "node:fs";
+import { connect, createServer } from "node:net";
+import { join } from "node:path";
+import { Session } from "ovsdb-client-ts";
+import { startCluster } from "ovsdb-client-ts/testing";
+import { expect, onTestFinished, test } from "vitest";
+import { Challenge } from "#core/deployment/liveness/lock-probes";
+import { probeLiveness } from "#core/deployment/liveness/probe-liveness";
+import { SCHEMAS, ZONE_LOCK } from "#core/model/index";
+import { SB_CHALLENGE_LOCKS } from "#core/model/liveness-protocol";
+import { ChallengeResponder } from "#core/sync/controller/challenge-responder";
+import type { Sandbox } from "#sandbox/index";
+import { isSbLockHeld } from "#test/harness/databases/locks";
+import { createTempDirectory } from "#test/harness/programs/ic-daemon";
+import { WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
+import { startTestSandbox, startTwoZones } from "#test/harness/zones/zones";
+
+const timeout = WAIT_TIMEOUT_MS;
+const RESPONDED = { state: "working", evidence: "response" };
+const toTarget = (remotes: string) => ({ remotes, tls: {} });
+
+function getTargets({ icNb, icSb, azs }: Sandbox) {
+  const zones = [...azs].map(([name, { nb, sb }]) => ({ name, nb: toTarget(nb), sb: toTarget(sb) }));
+  return { icNb: toTarget(icNb), icSb: toTarget(icSb), zones };
+}
+
+async function openSb(remotes: string): Promise<Session> {
+  const session = new Session({ remotes, database: SCHEMAS.sb.name });
+  onTestFinished(() => session.close());
+  session.start();
+  await session.whenUp({ timeout });
+  return session;
+}
+
+test("more concurrent probes than response locks all get a response, and write nothing", async () => {
+  const { sandbox, az1, settled } = await startTwoZones();
+  await settled();
+  const files = [sandbox.icNb, sandbox.icSb, ...[...sandbox.azs.values()].flatMap(({ nb, sb }) => [nb, sb])];
+  const readSizes = () => files.map((remote) => statSync(remote.replace(/^unix:(.*)\.sock$/, "$1.db")).size);
+  const sizes = readSizes();
+  const probes = Array.from({ length: 20 }, () => probeLiveness(getTargets(sandbox), { timeout }));
+  const zone = {
+    activeController: "ovn-ic-tools",
+    controller: RESPONDED,
+    northd: { state: "working", evidence: "passive" },
+  };
+  for (const { zones } of await Promise.all(probes)) expect(zones).toMatchObject([zone, zone]);
+  expect(readSizes()).toEqual(sizes);
+  expect(az1.state).toBe("active");
+}, 60_000);
+
+test("a zone without configured databases is probed through IC-SB, and an increment tests ovn-northd", async () => {
+  const { sandbox } = await startTwoZones();
+  const targets = getTargets(sandbox);
+  const options = { timeout, increment: true };
+  const { zones } = await probeLiveness({ ...targets, zones: targets.zones.slice(0, 1) }, options);
+  expect(zones).toMatchObject([
+    { zone: "az1", configIndex: 0, controller: RESPONDED, northd: RESPONDED },
+    { zone: "az2", configIndex: null, controller: RESPONDED, northd: { state: "unknown" } },
+  ]);
+  expect(zones[0]?.gateways).toMatchObject([{ name: "gw1", liveness: { state: "unknown" } }]);
+}, 60_000);
+
+test("challengers do not take each other for a responder, and a suspended one blocks no other", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  const sb = sandbox.azs.get("az1")?.sb ?? "";
+  const sessions = await Promise.all([sb, sb, sb, sb].map(openSb));
+  const challenges = sessions.map((session) => ({ session, challenge: new Challenge(SB_CHALLENGE_LOCKS) }));
+  const pollAll = () =>
+    Promise.all(challenges.map(({ session, challenge }) => challenge.poll(session, timeout)));
+  await pollAll();
+  await Promise.all(sessions.map((session) => session.request("echo", [])));
+  expect(new Set(await pollAll())).toEqual(new Set(["waiting"]));
+
+  const suspended = await openSb(sb);
+  suspended.lock(SB_CHALLENGE_LOCKS.responses[0] ?? "").request();
+  new ChallengeResponder(await openSb(sb)).setLocks(SB_CHALLENGE_LOCKS);
+  await waitUntil(async () => (await pollAll()).every((state) => state === "answered"), "all are answered");
+  const [late, session] = [new Challenge(SB_CHALLENGE_LOCKS), await openSb(sb)];
+  await waitUntil(async () => (await late.poll(session, timeout)) === "answered", "a later one is answered");
+}, 60_000);
+
+test("concurrent lock probes find no owner, and a suspended probe does not delay a controller", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  const sb = sandbox.azs.get("az1")?.sb ?? "";
+  const probe = (remotes: string) => isSbLockHeld(remotes, ZONE_LOCK);
+  for (let round = 0; round < 10; round++)
+    expect(await Promise.all([sb, sb, sb, sb].map(probe))).toEqual([false, false, false, false]);
+
+  // The proxy stops forwarding after the request for the zone lock, as if the probing process were suspended.
+  const proxy = createServer((client) => {
+    const server = connect(sb.replace("unix:", ""));
+    onTestFinished(() => void [client.destroy(), server.destroy()]);
+    server.pipe(client);
+    client.on("data", (chunk) => {
+      server.write(chunk);
+      if (!chunk.includes(`["${ZONE_LOCK}"]`)) return;
+      client.pause();
+      server.unpipe(client);
+      proxy.emit("suspended");
+    });
+  });
+  const path = join(createTempDirectory(), "proxy.sock");
+  await once(proxy.listen(path), "listening");
+  onTestFinished(() => void proxy.close());
+  probe(`unix:${path}`).catch(() => {});
+  await once(proxy, "suspended");
+  expect(await probe(sb)).toBe(false);
+  // A controller registers its zone only while it holds the zone lock.
+  await sandbox.startController("az1", "c");
+  expect(await probe(sb)).toBe(true);
+}, 60_000);
+
+test("the zone lock is found on the leader of a clustered SB, and is unknown with only a follower", async () => {
+  const cluster = await startCluster({ schema: SCHEMAS.sb, electionTimer: 5000 });
+  onTestFinished(() => cluster.stop());
+  const leader = await cluster.leader();
+  const followers = cluster.members.filter((member) => member !== leader).map(({ remote }) => remote);
+  const remotes = [...followers, leader.remote].join();
+  const probe = async (sb: string, limit: number) => {
+    const missing = toTarget("unix:/nonexistent");
+    const zones = [{ name: "az1", nb: null, sb: toTarget(sb) }];
+    return (await probeLiveness({ icNb: missing, icSb: missing, zones }, { timeout: limit })).zones[0]
+      ?.controller;
+  };
+  await waitUntil(async () => (await probe(remotes, 500))?.state === "not-working", "no controller is found");
+  await (await openSb(remotes)).lock(ZONE_LOCK).acquire();
+  expect(await probe(remotes, timeout)).toMatchObject({ state: "working", evidence: "passive" });
+  expect(await probe(followers[0] ?? "", timeout)).toMatchObject({ state: "unknown" });
+}, 60_000);
