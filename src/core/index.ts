@@ -145,6 +145,7 @@ export type {
   ChangeResult,
   EditPlan,
   EditStep,
+  LockEvent,
   PreparedPlan,
   Verification,
 } from "./operations/pipeline/run-types.ts";

@@ -8,6 +8,7 @@ import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import { toProblemJson } from "#core/util/problem";
 import { formatProblems } from "../shared/change/format.ts";
+import { LockNotices } from "../shared/change/lock-notices.ts";
 import type { WriteOptions } from "../shared/change/options.ts";
 import { confirmChanges } from "../shared/change/terminal-reporter.ts";
 import { selectPalette } from "../shared/colours.ts";
@@ -27,7 +28,9 @@ export async function reportRbacChange(
   operation: (options: ChangeOptions<RbacPlan>) => Promise<RbacResult>,
 ): Promise<number> {
   const palette = await selectPalette(process.stderr, process.env);
+  const lockNotices = new LockNotices(command);
   const reporter: ChangeReporter<RbacPlan> = {
+    onLock: (event) => lockNotices.report(event),
     onPlan({ steps, errors }) {
       if (!json && steps.length > 0) print(`Planned changes:\n${steps.map(formatStep).join("")}\n`);
       printError(formatProblems(force ? "warning" : "error", errors, palette));
@@ -78,10 +81,12 @@ function describeResult({ status, plan, steps, verification }: RbacResult): obje
 function describeFailure(error: ChangeError<RbacPlan>, isStepFailure: boolean): Error {
   const { message, hints, cause, result } = error;
   if (result.status === "refused") return new CommandError(`${message}\nNothing was written.`, { hints });
-  if (cause instanceof ConflictError)
-    return new CommandError(`${message}\nNothing was written.`, { hints: ["run the command again"] });
-  if (!isStepFailure) return error;
   const completed = result.steps.filter(({ written }) => written).length;
+  if (cause instanceof ConflictError && completed === 0)
+    return new CommandError(`${message}\nNothing was written.`, {
+      hints: [...hints, "run the command again"],
+    });
+  if (!isStepFailure && completed === 0) return error;
   return new CommandError(
     `${message}\nCompleted ${completed} of ${formatCountedNoun(result.steps.length, "step")}.`,
     {

@@ -157,7 +157,7 @@ test("20 concurrent callers get distinct addresses and keep them on a second cal
   const answers = await ask();
   expect(new Set(answers.map(({ stdout }) => stdout)).size).toBe(20);
   expect(answers.every(({ status }) => status === 0)).toBe(true);
-  expect(await ask()).toEqual(answers);
+  expect(await ask()).toMatchObject(answers.map(({ stdout, status }) => ({ stdout, status })));
   const full = Array.from({ length: 10 }, () => runOvnIc(sandbox, "ipam", "next", "ts1"));
   expect(await Promise.all(full)).toHaveLength(10);
   expect(await runOvnIc(sandbox, "ipam", "next", "ts1")).toEqual({

@@ -1,6 +1,6 @@
 // Shows the progress of a change on the terminal, and asks for confirmation.
 
-import type { ChangeReporter, EditPlan } from "#core/operations/pipeline/index";
+import type { ChangeReporter, EditPlan, LockEvent } from "#core/operations/pipeline/index";
 import { toPrintable } from "#core/util/printable";
 import { selectPalette } from "../colours.ts";
 import { promptConfirmation } from "../confirm.ts";
@@ -9,6 +9,7 @@ import { print, printError } from "../output.ts";
 import { ProgressLine } from "../progress.ts";
 import { TerminationSignals } from "../termination-signals.ts";
 import { formatPlan, formatProblems } from "./format.ts";
+import { LockNotices } from "./lock-notices.ts";
 import type { WriteOptions } from "./options.ts";
 
 export interface ReportOptions extends WriteOptions {
@@ -29,6 +30,7 @@ export function confirmChanges(): Promise<boolean> {
 export class TerminalReporter implements ChangeReporter {
   readonly confirm?: () => Promise<boolean>;
   readonly #command: string;
+  readonly #lockNotices: LockNotices;
   readonly #options: ReportOptions;
   readonly #abort = new AbortController();
   /** Signals are caught only during verification. Until then, they terminate the process. */
@@ -38,6 +40,7 @@ export class TerminalReporter implements ChangeReporter {
 
   constructor(command: string, options: ReportOptions) {
     this.#command = command;
+    this.#lockNotices = new LockNotices(command);
     this.#options = options;
     if (options.yes !== true) this.confirm = confirmChanges;
   }
@@ -50,6 +53,10 @@ export class TerminalReporter implements ChangeReporter {
   /** The exit status for the signal that has interrupted the verification, or null. */
   get signalExitStatus(): number | null {
     return this.#signals?.firstSignal === undefined ? null : this.#signals.exitStatus;
+  }
+
+  onLock(event: LockEvent): void {
+    this.#lockNotices.report(event);
   }
 
   async onPlan(plan: EditPlan): Promise<void> {
@@ -71,7 +78,10 @@ export class TerminalReporter implements ChangeReporter {
 
   onReplan(): void {
     if (this.#options.omit !== "all")
-      writeEscaped(2, `ovn-icctl ${this.#command}: the databases changed concurrently; replanning\n`);
+      writeEscaped(
+        2,
+        `ovn-icctl ${this.#command}: the databases may have changed concurrently; replanning\n`,
+      );
   }
 
   onVerifying(awaited: string | null): void {

@@ -16,8 +16,10 @@ import { isJsonObject, OvsdbError, ProtocolError } from "ovsdb-client-ts";
 import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
 import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
 import type { FleetLiveness } from "../liveness/liveness.ts";
+import { catchUp } from "./catch-up.ts";
 import type { DumpResult } from "./database-dump.ts";
 import { isDatabaseDump } from "./database-dump.ts";
+import type { DatabaseEndpoint } from "./endpoints.ts";
 import type { FleetDumps, FleetRows } from "./fleet-state.ts";
 import { createEmptyRowSource, FleetState } from "./fleet-state.ts";
 import type { ProbeOptions, ProbeReport } from "./probe-servers.ts";
@@ -167,6 +169,21 @@ export class MonitoredDatabase implements DatabaseId {
       this.#client?.session.setRetry(true);
     } catch (error) {
       if (!(error instanceof OvsdbError)) throw error;
+    }
+  }
+
+  /**
+   * Waits until the replica contains every transaction that was committed before this call. If that fails, the
+   * database counts as unreachable until it is loaded again, because its rows may be out of date.
+   */
+  async catchUp(endpoint: DatabaseEndpoint, timeoutMs: number): Promise<void> {
+    if (this.#client === null || this.#replica === null || !this.#wasLoaded) return;
+    try {
+      await catchUp(this.#client, this.#replica, endpoint, timeoutMs);
+    } catch (error) {
+      if (!(error instanceof OvsdbError)) throw error;
+      this.#wasLoaded = false;
+      if (this.#client.session.connected) this.#client.session.forceReconnect(error.message);
     }
   }
 

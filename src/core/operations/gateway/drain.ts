@@ -5,7 +5,6 @@ import { findUnresponsiveChassis } from "#core/analysis/status/ping-chassis";
 import { listGatewayChassis } from "#core/deployment/chassis";
 import type { LoadedZone } from "#core/deployment/state/fleet-state";
 import type { DatabaseEdit } from "#core/model/database-edit";
-import { ConflictError } from "#core/model/database-edit";
 import { listDrainedGateways } from "#core/model/index";
 import { findClosestMatch } from "#core/util/nearest";
 import { shellQuote } from "#core/util/printable";
@@ -116,21 +115,8 @@ async function checkReceivingGateways(
   }
 }
 
-function buildEdit({ name, view }: LoadedZone, chassis: string, isDrained: boolean): DatabaseEdit<"nb"> {
-  const listOthers = (options: ReadonlyMap<string, string>) =>
-    JSON.stringify(listDrainedGateways(options).filter((other) => other !== chassis));
-  const validated = listOthers(view.options);
-  return {
-    database: "nb",
-    zone: name,
-    fill: (txn) => {
-      // Prevents two concurrent drains from each relying on the other's gateway to take over.
-      for (const { options } of txn.rows("NB_Global"))
-        if (listOthers(options) !== validated)
-          throw new ConflictError("another gateway was drained or undrained after planning");
-      setGatewayDrained(txn, chassis, isDrained);
-    },
-  };
+function buildEdit({ name }: LoadedZone, chassis: string, isDrained: boolean): DatabaseEdit<"nb"> {
+  return { database: "nb", zone: name, fill: (txn) => setGatewayDrained(txn, chassis, isDrained) };
 }
 
 /**

@@ -11,6 +11,7 @@ import { planChange } from "./plan-change.ts";
 import type { ChangeOptions, ChangeResult, EditPlan } from "./run-types.ts";
 import type { ChangeSession } from "./session.ts";
 import { waitForOutcome } from "./wait-for-outcome.ts";
+import { acquireWriterLock } from "./writer-lock.ts";
 
 /** Builds the request from the current rows. Called again whenever the databases have changed. */
 export type BuildRequest = () => ChangeRequest | Promise<ChangeRequest>;
@@ -33,13 +34,15 @@ export function applyChange(
   return executeChange<EditPlan>(
     {
       canReplan: true,
+      acquireLock: (lockOptions) => acquireWriterLock(session.endpoints.icNb, { ...lockOptions, timeout }),
       async prepare() {
+        await session.catchUp(timeout);
         const request = await buildRequest();
         const { plan, simulated } = await preparePlan(session, request);
         predictions.set(plan, { request, simulated });
         return plan;
       },
-      commit: (step) => commitStep(session, step, timeout),
+      commit: (step, confirmLock) => commitStep(session, step, timeout, confirmLock),
       rollBack: (step) => rollBackStep(session, step, timeout),
       verify(plan) {
         const prediction = predictions.get(plan);

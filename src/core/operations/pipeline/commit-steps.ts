@@ -20,16 +20,23 @@ const PREREQUISITE_WAIT_MS = 2000;
 /**
  * Commits a step, provided that the step would still change exactly the rows listed in the plan.
  *
- * @throws ConflictError if the rows have changed since planning
+ * @param confirmLock awaited before each attempt to send the transaction
+ * @throws ConflictError if the rows have changed since planning, or if the writer lock was lost
  * @throws UnknownOutcomeError if the connection fails during the transaction
  * @throws PreconditionError or OvsdbError if the transaction fails
  */
-export async function commitStep(session: ChangeSession, step: PlanStep, timeoutMs: number): Promise<void> {
+export async function commitStep(
+  session: ChangeSession,
+  step: PlanStep,
+  timeoutMs: number,
+  confirmLock: () => Promise<void>,
+): Promise<void> {
   const { edit } = step;
   const target = session.openTarget(edit);
   const planned = step.rows.map(getRowSignature).join();
   let isSent = false;
   const isStillNeeded = async () => {
+    await confirmLock();
     const rows = describeEdit(edit.database, await simulateEdit(edit, target));
     if (rows.length > 0 && rows.map(getRowSignature).join() !== planned)
       throw new ConflictError("the database changed after planning");

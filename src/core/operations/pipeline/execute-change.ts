@@ -1,15 +1,21 @@
 // The pipeline for all operations that modify databases: plan, validate, confirm, commit and verify. Steps that
-// have already been applied are omitted from a plan, so an interrupted operation can be run again.
+// have already been applied are omitted from a plan, so an interrupted operation can be run again. The plan that is
+// committed is always computed under the writer lock.
 
 import { OvsdbError } from "ovsdb-client-ts";
 import { ConflictError } from "#core/model/database-edit";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { ProblemError } from "#core/util/problem";
-import type { ChangeOptions, ChangeResult, PreparedPlan, Verification } from "./run-types.ts";
+import type { ChangeOptions, ChangeResult, LockEvent, PreparedPlan, Verification } from "./run-types.ts";
 import { ChangeError, requireValidTimeout } from "./run-types.ts";
+import type { WriterLock, WriterLockOptions } from "./writer-lock.ts";
+import { LockLostError, LockUnavailableError } from "./writer-lock.ts";
 
-/** The maximum number of planning attempts. Planning is repeated after a concurrent change. */
-const MAX_PLAN_ATTEMPTS = 100;
+/**
+ * The maximum number of planning attempts. Planning is repeated if the writer lock is lost, or after a conflict with
+ * a client that does not take the lock.
+ */
+const MAX_PLAN_ATTEMPTS = 10;
 
 /** Thrown by `ChangeDriver.commit` if the step may or may not have been written. */
 export class UnknownOutcomeError extends ProblemError {}
@@ -21,15 +27,18 @@ class RefusalError extends ProblemError {}
 export interface ChangeDriver<Plan extends PreparedPlan> {
   /** If false, a `ConflictError` fails the change instead of causing a new plan. */
   readonly canReplan: boolean;
+  /** @throws LockUnavailableError */
+  acquireLock(options: Omit<WriterLockOptions, "timeout">): Promise<WriterLock>;
   /** Computes the remaining steps from the current state. Called again after a confirmation or a conflict. */
   prepare(): Promise<Plan>;
   /**
    * Writes a step.
    *
+   * @param confirmLock must be awaited immediately before the write
    * @throws ConflictError if the step is out of date
    * @throws UnknownOutcomeError if the step may have been written
    */
-  commit(step: Plan["steps"][number]): Promise<void>;
+  commit(step: Plan["steps"][number], confirmLock: () => Promise<void>): Promise<void>;
   /** Reverts a written step after a later step has failed. Returns false if the step remains written. */
   rollBack?(step: Plan["steps"][number]): Promise<boolean>;
   /** Checks the live databases after all steps have been written. Also called for a plan without steps. */
@@ -58,6 +67,9 @@ class ChangeRun<Plan extends PreparedPlan> {
   readonly #written = new Set<Plan["steps"][number]>();
   /** The step whose outcome is unknown, if any. */
   #uncertain: Plan["steps"][number] | null = null;
+  /** Null while the lock is not needed, and in a forced change that cannot get it. */
+  #lock: WriterLock | null = null;
+  #wasLockLost = false;
 
   constructor(driver: ChangeDriver<Plan>, options: ChangeOptions<Plan>) {
     this.#driver = driver;
@@ -65,22 +77,66 @@ class ChangeRun<Plan extends PreparedPlan> {
   }
 
   async run(): Promise<ChangeResult<Plan>> {
-    const { expectedDigest, reporter, timeout } = this.#options;
+    const { reporter, timeout } = this.#options;
     requireValidTimeout(timeout);
-    const canReplan = this.#driver.canReplan && expectedDigest === undefined;
     for (let attempt = 1; ; attempt++) {
       try {
         return await this.#attempt();
       } catch (error) {
-        if (!(error instanceof ConflictError && canReplan && attempt < MAX_PLAN_ATTEMPTS))
+        if (!this.#canReplanAfter(error) || attempt === MAX_PLAN_ATTEMPTS)
           throw await this.#handleFailure(error);
         reporter?.onReplan?.();
+      } finally {
+        await this.#releaseLock();
       }
     }
   }
 
+  #canReplanAfter(error: unknown): boolean {
+    const isPlanFixed = this.#options.expectedDigest !== undefined;
+    // The loss of the lock does not imply a different plan, unless steps have been written.
+    if (error instanceof LockLostError) return !isPlanFixed || this.#written.size === 0;
+    return error instanceof ConflictError && this.#driver.canReplan && !isPlanFixed;
+  }
+
+  async #acquireLock(): Promise<void> {
+    const { force = false, signal, reporter } = this.#options;
+    let event: LockEvent = { state: "done" };
+    try {
+      const onWaiting = () => reporter?.onLock?.({ state: "waiting" });
+      this.#lock = await this.#driver.acquireLock({ signal, onWaiting });
+    } catch (error) {
+      // An urgent repair must be possible while the holder is frozen or the leader is unreachable.
+      if (!(force && error instanceof LockUnavailableError)) throw error;
+      event = { state: "skipped", reason: error.message };
+    } finally {
+      reporter?.onLock?.(event);
+    }
+  }
+
+  /** @throws LockLostError unless the change is forced and has already been planned again for this reason */
+  async #confirmLock(): Promise<void> {
+    const { force = false, reporter } = this.#options;
+    try {
+      await this.#lock?.confirm();
+    } catch (error) {
+      const canSkip = force && this.#wasLockLost;
+      this.#wasLockLost = true;
+      if (!(canSkip && error instanceof LockLostError)) throw error;
+      await this.#releaseLock();
+      reporter?.onLock?.({ state: "skipped", reason: error.message });
+    }
+  }
+
+  async #releaseLock(): Promise<void> {
+    await this.#lock?.release();
+    this.#lock = null;
+  }
+
   async #attempt(): Promise<ChangeResult<Plan>> {
     const { force = false, dryRun = false, expectedDigest, signal, reporter } = this.#options;
+    const needsConfirmation = expectedDigest === undefined && reporter?.confirm !== undefined;
+    if (!dryRun && !needsConfirmation) await this.#acquireLock();
     const plan = await this.#driver.prepare();
     this.#plan = plan;
     await reporter?.onPlan?.(plan);
@@ -93,26 +149,29 @@ class ChangeRun<Plan extends PreparedPlan> {
         hints: ["correct the errors, or use --force to apply the changes anyway"],
       });
     if (dryRun) return this.#toResult(plan.steps.length === 0 ? "unchanged" : "planned", plan);
-    if (!(await this.#confirm(plan))) {
+    if (needsConfirmation && !(await this.#confirm(plan))) {
       // An earlier attempt may have committed some steps before a conflict occurred.
       await this.#rollBack();
       return this.#toResult("planned", plan);
     }
     if (this.#written.size === 0) signal?.throwIfAborted();
     for (const step of plan.steps) await this.#commit(step);
+    await this.#releaseLock();
 
     reporter?.onVerifying?.(null);
     const verification = await this.#driver.verify(plan);
     return { ...this.#toResult(this.#written.size === 0 ? "unchanged" : "applied", plan), verification };
   }
 
-  /** @throws ConflictError if the plan has changed in the meantime */
+  /**
+   * Asks for approval, and then acquires the lock.
+   *
+   * @throws ConflictError if the plan has changed in the meantime
+   */
   async #confirm(plan: Plan): Promise<boolean> {
-    const { expectedDigest, reporter } = this.#options;
-    if (plan.steps.length === 0 || expectedDigest !== undefined || reporter?.confirm === undefined)
-      return true;
-    if (!(await reporter.confirm(plan))) return false;
-    // Compute the plan again, because the user may have taken a long time to answer.
+    if (plan.steps.length === 0) return true;
+    if (!(await this.#options.reporter?.confirm?.(plan))) return false;
+    await this.#acquireLock();
     if ((await this.#driver.prepare()).digest !== plan.digest)
       throw new ConflictError("the databases changed after planning");
     return true;
@@ -120,7 +179,7 @@ class ChangeRun<Plan extends PreparedPlan> {
 
   async #commit(step: Plan["steps"][number]): Promise<void> {
     try {
-      await this.#driver.commit(step);
+      await this.#driver.commit(step, () => this.#confirmLock());
     } catch (error) {
       if (error instanceof UnknownOutcomeError) this.#uncertain = step;
       throw error;

@@ -15,9 +15,11 @@ export type {
   ChangeResult,
   EditPlan,
   EditStep,
+  LockEvent,
   PreparedPlan,
   Verification,
 } from "./run-types.ts";
 export { ChangeError } from "./run-types.ts";
 export type { IcTableSelection, OpenDatabase } from "./session.ts";
 export { ChangeSession } from "./session.ts";
+export { acquireWriterLock } from "./writer-lock.ts";

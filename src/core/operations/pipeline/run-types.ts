@@ -60,16 +60,32 @@ export interface Verification {
   readonly problems: readonly Problem[];
 }
 
+/**
+ * The progress of a request for the writer lock, which a change holds from planning to its last commit.
+ *
+ * - `waiting`: another change holds the lock
+ * - `done`: the lock has been acquired, or the change is about to fail
+ * - `skipped`: the change continues without the lock, because it is forced
+ */
+export type LockEvent =
+  | { readonly state: "waiting" | "done" }
+  | { readonly state: "skipped"; readonly reason: string };
+
 /** Receives the progress of a change. A `ProblemError` that a method throws fails the change. */
 export interface ChangeReporter<Plan extends PreparedPlan = EditPlan> {
-  /** Called with each plan, before the plan is refused or confirmed. */
+  /** Called with the progress of each request for the writer lock. A dry run does not request the lock. */
+  onLock?(event: LockEvent): void;
+  /**
+   * Called with each plan, before the plan is refused or confirmed. Unless `confirm` follows, the writer lock is
+   * held during the call, so it must not wait for a user or for another change.
+   */
   onPlan?(plan: Plan): void | Promise<void>;
   /**
-   * Approves a plan that has steps. Without this method, every plan is approved. The plan is computed again
-   * afterwards, and is committed only if it is still the same.
+   * Approves a plan that has steps. Without this method, every plan is approved. The writer lock is not held during
+   * the call. The plan is computed again under the lock, and is committed only if it is still the same.
    */
   confirm?(plan: Plan): boolean | Promise<boolean>;
-  /** Called when a concurrent write has invalidated the plan. `onPlan` follows. */
+  /** Called when a concurrent write or the loss of the writer lock has invalidated the plan. `onPlan` follows. */
   onReplan?(): void;
   /** Called after each step has been written. */
   onCommitted?(step: Plan["steps"][number]): void;
@@ -83,7 +99,7 @@ export interface ChangeReporter<Plan extends PreparedPlan = EditPlan> {
 
 /** The options of every operation that writes. */
 export interface ChangeOptions<Plan extends PreparedPlan = EditPlan> {
-  /** Applies the plan even if it has errors. Default: false. */
+  /** Applies the plan even if it has errors, or if the writer lock cannot be acquired. Default: false. */
   readonly force?: boolean | undefined;
   /** Returns the plan without writing. Default: false. */
   readonly dryRun?: boolean | undefined;
@@ -92,7 +108,10 @@ export interface ChangeOptions<Plan extends PreparedPlan = EditPlan> {
    * called.
    */
   readonly expectedDigest?: string | undefined;
-  /** The time limit for each transaction and for verification, in milliseconds. Default: that of the session. */
+  /**
+   * The time limit for the writer lock, for each transaction and for verification, in milliseconds. Default: that of
+   * the session.
+   */
   readonly timeout?: number | undefined;
   /**
    * Cancels the change. Before the first write, the operation throws `signal.reason`. Afterwards, it commits the

@@ -20,6 +20,9 @@ import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
 import { ProblemError } from "#core/util/problem";
 
+/** How long a database can take to catch up. The writer lock is held meanwhile, so other changes wait too. */
+const MAX_CATCH_UP_MS = 10_000;
+
 /** A synchronized replica that an operation reads and writes. */
 export interface OpenDatabase<D extends DatabaseName> extends RowSource<Schemas[D]> {
   readonly replica: Replica<Schemas[D]>;
@@ -104,6 +107,26 @@ export class ChangeSession {
   close(): Promise<void> {
     this.#isClosed = true;
     return this.#clients.close();
+  }
+
+  /**
+   * @internal Waits until the replicas contain every change that was committed before this call. A zone that does
+   * not catch up is marked as unreachable.
+   *
+   * @param timeout in milliseconds
+   * @throws ProblemError if an IC database does not catch up
+   */
+  async catchUp(timeout: number): Promise<void> {
+    this.#requireOpen();
+    await Promise.all(
+      this.watcher.follower.databases.map((monitored) => {
+        const { database, zone } = monitored;
+        const isIc = database === "icNb" || database === "icSb";
+        const endpoint = isIc ? this.endpoints[database] : this.endpoints.zones[zone ?? -1]?.[database];
+        return endpoint && monitored.catchUp(endpoint, Math.min(timeout, MAX_CATCH_UP_MS));
+      }),
+    );
+    void [this.icNb, this.icSb];
   }
 
   /** @internal Returns the contents of the replicas. The result is valid until their next change. */

@@ -5,7 +5,7 @@ import { createHash } from "node:crypto";
 import type { Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import type { ChangeDriver, ChangeOptions, ChangeResult, PreparedPlan } from "../pipeline/index.ts";
-import { executeChange, UnknownOutcomeError } from "../pipeline/index.ts";
+import { acquireWriterLock, executeChange, UnknownOutcomeError } from "../pipeline/index.ts";
 import type { RbacConnection, RbacState } from "./database.ts";
 import { readRbacStates } from "./database.ts";
 import { parseListener } from "./probe-listener.ts";
@@ -49,13 +49,18 @@ export async function applyRbacChange(
 ): Promise<ChangeResult<RbacPlan>> {
   const driver: ChangeDriver<RbacPlan> = {
     canReplan: false,
+    async acquireLock(lockOptions) {
+      // Report an unreachable or restricted server at once, instead of waiting for its lock.
+      await readAsAdministrator(connection);
+      const { timeout = connection.timeout } = options;
+      return acquireWriterLock(connection.endpoints.icNb, { ...lockOptions, timeout });
+    },
     async prepare() {
-      const states = await readRbacStates(connection);
-      for (const state of states) await requireAdministrator(state);
-      const planned = await change.plan(states);
+      const planned = await change.plan(await readAsAdministrator(connection));
       return { ...planned, digest: computeDigest(planned), nextSteps: change.nextSteps };
     },
-    async commit(step) {
+    async commit(step, confirmLock) {
+      await confirmLock();
       try {
         await step.apply();
       } catch (error) {
@@ -92,6 +97,12 @@ async function findUnfinishedWork(change: RbacChange, states: readonly RbacState
     hints: ["run the command again"],
   }));
   return remaining.length > 0 ? remaining : ((await change.verify?.(states)) ?? []);
+}
+
+async function readAsAdministrator(connection: RbacConnection): Promise<readonly RbacState[]> {
+  const states = await readRbacStates(connection);
+  for (const state of states) await requireAdministrator(state);
+  return states;
 }
 
 /** Rejects a connection through a listener that is restricted, or that the change would restrict or remove. */

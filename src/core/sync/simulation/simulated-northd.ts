@@ -28,8 +28,8 @@ export async function bindRemotePorts(zone: SimulatedZone): Promise<boolean> {
 }
 
 /**
- * Updates the SB bindings of the transit ports whose NB rows differ from `original`. The bindings of all other
- * ports stay as they are, so that existing faults remain visible.
+ * Updates the SB bindings of the transit ports whose NB rows differ from `original`, or that ovn-northd has not
+ * processed yet. The bindings of all other ports stay as they are, so that existing faults remain visible.
  */
 export async function bindChangedTransitPorts(zone: SimulatedZone, original: ZoneView): Promise<void> {
   const { view } = zone;
@@ -43,7 +43,8 @@ export async function bindChangedTransitPorts(zone: SimulatedZone, original: Zon
     const router = peer && view.nbIndexes.routerByPort.get(peer._uuid);
     const parent = view.nbIndexes.switchByPort.get(port._uuid);
     if (peer === undefined || router === undefined || parent === undefined) continue;
-    if (serializeLink(view, port.name) === serializeLink(original, port.name)) continue;
+    if (isProcessed(view, peer) && serializeLink(view, port.name) === serializeLink(original, port.name))
+      continue;
     if (router.enabled === false) continue;
     const mac = [[peer.mac, ...peer.networks].join(" ")];
     const datapath = [router._uuid, "logical-router"] as const;
@@ -58,6 +59,12 @@ export async function bindChangedTransitPorts(zone: SimulatedZone, original: Zon
     else writer.remove(formatRedirectPortName(peer.name));
   }
   await writer.commit();
+}
+
+/** Checks whether SB has a router port with its current addresses. ovn-northd copies them verbatim. */
+function isProcessed({ sbIndexes }: ZoneView, { name, mac, networks }: LogicalRouterPort): boolean {
+  const addresses = sbIndexes.portByName.get(name)?.mac[0]?.split(" ") ?? [];
+  return [mac, ...networks].every((address) => addresses.includes(address));
 }
 
 function listLocalTransitPorts({ nbIndexes }: ZoneView): LogicalSwitchPort[] {

@@ -7,6 +7,7 @@ import type {
   PreparedPlan,
 } from "#core/operations/pipeline/index";
 import { ChangeError, executeChange, UnknownOutcomeError } from "#core/operations/pipeline/index";
+import { LockLostError, LockUnavailableError } from "#core/operations/pipeline/writer-lock";
 
 type Plan = PreparedPlan<string>;
 
@@ -16,19 +17,42 @@ interface Scenario {
   /** The error of the first attempt to commit the second step. */
   readonly failure?: Error;
   readonly canReplan?: boolean;
+  readonly lock?: "unavailable" | "lost once" | "always lost";
+  /** Receives "lock" and "unlock". */
+  readonly events?: string[];
 }
 
 /** Runs the steps "reserve" and "attach". Only "reserve" can be rolled back. */
-async function runSteps({ options = {}, errors = [], failure, canReplan = true }: Scenario) {
+async function runSteps({
+  options = {},
+  errors = [],
+  failure,
+  canReplan = true,
+  lock,
+  events = [],
+}: Scenario) {
+  let losses = 0;
   const written = new Set<string>();
   const failures = failure === undefined ? [] : [failure];
   const driver: ChangeDriver<Plan> = {
     canReplan,
+    async acquireLock() {
+      if (lock === "unavailable") throw new LockUnavailableError("the lock is held");
+      events.push("lock");
+      return {
+        async confirm() {
+          if (lock === "always lost" || (lock === "lost once" && losses++ === 0))
+            throw new LockLostError("lost");
+        },
+        release: async () => void events.push("unlock"),
+      };
+    },
     async prepare() {
       const steps = ["reserve", "attach"].filter((step) => !written.has(step));
       return { steps, errors, digest: steps.join() };
     },
-    async commit(step) {
+    async commit(step, confirmLock) {
+      await confirmLock();
       if (step === "attach" && failures.length > 0) throw failures.shift();
       written.add(step);
     },
@@ -84,6 +108,23 @@ test.each<[string, Scenario, unknown[]]>([
     { failure: new UnknownOutcomeError("connection lost") },
     ["failed", true, null],
   ],
+  [
+    "a lost lock causes a new plan, even with an expected digest",
+    { lock: "lost once", canReplan: false, options: { expectedDigest: "reserve,attach" } },
+    ["applied", true, true],
+  ],
+  ["a lock that is always lost fails the change", { lock: "always lost" }, ["failed", false, false]],
+  [
+    "a forced change survives repeated losses of the lock",
+    { lock: "always lost", options: { force: true } },
+    ["applied", true, true],
+  ],
+  [
+    "a forced change needs no lock",
+    { lock: "unavailable", options: { force: true } },
+    ["applied", true, true],
+  ],
+  ["a dry run needs no lock", { lock: "unavailable", options: { dryRun: true } }, ["planned", false, false]],
 ])("%s", async (_title, scenario, expected) => {
   expect(await runSteps(scenario)).toEqual(expected);
 });
@@ -109,6 +150,30 @@ test("a conflict is reported between the two plans", async () => {
     "committed attach",
     "verifying",
   ]);
+});
+
+test.each([
+  ["without a prompt", false, ["lock", "plan", "reserve", "attach", "unlock", "verify"]],
+  ["with a prompt", true, ["plan", "prompt", "lock", "reserve", "attach", "unlock", "verify"]],
+])(
+  "a change %s holds the lock for its commits, but not for verification",
+  async (_title, prompts, expected) => {
+    const events: string[] = [];
+    const reporter = {
+      onPlan: () => void events.push("plan"),
+      ...(prompts && { confirm: () => events.push("prompt") > 0 }),
+      onCommitted: (step: string) => events.push(step),
+      onVerifying: () => events.push("verify"),
+    };
+    await runSteps({ events, options: { reporter } });
+    expect(events).toEqual(expected);
+  },
+);
+
+test("a refused change releases the lock", async () => {
+  const events: string[] = [];
+  await runSteps({ events, errors });
+  expect(events).toEqual(["lock", "unlock"]);
 });
 
 test("a signal that is aborted before the first write rejects with its reason", async () => {

@@ -1,0 +1,141 @@
+// Changes that run at the same time: the writer lock, and the verification of one change among several.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { Session } from "ovsdb-client-ts";
+import { expect, onTestFinished, test } from "vitest";
+import { NO_ELECTIONS, startCluster } from "#client/test/fixtures/index";
+import * as core from "#core/index";
+import { WRITER_LOCK } from "#core/operations/pipeline/writer-lock";
+import { icNb } from "#core/schema/ic-nb";
+import { icSb } from "#core/schema/ic-sb";
+import { joinCtlCommands } from "#test/harness/command-line";
+import { OVN_ICCTL_COMMAND, runOvnIc } from "#test/harness/programs/ic-daemon";
+import { waitUntil } from "#test/harness/wait";
+import { claimGatewayPorts } from "#test/harness/zones/gateway-claims";
+import { listLearnedRoutes, selectRows, startTwoZones } from "#test/harness/zones/zones";
+
+async function openSession(options: core.SessionOptions): Promise<core.ChangeSession> {
+  const session = await core.openSession(options);
+  onTestFinished(() => session.close());
+  return session;
+}
+
+async function openTwoZones() {
+  const zones = await startTwoZones();
+  const { env, azs } = zones.sandbox;
+  for (const n of [1, 2]) {
+    await claimGatewayPorts(zones.sandbox, `az${n}`, `gw${n}`);
+    await zones.nbctl(`az${n}`, "--wait=sb", "lrp-set-gateway-chassis", "lr1-ts1", `gw${n}`);
+  }
+  await zones.settled();
+  const remotes = { icNb: env["OVN_IC_NB_DB"] ?? "", icSb: env["OVN_IC_SB_DB"] ?? "" };
+  const session = await openSession({ ...remotes, zones: Object.fromEntries(azs) });
+  return { ...zones, remotes, session };
+}
+
+/** Returns the writer lock on a new connection. */
+async function connectLock(remotes: string) {
+  const session = new Session({ remotes, database: icNb.name });
+  onTestFinished(() => session.close());
+  session.start();
+  await session.whenUp();
+  return session.lock(WRITER_LOCK);
+}
+
+const link = { zone: "az1", router: "lr1", transit: "ts1" };
+
+test("of two concurrent aggregates that hide each other's routes, the second is refused", async () => {
+  const { sandbox, session, settled } = await openTwoZones();
+  const results = await Promise.allSettled(
+    ["az1", "az2"].map((zone) => core.attachRouter(session, { ...link, zone, aggregate: ["10.0.0.0/16"] })),
+  );
+  const statuses = results.map((one) => (one.status === "fulfilled" ? one.value : one.reason.result).status);
+  expect(statuses.sort()).toEqual(["applied", "refused"]);
+  await settled();
+  for (const zone of ["az1", "az2"]) expect(await listLearnedRoutes(sandbox, zone)).toHaveLength(1);
+});
+
+test("a plan conflicts with an earlier change that ovn-northd has not processed", async () => {
+  const { sandbox, session, nbctl } = await openTwoZones();
+  await sandbox.processes.get("az2/northd")?.stop();
+  await nbctl("az2", "set", "Logical_Router_Port", "lr1-ts1", 'mac="aa:aa:aa:aa:aa:99"');
+  const attaching = core.attachRouter(session, { ...link, mac: "aa:aa:aa:aa:aa:99" }, { dryRun: true });
+  const text = expect.stringContaining("aa:aa:aa:aa:aa:99");
+  await expect(attaching).rejects.toMatchObject({
+    result: { plan: { errors: expect.arrayContaining([expect.objectContaining({ text })]) } },
+  });
+});
+
+test("20 concurrent attachments all succeed without replanning", async () => {
+  const { sandbox, session, nbctl } = await openTwoZones();
+  const routers = Array.from({ length: 20 }, (_, i) => `r${i}`);
+  await nbctl("az1", ...joinCtlCommands(...routers.map((router) => `lr-add ${router}`)));
+  let replans = 0;
+  const options = { timeout: 120_000, reporter: { onReplan: () => void replans++ } };
+  const results = await Promise.all(
+    routers.map((router) => core.attachRouter(session, { ...link, router }, options)),
+  );
+  expect(results.flatMap(({ verification }) => verification?.problems)).toEqual([]);
+  expect(replans).toBe(0);
+  expect(await selectRows(sandbox, "ic.sb", "Port_Binding", "address")).toHaveLength(22);
+});
+
+test("a command reports that it waits for the lock, and ends on a timeout or SIGINT unless it is forced", async () => {
+  const { sandbox, remotes } = await openTwoZones();
+  await (await connectLock(remotes.icNb)).acquire();
+  const run = (line: string) => runOvnIc(sandbox, ...line.split(" "));
+  const waiting = "ovn-icctl az drain: waiting for another command to release the writer lock in IC-NB\n";
+
+  const [file = "", ...args] = [...OVN_ICCTL_COMMAND, "az", "drain", "az1", "--yes"];
+  const child = spawn(file, args, { env: { ...process.env, ...sandbox.env } });
+  let stderr = "";
+  child.stderr.on("data", (data) => {
+    stderr += data;
+  });
+  await waitUntil(() => stderr === waiting, "the command waits");
+  child.kill("SIGINT");
+  expect(await once(child, "close")).toEqual([null, "SIGINT"]);
+  expect(stderr).toBe(`${waiting}ovn-icctl az drain: interrupted while waiting for the writer lock\n`);
+
+  const [timedOut, dryRun] = await Promise.all([
+    run("az drain az1 --yes --timeout=2"),
+    run("az drain az1 --dry-run"),
+  ]);
+  expect(timedOut.stderr).toMatch(/another command still holds it after 2 s\n.*resume or kill it\n/);
+  expect([timedOut.status, dryRun.status]).toEqual([1, 2]);
+
+  const forced = await run("az drain az1 --yes --force --timeout=2");
+  expect(forced.stderr).toContain("continuing because of --force");
+  await waitUntil(async () => (await listLearnedRoutes(sandbox, "az2")).length === 0, "az1 is drained");
+});
+
+test("a change in a cluster waits at the leader, and plans again if it loses the lock", async () => {
+  const other_config = new Map([["subnet", "169.254.1.0/24"]]);
+  const [north, south] = await Promise.all([
+    startCluster({
+      schema: icNb,
+      electionTimer: NO_ELECTIONS,
+      seed: (txn) => void txn.insert("Transit_Switch", { name: "ts1", other_config }),
+    }),
+    startCluster({ schema: icSb, electionTimer: NO_ELECTIONS }),
+  ]);
+  onTestFinished(() => north.stop());
+  onTestFinished(() => south.stop());
+  const session = await openSession({ icNb: north.remotes, icSb: south.remotes });
+  const lock = await connectLock(north.remotes);
+  await lock.acquire();
+  const events: string[] = [];
+  const reporter: core.ChangeReporter = {
+    onLock({ state }) {
+      events.push(state);
+      if (state === "waiting") void lock.release();
+    },
+    async onPlan() {
+      if (!events.includes("replan")) await lock.steal();
+    },
+    onReplan: () => void events.push("replan"),
+    onCommitted: () => void events.push("committed"),
+  };
+  await core.reserveAddresses(session, { transitSwitch: "ts1" }, { reporter });
+  expect(events).toEqual(["waiting", "done", "replan", "waiting", "done", "committed"]);
+});
