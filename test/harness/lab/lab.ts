@@ -254,8 +254,8 @@ export class Lab {
     return this.#expandUuidPlaceholders(command.replace(text, uuid.trim()));
   }
 
-  /** Waits until every northd has processed NB. */
-  async waitForNorthd(): Promise<void> {
+  /** Waits until northd has processed NB in `zones`, which defaults to the zones of the current scenario. */
+  async waitForNorthd(zones = this.#active): Promise<void> {
     let over = false;
     // northd 26.03.1 may fail an assertion when a switch is deleted and recreated. Restart northd, as its
     // --monitor option would.
@@ -266,8 +266,8 @@ export class Lab {
       await process?.start();
       void watch(zone);
     };
-    for (const zone of this.#active) watch(zone).catch(() => {});
-    await this.#databases.waitForNorthd(this.#active).finally(() => {
+    for (const zone of zones) watch(zone).catch(() => {});
+    await this.#databases.waitForNorthd(zones).finally(() => {
       over = true;
     });
   }

@@ -43,7 +43,8 @@ export class DummyChassis {
   /** The MAC of the tunnel endpoint. */
   readonly mac: string;
   readonly #directory: string;
-  readonly #daemons: ChildDaemon[] = [];
+  readonly #daemons = new Map<string, ChildDaemon>();
+  #controllerCommand: readonly string[] = [];
   readonly #connections = new Map<string, Connection>();
   /** The capture file of each port, and the position of the first unread frame. */
   readonly #captures = new Map<string, { readonly file: number; position: number }>();
@@ -95,12 +96,26 @@ export class DummyChassis {
     await this.waitForSwitch();
     await this.#appctl("netdev-dummy/ip4addr", "br-phys", `${this.address}/24`);
     await this.#appctl("ovs/route/add", `${this.address}/24`, "br-phys");
-    const controller = locateProgram(installation, "usr/bin", "ovn-controller");
-    await this.#startDaemon("ovn-controller", [...controller, `unix:${socket}`]);
+    this.#controllerCommand = [...locateProgram(installation, "usr/bin", "ovn-controller"), `unix:${socket}`];
+    await this.startController();
+  }
+
+  /** Starts ovn-controller, which must not be running. */
+  startController(): Promise<void> {
+    return this.#startDaemon("ovn-controller", this.#controllerCommand);
+  }
+
+  /** Kills ovn-controller. The chassis stays registered, and keeps its flows and BFD sessions. */
+  async killController(): Promise<void> {
+    await this.#daemons.get("ovn-controller")?.kill();
+  }
+
+  get isControllerRunning(): boolean {
+    return this.#daemons.get("ovn-controller")?.running ?? false;
   }
 
   async stop(): Promise<void> {
-    await Promise.all(this.#daemons.map((daemon) => daemon.kill()));
+    await Promise.all([...this.#daemons.values()].map((daemon) => daemon.kill()));
     for (const { file } of this.#captures.values()) closeSync(file);
     this.#captures.clear();
   }
@@ -152,19 +167,34 @@ export class DummyChassis {
     await this.#appctl("revalidator/purge");
   }
 
-  /**
-   * Discards cached flows, tracked connections and learned MACs. Also sets the MACs of the other tunnel
-   * endpoints.
-   */
-  async resetDatapath(peers: readonly DummyChassis[]): Promise<void> {
-    await Promise.all([
-      ...peers.map(({ address, mac }) => this.#appctl("tnl/neigh/set", "br-phys", address, mac)),
-      this.#appctl("dpctl/flush-conntrack"),
-      this.#appctl("fdb/flush"),
-    ]);
+  /** Sets the MACs of the other tunnel endpoints. */
+  async setNeighbours(peers: readonly DummyChassis[]): Promise<void> {
+    await Promise.all(
+      peers.map(({ address, mac }) => this.#appctl("tnl/neigh/set", "br-phys", address, mac)),
+    );
+  }
+
+  /** Checks whether all BFD sessions are up at both ends. The result is true if there are none. */
+  async areBfdSessionsUp(): Promise<boolean> {
+    return !/Session State: (?!up)/.test(await this.#appctl("bfd/show"));
+  }
+
+  /** Returns the tunnel frames that the chassis has transmitted of its own accord, such as BFD packets. */
+  takeUnderlayFrames(): Buffer[] {
+    return this.#readCapture(UNDERLAY_PORT);
+  }
+
+  /** Discards cached flows, tracked connections and learned MACs. */
+  async resetDatapath(): Promise<void> {
+    await Promise.all([this.#appctl("dpctl/flush-conntrack"), this.#appctl("fdb/flush")]);
     await this.#runMainLoop();
     await this.#appctl("revalidator/purge");
     this.#readCaptures();
+  }
+
+  /** Injects a frame into a port. The frames that the chassis transmits remain unread. */
+  async inject(port: string, frame: Buffer): Promise<void> {
+    await this.#appctl("netdev-dummy/receive", port, frame.toString("hex"));
   }
 
   /**
@@ -172,10 +202,7 @@ export class DummyChassis {
    * frame in the next iteration of its main loop, so the result is complete even on a slow machine.
    */
   async receive(port: string, frame: Buffer): Promise<TransmittedFrame[]> {
-    await Promise.all([
-      this.#appctl("netdev-dummy/receive", port, frame.toString("hex")),
-      this.#runMainLoop(),
-    ]);
+    await Promise.all([this.inject(port, frame), this.#runMainLoop()]);
     return this.#readCaptures();
   }
 
@@ -242,7 +269,7 @@ export class DummyChassis {
     const env = { ...process.env, OVS_RUNDIR: this.#directory, OVN_RUNDIR: this.#directory };
     const log = this.#path(`${name}.log`);
     const daemon = new ChildDaemon([...command, "-vconsole:warn", "-vsyslog:off"], log, { env });
-    this.#daemons.push(daemon);
+    this.#daemons.set(name, daemon);
     const path = socket ?? this.#path(`${name}.${daemon.pid}.ctl`);
     const tryConnect = () =>
       new Promise<boolean>((resolve, reject) => {

@@ -5,8 +5,9 @@
  * next. A packet therefore counts as lost once no frames remain to be forwarded. No timeout is involved.
  *
  * Hosts have static neighbour tables and do not answer ARP or ND. The oracle does not wait for packets that
- * ovn-controller generates, and does not forward BFD packets in the time between flows. Give each gateway
- * port one chassis, and give each next hop a switch port or a Static_MAC_Binding.
+ * ovn-controller generates. Give each next hop a switch port or a Static_MAC_Binding. BFD packets are
+ * forwarded only while the oracle sends a flow or waits for a change, so a port with several gateway chassis
+ * needs `bfdToleranceCommand`.
  */
 import { isIPv4 } from "node:net";
 import { isDeepStrictEqual } from "node:util";
@@ -14,7 +15,7 @@ import type { SandboxOptions } from "#sandbox/index";
 import { findInstallation } from "#sandbox/installation";
 import { DatabaseClients } from "../databases/database-clients.ts";
 import { getSandboxRemotes } from "../databases/names.ts";
-import type { Lab } from "../lab/lab.ts";
+import type { ControllerImplementation, Lab } from "../lab/lab.ts";
 import { startLab } from "../lab/releases.ts";
 import type { OvnRelease } from "../programs/ovn-sid.ts";
 import { ensureSidOvn } from "../programs/ovn-sid.ts";
@@ -47,6 +48,8 @@ export interface PacketDeployment {
   /** Commands for `Lab.run`. The controllers become idle after each step. */
   readonly steps: readonly (readonly string[])[];
   readonly hosts: readonly PacketHost[];
+  /** The controller of all zones. The default is this project's. */
+  readonly controller?: ControllerImplementation;
 }
 
 export interface PacketFlow {
@@ -130,11 +133,18 @@ export class PacketOracle {
     await this.lab.stop();
   }
 
+  /** @throws Error if the chassis does not exist. */
+  getChassis(name: string): DummyChassis {
+    const chassis = this.#allChassis.find((one) => one.name === name);
+    if (chassis === undefined) throw new Error(`no chassis ${name}`);
+    return chassis;
+  }
+
   /**
    * Replaces the current deployment, and waits until the chassis forward packets according to the new
    * deployment.
    */
-  async deploy({ zones, encapsulations, steps, hosts }: PacketDeployment): Promise<void> {
+  async deploy({ zones, encapsulations, steps, hosts, controller }: PacketDeployment): Promise<void> {
     this.#chassis = this.#allChassis.filter(({ zone }) => zones.includes(zone.name));
     this.#hosts = hosts;
     await Promise.all(
@@ -146,8 +156,8 @@ export class PacketOracle {
       ),
     );
     await this.lab.reset(zones);
-    await this.#waitForChassis();
-    await this.lab.startControllers(() => "ovn-ic-tools");
+    await this.#waitForChassis(this.#chassis);
+    await this.lab.startControllers(() => controller ?? "ovn-ic-tools");
     for (const commands of steps) {
       await this.lab.run(commands);
       await this.lab.settle();
@@ -245,28 +255,53 @@ export class PacketOracle {
   }
 
   /**
+   * Waits until the chassis of `zones` forward packets according to the current NB contents, without waiting
+   * for the interconnection controllers. A chassis whose ovn-controller was killed is skipped.
+   */
+  async waitForFlows(zones: readonly string[]): Promise<void> {
+    await this.#settle(
+      this.#chassis.filter((one) => zones.includes(one.zone.name) && one.isControllerRunning),
+      async () => {},
+    );
+  }
+
+  /**
    * Waits for northd, the controllers and the chassis in turn, and repeats until the OpenFlow flows stop
    * changing.
    */
-  async #settle(): Promise<void> {
+  async #settle(chassis = this.#chassis, waitForControllers = () => this.lab.settle()): Promise<void> {
     let before: string[] = [];
+    await Promise.all(this.#chassis.map((one) => one.setNeighbours(this.#chassis)));
     await waitUntil(async () => {
-      await this.lab.settle();
-      await Promise.all(this.#chassis.map((one) => one.waitForSwitch().then(() => one.recompute())));
-      await this.#waitForChassis();
-      const flows = await Promise.all(this.#chassis.map((one) => one.dumpFlows()));
+      await waitForControllers();
+      await Promise.all(chassis.map((one) => one.waitForSwitch().then(() => one.recompute())));
+      await this.#waitForChassis(chassis);
+      await waitUntil(() => this.#exchangeBfdPackets(), "the BFD sessions are up");
+      const flows = await Promise.all(chassis.map((one) => one.dumpFlows()));
       const isStable = isDeepStrictEqual(flows, before);
       before = flows;
       return isStable;
     }, "the OpenFlow flows stop changing");
-    await Promise.all(this.#chassis.map((one) => one.resetDatapath(this.#chassis)));
+    await Promise.all(this.#chassis.map((one) => one.resetDatapath()));
   }
 
-  /** Waits until every chassis is registered and has installed the flows for the current NB contents. */
-  async #waitForChassis(): Promise<void> {
-    await this.lab.waitForNorthd();
+  /** Forwards the last tunnel frame of each chassis to each peer. Returns whether all BFD sessions are up. */
+  async #exchangeBfdPackets(): Promise<boolean> {
+    for (const sender of this.#chassis) {
+      const frames = sender.takeUnderlayFrames();
+      for (const receiver of this.#chassis) {
+        const frame = frames.findLast((one) => getDestinationMac(one) === receiver.mac);
+        if (frame !== undefined) await receiver.inject(UNDERLAY_PORT, frame);
+      }
+    }
+    return (await Promise.all(this.#chassis.map((one) => one.areBfdSessionsUp()))).every(Boolean);
+  }
+
+  /** Waits until each chassis is registered and has installed the flows for the current NB contents. */
+  async #waitForChassis(chassis: readonly DummyChassis[]): Promise<void> {
+    await this.lab.waitForNorthd([...new Set(chassis.map(({ zone }) => zone.name))]);
     await Promise.all(
-      this.#chassis.map(async ({ name, zone }) => {
+      chassis.map(async ({ name, zone }) => {
         const [global] = await this.#databases.select(`${zone.name}.sb`, "SB_Global");
         await waitUntil(async () => {
           const rows = await this.#databases.select(`${zone.name}.sb`, "Chassis_Private");

@@ -68,6 +68,11 @@ export function transitCommands(n: number, k: number): string[] {
   return routerPortCommands(n, `ts${k}`, `02:00:01:0${n}:0${k}:01 ${networks}`);
 }
 
+/** Makes the BFD sessions of zone `n` survive 255 s without a packet, the maximum at the default interval. */
+export function bfdToleranceCommand(n: number): string {
+  return `az${n} set NB_Global . options:bfd-mult=255`;
+}
+
 function routerPortCommands(n: number, logicalSwitch: string, macAndNetworks: string): string[] {
   const [port, peer] = [`lr${n}-${logicalSwitch}`, `${logicalSwitch}-lr${n}`];
   return [
