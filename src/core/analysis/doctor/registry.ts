@@ -18,6 +18,7 @@ export { encapTypeMismatch } from "./checks/gateways/encap-type-mismatch.ts";
 export { gatewayFiltered } from "./checks/gateways/gateway-filtered.ts";
 export { gatewayMissing } from "./checks/gateways/gateway-missing.ts";
 export { gatewayNotRegistered } from "./checks/gateways/gateway-not-registered.ts";
+export { gatewayNotResponding } from "./checks/gateways/gateway-not-responding.ts";
 export { gatewayWithoutTunnel } from "./checks/gateways/gateway-without-tunnel.ts";
 export { datapathKeyMismatch } from "./checks/keys/datapath-key-mismatch.ts";
 export { datapathKeysExhausted } from "./checks/keys/datapath-keys-exhausted.ts";

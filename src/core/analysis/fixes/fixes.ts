@@ -53,6 +53,7 @@ export function chassisSettingFix(
 }
 
 const NORTHD_HOST = "the ovn-northd host";
+const CONTROLLER_HOST = "the ovn-ic host";
 
 /**
  * Builds a command that restarts ovn-northd. Unlike `ovn-ctl start_northd`, a restart also replaces a hung
@@ -74,12 +75,22 @@ export function recomputeNorthdFix(zone: string): Fix {
  */
 export function restartControllerFix(zone: string): Fix {
   const argv = ["/usr/share/ovn/scripts/ovn-ctl", "restart_ic"];
-  return { zone, argv, host: "the ovn-ic host" };
+  return { zone, argv, host: CONTROLLER_HOST };
+}
+
+/** Builds a command that shows the state of a zone's controller. */
+export function controllerStatusFix(zone: string): Fix {
+  return { zone, argv: ["ovn-appctl", "-t", "ovn-ic", "status"], host: CONTROLLER_HOST };
 }
 
 /** Reconciles a zone once. */
 export function syncOnceFix(zone: string): Fix {
   return { zone, argv: ["ovn-icctl", "sync", "--once"] };
+}
+
+/** Returns whether a fix was built by `syncOnceFix`. */
+export function isSyncOnceFix({ argv }: Fix): boolean {
+  return argv.join(" ") === "ovn-icctl sync --once";
 }
 
 /** Resumes route advertisement in a drained zone. */

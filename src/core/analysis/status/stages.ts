@@ -1,7 +1,7 @@
 /** Assigns each `doctor` check to a `status` stage, and describes the stages that have no problems. */
 
+import type { ZoneLiveness } from "#core/deployment/liveness/liveness";
 import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
-import { getControllerRunning } from "#core/deployment/state/fleet-state";
 import { isAggregateRoute, isDrained, isLearnedRoute } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { DOCTOR_CHECKS, getCheckGroup } from "../doctor/index.ts";
@@ -63,7 +63,7 @@ export function describeStage(fleet: FleetState, zone: ZoneState, stage: StatusS
     case "databases":
       return "NB and SB reachable";
     case "controller":
-      return getControllerRunning(zone) === true ? "running" : "not running (muted)";
+      return describeController(zone.liveness);
     case "gateways":
       return formatCountedNoun(gatewayByZone.count(uuid), "gateway");
     case "ports":
@@ -78,6 +78,12 @@ export function describeStage(fleet: FleetState, zone: ZoneState, stage: StatusS
       return manual === 0 ? exchanged : `${exchanged}, ${manual} static`;
     }
   }
+}
+
+function describeController({ activeController, controller }: ZoneLiveness): string {
+  if (controller.state === "not-working")
+    return `${controller.cause === "stopped" ? "not running" : "not working"} (muted)`;
+  return activeController === "cron" ? "runs from cron" : "running";
 }
 
 /**

@@ -18,6 +18,7 @@ import { SEVERITIES } from "#core/util/severity";
 const SKIPPED_CHECKS = new Set([
   "controller-not-responding",
   "controller-not-running",
+  "gateway-not-responding",
   "zone-out-of-date",
   "port-binding-outdated",
   "northd-behind",

@@ -1,3 +1,5 @@
+import { holdsZoneLock } from "#core/analysis/doctor/shared/zone-liveness";
+import { controllerStatusFix, isSyncOnceFix } from "#core/analysis/fixes/fixes";
 import {
   detectController,
   getNorthdVersion,
@@ -9,11 +11,14 @@ import type { Fix } from "#core/util/problem";
 
 /**
  * Omits a fix if it sets an option that the zone's controller ignores. Adds a condition to the fix if it is
- * uncertain whether the controller supports the option.
+ * uncertain whether the controller supports the option. Replaces `sync --once` in a zone whose lock is taken.
  */
 export function selectSupportedFixes({ zones }: FleetState, fixes: readonly Fix[]): Fix[] {
   return fixes.flatMap((fix) => {
-    const view = zones.get(fix.zone ?? "")?.view ?? null;
+    const zone = zones.get(fix.zone ?? "");
+    if (zone !== undefined && isSyncOnceFix(fix) && holdsZoneLock(zone))
+      return controllerStatusFix(zone.name);
+    const view = zone?.view ?? null;
     const [, verb, table = "", , setting = ""] = fix.argv;
     const option = /^options:([^=]+)=/.exec(setting)?.[1];
     if (view === null || verb !== "set" || option === undefined) return fix;

@@ -1,6 +1,7 @@
 import type { Finding } from "#core/analysis/fixes/finding";
 import type { FleetState } from "#core/deployment/state/fleet-state";
 import type { CertificateInfo } from "#core/deployment/state/probe-servers";
+import { readControllerStatus } from "#core/model/liveness-protocol";
 import type { Fix } from "#core/util/problem";
 import { listProbedDatabases } from "./databases.ts";
 
@@ -8,6 +9,12 @@ import { listProbedDatabases } from "./databases.ts";
 export function formatDate(time: string): string {
   return time.slice(0, 10);
 }
+
+/** Returns the problem with a period of validity at the time `now`, or null. `from` is absent if unknown. */
+type CertificateValidator = (
+  period: { readonly from?: string; readonly until: string },
+  now: number,
+) => string | null;
 
 interface ObservedCertificate {
   readonly certificate: CertificateInfo;
@@ -23,8 +30,9 @@ interface ObservedCertificate {
  */
 export function* findCertificateProblems(
   fleet: FleetState,
-  validate: (certificate: CertificateInfo, now: number) => string | null,
+  validate: CertificateValidator,
 ): Generator<Finding> {
+  yield* findControllerCertificateProblems(fleet, validate);
   for (const { zone, probe } of listProbedDatabases(fleet)) {
     const observed = [
       ...probe.servers.flatMap(({ remote, certificates }) =>
@@ -59,6 +67,24 @@ export function* findCertificateProblems(
         fix: role === "CA" ? [] : [renewCertificateFix()],
       };
     }
+  }
+}
+
+/** Validates the expiry date that each zone's controller has published. */
+function* findControllerCertificateProblems(
+  { zones }: FleetState,
+  validate: CertificateValidator,
+): Generator<Finding> {
+  for (const { name: zone, dumps, rows, liveness } of zones.values()) {
+    const [global] = rows?.nb.table("NB_Global") ?? [];
+    const until = readControllerStatus(global?.external_ids).certificateExpiry;
+    const now = dumps?.nb.probe?.timestamp;
+    // The date remains in NB after a rollback to OVN's controller.
+    if (until === null || now === undefined || liveness.activeController === "ovn") continue;
+    const problem = validate({ until }, Date.parse(now));
+    if (problem === null) continue;
+    const text = `the certificate of the controller of zone ${zone} ${problem}`;
+    yield { zone, text, rows: [], fix: [renewCertificateFix()] };
   }
 }
 

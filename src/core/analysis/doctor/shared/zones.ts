@@ -1,6 +1,5 @@
 import { nbctlFix, quoteCtlValue } from "#core/analysis/fixes/fixes";
 import type { FleetState, LoadedZone } from "#core/deployment/state/fleet-state";
-import { configLag, SEQUENCE_NUMBERS_FEATURE } from "#core/model/index";
 import { findFormerZone } from "#core/sync/reconcilers/index";
 import type { Fix } from "#core/util/problem";
 
@@ -34,13 +33,4 @@ export function* listDuplicateNamePairs({ zones }: FleetState): Generator<readon
     if ([view, first.view].some((one) => findFormerZone(one) !== null)) continue;
     yield [first, { ...zone, view }];
   }
-}
-
-/** Returns how far a zone's `nb_ic_cfg` is behind the requested value; 0 if unknown. */
-export function getControllerLag({ ic }: FleetState, zone: string): number {
-  if (!ic.supports(SEQUENCE_NUMBERS_FEATURE)) return 0;
-  const asked = Number(ic.icNb.IC_NB_Global.first()?.nb_ic_cfg ?? 0);
-  const answered = Number(ic.icSb.IC_SB_Global.first()?.nb_ic_cfg ?? 0);
-  const seen = Number(ic.icSbIndexes.zoneByName.get(zone)?.nb_ic_cfg ?? asked);
-  return configLag({ requested: asked, ackedByAll: answered, ackedByZone: seen });
 }

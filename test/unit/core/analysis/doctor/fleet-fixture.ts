@@ -160,13 +160,30 @@ function buildIcTables(): { readonly icNb: Tables; readonly icSb: Tables } {
   };
 }
 
+type ZoneComponents = Omit<ZoneLiveness, "zone" | "configIndex">;
+
+export const WORKING = { state: "working", evidence: "response", text: "responded" } as const;
+export const STOPPED = { state: "not-working", cause: "stopped", text: "is not running" } as const;
+export const UNRESPONSIVE = {
+  state: "not-working",
+  cause: "unresponsive",
+  text: "is not responding",
+} as const;
+
+const WORKING_ZONE: ZoneComponents = {
+  activeController: null,
+  controller: WORKING,
+  northd: WORKING,
+  gateways: [],
+};
+
 /** Rows of the two IC databases and each zone's NB and SB. */
 export class FleetFixture {
   readonly #tables: ReadonlyMap<DatabaseId, Tables>;
-  /** Whether each zone's controller holds the zone lock. Delete an entry to make the state unknown. */
-  readonly controllers = new Map([
-    ["az1", true],
-    ["az2", true],
+  /** The liveness of each zone. Delete an entry to make the state unknown. */
+  readonly liveness = new Map<string, ZoneComponents>([
+    ["az1", WORKING_ZONE],
+    ["az2", WORKING_ZONE],
   ]);
 
   #hasRbac = false;
@@ -218,6 +235,16 @@ export class FleetFixture {
     return rows;
   }
 
+  /** Sets the liveness of a zone's components. The other components are working. */
+  setLiveness(zone: string, components: Partial<ZoneComponents>): this {
+    this.liveness.set(zone, { ...WORKING_ZONE, ...components });
+    return this;
+  }
+
+  stopController(zone: string): this {
+    return this.setLiveness(zone, { controller: STOPPED });
+  }
+
   /** Makes a zone look as if it had always run OVN's controller from the given release, such as `23.03.1`. */
   runOvnController(zone: "az1" | "az2", release: string): this {
     if (release < "23.09") this.set("ic.sb", "Route", zone, { external_ids: { "lr-id": undefined } });
@@ -254,18 +281,13 @@ export class FleetFixture {
       zones: names.map((name) => ({ name, nb: read(`${name}.nb`, "nb"), sb: read(`${name}.sb`, "sb") })),
       liveness: {
         incremented: false,
-        zones: names.flatMap((zone, i) => describeLiveness(zone, i, this.controllers.get(zone))),
+        zones: names.flatMap((zone, configIndex) => {
+          const components = this.liveness.get(zone);
+          return components === undefined ? [] : { zone, configIndex, ...components };
+        }),
       },
     };
   }
-}
-
-function describeLiveness(zone: string, configIndex: number, isRunning: boolean | undefined): ZoneLiveness[] {
-  if (isRunning === undefined) return [];
-  const working = { state: "working", evidence: "response", text: "responded" } as const;
-  const stopped = { state: "not-working", cause: "stopped", text: "is not running" } as const;
-  const controller = isRunning ? working : stopped;
-  return [{ zone, configIndex, activeController: null, controller, northd: working, gateways: [] }];
 }
 
 function getRowName(row: Row): unknown {

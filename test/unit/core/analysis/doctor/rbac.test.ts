@@ -50,13 +50,13 @@ test("reports a misowned route once, and does not list it or expect zones to lea
 
 test("warns when the only unrestricted controller has stopped", () => {
   const fixture = new FleetFixture().enableRbac("az2");
-  fixture.controllers.set("az1", false);
+  fixture.stopController("az1");
   expect(diagnose(fixture)).toEqual(["error IC0215 az1", "warning IC0217 ic"]);
 });
 
 test("skips the search for an unrestricted controller if a controller's state is unknown", () => {
   const fixture = new FleetFixture().enableRbac("az2");
-  fixture.controllers.delete("az1");
+  fixture.liveness.delete("az1");
   const { problems, skipped } = runChecks(new FleetState(fixture.dumps), DOCTOR_CHECKS);
   expect(problems).toEqual([]);
   expect(skipped.flatMap(({ checks }) => checks)).toContain("IC0217");

@@ -55,7 +55,7 @@ test("a stopped controller fails its zone, is shown before its stale rows, and s
   const fixture = new FleetFixture()
     .set("az2.nb", "Logical_Router", "lr2", { ports: ["lr2-ts1"] })
     .drop("az2.nb", "Logical_Router_Port", "lr2-ls1");
-  fixture.controllers.set("az2", false);
+  fixture.stopController("az2");
   const { dumps } = await readSnapshot(await writeSnapshot(fixture.dumps, "2026-11-29T00:00:00.000Z"));
   expect(getStatus(dumps).zones[1]).toMatchObject({
     state: "failed",
@@ -77,7 +77,7 @@ test("a port that fails over to a chassis without is-interconn fails its zone", 
 
 test("a muted finding does not affect the state", () => {
   const fixture = new FleetFixture();
-  fixture.controllers.set("az1", false).set("az2", false);
+  fixture.stopController("az1").stopController("az2");
   const fleet = new FleetState(fixture.dumps);
   const mute = { code: "IC0215", row: "az1", until: null, problems: 1 };
   const { zones } = deriveStatus(
@@ -96,7 +96,7 @@ test("a zone is unknown if its controller was not probed or a database was not r
   expect(getStates({ ...dumps, zones: dumps.zones.slice(0, 1) })).toEqual(["healthy", "unknown"]);
   expect(getStates({ ...dumps, icNb: buildUnreachable("icNb") })).toEqual(["unknown", "unknown"]);
   expect(getStates({ ...dumps, icSb: buildUnreachable("icSb") })).toEqual(["unknown", "unknown"]);
-  fixture.controllers.delete("az2");
+  fixture.liveness.delete("az2");
   expect(getStates(fixture.dumps)).toEqual(["healthy", "unknown"]);
 });
 
@@ -165,7 +165,7 @@ test("a filter that denies every route fails no zone", () => {
 
 test("the fix for a failed zone comes first, and the output fits 80 columns", async () => {
   const fixture = withoutRoutes();
-  fixture.controllers.set("az2", false);
+  fixture.stopController("az2");
   const text = await format(fixture);
   expect(text).toMatch(/^az2 has failed; az1 is degraded\.\n/);
   expect(text.match(/^Next, for \w+/gm)).toEqual(["Next, for az2", "Next, for az1"]);

@@ -173,7 +173,7 @@ test.each([
   [["az1", "az2"], "failed", "All 2 zones failed"],
 ])("with the controllers of %j stopped, the verdict is %s: %s", (stopped, state, text) => {
   const fixture = new FleetFixture();
-  for (const zone of stopped) fixture.controllers.set(zone, false);
+  for (const zone of stopped) fixture.stopController(zone);
   expect(buildFixtureTopology(fixture).verdict).toEqual({ state, text });
 });
 

@@ -12,7 +12,7 @@ export const certificateInvalid: FleetCheck = {
   find: (fleet) =>
     findCertificateProblems(fleet, ({ from, until }, now) => {
       if (now > Date.parse(until)) return `expired on ${formatDate(until)}`;
-      return now < Date.parse(from)
+      return from !== undefined && now < Date.parse(from)
         ? `is not valid before ${formatDate(from)}; check the system clock`
         : null;
     }),

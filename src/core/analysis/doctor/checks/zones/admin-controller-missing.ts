@@ -1,7 +1,6 @@
 import type { FleetCheck } from "#core/analysis/doctor/framework/check";
 import { isControllerRestricted } from "#core/analysis/doctor/shared/rbac";
 import type { FleetState } from "#core/deployment/state/fleet-state";
-import { getControllerRunning } from "#core/deployment/state/fleet-state";
 import { summarizeMissingDatapaths } from "#core/model/index";
 
 export const adminControllerMissing: FleetCheck = {
@@ -54,9 +53,10 @@ function listControllerStates({ zones }: FleetState): ReadonlySet<ControllerStat
   const states = new Set<ControllerState>();
   for (const zone of zones.values()) {
     if (zone.row === undefined) continue;
-    const isRunning = getControllerRunning(zone);
-    if (isRunning === false) states.add("stopped");
-    else if (isRunning === null || zone.view === null) states.add("unknown");
+    const { controller, activeController } = zone.liveness;
+    if (controller.state === "not-working") states.add("stopped");
+    else if (zone.view === null || (controller.state === "unknown" && activeController === null))
+      states.add("unknown");
     else states.add(isControllerRestricted(zone.view) ? "restricted" : "unrestricted");
   }
   return states;

@@ -1,22 +1,26 @@
 import type { FleetCheck } from "#core/analysis/doctor/framework/check";
-import { getControllerLag } from "#core/analysis/doctor/shared/zones";
-import { syncOnceFix } from "#core/analysis/fixes/fixes";
+import { listZoneRows } from "#core/analysis/doctor/shared/zone-liveness";
+import { controllerStatusFix, restartControllerFix } from "#core/analysis/fixes/fixes";
 
 export const controllerNotResponding: FleetCheck = {
   code: "IC0205",
+  leadsTo: "IC0101",
   name: "controller-not-responding",
   severity: "error",
-  title: "a zone's controller is not responding",
+  title: "a zone's controller is not responding or cannot work",
+  // No controller can respond without the IC databases.
   requires: ["icNb", "icSb"],
-  *find(fleet) {
-    for (const { _uuid: uuid, name, nb_ic_cfg: seen } of fleet.ic.icSb.Availability_Zone) {
-      const backlog = getControllerLag(fleet, name);
-      if (backlog <= 0) continue;
+  *find({ zones }) {
+    for (const zone of zones.values()) {
+      const { name } = zone;
+      const { controller } = zone.liveness;
+      if (controller.state !== "not-working" || controller.cause === "stopped") continue;
       yield {
         zone: name,
-        text: `the controller of zone ${name} is not responding (nb_ic_cfg ${seen}, expected ${Number(seen) + backlog})`,
-        rows: [{ database: "icSb", table: "Availability_Zone", uuid, name }],
-        fix: [syncOnceFix(name)],
+        text: `the controller of zone ${name} ${controller.text}`,
+        rows: listZoneRows(zone),
+        // A restart does not repair a certificate or a connection.
+        fix: [controller.cause === "impaired" ? controllerStatusFix(name) : restartControllerFix(name)],
       };
     }
   },

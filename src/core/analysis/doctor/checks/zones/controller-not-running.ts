@@ -1,6 +1,6 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
+import { listZoneRows, skipIfUnknown } from "#core/analysis/doctor/shared/zone-liveness";
 import { restartControllerFix } from "#core/analysis/fixes/fixes";
-import { getControllerRunning } from "#core/deployment/state/fleet-state";
 
 export const controllerNotRunning: ZoneCheck = {
   code: "IC0215",
@@ -8,18 +8,18 @@ export const controllerNotRunning: ZoneCheck = {
   name: "controller-not-running",
   severity: "error",
   title: "no controller is running in a zone",
-  skipReason: (zone) =>
-    getControllerRunning(zone) === null
-      ? "the controller's state is unknown: the file does not record it, or the SB leader is unreachable"
-      : null,
+  // A zone that runs from cron is judged by its pending changes.
+  skipReason: ({ liveness: { activeController, controller } }) =>
+    activeController === "cron" ? null : skipIfUnknown("the controller", controller),
   *findIn(zone) {
     const { name, row } = zone;
+    const { controller } = zone.liveness;
     // Skip an unregistered zone, because check IC0204 reports it.
-    if (row === undefined || getControllerRunning(zone) !== false) return;
+    if (row === undefined || controller.state !== "not-working" || controller.cause !== "stopped") return;
     yield {
       zone: name,
       text: `no controller (ovn-ic) is running in zone ${name}`,
-      rows: [{ database: "icSb", table: "Availability_Zone", uuid: row._uuid, name }],
+      rows: listZoneRows(zone),
       fix: [restartControllerFix(name)],
     };
   },

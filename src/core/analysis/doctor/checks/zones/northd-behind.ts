@@ -1,26 +1,32 @@
 import type { ZoneCheck } from "#core/analysis/doctor/framework/check";
 import { listPendingNorthdRows } from "#core/analysis/doctor/shared/northd-progress";
+import { skipIfUnknown } from "#core/analysis/doctor/shared/zone-liveness";
 import { restartNorthdFix } from "#core/analysis/fixes/fixes";
+import type { RowRef } from "#core/model/index";
 
 export const northdBehind: ZoneCheck = {
   code: "IC0209",
   leadsTo: "IC0101",
   name: "northd-behind",
   severity: "error",
-  title: "ovn-northd has not processed changes in the NB",
-  *findIn({ name: zone, view }) {
+  title: "ovn-northd is not working, or has not processed changes in the NB",
+  skipReason: ({ liveness, view }) =>
+    listPendingNorthdRows(view).length > 0 ? null : skipIfUnknown("ovn-northd", liveness.northd),
+  *findIn({ name: zone, view, liveness: { northd } }) {
     const missing = listPendingNorthdRows(view);
-    const [first] = missing;
-    if (first === undefined) return;
-    const what =
-      { Logical_Switch: "switch", Logical_Router: "router" }[first.table] ?? "the gateway chassis of port";
-    const more = missing.length === 1 ? "" : ` (and ${missing.length - 1} more)`;
-    yield {
-      zone,
-      text: `ovn-northd has not processed ${what} ${first.name}${more}: it is stopped, hung or lagging`,
-      rows: [first],
-      fix: [restartNorthdFix(zone)],
-      key: zone,
-    };
+    const rows = describeRows(missing);
+    const finding = { zone, rows: missing.slice(0, 1), fix: [restartNorthdFix(zone)], key: zone };
+    if (northd.state === "not-working") {
+      const effect = rows === null ? "" : `, and has not processed ${rows}`;
+      yield { ...finding, text: `ovn-northd of zone ${zone} ${northd.text}${effect}` };
+    } else if (rows !== null)
+      yield { ...finding, text: `ovn-northd has not processed ${rows}: it is stopped, hung or lagging` };
   },
 };
+
+function describeRows([first, ...others]: readonly RowRef[]): string | null {
+  if (first === undefined) return null;
+  const kind =
+    { Logical_Switch: "switch", Logical_Router: "router" }[first.table] ?? "the gateway chassis of port";
+  return `${kind} ${first.name}${others.length === 0 ? "" : ` (and ${others.length} more)`}`;
+}

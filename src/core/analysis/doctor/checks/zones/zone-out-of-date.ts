@@ -3,7 +3,7 @@ import { isStaleRowDeletion } from "#core/analysis/doctor/framework/stale-row-ch
 import type { PlannedRowChange } from "#core/analysis/doctor/framework/zone-dry-run";
 import { listUnregisteredGateways } from "#core/analysis/doctor/shared/gateways";
 import { isControllerRestricted } from "#core/analysis/doctor/shared/rbac";
-import { getControllerLag } from "#core/analysis/doctor/shared/zones";
+import { listZoneRows } from "#core/analysis/doctor/shared/zone-liveness";
 import { syncOnceFix } from "#core/analysis/fixes/fixes";
 import { formatCountedNoun } from "#core/util/counted-noun";
 
@@ -15,8 +15,9 @@ export const zoneOutOfDate: ZoneCheck = {
   name: "zone-out-of-date",
   severity: "warning",
   title: "a zone has pending changes that its controller has not applied",
-  *findIn(zone, { changes, diagnostics }, fleet) {
+  *findIn(zone, { changes, diagnostics }) {
     const { name, row } = zone;
+    const { controller } = zone.liveness;
     // Skip problems that are reported by other checks: stale rows, unresponsive controllers, and changes that
     // the server rejects because of a duplicate encap IP (IC0103).
     const isTaken = diagnostics.some(({ reason }) => reason === "encap-ip-taken");
@@ -29,7 +30,8 @@ export const zoneOutOfDate: ZoneCheck = {
       (change) => isSignificantChange(change) && !isStaleRowDeletion(change) && !isRefused(change),
     );
     const [first] = pending;
-    if (row === undefined || first === undefined || getControllerLag(fleet, name) > 0) return;
+    if (row === undefined || first === undefined) return;
+    if (controller.state === "not-working" && controller.cause !== "stopped") return;
     // Skip a zone whose gateways are not registered, because check IC0107 already reports an error for such a
     // zone.
     if (listUnregisteredGateways(zone).length > 0) return;
@@ -38,7 +40,7 @@ export const zoneOutOfDate: ZoneCheck = {
     yield {
       zone: name,
       text: `the controller of zone ${name} has ${formatCountedNoun(pending.length, "pending change")}: ${what}${more}`,
-      rows: [{ database: "icSb", table: "Availability_Zone", uuid: row._uuid, name }],
+      rows: listZoneRows(zone),
       fix: [syncOnceFix(name)],
     };
   },

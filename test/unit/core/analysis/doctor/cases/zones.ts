@@ -2,6 +2,7 @@
 
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import type { FleetFixture } from "../fleet-fixture.ts";
+import { STOPPED, UNRESPONSIVE, WORKING } from "../fleet-fixture.ts";
 import type { CheckCase } from "./mutations.ts";
 import { nbUuid, noChange, setZoneOptions } from "./mutations.ts";
 
@@ -106,6 +107,12 @@ export const ZONE_CASES: readonly CheckCase[] = [
     noChange,
   ],
   [
+    "IC0108",
+    (fixture) => fixture.setLiveness("az1", { gateways: [{ name: "gw1", liveness: UNRESPONSIVE }] }),
+    ["az1: /usr/share/ovn/scripts/ovn-ctl restart_controller"],
+    (fixture) => fixture.setLiveness("az1", { gateways: [{ name: "gw1", liveness: WORKING }] }),
+  ],
+  [
     "IC0201",
     (fixture) => fixture.set("az1.nb", "NB_Global", "az1", { name: "" }),
     ["az1: ovn-nbctl set NB_Global . name=az1"],
@@ -147,16 +154,22 @@ export const ZONE_CASES: readonly CheckCase[] = [
   ],
   [
     "IC0205",
+    (fixture) => fixture.setLiveness("az1", { activeController: "ovn", controller: UNRESPONSIVE }),
+    ["az1: /usr/share/ovn/scripts/ovn-ctl restart_ic"],
+    (fixture) => fixture.stopController("az1"),
+  ],
+  [
+    "IC0205",
+    (fixture) => fixture.setLiveness("az1", { controller: { ...UNRESPONSIVE, cause: "impaired" } }),
+    ["az1: ovn-appctl -t ovn-ic status"],
+    // The sequence number in the dump may be on its way, so only the probe decides.
     (fixture) => fixture.set("ic.nb", "IC_NB_Global", "", { nb_ic_cfg: 2 }),
-    ["az1: ovn-icctl sync --once"],
-    // A zone is not considered to be lagging if it joined after the last request that was acknowledged.
-    (fixture) => fixture.set("ic.sb", "Availability_Zone", "az1", { nb_ic_cfg: 0 }),
   ],
   [
     "IC0215",
-    (fixture) => fixture.controllers.set("az1", false),
+    (fixture) => fixture.stopController("az1"),
     ["az1: /usr/share/ovn/scripts/ovn-ctl restart_ic"],
-    (fixture) => fixture.controllers.delete("az1"),
+    (fixture) => fixture.liveness.delete("az1"),
   ],
   [
     "IC0216",
@@ -178,7 +191,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
     (fixture) =>
       fixture
         .set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.7.1/24"] })
-        .set("ic.nb", "IC_NB_Global", "", { nb_ic_cfg: 2 }),
+        .setLiveness("az1", { controller: UNRESPONSIVE }),
   ],
   [
     "IC0207",
@@ -205,6 +218,12 @@ export const ZONE_CASES: readonly CheckCase[] = [
     (fixture) => fixture.add("az1.nb", "Logical_Switch", { name: "ls8" }),
     ["az1: /usr/share/ovn/scripts/ovn-ctl --ovn-manage-ovsdb=no restart_northd"],
     (fixture) => fixture.add("az1.nb", "Logical_Router", { name: "lr8", enabled: false }),
+  ],
+  [
+    "IC0209",
+    (fixture) => fixture.setLiveness("az1", { northd: STOPPED }),
+    ["az1: /usr/share/ovn/scripts/ovn-ctl --ovn-manage-ovsdb=no restart_northd"],
+    (fixture) => fixture.liveness.delete("az1"),
   ],
   [
     "IC0210",

@@ -1,0 +1,19 @@
+/** Helpers for the checks that report the results of the liveness analysis. */
+import type { ComponentLiveness } from "#core/deployment/liveness/liveness";
+import type { ZoneState } from "#core/deployment/state/fleet-state";
+import type { RowRef } from "#core/model/index";
+
+/** Returns the reason to skip a check of `component` if its state is unknown, and otherwise null. */
+export function skipIfUnknown(component: string, liveness: ComponentLiveness): string | null {
+  return liveness.state === "unknown" ? `${component} ${liveness.text}; ${liveness.hint}` : null;
+}
+
+/** Returns whether a process holds the zone lock. `ovn-icctl sync --once` cannot run while it does. */
+export function holdsZoneLock({ liveness: { activeController } }: ZoneState): boolean {
+  return activeController !== null && activeController !== "cron";
+}
+
+/** Returns the zone's Availability_Zone row, or no row if the zone is not registered. */
+export function listZoneRows({ name, row }: ZoneState): RowRef[] {
+  return row === undefined ? [] : [{ database: "icSb", table: "Availability_Zone", uuid: row._uuid, name }];
+}
