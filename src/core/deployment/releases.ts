@@ -99,7 +99,7 @@ export function getNorthdVersion({ options }: ZoneView): string | null {
 
 /** The interconnection controller of a zone. */
 export interface ZoneController {
-  /** `unknown` if no controller has registered the zone. */
+  /** `unknown` if no controller is active or has registered the zone. */
   readonly kind: "ovn-ic-tools" | "ovn" | "unknown";
   /**
    * The version of OVN's controller, such as `23.03.1`. Null if the zone runs a different controller or the
@@ -109,22 +109,25 @@ export interface ZoneController {
 }
 
 /**
- * Infers a zone's controller type from the rows that the controller wrote. The result does not indicate
- * whether the controller is running.
+ * Returns the type of the controller that holds a zone's lock. If no controller is active, or if the lock was not
+ * probed, the type is inferred from the rows that the last controller wrote.
  *
  * This project's controller stores the IC-NB UUID in NB_Global as a marker. The marker remains if OVN's
- * controller takes over. A takeover is therefore detected by looking for routes that only OVN's controller
- * writes. If there are no such routes, the takeover is not detected until the marker is removed.
+ * controller takes over, so the rows show a takeover only if there are routes that only OVN's controller writes.
  *
  * OVN's controller does not report its release, so the release of the zone's ovn-northd is used.
  */
 export const detectController = memoizePerPass((view: ZoneView): ZoneController => {
+  const { activeController } = view;
+  if (activeController === "ovn-ic-tools") return { kind: activeController, release: null };
   const routes = view.zone === null ? [] : view.icSbIndexes.routeByZone.find(view.zone);
   const isOld = routes.some(lacksRouterId);
   const isWrittenByOvn = (route: Route) => hasLinkLocalNexthop(route) || advertisesDiscardRoute(view, route);
-  if (getRecordedIcNbUuid(view) !== null && !isOld && !routes.some(isWrittenByOvn))
-    return { kind: "ovn-ic-tools", release: null };
-  if (view.zone === null) return { kind: "unknown", release: null };
+  if (activeController === null) {
+    if (getRecordedIcNbUuid(view) !== null && !isOld && !routes.some(isWrittenByOvn))
+      return { kind: "ovn-ic-tools", release: null };
+    if (view.zone === null) return { kind: "unknown", release: null };
+  }
   const release = getNorthdVersion(view);
   const isOlderThanNorthd = isOld && release !== null && isInRange(release, BEHAVIORS["router-id-in-routes"]);
   return { kind: "ovn", release: isOlderThanNorthd ? null : release };

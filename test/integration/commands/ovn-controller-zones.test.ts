@@ -1,5 +1,7 @@
-// Tests `doctor` and `route explain` on zones that run the controller from the OVN 23.03 system installation.
-import { expect, test } from "vitest";
+// Tests the analyses of zones that run OVN's controller, and the changes that such zones refuse.
+import { expect, onTestFinished, test } from "vitest";
+import { startLab } from "#test/harness/lab/releases";
+import { ATTACHED_TOPOLOGY } from "#test/harness/lab/topology";
 import { runOvnIc } from "#test/harness/programs/ic-daemon";
 import { expectEventually } from "#test/harness/wait";
 import { addRouter, attachToSwitch, startTestSandbox } from "#test/harness/zones/zones";
@@ -25,3 +27,33 @@ test("reports a filter that OVN's controller ignores, and the suggested filter r
   for (const command of commands) await sandbox.run("ovn-nbctl", command.split(" "), "az1");
   await expectEventually(explain, "10.0.2.0/24 from az2/lr1 is not learned by az1/lr1: deny-list");
 });
+
+test.each(["23.03.1", "26.03.1"] as const)(
+  "an aggregate is refused after a rollback to OVN %s that the rows do not show",
+  async (release) => {
+    const lab = await startLab(release);
+    onTestFinished(() => lab.stop());
+    await lab.reset();
+    await lab.startControllers(() => "ovn-ic-tools");
+    for (const commands of ATTACHED_TOPOLOGY) {
+      await lab.run(commands);
+      await lab.settle();
+    }
+    // Without advertised routes, only the marker in NB indicates the controller.
+    await lab.run(["az1 set NB_Global . options:ic-route-adv=false"]);
+    await lab.settle();
+    const run = (line: string) => runOvnIc(lab.sandbox, ...line.split(" "));
+    await lab.stopControllers();
+    await lab.startControllers((zone) => (zone === "az1" ? "upstream" : "ovn-ic-tools"));
+    await lab.settle();
+    expect(await lab.query("az1 get NB_Global . external_ids")).toContain("interconn-nb");
+
+    const [rolledBack, unchanged] = await Promise.all([
+      run("attach az1/lr1 ts1 --aggregate=10.1.0.0/16 --yes"),
+      run("attach az2/lr2 ts1 --aggregate=10.2.0.0/16 --dry-run"),
+    ]);
+    expect(rolledBack.stderr).toContain(`has no effect: zone az1 runs OVN's ovn-ic ${release}`);
+    expect([rolledBack.status, unchanged.status]).toEqual([1, 2]);
+    expect((await run("status -v")).stdout).toContain(`OVN's ovn-ic ${release}`);
+  },
+);

@@ -5,7 +5,7 @@ import type { ZoneState } from "#core/deployment/state/fleet-state";
 
 /** A zone's software versions. A value is null if it is unknown. */
 export interface ZoneVersions {
-  /** The controller that last wrote the zone's rows, such as `OVN's ovn-ic 23.03.1`. */
+  /** The active controller, or else the one that last wrote the zone's rows, such as `OVN's ovn-ic 23.03.1`. */
   readonly controller: string | null;
   /** The release that ovn-northd reports, such as `23.03.1`. */
   readonly northd: string | null;

@@ -1,4 +1,5 @@
 import type { DatabaseName } from "#core/model/index";
+import { identifyControllers } from "../liveness/identify-controllers.ts";
 import { probeLiveness } from "../liveness/probe-liveness.ts";
 import type { DumpResult } from "./database-dump.ts";
 import { dumpDatabase, isDatabaseDump } from "./database-dump.ts";
@@ -21,16 +22,19 @@ export interface DumpFleetOptions {
   readonly before?: FleetDumps | undefined;
   /**
    * How to run the liveness analysis. `increment` writes sequence numbers. Default: `passive` if all tables are
-   * read, and otherwise `none`.
+   * read. Otherwise, only the active controllers are identified.
    */
   readonly liveness?: LivenessMode | undefined;
 }
 
 /** Reads the IC databases and the databases of all zones concurrently. Unreadable ones are marked as such. */
 export async function dumpFleet(endpoints: FleetEndpoints, options: DumpFleetOptions): Promise<FleetDumps> {
-  const { timeout, tables, liveness: mode = tables === undefined ? "passive" : "none" } = options;
+  const { timeout, tables, liveness: mode = tables === undefined ? "passive" : undefined } = options;
   if (mode === "none") return dumpDatabases(endpoints, options);
-  const probe = probeLiveness(endpoints, { timeout, increment: mode === "increment" });
+  const probe =
+    mode === undefined
+      ? identifyControllers(endpoints.zones, timeout)
+      : probeLiveness(endpoints, { timeout, increment: mode === "increment" });
   // The dumps must not contain sequence numbers whose acknowledgements are still on their way.
   if (mode === "increment") await probe;
   const [dumps, liveness] = await Promise.all([dumpDatabases(endpoints, options), probe]);

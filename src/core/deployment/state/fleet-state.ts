@@ -147,11 +147,14 @@ export class FleetState {
       const all = [dumps.nb, dumps.sb, ...ic].every(isDatabaseDump);
       const view = all && !excludedZones.has(name) ? new ZoneView({ nb, sb, icNb, icSb }) : null;
       view?.refreshIdentity();
+      const liveness = this.#findLiveness(name, i);
+      if (view !== null && liveness.activeController !== "cron")
+        view.activeController = liveness.activeController;
       found.set(name, {
         name,
         row: this.ic.icSbIndexes.zoneByName.get(name),
         dumps,
-        liveness: this.#findLiveness(name, i),
+        liveness,
         rows: { nb, sb },
         view,
       });

@@ -2,6 +2,7 @@
 // connection.
 
 import type { Replica } from "ovsdb-client-ts";
+import { identifyControllers } from "#core/deployment/liveness/identify-controllers";
 import type { FleetLiveness } from "#core/deployment/liveness/liveness";
 import type { LivenessOptions } from "#core/deployment/liveness/probe-liveness";
 import { probeLiveness } from "#core/deployment/liveness/probe-liveness";
@@ -110,16 +111,20 @@ export class ChangeSession {
   }
 
   /**
-   * @internal Waits until the replicas contain every change that was committed before this call. A zone that does
-   * not catch up is marked as unreachable.
+   * @internal Waits until the replicas contain every change that was committed before this call, and identifies the
+   * active controllers. A zone that does not catch up is marked as unreachable.
    *
    * @param timeout in milliseconds
    * @throws ProblemError if an IC database does not catch up
    */
   async catchUp(timeout: number): Promise<void> {
     this.#requireOpen();
+    const { follower } = this.watcher;
+    const isLoaded = (zone: number) => follower.find("sb", zone).getReplica("sb") !== null;
+    const zones = this.endpoints.zones.map(({ name, sb }, i) => ({ name, sb: isLoaded(i) ? sb : null }));
+    follower.liveness = await identifyControllers(zones, timeout);
     await Promise.all(
-      this.watcher.follower.databases.map((monitored) => {
+      follower.databases.map((monitored) => {
         const { database, zone } = monitored;
         const isIc = database === "icNb" || database === "icSb";
         const endpoint = isIc ? this.endpoints[database] : this.endpoints.zones[zone ?? -1]?.[database];

@@ -1,4 +1,5 @@
 import { ROUTE_TABLES } from "#core/analysis/explain/index";
+import { identifyControllers } from "#core/deployment/liveness/identify-controllers";
 import { detectController } from "#core/deployment/releases";
 import { dumpFleet } from "#core/deployment/state/dump-fleet";
 import type { ZoneState } from "#core/deployment/state/fleet-state";
@@ -31,13 +32,21 @@ async function readGlobalRows({ endpoints, ...limits }: RbacConnection): Promise
 }
 
 /**
- * Reads whether this project's controller has run in each zone, keyed by zone name. A zone whose NB cannot be
- * read has no entry.
+ * Reads whether each zone uses this project's controller, keyed by zone name. A zone whose NB cannot be read has no
+ * entry.
  */
 export async function readOwnerSupport(connection: RbacConnection): Promise<ReadonlyMap<string, boolean>> {
-  const fleet = await readGlobalRows(connection);
-  const globals = [...fleet.zones.values()].flatMap((zone) => getGlobalRow(zone) ?? []);
-  return new Map(globals.map(({ name, external_ids }) => [name, external_ids.has(IC_NB_UUID_KEY)]));
+  const [fleet, { zones }] = await Promise.all([
+    readGlobalRows(connection),
+    identifyControllers(connection.endpoints.zones, connection.timeout),
+  ]);
+  return new Map(
+    [...fleet.zones.values()].flatMap((zone) => {
+      const hasMarker = getGlobalRow(zone)?.external_ids.has(IC_NB_UUID_KEY);
+      const isOvn = zones[fleet.getConfigIndex(zone.name)]?.activeController === "ovn";
+      return hasMarker === undefined ? [] : [[zone.name, hasMarker && !isOvn]];
+    }),
+  );
 }
 
 /** Reads from the NB of each named zone whether its controller uses a restricted listener. */
@@ -61,7 +70,7 @@ export async function readZoneAccess(
     };
   });
   if (reports.every((report) => report.connection !== "restricted")) return reports;
-  // The report remains in NB after OVN's controller has taken over the zone. Only the routes show a takeover.
+  // The report remains in NB after OVN's controller has taken over the zone.
   const { zones } = new FleetState(await dumpFleet(endpoints, { ...limits, tables: ROUTE_TABLES }));
   return reports.map((report) => {
     const view = zones.get(report.name)?.view;
