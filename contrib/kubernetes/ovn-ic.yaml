@@ -51,10 +51,11 @@ spec:
             - --metrics-listen=0.0.0.0:9476
           ports:
             - { name: metrics, containerPort: 9476 }
-          # A standby is also ready, because it replicates all databases.
+          # Fails while the instance cannot work. A standby that could take over is ready.
           readinessProbe:
             httpGet: { path: /readyz, port: metrics }
             periodSeconds: 5
+          # Does not depend on the databases, because a restart would not fix an outage.
           livenessProbe:
             httpGet: { path: /healthz, port: metrics }
             periodSeconds: 5

@@ -3,6 +3,7 @@ import { Histogram, Registry } from "prom-client";
 import { DATABASE_NAMES, SCHEMAS } from "#core/model/index";
 import type { Controller } from "#core/sync/controller/index";
 import { countAggregates, countRoutes, measureConfigLags } from "#core/sync/controller/statistics";
+import { toPrintable } from "#core/util/printable";
 import type { HttpRoutes } from "#daemon/http-server";
 import type { FindingTracker } from "../shared/finding-tracker.ts";
 import { BoundedMetrics } from "./bounded-metrics.ts";
@@ -76,12 +77,9 @@ export function createMetricsHandlers(context: MetricsContext): HttpRoutes {
     "/metrics": async () => ({ status: 200, type: registry.contentType, body: await text() }),
     "/healthz": () => ({ status: 200, type: "text/plain; charset=utf-8", body: "ok\n" }),
     "/readyz": () => {
-      const missing = DATABASE_NAMES.filter((name) => !context.controller.connections[name].replica.complete);
-      const body =
-        missing.length === 0
-          ? "ok\n"
-          : `waiting for ${missing.map((name) => SCHEMAS[name].name).join(", ")}\n`;
-      return { status: missing.length === 0 ? 200 : 503, type: "text/plain; charset=utf-8", body };
+      const problem = context.controller.checkReadiness();
+      const body = `${toPrintable(problem ?? "ok")}\n`;
+      return { status: problem === null ? 200 : 503, type: "text/plain; charset=utf-8", body };
     },
   };
 }

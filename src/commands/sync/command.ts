@@ -64,6 +64,7 @@ async function syncOnce(options: SyncCommandOptions, signals: TerminationSignals
   const { findings } = record;
   const controller = new Controller({
     ...buildConnectOptions(options),
+    mode: options.cron ? "cron" : "once",
     // Disable the failover rules, because a single `sync` run requires all four databases.
     rules: { ...CONTROLLER_RULES, failover: undefined },
     observers: [findings],

@@ -17,6 +17,7 @@ import { printSyncWarning } from "./format.ts";
 /** The parsed options. The object also holds the TLS options, which `extractTlsOptions` reads. */
 export interface SyncCommandOptions extends EndpointOptions {
   once?: boolean;
+  cron?: boolean;
   watch?: boolean;
   dryRun?: boolean;
   quiet?: boolean;
@@ -34,6 +35,12 @@ export function defineSyncCommand(): Command {
   const command = new Command("sync")
     .option("--zone <ZONES>", "Configured zone to reconcile (only one per run)", collectNames)
     .addOption(new Option("--once", "Exit when no changes remain (default)").conflicts(["watch", "dryRun"]))
+    .addOption(
+      new Option("--cron", "Record that the zone runs this command periodically instead of a daemon").conflicts([
+        "watch",
+        "dryRun",
+      ]),
+    )
     .addOption(new Option("--watch", "Keep reconciling until interrupted").conflicts("dryRun"))
     .option("--dry-run", "Print the planned changes without writing; exit 2 if there are any")
     .option("--quiet", "Print only errors and warnings")

@@ -46,6 +46,9 @@ export type { DatabaseName };
  */
 export const DATABASE_NAMES: readonly DatabaseName[] = ["nb", "sb", "icNb", "icSb"];
 
+/** The short name of each database, for messages. */
+export const DATABASE_LABELS = { nb: "NB", sb: "SB", icNb: "IC-NB", icSb: "IC-SB" } as const;
+
 /** A table qualified by its database, such as `icSb.Route`. */
 export type TableKey = `${DatabaseName}.${string}`;
 

@@ -120,7 +120,9 @@ test("without databases the daemon is alive, and not ready", async () => {
   expect(await get(address, "/healthz")).toEqual([200, "ok\n"]);
   expect(await get(address, "/readyz")).toEqual([
     503,
-    "waiting for OVN_Northbound, OVN_Southbound, OVN_IC_Northbound, OVN_IC_Southbound\n",
+    expect.stringMatching(
+      /^cannot connect to NB: unix:.+; cannot connect to SB: .+; cannot connect to IC-NB: .+; cannot connect to IC-SB: .+\n$/,
+    ),
   ]);
   expect(await readMetric(address, "ovn_ic_status")).toBe(0);
   expect((await get(address, "/etc/passwd"))[0]).toBe(404);

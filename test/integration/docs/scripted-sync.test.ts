@@ -25,12 +25,15 @@ test.each([
   const sandbox = await startTestSandbox({ northd: false });
   expect(await runScheduled(sandbox, line)).toEqual({ stdout: "", stderr: "", status: 0 });
   expect(await sandbox.run("ovn-ic-sbctl", ["show"])).toBe("availability-zone az1\n");
+  const readIds = () => sandbox.run("ovn-nbctl", ["get", "NB_Global", ".", "external_ids"], "az1");
+  expect(await readIds()).toContain("interconn-mode=cron");
 
   const zone = sandbox.azs.get("az1");
   const databases = { ...sandbox.env, OVN_NB_DB: zone?.nb, OVN_SB_DB: zone?.sb };
   const daemon = await DetachedDaemon.start(OVN_IC_COMMAND, { args: ["-vconsole:off"], databases });
   await waitUntil(() => daemon.log.some((text) => text.includes("now active")), "the daemon is active");
   expect(await runScheduled(sandbox, line)).toMatchObject({ status: 3 });
+  await waitUntil(async () => !(await readIds()).includes("interconn-mode"), "the daemon removes the record");
 });
 
 test("sync rejects more than one zone", async () => {

@@ -5,10 +5,21 @@ import type { ChallengeLocks } from "#core/model/liveness-protocol";
 /** Responds to the challenges on one connection. It sends nothing while there is no challenge. */
 export class ChallengeResponder {
   readonly #session: Session;
-  #current: { readonly request: Lock; readonly unsubscribe: () => void } | null = null;
+  readonly #prepare: () => Promise<void> | void;
+  #current: {
+    readonly request: Lock;
+    readonly responses: readonly string[];
+    readonly unsubscribe: () => void;
+  } | null = null;
+  #isPreparing = false;
 
-  constructor(session: Session) {
+  /**
+   * @param prepare awaited before each response; must not reject. Challenges that arrive meanwhile share the
+   * response, and `setLocks(null)` cancels it.
+   */
+  constructor(session: Session, prepare: () => Promise<void> | void) {
     this.#session = session;
+    this.#prepare = prepare;
   }
 
   /** Starts to respond on `locks` instead of the previous locks. Null stops responding. */
@@ -19,13 +30,18 @@ export class ChallengeResponder {
     this.#current = null;
     if (locks === null) return;
     const request = this.#session.lock(locks.request);
-    this.#current = { request, unsubscribe: request.onChange((held) => held && this.#respond(locks)) };
+    const unsubscribe = request.onChange((held) => held && void this.#respond());
+    this.#current = { request, responses: locks.responses, unsubscribe };
     request.request();
   }
 
-  #respond({ responses }: ChallengeLocks): void {
+  async #respond(): Promise<void> {
+    if (this.#isPreparing) return;
+    this.#isPreparing = true;
+    await this.#prepare();
+    this.#isPreparing = false;
     this.#session.connection?.sendBatch(() => {
-      for (const name of responses) {
+      for (const name of this.#current?.responses ?? []) {
         const lock = this.#session.lock(name);
         // If the connection fails, the request lock is acquired again on the next one.
         lock.steal().catch(() => {});

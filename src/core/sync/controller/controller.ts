@@ -19,11 +19,9 @@ import {
   SCHEMAS,
   SEQUENCE_NUMBERS_FEATURE,
 } from "#core/model/index";
-import { getIcSbChallengeLocks, SB_CHALLENGE_LOCKS } from "#core/model/liveness-protocol";
 import type { CommitOutcome, FailoverReconciler, PlannedTransaction } from "../plan/index.ts";
 import { Scheduler } from "../scheduler/index.ts";
 import { AccessProbe } from "./access-probe.ts";
-import { ChallengeResponder } from "./challenge-responder.ts";
 import { ClusterSelector } from "./cluster-selector.ts";
 import { commitPlanned } from "./commit.ts";
 import { ConditionManager } from "./condition-manager.ts";
@@ -31,6 +29,7 @@ import type { DatabaseConnections } from "./connections.ts";
 import { createConnections } from "./connections.ts";
 import type { FailoverRole } from "./failover-queue.ts";
 import { FailoverQueue } from "./failover-queue.ts";
+import { LivenessReporter } from "./liveness-reporter.ts";
 import { ControllerLocks } from "./locks.ts";
 import type { ControllerConfig, ControllerState, ControllerStatus } from "./options.ts";
 import { ProbeIntervalUpdater } from "./probe-intervals.ts";
@@ -83,7 +82,7 @@ export class Controller {
   readonly #conditions: ConditionManager;
   readonly #locks: ControllerLocks;
   readonly #handover: ZoneHandover;
-  readonly #icSbResponder: ChallengeResponder;
+  readonly #liveness: LivenessReporter;
   readonly #clusterSelectors: ReadonlyMap<DatabaseName, ClusterSelector>;
   readonly #commitsInFlight = new Set<PlannedTransaction>();
   /** Null for a read-only controller, which sends no writes. */
@@ -133,9 +132,17 @@ export class Controller {
         this.#scheduleTick();
       },
     });
-    const sbResponder = new ChallengeResponder(sb.client.session);
-    this.#locks.zoneLock.onChange((held) => sbResponder.setLocks(held ? SB_CHALLENGE_LOCKS : null));
-    this.#icSbResponder = new ChallengeResponder(icSb.client.session);
+    this.#liveness = new LivenessReporter(
+      {
+        connections: this.connections,
+        scheduler: this.scheduler,
+        locks: this.#locks,
+        getState: () => this.state,
+        isUsable: (name) => this.#isUsable(name),
+        wake: () => this.#scheduleTick(),
+      },
+      options,
+    );
     const failover = options.readOnly === true ? undefined : options.rules.failover;
     this.#failoverQueues =
       failover === undefined
@@ -210,6 +217,15 @@ export class Controller {
     return this.state === "active" ? (describeNameMismatch(this.view) ?? describeOrphans(this.view)) : null;
   }
 
+  /**
+   * Returns why this instance cannot work, or null if it can. A standby can work if it could take over. Each call
+   * also sends an echo request to each database, so that a later call detects a frozen server.
+   */
+  checkReadiness(): string | null {
+    void this.#liveness.pingDatabases();
+    return this.#liveness.problem;
+  }
+
   /** One message for each IC database that no longer enforces RBAC although RBAC was enabled. */
   get lostRbac(): readonly string[] {
     return this.#lostRbac;
@@ -217,12 +233,16 @@ export class Controller {
 
   /** Whether the controller is active and has no pending work. */
   get settled(): boolean {
-    return this.state === "active" && !this.#tickScheduled && this.caughtUp && this.scheduler.settled;
+    return this.#isQuiescent && this.caughtUp && this.scheduler.settled;
   }
 
   /** Whether the controller is active and all remaining work items keep failing. */
   get stuck(): boolean {
-    return this.state === "active" && !this.#tickScheduled && this.scheduler.stuck;
+    return this.#isQuiescent && this.scheduler.stuck;
+  }
+
+  get #isQuiescent(): boolean {
+    return this.state === "active" && !this.#tickScheduled && !this.#liveness.isPublishing;
   }
 
   /**
@@ -242,20 +262,27 @@ export class Controller {
   start(): void {
     this.#requestLocks();
     for (const name of DATABASE_NAMES) this.connections[name].client.start();
-    if (this.#options.readOnly !== true) this.#handover.start();
+    if (this.#options.readOnly !== true) {
+      this.#handover.start();
+      this.#liveness.start();
+    }
     setTimeout(() => {
       this.#northboundWaitOver = true;
       this.#scheduleTick();
     }, NORTHBOUND_WAIT_MS).unref();
   }
 
-  /** Releases both locks and stops writing. Transactions in flight are not cancelled. */
+  /**
+   * Releases both locks and stops writing. An active controller first publishes in NB that it is paused.
+   * Transactions in flight are not cancelled.
+   */
   pause(): void {
     if (this.#isStopped) return;
     const previous = this.state;
     this.#phase = { name: "paused" };
     // Report the state first, so that listeners can distinguish a released lock from a lost one.
     this.#refreshState(previous);
+    this.#liveness.publishPause();
     this.#locks.release();
     this.#scheduleTick();
   }
@@ -317,6 +344,7 @@ export class Controller {
     if (this.#timer !== null) clearTimeout(this.#timer);
     this.#locks.cancelGracePeriod();
     this.#handover.stop();
+    this.#liveness.stop();
     await Promise.all([
       ...DATABASE_NAMES.map((name) => this.connections[name].client.close()),
       ...[...this.#clusterSelectors.values()].map((selector) => selector.stopPolling()),
@@ -415,9 +443,7 @@ export class Controller {
     const isActive = this.#phase.name === "active";
     if (isActive && !trackedChanges) this.scheduler.enqueueAll();
     this.scheduler.setEnabled(isActive);
-    const { name } = this.view.identity;
-    const canWork = isActive && name !== "" && !this.scheduler.isBlocked;
-    this.#icSbResponder.setLocks(canWork ? getIcSbChallengeLocks(name) : null);
+    this.#liveness.update();
     if (this.state === before) return;
     this.#options.onStateChange?.(this.state);
     if (before === "connecting") this.#reportDisabledFeatures();

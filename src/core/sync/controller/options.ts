@@ -45,6 +45,14 @@ export interface ControllerConnectOptions {
 /** Options of a controller. The callbacks run synchronously and must not throw. */
 export interface ControllerOptions extends ControllerConnectOptions {
   /**
+   * How the controller is run, which determines the status that it publishes in `NB_Global.external_ids`.
+   *
+   * - `daemon` (default): publishes why it cannot work, and the expiry date of its certificate.
+   * - `cron`: also records that the zone is reconciled periodically. A daemon removes that record.
+   * - `once`: publishes nothing, because an operator's run does not describe the zone's usual controller.
+   */
+  readonly mode?: "daemon" | "cron" | "once";
+  /**
    * Called for invalid data, each time the affected object is reconciled. The callback must do its own rate
    * limiting.
    */

@@ -83,6 +83,8 @@ export class CommitOutcomeHandler {
    * outage once per item.
    */
   readonly #outageReporters = new Map<DatabaseName, WorkItemState>();
+  /** For each database that accepts no writes, the error and the work items of the last transaction. */
+  readonly #writeFailures = new Map<DatabaseName, { text: string; items: Set<WorkItemState> }>();
   /** The number of consecutive permission errors for each work item. */
   readonly #denials = new WeakMap<WorkItemState, number>();
 
@@ -102,12 +104,30 @@ export class CommitOutcomeHandler {
     const { database } = transaction;
     const { status } = outcome;
     const items = parts.map(({ item }) => item);
+    this.#updateWriteFailure(database, items, outcome);
     if (status === "committed" || status === "unchanged") this.#handleCommitted(database, parts, now);
     else if (status === "notLocked") this.#handleNotLocked(database, parts, outcome, now);
     else if (status === "unavailable") this.#handleUnavailable(database, items, outcome, now);
     else if (outcome.denied === true) this.#handleDenied(database, parts, outcome, now);
     else if (status !== "unknown") this.#handleRejected(database, parts, outcome, now);
     for (const item of items) this.#backoff.completeTransaction(item, transaction);
+  }
+
+  /** Returns the error of a database that accepts no writes, as long as the failed writes are still needed. */
+  getWriteFailure(database: DatabaseName): string | null {
+    const failure = this.#writeFailures.get(database);
+    if (failure === undefined) return null;
+    for (const item of failure.items) if (this.#options.queue.has(item)) return failure.text;
+    this.#writeFailures.delete(database);
+    return null;
+  }
+
+  #updateWriteFailure(database: DatabaseName, items: readonly WorkItemState[], outcome: CommitOutcome): void {
+    const { status, text = status } = outcome;
+    if (status === "unavailable") this.#writeFailures.set(database, { text, items: new Set(items) });
+    else if (status === "committed") this.#writeFailures.delete(database);
+    // The server validates a transaction before it writes, so a rejection shows nothing about other items.
+    else for (const item of items) this.#writeFailures.get(database)?.items.delete(item);
   }
 
   #handleCommitted(database: DatabaseName, parts: readonly TransactionPart[], now: number): void {

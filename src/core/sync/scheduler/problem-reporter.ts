@@ -19,6 +19,7 @@ export class ProblemReporter {
   readonly #damper: WriteConflictDamper;
   readonly #onProblem: (problem: WorkItemProblem) => void;
   #nextDuplicateZoneLogAt = Number.NEGATIVE_INFINITY;
+  #sawDuplicateZoneConflict = false;
 
   /** @param onProblem called when a work item starts to fail */
   constructor(
@@ -51,6 +52,7 @@ export class ProblemReporter {
    */
   reportWriteConflict(items: readonly WorkItemState[], database: DatabaseName, now: number): void {
     const duplicateZone = database === "icSb" ? this.#duplicateZoneDetector.describe(now) : null;
+    this.#sawDuplicateZoneConflict ||= duplicateZone !== null;
     for (const item of items) this.#assignProblem(item, duplicateZone ?? WRITE_CONFLICT_MESSAGE);
     const reported =
       duplicateZone === null ? items.find((item) => this.#damper.isFirstDelay(item, database)) : items[0];
@@ -66,6 +68,13 @@ export class ProblemReporter {
   markWriteConflict(item: WorkItemState, now: number): void {
     if (item.problem === null)
       this.#assignProblem(item, this.#duplicateZoneDetector.describe(now) ?? WRITE_CONFLICT_MESSAGE);
+  }
+
+  /** Checks whether another deployment with this zone's name keeps reverting writes. */
+  hasDuplicateZoneConflict(now: number): boolean {
+    this.#sawDuplicateZoneConflict &&=
+      this.#damper.isDamping(now) && this.#duplicateZoneDetector.describe(now) !== null;
+    return this.#sawDuplicateZoneConflict;
   }
 
   /** Allows the next duplicate zone name to be reported immediately. */

@@ -292,6 +292,16 @@ export class Scheduler {
     return findOrphans(this.#view) !== null || describeNameMismatch(this.#view) !== null;
   }
 
+  /** Returns the error of a database that fails every commit, for example because its disk is full, or null. */
+  getWriteFailure(database: DatabaseName): string | null {
+    return this.#outcomeHandler.getWriteFailure(database);
+  }
+
+  /** Checks whether another deployment with this zone's name keeps reverting writes. */
+  hasDuplicateZoneConflict(now: number): boolean {
+    return this.#problems.hasDuplicateZoneConflict(now);
+  }
+
   /** Whether `planNext` stopped early to yield to the event loop and must be called again. */
   get interrupted(): boolean {
     return this.#interrupted;

@@ -1,0 +1,191 @@
+/** Gives evidence of whether the active instance can work: it responds to challenges and publishes its status. */
+import { parseRemotes } from "ovsdb-client-ts";
+import { DATABASE_NAMES } from "#core/model/index";
+import type { ChallengeLocks } from "#core/model/liveness-protocol";
+import { getIcSbChallengeLocks, SB_CHALLENGE_LOCKS } from "#core/model/liveness-protocol";
+import { CertificateFile } from "./certificate-file.ts";
+import { ChallengeResponder } from "./challenge-responder.ts";
+import { EchoProbe } from "./echo-probe.ts";
+import type { InstanceProblem, InstanceState } from "./instance-problems.ts";
+import { findInstanceProblems, PAUSED_PROBLEM } from "./instance-problems.ts";
+import type { ControllerLocks } from "./locks.ts";
+import type { ControllerOptions } from "./options.ts";
+import { StatusPublisher } from "./status-publisher.ts";
+
+/** The interval between checks. Checks are counted, so that a busy process does not mistake its delay for an outage. */
+const CHECK_INTERVAL_MS = 1000;
+
+/** The number of checks for which an outage must last until it is published. This outlasts a restart or an election. */
+const OUTAGE_CHECKS_UNTIL_PUBLISHED = 6;
+
+/** The same for other problems. A setup script often fixes them with its next command. */
+const BLOCKED_CHECKS_UNTIL_PUBLISHED = 2;
+
+/** The maximum length of one published reason, which can quote a server. */
+const MAX_REASON_LENGTH = 1000;
+
+/** The services that a {@link LivenessReporter} needs from its controller. */
+export interface LivenessHost extends Pick<InstanceState, "connections" | "scheduler" | "isUsable"> {
+  readonly locks: ControllerLocks;
+  getState(): InstanceState["state"];
+  /** Requests a call to {@link LivenessReporter.update}. */
+  wake(): void;
+}
+
+/** A problem, with the number of checks that have found it. Its text is fixed once it is published. */
+interface TrackedProblem {
+  checks: number;
+  publishedText: string | null;
+}
+
+/** Responds to challenges in SB and IC-SB, and publishes the status in NB, while the zone lock is held. */
+export class LivenessReporter {
+  readonly #host: LivenessHost;
+  readonly #mode: NonNullable<ControllerOptions["mode"]>;
+  readonly #echoProbes: InstanceState["echoProbes"];
+  readonly #certificate: CertificateFile | null;
+  readonly #certificates: InstanceState["certificates"];
+  readonly #icSbResponder: ChallengeResponder;
+  readonly #publisher: StatusPublisher;
+  readonly #tracked = new Map<string, TrackedProblem>();
+  #challenge: { readonly zone: string; readonly locks: ChallengeLocks } | null = null;
+  /** Whether the instance was only loading rows at the last check, and has been since. */
+  #isLoadingSlowly = false;
+  #timer: NodeJS.Timeout | null = null;
+
+  constructor(host: LivenessHost, { mode = "daemon", remotes, tls }: ControllerOptions) {
+    this.#host = host;
+    this.#mode = mode;
+    const { nb, sb, icNb, icSb } = host.connections;
+    this.#echoProbes = {
+      nb: new EchoProbe(nb.client.session),
+      sb: new EchoProbe(sb.client.session),
+      icNb: new EchoProbe(icNb.client.session),
+      icSb: new EchoProbe(icSb.client.session),
+    };
+    const secured = DATABASE_NAMES.filter((name) => usesTls(remotes[name]));
+    const certificate =
+      secured.length > 0 && tls?.certificate !== undefined ? new CertificateFile(tls.certificate) : null;
+    this.#certificate = certificate;
+    this.#certificates = new Map(certificate === null ? [] : secured.map((name) => [name, certificate]));
+    this.#publisher = new StatusPublisher(nb, () => host.wake());
+    // A frozen IC-SB delivers no challenge, so the challenge in SB must also test the connections.
+    const sbResponder = new ChallengeResponder(sb.client.session, () => void this.pingDatabases());
+    host.locks.zoneLock.onChange((held) => sbResponder.setLocks(held ? SB_CHALLENGE_LOCKS : null));
+    this.#icSbResponder = new ChallengeResponder(icSb.client.session, () => this.pingDatabases());
+  }
+
+  /** Why the instance cannot work, or null if it can. */
+  get problem(): string | null {
+    return joinReasons(this.#findProblems().map(({ text }) => text));
+  }
+
+  /** Whether the status is being written. */
+  get isPublishing(): boolean {
+    return this.#publisher.isWriting;
+  }
+
+  /** Starts the periodic checks, which send nothing. */
+  start(): void {
+    this.#certificate?.reload();
+    this.#timer ??= setInterval(() => this.#check(), CHECK_INTERVAL_MS).unref();
+  }
+
+  /** Stops the checks and all further writes. */
+  stop(): void {
+    if (this.#timer !== null) clearInterval(this.#timer);
+    this.#timer = null;
+  }
+
+  /** Completes a round trip to each connected database. Never rejects, and waits for a frozen server. */
+  async pingDatabases(): Promise<void> {
+    await Promise.all(DATABASE_NAMES.map((name) => this.#echoProbes[name].ping()));
+    this.update();
+  }
+
+  /** Publishes that the instance is paused. Call it before the zone lock is released. */
+  publishPause(): void {
+    if (this.#host.locks.holdsZoneLock && this.#mode !== "once")
+      this.#publisher.publishFinal({ problem: PAUSED_PROBLEM });
+  }
+
+  /** Applies the current state of the instance. Call it after each change. */
+  update(): void {
+    if (this.#timer === null) return;
+    const isActive = this.#host.locks.holdsZoneLock;
+    const problems = isActive ? this.#findProblems() : [];
+    for (const key of this.#tracked.keys())
+      if (!problems.some((problem) => problem.key === key)) this.#tracked.delete(key);
+    this.#isLoadingSlowly &&= isOnlyLoading(problems);
+    // A large dump is a backlog like any other. A small one ends at once, and may reveal a problem.
+    const canWork = isActive && (problems.length === 0 || this.#isLoadingSlowly);
+    this.#icSbResponder.setLocks(canWork ? this.#getChallengeLocks() : null);
+    if (isActive && this.#mode !== "once") this.#publish(problems);
+  }
+
+  #findProblems(): InstanceProblem[] {
+    const state = this.#host.getState();
+    const [echoProbes, certificates] = [this.#echoProbes, this.#certificates];
+    return findInstanceProblems({ ...this.#host, state, echoProbes, certificates });
+  }
+
+  #check(): void {
+    this.#certificate?.reload();
+    for (const name of DATABASE_NAMES) this.#echoProbes[name].check();
+    const problems = this.#host.locks.holdsZoneLock ? this.#findProblems() : [];
+    this.#isLoadingSlowly = isOnlyLoading(problems);
+    for (const key of new Set(problems.filter(({ kind }) => kind !== "loading").map(({ key }) => key)))
+      this.#track(key).checks++;
+    this.update();
+  }
+
+  #track(key: string): TrackedProblem {
+    const tracked = this.#tracked.get(key) ?? { checks: 0, publishedText: null };
+    this.#tracked.set(key, tracked);
+    return tracked;
+  }
+
+  #publish(problems: readonly InstanceProblem[]): void {
+    // The write would wait for the frozen server, and would be outdated when it is committed.
+    if (this.#echoProbes.nb.isSilent || this.#echoProbes.sb.isSilent) return;
+    // A run from cron exits as soon as it is blocked.
+    const blocked = this.#mode === "cron" ? 0 : BLOCKED_CHECKS_UNTIL_PUBLISHED;
+    const requiredChecks = { loading: Number.POSITIVE_INFINITY, outage: OUTAGE_CHECKS_UNTIL_PUBLISHED, blocked };
+    const reasons = problems.flatMap(({ key, kind, text }) => {
+      const tracked = this.#track(key);
+      if (tracked.checks >= requiredChecks[kind]) tracked.publishedText ??= text.slice(0, MAX_REASON_LENGTH);
+      return tracked.publishedText ?? [];
+    });
+    this.#publisher.publish(
+      {
+        // The previous reason stays until the instance can work, or until a new problem has lasted.
+        problem: problems.length === 0 ? null : (joinReasons(reasons) ?? undefined),
+        certificateExpiry: this.#certificate === null ? null : this.#certificate.expiry,
+        mode: this.#mode === "cron" ? "cron" : null,
+      },
+      this.#host.locks.lease,
+    );
+  }
+
+  /** Returns the zone's challenge locks in IC-SB, or null while the zone's name is unknown. */
+  #getChallengeLocks(): ChallengeLocks | null {
+    const { view } = this.#host.scheduler;
+    // The registered name comes first, because NB_Global.name can be set to the name of another zone.
+    const zone = view.zoneName || (view.nb.NB_Global.first()?.name ?? "");
+    if (zone === "") return null;
+    if (this.#challenge?.zone !== zone) this.#challenge = { zone, locks: getIcSbChallengeLocks(zone) };
+    return this.#challenge.locks;
+  }
+}
+
+function usesTls(remotes: string): boolean {
+  return parseRemotes(remotes).some(({ method }) => method === "ssl" || method === "pssl");
+}
+
+function isOnlyLoading(problems: readonly InstanceProblem[]): boolean {
+  return problems.length > 0 && problems.every(({ kind }) => kind === "loading");
+}
+
+function joinReasons(reasons: readonly string[]): string | null {
+  return reasons.length === 0 ? null : [...new Set(reasons)].join("; ");
+}

@@ -1,0 +1,71 @@
+/**
+ * Writes the controller's status to `NB_Global.external_ids`. This is not a reconciler, because it must also
+ * work while the scheduler is suspended.
+ */
+import { CONTROLLER_STATUS_KEYS } from "#core/model/liveness-protocol";
+import type { DatabaseConnections } from "./connections.ts";
+import type { ZoneLockLease } from "./zone-lock-lease.ts";
+
+/** How long to wait after a failed write. */
+const RETRY_DELAY_MS = 5000;
+
+type StatusField = keyof typeof CONTROLLER_STATUS_KEYS;
+
+/** The desired value of each key. Null removes a key, and undefined leaves it unchanged. */
+export type DesiredStatus = { readonly [F in StatusField]?: string | null };
+
+/** Writes the keys whose values differ from the desired ones. */
+export class StatusPublisher {
+  readonly #nb: DatabaseConnections["nb"];
+  readonly #onWritten: () => void;
+  #writesInFlight = 0;
+  #retryAt = Number.NEGATIVE_INFINITY;
+
+  /** @param onWritten called after each write, even if it failed */
+  constructor(nb: DatabaseConnections["nb"], onWritten: () => void) {
+    this.#nb = nb;
+    this.#onWritten = onWritten;
+  }
+
+  /** Whether a write is in flight. */
+  get isWriting(): boolean {
+    return this.#writesInFlight > 0;
+  }
+
+  /** Publishes the status while the zone lock is held, unless a write is in flight or has just failed. */
+  publish(status: DesiredStatus, lease: ZoneLockLease): void {
+    if (!this.isWriting && performance.now() >= this.#retryAt) void this.#write(status, lease);
+  }
+
+  /** Publishes the status of an instance that is about to release the zone lock. It is not retried. */
+  publishFinal(status: DesiredStatus): void {
+    void this.#write(status, null);
+  }
+
+  async #write(status: DesiredStatus, lease: ZoneLockLease | null): Promise<void> {
+    const { replica } = this.#nb;
+    const [row] = replica.complete ? replica.table("NB_Global") : [];
+    if (row === undefined) return;
+    const changes = (Object.keys(status) as StatusField[]).flatMap((field) => {
+      const [key, value] = [CONTROLLER_STATUS_KEYS[field], status[field]];
+      return value === undefined || value === (row.external_ids.get(key) ?? null) ? [] : [{ key, value }];
+    });
+    if (changes.length === 0) return;
+    this.#writesInFlight++;
+    let succeeded = false;
+    try {
+      const transaction = replica.transaction();
+      transaction.comment("ovn-ic");
+      for (const { key, value } of changes)
+        if (value === null) transaction.removeKey("NB_Global", row._uuid, "external_ids", key);
+        else transaction.setKey("NB_Global", row._uuid, "external_ids", key, value);
+      if (lease === null || (await lease.isHeld()))
+        succeeded = (await transaction.commit()).status === "committed";
+    } catch {
+      // The connection was closed. The keys are compared again after the delay.
+    }
+    if (!succeeded) this.#retryAt = performance.now() + RETRY_DELAY_MS;
+    this.#writesInFlight--;
+    this.#onWritten();
+  }
+}
