@@ -36,10 +36,10 @@ export function defineSyncCommand(): Command {
     .option("--zone <ZONES>", "Configured zone to reconcile (only one per run)", collectNames)
     .addOption(new Option("--once", "Exit when no changes remain (default)").conflicts(["watch", "dryRun"]))
     .addOption(
-      new Option("--cron", "Record that the zone runs this command periodically instead of a daemon").conflicts([
-        "watch",
-        "dryRun",
-      ]),
+      new Option(
+        "--cron",
+        "Record that the zone runs this command periodically instead of a daemon",
+      ).conflicts(["watch", "dryRun"]),
     )
     .addOption(new Option("--watch", "Keep reconciling until interrupted").conflicts("dryRun"))
     .option("--dry-run", "Print the planned changes without writing; exit 2 if there are any")

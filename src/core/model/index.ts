@@ -15,7 +15,14 @@ export {
 export { configLag } from "./config-lag.ts";
 export type { CountedTable, RowSource } from "./counted-tables.ts";
 export type { DatabaseName, RowOf, Schemas, TableKey, TableOf } from "./databases.ts";
-export { DATA_PLANE_COLUMNS, DATABASE_LABELS, DATABASE_NAMES, SCHEMAS, SERVER_CONFIG_TABLES, ZONE_LOCK } from "./databases.ts";
+export {
+  DATA_PLANE_COLUMNS,
+  DATABASE_LABELS,
+  DATABASE_NAMES,
+  SCHEMAS,
+  SERVER_CONFIG_TABLES,
+  ZONE_LOCK,
+} from "./databases.ts";
 export {
   findOldAndNewRouterIds,
   findRouterIdByDatapath,

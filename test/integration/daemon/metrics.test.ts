@@ -82,7 +82,8 @@ test("an active controller exports its metrics", async () => {
   expect(answers).toBeGreaterThan(0);
   expect(await daemon.appctl("pause")).toMatchObject({ status: 0 });
   await waitUntil(async () => (await readMetric(address, "ovn_ic_status")) === 2, "the daemon is paused");
-  expect(await get(address, "/readyz")).toEqual([200, "ok\n"]);
+  expect(await get(address, "/readyz")).toEqual([503, "paused\n"]);
+  expect(await get(address, "/healthz")).toEqual([200, "ok\n"]);
 });
 
 test("metrics count routes and the reasons for dropped routes", async () => {

@@ -22,7 +22,7 @@ import type { Sandbox, SandboxOptions } from "#sandbox/index";
 import { getSandboxRemotes, getZoneRemotes } from "#test/harness/databases/names";
 import { startZoneProxies } from "#test/harness/faults/zone-proxies";
 import { expectEventually, WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
-import { createTestController, startTestSandbox } from "#test/harness/zones/zones";
+import { addRouter, createTestController, startTestSandbox } from "#test/harness/zones/zones";
 
 const deadline = () => AbortSignal.timeout(WAIT_TIMEOUT_MS);
 
@@ -53,7 +53,10 @@ async function startInstance(sandbox: Sandbox, options: Partial<ControllerConfig
       await Promise.allSettled(working.map((name) => connections[name].client.sync()));
   };
   controller.start();
-  await controller.waitUntil(() => connections.nb.replica.complete && connections.sb.replica.complete, deadline());
+  await controller.waitUntil(
+    () => connections.nb.replica.complete && connections.sb.replica.complete,
+    deadline(),
+  );
   return {
     controller,
     stalled,
@@ -72,7 +75,10 @@ async function startInstance(sandbox: Sandbox, options: Partial<ControllerConfig
     async responds(database: "sb" | "icSb") {
       const locks: ChallengeLocks = database === "sb" ? SB_CHALLENGE_LOCKS : getIcSbChallengeLocks("az1");
       await sync();
-      const session = new Session({ remotes: getRemotes(sandbox)[database], database: SCHEMAS[database].name });
+      const session = new Session({
+        remotes: getRemotes(sandbox)[database],
+        database: SCHEMAS[database].name,
+      });
       session.start();
       const [request, response] = [session.lock(locks.request), session.lock(locks.responses[0] ?? "")];
       await response.acquire({ signal: deadline() });
@@ -174,7 +180,17 @@ it("publishes a suspension and a missing zone name, and removes them when they e
     expect(zone.readStatus().problem).toMatch(reason);
     expect(zone.controller.checkReadiness()).toBe(zone.readStatus().problem);
   };
-  await set("external_ids:interconn-nb=other", "--", "ls-add", "ts9", "--", "set", "Logical_Switch", "ts9", "other_config:interconn-ts=ts9");
+  await set(
+    "external_ids:interconn-nb=other",
+    "--",
+    "ls-add",
+    "ts9",
+    "--",
+    "set",
+    "Logical_Switch",
+    "ts9",
+    "other_config:interconn-ts=ts9",
+  );
   await expectPublished(/^IC-NB was recreated or replaced .* ts9: synchronization is suspended/);
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts9"]);
   await zone.waitUntilSettled();
@@ -186,19 +202,22 @@ it("publishes a suspension and a missing zone name, and removes them when they e
 
 it("publishes the error of a database that fails every write, until no write is needed", async () => {
   const sandbox = await startZone();
-  const socket = join(sandbox.dir, "read-only.sock");
-  const appctl = (...args: string[]) => runProgram("ovs-appctl", ["-t", sandbox.icSb.replace(/^unix:(.*)\.sock$/, "$1.ctl"), ...args]);
+  const appctl = (...args: string[]) =>
+    runProgram("ovs-appctl", ["-t", sandbox.icSb.replace(/^unix:(.*)\.sock$/, "$1.ctl"), ...args]);
   const zone = await startInstance(sandbox);
   await zone.waitUntilSettled();
-  await appctl("ovsdb-server/set-active-ovsdb-server", `unix:${socket}`);
+  await appctl("ovsdb-server/set-active-ovsdb-server", "unix:missing");
   await appctl("ovsdb-server/connect-active-ovsdb-server");
-  await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
-  await zone.controller.waitUntil(() => zone.controller.scheduler.getWriteFailure("icSb") !== null, deadline());
+  await addRouter(sandbox, "az1", 1);
+  await zone.controller.waitUntil(
+    () => zone.controller.scheduler.getWriteFailure("icSb") !== null,
+    deadline(),
+  );
   expect(await zone.responds("icSb")).toBe(false);
   await zone.runChecks(6);
   expect(zone.history).toEqual([expect.stringMatching(/^cannot write to IC-SB: .*not allowed/)]);
 
-  await sandbox.run("ovn-ic-nbctl", ["ts-del", "ts1"]);
+  await sandbox.run("ovn-sbctl", ["chassis-del", "gw1"], "az1");
   await zone.waitUntilSettled();
   expect([await zone.responds("icSb"), zone.readStatus().problem]).toEqual([true, null]);
 });

@@ -35,7 +35,8 @@ export class CertificateFile {
   describeInvalidity(): string | null {
     if (this.#validity === null) return null;
     const { from, until } = this.#validity;
-    if (Date.now() > until.getTime()) return `the certificate ${this.#path} expired on ${until.toISOString()}`;
+    if (Date.now() > until.getTime())
+      return `the certificate ${this.#path} expired on ${until.toISOString()}`;
     if (Date.now() >= from.getTime()) return null;
     return `the certificate ${this.#path} is not valid until ${from.toISOString()}`;
   }

@@ -150,7 +150,11 @@ export class LivenessReporter {
     if (this.#echoProbes.nb.isSilent || this.#echoProbes.sb.isSilent) return;
     // A run from cron exits as soon as it is blocked.
     const blocked = this.#mode === "cron" ? 0 : BLOCKED_CHECKS_UNTIL_PUBLISHED;
-    const requiredChecks = { loading: Number.POSITIVE_INFINITY, outage: OUTAGE_CHECKS_UNTIL_PUBLISHED, blocked };
+    const requiredChecks = {
+      loading: Number.POSITIVE_INFINITY,
+      outage: OUTAGE_CHECKS_UNTIL_PUBLISHED,
+      blocked,
+    };
     const reasons = problems.flatMap(({ key, kind, text }) => {
       const tracked = this.#track(key);
       if (tracked.checks >= requiredChecks[kind]) tracked.publishedText ??= text.slice(0, MAX_REASON_LENGTH);
