@@ -114,6 +114,8 @@ describe("two deployments with one name", { timeout: 4 * WAIT_TIMEOUT_MS }, () =
     expect(az2.messages.find((text) => CONFLICT.test(text))).toMatch(/this deployment has gateway gw2/);
 
     await waitForPause(az1, 3000);
+    expect(az1.checkReadiness()).toBe("another deployment also uses the zone name az1");
+    expect(az3.checkReadiness()).toBeNull();
 
     // The third zone keeps syncing. The two zones with the same name keep syncing the rows that are not in
     // conflict.
@@ -135,6 +137,7 @@ describe("two deployments with one name", { timeout: 4 * WAIT_TIMEOUT_MS }, () =
     const three = () => [...az3.view.icSb.Gateway].length === 3;
     await az3.waitUntil(three, AbortSignal.timeout(2 * WAIT_TIMEOUT_MS));
     await settle(sandbox, az1, az2, az3);
+    expect([az1.checkReadiness(), az2.checkReadiness()]).toEqual([null, null]);
     expect((await readRegistrations(sandbox)).gateways).toEqual([
       ["gw1", "az1"],
       ["gw2", "az2"],

@@ -8,7 +8,6 @@ import { join } from "node:path";
 import { Session } from "ovsdb-client-ts";
 import { makeCertificates } from "ovsdb-client-ts/testing";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
-import { runProgram } from "#client/test/fixtures/index";
 import type { DatabaseName } from "#core/model/databases";
 import { DATABASE_NAMES, SCHEMAS } from "#core/model/databases";
 import type { ChallengeLocks } from "#core/model/liveness-protocol";
@@ -19,8 +18,10 @@ import {
 } from "#core/model/liveness-protocol";
 import type { ControllerConfig } from "#core/sync/controller/options";
 import type { Sandbox, SandboxOptions } from "#sandbox/index";
+import { getDatabaseFile } from "#test/harness/databases/database-clients";
 import { getSandboxRemotes, getZoneRemotes } from "#test/harness/databases/names";
 import { startZoneProxies } from "#test/harness/faults/zone-proxies";
+import { IcSbServer } from "#test/harness/liveness/ic-sb-server";
 import { expectEventually, WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
 import { addRouter, createTestController, startTestSandbox } from "#test/harness/zones/zones";
 
@@ -200,22 +201,20 @@ it("publishes a suspension and a missing zone name, and removes them when they e
   expect([await zone.responds("icSb"), zone.readStatus().problem]).toEqual([true, null]);
 });
 
-it("publishes the error of a database that fails every write, until no write is needed", async () => {
+it("publishes the error of an IC-SB that cannot write its file, until no write is needed", async () => {
   const sandbox = await startZone();
-  const appctl = (...args: string[]) =>
-    runProgram("ovs-appctl", ["-t", sandbox.icSb.replace(/^unix:(.*)\.sock$/, "$1.ctl"), ...args]);
+  await sandbox.processes.get("ic-sb")?.stop();
+  const server = new IcSbServer(sandbox, getDatabaseFile(sandbox.icSb).replace(/\.db$/, ""));
+  onTestFinished(() => server.kill());
+  await server.start();
   const zone = await startInstance(sandbox);
   await zone.waitUntilSettled();
-  await appctl("ovsdb-server/set-active-ovsdb-server", "unix:missing");
-  await appctl("ovsdb-server/connect-active-ovsdb-server");
+  await server.preventWrites();
   await addRouter(sandbox, "az1", 1);
-  await zone.controller.waitUntil(
-    () => zone.controller.scheduler.getWriteFailure("icSb") !== null,
-    deadline(),
-  );
+  await zone.controller.waitUntil(() => zone.controller.status.problems.length > 0, deadline());
   expect(await zone.responds("icSb")).toBe(false);
   await zone.runChecks(6);
-  expect(zone.history).toEqual([expect.stringMatching(/^cannot write to IC-SB: .*not allowed/)]);
+  expect(zone.history).toEqual([expect.stringMatching(/^cannot write to IC-SB: .*I\/O error/)]);
 
   await sandbox.run("ovn-sbctl", ["chassis-del", "gw1"], "az1");
   await zone.waitUntilSettled();
