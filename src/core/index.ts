@@ -71,6 +71,20 @@ export type { PacketPath, TraceDirection, TraceResult, TraceVerdict } from "./an
 export type { TraceQuery } from "./analysis/trace/trace-traffic.ts";
 export { traceTraffic } from "./analysis/trace/trace-traffic.ts";
 export type { DrainedGateway, GatewayDrainState } from "./deployment/gateway-drains.ts";
+export type { ServerGroup } from "./deployment/liveness/cluster-split.ts";
+export type {
+  ComponentLiveness,
+  DatabaseLiveness,
+  LivenessCause,
+  MemberState,
+} from "./deployment/liveness/liveness.ts";
+export type {
+  CertificateFile,
+  CertificateInfo,
+  ProbedServer,
+  ProbeReport,
+  ServerState,
+} from "./deployment/liveness/server-status.ts";
 export type { NorthdRelease } from "./deployment/releases.ts";
 export type { DomainDatapath, RoutingDomain, RoutingDomainMember } from "./deployment/routing-domains.ts";
 export { findRoutingDomain, listRoutingDomains } from "./deployment/routing-domains.ts";
@@ -89,13 +103,6 @@ export type {
   ZoneState,
 } from "./deployment/state/fleet-state.ts";
 export { FleetState } from "./deployment/state/fleet-state.ts";
-export type {
-  CertificateFile,
-  CertificateInfo,
-  ProbedServer,
-  ProbeReport,
-  ServerState,
-} from "./deployment/state/probe-servers.ts";
 export type { Snapshot, SnapshotReports } from "./deployment/state/snapshot.ts";
 export { readSnapshot } from "./deployment/state/snapshot.ts";
 export type { DatabaseSelection, RowSelection } from "./deployment/state/table-selection.ts";

@@ -1,7 +1,7 @@
 /** Fault tests for clustered databases, TLS connections and full disks. */
 import { copyFileSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import type { Certificates, Cluster, Server } from "#client/test/fixtures/index";
 import {
   makeCertificates,
@@ -11,6 +11,10 @@ import {
   startCluster,
   startStandalone,
 } from "#client/test/fixtures/index";
+import { computeStatus } from "#core/analysis/status/status";
+import type { LivenessMode } from "#core/deployment/state/dump-fleet";
+import { dumpFleet } from "#core/deployment/state/dump-fleet";
+import { FleetState } from "#core/deployment/state/fleet-state";
 import { getSchemaPath } from "../harness/faults/controller-under-test.ts";
 import type { FaultDatabaseId } from "../harness/faults/fault-deployment.ts";
 import { FaultTestbed } from "../harness/faults/fault-testbed.ts";
@@ -186,6 +190,43 @@ describe.each(selectDatabases(2))("%s on a small disk", (database) => {
     expect(readFileSync(server.log, "utf8")).toContain("No space left on device");
   });
 });
+
+it.each(["standalone", "clustered"])(
+  "the write test finds a %s IC-SB on a full disk",
+  async (model) => {
+    const disk = makeTempDirectory();
+    await runProgram("mount", ["-t", "tmpfs", "-o", "size=1m", "tmpfs", disk]);
+    onTestFinished(async () => {
+      await runProgram("umount", [disk]);
+      rmSync(disk, { recursive: true });
+    });
+    const [dbFile, schema] = [join(disk, "s.db"), getSchemaPath("ic.sb")];
+    const create =
+      model === "standalone"
+        ? ["create", dbFile, schema]
+        : ["create-cluster", dbFile, schema, `unix:${disk}/raft`];
+    await runProgram("ovsdb-tool", create);
+    await using icSb = await startStandalone({ schema, dbFile });
+    await using icNb = await startStandalone({ schema: getSchemaPath("ic.nb") });
+    await runProgram("ovn-ic-sbctl", [`--db=${icSb.remote}`, "init"]);
+    const endpoints = {
+      icNb: { remotes: icNb.remote, tls: {} },
+      icSb: { remotes: icSb.remote, tls: {} },
+      zones: [],
+    };
+    const probe = async (liveness: LivenessMode) =>
+      computeStatus(new FleetState(await dumpFleet(endpoints, { timeout: 30_000, liveness }))).ic;
+    expect(await probe("increment")).toMatchObject({ databases: { icSb: { model, writeTest: "passed" } } });
+    fillDisk(join(disk, "filler"));
+    expect(await probe("passive")).toMatchObject({ databases: { icSb: { writeTest: "not-tested" } } });
+    expect(await probe("increment")).toMatchObject({
+      state: "failed",
+      code: "IC0914",
+      text: expect.stringMatching(/^OVN_IC_Southbound cannot write: /),
+    });
+  },
+  HOUR_MS,
+);
 
 function fillDisk(file: string): void {
   try {

@@ -63,7 +63,7 @@ async function doctor(options: Options): Promise<number> {
     return EXIT_STATUS.ok;
   }
   const fixed = options.fix === true ? await fix(options) : undefined;
-  const fleet = await readFleet(options, process.env);
+  const fleet = await readFleet({ ...options, diagnosesSplit: true }, process.env);
   const { diagnosis, mutes } = diagnose(fleet, options);
   if (options.json === true)
     printJson("doctor", { ...diagnosis, mutes, ...(fixed && { change: fixed.change }) });

@@ -20,7 +20,9 @@ export function gatherCommand(): Command {
     .argument("<FILE>", "File to write")
     .option("--overwrite", "Replace an existing file");
   return addFleetOptions(command, true).action((file: string, options: SaveSnapshotOptions) =>
-    runSubcommand("gather", () => saveSnapshot("gather", file, options, buildBundle)),
+    runSubcommand("gather", () =>
+      saveSnapshot("gather", file, { ...options, diagnosesSplit: true }, buildBundle),
+    ),
   );
 }
 

@@ -74,7 +74,7 @@ interface StatusOutput {
 
 async function collectStatus(names: readonly string[], options: StatusCommandOptions): Promise<StatusOutput> {
   const isDetailed = options.verbose === true || names.length > 0;
-  const fleet = await readFleet(options, process.env);
+  const fleet = await readFleet({ ...options, diagnosesSplit: true }, process.env);
   if (fleet.isAvailable("icSb")) requireKnownNames("zone", names, fleet.zones.keys());
   const { diagnosis: report, mutes } = diagnoseWithMutes(fleet, options.config);
   const muted = mutes.reduce((sum, { state, problems }) => sum + (state === "active" ? problems : 0), 0);

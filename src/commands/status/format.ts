@@ -7,6 +7,7 @@ import type { TerminalPalette, TextStyle } from "../shared/colours.ts";
 import { DRAIN_STATE_TEXTS } from "../shared/format/gateways.ts";
 import { listFixLocations } from "../shared/format/shell-command.ts";
 import { formatTextTable } from "../shared/format/table.ts";
+import { describeIcServers, listIcHints } from "./ic-databases.ts";
 
 interface FormatOptions {
   readonly verbose: boolean;
@@ -39,6 +40,7 @@ export function formatStatus(
       ),
     ),
     ...(unreachable.length === 0 ? [`IC databases: ${toPrintable(ic.text)}.`] : []),
+    ...describeIcServers(ic),
     ...(muted === 0 ? [] : [`${formatCountedNoun(muted, "finding")} muted; see ovn-icctl doctor.`]),
   ];
   if (notes.length > 0) parts.push(notes.map((note) => `${palette.wrap(note)}\n`).join(""));
@@ -117,12 +119,14 @@ function formatVersionTable(zones: readonly ZoneStatus[], palette: TerminalPalet
 function suggestCommands(status: FleetStatus, live: boolean, palette: TerminalPalette): string[] {
   const { zones, ic, unreachable } = status;
   const heading = (text: string) => palette.heading(palette.wrap(text));
+  const hints = listIcHints(ic);
+  if (hints.length > 0) return hints.map((hint, i) => heading(`${i === 0 ? "Next" : "Then"}: ${hint}`));
   if (unreachable.length > 0) {
     if (!live) return [];
     // If both IC databases are unreachable and their addresses are local Unix sockets, the user has probably
     // not configured the addresses.
     const usesDefaultRemotes = unreachable.every(
-      ({ remote }) => remote === null || remote.startsWith("unix:"),
+      ({ remote }) => remote === null || (remote.startsWith("unix:") && !remote.includes(",")),
     );
     if (!usesDefaultRemotes || unreachable.length < 2)
       return [heading("Next: check that the database servers are running, then retry")];

@@ -1,5 +1,7 @@
 import type { Command } from "commander";
+import type { TlsOptions } from "ovsdb-client-ts";
 import { ConnectionError } from "ovsdb-client-ts";
+import { checkForSplit } from "#core/deployment/liveness/cluster-guard";
 import { summarizeMissingDatapaths } from "#core/model/index";
 import type { Impact } from "#core/operations/pipeline/index";
 import { computeZoneImpact } from "#core/operations/pipeline/index";
@@ -31,6 +33,7 @@ async function runSync(options: SyncCommandOptions): Promise<void> {
     const { remotes, readFrom, tls } = buildConnectOptions(options);
     validateRemotes([...Object.values(remotes), ...Object.values(readFrom ?? {})], tls);
     await requireSelectedZone(options, signals.abortSignal);
+    if (!options.watch) await requireOneCluster(remotes, tls);
     if (options.watch) await runSyncWatch(options, signals);
     else
       await printSyncResult(
@@ -46,6 +49,23 @@ async function runSync(options: SyncCommandOptions): Promise<void> {
   } finally {
     signals.release();
   }
+}
+
+/**
+ * Rejects a single run during a split. A controller that keeps running selects its cluster and warns instead.
+ *
+ * @throws ProblemError
+ */
+async function requireOneCluster(
+  remotes: Readonly<Record<"icNb" | "icSb", string>>,
+  tls: TlsOptions = {},
+): Promise<void> {
+  const errors = await Promise.all(
+    (["icSb", "icNb"] as const).map((database) =>
+      checkForSplit(database, { remotes: remotes[database], tls }),
+    ),
+  );
+  for (const error of errors) if (error !== null) throw error;
 }
 
 /** The report for a run that failed to start. */

@@ -56,7 +56,10 @@ async function runWait(zones: readonly string[], options: WaitCommandOptions): P
   const signals = new TerminationSignals();
   const began = performance.now();
   try {
-    const limits = { timeout: toTimeoutMs(options.timeout), signal: signals.abortSignal };
+    const limits = {
+      timeout: toTimeoutMs(options.timeout),
+      signal: AbortSignal.any([signals.abortSignal, clients.splitSignal]),
+    };
     const targets = {
       zones,
       allZonesExcept: options.all === true ? options.except : null,
@@ -74,6 +77,7 @@ async function runWait(zones: readonly string[], options: WaitCommandOptions): P
       onUnmet: (text) => writeEscaped(2, `ovn-icctl wait: ${toPrintable(text)}\n`),
     });
     if (signals.firstSignal !== undefined) return signals.exitStatus;
+    clients.splitSignal.throwIfAborted();
     const met = end === "met";
     const seconds = (performance.now() - began) / 1000;
     const results = goals.map((goal) => {
@@ -88,6 +92,7 @@ async function runWait(zones: readonly string[], options: WaitCommandOptions): P
   } catch (error) {
     // A termination signal aborts the pending requests. Do not report the resulting exception as an error.
     if (signals.firstSignal !== undefined) return signals.exitStatus;
+    clients.splitSignal.throwIfAborted();
     throw error;
   } finally {
     signals.release();

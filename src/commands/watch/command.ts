@@ -62,7 +62,9 @@ async function runWatch(options: WatchOptions): Promise<number> {
     const { follower: monitor } = watcher;
     const { databases } = monitor;
     const outages = new OutageEventSource(databases);
-    await watcher.ready(signals.abortSignal);
+    await watcher.ready(AbortSignal.any([signals.abortSignal, clients.splitSignal]));
+    // A later split is reported as an outage, so that a recording continues.
+    clients.splitSignal.throwIfAborted();
     const fleet = monitor.fleet();
     if (fleet.isAvailable("icSb")) requireKnownNames("zone", options.zone?.include, fleet.zones.keys());
     const tracker = new ChangeTracker(fleet);

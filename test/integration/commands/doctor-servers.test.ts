@@ -56,10 +56,10 @@ test("doctor reports lost cluster members and expiring certificates", async () =
   const [first, second] = cluster.members.filter((member) => member !== leader);
   await first?.kill("SIGKILL");
   expect(await ask(tls.ca)).toContain(
-    `IC0907 OVN_IC_Southbound: ${first?.remotes.ssl} is unreachable (Connection refused): 2 servers remain`,
+    `IC0907 OVN_IC_Southbound: ${first?.remotes.ssl} is unreachable (Connection refused): 2 servers remain, with no redundancy`,
   );
   await second?.kill("SIGKILL");
-  const lost = `IC0903 OVN_IC_Southbound: ${leader.remotes.ssl} is disconnected from its cluster or relay source: writes are rejected`;
+  const lost = `IC0903 OVN_IC_Southbound: ${leader.remotes.ssl} is disconnected from its cluster or relay source: writes are rejected while ${first?.remotes.ssl}, ${second?.remotes.ssl} are down`;
   await waitUntil(async () => (await ask(tls.ca)).includes(lost), "the server has lost its peers");
 
   await tls.expire();

@@ -38,7 +38,10 @@ export interface JsonrpcSessionHandlers {
   ended(error: OvsdbError, final: boolean): void;
 }
 
-export type JsonrpcSessionOptions = Omit<SessionOptions, "database" | "leaderOnly" | "clusterId">;
+export type JsonrpcSessionOptions = Omit<
+  SessionOptions,
+  "database" | "leaderOnly" | "clusterId" | "checkServer"
+>;
 
 export class JsonrpcSession {
   readonly #options: JsonrpcSessionOptions;

@@ -63,6 +63,7 @@ export class Session {
   readonly #leaderOnly: boolean;
   readonly #allowRelays: boolean;
   readonly #clusterId: string | null;
+  readonly #customCheck: SessionOptions["checkServer"];
   readonly #log: Log;
   readonly #jsonrpc: JsonrpcSession;
   readonly #locks = new LockManager();
@@ -84,6 +85,8 @@ export class Session {
   #checkTimer: NodeJS.Timeout | undefined;
   /** Whether the echo sent by `#resync` is in flight. */
   #resyncing = false;
+  /** The progress of the `checkServer` option on the current connection. */
+  #customCheckState: "not-started" | "running" | "passed" = "not-started";
 
   /** @throws ConnectionError for an invalid remote. */
   constructor(options: SessionOptions) {
@@ -91,6 +94,7 @@ export class Session {
     this.#leaderOnly = options.leaderOnly ?? true;
     this.#allowRelays = options.allowRelays ?? !this.#leaderOnly;
     this.#clusterId = options.clusterId ?? null;
+    this.#customCheck = options.checkServer;
     this.#log = options.log ?? (() => {});
     this.#jsonrpc = new JsonrpcSession(options, {
       attemptStarted: (how) => this.#setState(how),
@@ -263,6 +267,7 @@ export class Session {
 
   #onConnected(connection: Connection): void {
     this.#connection = connection;
+    this.#customCheckState = "not-started";
     this.#setState("checking");
     this.#checkTimer = setTimeout(
       () => this.#tryNextServer("server is not responding"),
@@ -300,9 +305,25 @@ export class Session {
     if (this.#state === "checking" && !this.#resyncing) this.#setUp();
   }
 
+  /** Starts the `checkServer` option once per connection. When it passes, `#setUp` is called again. */
+  #passesCustomCheck(connection: Connection): boolean {
+    if (this.#customCheck === undefined || this.#customCheckState === "passed") return true;
+    if (this.#customCheckState === "running") return false;
+    this.#customCheckState = "running";
+    this.#customCheck(this.remote ?? "")
+      .then((reason) => {
+        if (this.#connection !== connection) return;
+        if (reason !== null) return this.#tryNextServer(reason);
+        this.#customCheckState = "passed";
+        this.#setUp();
+      })
+      .catch((error) => connection.close(asOvsdbError(error)));
+    return false;
+  }
+
   #setUp(): void {
     const connection = this.#connection;
-    if (connection === null) return;
+    if (connection === null || !this.#passesCustomCheck(connection)) return;
     clearTimeout(this.#checkTimer);
     this.#lastError = null;
     this.#jsonrpc.approve();

@@ -32,6 +32,12 @@ export interface SessionOptions {
   /** Accept only servers of the cluster with this ID (`cid` in `_Server.Database`). */
   clusterId?: string;
   /**
+   * An additional check of each new connection, which runs after the server has passed the other checks. It
+   * resolves to null to accept the server, or to the reason for trying another one. The connection is not used
+   * meanwhile.
+   */
+  checkServer?: (remote: string) => Promise<string | null>;
+  /**
    * Milliseconds of inactivity before a probe is sent. A value of 0 disables probes. Other values below 1000
    * are raised to 1000. Default 5000, or 0 for Unix sockets.
    */

@@ -97,6 +97,27 @@ describe("a cluster", () => {
     await session.whenUp({ timeout: TIMEOUT_MS });
   });
 
+  test("checkServer can reject a suitable server, and runs again after a reconnection", async () => {
+    const cluster = await startCluster({ schema, size: 2 });
+    onTestFinished(() => cluster.stop());
+    const [rejected = "", accepted = ""] = cluster.members.map(({ remote }) => remote);
+    const checkServer = vi.fn(
+      async (remote: string): Promise<string | null> => (remote === rejected ? "not this one" : null),
+    );
+    const session = startSession({
+      remotes: cluster.remotes,
+      leaderOnly: false,
+      shuffle: false,
+      checkServer,
+    });
+    await session.whenUp({ timeout: TIMEOUT_MS });
+    expect(session.remote).toBe(accepted);
+    checkServer.mockResolvedValue("no longer");
+    session.forceReconnect("test");
+    await vi.waitFor(() => expect(session.lastError?.message).toContain("no longer"), TIMEOUT_MS);
+    expect(session.connected).toBe(false);
+  });
+
   test("must match clusterId", async () => {
     const cluster = await startCluster({ schema, size: 1 });
     onTestFinished(() => cluster.stop());

@@ -1,4 +1,5 @@
 import type { Command } from "commander";
+import { findSplitError } from "#core/deployment/liveness/cluster-guard";
 import type { LivenessMode } from "#core/deployment/state/dump-fleet";
 import { dumpFleet } from "#core/deployment/state/dump-fleet";
 import type { FleetDumps } from "#core/deployment/state/fleet-state";
@@ -18,6 +19,8 @@ export interface FleetOptions extends EndpointOptions {
   readonly timeout: number;
   /** Set by the command, not by an option. The default is that of `dumpFleet`. */
   readonly liveness?: LivenessMode;
+  /** Set by a command that reports a split IC database as a finding. The database is then unreadable. */
+  readonly diagnosesSplit?: boolean;
 }
 
 /**
@@ -41,6 +44,7 @@ export function addFleetOptions(command: Command, live = false): Command {
  * @param tables the tables to read; default: all
  * @param before the result of an earlier call. Databases that were unreadable in that call are not retried.
  * @throws CommandError if an option, the config file or the snapshot is invalid
+ * @throws ProblemError if the remotes of an IC database belong to different clusters
  */
 export async function readDatabases(
   options: FleetOptions,
@@ -52,13 +56,18 @@ export async function readDatabases(
   setUpV8();
   const { maxMessageSize, liveness } = options;
   const timeout = toTimeoutMs(options.timeout);
-  return dumpFleet(resolveFleetEndpoints(options, environment), {
+  const dumps = await dumpFleet(resolveFleetEndpoints(options, environment), {
     timeout,
     maxMessageSize,
     tables,
     before,
     liveness,
   });
+  for (const database of ["icSb", "icNb"] as const) {
+    const split = findSplitError(database, dumps[database].probe?.servers ?? []);
+    if (split !== null && options.diagnosesSplit !== true) throw split;
+  }
+  return dumps;
 }
 
 async function readStoredDumps(name: string, tables?: TableSelection, loader?: IncrementalLoader) {

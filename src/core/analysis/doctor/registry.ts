@@ -84,6 +84,7 @@ export { certificateExpires } from "./checks/servers/certificate-expires.ts";
 export { certificateInvalid } from "./checks/servers/certificate-invalid.ts";
 export { clusterIdMismatch } from "./checks/servers/cluster-id-mismatch.ts";
 export { conversionBlocked } from "./checks/servers/conversion-blocked.ts";
+export { databaseNotWritable } from "./checks/servers/database-not-writable.ts";
 export { knownReleaseBug } from "./checks/servers/known-release-bug.ts";
 export { rbacNotEnforced } from "./checks/servers/rbac-not-enforced.ts";
 export { schemaOld } from "./checks/servers/schema-old.ts";

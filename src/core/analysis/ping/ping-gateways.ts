@@ -85,6 +85,7 @@ async function selectTargets(
     directory = await readZoneDirectory(clients.open("icSb", icSb, false), timeout);
   } catch (error) {
     if (!(error instanceof OvsdbError)) throw error;
+    clients.splitSignal.throwIfAborted();
     if (zones.length > 0)
       throw new ProblemError(`cannot select zones without IC-SB: ${error.message}`, {
         hints: ["pass --ic-sb-db, or omit the zones to test all of them"],

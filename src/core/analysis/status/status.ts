@@ -5,9 +5,11 @@
 
 import type { DrainedGateway } from "#core/deployment/gateway-drains";
 import { listGatewayDrains } from "#core/deployment/gateway-drains";
+import type { DatabaseLiveness } from "#core/deployment/liveness/liveness";
 import type { UnreachableDatabase } from "#core/deployment/state/database-dump";
 import { describeUnreachable, isDatabaseDump } from "#core/deployment/state/database-dump";
 import type { FleetState, ZoneState } from "#core/deployment/state/fleet-state";
+import { getDatabaseLiveness } from "#core/deployment/state/fleet-state";
 import { SEQUENCE_NUMBERS_FEATURE } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import type { Fix } from "#core/util/problem";
@@ -58,6 +60,8 @@ export interface IcStatus extends Health {
   readonly routes: number;
   /** The sequence number that zones must acknowledge, or null if the schemas have no sequence number. */
   readonly nbIcCfg: number | null;
+  /** The quorum and the members of each database. */
+  readonly databases: Readonly<Record<"icNb" | "icSb", DatabaseLiveness>>;
 }
 
 /** The result of `computeStatus`. */
@@ -89,7 +93,7 @@ export function deriveStatus(fleet: FleetState, { problems, skipped }: DoctorRep
     list.push(toHealth(problem));
   }
   const unreachable = [fleet.dumps.icNb, fleet.dumps.icSb].flatMap((dump) =>
-    isDatabaseDump(dump) ? [] : [dump],
+    isDatabaseDump(dump) ? [] : [{ database: dump.database, remote: dump.remote, reason: dump.reason }],
   );
   const transits = [
     formatCountedNoun(icNb.Transit_Switch.size, "transit switch", "transit switches"),
@@ -112,6 +116,7 @@ export function deriveStatus(fleet: FleetState, { problems, skipped }: DoctorRep
       nbIcCfg: fleet.ic.supports(SEQUENCE_NUMBERS_FEATURE)
         ? Number(icNb.IC_NB_Global.first()?.nb_ic_cfg ?? 0)
         : null,
+      databases: { icNb: getDatabaseLiveness(fleet, "icNb"), icSb: getDatabaseLiveness(fleet, "icSb") },
     },
     unreachable,
   };

@@ -1,6 +1,7 @@
 /** The connections of a liveness probe. Locks and current rows are available only from a cluster's leader. */
 import type { OvsSchema, TlsOptions } from "ovsdb-client-ts";
-import { ConnectionError, formatRemote, OvsdbClient, OvsdbError, parseRemotes } from "ovsdb-client-ts";
+import { ConnectionError, OvsdbClient, OvsdbError } from "ovsdb-client-ts";
+import { listRemotes } from "./server-identity.ts";
 
 /** The remotes and TLS settings of a database to probe. */
 export interface ProbeTarget {
@@ -29,12 +30,24 @@ export class LeaderClient<S extends OvsSchema> {
   reconnectedAt = Number.NEGATIVE_INFINITY;
   readonly #schema: S;
   readonly #target: ProbeTarget | null;
+  readonly #fault: Promise<string | null> | null;
   readonly #opened: OvsdbClient<S>[] = [];
   #current: Promise<OvsdbClient<S>> | null = null;
   #attempts = 0;
+  #isClosed = false;
 
-  /** @param target null if the database is not configured */
-  constructor(label: string, schema: S, target: ProbeTarget | null, timeout: number) {
+  /**
+   * @param target null if the database is not configured
+   * @param fault resolves to the reason for not connecting at all, or to null
+   */
+  constructor(
+    label: string,
+    schema: S,
+    target: ProbeTarget | null,
+    timeout: number,
+    fault: Promise<string | null> | null = null,
+  ) {
+    this.#fault = fault;
     this.label = label;
     this.timeout = timeout;
     this.#schema = schema;
@@ -61,6 +74,7 @@ export class LeaderClient<S extends OvsSchema> {
   }
 
   async close(): Promise<void> {
+    this.#isClosed = true;
     this.#current = Promise.reject(new LeaderError(`${this.label}: the probe was cancelled`, false));
     this.#current.catch(() => {});
     await Promise.all(this.#opened.map((client) => client.close()));
@@ -69,10 +83,13 @@ export class LeaderClient<S extends OvsSchema> {
   /** Connects to all servers at once, so that a frozen member does not hide the leader. */
   async #connect(): Promise<OvsdbClient<S>> {
     if (this.#target === null) throw new LeaderError(`${this.label} is not configured`, false);
+    const fault = await this.#fault;
+    if (fault !== null) throw new LeaderError(`${this.label} ${fault}`, false);
+    if (this.#isClosed) throw new LeaderError(`${this.label}: the probe was cancelled`, false);
     const { timeout } = this;
     const { remotes, tls } = this.#target;
     const isReconnect = this.#attempts++ > 0;
-    const clients = [...new Set(parseRemotes(remotes).map(formatRemote))].map(
+    const clients = listRemotes(remotes).map(
       (remote) =>
         new OvsdbClient<S>({
           remotes: remote,

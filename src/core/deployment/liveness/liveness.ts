@@ -1,4 +1,5 @@
 /** The result of the liveness analysis: whether each process that must pass on a change is working. */
+import type { ServerGroup } from "./cluster-split.ts";
 
 /**
  * The state of one process or database.
@@ -43,10 +44,40 @@ export interface ZoneLiveness {
   readonly gateways: readonly { readonly name: string; readonly liveness: ComponentLiveness }[];
 }
 
+/**
+ * The state of a configured server. `disconnected` is a member without contact to a majority, or a relay without
+ * contact to its source. `up` is any other server that responds and is not a cluster member.
+ */
+export type MemberState = "leader" | "follower" | "up" | "disconnected" | "unreachable";
+
+/** The liveness of a database, and the facts that it is derived from. */
+export interface DatabaseLiveness {
+  readonly liveness: ComponentLiveness;
+  /** The next things to do if the database is not working, in order. */
+  readonly hints: readonly string[];
+  /** `standalone`, `clustered` or `relay` (ovsdb(7), "Service Models"); null if no server reports it. */
+  readonly model: string | null;
+  /** Whether a member is in contact with a majority. Null unless the servers form one cluster. */
+  readonly hasQuorum: boolean | null;
+  /** The configured servers. Members that are missing from the remotes cannot be detected. */
+  readonly members: readonly { readonly remote: string; readonly state: MemberState }[];
+  /**
+   * How many more servers may fail before writes stop, provided that the remotes list exactly the members. Null
+   * if the database is not working, or if only relays respond.
+   */
+  readonly toleratedFailures: number | null;
+  /** The responding servers, grouped by their database. More than one group is a split. */
+  readonly clusters: readonly ServerGroup[];
+  /** The result of a real write, which is made only on request and only if the client may write. */
+  readonly writeTest: "passed" | "failed" | "not-tested";
+}
+
 /** The liveness of a deployment at one time. It consists of JSON values only. */
 export interface FleetLiveness {
-  /** Whether the sequence numbers were incremented. If so, no component has `passive` evidence. */
+  /** Whether the sequence numbers were incremented. If so, no process has `passive` evidence. */
   readonly incremented: boolean;
+  readonly icNb: DatabaseLiveness;
+  readonly icSb: DatabaseLiveness;
   /** The configured zones, followed by the other registered zones. */
   readonly zones: readonly ZoneLiveness[];
 }

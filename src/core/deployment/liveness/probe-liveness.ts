@@ -1,11 +1,14 @@
 /** The liveness analysis. No other code decides whether a process is working. */
 import type { OvsSchema } from "ovsdb-client-ts";
 import { onAbort } from "ovsdb-client-ts";
+import type { IcDatabaseName } from "#core/model/index";
+import { DATABASE_LABELS } from "#core/model/index";
 import type { ProbeTarget } from "./leader-client.ts";
 import { LeaderClient, LeaderError } from "./leader-client.ts";
-import type { FleetLiveness, ZoneLiveness } from "./liveness.ts";
+import type { DatabaseLiveness, FleetLiveness, ZoneLiveness } from "./liveness.ts";
 import { probeController } from "./probe-controller.ts";
 import { probeDataPlane } from "./probe-data-plane.ts";
+import { probeDatabase, testDatabaseWrite } from "./probe-database.ts";
 import { IC_NB_PROBE_SCHEMA, IC_SB_PROBE_SCHEMA, NB_PROBE_SCHEMA, SB_PROBE_SCHEMA } from "./schemas.ts";
 import { requestSequenceNumber } from "./sequence-numbers.ts";
 import { readFromLeader } from "./settle.ts";
@@ -28,7 +31,7 @@ export interface LivenessOptions {
   readonly timeout: number;
   /**
    * Whether to increment `nb_ic_cfg` and each zone's `nb_cfg`, which tests ovn-northd, the gateways and OVN's
-   * controller. Default: false, and nothing is written.
+   * controller, and to test a write to each IC database. Default: false, and nothing is written.
    */
   readonly increment?: boolean | undefined;
   /** The names of the zones to probe. Default: all configured and all registered zones. */
@@ -52,8 +55,8 @@ export function getResponseTimeout(timeout: number): number {
 }
 
 /**
- * Probes the controller, ovn-northd and the gateways of each zone. Resolves as soon as all have responded.
- * Database errors are reported as `unknown`, not thrown.
+ * Probes the IC databases, and the controller, ovn-northd and the gateways of each zone. Resolves as soon as all
+ * have responded. Database errors are reported as `unknown`, not thrown.
  *
  * @example const { zones } = await probeLiveness(endpoints, { timeout: 30_000, increment: true });
  */
@@ -63,14 +66,26 @@ export async function probeLiveness(targets: ProbeTargets, options: LivenessOpti
   const limits = { timeout, signal };
   const isSelected = (name: string | null) => selected === undefined || selected.some((one) => one === name);
   const clients: Pick<LeaderClient<OvsSchema>, "close">[] = [];
-  const open = <S extends OvsSchema>(label: string, schema: S, target: ProbeTarget | null) => {
-    const client = new LeaderClient(label, schema, target, timeout);
+  const open = <S extends OvsSchema>(
+    label: string,
+    schema: S,
+    target: ProbeTarget | null,
+    fault?: Promise<string | null>,
+  ) => {
+    const client = new LeaderClient(label, schema, target, timeout, fault);
     clients.push(client);
     return client;
   };
   const closeAll = () => Promise.all(clients.map((client) => client.close()));
-  const icNb = open("IC-NB", IC_NB_PROBE_SCHEMA, targets.icNb);
-  const icSb = open("IC-SB", IC_SB_PROBE_SCHEMA, targets.icSb);
+  const openIc = <S extends OvsSchema>(database: IcDatabaseName, schema: S) => {
+    const probed = probeDatabase(database, targets[database], limits);
+    // A split database has several leaders, and one without quorum would be awaited a second time.
+    const leader = open(DATABASE_LABELS[database], schema, targets[database], probed.then(getUnusableReason));
+    const result = probed.then((one) => (increment ? testDatabaseWrite(database, leader, one, limits) : one));
+    return [leader, result] as const;
+  };
+  const [icNb, icNbResult] = openIc("icNb", IC_NB_PROBE_SCHEMA);
+  const [icSb, icSbResult] = openIc("icSb", IC_SB_PROBE_SCHEMA);
   const request = readFromLeader(limits, () =>
     icNb.run((client) =>
       requestSequenceNumber(client, ["IC_NB_Global", "nb_ic_cfg"], { increment, timeout }),
@@ -110,9 +125,35 @@ export async function probeLiveness(targets: ProbeTargets, options: LivenessOpti
   const stopListening = signal && onAbort(signal, () => void closeAll());
   try {
     const zones = await Promise.all([Promise.all(configured.map(probeZone)), probeUnconfigured()]);
-    return { incremented: increment, zones: zones.flat(2) };
+    const databases = { icNb: await icNbResult, icSb: await icSbResult };
+    const attributed = zones.flat(2).map((zone) => attributeToDatabase(zone, databases));
+    return { incremented: increment, ...databases, zones: attributed };
   } finally {
     stopListening?.();
     await closeAll();
   }
+}
+
+/** Returns why it is pointless or unsafe to look for the leader of a database, or null. */
+function getUnusableReason({ liveness, members }: DatabaseLiveness): string | null {
+  if (liveness.state === "not-working") return liveness.text;
+  return members.length > 0 && members.every(({ state }) => state === "unreachable")
+    ? "is unreachable"
+    : null;
+}
+
+/** Replaces a fault of a zone's controller with `unknown` if a fault of an IC database explains it. */
+function attributeToDatabase(
+  zone: ZoneLiveness,
+  databases: Pick<FleetLiveness, IcDatabaseName>,
+): ZoneLiveness {
+  const { controller, activeController } = zone;
+  const failed = (["icSb", "icNb"] as const).find((name) => databases[name].liveness.state === "not-working");
+  if (failed === undefined || controller.state !== "not-working") return zone;
+  // The zone lock and the challenge in the zone's SB do not depend on the IC databases.
+  const isFrozen = controller.cause === "unresponsive" && activeController === "ovn-ic-tools";
+  if (controller.cause === "stopped" || isFrozen) return zone;
+  const label = DATABASE_LABELS[failed];
+  const text = `was not checked: ${label} ${databases[failed].liveness.text}`;
+  return { ...zone, controller: { state: "unknown", text, hint: `repair ${label} first` } };
 }

@@ -1,16 +1,26 @@
 import { OvsdbClient } from "ovsdb-client-ts";
 import type { DatabaseName, Schemas } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
+import { createClusterGuard, skipSilentServer } from "../liveness/cluster-guard.ts";
 import type { DatabaseEndpoint, FleetEndpoints } from "./endpoints.ts";
 import type { FleetClients, IcClients } from "./fleet-monitor.ts";
 
-/** Creates OVSDB clients on demand, and closes all of them at once. */
+/**
+ * Creates OVSDB clients on demand, and closes all of them at once. A client of an IC database does not connect
+ * while its remotes belong to different clusters.
+ */
 export class ClientPool {
   readonly #options: { readonly maxMessageSize?: number };
   readonly #clients: Pick<OvsdbClient, "close">[] = [];
+  readonly #split = new AbortController();
 
   constructor({ maxMessageSize }: { readonly maxMessageSize?: number | undefined }) {
     this.#options = maxMessageSize === undefined ? {} : { maxMessageSize };
+  }
+
+  /** Aborted when a client first finds a split. The reason is a `ProblemError` that names the servers. */
+  get splitSignal(): AbortSignal {
+    return this.#split.signal;
   }
 
   /**
@@ -28,9 +38,13 @@ export class ClientPool {
       leaderOnly: false,
       retry,
       ...this.#options,
+      ...(database === "icNb" || database === "icSb"
+        ? createClusterGuard(database, { remotes, tls }, (error) => this.#split.abort(error))
+        : {}),
     });
     this.#clients.push(client);
     client.start();
+    skipSilentServer(client.session, database, { remotes, tls });
     return client;
   }
 

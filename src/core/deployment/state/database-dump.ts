@@ -1,5 +1,6 @@
 import type { JsonObject, JsonValue, OvsSchema, TlsOptions } from "ovsdb-client-ts";
 import {
+  ConnectionError,
   isJsonObject,
   MemoryDatabase,
   OvsdbError,
@@ -8,10 +9,13 @@ import {
   Session,
 } from "ovsdb-client-ts";
 import type { DatabaseName } from "#core/model/index";
-import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
+import { DATABASE_LABELS, SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
 import { isZoneRoleInstalled, RBAC_POLICIES, ZONE_ROLE_QUERY } from "#core/model/rbac/index";
-import type { ProbeReport, ServerState } from "./probe-servers.ts";
-import { probeServers } from "./probe-servers.ts";
+import { describeSplit } from "../liveness/cluster-split.ts";
+import { assessDatabase, isSplit, listMembers } from "../liveness/database-liveness.ts";
+import { getResponseTimeout } from "../liveness/probe-liveness.ts";
+import { identifyServers, PROBE_TIMEOUT_MS, probeServers } from "../liveness/probe-servers.ts";
+import type { ProbeReport, ServerState } from "../liveness/server-status.ts";
 import type { DatabaseSelection } from "./table-selection.ts";
 import { applyRowSelection, toRowSelection } from "./table-selection.ts";
 
@@ -60,8 +64,10 @@ export function isDatabaseDump(dumpResult: DumpResult): dumpResult is DatabaseDu
 
 /** Formats the database name, the remote and the error for display. */
 export function describeUnreachable({ database, remote, reason }: UnreachableDatabase): string {
-  const name = { nb: "NB", sb: "SB", icNb: "IC-NB", icSb: "IC-SB" }[database];
-  return remote === null || reason.startsWith(remote)
+  const name = DATABASE_LABELS[database];
+  const namesServers =
+    remote?.includes(",") === true && remote.split(",").some((one) => reason.includes(one));
+  return remote === null || reason.startsWith(remote) || namesServers
     ? `${name}: ${reason}`
     : `${name}: ${remote}: ${reason}`;
 }
@@ -82,18 +88,14 @@ export interface DumpOptions {
 }
 
 const REQUEST_TIMEOUT_MS = 30_000;
-/**
- * The timeout for connecting to and probing one server. The timeout prevents a hung server from delaying the
- * dump. The OVSDB client's default of one second is too short for a TLS handshake with a busy server, so this
- * value is higher.
- */
-const PROBE_TIMEOUT_MS = 5000;
+/** How often a dump is tried if the connection is lost while the cluster has a quorum. */
+const MAX_DUMP_ATTEMPTS = 3;
 /** The default limit on the size of a reply. The limit is large enough for a table of 400,000 routes. */
 const MAX_MESSAGE_BYTES = 128 * 1024 * 1024;
 
 /**
  * Reads a database in one transaction. Connection and server errors are returned as an `UnreachableDatabase`,
- * not thrown.
+ * not thrown. An IC database whose remotes belong to different clusters is not read, and counts as unreachable.
  *
  * @param remotes comma-separated remotes, as in ovsdb(7), "Connection Methods"
  * @example const result = await dumpDatabase("icSb", "tcp:192.0.2.1:6646", { timeout: 5000 });
@@ -104,30 +106,40 @@ export async function dumpDatabase(
   options: DumpOptions = {},
 ): Promise<DumpResult> {
   const { tls = {}, timeout = REQUEST_TIMEOUT_MS, selection } = options;
-  const probeOptions = { tls, timeout: Math.min(timeout, PROBE_TIMEOUT_MS) };
+  const limits = {
+    timeout: Math.min(timeout, PROBE_TIMEOUT_MS),
+    electionTimeout: getResponseTimeout(timeout),
+  };
   const isFullDump = selection === undefined;
   const hasSeveral = remotes.includes(",");
-  const pendingProbe =
-    isFullDump || hasSeveral ? probeServers(SCHEMAS[database].name, remotes, probeOptions) : undefined;
-  // Skip unresponsive servers, which would otherwise block the dump until the request timeout.
-  const reachable = hasSeveral
-    ? (await pendingProbe)?.servers.flatMap(({ remote, reason }) => (reason === null ? remote : []))
-    : undefined;
-  const [dumpResult, probe] = await Promise.all([
-    fetchTables(database, reachable?.join(",") || remotes, options),
-    pendingProbe,
-  ]);
-  if (probe === undefined || !isFullDump) return dumpResult;
-  if (!isDatabaseDump(dumpResult)) return { ...dumpResult, probe };
-  const server = probe.servers.find(({ remote }) => remote === dumpResult.remote)?.state ?? null;
-  return { ...dumpResult, server, probe };
+  if (!isFullDump && !hasSeveral) return (await fetchTables(database, remotes, options)).result;
+  for (let attempt = 1; ; attempt++) {
+    const pendingProbe = (isFullDump ? probeServers : identifyServers)(database, remotes, { tls, ...limits });
+    const earlyFetch = hasSeveral ? null : fetchTables(database, remotes, options);
+    const [probe] = await Promise.all([pendingProbe, earlyFetch]);
+    const servers = assessDatabase(probe.servers);
+    const unreadable = (reason: string) => ({ database, remote: remotes, reason, probe });
+    if (isSplit(servers) && (database === "icNb" || database === "icSb"))
+      return unreadable(describeSplit(servers.clusters));
+    // Skip unresponsive servers, which would otherwise block the dump until the request timeout.
+    const reachable = listMembers(servers, "leader", "follower", "up", "disconnected").join(",");
+    const { result, wasDisconnected } = await (earlyFetch ??
+      fetchTables(database, reachable || remotes, options));
+    if (isDatabaseDump(result)) {
+      const server = probe.servers.find(({ remote }) => remote === result.remote)?.state ?? null;
+      return isFullDump ? { ...result, server, probe } : result;
+    }
+    if (servers.hasQuorum === false) return unreadable(`the cluster ${servers.liveness.text}`);
+    if (!wasDisconnected || servers.hasQuorum !== true || attempt === MAX_DUMP_ATTEMPTS)
+      return isFullDump ? { ...result, probe } : result;
+  }
 }
 
 async function fetchTables(
   database: DatabaseName,
   remotes: string,
   options: DumpOptions,
-): Promise<DumpResult> {
+): Promise<{ readonly result: DumpResult; readonly wasDisconnected?: boolean }> {
   const { tls, timeout = REQUEST_TIMEOUT_MS, selection, maxMessageSize = MAX_MESSAGE_BYTES } = options;
   const description: OvsSchema = SCHEMAS[database];
   const session = new Session({
@@ -163,10 +175,12 @@ async function fetchTables(
     const tables: Record<string, readonly JsonValue[]> = Object.fromEntries(names.map((name) => [name, []]));
     for (const [i, { table }] of selects.entries())
       tables[table] = [...(tables[table] ?? []), ...extractRows(reply, i, table)];
-    return { database, remote: session.remote ?? remotes, timestamp, schema, server: null, ...role, tables };
+    const remote = session.remote ?? remotes;
+    return { result: { database, remote, timestamp, schema, server: null, ...role, tables } };
   } catch (error) {
     if (!(error instanceof OvsdbError)) throw error;
-    return { database, remote: remotes, reason: error.message };
+    const result = { database, remote: remotes, reason: error.message };
+    return { result, wasDisconnected: error instanceof ConnectionError };
   } finally {
     await session.close();
   }

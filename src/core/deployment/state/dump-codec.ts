@@ -2,16 +2,21 @@
 import type { JsonObject, JsonValue } from "ovsdb-client-ts";
 import { isJsonObject, parseJson } from "ovsdb-client-ts";
 import { DATABASE_NAMES } from "#core/model/index";
-import type { ComponentLiveness, FleetLiveness, ZoneLiveness } from "../liveness/liveness.ts";
-import type { DatabaseDump, DumpResult } from "./database-dump.ts";
-import { isDatabaseDump } from "./database-dump.ts";
+import type {
+  ComponentLiveness,
+  DatabaseLiveness,
+  FleetLiveness,
+  ZoneLiveness,
+} from "../liveness/liveness.ts";
 import type {
   CertificateFile,
   CertificateInfo,
   ProbedServer,
   ProbeReport,
   ServerState,
-} from "./probe-servers.ts";
+} from "../liveness/server-status.ts";
+import type { DatabaseDump, DumpResult } from "./database-dump.ts";
+import { isDatabaseDump } from "./database-dump.ts";
 
 /**
  * Thrown when a snapshot or recording file is invalid or cannot be read.
@@ -86,6 +91,7 @@ function decodeServerState(json: JsonValue | undefined): ServerState | null {
     sid: getString(json, "sid"),
     index: getNumber(json, "index"),
     schemaVersion: getString(json, "schemaVersion"),
+    ...(Object.hasOwn(json, "globalRow") ? { globalRow: getString(json, "globalRow") } : {}),
   };
 }
 
@@ -121,7 +127,34 @@ export function encodeLiveness(liveness: FleetLiveness): JsonValue {
 /** Decodes the result of `encodeLiveness`. An invalid component is `unknown`. */
 export function decodeLiveness(json: JsonValue | undefined): FleetLiveness | undefined {
   if (!isJsonObject(json)) return undefined;
-  return { incremented: json.incremented === true, zones: getArray(json, "zones").map(decodeZoneLiveness) };
+  return {
+    incremented: json.incremented === true,
+    icNb: decodeDatabaseLiveness(json.icNb),
+    icSb: decodeDatabaseLiveness(json.icSb),
+    zones: getArray(json, "zones").map(decodeZoneLiveness),
+  };
+}
+
+function decodeDatabaseLiveness(json: JsonValue | undefined): DatabaseLiveness {
+  const getStrings = (of: JsonValue | undefined, name: string) =>
+    getArray(of, name).filter((one) => typeof one === "string");
+  const hasQuorum = getJsonMember(json, "hasQuorum");
+  return {
+    liveness: decodeComponentLiveness(getJsonMember(json, "liveness")),
+    hints: getStrings(json, "hints"),
+    model: getString(json, "model"),
+    hasQuorum: typeof hasQuorum === "boolean" ? hasQuorum : null,
+    members: getArray(json, "members").map((member) => ({
+      remote: getString(member, "remote") ?? "",
+      state: getChoice(member, "state", ["leader", "follower", "up", "disconnected"]) ?? "unreachable",
+    })),
+    toleratedFailures: getNumber(json, "toleratedFailures"),
+    clusters: getArray(json, "clusters").map((group) => ({
+      clusterId: getString(group, "clusterId"),
+      remotes: getStrings(group, "remotes"),
+    })),
+    writeTest: getChoice(json, "writeTest", ["passed", "failed"]) ?? "not-tested",
+  };
 }
 
 function decodeZoneLiveness(json: JsonValue): ZoneLiveness {

@@ -16,14 +16,15 @@ import { isJsonObject, OvsdbError, ProtocolError } from "ovsdb-client-ts";
 import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
 import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
 import type { FleetLiveness } from "../liveness/liveness.ts";
+import type { ProbeOptions } from "../liveness/probe-servers.ts";
+import { probeServers } from "../liveness/probe-servers.ts";
+import type { ProbeReport } from "../liveness/server-status.ts";
 import { catchUp } from "./catch-up.ts";
 import type { DumpResult } from "./database-dump.ts";
 import { isDatabaseDump } from "./database-dump.ts";
 import type { DatabaseEndpoint } from "./endpoints.ts";
 import type { FleetDumps, FleetRows } from "./fleet-state.ts";
 import { createEmptyRowSource, FleetState } from "./fleet-state.ts";
-import type { ProbeOptions, ProbeReport } from "./probe-servers.ts";
-import { probeServers } from "./probe-servers.ts";
 import type { DatabaseSelection, TableSelection } from "./table-selection.ts";
 
 /** Identifies a monitored database. */
@@ -231,7 +232,7 @@ export class MonitoredDatabase implements DatabaseId {
 
   /** Probes all of the database's servers. `doctor` uses the results. */
   async refreshProbe(remotes: string, options: ProbeOptions): Promise<void> {
-    this.#probe = await probeServers(SCHEMAS[this.database].name, remotes, options);
+    this.#probe = await probeServers(this.database, remotes, options);
   }
 
   rows<D extends DatabaseName>(database: D): RowSource<Schemas[D]> {

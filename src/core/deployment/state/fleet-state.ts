@@ -2,7 +2,8 @@ import type { DatabaseSchema, OvsSchema, ReplicaTable } from "ovsdb-client-ts";
 import { MemoryDatabase } from "ovsdb-client-ts";
 import type { DatabaseName, RowOf, RowSource, Schemas, ZoneSources } from "#core/model/index";
 import { SCHEMAS, ZoneView } from "#core/model/index";
-import type { FleetLiveness, ZoneLiveness } from "../liveness/liveness.ts";
+import { assessDatabase } from "../liveness/database-liveness.ts";
+import type { DatabaseLiveness, FleetLiveness, ZoneLiveness } from "../liveness/liveness.ts";
 import { createUnknownZoneLiveness } from "../liveness/liveness.ts";
 import type { DatabaseDump, DumpResult } from "./database-dump.ts";
 import { filterDump, isDatabaseDump, loadDump } from "./database-dump.ts";
@@ -259,6 +260,14 @@ export function withMemoization<R>({ zones }: FleetState, work: () => R): R {
     (inner, { view }) => (view === null ? inner : () => view.passCache.run(inner)),
     work,
   )();
+}
+
+/** Returns the liveness of an IC database. It is `unknown` if the servers were not probed. */
+export function getDatabaseLiveness({ dumps }: FleetState, database: "icNb" | "icSb"): DatabaseLiveness {
+  const [probed, { probe }] = [dumps.liveness?.[database], dumps[database]];
+  // The dump's probe is the one that `doctor` evaluates, but it includes no write test.
+  if (probed !== undefined && (probe === undefined || dumps.liveness?.incremented === true)) return probed;
+  return assessDatabase(probe?.servers ?? []);
 }
 
 /** A database that is unreachable or not configured. */

@@ -78,12 +78,13 @@ export class ChangeSession {
   /**
    * @internal Connects to all databases and waits for their contents. Unreachable zones are marked as such.
    *
-   * @throws ProblemError if an IC database cannot be read
+   * @throws ProblemError if an IC database cannot be read or is split
    */
   static async open(endpoints: FleetEndpoints, settings: SessionSettings): Promise<ChangeSession> {
     const session = new ChangeSession(endpoints, settings);
     try {
       await Promise.all(session.watcher.follower.databases.map((database) => database.load(session.timeout)));
+      session.#clients.splitSignal.throwIfAborted();
       // No change can be validated without both IC databases.
       void [session.icNb, session.icSb];
       return session;

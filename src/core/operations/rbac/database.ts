@@ -3,6 +3,7 @@
 
 import type { JsonObject, JsonValue, OvsSchema } from "ovsdb-client-ts";
 import { isJsonObject, OvsdbClient, OvsdbError, parseRemotes } from "ovsdb-client-ts";
+import { createClusterGuard, skipSilentServer } from "#core/deployment/liveness/cluster-guard";
 import type { DatabaseEndpoint, FleetEndpoints } from "#core/deployment/state/endpoints";
 import { SCHEMAS } from "#core/model/index";
 import type { PermissionRow } from "#core/model/rbac/index";
@@ -66,6 +67,7 @@ export class IcDatabase {
   readonly label: "IC-NB" | "IC-SB";
   readonly globalTable: string;
   readonly endpoint: DatabaseEndpoint;
+  readonly #database: "icNb" | "icSb";
   readonly #connection: RbacConnection;
 
   constructor(database: "icNb" | "icSb", connection: RbacConnection) {
@@ -73,6 +75,7 @@ export class IcDatabase {
     this.label = database === "icNb" ? "IC-NB" : "IC-SB";
     this.globalTable = database === "icNb" ? "IC_NB_Global" : "IC_SB_Global";
     this.endpoint = connection.endpoints[database];
+    this.#database = database;
     this.#connection = connection;
   }
 
@@ -133,8 +136,10 @@ export class IcDatabase {
 
   async #connect<T>(verb: string, work: (request: Request, client: OvsdbClient) => Promise<T>): Promise<T> {
     const { timeout, maxMessageSize } = this.#connection;
+    const split = new AbortController();
     const client = new OvsdbClient({
       ...this.endpoint,
+      ...createClusterGuard(this.#database, this.endpoint, (error) => split.abort(error)),
       ...(maxMessageSize === undefined ? {} : { maxMessageSize }),
       database: this.name,
       // Successive connections must not reach a cluster member that has not applied the previous step yet.
@@ -144,10 +149,12 @@ export class IcDatabase {
       probeInterval: 0,
     });
     client.start();
+    skipSilentServer(client.session, this.#database, this.endpoint);
     try {
       await client.ready({ timeout });
       return await work((method, params) => client.session.request(method, params, { timeout }), client);
     } catch (error) {
+      split.signal.throwIfAborted();
       if (!(error instanceof OvsdbError || error instanceof ProblemError)) throw error;
       throw new ProblemError(`cannot ${verb} ${this.label}: ${toPrintable(error.message)}`, {
         hints: getErrorHints(error),

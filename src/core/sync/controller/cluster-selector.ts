@@ -10,9 +10,9 @@
  * - If no remote has it, the database was recreated, and `DatabaseResetGuard` protects the zone. Polling
  *   continues while a remote is unreachable, because the previous cluster may return.
  */
-import { formatRemote, parseRemotes } from "ovsdb-client-ts";
+import { listRemotes } from "#core/deployment/liveness/server-identity";
 import type { IcDatabaseName, ZoneView } from "#core/model/index";
-import { describeClusterSplit, getIcDatabaseIdentity, IC_GLOBAL_TABLES, SCHEMAS } from "#core/model/index";
+import { describeClusterSplit, getIcDatabaseIdentity } from "#core/model/index";
 import type { DatabaseConnections } from "./connections.ts";
 import type { ControllerOptions } from "./options.ts";
 import type { ServerIdentity } from "./server-identity-probe.ts";
@@ -48,7 +48,7 @@ export class ClusterSelector {
     this.#view = view;
     this.#options = options;
     this.#onChange = onChange;
-    this.#remotes = [...new Set(parseRemotes(options.remotes[database]).map(formatRemote))];
+    this.#remotes = listRemotes(options.remotes[database]);
   }
 
   /** Whether the controller may act on the replica, provided that the replica is complete. */
@@ -92,9 +92,9 @@ export class ClusterSelector {
     void this.stopPolling();
     this.#recordedUuid = recorded;
     const { tls, maxMessageSize } = this.#options;
-    const target = { database: SCHEMAS[this.#database].name, table: IC_GLOBAL_TABLES[this.#database] };
+    const database = this.#database;
     this.#probes = this.#remotes.map(
-      (remote) => new ServerIdentityProbe({ remote, ...target, tls, maxMessageSize }, this.#onChange),
+      (remote) => new ServerIdentityProbe({ remote, database, tls, maxMessageSize }, this.#onChange),
     );
   }
 

@@ -1,6 +1,9 @@
 /** Polls one server for the identity of its IC database. */
-import type { JsonObject, JsonValue, SessionOptions } from "ovsdb-client-ts";
-import { isJsonObject, OvsdbError, Session } from "ovsdb-client-ts";
+import type { SessionOptions } from "ovsdb-client-ts";
+import { OvsdbError, Session } from "ovsdb-client-ts";
+import { decodeUuid, readGlobalRowUuid, selectRows } from "#core/deployment/liveness/server-identity";
+import type { IcDatabaseName } from "#core/model/index";
+import { SCHEMAS } from "#core/model/index";
 
 const POLL_INTERVAL_MS = 1000;
 
@@ -20,11 +23,10 @@ export interface ServerIdentity {
   readonly isLeader: boolean;
 }
 
-/** The server to poll, and the table whose only row identifies the database. */
+/** The server and the database to poll. */
 export interface IdentityProbeOptions extends Pick<SessionOptions, "tls" | "maxMessageSize"> {
   readonly remote: string;
-  readonly database: string;
-  readonly table: string;
+  readonly database: IcDatabaseName;
 }
 
 /** Polls a server on a separate connection, from construction until `close`. */
@@ -73,32 +75,17 @@ export class ServerIdentityProbe {
   }
 
   async #readIdentity(): Promise<ServerIdentity | "unknown"> {
-    const { database, table } = this.#options;
-    const [[status], [globalRow]] = await Promise.all([
-      this.#select(SERVER_DATABASE, "Database", [["name", "==", database]], ["connected", "cid", "leader"]),
-      this.#select(database, table, [], ["_uuid"]),
+    const { database } = this.#options;
+    const limits = { wait: true, timeout: POLL_TIMEOUT_MS };
+    const where = [["name", "==", SCHEMAS[database].name]];
+    const select = { table: "Database", where, columns: ["connected", "cid", "leader"] };
+    const [[status], uuid] = await Promise.all([
+      selectRows(this.#session, SERVER_DATABASE, select, limits),
+      readGlobalRowUuid(this.#session, database, limits),
     ]);
     const hasQuorum = status?.["connected"] === true;
-    const uuid = decodeUuid(globalRow?.["_uuid"]);
     // A restarted member applies its log only after it has found a leader, and may look empty until then.
     if (uuid === null && !hasQuorum) return "unknown";
     return { uuid, hasQuorum, clusterId: decodeUuid(status?.["cid"]), isLeader: status?.["leader"] === true };
   }
-
-  async #select(database: string, table: string, where: JsonValue, columns: string[]): Promise<JsonObject[]> {
-    const reply = await this.#session.request(
-      "transact",
-      [database, { op: "select", table, where, columns }],
-      { wait: true, timeout: POLL_TIMEOUT_MS },
-    );
-    const [result] = Array.isArray(reply) ? reply : [];
-    const rows = isJsonObject(result) ? result["rows"] : undefined;
-    if (Array.isArray(rows)) return rows.filter(isJsonObject);
-    throw new OvsdbError("select", `${this.remote}: cannot read table ${table}`);
-  }
-}
-
-/** Decodes `["uuid", UUID]` (RFC 7047 §5.1). Returns null for an empty set or a missing column. */
-function decodeUuid(cell: JsonValue | undefined): string | null {
-  return Array.isArray(cell) && typeof cell[1] === "string" ? cell[1] : null;
 }

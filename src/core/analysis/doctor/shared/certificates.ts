@@ -1,6 +1,6 @@
 import type { Finding } from "#core/analysis/fixes/finding";
+import type { CertificateInfo } from "#core/deployment/liveness/server-status";
 import type { FleetState } from "#core/deployment/state/fleet-state";
-import type { CertificateInfo } from "#core/deployment/state/probe-servers";
 import { readControllerStatus } from "#core/model/liveness-protocol";
 import type { Fix } from "#core/util/problem";
 import { listProbedDatabases } from "./databases.ts";

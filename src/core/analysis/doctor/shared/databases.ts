@@ -1,8 +1,10 @@
 import type { Finding } from "#core/analysis/fixes/finding";
+import { assessDatabase } from "#core/deployment/liveness/database-liveness";
+import type { DatabaseLiveness } from "#core/deployment/liveness/liveness";
+import type { ProbeReport, ServerState } from "#core/deployment/liveness/server-status";
 import type { DumpResult } from "#core/deployment/state/database-dump";
 import { isDatabaseDump } from "#core/deployment/state/database-dump";
 import type { AnyRowSource, FleetState } from "#core/deployment/state/fleet-state";
-import type { ProbeReport, ServerState } from "#core/deployment/state/probe-servers";
 import { SCHEMAS } from "#core/model/index";
 import type { Fix } from "#core/util/problem";
 
@@ -49,19 +51,31 @@ export function listServerStates(
     : [];
 }
 
-/** Creates a finding of the form `DATABASE: REMOTES TEXT`. */
-export function createServerFinding(
+/** Creates a finding of the form `DATABASE TEXT`. */
+export function createDatabaseFinding(
   { zone, reading: { database } }: Pick<ConfiguredDatabase, "zone" | "reading">,
-  remotes: readonly string[],
   text: string,
   fix: readonly Fix[] = [],
 ): Finding {
   const { name } = SCHEMAS[database];
-  return {
-    zone,
-    text: `${name}: ${remotes.join(", ")} ${text}`,
-    rows: [],
-    key: `${zone ?? ""} ${name}`,
-    fix,
-  };
+  return { zone, text: `${name} ${text}`, rows: [], key: `${zone ?? ""} ${name}`, fix };
+}
+
+/** Creates a finding of the form `DATABASE: REMOTES TEXT`. */
+export function createServerFinding(
+  database: Pick<ConfiguredDatabase, "zone" | "reading">,
+  remotes: readonly string[],
+  text: string,
+  fix: readonly Fix[] = [],
+): Finding {
+  const { name } = SCHEMAS[database.reading.database];
+  return { ...createDatabaseFinding(database, text, fix), text: `${name}: ${remotes.join(", ")} ${text}` };
+}
+
+/** Evaluates the servers of a database. */
+export function assessServers({ reading }: ConfiguredDatabase): DatabaseLiveness {
+  return assessDatabase(
+    reading.probe?.servers ??
+      listServerStates(reading).map((server) => ({ ...server, reason: null, certificates: [] })),
+  );
 }

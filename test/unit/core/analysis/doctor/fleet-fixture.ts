@@ -5,6 +5,7 @@
 
 import { serialize } from "node:v8";
 import type { OvsSchema } from "ovsdb-client-ts";
+import { assessDatabase } from "#core/deployment/liveness/database-liveness";
 import type { ZoneLiveness } from "#core/deployment/liveness/liveness";
 import type { DatabaseDump } from "#core/deployment/state/database-dump";
 import type { FleetDumps } from "#core/deployment/state/fleet-state";
@@ -285,6 +286,8 @@ export class FleetFixture {
           const components = this.liveness.get(zone);
           return components === undefined ? [] : { zone, configIndex, ...components };
         }),
+        icNb: assessDatabase([]),
+        icSb: assessDatabase([]),
       },
     };
   }

@@ -27,7 +27,7 @@ const STATE = {
 };
 const server = (remote: string, state: object = {}) => ({
   remote,
-  state: { ...STATE, ...state },
+  state: { ...STATE, sid: remote, ...state },
   reason: null,
   certificates: [],
 });
@@ -114,12 +114,12 @@ const CASES: readonly (readonly [code: string, wrong: object, text: string, almo
   [
     "IC0907",
     cluster(server(a), server(b), unreachableServer(c)),
-    `${c} is unreachable (Connection refused): 2 servers remain`,
+    `${c} is unreachable (Connection refused): 2 servers remain, with no redundancy`,
     cluster(server(a), server(b)),
   ],
   [
     "IC0907",
-    cluster(server(a), unreachableServer(b), unreachableServer(c)),
+    cluster(server(a, { connected: false }), unreachableServer(b), unreachableServer(c)),
     `${b}, ${c} are unreachable (Connection refused): the cluster has no quorum and rejects writes`,
     // With all servers down, the database is reported as unreachable instead.
     cluster(unreachableServer(a), unreachableServer(b)),
@@ -133,7 +133,7 @@ const CASES: readonly (readonly [code: string, wrong: object, text: string, almo
   [
     "IC0909",
     cluster(server(a), server(b, { cid: "c2" })),
-    `${a}, ${b} belong to different clusters: clients see different data depending on the server`,
+    `OVN_IC_Southbound is split: the remotes belong to different clusters: ${a} (cluster c1); ${b} (cluster c2)`,
     cluster(server(a), server(b, { model: "relay", cid: null })),
   ],
   [
@@ -164,9 +164,9 @@ test.each(CASES)("%s: %#", (code, wrong, text, almost) => {
   expect(of(almost)).toEqual([]);
 });
 
-test("every server check has a case, except those in checks.test.ts and rbac.test.ts", () => {
+test("every server check has a case, except those in checks.test.ts, rbac.test.ts and the fault tests", () => {
   const codes = DOCTOR_CHECKS.map(({ code }) => code).filter((code) => code.startsWith("IC09"));
-  expect([...new Set(CASES.map(([code]) => code)), "IC0912", "IC0913"]).toEqual(codes);
+  expect([...new Set(CASES.map(([code]) => code)), "IC0912", "IC0913", "IC0914"]).toEqual(codes);
 });
 
 test("skips the server checks for a snapshot without server information", () => {

@@ -1,10 +1,12 @@
 import type { FleetCheck } from "#core/analysis/doctor/framework/check";
 import {
-  createServerFinding,
+  assessServers,
+  createDatabaseFinding,
   listProbedDatabases,
-  listServerStates,
   skipUnlessProbed,
 } from "#core/analysis/doctor/shared/databases";
+import { isSplit } from "#core/deployment/liveness/database-liveness";
+import type { Fix } from "#core/util/problem";
 
 export const clusterIdMismatch: FleetCheck = {
   code: "IC0909",
@@ -15,14 +17,16 @@ export const clusterIdMismatch: FleetCheck = {
   skipReason: skipUnlessProbed,
   *find(fleet) {
     for (const database of listProbedDatabases(fleet)) {
-      const known = listServerStates(database.reading).filter(({ state }) => state.model !== "relay");
-      const clusters = new Map(known.map(({ remote, state }) => [state.cid, remote]));
-      if (clusters.size < 2) continue;
-      yield createServerFinding(
-        database,
-        [...clusters.values()],
-        "belong to different clusters: clients see different data depending on the server",
-      );
+      const servers = assessServers(database);
+      if (isSplit(servers)) yield createDatabaseFinding(database, servers.liveness.text, [STOP_SERVER_FIX]);
     }
   },
+};
+
+/** The check cannot determine which side has the current data, so the fix names no server. */
+const STOP_SERVER_FIX: Fix = {
+  zone: null,
+  argv: ["ovs-appctl", "-t", "CONTROL_SOCKET", "exit"],
+  placeholders: ["CONTROL_SOCKET"],
+  host: "each server that does not have the current data",
 };

@@ -1,6 +1,7 @@
 import type { FleetCheck } from "#core/analysis/doctor/framework/check";
 import type { ConfiguredDatabase } from "#core/analysis/doctor/shared/databases";
 import {
+  assessServers,
   createServerFinding,
   listProbedDatabases,
   skipUnlessProbed,
@@ -22,20 +23,19 @@ export const serverUnreachable: FleetCheck = {
       const left = servers.length - missing.length;
       // If all servers are down, the other checks already report the database as unreachable.
       if (missing.length === 0 || left === 0) continue;
-      const isCluster = servers.some(({ state }) => state?.model === "clustered");
-      const hasMajority = 2 * left > servers.length;
+      const { hasQuorum, toleratedFailures } = assessServers(database);
+      const remaining = left === 1 ? "only 1 server remains" : `${left} servers remain`;
+      const hasSpare = hasQuorum === true ? toleratedFailures !== 0 : left > 1;
       const rest =
-        isCluster && !hasMajority
+        hasQuorum === false
           ? "the cluster has no quorum and rejects writes"
-          : left === 1
-            ? "only 1 server remains, with no redundancy"
-            : `${left} servers remain`;
+          : `${remaining}${hasSpare ? "" : ", with no redundancy"}`;
       const reasons = missing.map(({ remote, reason }) => (reason ?? "").replace(`${remote}: `, ""));
       yield createServerFinding(
         database,
         missing.map(({ remote }) => remote),
         `${missing.length === 1 ? "is" : "are"} unreachable (${[...new Set(reasons)].join("; ")}): ${rest}`,
-        isCluster ? [hasMajority ? kickServerFix(database) : convertToStandaloneFix()] : [],
+        hasQuorum === null ? [] : [hasQuorum ? kickServerFix(database) : convertToStandaloneFix()],
       );
     }
   },

@@ -1,5 +1,6 @@
 import type { FleetCheck } from "#core/analysis/doctor/framework/check";
-import { createServerFinding, listDatabases, listServerStates } from "#core/analysis/doctor/shared/databases";
+import { assessServers, createServerFinding, listDatabases } from "#core/analysis/doctor/shared/databases";
+import { listMembers } from "#core/deployment/liveness/database-liveness";
 
 /** Reports cluster members that have no quorum, and relay servers that are disconnected from their source. */
 export const serverWithoutQuorum: FleetCheck = {
@@ -11,14 +12,20 @@ export const serverWithoutQuorum: FleetCheck = {
   requires: [],
   *find(fleet) {
     for (const database of listDatabases(fleet)) {
-      const states = listServerStates(database.reading);
-      const cutOff = states.filter(({ state }) => !state.connected).map(({ remote }) => remote);
+      const servers = assessServers(database);
+      const cutOff = listMembers(servers, "disconnected");
       if (cutOff.length === 0) continue;
       const what =
         cutOff.length === 1
           ? "is disconnected from its cluster or relay source"
           : "are disconnected from their cluster or relay source";
-      const end = cutOff.length === states.length ? "writes are rejected" : "reads may return stale data";
+      const isUsable = listMembers(servers, "leader", "follower", "up").length > 0;
+      const missing = listMembers(servers, "unreachable");
+      const until =
+        servers.hasQuorum === false && missing.length > 0
+          ? ` while ${missing.join(", ")} ${missing.length === 1 ? "is" : "are"} down`
+          : "";
+      const end = isUsable ? "reads may return stale data" : `writes are rejected${until}`;
       yield createServerFinding(database, cutOff, `${what}: ${end}`);
     }
   },

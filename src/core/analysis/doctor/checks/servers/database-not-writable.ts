@@ -1,0 +1,19 @@
+import type { FleetCheck } from "#core/analysis/doctor/framework/check";
+import { createDatabaseFinding } from "#core/analysis/doctor/shared/databases";
+
+/** Reports a failed write test. The test runs only on request, so the check is silent otherwise. */
+export const databaseNotWritable: FleetCheck = {
+  code: "IC0914",
+  leadsTo: "IC0209",
+  name: "database-not-writable",
+  severity: "error",
+  title: "an IC database cannot commit transactions",
+  requires: [],
+  *find({ dumps }) {
+    for (const database of ["icNb", "icSb"] as const) {
+      const probed = dumps.liveness?.[database];
+      if (probed?.writeTest === "failed")
+        yield createDatabaseFinding({ zone: null, reading: dumps[database] }, probed.liveness.text);
+    }
+  },
+};
